@@ -6,6 +6,8 @@ import threading
 
 import harness
 import increments
+import steady_inserts
+from cassandra.query import BatchStatement
 from cluster import ROOT, address, expect, wait_until
 from machines import running_machines
 from test_datacenter_cut import Clients
@@ -19,6 +21,24 @@ def check(tally, before, after):
     """An error says that it is not known whether the write stands, so each may have added one."""
     unknown = sum(tally["errors"].values())
     expect(tally["applied"] <= after - before <= tally["applied"] + unknown, f"from {before} to {after} by {tally}")
+
+
+def test_a_batch_is_whole_wherever_its_condition_stands(directory):
+    """Most partitions are decided by another node than the one that is asked, which has to be told all of the batch."""
+    with harness.running_cluster(directory, 3):
+        driver, session = steady_inserts.connect([address(1)], "QUORUM")
+        try:
+            session.execute(f"CREATE KEYSPACE whole WITH replication = {SIMPLE}")
+            session.execute("CREATE TABLE whole.rows (k int, c int, PRIMARY KEY (k, c))")
+            for key in range(30):
+                batch = BatchStatement()
+                for row in range(3):
+                    batch.add(f"INSERT INTO whole.rows (k, c) VALUES ({key}, {row})" + (" IF NOT EXISTS" if row == key % 3 else ""))
+                expect(session.execute(batch).one().applied, f"batch {key} is refused")
+            count = len(list(session.execute("SELECT * FROM whole.rows")))
+            expect(count == 90, f"{count} of 90 acknowledged rows are there")
+        finally:
+            driver.shutdown()
 
 
 def test_many_clients_add_to_one_register(directory):

@@ -187,7 +187,7 @@ extension QueryEngine {
       for member in members {
         let (statement, modification, values) = try self.bound(member, options)
         context.values = values
-        if !sources.isEmpty || !modification.condition.isNone { sources.append(.init(statement, values)) }
+        sources.append(.init(statement, values))
         bound.append((modification, context))
       }
       guard bound.allSatisfy(\.0.condition.isNone) else {
