@@ -37,6 +37,10 @@ public struct BoundedCache<Key: Hashable, Value> {
   @inlinable
   public var count: Int { index.count }
 
+  /// The value that was not used for longest.
+  @inlinable
+  public var oldestValue: Value? { oldest < 0 ? nil : slots[oldest]?.value }
+
   /// The value, which becomes the most recently used.
   @inlinable
   public mutating func get(_ key: Key) -> Value? {

@@ -1,12 +1,16 @@
 /// Hexadecimal digits, lower case.
 public enum Hex {
-  private static let digits = Array("0123456789abcdef".utf8)
+  /// - Parameter value: below 16.
+  @inlinable
+  static func ascii(_ value: UInt8) -> UInt8 { value + (value < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10) }
 
+  @inlinable
   public static func encode(_ bytes: some Sequence<UInt8>) -> String {
     var text: [UInt8] = []
+    text.reserveCapacity(2 * bytes.underestimatedCount)
     for byte in bytes {
-      text.append(digits[Int(byte >> 4)])
-      text.append(digits[Int(byte & 0xF)])
+      text.append(ascii(byte >> 4))
+      text.append(ascii(byte & 0xF))
     }
     return String(decoding: text, as: UTF8.self)
   }

@@ -3,7 +3,7 @@
 extension JSON {
   /// Compact text in UTF-8.
   public var utf8: [UInt8] {
-    var writer = ByteWriter()
+    var writer = ByteWriter(reserving: 256)
     write(to: &writer)
     return writer.bytes
   }
@@ -40,6 +40,10 @@ extension JSON {
   /// A string in quotes, with what must be escaped escaped.
   public static func write(_ text: String, to writer: inout ByteWriter) {
     writer.uint8(UInt8(ascii: "\""))
+    defer { writer.uint8(UInt8(ascii: "\"")) }
+    if text.utf8.allSatisfy({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
+      return writer.append(utf8: text)
+    }
     for byte in text.utf8 {
       switch byte {
       case UInt8(ascii: "\""): writer.append("\\\"" as StaticString)
@@ -51,6 +55,18 @@ extension JSON {
       default: writer.uint8(byte)
       }
     }
-    writer.uint8(UInt8(ascii: "\""))
+  }
+}
+
+extension ByteWriter {
+  /// Ends a JSON object of which some members are written already.
+  public mutating func close(with members: [JSON.Member]) {
+    for member in members {
+      uint8(UInt8(ascii: ","))
+      JSON.write(member.key, to: &self)
+      uint8(UInt8(ascii: ":"))
+      member.value.write(to: &self)
+    }
+    uint8(UInt8(ascii: "}"))
   }
 }

@@ -24,6 +24,14 @@ public indirect enum JSON: Equatable, Sendable {
     .object(pairs.map { Member($0.key, $0.value) })
   }
 
+  /// An object of the pairs that have a value.
+  public static func present(_ pairs: KeyValuePairs<String, JSON?>) -> JSON {
+    .object(pairs.compactMap { key, value in value.map { Member(key, $0) } })
+  }
+
+  /// The object with more members behind its own.
+  public func adding(_ more: [Member]) -> JSON { .object((members ?? []) + more) }
+
   public subscript(key: String) -> JSON? {
     guard case .object(let members) = self else { return nil }
     return members.first { $0.key == key }?.value

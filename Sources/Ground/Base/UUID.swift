@@ -28,28 +28,22 @@ public struct UUID: Hashable, Sendable {
   }
 
   /// The form 8-4-4-4-12 in hexadecimal digits; nil for anything else.
+  @inlinable
   public init?(_ text: some StringProtocol) {
-    var digits: [UInt8] = []
-    digits.reserveCapacity(32)
-    var index = 0
-    for byte in text.utf8 {
-      if [8, 13, 18, 23].contains(index) {
+    guard text.utf8.count == 36 else { return nil }
+    self.init(high: 0, low: 0)
+    for (index, byte) in text.utf8.enumerated() {
+      if Self.hasHyphen(at: index) {
         guard byte == UInt8(ascii: "-") else { return nil }
       } else {
         guard let digit = Hex.digit(byte) else { return nil }
-        digits.append(digit)
+        (high, low) = (high << 4 | low >> 60, low << 4 | UInt64(digit))
       }
-      index += 1
     }
-    guard index == 36, digits.count == 32 else { return nil }
-    var high: UInt64 = 0
-    var low: UInt64 = 0
-    for index in 0..<16 {
-      high = high << 4 | UInt64(digits[index])
-      low = low << 4 | UInt64(digits[16 + index])
-    }
-    self.init(high: high, low: low)
   }
+
+  @inlinable
+  static func hasHyphen(at index: Int) -> Bool { index == 8 || index == 13 || index == 18 || index == 23 }
 
   public var bytes: [UInt8] {
     var writer = ByteWriter(reserving: 16)
@@ -66,11 +60,11 @@ extension UUID: Comparable {
 
 extension UUID: CustomStringConvertible {
   public var description: String {
-    let hex = Array(Hex.encode(bytes).utf8)
-    var text: [UInt8] = []
-    for (index, digit) in hex.enumerated() {
-      if [8, 12, 16, 20].contains(index) { text.append(UInt8(ascii: "-")) }
-      text.append(digit)
+    var text = [UInt8](repeating: UInt8(ascii: "-"), count: 36)
+    var (high, low) = (high, low)
+    for index in text.indices where !Self.hasHyphen(at: index) {
+      text[index] = Hex.ascii(UInt8(high >> 60))
+      (high, low) = (high << 4 | low >> 60, low << 4)
     }
     return String(decoding: text, as: UTF8.self)
   }

@@ -68,7 +68,7 @@ public struct BearerTokens: Sendable {
   public static func audience(of method: String, _ path: String) -> String { "\(method) \(path)" }
 
   private static let header = Base64URL.encode([UInt8](#"{"alg":"HS256","typ":"JWT"}"#.utf8))
-  private let secrets: SecretRing
+  public let secrets: SecretRing
 
   /// Nil where a secret is shorter than `minSecretBytes`, or there is none.
   public init?(_ secrets: SecretRing) {

@@ -21,6 +21,9 @@ extension Clock {
   public var exactNow: Instant { now }
   public var turnLately: Duration { .zero }
 
+  /// Whole milliseconds since the Unix epoch, as CQL's timestamps have them.
+  public var wallMilliseconds: Int64 { wallMicroseconds / 1000 }
+
   /// Whole seconds since the Unix epoch: the now-in-seconds that travels with every read.
   public var wallSeconds: Int64 { wallMicroseconds / 1_000_000 }
 }
