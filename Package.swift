@@ -99,21 +99,22 @@ let rooms: [Room] =
     [
       Room(name: "HTTP", imports: ["Base"], tests: ["TestWorld"]),
       Room(
-        name: "Web", imports: ["Base", "World", "Crypto", "HTTP", "Query"],
+        name: "Web", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Query"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "TestWeb",
         imports: ["Base", "World", "Crypto", "Data", "Ring", "HTTP", "Access", "Query", "Web", "TestWorld"],
         path: "Tests/TestWeb", tests: nil),
+      Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"], tests: ["TestWorld"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
       Room(
         name: "Accounts", imports: ["Base", "World", "Crypto", "Access", "Query", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Licensing", imports: ["Base", "CCountries", "World", "Query", "Web"],
+        name: "Licensing", imports: ["Base", "CCountries", "World", "Query", "Titles", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Playback", imports: ["Base", "World", "Query", "Media", "Web"],
+        name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
         tests: ["Data", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Encoding", imports: ["Base", "World", "Query", "Media", "Web", "Crypto"],
@@ -124,18 +125,35 @@ let rooms: [Room] =
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
-        name: "Catalog", imports: ["Base", "World", "HTTP", "Query", "Search", "Web"],
+        name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+      Room(
+        name: "Lists", imports: ["Base", "World", "Query", "Titles", "Web"],
+        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+      Room(
+        name: "Events", imports: ["Base", "World", "Codec", "Crypto", "Query", "Titles", "Web"],
+        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+      Room(
+        name: "Training", imports: ["Base", "World", "Query", "Recommend", "Titles", "Web"],
+        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+      Room(
+        name: "Home", imports: ["Base", "World", "Codec", "Query", "Recommend", "Titles", "Web"],
+        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "HTTPServer", imports: ["Base", "World", "HTTP", "Web"], tests: ["Crypto", "TestWorld"]),
     ])
   + [
     Room(name: "ServicesSchema", path: "Cluster/schema", tests: nil, embedded: ["marquee.cql", "strong.cql"]),
+    Room(
+      name: "TestCompany",
+      imports: ["Base", "HTTP", "Query", "ServicesSchema", "Titles", "Web", "TestStore", "TestWeb", "TestWorld"],
+      path: "Tests/TestCompany", tests: nil),
     Room(
       name: "Node",
       imports: [
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
+        "Titles", "Lists", "Events", "Training", "Home",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
     Room(

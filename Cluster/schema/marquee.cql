@@ -33,8 +33,11 @@ CREATE TABLE IF NOT EXISTS profile_locks (user_id UUID, profile_id UUID, lock_id
 -- Catalog: what editors know of a title besides the core, as JSON: its state, when it begins, other languages, markers. And which
 -- titles have changed, by minutes since 1970, for search indexes and other systems, for a week: as they are then, where that is known.
 CREATE TABLE IF NOT EXISTS publications (video_id TEXT PRIMARY KEY, details TEXT);
-CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT, what TEXT, title TEXT, PRIMARY KEY ((minute), id))
+CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT, what TEXT, members TEXT, title TEXT, PRIMARY KEY ((minute), id))
   WITH default_time_to_live = 604800;
+-- Catalog: what a title has been, as JSON, by a digest of that, for 400 days.
+CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT,
+  PRIMARY KEY ((video_id), version)) WITH default_time_to_live = 34560000;
 
 -- Web: what operators have done to clients' requests for a while, as JSON; and what they have changed, by day since 1970.
 CREATE TABLE IF NOT EXISTS request_filters (scope TEXT, name TEXT, filter TEXT, PRIMARY KEY ((scope), name));
@@ -45,6 +48,47 @@ CREATE TABLE IF NOT EXISTS audit (day INT, id TIMEUUID, who TEXT, operation TEXT
 -- "continue watching" is one partition read; viewing_history keeps what was watched when.
 CREATE TABLE IF NOT EXISTS bookmarks (profile_id UUID, video_id TEXT, episode_id TEXT, position_ms BIGINT, completed BOOLEAN,
   updated_at TIMESTAMP, PRIMARY KEY ((profile_id), video_id));
+
+-- Web: a number that changes after whatever a profile's home page is made of, a row for each writer.
+CREATE TABLE IF NOT EXISTS profile_epochs (profile_id UUID, writer BIGINT, epoch BIGINT, PRIMARY KEY ((profile_id), writer))
+  WITH default_time_to_live = 86400;
+
+-- Lists: what a profile has said of a title. thumb is up or down. Rows of my_list that were added until unlisted_at are
+-- removed, and a bookmark of until hidden_at is not offered to be continued.
+CREATE TABLE IF NOT EXISTS title_marks (profile_id UUID, video_id TEXT, thumb TEXT, unlisted_at TIMESTAMP, hidden_at TIMESTAMP,
+  PRIMARY KEY ((profile_id), video_id));
+
+-- Events: what players have told, for a week; an event that comes again is the same row. All of one title, region and device
+-- are in one of an hour's 64 shards. And their sums, for 400 days.
+CREATE TABLE IF NOT EXISTS playback_events (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT, video_id TEXT, region TEXT,
+  device TEXT, kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT,
+  PRIMARY KEY ((hour, shard), playback_session_id, sequence)) WITH default_time_to_live = 604800;
+CREATE TABLE IF NOT EXISTS playback_quality (hour TIMESTAMP, video_id TEXT, region TEXT, device TEXT, starts BIGINT, startup_ms BIGINT,
+  played_ms BIGINT, kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT, errors BIGINT, stops BIGINT,
+  PRIMARY KEY ((hour), video_id, region, device)) WITH default_time_to_live = 34560000;
+
+-- Events: a sample of an hour's plays, those with the smallest keyed digests; the counts that it gives; what all hours together
+-- give; and what nodes poll: when each chart was made, and above which digest a play is not in an hour's sample.
+CREATE TABLE IF NOT EXISTS plays (region TEXT, hour TIMESTAMP, digest BIGINT, video_id TEXT, PRIMARY KEY ((region, hour), digest))
+  WITH default_time_to_live = 259200;
+CREATE TABLE IF NOT EXISTS play_counts (region TEXT, hour TIMESTAMP, sampled DOUBLE, plays FROZEN<MAP<TEXT, DOUBLE>>,
+  PRIMARY KEY ((region), hour)) WITH default_time_to_live = 691200;
+CREATE TABLE IF NOT EXISTS charts (region TEXT PRIMARY KEY, version BIGINT, hour TIMESTAMP, sampled DOUBLE, top FROZEN<MAP<TEXT, DOUBLE>>,
+  recent FROZEN<MAP<TEXT, DOUBLE>>) WITH default_time_to_live = 604800;
+CREATE TABLE IF NOT EXISTS chart_versions (scope TEXT, region TEXT, version BIGINT, hour TIMESTAMP, threshold BIGINT,
+  PRIMARY KEY ((scope), region)) WITH default_time_to_live = 604800;
+-- Events: which partitions of plays or events have grown since they were counted, a row for each writer.
+CREATE TABLE IF NOT EXISTS recounts (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY ((kind, hour), part, writer))
+  WITH default_time_to_live = 172800;
+
+-- Training: a recommender's bytes, in pieces; marquee_strong.recommenders says which version stands.
+CREATE TABLE IF NOT EXISTS recommender_parts (version BIGINT, part INT, bytes BLOB, PRIMARY KEY ((version, part)))
+  WITH default_time_to_live = 2592000;
+
+-- Home: rows that only some profiles are shown; and, by a digest of each profile, whether it saw its page and played something.
+CREATE TABLE IF NOT EXISTS experiments (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, PRIMARY KEY ((scope), name));
+CREATE TABLE IF NOT EXISTS experiment_profiles (seed BIGINT, digest BIGINT, shown_at TIMESTAMP, played_at TIMESTAMP,
+  PRIMARY KEY ((seed), digest)) WITH default_time_to_live = 7776000;
 
 -- Playback: who was let play what, and who was not, and why (refusal names the problem), for 90 days.
 CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id TEXT, refusal TEXT,

@@ -24,6 +24,11 @@ CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password
 CREATE TABLE IF NOT EXISTS requests (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB)
   WITH default_time_to_live = 86400;
 
+-- The recommender that stands, in so many of marquee.recommender_parts, and the lease of the node that trains the next one, not
+-- before rests_until. report is JSON: what it has learnt from, and how good it is.
+CREATE TABLE IF NOT EXISTS recommenders (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP, version BIGINT, parts INT,
+  rests_until TIMESTAMP, report TEXT);
+
 -- Where, when and on which plans a title may be shown: a row is a window, or a blackout. Without territories (ISO 3166), plans or
 -- times it is for all of them; a title without rows may be shown everywhere, one that is taken down nowhere.
 CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id UUID, is_blackout BOOLEAN,

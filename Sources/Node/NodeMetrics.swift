@@ -236,7 +236,9 @@ struct NodeMetrics {
     }
     var last = ""
     for gauge in running.flatMap(\.gauges) {
-      if gauge.name != last { lines.family(gauge.name, "gauge", gauge.help) }
+      if gauge.name != last {
+        lines.family(gauge.name, gauge.name.hasSuffix("_total") ? "counter" : "gauge", gauge.help)
+      }
       last = gauge.name
       lines.sample(gauge.name, labels: gauge.label.map { [$0.name: $0.value] } ?? [:], "\(gauge.value)")
     }

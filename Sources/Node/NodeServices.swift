@@ -8,13 +8,18 @@ import Crypto
 import Data
 import Delivery
 import Encoding
+import Events
 import HTTPServer
+import Home
 import Licensing
+import Lists
 import Media
 import Metadata
 import Playback
 import Query
 import Ring
+import Titles
+import Training
 import Web
 import World
 
@@ -96,11 +101,26 @@ struct ServiceParts {
   var country: (_ address: String) -> String?
   /// Nil: no letters are written.
   var mailer: (any Mailer)?
-  /// How many writes this node has brought to the tables of titles.
-  var writes: () -> UInt64 = { 0 }
+  /// What digests of plays are keyed by.
+  var secrets = SecretRing([])
+  /// Changes whenever rows have come or gone by no write of that moment: hints are handed over, a table is emptied.
+  var upheavals: () -> UInt64 = { 0 }
+  /// Has the catalogue told of what others write to its tables.
+  var watch: (CatalogService) -> Void = { _ in }
   /// Where the company's pages are; letters lead there.
   var site = ""
   var log: Logger
+
+  fileprivate mutating func follow(_ node: Node) {
+    upheavals = { [unowned node] in
+      UInt64(node.hints.counters.handedOver) &+ UInt64(node.metadata.snapshot.schema.epoch)
+    }
+    watch = { [unowned node] catalog in
+      node.engine.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
+        catalog?.touched(String(decoding: key, as: UTF8.self))
+      }
+    }
+  }
 }
 
 /// Loop-bound.
@@ -111,6 +131,10 @@ public final class NodeServices {
 
   /// All services, in the order of the OpenAPI document. A new one is a line here.
   static func services(_ parts: ServiceParts, encoding options: EncodingOptions) -> [any Service] {
+    let shelf = Shelf(clock: parts.world.clock, country: parts.country)
+    let catalog = CatalogService(
+      session: parts.availableSession, shelf: shelf, world: parts.world, upheavals: parts.upheavals)
+    parts.watch(catalog)
     let streams = Streams(store: parts.accounts, clock: parts.world.clock)
     let downloads = Downloads(store: parts.accounts, clock: parts.world.clock)
     let licensing = LicensingService(
@@ -123,33 +147,55 @@ public final class NodeServices {
       logger: parts.log
     ) { stream in
       try await licensing.checkGoingOn(stream.videoID)
+      if let series = shelf.series(of: stream.videoID) { try await licensing.checkGoingOn(series) }
       return parts.addresses.pass(for: stream.id, nowSeconds: parts.world.clock.wallSeconds)
     }
-    let services: [any Service] = [
+    let playback = PlaybackService(
+      session: parts.availableSession, world: parts.world, directory: parts.directory,
+      localHostID: parts.localHostID, addresses: parts.addresses,
+      checkLicence: {
+        try await licensing.check($0.videoID, plan: $0.plan, country: $0.country, address: $0.address)
+      },
+      beginStream: { question in
+        let stream = PlayingStream(
+          id: question.id, sessionID: question.account.sessionID, device: question.device, videoID: question.videoID)
+        try await streams.begin(stream, of: question.account.userID, limit: question.limit)
+      }, downloads: AccountDownloads(downloads: downloads), shelf: shelf, findTitle: catalog.title)
+    var services: [any Service] = [
       accounts,
       licensing,
-      PlaybackService(
-        session: parts.availableSession, world: parts.world, directory: parts.directory,
-        localHostID: parts.localHostID, addresses: parts.addresses,
-        checkLicence: {
-          try await licensing.check($0.videoID, plan: $0.plan, country: $0.country, address: $0.address)
-        },
-        beginStream: { question in
-          let stream = PlayingStream(
-            id: question.id, sessionID: question.account.sessionID, device: question.device, videoID: question.videoID)
-          try await streams.begin(stream, of: question.account.userID, limit: question.limit)
-        }, downloads: AccountDownloads(downloads: downloads)),
+      playback,
       EncodingService(
         session: parts.session.acting(for: .service("encoding")), world: parts.world, directory: parts.directory,
         localHostID: parts.localHostID,
         bearerTokens: parts.bearerTokens, options: options, logger: parts.log),
-      CatalogService(session: parts.availableSession, world: parts.world, writes: parts.writes),
+      catalog,
       DeliveryService(
         world: parts.world, media: options.paths.media, addresses: parts.addresses, uploads: options.paths.uploads,
         maxFileBytes: UInt64(clamping: options.maxUploadBytes), maxUploadsBytes: options.maxUploadsBytes),
     ]
+    services += offers(parts, shelf, catalog, playback)
     accounts.services = { services }
     return services
+  }
+
+  /// The home page, and the services that feed it.
+  private static func offers(
+    _ parts: ServiceParts, _ shelf: Shelf, _ catalog: CatalogService, _ playback: PlaybackService
+  ) -> [any Service] {
+    let (session, world, isMine) = (parts.availableSession, parts.world, parts.directory.isFirstLiveReplica)
+    let events = EventService(
+      session: session, shelf: shelf, secrets: parts.secrets, world: world,
+      cluster: Counting(isMine: isMine, handedOver: parts.upheavals), findTitle: catalog.title)
+    let training = TrainingService(session: session, shelf: shelf, world: world, holder: parts.localHostID) {
+      isMine(Array("training".utf8))
+    }
+    let home = HomeService(session: session, shelf: shelf, world: world) { training.current }
+    playback.countPlay = events.count
+    events.onPlay = home.note
+    return [
+      home, ListService(session: session, shelf: shelf, world: world, findTitle: catalog.title), events, training,
+    ]
   }
 
   private let node: Node
@@ -182,9 +228,8 @@ public final class NodeServices {
       localHostID: node.metadata.snapshot.localHostID.description,
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
       country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log)
-    parts.writes = { [unowned node] in
-      node.engine.meter.writes(to: CatalogService.writtenTables, of: ServiceDirectory.keyspace)
-    }
+    parts.secrets = secrets
+    parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)
     let audit = AuditService(session: parts.availableSession, world: world, logger: node.log)
     services = Self.services(parts, encoding: options) + [filters, audit]

@@ -86,29 +86,38 @@ let importTable: [RoomRule] =
     "Services",
     [
       RoomRule("HTTP", ["Base"]),
-      RoomRule("Web", ["Base", "World", "Crypto", "HTTP", "Query"]),
+      RoomRule("Web", ["Base", "World", "Codec", "Crypto", "HTTP", "Query"]),
       RoomRule(
         "TestWeb", ["Base", "World", "Crypto", "Data", "Ring", "HTTP", "Access", "Query", "Web", "TestWorld"],
         folder: "Tests/TestWeb", needsTests: false),
+      RoomRule("Titles", ["Base", "World", "HTTP", "Query", "Web"]),
       RoomRule("Media", ["Base", "World", "Crypto"]),
       RoomRule("Accounts", ["Base", "World", "Crypto", "Access", "Query", "Web"]),
-      RoomRule("Licensing", ["Base", "CCountries", "World", "Query", "Web"]),
-      RoomRule("Playback", ["Base", "World", "Query", "Media", "Web"]),
+      RoomRule("Licensing", ["Base", "CCountries", "World", "Query", "Titles", "Web"]),
+      RoomRule("Playback", ["Base", "World", "Query", "Media", "Titles", "Web"]),
       RoomRule("Encoding", ["Base", "World", "Query", "Media", "Web", "Crypto"]),
       RoomRule("Delivery", ["Base", "World", "Media", "Web", "Crypto", "HTTP"]),
       RoomRule("Search", [], system: ["Glibc"]),
       RoomRule("Recommend", ["Base", "Codec"], system: ["Glibc"]),
-      RoomRule("Catalog", ["Base", "World", "HTTP", "Query", "Search", "Web"]),
+      RoomRule("Catalog", ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"]),
+      RoomRule("Lists", ["Base", "World", "Query", "Titles", "Web"]),
+      RoomRule("Events", ["Base", "World", "Codec", "Crypto", "Query", "Titles", "Web"], system: ["Glibc"]),
+      RoomRule("Training", ["Base", "World", "Query", "Recommend", "Titles", "Web"]),
+      RoomRule("Home", ["Base", "World", "Codec", "Query", "Recommend", "Titles", "Web"]),
       RoomRule("HTTPServer", ["Base", "World", "HTTP", "Web"]),
     ])
   + [
     RoomRule("ServicesSchema", folder: "Cluster/schema", needsTests: false),
+    RoomRule(
+      "TestCompany", ["Base", "HTTP", "Query", "ServicesSchema", "Titles", "Web", "TestStore", "TestWeb", "TestWorld"],
+      folder: "Tests/TestCompany", needsTests: false),
     RoomRule(
       "Node",
       [
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers",
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
+        "Titles", "Lists", "Events", "Training", "Home",
       ]),
     RoomRule("Checkers", folder: "Cluster/Checkers"),
     RoomRule(

@@ -51,16 +51,13 @@ extension AccountService {
       return (digest, [AccountStore.leave(userID, address: digest)])
     }
     let person = try await person(userID)
-    for service in services() { try await service.forget(person) }
-    let ofProfiles = person.profileIDs.map {
-      // No service of its own has this table yet.
-      SimpleStatement("DELETE FROM marquee.my_list WHERE profile_id = ?", [.uuid($0)])
-    }
+    for id in person.profileIDs { try await clearAway(profile: id) }
+    for service in services() { try await service.forget(account: userID) }
     // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
     let ofAccount = ["profiles", "profile_locks", "users"].map {
       SimpleStatement("DELETE FROM marquee.\($0) WHERE user_id = ?", [.uuid(userID)])
     }
-    _ = try await session.execute(ofProfiles + ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))
+    _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))
     if let address = Hex.decode(address), !address.isEmpty {
       _ = try await strong.settle(
         "DELETE FROM marquee_strong.addresses WHERE digest = ? IF user_id = ?", [.blob(address), .uuid(userID)])
@@ -75,6 +72,14 @@ extension AccountService {
         + record.returnedUntil.keys.map { AccountStore.remove(returned: $0, of: userID) }
       return ((), [AccountStore.removePassword(of: userID)] + rows)
     }
+  }
+
+  /// Deletes what the services keep about a profile.
+  func clearAway(profile id: UUID) async throws {
+    for service in services() { try await service.forget(profile: id) }
+    _ = try await available.execute(
+      [SimpleStatement("DELETE FROM marquee.profile_epochs WHERE profile_id = ?", [.uuid(id)])],
+      timestampMicroseconds: Person.endMicroseconds(clock))
   }
 
   private func person(_ userID: UUID) async throws -> Person {

@@ -153,6 +153,9 @@ extension AccountService {
     guard !known.contains(where: { $0.id == id && $0.isLocked }) else { throw AccountFailure.locked }
     _ = try await strong.settle(
       "DELETE FROM marquee.profiles WHERE user_id = ? AND profile_id = ? IF EXISTS", [.uuid(userID), .uuid(id)])
+    // The record has it until all is done, for who asks again. Any other id may be a stranger's.
+    let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
+    if isOwn { try await clearAway(profile: id) }
     try await store.change(userID) { record in
       guard record.profiles.contains(id) else { return ((), []) }
       let kept = record.downloads.filter { $0.profileID == id }.map { AccountStore.remove($0, of: userID) }

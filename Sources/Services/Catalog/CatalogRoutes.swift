@@ -3,6 +3,7 @@
 import Base
 import HTTP
 import Search
+import Titles
 import Web
 import World
 
@@ -12,15 +13,17 @@ extension SearchQuery {
     RouteField("genre", .string, isRequired: false), RouteField("type", .oneOf(Title.types), isRequired: false),
     RouteField("language", .string, isRequired: false, "Titles that are there in it, such as de."),
     RouteField("from_year", .integer, isRequired: false), RouteField("to_year", .integer, isRequired: false),
-    RouteField("offset", .integer, isRequired: false, "How many to leave out: the next page's."),
+    RouteField("person", .string, isRequired: false, "Titles in which somebody plays, by the whole name."),
+    RouteField("available", .boolean, isRequired: false, "Titles that can be played, or that cannot yet."),
+    Cursors.field,
     RouteField("limit", .integer, isRequired: false, "At most 100; 20 where it is left out."),
     RouteField("facets", .boolean, isRequired: false, "Whether to count by genre, decade and type."),
   ]
 
-  fileprivate init(_ query: RequestValue) throws(Problem) {
+  init(_ query: RequestValue, filter shown: SearchFilter) throws(Problem) {
     self.init(
       try query.optional("q")?.text(maxBytes: 1024) ?? "",
-      offset: Int(try query.optional("offset")?.integer(in: 0...Int64(SearchLimits.maxResults)) ?? 0),
+      filter: shown,
       limit: Int(try query.optional("limit")?.integer(in: 1...100) ?? 20),
       countsFacets: try query.optional("facets")?.boolean() ?? false)
     filter.genre = try query.optional("genre")?.text()
@@ -35,21 +38,22 @@ extension SearchQuery {
 }
 
 extension CatalogService: Service {
-  private static let profileField = RouteField("profile_id", .string, format: "uuid", "Who looks.")
+  private static let notModified = (304, "It is what If-None-Match names.")
   private static let noStore = (503, "Too few nodes are up, or the catalogue is still being read.")
 
-  public var routes: [Route] { viewerRoutes + editorRoutes }
+  public var routes: [Route] { viewerRoutes + editorRoutes + bulkRoutes }
 
   public var gauges: [ServiceGauge] {
     [
-      ServiceGauge("search_titles", "Titles that this node's search knows.", index.search.count),
-      ServiceGauge("search_bytes", "What its index takes in memory.", index.search.byteCount),
+      ServiceGauge("search_titles", "Titles that this node's search knows.", index.search.index.count),
+      ServiceGauge("search_bytes", "What its index takes in memory.", index.search.index.byteCount),
     ]
   }
 
   private var viewerRoutes: [Route] {
     let shown = [
       RouteField("video_id", .string), RouteField("title", .string), RouteField("type", .oneOf(Title.types)),
+      RouteField("local_title", .string, isRequired: false, "In the profile's language, where that is another."),
       RouteField("release_year", .integer, isRequired: false), RouteField("poster", .string, "Its address."),
       RouteField("is_available", .boolean, "Whether it can be played yet."),
       RouteField(
@@ -59,13 +63,11 @@ extension CatalogService: Service {
     let count = RouteField.Kind.array(of: .object([RouteField("name", .string), RouteField("count", .integer)]))
     return [
       Route(
-        .get, "/api/v1/titles", access: .profile, importance: .browsing, operation: "searchTitles",
+        .get, "/api/v1/titles", access: .profile, lookup: .withAccount, importance: .browsing,
+        operation: "searchTitles",
         summary: "Finds titles, also by people, misspelt, or as they are typed; without q the most watched come first.",
-        query: [Self.profileField] + SearchQuery.fields,
-        answers: [
-          (200, "A page of them, the best first."), (400, "The query is malformed."),
-          (403, "The profile is locked."), (404, "The account has no such profile."), Self.noStore,
-        ],
+        query: [Profile.field] + SearchQuery.fields,
+        answers: [(200, "A page of them, the best first."), Self.notModified] + Profile.refusals,
         result: .json([
           RouteField("titles", .array(of: .object(shown))),
           RouteField(
@@ -76,35 +78,36 @@ extension CatalogService: Service {
             ]), isRequired: false),
           RouteField("did_you_mean", .string, isRequired: false),
           RouteField("is_partial", .boolean, isRequired: false, "There may be better ones: ask for less."),
+          Cursors.nextField,
         ])
-      ) { request in WebResponse(json: try self.search(SearchQuery(request.query), for: request.profile)) },
+      ) { request in WebResponse(tagged: try self.search(request), for: request) },
       Route(
-        .get, "/api/v1/suggestions", access: .profile, importance: .browsing, operation: "suggestions",
+        .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, importance: .browsing,
+        operation: "suggestions",
         summary: "How a text may go on, for a field that is being typed into.",
-        query: [Self.profileField, RouteField("q", .string)],
-        answers: [
-          (200, "Titles, each once."), (400, "The query is malformed."), (403, "The profile is locked."),
-          (404, "The account has no such profile."), Self.noStore,
-        ],
+        query: [Profile.field, RouteField("q", .string)],
+        answers: [(200, "Titles, each once.")] + Profile.refusals,
         result: .json([RouteField("suggestions", .array(of: .string))])
       ) { request in
-        let found = try self.suggestions(for: request.query["q"].text(), request.profile)
+        let found = try self.index.search.index.suggestions(
+          for: request.query["q"].text(), filter: self.filter(for: request))
         return WebResponse(json: .object(["suggestions": .array(found.map(JSON.string))]))
       },
       Route(
-        .get, "/api/v1/titles/{video_id}", access: .profile, importance: .browsing, operation: "title",
+        .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, importance: .browsing,
+        operation: "title",
         summary: "Everything about a title, its episodes too.",
-        query: [Self.profileField, RouteField("language", .string, isRequired: false, "Of its texts, such as de.")],
+        query: [
+          Profile.field, RouteField("language", .string, isRequired: false, "Such as de; left out: the profile's."),
+          RouteField("fields", .array(of: .oneOf(Title.shownFields.map(\.name))), isRequired: false, "These alone."),
+        ],
         answers: [
-          (200, "The title."), (400, "The query is malformed."), (403, "The profile is locked."),
+          (200, "The title."), Self.notModified, (400, "The query is malformed."),
+          (403, "The profile is locked, or the title not shown in this country, on this plan or now."),
           (404, "No such title, or not for this profile."), Self.noStore,
         ],
         result: .json(Title.shownFields)
-      ) { request in
-        let language = try request.query.optional("language")?.text()
-        return WebResponse(
-          json: try await self.page(request.parameters["video_id"] ?? "", for: request.profile, language: language))
-      },
+      ) { request in WebResponse(tagged: try await self.page(request), for: request) },
       Route(
         .get, "/api/v1/titles/{video_id}/poster", access: .open, importance: .browsing, operation: "poster",
         summary: "A poster for a title that has no other.", answers: [(200, "SVG."), (404, "No such title.")],
@@ -114,8 +117,8 @@ extension CatalogService: Service {
   }
 
   private func poster(_ id: String) async throws -> WebResponse {
-    guard let title = try await store.title(id), title.isLive(atMilliseconds: store.nowMilliseconds) else {
-      throw CatalogFailure.noTitle
+    guard let title = try await store.title(id), title.isLive(atMilliseconds: world.clock.wallMilliseconds) else {
+      throw Shelf.noTitle
     }
     let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
     var response = WebResponse(200, contentType: "image/svg+xml", bytes: [UInt8](poster.svg.utf8))
@@ -125,33 +128,86 @@ extension CatalogService: Service {
     return response
   }
 
+  private func page(_ request: WebRequest) async throws -> JSON {
+    let language = try request.query.optional("language")?.text() ?? request.profile.language
+    let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(Title.shownFields.map(\.name)) }
+    let page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
+    return .object((page.members ?? []).filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
+  }
+
   private var editorRoutes: [Route] {
     [
       Route(
         .get, "/api/v1/catalog/{video_id}", access: .content, operation: "catalogTitle",
         summary: "A title as its editors know it, live or not.",
-        answers: [(200, "The title."), (404, "No such title."), Self.noStore], result: .json(Title.fields)
+        query: [RouteField("version", .string, isRequired: false, "As it was then; left out: as it is.")],
+        answers: [
+          (200, "The title; its ETag is its version."), Self.notModified, (404, "No such title."), Self.noStore,
+        ],
+        result: .json(Title.fields)
       ) { request in
-        guard let title = try await self.store.title(request.parameters["video_id"] ?? "") else {
-          throw CatalogFailure.noTitle
-        }
-        return WebResponse(json: title.json)
+        let id = request.parameters["video_id"] ?? ""
+        let version = try request.query.optional("version")?.text()
+        let json =
+          if let version { try await self.store.title(id, version: version) } else {
+            try await self.store.title(id)?.json
+          }
+        guard let json else { throw version == nil ? Shelf.noTitle : .notFound("The title has no such version.") }
+        return WebResponse(tagged: json, for: request)
+      },
+      Route(
+        .get, "/api/v1/catalog/{video_id}/versions", access: .content, operation: "titleVersions",
+        summary: "What a title has been in the last 400 days.", answers: [(200, "The newest first."), Self.noStore],
+        result: .json([
+          RouteField(
+            "versions",
+            .array(
+              of: .object([
+                RouteField("version", .string), RouteField("at_ms", .integer, format: "int64"),
+                RouteField("editor", .string),
+              ])))
+        ])
+      ) { request in
+        let versions = try await self.store.versions(of: request.parameters["video_id"] ?? "")
+        return WebResponse(json: .object(["versions": .array(versions)]))
       },
       Route(
         .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: 1 << 20, operation: "putTitle",
         summary: "Adds a title, or puts another in its place; searches find it within two seconds.",
-        body: .json(Title.fields), answers: [(204, "It is there."), (400, "The title is malformed."), Self.noStore]
+        body: .json(Title.fields),
+        answers: [
+          (204, "It is there."), (400, "The title is malformed."), (412, "If-Match names another version."),
+          Self.noStore,
+        ]
       ) { request in
-        let id = try RequestValue(.string(request.parameters["video_id"] ?? "")).identifier(maxBytes: 128)
-        try await self.put(Title(request.json, id: id))
+        let id = try request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes)
+        try await self.put(Title(request.json, id: id), request)
         return WebResponse(204)
+      },
+    ]
+  }
+
+  private var bulkRoutes: [Route] {
+    [
+      Route(
+        .get, "/api/v1/catalog", access: .content, importance: .browsing, operation: "exportTitles",
+        summary: "All titles, live or not, as an import takes them.", query: [Cursors.field],
+        answers: [(200, "A page of them, in no order that means anything."), Self.noStore],
+        result: .json([RouteField("titles", .array(of: .object(Title.fields))), Cursors.nextField])
+      ) { request in
+        let cursors = Cursors(of: "catalog")
+        let (titles, next) = try await self.store.page(after: cursors.place(request.query))
+        return WebResponse(json: JSON.object(["titles": .array(titles.map(\.json))]).adding(cursors.next(next)))
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
         summary: "Takes titles, a JSON object a line (NDJSON), as PUT does. May be sent again.",
         body: .binary, answers: [(200, "How many were taken, and which lines were not."), Self.noStore],
         result: .json(ImportReport.fields)
-      ) { request in WebResponse(json: try await TitleImport(store: self.store).run(request.body).json) },
+      ) { request in
+        WebResponse(
+          json: try await TitleImport(store: self.store, editor: request.bearer?.subject ?? "").run(request.body).json)
+      },
       Route(
         .get, "/api/v1/catalog/changes", access: .content, importance: .browsing, operation: "titleChanges",
         summary: "Which titles have changed, in order, for a week back; next goes on from there.",
@@ -163,7 +219,9 @@ extension CatalogService: Service {
             .array(
               of: .object([
                 RouteField("at_ms", .integer, format: "int64"), RouteField("video_id", .string),
-                RouteField("what", .oneOf(["added", "edited", "imported", "withdrawn"])),
+                RouteField(
+                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)), "touched: by CQL, an encode or a licence."),
+                RouteField("members", .array(of: .string), "Those that an edit has changed."),
               ]))), RouteField("next", .string, format: "uuid"),
         ])
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
@@ -171,9 +229,9 @@ extension CatalogService: Service {
   }
 
   private func changes(after last: UUID?) async throws -> WebResponse {
-    let until = store.nowMilliseconds - Self.settledMilliseconds
+    let until = world.clock.wallMilliseconds - Self.settledMilliseconds
     if let last {
-      guard let at = TimeUUIDs.milliseconds(of: last), at <= store.nowMilliseconds else {
+      guard let at = TimeUUIDs.milliseconds(of: last), at <= world.clock.wallMilliseconds else {
         throw Problem.badRequest("after is none that was answered.")
       }
       if at < until - Self.keptMilliseconds {
@@ -181,14 +239,14 @@ extension CatalogService: Service {
           410, "changes-gone", "So old changes are not kept", "Read the whole catalogue, then go on from now.")
       }
     }
-    let changes = try await store.changes(after: last, until: until, limit: 1000)
+    let changes = try await store.changes.read(after: last, until: until, limit: 1000)
     return WebResponse(
       json: .object([
         "changes": .array(
-          changes.found.filter { $0.videoID != CatalogStore.all }.map {
+          changes.found.filter { $0.videoID != TitleChange.all }.map {
             .object([
               "at_ms": .integer(TimeUUIDs.milliseconds(of: $0.id) ?? 0), "video_id": .string($0.videoID),
-              "what": .string($0.what),
+              "what": .string($0.kind.rawValue), "members": .array($0.members.map(JSON.string)),
             ])
           }), "next": .string("\(changes.next)"),
       ]))
@@ -204,8 +262,8 @@ extension Title {
     [RouteField("video_id", .string)]
     + editableFields.filter { !["popularity", "state", "live_from_ms", "translations", "ratings"].contains($0.name) }
     .map { field in
-      guard field.name == "episodes" else { return field }
+      guard field.name == "episodes" else { return RouteField(field.name, field.kind, isRequired: false, field.note) }
       return RouteField(
         "episodes", .array(of: .object(Episode.fields + [RouteField("is_available", .boolean)])), isRequired: false)
-    } + [RouteField("is_available", .boolean, "Whether it can be played yet.")]
+    } + [RouteField("is_available", .boolean, isRequired: false, "Whether it can be played yet.")]
 }

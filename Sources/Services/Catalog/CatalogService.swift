@@ -1,118 +1,138 @@
 // What viewers find, and what editors change. Viewers see titles that are live, and of them those that their profile
 // may.
 
+import Access
 import Base
+import HTTP
 import Query
 import Search
+import Titles
 import Web
 import World
 
-/// Why something is not done with a title.
-enum CatalogFailure: Error {
-  case noTitle
-  /// Search has not read the store yet.
-  case notReady
-}
-
-extension CatalogFailure: ProblemConvertible {
-  var problem: Problem {
-    switch self {
-    case .noTitle: Problem(404, "no-title", "No such title", "There is none by this video_id, or not for this profile.")
-    case .notReady:
-      Problem(503, "catalog", "The catalogue is being read", "Another node may have it.", retryAfterSeconds: 2)
-    }
-  }
-}
-
 /// Loop-bound.
 public final class CatalogService {
-  /// Where the store has what lists show of a title, in the services' keyspace.
-  public static let writtenTables: Set = ["videos", "publications", "encodes"]
+  /// What the shelf is made of. Whoever writes to these, besides `principal`, is to be told to `touched`.
+  public static let watchedTables: Set = [
+    "marquee.videos", "marquee.episodes", "marquee.publications", "marquee.encodes", "marquee_strong.licences",
+  ]
+  public static let principal = Principal.service("catalog")
 
   let store: CatalogStore
   let index: CatalogIndex
+  let shelf: Shelf
   let world: World
+  private var chore: Chore?
 
-  /// - Parameter writes: how many this node has brought to `writtenTables`.
-  public init(session: AvailableSession, world: World, writes: @escaping () -> UInt64 = { 0 }) {
-    store = CatalogStore(session: session, world: world)
-    index = CatalogIndex(store: store, world: world, writes: writes)
+  /// - Parameter upheavals: a number that changes whenever rows may have come or gone without a write that this node
+  ///   was told of: it has handed over hints, or the schema has changed.
+  public init(session: AvailableSession, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64 = { 0 }) {
+    let session = session.acting(for: Self.principal)
+    store = CatalogStore(session: session, changes: ChangeList(session: session, world: world), shelf: shelf)
+    index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals)
+    self.shelf = shelf
     self.world = world
   }
 
-  public func start() { index.start() }
-  public func stop() { index.stop() }
+  public func start() { chore = Chore(every: CatalogIndex.followInterval, world) { try await self.index.update() } }
+  public func stop() { chore?.stop() }
+
+  /// Has every node read a title again.
+  public func touched(_ videoID: String) { store.changes.owe(videoID) }
+
+  /// What an id belongs to, as the store has it now: an episode's series, else the title itself; nil where there is none.
+  public func title(holding id: String) async throws -> Title? {
+    try await index.knowEpisodes()
+    if let seriesID = shelf.series(of: id), let series = try await store.title(seriesID), series.episode(id) != nil {
+      return series
+    }
+    return try await store.title(id)
+  }
 
   // MARK: Viewers
 
-  /// Everything about a title.
-  func page(_ id: String, for profile: Profile, language: String?) async throws -> JSON {
-    guard var title = try await store.title(id), title.isLive(atMilliseconds: store.nowMilliseconds),
-      Maturity(rating: title.rating) <= Maturity(level: profile.maturityLevel)
-    else { throw CatalogFailure.noTitle }
-    let available = try await store.encoded([id] + title.episodes.map(\.id))
+  /// Everything about a title; for an episode about its series.
+  /// - Throws: 404 where it is not live or not for the profile, `LicenceRefusal` where it is not shown to the viewer.
+  func page(_ id: String, for viewer: Viewer, language: String?) async throws -> JSON {
+    let now = world.clock.wallMilliseconds
+    guard var title = try await title(holding: id), title.isLive(atMilliseconds: now), title.suits(viewer) else {
+      throw Shelf.noTitle
+    }
+    if let refusal = try await store.rights([title.id])[0].refusal(of: viewer, nowMilliseconds: now) { throw refusal }
+    // A series has too many episodes to ask the store about each.
+    let available =
+      title.episodes.isEmpty
+      ? try await store.encoded([id]) : Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
     let text = title.text(in: language)
-    (title.title, title.synopsis, title.artwork) = (text.title, text.synopsis, title.shownArtwork)
-    let episodes = title.episodes.map { $0.json.adding("is_available", .bool(available.contains($0.id))) }
+    (title.title, title.synopsis, title.artwork["poster"]) = (text.title, text.synopsis, title.poster)
+    title.rating = title.ratings[viewer.region] ?? title.rating
+    let episodes = title.episodes.map {
+      $0.json.adding([JSON.Member("is_available", .bool(available.contains($0.id)))])
+    }
     return .object(
-      [JSON.Member("video_id", .string(id)), JSON.Member("title", .string(title.title))] + title.shownMembers
-        + [JSON.Member("episodes", .array(episodes)), JSON.Member("is_available", .bool(available.contains(id)))])
+      [JSON.Member("video_id", .string(title.id)), JSON.Member("title", .string(title.title))] + title.shownMembers
+        + [JSON.Member("episodes", .array(episodes)), JSON.Member("is_available", .bool(!available.isEmpty))])
   }
 
-  /// A page of what a query finds.
-  func search(_ query: SearchQuery, for profile: Profile) throws -> JSON {
-    guard index.isWhole else { throw CatalogFailure.notReady }
-    var query = query
-    query.filter.maxMaturity = UInt8(Maturity(level: profile.maturityLevel).rawValue)
-    let found = index.search.search(query)
-    var members = [JSON.Member("titles", .array(found.hits.map(shown)))]
-    if let facets = found.facets { members.append(JSON.Member("facets", facets.json)) }
-    if let correction = found.correction { members.append(JSON.Member("did_you_mean", .string(correction))) }
-    if found.isPartial { members.append(JSON.Member("is_partial", true)) }
-    return .object(members)
+  /// A page of what a request's query finds.
+  func search(_ request: WebRequest) throws -> JSON {
+    var query = try SearchQuery(request.query, filter: filter(for: request))
+    let asked = request.head.target.parameters.filter { !["cursor", "limit", "facets"].contains($0.name) }
+    let cursors = Cursors(of: asked.map { $0.name + "=" + $0.value }.sorted().joined(separator: "&"))
+    query.offset = try cursors.offset(request.query)
+    let limit = query.limit
+    // One more tells whether there is another page.
+    query.limit += 1
+    let found = index.search.index.search(query)
+    let language = try request.profile.language
+    return JSON.present([
+      "titles": .array(found.hits.prefix(limit).compactMap { shown($0, in: language) }), "facets": found.facets?.json,
+      "did_you_mean": found.correction.map(JSON.string), "is_partial": found.isPartial ? true : nil,
+    ]).adding(cursors.next(found.hits.count > limit ? "\(query.offset + limit)" : nil))
   }
 
-  private func shown(_ hit: SearchHit) -> JSON {
-    let card = index.cards[hit.id]
-    var members = [
-      JSON.Member("video_id", .string(hit.id)), JSON.Member("title", .string(hit.title)),
-      JSON.Member("type", .string(card?.type ?? "movie")),
-    ]
-    if let year = card?.year { members.append(JSON.Member("release_year", .integer(year))) }
-    members += [
-      JSON.Member("poster", .string(card?.poster ?? Poster.path(of: hit.id))),
-      JSON.Member("is_available", .bool(card?.isAvailable ?? false)),
-      JSON.Member(
-        "highlights",
-        .array(
-          hit.highlights.map {
-            .object(["start": .integer(Int64($0.lowerBound)), "end": .integer(Int64($0.upperBound))])
-          })),
-    ]
-    return .object(members)
+  /// What the request's viewer is shown.
+  func filter(for request: WebRequest) throws -> SearchFilter {
+    guard shelf.isWhole else { throw Shelf.notReady }
+    var filter = SearchFilter()
+    let maturity = Maturity(level: try request.profile.maturityLevel)
+    if maturity < .adult { filter.maxMaturity = UInt8(maturity.rawValue) }
+    filter.availability = index.search.availability(
+      for: try shelf.viewer(of: request), isAvailable: try request.query.optional("available")?.boolean())
+    filter.ids = (try request.query.optional("person")?.text()).map {
+      shelf.titles(with: $0).map { shelf.slots[$0].id }
+    }
+    return filter
   }
 
-  func suggestions(for text: String, _ profile: Profile) throws -> [String] {
-    guard index.isWhole else { throw CatalogFailure.notReady }
-    return index.search.suggestions(for: text)
+  private func shown(_ hit: SearchHit, in language: String?) -> JSON? {
+    guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return nil }
+    let local = card.title.translations.isEmpty ? hit.title : card.title.text(in: language).title
+    let highlights = hit.highlights.map {
+      JSON.object(["start": .integer(Int64($0.lowerBound)), "end": .integer(Int64($0.upperBound))])
+    }
+    return .present([
+      "video_id": .string(hit.id), "title": .string(hit.title),
+      "local_title": local == hit.title ? nil : .string(local),
+      "type": .string(card.title.type), "release_year": card.title.year.map(JSON.integer),
+      "poster": .string(card.title.poster), "is_available": .bool(shelf.isAvailable(number)),
+      "highlights": .array(highlights),
+    ])
   }
 
   // MARK: Editors
 
-  func put(_ title: Title) async throws {
+  /// - Throws: 412 where the request's If-Match names another version than the one that is read before the write.
+  func put(_ title: Title, _ request: WebRequest) async throws {
     let old = try await store.title(title.id)
-    try await store.put([title], what: title.state == .withdrawn ? "withdrawn" : old == nil ? "added" : "edited")
-    if let old { try await store.removeEpisodes(of: old, not: title) }
+    guard Precondition(request.head, tag: old.map { "\"\(Title.version($0.json.text))\"" }) == .holds else {
+      throw Problem.preconditionFailed
+    }
+    try await store.checkEpisodes(of: title)
+    try await store.put(
+      [title], title.state == .withdrawn ? .withdrawn : old == nil ? .added : .edited,
+      members: old.map(title.changedMembers) ?? [], by: request.bearer?.subject ?? "")
   }
-}
-
-extension Title {
-  /// With a poster in any case.
-  var shownArtwork: [String: String] { artwork.merging(["poster": Poster.path(of: id)]) { known, _ in known } }
-}
-
-extension JSON {
-  fileprivate func adding(_ name: String, _ value: JSON) -> JSON { .object((members ?? []) + [Member(name, value)]) }
 }
 
 extension SearchFacets {

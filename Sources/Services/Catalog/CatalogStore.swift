@@ -1,103 +1,141 @@
-// Titles in the store, and the list of what has changed, which search indexes and other systems follow.
+// Titles in the store, and what they were before.
 
 import Base
 import Query
+import Titles
 import Web
-import World
-
-/// A title that has changed.
-struct TitleChange: Equatable, Sendable {
-  /// Says when, too (version 1).
-  var id: UUID
-  var videoID: String
-  /// Such as `edited` or `withdrawn`.
-  var what: String
-  /// As it was then, without its episodes; nil where whoever follows has to look.
-  var title: Title?
-}
 
 /// Loop-bound.
 struct CatalogStore {
-  private static let changes = "marquee.title_changes"
-  /// Changes stand in partitions of a minute.
-  private static let partitionMilliseconds: Int64 = 60_000
+  static let columns =
+    "video_id, title, type, release_year, maturity_rating, genres, cast, synopsis, duration_ms, artwork"
+  /// Titles that are read side by side.
+  private static let batchTitles = 64
+  private static let pageSeries = 4
+  private static let maxVersions = 1000
 
   let session: AvailableSession
-  let world: World
-
-  var nowMilliseconds: Int64 { world.clock.wallMicroseconds / 1000 }
+  let changes: ChangeList
+  let shelf: Shelf
 
   // MARK: Reading
 
   /// - Returns: nil where there is none.
-  func title(_ id: String) async throws -> Title? {
-    let key: [CQLValue] = [.text(id)]
-    let found = try await session.execute([
-      SimpleStatement("SELECT \(Self.columns) FROM marquee.videos WHERE video_id = ?", key),
-      SimpleStatement("SELECT details FROM marquee.publications WHERE video_id = ?", key),
-      SimpleStatement(
-        "SELECT season_number, episode_number, episode_id, title, synopsis, duration_ms FROM marquee.episodes"
-          + " WHERE series_id = ?", key),
-    ])
-    guard let row = found[0].first else { return nil }
-    var title = try Title(row)
-    try title.take(publication: try found[1].first?.optional("details"))
-    title.episodes = try found[2].map { row throws(QueryFailure) in try Title.Episode(row) }
-    return title
+  func title(_ id: String) async throws -> Title? { try await titles([id]).first }
+
+  /// Those that are there, in order.
+  func titles(_ ids: [String]) async throws -> [Title] {
+    let found = try await read("SELECT \(Self.columns) FROM marquee.videos WHERE video_id = ?", each: ids)
+    return try await completing(found.compactMap(\.first).map(Title.init))
   }
 
-  static let columns =
-    "video_id, title, type, release_year, maturity_rating, genres, cast, synopsis, duration_ms, artwork"
+  /// A page of all titles, in the order of their tokens, and the id behind which the next one begins.
+  func page(after last: String?) async throws -> (titles: [Title], next: String?) {
+    let rows = try await session.execute(
+      "SELECT \(Self.columns) FROM marquee.videos" + (last == nil ? "" : " WHERE token(video_id) > token(?)"),
+      last.map { [.text($0)] } ?? [], pageSize: Self.batchTitles)
+    var titles = try rows.map(Title.init)
+    // A series may weigh a megabyte.
+    if let end = titles.indices.filter({ titles[$0].isSeries }).dropFirst(Self.pageSeries).first { titles[end...] = [] }
+    return (try await completing(titles), rows.pagingState == nil && titles.count == rows.count ? nil : titles.last?.id)
+  }
+
+  /// Adds what stands beside `videos`. That is written first and read last, so that no draft is seen without its state.
+  func completing(_ titles: [Title]) async throws -> [Title] {
+    var titles = titles
+    let publications = try await read(
+      "SELECT details FROM marquee.publications WHERE video_id = ?", each: titles.map(\.id))
+    for (index, rows) in publications.enumerated() {
+      titles[index].take(publication: try rows.first?.optional("details"))
+    }
+    for index in titles.indices where titles[index].isSeries {
+      let text = "SELECT * FROM marquee.episodes WHERE series_id = ? LIMIT \(Title.maxEpisodes)"
+      titles[index].episodes = try await session.execute(text, [.text(titles[index].id)]).map(Title.Episode.init)
+    }
+    return titles
+  }
 
   /// - Returns: those of the titles that are encoded, and so can be played.
   func encoded(_ ids: [String]) async throws -> Set<String> {
-    guard !ids.isEmpty else { return [] }
-    let found = try await session.execute(
-      ids.map { SimpleStatement("SELECT video_id FROM marquee.encodes WHERE video_id = ?", [.text($0)]) })
+    let found = try await read("SELECT video_id FROM marquee.encodes WHERE video_id = ?", each: ids)
     return Set(zip(ids, found).filter { !$0.1.isEmpty }.map(\.0))
+  }
+
+  /// For each of the titles, in order.
+  func rights(_ ids: [String]) async throws -> [TitleRights] {
+    try await read("SELECT * FROM marquee_strong.licences WHERE video_id = ?", each: ids).map { try TitleRights($0) }
+  }
+
+  private func read(_ text: String, each ids: [String]) async throws -> [Rows] {
+    var found: [Rows] = []
+    for start in stride(from: 0, to: ids.count, by: Self.batchTitles) {
+      let some = ids[start...].prefix(Self.batchTitles)
+      found += try await session.execute(some.map { SimpleStatement(text, [.text($0)]) })
+    }
+    return found
   }
 
   // MARK: Writing
 
+  /// - Throws: a problem where series would hold one another, or share an episode.
+  func checkEpisodes(of title: Title) async throws {
+    let ids = title.episodes.map(\.id)
+    for id in ids {
+      guard let other = shelf.series(of: id), other != title.id, try await self.title(other)?.episode(id) != nil
+      else { continue }
+      throw Problem.badRequest("\(id) is an episode of \(other): take it out there first.", pointer: "/episodes")
+    }
+    let found = try await read("SELECT type FROM marquee.videos WHERE video_id = ?", each: ids)
+    for (id, rows) in zip(ids, found) where try rows.first?.optional("type") == "series" {
+      throw Problem.badRequest("\(id) is a series, and so no episode: name its episodes.", pointer: "/episodes")
+    }
+  }
+
   /// Writes titles, and then that they have changed; all of it may be done again.
-  func put(_ titles: [Title], what: String) async throws(QueryFailure) {
-    let now = world.clock.wallMicroseconds
-    _ = try await session.execute(titles.flatMap(Self.statements), timestampMicroseconds: now)
-    _ = try await session.execute(titles.map { statement(for: $0.id, what, $0) })
+  /// - Parameter members: which have changed, where that is known.
+  func put(_ titles: [Title], _ kind: TitleChange.Kind, members: [String] = [], by editor: String) async throws {
+    let timestamp = session.nextTimestamp()
+    var isTold = false
+    defer { if !isTold { for title in titles { changes.owe(title.id) } } }
+    try await write(titles.flatMap(Self.details), at: timestamp)
+    try await write(titles.map(Self.core), at: timestamp)
+    let series = titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
+    try await write(
+      series.map { SimpleStatement("DELETE FROM marquee.episodes WHERE series_id = ?", [.text($0.id)]) },
+      at: timestamp - 1)
+    let records = titles.flatMap { title in
+      let text = title.json.text
+      let version = SimpleStatement(
+        "INSERT INTO marquee.title_versions (video_id, version, at, editor, title) VALUES (?, ?, ?, ?, ?)",
+        [.text(title.id), .text(Title.version(text)), .timestamp(timestamp / 1000), .text(editor), .text(text)])
+      return [version, changes.statement(title.id, kind, members: members, text: title.isSeries ? nil : text)]
+    }
+    try await write(records, at: timestamp)
+    isTold = !RequestContext.hasLackedQuorum
   }
 
-  /// Has whoever follows look at all titles.
-  func noteUnknown() async throws(QueryFailure) {
-    let note = statement(for: Self.all, "looked at", nil)
-    _ = try await session.execute(note.text, note.values)
+  private func write(_ statements: [SimpleStatement], at timestamp: Int64) async throws {
+    for start in stride(from: 0, to: statements.count, by: 2 * Self.batchTitles) {
+      let some = Array(statements[start...].prefix(2 * Self.batchTitles))
+      _ = try await session.execute(some, timestampMicroseconds: timestamp)
+    }
   }
 
-  /// In the place of a title's id: nobody knows which have changed.
-  static let all = "*"
-
-  /// Says that a title has changed to whoever follows.
-  private func statement(for videoID: String, _ what: String, _ title: Title?) -> SimpleStatement {
-    let id = world.timeUUIDs.next()
-    return SimpleStatement(
-      "INSERT INTO \(Self.changes) (minute, id, video_id, what, title) VALUES (?, ?, ?, ?, ?)",
+  private static func core(_ title: Title) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.videos (\(columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       [
-        .int(Self.minute(of: TimeUUIDs.milliseconds(of: id) ?? 0)), .uuid(id), .text(videoID), .text(what),
-        .text(title?.withoutEpisodes.json.text),
+        .text(title.id), .text(title.title), .text(title.type), .int(title.year), .text(title.rating),
+        .texts(set: title.genres), .texts(list: title.cast), .text(title.synopsis), .int(title.durationMilliseconds),
+        .texts(map: title.artwork),
       ])
   }
 
-  private static func statements(_ title: Title) -> [SimpleStatement] {
+  private static func details(_ title: Title) -> [SimpleStatement] {
     [
       SimpleStatement(
-        "INSERT INTO marquee.videos (\(columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-        [
-          .text(title.id), .text(title.title), .text(title.type), .int(title.year), .text(title.rating),
-          .texts(set: title.genres), .texts(list: title.cast), .text(title.synopsis), .int(title.durationMilliseconds),
-          .texts(map: title.artwork),
-        ]),
-      SimpleStatement(
         "INSERT INTO marquee.publications (video_id, details) VALUES (?, ?)",
-        [.text(title.id), .text(title.publicationText)]),
+        [.text(title.id), .text(title.publicationText)])
     ]
       + title.episodes.map { episode in
         SimpleStatement(
@@ -110,84 +148,38 @@ struct CatalogStore {
       }
   }
 
-  /// Removes the episodes that a series has no more.
-  func removeEpisodes(of old: Title, not new: Title) async throws(QueryFailure) {
-    let kept = Set(new.episodes.map { [$0.season, $0.number] })
-    let gone = old.episodes.filter { !kept.contains([$0.season, $0.number]) }
-    guard !gone.isEmpty else { return }
-    _ = try await session.execute(
-      gone.map {
-        SimpleStatement(
-          "DELETE FROM marquee.episodes WHERE series_id = ? AND season_number = ? AND episode_number = ?",
-          [.text(old.id), .int($0.season), .int($0.number)])
-      })
-  }
+  // MARK: Versions
 
-  // MARK: What has changed
-
-  private static func minute(of milliseconds: Int64) -> Int64 { milliseconds / partitionMilliseconds }
-
-  /// A stretch of the list, in order.
-  struct Changes {
-    var found: [TitleChange] = []
-    /// From here the next ones are asked for.
-    var next: UUID
-    /// Whether there may be more by now.
-    var hasMore: Bool
-  }
-
-  /// What came behind a change.
-  /// - Parameters:
-  ///   - last: nil: the minute before `until`.
-  ///   - until: milliseconds since 1970; later ones are left for the next time.
-  ///   - limit: about so many.
-  func changes(after last: UUID?, until: Int64, limit: Int) async throws(QueryFailure) -> Changes {
-    let end = TimeUUIDs.first(atMilliseconds: until)
-    let start = last ?? TimeUUIDs.first(atMilliseconds: until - Self.partitionMilliseconds)
-    var minute = Self.minute(of: TimeUUIDs.milliseconds(of: start) ?? until)
-    let lastMinute = Self.minute(of: until)
-    let farthest = min(lastMinute, minute + Self.maxMinutes)
-    var changes = Changes(next: end, hasMore: false)
-    while minute <= farthest {
-      let rows = try await session.execute(
-        "SELECT id, video_id, what, title FROM \(Self.changes) WHERE minute = ? AND id > ? AND id < ?",
-        [.int(minute), .uuid(start), .uuid(end)], pageSize: limit)
-      for row in rows { changes.found.append(try TitleChange(row)) }
-      // The rest of a full minute comes next time; a page ends by its rows or its bytes.
-      if rows.pagingState != nil, let last = changes.found.last {
-        return Changes(found: changes.found, next: last.id, hasMore: true)
-      }
-      minute += 1
-      if changes.found.count >= limit { break }
+  /// What a title has been, the newest first.
+  func versions(of id: String) async throws -> [JSON] {
+    let rows = try await session.execute(
+      "SELECT version, at, editor FROM marquee.title_versions WHERE video_id = ? LIMIT \(Self.maxVersions)", [.text(id)]
+    )
+    let versions = try rows.map { row in
+      JSON.object([
+        "version": .string(try row.required("version")), "at_ms": .integer(try row.required("at")),
+        "editor": .string(try row.required("editor")),
+      ])
     }
-    guard minute <= lastMinute else { return changes }
-    return Changes(
-      found: changes.found, next: TimeUUIDs.first(atMilliseconds: minute * Self.partitionMilliseconds), hasMore: true)
+    return versions.sorted { $0["at_ms"]?.integer ?? 0 > $1["at_ms"]?.integer ?? 0 }
   }
 
-  /// How many are looked through at once, where little has changed.
-  private static let maxMinutes: Int64 = 120
-}
-
-extension TitleChange {
-  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
-    id = try row.required("id")
-    videoID = try row.required("video_id")
-    what = try row.required("what")
-    let text: String? = try row.optional("title")
-    title = text.flatMap { try? JSON(parsing: $0) }.flatMap { try? Title(RequestValue($0)) }
+  /// As `Title.json` was.
+  func title(_ id: String, version: String) async throws -> JSON? {
+    let rows = try await session.execute(
+      "SELECT title FROM marquee.title_versions WHERE video_id = ? AND version = ?", [.text(id), .text(version)])
+    return try rows.first.map { try JSON(parsing: $0.required("title") as String) }
   }
 }
 
 extension Title {
   /// - Parameter row: `CatalogStore.columns`.
   init(_ row: ResultRow) throws(QueryFailure) {
-    id = try row.required("video_id")
-    title = try row.optional("title") ?? ""
-    type = try row.optional("type") ?? "movie"
+    self.init(id: try row.required("video_id"), title: try row.optional("title") ?? "")
+    type = try row.optional("type") == "series" ? "series" : "movie"
     year = try row.optional("release_year")
     rating = try row.optional("maturity_rating")
-    genres = try row.optional("genres") ?? []
+    genres = (try row.required("genres") as [String]).sorted()
     cast = try row.optional("cast") ?? []
     synopsis = try row.optional("synopsis")
     durationMilliseconds = try row.optional("duration_ms")
@@ -197,10 +189,9 @@ extension Title {
 
 extension Title.Episode {
   fileprivate init(_ row: ResultRow) throws(QueryFailure) {
-    season = try row.required("season_number")
-    number = try row.required("episode_number")
-    id = try row.optional("episode_id") ?? ""
-    title = try row.optional("title") ?? ""
+    self.init(
+      season: try row.required("season_number"), number: try row.required("episode_number"),
+      id: try row.optional("episode_id") ?? "", title: try row.optional("title") ?? "")
     synopsis = try row.optional("synopsis")
     durationMilliseconds = try row.optional("duration_ms")
   }

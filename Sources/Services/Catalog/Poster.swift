@@ -48,8 +48,6 @@ struct Poster {
   /// What the shapes are drawn by.
   var id: String
 
-  static func path(of id: String) -> String { "/api/v1/titles/\(id.percentEncoded)/poster" }
-
   var svg: String {
     let palette = genres.lazy.compactMap { Self.palettes[$0.lowercased()] }.first ?? Self.plain
     let (lines, size) = Self.layout(title)

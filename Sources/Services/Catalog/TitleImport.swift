@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Titles
 import Web
 import World
 
@@ -44,6 +45,7 @@ struct TitleImport {
   private static let batchBytes = 1 << 20
 
   let store: CatalogStore
+  let editor: String
 
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
   func run(_ body: RequestBody) async throws -> ImportReport {
@@ -52,16 +54,22 @@ struct TitleImport {
     var rest: [UInt8] = []
     var number = 0
     var waitingBytes = 0
-    func take(_ line: ArraySlice<UInt8>) {
+    func take(_ line: ArraySlice<UInt8>) async throws {
       number += 1
       guard !line.allSatisfy({ $0 <= 0x20 }) else { return }
-      do throws(Problem) { titles.append(try Self.title(line)) } catch { report.refuse(number, error) }
+      do {
+        let title = try Self.title(line)
+        // Its episodes are held against the lines before it, too.
+        if title.isSeries { try await write(&titles, &report) }
+        try await store.checkEpisodes(of: title)
+        titles.append(title)
+      } catch let problem as Problem { report.refuse(number, problem) }
     }
     while let piece = try await body.next() {
       rest += piece
       var start = rest.startIndex
       while let end = rest[start...].firstIndex(of: UInt8(ascii: "\n")) {
-        take(rest[start..<end])
+        try await take(rest[start..<end])
         waitingBytes += end - start
         start = end + 1
         guard titles.count >= Self.batchTitles || waitingBytes >= Self.batchBytes else { continue }
@@ -73,7 +81,7 @@ struct TitleImport {
         throw Problem.badRequest("Line \(number + 1) is longer than \(Self.maxLineBytes) bytes.")
       }
     }
-    take(rest[...])
+    try await take(rest[...])
     try await write(&titles, &report)
     return report
   }
@@ -83,14 +91,16 @@ struct TitleImport {
     // Where two lines are about one title the last counts.
     var last: [String: Title] = [:]
     for title in titles { last[title.id] = title }
-    try await store.put(last.values.sorted { $0.id < $1.id }, what: "imported")
+    try await store.put(last.values.sorted { $0.id < $1.id }, .imported, by: editor)
     report.importedCount += titles.count
     titles = []
   }
 
   private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> Title {
     let json: JSON
-    do { json = try JSON(parsing: Array(line)) } catch { throw .badRequest("It is not JSON: \(error).") }
+    // Editors on Windows begin a file with a byte order mark.
+    let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
+    do { json = try JSON(parsing: text) } catch { throw .badRequest("It is not JSON: \(error).") }
     return try Title(RequestValue(json).object(of: Title.fields.map(\.name)))
   }
 }

@@ -13,6 +13,7 @@ public struct ResponseHead: Sendable {
   public init(_ status: Int) {
     precondition((100...599).contains(status), "status \(status)")
     self.status = status
+    fields.reserveCapacity(8)
   }
 
   /// Appends a field.

@@ -1,31 +1,8 @@
 // Rights over HTTP, for operators: who has changed what stands in the node's log.
 
 import Base
+import Titles
 import Web
-
-extension LicenceRefusal: ProblemConvertible {
-  public var problem: Problem {
-    switch self {
-    case .takenDown: refused("taken-down", "The title was taken down")
-    case .blackedOut(let until): refused("blackout", "The title is not shown now", until.map { ("until_ms", $0) })
-    case .notHere(let country?):
-      refused("territory", "The title is not shown where you are", detail: "That is \(country).")
-    case .notHere(nil):
-      refused("territory", "The title is not shown everywhere", detail: "Nobody knows where you are: set your country.")
-    case .notYet(let from): refused("not-yet", "The title is not shown yet", ("from_ms", from))
-    case .ended: refused("ended", "The title is not shown any more")
-    case .notInPlan(let plans):
-      refused("plan", "The plan does not have the title", detail: "These do: \(plans.joined(separator: ", ")).")
-    }
-  }
-
-  private func refused(
-    _ kind: String, _ title: String, _ moment: (name: String, milliseconds: Int64)? = nil, detail: String = ""
-  ) -> Problem {
-    let members = moment.map { [JSON.Member($0.name, .integer($0.milliseconds))] } ?? []
-    return Problem(403, kind, title, detail, members: members)
-  }
-}
 
 extension RightsWindow {
   fileprivate static let requestFields = [

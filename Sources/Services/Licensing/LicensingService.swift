@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Titles
 import Web
 import World
 
@@ -33,8 +34,7 @@ public final class LicensingService {
   ///   - address: whence the viewer asks.
   /// - Throws: `LicenceRefusal` where the title may not be begun; `request` where no quorum answers.
   public func check(_ videoID: String, plan: Plan, country: String?, address: String) async throws {
-    let countries = Set([country, self.country(address)].compactMap(\.self)).sorted()
-    let viewer = Viewer(plan: plan, countries: countries)
+    let viewer = Viewer(plan: plan, countries: [country, self.country(address)])
     let now = world.clock.wallMicroseconds / 1000
     if let refusal = try await rights(of: videoID).refusal(of: viewer, nowMilliseconds: now) { throw refusal }
   }
@@ -45,16 +45,7 @@ public final class LicensingService {
   }
 
   func rights(of videoID: String) async throws(QueryFailure) -> TitleRights {
-    var rights = TitleRights()
-    let rows = try await session.read("SELECT * FROM \(Self.table) WHERE video_id = ?", [.text(videoID)])
-    for row in rows {
-      if let at: Int64 = try row.optional("taken_down_at") {
-        rights.takeDown = .init(atMilliseconds: at, why: try row.optional("taken_down_why") ?? "")
-      }
-      // Without rows of its own a partition shows its statics alone.
-      if let id: UUID = try row.optional("id") { rights.windows.append(try RightsWindow(id, row)) }
-    }
-    return rights
+    try TitleRights(await session.read("SELECT * FROM \(Self.table) WHERE video_id = ?", [.text(videoID)]))
   }
 
   // MARK: Changing
@@ -89,15 +80,5 @@ public final class LicensingService {
 
   func isPublished(_ videoID: String) async throws(QueryFailure) -> Bool {
     try await !available.execute("SELECT video_id FROM marquee.encodes WHERE video_id = ?", [.text(videoID)]).isEmpty
-  }
-}
-
-extension RightsWindow {
-  fileprivate init(_ id: UUID, _ row: ResultRow) throws(QueryFailure) {
-    let territories: [String]? = try row.optional("territories")
-    let plans: [String]? = try row.optional("plans")
-    self.init(
-      id: id, isBlackout: try row.optional("is_blackout") ?? false, territories: Set(territories ?? []),
-      plans: Set(plans ?? []), startsAt: try row.optional("starts_at"), endsAt: try row.optional("ends_at"))
   }
 }

@@ -22,24 +22,23 @@ struct Manifest: Equatable, Sendable {
   /// The bases of the published files on a live holder.
   var dashURL: String
   var hlsURL: String
-  /// 0 where the profile never began the title, or watched it to its end.
-  var resumeMilliseconds: Int64
+  var feature: Feature
   var video: [VideoTrack]
   var audio: [AudioTrack]
   var subtitles: [AudioTrack]
 
   var json: JSON {
-    .object([
+    JSON.object([
       "video_id": .string(videoID), "playback_session_id": .string(sessionID.description),
       "manifests": .object(["dash": .string(dashURL), "hls": .string(hlsURL)]),
       // A clear title has no licence to fetch.
       "drm": .null,
-      "bookmarks": .object(["resume_position_ms": .integer(resumeMilliseconds)]),
+      "bookmarks": .object(["resume_position_ms": .integer(feature.resumeMilliseconds)]),
       "available_tracks": .object([
         "video": .array(video.map(Self.json)), "audio": .array(audio.map(Self.json)),
         "subtitles": .array(subtitles.map(Self.json)),
       ]),
-    ])
+    ]).adding(feature.members)
   }
 
   private static func json(_ track: VideoTrack) -> JSON {

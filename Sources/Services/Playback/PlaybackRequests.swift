@@ -15,6 +15,8 @@ struct ManifestRequest: Equatable, Sendable {
   }
 
   var videoID: String
+  /// Nil in a series: where the profile is.
+  var episodeID: String?
   var device: Device
 
   init(videoID: String, device: Device) {
@@ -24,6 +26,7 @@ struct ManifestRequest: Equatable, Sendable {
 
   init(_ json: RequestValue) throws(Problem) {
     videoID = try json["video_id"].identifier()
+    episodeID = try json.optional("episode_id")?.identifier()
     let device = try json["device"].object(of: ["type", "esn", "drm_capabilities"])
     self.device = Device(
       type: try device["type"].text(), esn: try device.optional("esn")?.text(),

@@ -12,7 +12,9 @@ extension PlaybackFailure: ProblemConvertible {
     case .beyondEnd(let duration):
       .badRequest("The title ends at \(duration) ms.", pointer: "/position_ms")
     case .noEpisode:
-      Problem(404, "no-episode", "No such episode", "The series has no episode_id like this.", pointer: "/episode_id")
+      Problem(
+        404, "no-episode", "No such episode", "episode_id has to be one of the series' episodes.",
+        pointer: "/episode_id")
     case .noTitle: Problem(404, "no-title", "No such title", "Nothing is published under this video_id.")
     case .notForProfile:
       Problem(403, "maturity", "Not for this profile", "The profile's maturity level does not admit the title.")
@@ -36,7 +38,7 @@ extension PlaybackService: Service {
           (409, "As many devices play as the plan has streams; they are listed."),
           (503, "The schema is not loaded, too few nodes are up, or none that holds the title."),
         ],
-        result: .json(Manifest.fields)
+        result: .json(Manifest.fields + Feature.fields)
       ) { request in
         let manifest = try await self.manifest(
           ManifestRequest(request.json), request.ids.time, for: request.profile, of: request.account,
@@ -64,8 +66,9 @@ extension PlaybackService: Service {
           json: try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
       },
       Route(
-        .put, "/api/v1/playback/position", access: .profile, importance: .playback, operation: "playbackPosition",
-        summary: "Keeps where a profile is in a title; writes its viewing history too.",
+        .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
+        operation: "playbackPosition",
+        summary: "Keeps where a profile is in a title, and its viewing history. Players report each 10 s.",
         body: .json([
           RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
           RouteField("position_ms", .integer, format: "int64"),
@@ -89,7 +92,7 @@ extension PlaybackService: Service {
       ) { request in
         let report = try PositionReport(request.json)
         let profile = try request.profile
-        let resumeMilliseconds = try await self.store(report, for: profile)
+        let resumeMilliseconds = try await self.store(report, for: profile, from: request.host)
         return WebResponse(
           json: .object([
             "video_id": .string(report.videoID), "profile_id": .string(profile.id.description),
@@ -97,13 +100,14 @@ extension PlaybackService: Service {
           ]))
       },
       decisionsRoute,
-    ] + downloadRoutes
+    ] + downloadRoutes + historyRoutes
   }
 }
 
 extension ManifestRequest {
   static let fields = [
     RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
+    RouteField("episode_id", .string, isRequired: false, "Left out in a series: the one at which the profile is."),
     RouteField(
       "device",
       .object([

@@ -55,7 +55,7 @@ struct DownloadAnswer {
   }
 
   static let fields =
-    Manifest.fields + [
+    Manifest.fields + Feature.fields + [
       RouteField("download_id", .string, format: "uuid"),
       RouteField("expires_at_ms", .integer, format: "int64", "Until then it may be watched; renew it before."),
     ]
@@ -73,11 +73,11 @@ extension PlaybackService {
     let id = request.ids.time
     let (manifest, kept) = try await decide(
       wish, id, for: profile, reached: request.arrival, from: request.host, lasting: Self.fetchSeconds
-    ) { plan in
+    ) { plan, playedID in
       try await self.downloads.keep(
         DownloadQuestion(
           id: id, account: account, profileID: profile.id, device: wish.device.esn ?? wish.device.type,
-          videoID: wish.videoID, limit: plan.maxDownloads))
+          videoID: playedID, limit: plan.maxDownloads))
     }
     return DownloadAnswer(manifest: manifest, kept: kept)
   }

@@ -36,7 +36,7 @@ extension PlaybackService {
     ]
   }
 
-  private static func position(_ row: ResultRow, of profileID: UUID) throws(QueryFailure) -> JSON {
+  static func position(_ row: ResultRow, of profileID: UUID) throws(QueryFailure) -> JSON {
     var members = [
       JSON.Member("profile_id", .string("\(profileID)")),
       JSON.Member("video_id", .string(try row.required("video_id"))),
@@ -50,13 +50,15 @@ extension PlaybackService {
     return .object(members)
   }
 
-  public func forget(_ person: Person) async throws {
-    let tables = ["bookmarks", "viewing_history"]
-    let ofProfiles = person.profileIDs.flatMap { id in
-      tables.map { SimpleStatement("DELETE FROM marquee.\($0) WHERE profile_id = ?", [.uuid(id)]) }
+  public func forget(profile profileID: UUID) async throws {
+    let deletions = ["bookmarks", "viewing_history"].map {
+      SimpleStatement("DELETE FROM marquee.\($0) WHERE profile_id = ?", [.uuid(profileID)])
     }
-    let decisions = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(person.userID)])
-    _ = try await session.acting(for: .user(person.userID)).execute(
-      ofProfiles + [decisions], timestampMicroseconds: Person.endMicroseconds(world.clock))
+    _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
+  }
+
+  public func forget(account userID: UUID) async throws {
+    let deletion = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)])
+    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
   }
 }

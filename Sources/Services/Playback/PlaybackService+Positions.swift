@@ -1,6 +1,6 @@
-// Where a profile is in a title. A report is two writes side by side: the bookmark (one row a title) and the viewing
-// history (one row a playback session). Before them the bookmark that stands is read, and the title, if this node does
-// not know how long it is.
+// Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
+// that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home page
+// follow at the first report, a seek, the end, each two minutes, and when the player falls silent.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
@@ -8,6 +8,7 @@
 
 import Base
 import Query
+import Titles
 import Web
 import World
 
@@ -17,61 +18,95 @@ struct PlayedTitle: Hashable, Sendable {
   var episodeID: String?
 }
 
+/// What the store has said of a `PlayedTitle`.
+struct TitleLength {
+  /// With an episode that was named alone in its series.
+  var title: PlayedTitle
+  var milliseconds: Int64
+  var until: Instant
+}
+
 extension PlaybackService {
   /// Players round, and a manifest is a little longer than its pictures.
   static let maxBeyondEndMilliseconds: Int64 = 1000
   /// A session's id may be this much younger than now (clocks differ) or older (a pause of days).
   static let maxSessionAheadMilliseconds: Int64 = 5 * 60_000
   static let maxReportAgeMilliseconds: Int64 = 30 * 86_400_000
+  /// Who comes back to a title after so long plays it once more.
+  private static let newPlayMicroseconds: Int64 = 3_600_000_000
 
   /// Keeps where a profile is in a title.
   /// - Returns: where it will be resumed: at this position, or at that of a newer report.
-  func store(_ report: PositionReport, for profile: Profile) async throws -> Int64 {
-    let nowMilliseconds = world.clock.wallMicroseconds / 1000
+  func store(_ report: PositionReport, for profile: Profile, from address: String) async throws -> Int64 {
+    let nowMilliseconds = world.clock.wallMilliseconds
     let reportedAt = min(report.reportedAtMilliseconds ?? nowMilliseconds, nowMilliseconds)
     guard reportedAt >= nowMilliseconds - Self.maxReportAgeMilliseconds else { throw PlaybackFailure.oldReport }
-    let watchedAt = try Self.watchedAt(report, reportedAt: reportedAt)
-    try await checkPosition(report)
-    let session = session.acting(for: .user(profile.userID))
-    let bookmark = try await session.execute(
-      "SELECT position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
-        + " WHERE profile_id = ? AND video_id = ?", [.uuid(profile.id), .text(report.videoID)]
-    ).first
-    let writtenAt: Int64? = try bookmark?.optional("written_at")
-    var timestamp: Int64?
-    if report.reportedAtMilliseconds != nil, reportedAt < nowMilliseconds {
-      timestamp = reportedAt * 1000
-    } else if let writtenAt, writtenAt >= world.clock.wallMicroseconds {
-      timestamp = writtenAt + 1
+    let isLate = reportedAt < nowMilliseconds
+    var sitting = Sitting(
+      profileID: profile.id, report: report, timestamp: isLate ? reportedAt * 1000 : session.nextTimestamp(),
+      heardAt: world.clock.now, watchedAt: try Self.watchedAt(report, reportedAt: reportedAt),
+      settledPosition: report.positionMilliseconds)
+    let length = try await checkPosition(report)
+    (sitting.report.videoID, sitting.report.episodeID) = (length.title.videoID, length.title.episodeID)
+    if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
+      if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
+      sitting.watchedAt = last.watchedAt
+      if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
+        sitting.settledPosition = last.settledPosition
+        sittings.set(sitting.key, sitting)
+        _ = try await session.execute([sitting.bookmark], timestampMicroseconds: sitting.timestamp)
+        return report.resumeMilliseconds
+      }
     }
-    var writes = [
-      SimpleStatement(
-        "INSERT INTO marquee.viewing_history (profile_id, watched_at, video_id, episode_id, progress_ms, completed)"
-          + " VALUES (?, ?, ?, ?, ?, ?)",
-        [
-          .uuid(profile.id), .timestamp(watchedAt), .text(report.videoID), .text(report.episodeID),
-          .bigint(report.positionMilliseconds), .boolean(report.isCompleted),
-        ])
-    ]
-    let isNewest = timestamp.map { $0 > writtenAt ?? .min } ?? true
-    if isNewest {
-      writes.append(
-        SimpleStatement(
-          "INSERT INTO marquee.bookmarks (profile_id, video_id, episode_id, position_ms, completed, updated_at)"
-            + " VALUES (?, ?, ?, ?, ?, ?)",
-          [
-            .uuid(profile.id), .text(report.videoID), .text(report.episodeID),
-            .bigint(report.positionMilliseconds), .boolean(report.isCompleted), .timestamp(reportedAt),
-          ]))
+    return try await settle(sitting, isLate: isLate, for: profile, from: address)
+  }
+
+  /// Holds a report against the bookmark that stands, and writes all that follows from it.
+  private func settle(_ sitting: Sitting, isLate: Bool, for profile: Profile, from address: String) async throws
+    -> Int64
+  {
+    var sitting = sitting
+    let row = try await bookmark(of: sitting.report.videoID, profile)
+    let writtenAt: Int64 = try row?.optional("written_at") ?? 0
+    if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
+    if writtenAt < sitting.timestamp - Self.newPlayMicroseconds {
+      let region = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address).region
+      // A position is kept whatever becomes of the charts.
+      try? await countPlay(
+        Play(profile, videoID: sitting.report.videoID, region: region, atMilliseconds: sitting.watchedAt))
     }
-    _ = try await session.execute(writes, timestampMicroseconds: timestamp)
-    return isNewest ? report.resumeMilliseconds : try Self.resumePosition(bookmark)
+    let isNewest = sitting.timestamp > writtenAt
+    _ = try await session.execute(
+      isNewest ? [sitting.history, sitting.bookmark] : [sitting.history], timestampMicroseconds: sitting.timestamp)
+    try await epochs.advance(profile.id)
+    guard isNewest else { return try row.map(Bookmark.init)?.resumeMilliseconds ?? 0 }
+    let replaced = sittings.get(sitting.key)
+    sittings.set(sitting.key, sitting)
+    if let replaced, replaced.watchedAt != sitting.watchedAt { await end(replaced) }
+    return sitting.report.resumeMilliseconds
+  }
+
+  public func start() { chore = Chore(every: .seconds(1), world) { await self.endSilentSittings() } }
+  public func stop() { chore?.stop() }
+
+  func endSilentSittings() async {
+    while let sitting = sittings.oldestValue, world.clock.now - sitting.heardAt > Sitting.maxSilence {
+      sittings.removeOldest()
+      await end(sitting)
+    }
+  }
+
+  /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.
+  private func end(_ sitting: Sitting) async {
+    guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
+    _ = try? await session.execute([sitting.history], timestampMicroseconds: sitting.timestamp)
+    try? await epochs.advance(sitting.profileID)
   }
 
   /// When the session began, which is the history row's key: a player that reports every ten seconds writes one row
-  /// and not hundreds. Without a session each report is a row of its own.
+  /// and not hundreds. Without a session the minute stands for it.
   static func watchedAt(_ report: PositionReport, reportedAt: Int64) throws(PlaybackFailure) -> Int64 {
-    guard let id = report.sessionID else { return reportedAt }
+    guard let id = report.sessionID else { return reportedAt - reportedAt % 60_000 }
     guard let began = TimeUUIDs.milliseconds(of: id),
       (reportedAt - maxReportAgeMilliseconds...reportedAt + maxSessionAheadMilliseconds).contains(began)
     else {
@@ -84,33 +119,30 @@ extension PlaybackService {
 
   /// Refuses a position that no title has. What this node remembers of a title may admit a position, never refuse it:
   /// the title may have been published anew.
-  private func checkPosition(_ report: PositionReport) async throws {
-    let title = PlayedTitle(videoID: report.videoID, episodeID: report.episodeID)
+  private func checkPosition(_ report: PositionReport) async throws -> TitleLength {
+    let named = PlayedTitle(videoID: report.videoID, episodeID: report.episodeID)
     let position = report.positionMilliseconds - Self.maxBeyondEndMilliseconds
-    if let known = durations.get(title), position <= known { return }
-    guard let duration = try await duration(of: title) else { return }
-    durations.set(title, duration)
-    guard position <= duration else { throw PlaybackFailure.beyondEnd(durationMilliseconds: duration) }
+    if let known = lengths.get(named), position <= known.milliseconds, world.clock.now < known.until { return known }
+    let length = try await length(of: named)
+    lengths.set(named, length)
+    guard position <= length.milliseconds else {
+      throw PlaybackFailure.beyondEnd(durationMilliseconds: length.milliseconds)
+    }
+    return length
   }
 
-  /// Milliseconds; nil where it is nowhere said.
-  private func duration(of title: PlayedTitle) async throws -> Int64? {
-    var statements = [
-      SimpleStatement("SELECT duration_ms FROM marquee.encodes WHERE video_id = ?", [.text(title.videoID)]),
-      SimpleStatement("SELECT duration_ms FROM marquee.videos WHERE video_id = ?", [.text(title.videoID)]),
-    ]
-    if title.episodeID != nil {
-      statements.append(
-        SimpleStatement(
-          "SELECT episode_id, duration_ms FROM marquee.episodes WHERE series_id = ?", [.text(title.videoID)]))
-    }
-    let found = try await session.execute(statements)
-    guard !found[0].isEmpty || !found[1].isEmpty else { throw PlaybackFailure.noTitle }
-    if found.count > 2, !found[2].isEmpty {
-      let episode = try found[2].first { row throws(QueryFailure) in try row.optional("episode_id") == title.episodeID }
-      guard let episode else { throw PlaybackFailure.noEpisode }
-      return try episode.optional("duration_ms")
-    }
-    return try found[0].first?.optional("duration_ms") ?? found[1].first?.optional("duration_ms")
+  private func length(of named: PlayedTitle) async throws -> TitleLength {
+    let title = try await findTitle(named.videoID)
+    let episode = try title?.episode(named: named.videoID, named.episodeID)
+    if episode == nil, title?.episodes.isEmpty == false { throw PlaybackFailure.noEpisode }
+    let encode = try await session.execute(
+      "SELECT duration_ms FROM marquee.encodes WHERE video_id = ?", [.text(episode?.id ?? named.videoID)]
+    ).first
+    let isKnown = title?.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
+    guard isKnown ?? (encode != nil) else { throw PlaybackFailure.noTitle }
+    let told = episode == nil ? title?.durationMilliseconds : episode?.durationMilliseconds
+    return TitleLength(
+      title: PlayedTitle(videoID: title?.id ?? named.videoID, episodeID: episode?.id ?? named.episodeID),
+      milliseconds: try encode?.optional("duration_ms") ?? told ?? .max, until: world.clock.now + .seconds(600))
   }
 }

@@ -1,6 +1,5 @@
-// Starting to play, and remembering where one stopped. A manifest request is three reads side by side, each of one
-// partition: the title, its encode, the bookmark; the frame has read the profile before. Positions:
-// PlaybackService+Positions.swift.
+// Starting to play, and remembering where one stopped. A manifest request asks what title an id belongs to, then reads
+// its bookmark and its encode; the frame has read the profile before. Positions: PlaybackService+Positions.swift.
 //
 // All but the plan, the licence and the count of streams is in the available column of the product's table: it answers
 // as long as one replica does (see `AvailableSession`). It writes bookmarks, viewing_history and playback_decisions and
@@ -9,6 +8,7 @@
 import Base
 import Media
 import Query
+import Titles
 import Web
 import World
 
@@ -49,15 +49,26 @@ public final class PlaybackService {
   private let checkLicence: CheckLicence
   private let beginStream: BeginStream
   let downloads: any DownloadKeeper
-  /// How long titles are that positions were reported in lately; see `checkPosition`.
-  var durations = BoundedCache<PlayedTitle, Int64>(capacity: 4096)
+  let shelf: Shelf
+  let findTitle: FindTitle
+  let epochs: ProfileEpochs
+  /// Is told when a profile's reports begin.
+  public var countPlay: (Play) async throws -> Void = { _ in }
+  /// The titles that positions were reported in lately, by what the reports call them.
+  var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
+  /// Who reports here, the most silent last.
+  var sittings = BoundedCache<Sitting.Key, Sitting>(capacity: 131_072)
+  var chore: Chore?
 
   /// - Parameter localHostID: this node's host id in text.
   public init(
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, checkLicence: @escaping CheckLicence, beginStream: @escaping BeginStream,
-    downloads: any DownloadKeeper
+    downloads: any DownloadKeeper, shelf: Shelf, findTitle: @escaping FindTitle
   ) {
+    self.shelf = shelf
+    self.findTitle = findTitle
+    epochs = ProfileEpochs(session: session, entropy: world.entropy)
     self.addresses = addresses
     self.checkLicence = checkLicence
     self.beginStream = beginStream
@@ -79,10 +90,10 @@ public final class PlaybackService {
     _ request: ManifestRequest, _ sessionID: UUID, for profile: Profile, of account: Account, reached: Arrival,
     from address: String
   ) async throws -> Manifest {
-    try await decide(request, sessionID, for: profile, reached: reached, from: address) { plan in
+    try await decide(request, sessionID, for: profile, reached: reached, from: address) { plan, playedID in
       try await self.beginStream(
         StreamQuestion(
-          id: sessionID, account: account, device: request.device.esn ?? request.device.type, videoID: request.videoID,
+          id: sessionID, account: account, device: request.device.esn ?? request.device.type, videoID: playedID,
           limit: plan.maxStreams))
     }.0
   }
@@ -93,7 +104,7 @@ public final class PlaybackService {
   ///   - takePlace: asks for the last thing, a place among those that the plan has.
   func decide<Place>(
     _ request: ManifestRequest, _ sessionID: UUID, for profile: Profile, reached: Arrival, from address: String,
-    lasting seconds: Int64? = nil, takePlace: (Plan) async throws -> Place
+    lasting seconds: Int64? = nil, takePlace: (Plan, _ playedID: String) async throws -> Place
   ) async throws -> (Manifest, Place) {
     do {
       let answer = try await admit(
@@ -108,37 +119,30 @@ public final class PlaybackService {
 
   private func admit<Place>(
     _ request: ManifestRequest, _ sessionID: UUID, for profile: Profile, reached: Arrival,
-    from clientAddress: String, lasting seconds: Int64?, _ takePlace: (Plan) async throws -> Place
+    from clientAddress: String, lasting seconds: Int64?, _ takePlace: (Plan, _ playedID: String) async throws -> Place
   ) async throws -> (Manifest, Place) {
-    let rows = try await session.acting(for: .user(profile.userID)).execute([
-      SimpleStatement(
-        "SELECT maturity_rating FROM marquee.videos WHERE video_id = ?", [.text(request.videoID)]),
-      SimpleStatement(
-        "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, holders FROM marquee.encodes"
-          + " WHERE video_id = ?", [.text(request.videoID)]),
-      SimpleStatement(
-        "SELECT position_ms, completed FROM marquee.bookmarks WHERE profile_id = ? AND video_id = ?",
-        [.uuid(profile.id), .text(request.videoID)]),
-    ])
-    let (videos, encodes, bookmarks) = (rows[0], rows[1], rows[2])
+    let feature = try await feature(request, for: profile)
+    let encodes = try await session.acting(for: .user(profile.userID)).execute(
+      "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, holders FROM marquee.encodes"
+        + " WHERE video_id = ?", [.text(feature.playedID)])
     guard let encode = encodes.first, let dash: String = try encode.optional("dash_path"),
       let hls: String = try encode.optional("hls_path")
     else { throw PlaybackFailure.noTitle }
-    let rating = Maturity(rating: try videos.first?.optional("maturity_rating"))
-    guard rating <= Maturity(level: profile.maturityLevel) else { throw PlaybackFailure.notForProfile }
-
     let payer = try await session.strong.acting(for: .user(profile.userID)).read(
       "SELECT subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(profile.userID)]
     ).first
     let plan = Plan(stored: try payer?.optional("subscription"))
-    try await checkLicence(
-      LicenceQuestion(
-        videoID: request.videoID, plan: plan, country: try payer?.optional("country"), address: clientAddress))
+    let country: String? = try payer?.optional("country")
+    let viewer = shelf.viewer(profile, plan: plan, country: country, address: clientAddress)
+    guard feature.title.suits(viewer) else { throw PlaybackFailure.notForProfile }
+    for id in [feature.title.id, feature.episode?.id].compactMap(\.self) {
+      try await checkLicence(LicenceQuestion(videoID: id, plan: plan, country: country, address: clientAddress))
+    }
     let origin = try liveOrigin(try encode.required("holders"), reached)
     let video = Self.videoTracks(try encode.optional("variants"), plan)
     // The published manifests name all pictures: they are cut to the plan.
     let maxLines = plan == .premium ? nil : plan.maxLines
-    let place = try await takePlace(plan)
+    let place = try await takePlace(plan, feature.playedID)
     let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
       let grant = MediaAddresses.Grant(file: file, maxLines: maxLines, playback: sessionID)
@@ -146,7 +150,7 @@ public final class PlaybackService {
     }
     let manifest = Manifest(
       videoID: request.videoID, sessionID: sessionID, dashURL: url(dash), hlsURL: url(hls),
-      resumeMilliseconds: try Self.resumePosition(bookmarks.first), video: video,
+      feature: feature, video: video,
       audio: Self.tracks(try encode.optional("audio_tracks")),
       subtitles: Self.tracks(try encode.optional("subtitle_tracks")))
     return (manifest, place)
@@ -158,11 +162,6 @@ public final class PlaybackService {
     let live = holders.sorted().compactMap { directory.liveAddress(ofNode: $0) }
     guard !live.isEmpty else { throw .noLiveHolder }
     return reached.origin(ofNode: live[Int(world.entropy.below(UInt64(live.count)))])
-  }
-
-  static func resumePosition(_ bookmark: ResultRow?) throws(QueryFailure) -> Int64 {
-    guard let bookmark, try bookmark.optional("completed") != true else { return 0 }
-    return max(0, try bookmark.optional("position_ms") ?? 0)
   }
 
   /// The published variants that the plan includes, the best first.

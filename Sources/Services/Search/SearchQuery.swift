@@ -35,6 +35,9 @@ public struct SearchFilter {
   /// What may be shown in a territory now, say.
   public var availability: Availability?
 
+  /// These documents alone, such as a person's films.
+  public var ids: [String]?
+
   public init() {}
 }
 

@@ -156,12 +156,16 @@ struct SegmentFilter {
     segment = live.segment
     removed = live.removed
     self.filter = filter
-    available = filter.availability?.mask(of: live.segment)
+    let mask = filter.availability?.mask(of: live.segment)
+    let named = filter.ids?.compactMap { live.segment.ids.index(of: Array($0.utf8)) }.filter {
+      mask?.contains($0) ?? true
+    }
+    available = named?.reduce(into: BitSet(count: live.segment.count)) { $0.insert($1) } ?? mask
     genres = filter.genre.map(live.segment.genres.setsHolding)
     languages = filter.language.map(live.segment.languages.setsHolding)
     admitsAll =
       removed.population == 0 && filter.maxMaturity == .max && filter.genre == nil && filter.language == nil
-      && filter.kind == nil && filter.years == nil && filter.availability == nil
+      && filter.kind == nil && filter.years == nil && filter.availability == nil && filter.ids == nil
   }
 
   func admits(_ document: Int) -> Bool {

@@ -9,15 +9,6 @@ import Crypto
 import HTTP
 import Query
 
-/// A profile of the account that asks. Only the frame makes one, so that what takes a `Profile` cannot be given another
-/// account's.
-public struct Profile: Equatable, Sendable {
-  public let userID: UUID
-  public let id: UUID
-  /// As the store has it; nil where it was never set.
-  public let maturityLevel: String?
-}
-
 /// Whose request it is. Only the frame makes one.
 public struct Account: Equatable, Sendable {
   public let userID: UUID
@@ -37,13 +28,20 @@ public struct Bearer: Equatable, Sendable {
   var account: Account? { UUID(subject).map { Account(userID: $0, sessionID: sessionID, lockID: lockID) } }
 }
 
-/// Checks tokens under the cluster's secret, and profiles and sessions in the store.
-public struct Authorization {
+/// Checks tokens under the cluster's secret, and profiles and sessions in the store. Loop-bound.
+public final class Authorization {
   /// Whether a session of an account still stands, as a quorum says.
   public typealias IsSignedIn = (_ userID: UUID, _ sessionID: UUID) async throws -> Bool
 
+  /// A client shows one token for minutes: so many are kept, each of at most so many bytes.
+  private static let maxKnownTokens = 32_768
+  private static let maxKnownTokenBytes = 512
+
+  let profiles: ProfileReader
+  /// By the whole Authorization field, under `knownSecrets`.
+  private var knownTokens = BoundedCache<String, BearerClaims>(capacity: maxKnownTokens)
+  private var knownSecrets: [[UInt8]] = []
   private let bearerTokens: BearerTokens?
-  private let session: AvailableSession?
   private let isSignedIn: IsSignedIn
 
   /// - Parameters:
@@ -54,7 +52,7 @@ public struct Authorization {
     isSignedIn: @escaping IsSignedIn = { _, _ in false }
   ) {
     self.bearerTokens = bearerTokens
-    self.session = session
+    profiles = ProfileReader(session: session)
     self.isSignedIn = isSignedIn
   }
 
@@ -64,7 +62,7 @@ public struct Authorization {
   public func authorize(_ access: RouteAccess, _ head: RequestHead, nowSeconds: Int64) throws(Problem) -> Bearer? {
     if access == .open { return nil }
     // A node's token names what it is for, and permits nothing else.
-    let isForUsers = [.user, .profile, .account].contains(access)
+    let isForUsers = access == .user || access == .profile || access == .account
     let request = isForUsers ? nil : BearerTokens.audience(of: head.method.rawValue, head.target.path)
     let claims = try bearer(head, request: request, nowSeconds: nowSeconds)
     if claims.audience == request { return nil }
@@ -92,26 +90,6 @@ public struct Authorization {
     throw Self.unauthorized("This device was signed out.", error: "invalid_token")
   }
 
-  /// The profile if it is this account's, and has no PIN or is opened.
-  /// - Throws: 404 for other accounts' profiles as for those that are not there, so that ids cannot be tried out; 403
-  ///   for one that is locked; what the store throws.
-  func profile(_ id: UUID, of account: Account) async throws -> Profile {
-    let key: [CQLValue] = [.uuid(account.userID), .uuid(id)]
-    let found = try await session?.acting(for: .user(account.userID)).execute([
-      SimpleStatement("SELECT maturity_level FROM marquee.profiles WHERE user_id = ? AND profile_id = ?", key),
-      SimpleStatement("SELECT lock_id FROM marquee.profile_locks WHERE user_id = ? AND profile_id = ?", key),
-    ])
-    guard let found, let row = found[0].first else {
-      throw Problem(404, "no-profile", "This account has no such profile")
-    }
-    if let lock = found[1].first, try lock.required("lock_id") != account.lockID {
-      throw Problem(
-        403, "pin", "The profile is locked",
-        "POST /api/v1/profiles/\(id)/unlock with its PIN answers an access token that opens it.")
-    }
-    return Profile(userID: account.userID, id: id, maturityLevel: try row.optional("maturity_level"))
-  }
-
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.
   private func bearer(_ head: RequestHead, request: String?, nowSeconds: Int64) throws(Problem) -> BearerClaims {
     guard let bearerTokens else {
@@ -120,13 +98,22 @@ public struct Authorization {
     guard let field = head.value(of: "authorization") else {
       throw Self.unauthorized("A bearer token is needed.", error: nil)
     }
+    if knownSecrets != bearerTokens.secrets.all {
+      knownSecrets = bearerTokens.secrets.all
+      knownTokens.removeAll()
+    }
+    if let claims = knownTokens.get(field), nowSeconds < claims.expiresAt { return claims }
     let parts = field.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].lowercased() == "bearer" else {
       throw Self.unauthorized("A bearer token is needed.", error: "invalid_request")
     }
     do {
       let audiences = [BearerTokens.apiAudience] + (request.map { [$0] } ?? [])
-      return try bearerTokens.verify(String(parts[1]), audiences: audiences, nowSeconds: nowSeconds)
+      let claims = try bearerTokens.verify(String(parts[1]), audiences: audiences, nowSeconds: nowSeconds)
+      if claims.audience == BearerTokens.apiAudience, field.utf8.count <= Self.maxKnownTokenBytes {
+        knownTokens.set(field, claims)
+      }
+      return claims
     } catch {
       let detail = error == .expired ? "The token has expired." : "The token is not valid."
       throw Self.unauthorized(detail, error: "invalid_token")

@@ -191,7 +191,7 @@ public final class Dispatcher {
 
   private func handle(_ admitted: AdmittedRequest, _ request: inout WebRequest) async throws -> WebResponse {
     try takeTurn(admitted, from: request.place)
-    if let members = admitted.route.body.members {
+    if let members = admitted.route.members {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
     }
     try request.readQuery(admitted.route.query)
@@ -200,7 +200,8 @@ public final class Dispatcher {
       switch admitted.route.access {
       case .profile:
         let values = request.json.isNull ? request.query : request.json
-        request.named = try await authorization.profile(try values["profile_id"].uuid(), of: account)
+        request.named = try await authorization.profiles.profile(
+          try values["profile_id"].uuid(), of: account, admitted.route.lookup, now: clock.now)
       case .account: try await authorization.confirm(account)
       default: break
       }

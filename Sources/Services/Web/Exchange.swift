@@ -1,6 +1,7 @@
 // A request and its answer as handlers see them: no bytes of the protocol, no connection.
 
 import Base
+import Codec
 import HTTP
 import World
 
@@ -94,6 +95,11 @@ public struct WebRequest {
     }
   }
 
+  /// What the path has in the place of `{name}`, to be read as strictly as a body's members.
+  public func parameter(_ name: String) -> RequestValue {
+    RequestValue(.object([JSON.Member(name, .string(parameters[name] ?? ""))]))[name]
+  }
+
   /// The body's length where the head says it.
   public var announcedBytes: UInt64? {
     if case .length(let bytes) = head.framing { bytes } else { nil }
@@ -112,9 +118,9 @@ public struct WebRequest {
   }
 
   mutating func readJSON(members: [String], maxBytes: Int) async throws(Problem) {
-    let type = head.value(of: "content-type")?.lowercased() ?? "application/json"
-    let essence = type.prefix { $0 != ";" && $0 != " " }
-    guard essence == "application/json" else {
+    let usual = "application/json"
+    let type = head.value(of: "content-type") ?? usual
+    guard type == usual || type.lowercased().prefix(while: { $0 != ";" && $0 != " " }) == usual else {
       throw Problem(415, "media-type", "Unsupported media type", "The body must be application/json.")
     }
     let bytes: [UInt8]
@@ -160,10 +166,26 @@ public struct WebResponse {
 
   public init(_ status: Int = 200, json: JSON) { self.init(status, json: json.utf8) }
 
-  init(_ status: Int, json: [UInt8]) {
+  public init(_ status: Int, json: [UInt8]) {
     self.init(status, contentType: "application/json", bytes: json)
     head.add("Cache-Control", "no-store")
   }
+
+  /// JSON with an ETag of its content; 304 where the request's If-None-Match names that.
+  public init(tagged json: JSON, for request: WebRequest) {
+    let bytes = json.utf8
+    let tag = "\"\(Self.digest(bytes))\""
+    if Precondition(request.head, tag: tag) == .notModified {
+      self.init(304)
+    } else {
+      self.init(200, contentType: "application/json", bytes: bytes)
+    }
+    head.add("ETag", tag)
+    head.add("Cache-Control", "private, no-cache")
+  }
+
+  /// What stands between the quotes of such a body's ETag.
+  public static func digest(_ body: [UInt8]) -> String { String(XXH3.hash(body), radix: 36) }
 
   public var lengthBytes: UInt64 { parts.reduce(0) { $0 + $1.byteCount } }
 }

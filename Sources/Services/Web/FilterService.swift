@@ -17,7 +17,7 @@ public final class FilterService {
 
   private let session: AvailableSession
   private let world: World
-  private var timer: RepeatingTimer?
+  private var chore: Chore?
   private var filters: [RequestFilter] = []
   private var copies = 0
   /// What clients may ask, by OpenAPI's names.
@@ -90,14 +90,11 @@ public final class FilterService {
 
 extension FilterService: Service {
   public func start() {
-    timer = world.timers.every(Self.interval) { [weak self] in
-      guard let self else { return }
-      // Without tables or replicas those that are known hold on.
-      world.spawner.spawn { [self] in try? await read() }
-    }
+    // Without tables or replicas those that are known hold on.
+    chore = Chore(every: Self.interval, world) { try await self.read() }
   }
 
-  public func stop() { timer?.stop() }
+  public func stop() { chore?.stop() }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("request_filters", "Filters that hold on clients' requests.", filters.count)]

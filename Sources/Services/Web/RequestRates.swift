@@ -3,8 +3,7 @@
 
 import Base
 
-struct RequestRates {
-  private static let burstSeconds = 5.0
+public struct RequestRates {
   /// Those who asked last; who is forgotten has a full bucket.
   private static let maxClients = 16_384
 
@@ -14,19 +13,23 @@ struct RequestRates {
   }
 
   let perSecond: Int
+  private let full: Double
   private var buckets = BoundedCache<String, Bucket>(capacity: maxClients)
 
-  init(perSecond: Int) { self.perSecond = perSecond }
+  /// - Parameter burstSeconds: how many seconds' worth a bucket holds.
+  public init(perSecond: Int, burstSeconds: Int = 5) {
+    self.perSecond = perSecond
+    full = Double(perSecond * burstSeconds)
+  }
 
-  /// Takes a request from a client's bucket; none where it is empty.
-  mutating func take(_ client: String, now: Instant) -> Bool {
-    let full = Double(perSecond) * Self.burstSeconds
+  /// Takes requests from a client's bucket; none where it has too few.
+  public mutating func take(_ client: String, count: Int = 1, now: Instant) -> Bool {
     var bucket = buckets.get(client) ?? Bucket(requests: full, filledAt: now)
     let seconds = Double((now - bucket.filledAt).wholeNanoseconds) / 1e9
     bucket = Bucket(requests: min(full, bucket.requests + seconds * Double(perSecond)), filledAt: now)
     defer { buckets.set(client, bucket) }
-    guard bucket.requests >= 1 else { return false }
-    bucket.requests -= 1
+    guard bucket.requests >= Double(count) else { return false }
+    bucket.requests -= Double(count)
     return true
   }
 }

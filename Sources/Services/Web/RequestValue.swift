@@ -36,7 +36,10 @@ public struct RequestValue {
 
   /// nil where the member is missing or null.
   public func optional(_ name: String) -> RequestValue? {
-    json[name] == nil || json[name] == .null ? nil : self[name]
+    switch json[name] {
+    case nil, .null?: nil
+    case let value?: RequestValue(value, at: pointer(to: name))
+    }
   }
 
   /// The value as an object without other members than these.
@@ -49,7 +52,8 @@ public struct RequestValue {
   }
 
   private func pointer(to name: String) -> String {
-    "\(pointer)/\(name.replacing("~", with: "~0").replacing("/", with: "~1"))"
+    let isPlain = !name.utf8.contains { $0 == UInt8(ascii: "~") || $0 == UInt8(ascii: "/") }
+    return isPlain ? pointer + "/" + name : "\(pointer)/\(name.replacing("~", with: "~0").replacing("/", with: "~1"))"
   }
 
   /// That this value is not what it should be.
@@ -82,7 +86,7 @@ public struct RequestValue {
   /// A title's or an episode's id: a text without spaces.
   public func identifier(maxBytes: Int = maxTextBytes) throws(Problem) -> String {
     let text = try text(maxBytes: maxBytes)
-    guard !text.contains(" ") else { throw refused("An identifier has no spaces.") }
+    guard !text.utf8.contains(UInt8(ascii: " ")) else { throw refused("An identifier has no spaces.") }
     return text
   }
 

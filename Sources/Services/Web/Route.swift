@@ -75,33 +75,37 @@ public enum RouteBody: Sendable {
   var members: [String]? { if case .json(let fields) = self { fields.map(\.name) } else { nil } }
 }
 
-/// One route.
-public struct Route {
+/// One route. A class, since each request carries it along.
+public final class Route {
   public typealias Handler = (WebRequest) async throws -> WebResponse
 
-  public var method: HTTPMethod
+  public let method: HTTPMethod
   /// Segments; `{name}` takes one, `{name...}`, which comes last, all that are left.
-  public var pattern: String
-  public var access: RouteAccess
-  public var listener: RouteListener
-  public var maxBodyBytes: UInt64
-  public var importance: Importance
+  public let pattern: String
+  public let access: RouteAccess
+  /// What is read of the profile, where the access is `profile`.
+  let lookup: ProfileLookup
+  public let listener: RouteListener
+  public let maxBodyBytes: UInt64
+  public let importance: Importance
   /// What OpenAPI calls it; unique.
-  public var operation: String
-  public var summary: String
-  public var body: RouteBody
+  public let operation: String
+  public let summary: String
+  public let body: RouteBody
   /// What may stand in the query: texts, numbers, flags and lists, whose items have commas between.
-  public var query: [RouteField]
+  public let query: [RouteField]
   /// Statuses it answers with, and what each means; 2xx first.
-  public var answers: [(status: Int, meaning: String)]
+  public let answers: [(status: Int, meaning: String)]
   /// What good answers have as their body, but for 204.
-  public var result: RouteBody
+  public let result: RouteBody
   /// What answers from 400 on have; nil: a problem document.
-  public var failure: RouteBody?
-  public var handler: Handler
+  public let failure: RouteBody?
+  public let handler: Handler
 
   let segments: [Segment]
   let literalCount: Int
+  /// Those of a JSON body; nil for others.
+  let members: [String]?
 
   enum Segment: Equatable {
     case literal(String)
@@ -111,7 +115,8 @@ public struct Route {
   }
 
   public init(
-    _ method: HTTPMethod, _ pattern: String, access: RouteAccess, listener: RouteListener = .api,
+    _ method: HTTPMethod, _ pattern: String, access: RouteAccess, lookup: ProfileLookup = .alone,
+    listener: RouteListener = .api,
     maxBodyBytes: UInt64 = UInt64(WebRequest.maxJSONBytes), importance: Importance = .account, operation: String,
     summary: String,
     body: RouteBody = .none, query: [RouteField] = [], answers: [(status: Int, meaning: String)],
@@ -121,6 +126,8 @@ public struct Route {
     self.method = method
     self.pattern = pattern
     self.access = access
+    self.lookup = lookup
+    members = body.members
     self.listener = listener
     self.maxBodyBytes = maxBodyBytes
     self.importance = importance
@@ -171,23 +178,27 @@ public struct Route {
     }.joined()
   }
 
-  /// The parameters if the path is this route's.
-  func match(_ path: [String]) -> [String: String]? {
+  /// Whether the path is this route's. Looked at from its end, where routes differ.
+  func matches(_ path: [String]) -> Bool {
+    if segments.count != path.count {
+      guard segments.count < path.count, case .rest? = segments.last else { return false }
+    }
+    return segments.indices.reversed().allSatisfy { index in
+      if case .literal(let text) = segments[index] { path[index] == text } else { !path[index].isEmpty }
+    }
+  }
+
+  /// - Parameter path: one that it matches.
+  func parameters(of path: [String]) -> [String: String] {
     var parameters: [String: String] = [:]
     for (index, segment) in segments.enumerated() {
       switch segment {
-      case .rest(let name):
-        guard index < path.count, !path[index].isEmpty else { return nil }
-        parameters[name] = path[index...].joined(separator: "/")
-        return parameters
-      case .one(let name, _):
-        guard index < path.count, !path[index].isEmpty else { return nil }
-        parameters[name] = path[index]
-      case .literal(let text):
-        guard index < path.count, path[index] == text else { return nil }
+      case .rest(let name): parameters[name] = path[index...].joined(separator: "/")
+      case .one(let name, _): parameters[name] = path[index]
+      case .literal: break
       }
     }
-    return segments.count == path.count ? parameters : nil
+    return parameters
   }
 }
 
@@ -224,10 +235,9 @@ public struct RouteTable {
     var found: Found?
     // Who names more of the path is meant: `/sessions/refresh` is no session.
     var literalCount = 0
-    for route in routes where route.literalCount >= literalCount {
-      guard let parameters = route.match(path) else { continue }
+    for route in routes where route.literalCount >= literalCount && route.matches(path) {
       if route.literalCount > literalCount { (literalCount, methods, found) = (route.literalCount, [], nil) }
-      if route.method == wanted { found = .route(route, parameters) }
+      if route.method == wanted { found = .route(route, route.parameters(of: path)) }
       methods.append(route.method)
       if route.method == .get { methods.append(.head) }
     }

@@ -28,8 +28,10 @@ public protocol Service: AnyObject {
   /// What it keeps about somebody, for himself to read: a member or more of its own.
   /// - Parameter milliseconds: of what there is much of only what is older, since 1970.
   func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member]
-  /// Deletes that; may be asked again.
-  func forget(_ person: Person) async throws
+  /// Deletes what it keeps about an account besides its profiles; may be asked again.
+  func forget(account userID: UUID) async throws
+  /// Deletes what it keeps about a profile; may be asked again.
+  func forget(profile profileID: UUID) async throws
   /// Begins what it does of itself; once, when the node serves.
   func start()
   /// Ends that. Requests under way end by themselves.
@@ -40,12 +42,13 @@ extension Service {
   public var gauges: [ServiceGauge] { [] }
   public var isOwing: Bool { false }
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] { [] }
-  public func forget(_ person: Person) async throws {}
+  public func forget(account userID: UUID) async throws {}
+  public func forget(profile profileID: UUID) async throws {}
   public func start() {}
   public func stop() {}
 }
 
-/// A number that goes up and down.
+/// A number that goes up and down; only up where its name ends in `_total`.
 public struct ServiceGauge {
   /// As Prometheus has it, without the product's name.
   public var name: String

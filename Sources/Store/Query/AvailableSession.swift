@@ -80,18 +80,46 @@ public final class AvailableSession {
     _ statements: [SimpleStatement], timestampMicroseconds: Int64? = nil
   ) async throws(QueryFailure) -> [Rows] {
     let options = SessionOptions(timestampMicroseconds: timestampMicroseconds ?? nextTimestamp())
-    let results: [Result<Rows, QueryFailure>] = await suspend { resume in
+    return try await outcomes(of: statements, options).map { result throws(QueryFailure) in try result.get() }
+  }
+
+  /// Reads side by side, for who goes on without what fails or is late.
+  /// - Returns: in the order of the statements; nil for each that has no answer within `patience`.
+  public func attempt(_ statements: [SimpleStatement], within patience: Duration) async -> [Rows?] {
+    var options = SessionOptions()
+    options.deadline = min(options.deadline ?? .never, clock.now + patience)
+    return await outcomes(of: statements, options).map { try? $0.get() }
+  }
+
+  /// Reads all that a statement finds, page by page, and leaves most of the loop's time to others.
+  /// - Parameter take: says whether to go on.
+  public func scan(
+    _ text: String, _ values: [CQLValue] = [], pageRows: Int, spawner: Spawner, take: (Rows) async throws -> Bool
+  ) async throws {
+    var state: [UInt8]?
+    repeat {
+      let began = clock.exactNow
+      let rows = try await execute(text, values, pageSize: pageRows, pagingState: state)
+      let took = clock.exactNow - began
+      state = try await take(rows) ? rows.pagingState : nil
+      if state != nil { try await spawner.sleep(min(took, .milliseconds(50))) }
+    } while state != nil
+  }
+
+  private func outcomes(
+    of statements: [SimpleStatement], _ options: SessionOptions
+  ) async -> [Result<Rows, QueryFailure>] {
+    guard !statements.isEmpty else { return [] }
+    return await suspend { resume in
       let gathered = Gathered(count: statements.count, completion: resume)
       for (index, statement) in statements.enumerated() {
         run(statement, options) { gathered.take($0, at: index) }
       }
     }
-    var rows: [Rows] = []
-    for result in results { rows.append(try result.get()) }
-    return rows
   }
 
-  private func nextTimestamp() -> Int64 {
+  /// Microseconds since 1970, later than all that this session has written at.
+  public func nextTimestamp() -> Int64 {
     timestamps.last = max(clock.wallMicroseconds, timestamps.last + 1)
     return timestamps.last
   }

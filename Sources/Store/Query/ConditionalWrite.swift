@@ -32,7 +32,7 @@ final class ConditionalWrite {
   }
 
   let table: Table
-  private let key: PartitionKey
+  fileprivate let key: PartitionKey
   var keyspace: String { table.keyspace }
   var token: Token { key.token }
   private let members: [Member]
@@ -257,7 +257,9 @@ extension QueryEngine {
           + " \"make sure it is accepted but I don't care how many replicas commit it for non-SERIAL reads\"")
     }
     let write = try ConditionalWrite(statements, isBatch: order.isBatch)
+    let watch = writeWatch?.concerns(write.table.id, by: options.principal) == true ? writeWatch : nil
     let answer = { [self] (result: Result<Bool, RequestFailure>) in
+      watch?.wrote(write.key)
       switch result {
       case .failure(let failure): refuse(.request(failure), completion)
       case .success(true): completion(.success(applied(write.table)))

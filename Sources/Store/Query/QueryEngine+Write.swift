@@ -278,6 +278,7 @@ extension QueryEngine {
     let request = LoggedBatchRequest(
       id: UUID(random: random(), random()), parts: parts, consistency: options.consistency, trace: options.trace)
     options.trace?.record("Determining replicas for atomic batch")
+    let completion = writeWatch?.telling(parts.flatMap(\.mutations), by: options.principal, completion) ?? completion
     data.write(request) { [self] failure in
       if let failure { return refuse(.request(failure), completion) }
       completion(.success(QueryResult(.void, warnings: warnings)))
@@ -341,7 +342,9 @@ extension QueryEngine {
       keyspace: keyspace, mutations: mutations, consistency: options.consistency,
       kind: mutations.count > 1 ? .unloggedBatch : .simple, trace: options.trace)
     options.trace?.record("Determining replicas for mutation")
-    data.write(request) { [self] failure in
+    var completion = completion
+    if let writeWatch { completion = writeWatch.telling(mutations, by: options.principal, completion) }
+    data.write(request) { [self, completion] failure in
       if let failure {
         if let timing { meter.ended(timing, RequestOutcome(.request(failure))) }
         return refuse(.request(failure), completion)

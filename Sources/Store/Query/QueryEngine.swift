@@ -84,6 +84,7 @@ public final class QueryEngine {
   public var hashPassword: HashPassword?
   /// In which reads wait for one another; nil: none waits.
   public var turns: ReadTurns?
+  var writeWatch: WriteWatch?
   let configuration: Configuration
   let data: any DataPath
   /// Nil where nothing decides.

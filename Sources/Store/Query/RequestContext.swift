@@ -59,5 +59,8 @@ public final class RequestContext {
     self.deadline = deadline
   }
 
+  /// Whether something of what the running task has read or written so far was left to a single replica.
+  public static var hasLackedQuorum: Bool { if case .one? = current?.servedLevel { true } else { false } }
+
   func served(at level: ServedLevel) { servedLevel = servedLevel?.least(level) ?? level }
 }

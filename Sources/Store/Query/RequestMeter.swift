@@ -180,12 +180,6 @@ public final class RequestMeter {
     }
   }
 
-  /// Writes to these tables, and batches, which may have been to them.
-  public func writes(to tables: Set<String>, of keyspace: String) -> UInt64 {
-    let figures = byTable.filter { $0.operation == .write && $0.keyspace == keyspace && tables.contains($0.table) }
-    return figures.reduce(distribution(.batch, .success).total) { $0 + $1.answered.total }
-  }
-
   /// All requests of this kind that ended so.
   public func distribution(_ operation: RequestSubject.Operation, _ outcome: RequestOutcome) -> Distribution {
     guard outcome == .success else { return figures.failed[Figures.failedSeries(operation, outcome)] }

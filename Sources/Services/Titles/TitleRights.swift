@@ -5,21 +5,25 @@
 // address may lie.
 
 import Base
+import Query
 import Web
 
 /// A stretch of time in which a title may be shown, or must not be.
-struct RightsWindow: Equatable, Sendable {
-  var id: UUID
+public struct RightsWindow: Equatable, Sendable {
+  public var id: UUID
   /// It forbids, whatever the others admit.
-  var isBlackout = false
+  public var isBlackout = false
   /// ISO 3166's two letters; none: everywhere.
-  var territories: Set<String> = []
+  public var territories: Set<String> = []
   /// None: all.
-  var plans: Set<String> = []
+  public var plans: Set<String> = []
   /// Milliseconds since 1970, as `endsAt`; nil: always.
-  var startsAt: Int64?
+  public var startsAt: Int64?
   /// The first moment behind it.
-  var endsAt: Int64?
+  public var endsAt: Int64?
+
+  /// For everybody, always.
+  public init(id: UUID) { self.id = id }
 
   /// Nil where nobody knows the country, and it matters.
   fileprivate func covers(country: String?) -> Bool? {
@@ -52,31 +56,31 @@ public enum LicenceRefusal: Error, Equatable, Sendable {
   case notInPlan([String])
 }
 
-/// Who wants to see it.
-struct Viewer: Equatable, Sendable {
-  var plan: Plan
-  /// All in which he may be; none where nobody knows.
-  var countries: [String]
-}
-
 /// All that is decided about one title.
-struct TitleRights: Equatable, Sendable {
-  struct TakeDown: Equatable, Sendable {
-    var atMilliseconds: Int64
-    var why: String
+public struct TitleRights: Equatable, Sendable {
+  public struct TakeDown: Equatable, Sendable {
+    public var atMilliseconds: Int64
+    public var why: String
   }
 
   /// So far apart nodes' clocks may be: near a window's edge it is shut.
   static let skewMilliseconds: Int64 = 10_000
 
-  var takeDown: TakeDown?
-  var windows: [RightsWindow] = []
+  public var takeDown: TakeDown?
+  public var windows: [RightsWindow] = []
 
   /// Why this viewer may not begin to watch; nil: he may.
-  func refusal(of viewer: Viewer, nowMilliseconds: Int64) -> LicenceRefusal? {
+  public func refusal(of viewer: Viewer, nowMilliseconds: Int64) -> LicenceRefusal? {
     if takeDown != nil { return .takenDown }
     let places: [String?] = viewer.countries.isEmpty ? [nil] : viewer.countries
     return places.lazy.compactMap { refusal(in: $0, viewer.plan, nowMilliseconds) }.first
+  }
+
+  /// The first moment after `now` at which `refusal` may answer otherwise; milliseconds since 1970.
+  func nextChange(after now: Int64) -> Int64 {
+    let edges = windows.flatMap { [$0.startsAt, $0.endsAt] }.compactMap(\.self)
+    return edges.flatMap { [$0 &- Self.skewMilliseconds, $0 &+ Self.skewMilliseconds] }.filter { $0 > now }.min()
+      ?? .max
   }
 
   private func refusal(in country: String?, _ plan: Plan, _ now: Int64) -> LicenceRefusal? {
@@ -101,5 +105,49 @@ struct TitleRights: Equatable, Sendable {
       return .notInPlan(Plan.names.filter { name in open.contains { $0.plans.contains(name) } })
     }
     return nil
+  }
+}
+
+extension TitleRights {
+  /// - Parameter rows: a title's in `marquee_strong.licences`, with all their columns.
+  public init(_ rows: some Sequence<ResultRow>) throws(QueryFailure) {
+    self.init()
+    for row in rows {
+      if let at: Int64 = try row.optional("taken_down_at") {
+        takeDown = TakeDown(atMilliseconds: at, why: try row.optional("taken_down_why") ?? "")
+      }
+      // Without rows of its own a partition shows its statics alone.
+      guard let id: UUID = try row.optional("id") else { continue }
+      var window = RightsWindow(id: id)
+      window.isBlackout = try row.optional("is_blackout") ?? false
+      window.territories = Set(try row.required("territories") as [String])
+      window.plans = Set(try row.required("plans") as [String])
+      (window.startsAt, window.endsAt) = (try row.optional("starts_at"), try row.optional("ends_at"))
+      windows.append(window)
+    }
+  }
+}
+
+extension LicenceRefusal: ProblemConvertible {
+  public var problem: Problem {
+    switch self {
+    case .takenDown: refused("taken-down", "The title was taken down")
+    case .blackedOut(let until): refused("blackout", "The title is not shown now", until.map { ("until_ms", $0) })
+    case .notHere(let country?):
+      refused("territory", "The title is not shown where you are", detail: "That is \(country).")
+    case .notHere(nil):
+      refused("territory", "The title is not shown everywhere", detail: "Nobody knows where you are: set your country.")
+    case .notYet(let from): refused("not-yet", "The title is not shown yet", ("from_ms", from))
+    case .ended: refused("ended", "The title is not shown any more")
+    case .notInPlan(let plans):
+      refused("plan", "The plan does not have the title", detail: "These do: \(plans.joined(separator: ", ")).")
+    }
+  }
+
+  private func refused(
+    _ kind: String, _ title: String, _ moment: (name: String, milliseconds: Int64)? = nil, detail: String = ""
+  ) -> Problem {
+    let members = moment.map { [JSON.Member($0.name, .integer($0.milliseconds))] } ?? []
+    return Problem(403, kind, title, detail, members: members)
   }
 }

@@ -1,98 +1,26 @@
-// A title as editors know it, and as it stands in the store: what the product promises in `videos` and `episodes`, the
+// A title as editors send it, and as it stands in the store: what the product promises in `videos` and `episodes`, the
 // rest as JSON in `publications`.
 
 import Base
+import Titles
 import Web
-
-/// What a title is to viewers. A schedule is no event that somebody must bring about: it is live from its time on.
-enum PublicationState: String, CaseIterable, Sendable {
-  case draft, live, withdrawn
-}
-
-struct Title: Hashable, Sendable {
-  struct Translation: Hashable, Sendable {
-    var title: String
-    var synopsis: String?
-  }
-
-  /// A stretch that a player offers to skip.
-  struct Marker: Hashable, Sendable {
-    static let kinds = ["intro", "recap", "credits"]
-
-    var kind: String
-    var fromMilliseconds: Int64
-    var toMilliseconds: Int64
-  }
-
-  struct Episode: Hashable, Sendable {
-    var season: Int64
-    var number: Int64
-    /// What is played.
-    var id: String
-    var title: String
-    var synopsis: String?
-    var durationMilliseconds: Int64?
-  }
-
-  static let types = ["movie", "series"]
-
-  var id: String
-  var title: String
-  var type = "movie"
-  var year: Int64?
-  /// Where no territory has another.
-  var rating: String?
-  var genres: [String] = []
-  var cast: [String] = []
-  var synopsis: String?
-  var durationMilliseconds: Int64?
-  /// Addresses by kind, such as `poster`.
-  var artwork: [String: String] = [:]
-  /// How much it is watched, beside the most watched title: 0 to 1000.
-  var popularity: Int64 = 0
-  var state = PublicationState.live
-  /// Since 1970; nil: at once.
-  var liveFromMilliseconds: Int64?
-  /// By language (BCP 47).
-  var translations: [String: Translation] = [:]
-  /// By territory (ISO 3166).
-  var ratings: [String: String] = [:]
-  var markers: [Marker] = []
-  /// A series' alone.
-  var episodes: [Episode] = []
-
-  func isLive(atMilliseconds now: Int64) -> Bool { state == .live && (liveFromMilliseconds ?? .min) <= now }
-
-  var withoutEpisodes: Title {
-    var title = self
-    title.episodes = []
-    return title
-  }
-
-  /// In a language that it has, else as it is.
-  func text(in language: String?) -> Translation {
-    let found = language.flatMap { translations[$0] ?? translations[String($0.prefix { $0 != "-" })] }
-    return Translation(title: found?.title ?? title, synopsis: found?.synopsis ?? synopsis)
-  }
-}
-
-// MARK: As editors send it
 
 extension Title {
   private static let maxNames = 100
-  private static let maxEpisodes = 2000
+  static let maxEpisodes = 2000
   private static let maxSynopsisBytes = 16_384
   /// The year 9999's end.
   private static let maxMilliseconds: Int64 = 253_402_300_799_999
 
   /// - Parameter id: nil: the value's `video_id`.
   init(_ json: RequestValue, id: String? = nil) throws(Problem) {
-    if let id { self.id = id } else { self.id = try json["video_id"].identifier(maxBytes: 128) }
+    self.init(id: id ?? "", title: "")
+    if id == nil { self.id = try json["video_id"].identifier(maxBytes: Self.maxIDBytes) }
     title = try json["title"].text(maxBytes: 512)
     type = try json.optional("type")?.oneOf(Self.types) ?? "movie"
     year = try json.optional("release_year")?.integer(in: 1800...2200)
     rating = try json.optional("maturity_rating")?.text(maxBytes: 32)
-    genres = try json.optional("genres")?.texts(max: Self.maxNames) ?? []
+    genres = Set(try json.optional("genres")?.texts(max: Self.maxNames) ?? []).sorted()
     cast = try json.optional("cast")?.texts(max: Self.maxNames) ?? []
     synopsis = try json.optional("synopsis")?.prose(maxBytes: Self.maxSynopsisBytes)
     durationMilliseconds = try json.optional("duration_ms")?.integer(in: 1...1_000_000_000)
@@ -108,11 +36,17 @@ extension Title {
         title: try text["title"].text(maxBytes: 512),
         synopsis: try text.optional("synopsis")?.prose(maxBytes: Self.maxSynopsisBytes))
     }
-    for marker in try json.optional("markers")?.items() ?? [] { markers.append(try Marker(marker)) }
+    for marker in try json.optional("markers")?.items(max: 3 * Self.maxEpisodes) ?? [] {
+      markers.append(try Marker(marker))
+    }
     for episode in try json.optional("episodes")?.items(max: Self.maxEpisodes) ?? [] {
       episodes.append(try Episode(episode))
     }
-    if type != "series", !episodes.isEmpty { throw json["episodes"].refused("Only a series has episodes.") }
+    episodes.sort { ($0.season, $0.number) < ($1.season, $1.number) }
+    if Set(episodes.map(\.id)).count < episodes.count {
+      throw json["episodes"].refused("Two have the same episode_id.")
+    }
+    if !isSeries, !episodes.isEmpty { throw json["episodes"].refused("Only a series has episodes.") }
     if Set(episodes.map { [$0.season, $0.number] }).count < episodes.count {
       throw json["episodes"].refused("Two have the same season_number and episode_number.")
     }
@@ -143,24 +77,6 @@ extension Title {
   ]
 }
 
-extension Title.Marker {
-  static let fields = [
-    RouteField("kind", .oneOf(kinds)), RouteField("from_ms", .integer), RouteField("to_ms", .integer),
-  ]
-
-  fileprivate init(_ json: RequestValue) throws(Problem) {
-    let json = try json.object(of: Self.fields.map(\.name))
-    kind = try json["kind"].oneOf(Self.kinds)
-    fromMilliseconds = try json["from_ms"].integer(in: 0...1_000_000_000)
-    toMilliseconds = try json["to_ms"].integer(in: 0...1_000_000_000)
-    if toMilliseconds <= fromMilliseconds { throw json["to_ms"].refused("It ends before it begins.") }
-  }
-
-  var json: JSON {
-    .object(["kind": .string(kind), "from_ms": .integer(fromMilliseconds), "to_ms": .integer(toMilliseconds)])
-  }
-}
-
 extension Title.Episode {
   static let fields = [
     RouteField("season_number", .integer), RouteField("episode_number", .integer),
@@ -170,10 +86,10 @@ extension Title.Episode {
 
   fileprivate init(_ json: RequestValue) throws(Problem) {
     let json = try json.object(of: Self.fields.map(\.name))
-    season = try json["season_number"].integer(in: 0...10_000)
-    number = try json["episode_number"].integer(in: 0...100_000)
-    id = try json["episode_id"].identifier(maxBytes: 128)
-    title = try json["title"].text(maxBytes: 512)
+    self.init(
+      season: try json["season_number"].integer(in: 0...10_000),
+      number: try json["episode_number"].integer(in: 0...100_000),
+      id: try json["episode_id"].identifier(maxBytes: Title.maxIDBytes), title: try json["title"].text(maxBytes: 512))
     synopsis = try json.optional("synopsis")?.prose(maxBytes: 16_384)
     durationMilliseconds = try json.optional("duration_ms")?.integer(in: 1...1_000_000_000)
   }
@@ -195,6 +111,12 @@ extension Title {
     .object(
       [JSON.Member("video_id", .string(id)), JSON.Member("title", .string(title))] + shownMembers
         + [JSON.Member("episodes", .array(episodes.map(\.json)))] + publication)
+  }
+
+  /// The names of the members in which it differs from what it was.
+  func changedMembers(since old: Title) -> [String] {
+    let (before, after) = (old.json, json)
+    return Self.editableFields.map(\.name).filter { before[$0] != after[$0] }
   }
 
   /// What viewers see, too, besides the episodes.
@@ -232,12 +154,19 @@ extension Title {
     JSON.object(publication + [JSON.Member("markers", .array(markers.map(\.json)))]).text
   }
 
-  /// Takes what `publicationText` says. A title without one was written by plain CQL: it is live.
-  mutating func take(publication text: String?) throws(Problem) {
+  /// Names a title's content, which is also its ETag: written again as it is, it is no new version.
+  /// - Parameter text: its `json`.
+  static func version(_ text: String) -> String { WebResponse.digest(Array(text.utf8)) }
+
+  /// Takes what `publicationText` says. A title without one was written by plain CQL: it is live. One that cannot be
+  /// read is a draft.
+  mutating func take(publication text: String?) {
     guard let text else { return }
-    guard case .object(let members)? = try? JSON(parsing: text) else { throw .inside("a publication is no JSON") }
+    state = .draft
     // It is read as it was sent: there is one reader.
-    let known = try Title(RequestValue(.object([JSON.Member("title", "x")] + members)), id: id)
+    guard let members = (try? JSON(parsing: text))?.members,
+      let known = try? Title(RequestValue(.object([JSON.Member("title", "x")] + members)), id: id)
+    else { return }
     (popularity, state, liveFromMilliseconds) = (known.popularity, known.state, known.liveFromMilliseconds)
     (translations, ratings, markers) = (known.translations, known.ratings, known.markers)
   }

@@ -1,0 +1,131 @@
+// How well titles play: events as they have come, and their sums by hour, title, region and device.
+
+import Base
+import Codec
+import Query
+import World
+
+/// Sums of events.
+struct QualitySums {
+  /// As `playback_quality` and the API call them.
+  enum Figure: String, CaseIterable {
+    case starts
+    case startup = "startup_ms"
+    case played = "played_ms"
+    case kilobits, rebuffers
+    case rebuffered = "rebuffer_ms"
+    case switches, errors, stops
+  }
+
+  private var sums: [Figure: Int64] = [:]
+
+  subscript(figure: Figure) -> Int64 {
+    get { sums[figure] ?? 0 }
+    set { sums[figure] = newValue }
+  }
+
+  fileprivate mutating func add(event row: ResultRow) throws(QueryFailure) {
+    let duration: Int64 = try row.optional("duration_ms") ?? 0
+    let kind = PlaybackEvent.Kind(rawValue: try row.required("kind"))
+    switch kind {
+    case .start: (self[.starts], self[.startup]) = (self[.starts] + 1, self[.startup] &+ duration)
+    case .rebuffer: (self[.rebuffers], self[.rebuffered]) = (self[.rebuffers] + 1, self[.rebuffered] &+ duration)
+    case .switch: self[.switches] += 1
+    case .error: self[.errors] += 1
+    case .heartbeat, .stop:
+      self[.played] &+= duration
+      self[.kilobits] &+= duration &* (try row.optional("bitrate") ?? 0) / 1000
+      if kind == .stop { self[.stops] += 1 }
+    case nil: break
+    }
+  }
+}
+
+/// Loop-bound.
+final class Quality {
+  /// What sums are kept by, besides the hour.
+  static let groups = ["video_id", "region", "device"]
+  private static let shards: UInt64 = 64
+  private static let pageRows = 200
+  private static let insertSums = {
+    let columns = ["hour"] + groups + QualitySums.Figure.allCases.map(\.rawValue)
+    let markers = columns.map { _ in "?" }.joined(separator: ", ")
+    return "INSERT INTO marquee.playback_quality (\(columns.joined(separator: ", "))) VALUES (\(markers))"
+  }()
+
+  private let recounts: Recounts
+  private let session: AvailableSession
+  private let world: World
+
+  init(session: AvailableSession, world: World, cluster: Counting) {
+    (self.session, self.world) = (session, world)
+    recounts = Recounts("events", session: session, world: world, cluster: cluster)
+  }
+
+  func keep(_ batch: EventBatch, region: String) async throws {
+    let shard = Int(XXH3.hash(Array((batch.videoID + region + batch.device).utf8)) % Self.shards)
+    let hours = Dictionary(grouping: batch.events) { Hour(atMilliseconds: $0.atMilliseconds) }
+    for (hour, events) in hours.sorted(by: { $0.key < $1.key }) {
+      let rows = events.map { event in
+        SimpleStatement(
+          "INSERT INTO marquee.playback_events (hour, shard, playback_session_id, sequence, video_id, region, device,"
+            + " kind, at, duration_ms, bitrate, error) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          [
+            hour.value, .int(shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID), .text(region),
+            .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
+            .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
+          ])
+      }
+      try await recounts.write(rows, to: Recounts.Part(hour: hour, name: "\(shard)"))
+    }
+  }
+
+  func recount() async throws { try await recounts.round(recount) }
+
+  private func recount(_ part: Recounts.Part) async throws -> Int {
+    let timestamp = session.nextTimestamp()
+    var (sums, work): ([[String]: QualitySums], Int) = ([:], 0)
+    try await session.scan(
+      "SELECT video_id, region, device, kind, duration_ms, bitrate FROM marquee.playback_events"
+        + " WHERE hour = ? AND shard = ?", [part.hour.value, .int(Int(part.name) ?? 0)], pageRows: Self.pageRows,
+      spawner: world.spawner
+    ) { rows in
+      for row in rows { try sums[Self.groups.map { try row.required($0) }, default: QualitySums()].add(event: row) }
+      work += rows.count
+      return true
+    }
+    guard !RequestContext.hasLackedQuorum else { return work }
+    let all = sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    for start in stride(from: 0, to: all.count, by: 32) {
+      let rows = all[start...].prefix(32).map { group, sums in
+        let figures: [CQLValue] = QualitySums.Figure.allCases.map { .int(sums[$0]) }
+        return SimpleStatement(Self.insertSums, [part.hour.value] + group.map { .text($0) } + figures)
+      }
+      _ = try await session.execute(rows, timestampMicroseconds: timestamp)
+    }
+    return work + 4 * all.count
+  }
+
+  /// The sums of the last hours, this one too.
+  /// - Parameters:
+  ///   - group: one of `groups`, or `hour`, which is named by its beginning in milliseconds since 1970.
+  ///   - videoID: nil: of all titles.
+  func sums(by group: String, hours: Int64, of videoID: String?) async throws -> [String: QualitySums] {
+    var sums: [String: QualitySums] = [:]
+    for hour in (0..<hours).map({ Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }) {
+      try await session.scan(
+        "SELECT * FROM marquee.playback_quality WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
+        [hour.value] + (videoID.map { [.text($0)] } ?? []), pageRows: Self.pageRows, spawner: world.spawner
+      ) { rows in
+        for row in rows {
+          let name = group == "hour" ? "\(hour.number * Hour.milliseconds)" : try row.required(group)
+          for figure in QualitySums.Figure.allCases {
+            sums[name, default: QualitySums()][figure] &+= try row.optional(figure.rawValue) ?? 0
+          }
+        }
+        return true
+      }
+    }
+    return sums
+  }
+}

@@ -1,0 +1,149 @@
+// Counting once, without a counter and without a quorum. What is counted stands in rows whose key is the thing itself, so
+// that it is one row however often and wherever it comes; and a sum is never added to, only made anew from its rows.
+//
+// Who writes such a row first marks its partition. The node whose turn that partition is counts it again and again while
+// marks come, once more when they have stopped, and only then removes them. If it dies, the next one finds the marks.
+
+import Base
+import Query
+import Web
+import World
+
+/// An hour by Greenwich.
+struct Hour: Hashable, Comparable, Sendable {
+  static let milliseconds: Int64 = 3_600_000
+  /// Nothing is counted for an hour that is longer ago.
+  static let maxLate: Int64 = 24
+
+  /// Since 1970.
+  var number: Int64
+
+  init(number: Int64) { self.number = number }
+  init(atMilliseconds time: Int64) { number = time / Self.milliseconds }
+
+  static func < (a: Hour, b: Hour) -> Bool { a.number < b.number }
+  static func - (hour: Hour, hours: Int64) -> Hour { Hour(number: hour.number - hours) }
+
+  /// Its beginning.
+  var value: CQLValue { .timestamp(number * Self.milliseconds) }
+}
+
+/// What counting needs to know of the cluster.
+public struct Counting {
+  var isMine: (_ key: [UInt8]) -> Bool
+  var handedOver: () -> UInt64
+
+  /// - Parameters:
+  ///   - isMine: whether what has this key is this node's turn; two that say so only do the work twice.
+  ///   - handedOver: changes whenever rows that this node has written have reached their replicas late.
+  public init(isMine: @escaping (_ key: [UInt8]) -> Bool, handedOver: @escaping () -> UInt64) {
+    self.isMine = isMine
+    self.handedOver = handedOver
+  }
+}
+
+/// The marks of one table. Loop-bound.
+final class Recounts {
+  /// A partition of it.
+  struct Part: Hashable {
+    var hour: Hour
+    var name: String
+  }
+  /// Counts a part.
+  /// - Returns: about how many rows that has read and written.
+  typealias Count = (Part) async throws -> Int
+
+  /// A mark is good for the writes that begin within so long.
+  private static let markSpan = Duration.seconds(15)
+  /// By then these have ended.
+  private static let quiet = Duration.seconds(40)
+  /// About ten times what a row takes.
+  private static let pauseMicrosecondsPerRow = 150
+
+  private let kind: String
+  private let session: AvailableSession
+  private let world: World
+  private let cluster: Counting
+  private let writer: Int64
+  /// When this node has last marked each part.
+  private var marked: [Part: Instant] = [:]
+  private var knownHandedOver: UInt64 = 0
+  /// The parts that are this node's to count: their marks' times by writer, and since when they are so.
+  private var open: [Part: (marks: [Int64: Int64], since: Instant)] = [:]
+  private var rounds: Int64 = 0
+
+  init(_ kind: String, session: AvailableSession, world: World, cluster: Counting) {
+    (self.kind, self.session, self.world, self.cluster) = (kind, session, world, cluster)
+    writer = Int64(bitPattern: world.entropy.next())
+  }
+
+  // MARK: Writing
+
+  /// Writes rows of a part, so that they will be counted.
+  func write(_ rows: [SimpleStatement], to part: Part) async throws {
+    if marked[part].map({ world.clock.now - $0 > Self.markSpan }) ?? true { try await mark([part]) }
+    _ = try await session.execute(rows)
+    // These reach whoever counts as hints, who knows when, and this mark behind them.
+    if RequestContext.hasLackedQuorum { try await mark([part]) }
+  }
+
+  private func mark(_ parts: [Part]) async throws {
+    let (now, timestamp) = (world.clock.now, session.nextTimestamp())
+    let text = "UPDATE marquee.recounts SET at = ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
+    _ = try await session.execute(
+      parts.map { SimpleStatement(text, [.int(timestamp)] + key($0, writer)) }, timestampMicroseconds: timestamp)
+    for part in parts { marked[part] = now }
+  }
+
+  private func key(_ part: Part, _ writer: Int64) -> [CQLValue] {
+    [.text(kind), part.hour.value, .text(part.name), .int(writer)]
+  }
+
+  // MARK: Counting
+
+  /// Looks at this hour, the last, those with open parts, and one of the older ones in turn.
+  func round(_ count: Count) async throws {
+    let now = Hour(atMilliseconds: world.clock.wallMilliseconds)
+    // As long as hints wait.
+    marked = marked.filter { $0.key.hour >= now - 3 }
+    if case let handedOver = cluster.handedOver(), handedOver != knownHandedOver {
+      try await mark(marked.keys.sorted { ($0.hour, $0.name) < ($1.hour, $1.name) })
+      knownHandedOver = handedOver
+    }
+    rounds += 1
+    let hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
+    for hour in hours.sorted() {
+      for part in try await openParts(of: hour) { try await recount(part, count) }
+    }
+  }
+
+  private func openParts(of hour: Hour) async throws -> [Part] {
+    let rows = try await session.execute(
+      "SELECT part, writer, at FROM marquee.recounts WHERE kind = ? AND hour = ? LIMIT 20000",
+      [.text(kind), hour.value])
+    var marks: [String: [Int64: Int64]] = [:]
+    for row in rows {
+      marks[try row.required("part"), default: [:]][try row.required("writer")] = try row.optional("at")
+    }
+    marks = marks.filter { cluster.isMine(Array($0.key.utf8)) }
+    open = open.filter { $0.key.hour != hour || $0.value.marks == marks[$0.key.name] }
+    return marks.sorted { $0.key < $1.key }.map { name, marks in
+      let part = Part(hour: hour, name: name)
+      if open[part] == nil { open[part] = (marks, world.clock.now) }
+      return part
+    }
+  }
+
+  private func recount(_ part: Part, _ count: Count) async throws {
+    guard let (marks, since) = open[part], !RequestContext.hasLackedQuorum else { return }
+    let isLast = world.clock.now - since >= Self.quiet
+    let rows = try await count(part)
+    if isLast, !RequestContext.hasLackedQuorum {
+      // At its own time: a newer mark stays.
+      let text =
+        "DELETE FROM marquee.recounts USING TIMESTAMP ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
+      _ = try await session.execute(marks.sorted(by: <).map { SimpleStatement(text, [.int($1)] + key(part, $0)) })
+    }
+    try await world.spawner.sleep(.microseconds(rows * Self.pauseMicrosecondsPerRow))
+  }
+}

@@ -1,0 +1,63 @@
+// The rows that are the same for all who are the same viewer. They are made anew when the shelf changes.
+
+import Base
+import Titles
+
+/// Loop-bound.
+final class CommonRows {
+  private(set) var rows: [Row] = []
+  /// The largest first.
+  var genres: [String] { rankings.genres }
+  private var genreRows: [String: Row] = [:]
+  /// Most played in the viewer's region, then in the world.
+  private let played: [Int]
+  private let viewer: Viewer
+  private let rankings: Rankings
+  private let shelf: Shelf
+
+  /// - Parameter now: milliseconds since 1970.
+  init(for viewer: Viewer, _ rankings: Rankings, _ shelf: Shelf, now: Int64) {
+    (self.viewer, self.rankings, self.shelf) = (viewer, rankings, shelf)
+    let admits = shelf.filter(for: viewer)
+    func shown(_ places: [Chart.Place]?) -> [Int] {
+      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter(admits)
+    }
+    let (here, world) = (shelf.charts[viewer.region], shelf.charts[Chart.world])
+    played = shown(here?.top) + shown(world?.top)
+    let leaving = rankings.ending.picks { number in
+      let then = shelf.slots[number].rights?.refusal(of: viewer, nowMilliseconds: now + Rankings.soonMilliseconds)
+      return then == .ended && admits(number)
+    }
+    let trending = (shown(here?.trending) + shown(world?.trending)).picks(where: admits)
+    rows = [
+      topTen(shown(here?.top), admits),
+      Row(.trendingNow, "Trending Now", why: "It is watched more than usual.", trending),
+      Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
+      Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
+      Row(
+        .popular, "Popular on Marquee", why: "It is popular.", [played, rankings.popular].joined().picks(where: admits)),
+    ]
+  }
+
+  private func topTen(_ here: [Int], _ admits: (Int) -> Bool) -> Row {
+    let (numbers, reason) =
+      !here.isEmpty
+      ? (here, "It is among the most watched in your country.")
+      : !played.isEmpty
+        ? (played, "Nothing was watched in your country lately, and it is among the most watched elsewhere.")
+        : (rankings.popular, "Nothing was watched lately, and it is among the best known.")
+    var row = Row(.top10, "Top 10 in Your Country", why: reason, numbers.picks(10, where: admits))
+    row.details = row.picks.indices.map { [JSON.Member("rank", .integer(Int64($0 + 1)))] }
+    return row
+  }
+
+  func row(of genre: String) -> Row {
+    if let row = genreRows[genre] { return row }
+    let first = played.filter { shelf.slots[$0].card?.title.genres.contains(genre) == true }
+    let picks = [first, rankings.byGenre[genre] ?? []].joined().picks(where: shelf.filter(for: viewer))
+    let name = String(genre.lowercased().map { $0.isLetter || $0.isNumber ? $0 : "_" })
+    let row = Row(.genre, of: name, genre, why: "It is popular in \(genre).", picks)
+    genreRows[genre] = row
+    return row
+  }
+}

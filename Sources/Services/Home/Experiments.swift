@@ -1,0 +1,171 @@
+// A kind of row is tried on part of the profiles, and withheld from the others. Which a profile is among follows from
+// its id, the same on every node. Compared is how many of those who were shown their page went on to play something.
+
+import Base
+import Codec
+import Query
+import Web
+import World
+
+struct Experiment {
+  var name: String
+  /// Drawn for it, so that no two divide the profiles alike.
+  var seed: Int64
+  var kind: Row.Kind
+  /// Of a hundred profiles so many have the row.
+  var percent: Int64
+
+  func digest(_ profileID: UUID) -> Int64 { Int64(XXH3.hash(profileID.bytes, seed: UInt64(bitPattern: seed)) >> 1) }
+  func shows(to digest: Int64) -> Bool { digest % 100 < percent }
+}
+
+/// Loop-bound.
+final class Experiments {
+  private static let maxRunning = 8
+  /// Those with the smallest digests are a sample of all.
+  private static let maxCompared = 200_000
+
+  private(set) var running: [Experiment] = []
+  private let session: AvailableSession
+  private let world: World
+
+  init(session: AvailableSession, world: World) { (self.session, self.world) = (session, world) }
+
+  func read() async throws {
+    let rows = try await session.execute("SELECT * FROM marquee.experiments WHERE scope = 'all' LIMIT 100")
+    running = try rows.compactMap { row in
+      guard let kind = Row.Kind(rawValue: try row.required("row_kind")) else { return nil }
+      return Experiment(
+        name: try row.required("name"), seed: try row.required("seed"), kind: kind, percent: try row.required("percent")
+      )
+    }
+  }
+
+  func withheld(from profileID: UUID) -> [Row.Kind] {
+    running.filter { !$0.shows(to: $0.digest(profileID)) }.map(\.kind)
+  }
+
+  /// The first time stands: the later a write, the smaller its timestamp.
+  func noteShown(to profileID: UUID) async throws {
+    let now = world.clock.wallMilliseconds
+    try await write(
+      "UPDATE marquee.experiment_profiles SET shown_at = ?", [.timestamp(now)], profileID, at: 1 << 48 - now)
+  }
+
+  func notePlay(by profileID: UUID) async throws {
+    try await write(
+      "UPDATE marquee.experiment_profiles SET played_at = ?", [.timestamp(world.clock.wallMilliseconds)], profileID)
+  }
+
+  func forget(_ profileID: UUID) async throws {
+    try await write("DELETE FROM marquee.experiment_profiles", [], profileID, at: Person.endMicroseconds(world.clock))
+  }
+
+  private func write(_ head: String, _ values: [CQLValue], _ profileID: UUID, at timestamp: Int64? = nil) async throws {
+    let statements = running.map {
+      SimpleStatement(head + " WHERE seed = ? AND digest = ?", values + [.int($0.seed), .int($0.digest(profileID))])
+    }
+    _ = try await session.execute(statements, timestampMicroseconds: timestamp)
+  }
+
+  // MARK: Operators
+
+  private func named(by request: WebRequest) async throws -> Experiment {
+    try await read()
+    guard let found = running.first(where: { $0.name == request.parameters["name"] }) else {
+      throw Problem.notFound("No experiment of this name runs.")
+    }
+    return found
+  }
+
+  private func begin(_ request: WebRequest) async throws {
+    let name = try request.parameter("name").identifier(maxBytes: 64)
+    let kind = try request.json["row"].oneOf(Row.Kind.allCases.map(\.rawValue))
+    let percent = try request.json["percent"].integer(in: 1...99)
+    try await read()
+    if let other = running.first(where: { $0.name == name || $0.kind.rawValue == kind }) {
+      if (other.name, other.kind.rawValue, other.percent) == (name, kind, percent) { return }
+      throw Problem(409, "experiment", "Another experiment has this name or this row", "Stop \(other.name) first.")
+    }
+    guard running.count < Self.maxRunning else {
+      throw Problem(409, "experiment", "Too many experiments run", "At most \(Self.maxRunning): stop one first.")
+    }
+    _ = try await session.execute(
+      "INSERT INTO marquee.experiments (scope, name, seed, row_kind, percent) VALUES ('all', ?, ?, ?, ?)",
+      [.text(name), .int(Int64(bitPattern: world.entropy.next())), .text(kind), .int(percent)])
+    try await read()
+  }
+
+  private func end(_ experiment: Experiment) async throws {
+    let profiles = SimpleStatement("DELETE FROM marquee.experiment_profiles WHERE seed = ?", [.int(experiment.seed)])
+    _ = try await session.execute([profiles], timestampMicroseconds: Person.endMicroseconds(world.clock))
+    _ = try await session.execute(
+      "DELETE FROM marquee.experiments WHERE scope = 'all' AND name = ?", [.text(experiment.name)])
+    try await read()
+  }
+
+  private func compare(_ experiment: Experiment) async throws -> JSON {
+    var (with, without) = (Arm(), Arm())
+    try await session.scan(
+      "SELECT digest, shown_at, played_at FROM marquee.experiment_profiles WHERE seed = ? LIMIT \(Self.maxCompared)",
+      [.int(experiment.seed)], pageRows: 500, spawner: world.spawner
+    ) { rows in
+      for row in rows {
+        guard let shownAt: Int64 = try row.optional("shown_at") else { continue }
+        let hasPlayed = try row.optional("played_at") ?? .min >= shownAt
+        if experiment.shows(to: try row.required("digest")) { with.add(hasPlayed) } else { without.add(hasPlayed) }
+      }
+      return true
+    }
+    return .object([
+      "name": .string(experiment.name), "row": .string(experiment.kind.rawValue),
+      "percent": .integer(experiment.percent),
+      "with": with.json, "without": without.json, "difference": .number(with.share - without.share),
+      "margin": .number(1.96 * (with.variance + without.variance).squareRoot()),
+    ])
+  }
+
+  var routes: [Route] {
+    [
+      Route(
+        .get, "/experiments", access: .operations, listener: .admin, operation: "experiments",
+        summary: "The rows that are being tried, and how many went on to play with each and without it.",
+        answers: [(200, "With the difference of the two shares, and its margin at 95%.")], result: .json([])
+      ) { _ in
+        try await self.read()
+        var compared: [JSON] = []
+        for experiment in self.running { compared.append(try await self.compare(experiment)) }
+        return WebResponse(json: .object(["experiments": .array(compared)]))
+      },
+      Route(
+        .put, "/experiments/{name}", access: .operations, listener: .admin, operation: "startExperiment",
+        summary: "Has a kind of row shown to part of the profiles only.",
+        body: .json([RouteField("row", .oneOf(Row.Kind.allCases.map(\.rawValue))), RouteField("percent", .integer)]),
+        answers: [(204, "It runs."), (409, "Another is in its way.")]
+      ) { request in
+        try await self.begin(request)
+        return WebResponse(204)
+      },
+      Route(
+        .delete, "/experiments/{name}", access: .operations, listener: .admin, operation: "stopExperiment",
+        summary: "Shows the row to all again, and forgets what was counted.", answers: [(204, "It is over.")]
+      ) { request in
+        try await self.end(self.named(by: request))
+        return WebResponse(204)
+      },
+    ]
+  }
+}
+
+/// The profiles on one side. Its share has one success and one failure more than were seen, so that few profiles give a
+/// wide margin and not none (A. Agresti, B. Caffo, 2000).
+private struct Arm {
+  private var profiles: Int64 = 0
+  private var played: Int64 = 0
+
+  mutating func add(_ hasPlayed: Bool) { (profiles, played) = (profiles + 1, played + (hasPlayed ? 1 : 0)) }
+
+  var share: Double { Double(played + 1) / Double(profiles + 2) }
+  var variance: Double { share * (1 - share) / Double(profiles + 2) }
+  var json: JSON { .object(["profiles": .integer(profiles), "played": .integer(played)]) }
+}

@@ -1,0 +1,118 @@
+// The home page over HTTP.
+
+import Base
+import Recommend
+import Titles
+import Web
+
+extension HomeService: Service {
+  private static let maxRows: Int64 = 50
+  private static let firstPicks = 24
+  private static let videoFields =
+    TitleCard.fields + [
+      RouteField("progress_percent", .integer, isRequired: false, "In continue_watching, as the next three."),
+      RouteField("position_ms", .integer, format: "int64", isRequired: false, "A manifest has the very last."),
+      RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
+      RouteField("episode_id", .string, isRequired: false),
+      RouteField("rank", .integer, isRequired: false, "In top_10."),
+    ]
+  private static let rowFields = [
+    RouteField("id", .string), RouteField("title", .string), RouteField("videos", .array(of: .object(videoFields))),
+    Cursors.nextField,
+  ]
+  private static let reasonFields = [
+    RouteField("row", .string, "Its id."), RouteField("text", .string, "A sentence for the viewer."),
+    RouteField("because_of", .string, isRequired: false, "The video_id of the title that speaks for it."),
+  ]
+
+  public var routes: [Route] {
+    [
+      Route(
+        .get, "/api/v1/home", access: .profile, lookup: .withEpoch, importance: .browsing, operation: "home",
+        summary: "What a profile is offered: rows of titles, no title twice, no row empty.",
+        query: [
+          Profile.field, RouteField("limit", .integer, isRequired: false, "Rows; left out: all."), Cursors.field,
+        ],
+        answers: [(200, "The page.")] + Profile.refusals,
+        result: .json([
+          RouteField("rows", .array(of: .object(Self.rowFields))), Cursors.nextField,
+          RouteField("is_partial", .boolean, isRequired: false, "Some rows are as they were last known, or missing."),
+        ])
+      ) { request in try await self.home(request) },
+      Route(
+        .get, "/api/v1/home/rows/{row_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
+        operation: "homeRow", summary: "More of a row, from its next_cursor on.",
+        query: [
+          Profile.field, Cursors.field,
+          RouteField("whole", .boolean, isRequired: false, "With the titles that the page has in other rows."),
+        ], answers: [(200, "\(Page.rowTitles) titles, or the last.")] + Profile.refusals, result: .json(Self.rowFields)
+      ) { request in try await self.row(request) },
+      Route(
+        .get, "/api/v1/home/why/{video_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
+        operation: "whyOffered", summary: "Why a title is on a profile's page.", query: [Profile.field],
+        answers: [(200, "A reason for each row that has it; none where it is not offered.")] + Profile.refusals,
+        result: .json([RouteField("reasons", .array(of: .object(Self.reasonFields)))])
+      ) { request in
+        let page = try await self.page(for: request).page
+        let admits = self.shelf.filter(for: try self.shelf.viewer(of: request))
+        guard let number = self.shelf.number(of: request.parameters["video_id"] ?? ""), admits(number) else {
+          throw Shelf.noTitle
+        }
+        return WebResponse(json: .object(["reasons": .array(page.reasons(for: number))]))
+      },
+      Route(
+        .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, importance: .browsing,
+        operation: "firstPicks",
+        summary: "Titles of which a new profile gives three a thumb up, to have a page of its own.",
+        query: [Profile.field], answers: [(200, "Popular ones, unlike each other.")] + Profile.refusals,
+        result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
+      ) { request in try await self.firstPicks(request) },
+    ] + experiments.routes
+  }
+
+  private func home(_ request: WebRequest) async throws -> WebResponse {
+    let cursors = Cursors(of: "home")
+    let offset = try cursors.offset(request.query)
+    let limit = try request.query.optional("limit")?.integer(in: 1...Self.maxRows) ?? Self.maxRows
+    let (page, isPartial) = try await page(for: request)
+    let all = page.stretches.indices.filter { !page.stretches[$0].places.isEmpty }
+    let shown = all.dropFirst(offset).prefix(Int(limit))
+    var writer = ByteWriter(reserving: 2048 * shown.count)
+    writer.append(#"{"rows":["# as StaticString)
+    for index in shown {
+      if index != shown.first { writer.uint8(UInt8(ascii: ",")) }
+      page.write(page.stretches[index], to: &writer)
+    }
+    writer.uint8(UInt8(ascii: "]"))
+    let next = cursors.next(shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
+    writer.close(with: next + (isPartial ? [JSON.Member("is_partial", true)] : []))
+    return WebResponse(200, json: writer.take())
+  }
+
+  private func row(_ request: WebRequest) async throws -> WebResponse {
+    let (id, isWhole) = (request.parameters["row_id"] ?? "", try request.query.optional("whole")?.boolean() ?? false)
+    let place = try Page.cursors(ofRow: id, isWhole: isWhole).offset(request.query)
+    var page = try await page(for: request).page
+    guard let stretch = page.stretch(of: id, from: place, isWhole: isWhole) else {
+      throw Problem(
+        404, "no-row", "The page has no such row", "Rows change with what is watched: ask for the page again.")
+    }
+    var writer = ByteWriter()
+    page.write(stretch, isWhole: isWhole, to: &writer)
+    return WebResponse(200, json: writer.take())
+  }
+
+  private func firstPicks(_ request: WebRequest) async throws -> WebResponse {
+    try await awaitShelf()
+    let viewer = try shelf.viewer(of: request)
+    let admits = shelf.filter(for: viewer)
+    let telling = recommender()?.recommender.firstPicks(Self.firstPicks) { shelf.number(of: $0).map(admits) ?? false }
+    let popular = commonRows(viewer).rows.filter { $0.kind == .popular }.flatMap(\.picks).map { Int($0.number) }
+    let picks = ((telling ?? []).compactMap(shelf.number) + popular).picks(Self.firstPicks, where: admits)
+    var writer = ByteWriter()
+    writer.append(utf8: "{")
+    shelf.write(videos: picks.map { (Int($0.number), []) }, in: try request.profile.language, to: &writer)
+    writer.close(with: [])
+    return WebResponse(200, json: writer.take())
+  }
+}

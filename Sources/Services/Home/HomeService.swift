@@ -1,0 +1,186 @@
+// What a viewer is offered. A page that is warm asks the store nothing besides what the frame reads with the profile: its
+// epoch says whether what this node keeps of the profile still holds.
+
+import Base
+import Query
+import Recommend
+import Titles
+import Web
+import World
+
+/// What a node keeps of a profile.
+struct Visitor {
+  var viewer: Viewer
+  var language: String?
+  var taste = Taste()
+  /// The profile's epoch when all of its taste was last read, and until when that is believed.
+  var known: (epoch: Int64, until: Instant)?
+  var personal = PersonalRows()
+  /// What those rows were made of besides the above, and when; nil where they are to be made.
+  var made: (recommender: Int64?, shelf: Int, at: Instant)?
+  /// The seeds of the experiments that know of its visit.
+  var experiments: [Int64] = []
+}
+
+/// Loop-bound.
+public final class HomeService {
+  private static let maxCacheBytes = 128 << 20
+  /// Plain CQL changes no epoch, and is shown after so long.
+  private static let maxTasteAge = Duration.seconds(600)
+  /// A single replica may have the epoch before it has the change.
+  private static let maxUnsureAge = Duration.seconds(5)
+  /// So long a profile's own rows may miss a title that has come.
+  private static let maxRowsAge = Duration.seconds(60)
+  /// A second with fewer pages than these is off-peak, and so many profiles are prepared in it.
+  private static let quietPages = 50
+
+  let shelf: Shelf
+  let experiments: Experiments
+  let recommender: () -> (version: Int64, recommender: Recommender)?
+  private let session: AvailableSession
+  private let world: World
+  private var visitors = S3FIFO<UUID, Visitor>(maxBytes: maxCacheBytes, ghosts: 16_384)
+  private var rankings = Rankings()
+  private var ranked: (shelf: Int, isWhole: Bool, at: Instant)?
+  private var common = BoundedCache<Viewer, CommonRows>(capacity: 512)
+  private var commonEpoch = 0
+  /// Who is expected, and has no rows by the newest recommender yet.
+  private var expected: [UUID] = []
+  private var expectedFor: Int64?
+  private var counts = (warm: 0, cold: 0, partial: 0, prepared: 0, lately: 0)
+  private var chores: [Chore] = []
+
+  /// - Parameter recommender: the one that stands; nil while there is none.
+  public init(
+    session: AvailableSession, shelf: Shelf, world: World,
+    recommender: @escaping () -> (version: Int64, recommender: Recommender)?
+  ) {
+    (self.session, self.shelf, self.world, self.recommender) = (session, shelf, world, recommender)
+    experiments = Experiments(session: session, world: world)
+  }
+
+  public func start() {
+    chores = [
+      Chore(every: .milliseconds(500), world) { try await self.rank() },
+      Chore(every: .seconds(1), world) { try await self.prepare() },
+      Chore(every: .seconds(5), world) { try await self.experiments.read() },
+    ]
+  }
+
+  public func stop() { for chore in chores { chore.stop() } }
+
+  /// Tells the experiments.
+  public func note(_ play: Play) async { try? await experiments.notePlay(by: play.profile.id) }
+
+  public func forget(profile profileID: UUID) async throws { try await experiments.forget(profileID) }
+
+  public var gauges: [ServiceGauge] {
+    [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
+      ServiceGauge("home_pages_total", "Home pages, by how they were made.", $1, label: ("made", $0))
+    } + [ServiceGauge("home_cache_bytes", "What is kept of profiles.", visitors.bytes)]
+  }
+
+  // MARK: A request
+
+  /// - Returns: also whether something of it is older than it should be, or missing.
+  func page(for request: WebRequest) async throws -> (page: Page, isPartial: Bool) {
+    try await awaitShelf()
+    let (profile, viewer) = (try request.profile, try shelf.viewer(of: request))
+    var visitor = visitors.get(profile.id) ?? Visitor(viewer: viewer)
+    counts.lately += 1
+    if (visitor.viewer, visitor.language) != (viewer, profile.language) {
+      (visitor.viewer, visitor.language, visitor.made) = (viewer, profile.language, nil)
+    }
+    let isKnown = visitor.known.map { $0.epoch == profile.epoch && world.clock.now < $0.until } ?? false
+    if !isKnown { await read(profile, into: &visitor) }
+    let seeds = experiments.running.map(\.seed)
+    if isKnown, hasRows(visitor), visitor.experiments == seeds {
+      counts.warm += 1
+    } else {
+      if visitor.experiments != seeds { world.spawner.spawn { try? await self.experiments.noteShown(to: profile.id) } }
+      visitor.experiments = seeds
+      keep(&visitor, as: profile.id)
+      if visitor.known == nil { counts.partial += 1 } else { counts.cold += 1 }
+    }
+    let page = Page(for: visitor, commonRows(viewer), shelf, withheld: experiments.withheld(from: profile.id))
+    return (page, visitor.known == nil || ranked?.isWhole != true)
+  }
+
+  /// A node that has just begun answers with the titles that it has read so far, once there are some.
+  func awaitShelf() async throws {
+    for _ in 0..<100 {
+      if ranked?.isWhole == true || !rankings.popular.isEmpty { return }
+      if shelf.isWhole, shelf.slots.isEmpty { return }
+      try await world.spawner.sleep(.milliseconds(50))
+    }
+    throw Shelf.notReady
+  }
+
+  private func read(_ profile: Profile, into visitor: inout Visitor) async {
+    let before = visitor.taste
+    let isWhole = await visitor.taste.read(profile.id, session.acting(for: .user(profile.userID)))
+    let age = RequestContext.hasLackedQuorum ? Self.maxUnsureAge : Self.maxTasteAge
+    visitor.known = isWhole ? (profile.epoch, world.clock.now + age) : nil
+    if visitor.taste != before { visitor.made = nil }
+  }
+
+  private func hasRows(_ visitor: Visitor) -> Bool {
+    guard let made = visitor.made, made.recommender == recommender()?.version else { return false }
+    return made.shelf == ranked?.shelf || world.clock.now - made.at < Self.maxRowsAge && !visitor.personal.lacksTitles
+  }
+
+  /// Makes its rows where they are due.
+  private func keep(_ visitor: inout Visitor, as profileID: UUID) {
+    if !hasRows(visitor) {
+      visitor.personal = RowMaker(
+        taste: visitor.taste, language: visitor.language, shelf: shelf, admits: shelf.filter(for: visitor.viewer),
+        common: commonRows(visitor.viewer), recommender: recommender()?.recommender,
+        nowMilliseconds: world.clock.wallMilliseconds
+      ).make()
+      visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
+    }
+    visitors.set(profileID, visitor, bytes: 512 + visitor.taste.byteCount + visitor.personal.byteCount)
+  }
+
+  private var shelfEpoch: Int { shelf.titlesEpoch + shelf.termsEpoch }
+
+  func commonRows(_ viewer: Viewer) -> CommonRows {
+    if commonEpoch != shelf.chartsEpoch {
+      commonEpoch = shelf.chartsEpoch
+      common.removeAll()
+    }
+    if let known = common.get(viewer) { return known }
+    let made = CommonRows(for: viewer, rankings, shelf, now: world.clock.wallMilliseconds)
+    common.set(viewer, made)
+    return made
+  }
+
+  // MARK: Beside requests
+
+  /// Orders the titles anew where they have changed, the more seldom the more there are; and each hour, as time does.
+  private func rank() async throws {
+    if let ranked, ranked.isWhole == shelf.isWhole {
+      let pause: Duration = ranked.shelf == shelfEpoch ? .seconds(3600) : .microseconds(50 * shelf.slots.count)
+      guard world.clock.now - ranked.at >= pause else { return }
+    }
+    let (state, slots, now) = ((shelfEpoch, shelf.isWhole, world.clock.now), shelf.slots, world.clock.wallMilliseconds)
+    let available = slots.indices.map(shelf.isAvailable)
+    if !slots.isEmpty { rankings = try await world.workers.run { Rankings(slots, available: available, now: now) } }
+    ranked = state
+    common.removeAll()
+  }
+
+  /// A new recommender makes all rows old. Those of profiles that have come more than once are made off-peak.
+  private func prepare() async throws {
+    if expectedFor != recommender()?.version { (expected, expectedFor) = (visitors.regulars, recommender()?.version) }
+    let spare = Self.quietPages - counts.lately
+    counts.lately = 0
+    for _ in 0..<min(max(0, spare), expected.count) {
+      let id = expected.removeLast()
+      guard var visitor = visitors.peek(id), !hasRows(visitor) else { continue }
+      keep(&visitor, as: id)
+      counts.prepared += 1
+      try await world.spawner.sleep(.milliseconds(10))
+    }
+  }
+}

@@ -1,0 +1,128 @@
+// A page as it is answered now: rows get their titles, each title once, and what the viewer may not see by now is left
+// out. It is made for each request, so that nothing kept can show a title that was taken down.
+
+import Base
+import Titles
+import Web
+
+/// Good until the loop goes on.
+struct Page {
+  /// A row shows so many at first, and as many again with each cursor.
+  static let rowTitles = 12
+  /// Who has fewer favourites is shown the largest genres besides.
+  private static let minGenres = 3
+
+  /// A row and what of it is shown.
+  struct Stretch {
+    var row: Row
+    /// Places in its picks.
+    var places: [Int] = []
+    /// The first one that was not looked at.
+    var next = 0
+  }
+
+  /// Empty ones too.
+  private(set) var stretches: [Stretch]
+  private var taken = Set<Int32>(minimumCapacity: 256)
+  private let visitor: Visitor
+  private let shelf: Shelf
+  private let admits: (Int) -> Bool
+
+  /// - Parameter withheld: kinds of rows that this profile is not shown.
+  init(for visitor: Visitor, _ common: CommonRows, _ shelf: Shelf, withheld: [Row.Kind]) {
+    (self.visitor, self.shelf) = (visitor, shelf)
+    admits = shelf.filter(for: visitor.viewer)
+    var genres = visitor.personal.genres
+    for genre in common.genres.prefix(Self.minGenres) where genres.count < Self.minGenres && !genres.contains(genre) {
+      genres.append(genre)
+    }
+    let rows = visitor.personal.rows + common.rows + genres.map(common.row)
+    stretches = []
+    stretches.reserveCapacity(rows.count)
+    for kind in Row.Kind.allCases where !withheld.contains(kind) {
+      for index in rows.indices where rows[index].kind == kind { stretches.append(Stretch(row: rows[index])) }
+    }
+    deal()
+  }
+
+  /// The fixed rows take theirs. The others take turns, so that in a small catalogue each gets some.
+  private mutating func deal() {
+    var dealt = stretches
+    for kind in Row.Kind.fixed {
+      for index in dealt.indices where dealt[index].row.kind == kind { fill(&dealt[index], to: Self.rowTitles) }
+    }
+    for count in [1, 3, 6, Self.rowTitles] {
+      for index in dealt.indices { fill(&dealt[index], to: count) }
+    }
+    stretches = dealt
+  }
+
+  private mutating func fill(_ stretch: inout Stretch, to count: Int) {
+    let unwanted = unwanted(in: stretch.row.kind)
+    stretch.places.reserveCapacity(Self.rowTitles)
+    while stretch.places.count < count, stretch.next < stretch.row.picks.count {
+      let number = stretch.row.picks[stretch.next].number
+      if !unwanted.contains(number), admits(Int(number)), taken.insert(number).inserted {
+        stretch.places.append(stretch.next)
+      }
+      stretch.next += 1
+    }
+  }
+
+  /// A row from a place on; nil where the page has no such row.
+  /// - Parameter isWhole: with the titles that other rows show.
+  mutating func stretch(of id: String, from place: Int, isWhole: Bool) -> Stretch? {
+    guard let first = stretches.first(where: { $0.row.id == id }) else { return nil }
+    if isWhole { taken = [] } else { taken.subtract(first.places.map { first.row.picks[$0].number }) }
+    var stretch = Stretch(row: first.row, next: place)
+    fill(&stretch, to: Self.rowTitles)
+    return stretch
+  }
+
+  // MARK: In words
+
+  static func cursors(ofRow id: String, isWhole: Bool = false) -> Cursors { Cursors(of: isWhole ? id + " whole" : id) }
+
+  func write(_ stretch: Stretch, isWhole: Bool = false, to writer: inout ByteWriter) {
+    let row = stretch.row
+    writer.append(#"{"id":"# as StaticString)
+    JSON.write(row.id, to: &writer)
+    writer.append(#","title":"# as StaticString)
+    JSON.write(row.title, to: &writer)
+    writer.uint8(UInt8(ascii: ","))
+    let videos = stretch.places.map { (Int(row.picks[$0].number), row.details.isEmpty ? [] : row.details[$0]) }
+    shelf.write(videos: videos, in: visitor.language, to: &writer)
+    let hasMore = stretch.next < row.picks.count
+    writer.close(with: Self.cursors(ofRow: row.id, isWhole: isWhole).next(hasMore ? String(stretch.next) : nil))
+  }
+
+  /// Why a title is offered: for each row that has it, first the one that shows it at once.
+  func reasons(for number: Int) -> [JSON] {
+    var reasons: [JSON] = []
+    for stretch in stretches {
+      guard let place = stretch.row.picks.firstIndex(where: { $0.number == number }),
+        !unwanted(in: stretch.row.kind).contains(Int32(number))
+      else { continue }
+      let cause = Int(stretch.row.picks[place].cause)
+      let title = cause >= 0 && admits(cause) ? shelf.slots[cause].card?.title : nil
+      let reason = JSON.present([
+        "row": .string(stretch.row.id),
+        "text": .string(title.map { sentence($0, stretch.row.kind) } ?? stretch.row.reason),
+        "because_of": title.map { .string($0.id) },
+      ])
+      reasons.insert(reason, at: stretch.places.contains(place) ? 0 : reasons.count)
+    }
+    return reasons
+  }
+
+  private func sentence(_ cause: Title, _ kind: Row.Kind) -> String {
+    let name = cause.text(in: visitor.language).title
+    if kind == .fromYourList { return "Because \(name) is on your list." }
+    return "Because you \(visitor.taste.marks.thumbs[cause.id] == .up ? "liked" : "watched") \(name)"
+      + (name.last?.isPunctuation == true ? "" : ".")
+  }
+
+  private func unwanted(in kind: Row.Kind) -> Set<Int32> {
+    kind.isDiscovery ? visitor.personal.seen : kind == .popular ? visitor.personal.disliked : []
+  }
+}

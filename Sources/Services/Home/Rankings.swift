@@ -1,0 +1,44 @@
+import Titles
+
+/// All listed titles in the orders that rows need, by their numbers on the shelf. Made beside the loop.
+struct Rankings: Sendable {
+  /// A title whose rights end within so long is leaving soon.
+  static let soonMilliseconds: Int64 = 30 * 86_400_000
+
+  /// What can be played first; then as editors rate it, then the newest.
+  private(set) var popular: [Int] = []
+  private(set) var newest: [Int] = []
+  /// In the order of `popular`.
+  private(set) var byGenre: [String: [Int]] = [:]
+  /// The largest first.
+  private(set) var genres: [String] = []
+  /// Titles with a window that ends soon, the soonest first.
+  private(set) var ending: [Int] = []
+
+  init() {}
+
+  /// - Parameters:
+  ///   - available: for each slot, whether it can be played.
+  ///   - now: milliseconds since 1970.
+  init(_ slots: [Shelf.Slot], available: [Bool], now: Int64) {
+    // Numbers differ from node to node, and pages must not.
+    let listed = slots.indices.filter { slots[$0].isListed }.sorted { slots[$0].id < slots[$1].id }
+    let since = slots.map { $0.card?.title.newSinceMilliseconds ?? .min }
+    let worth = slots.indices.map { (slots[$0].card?.title.popularity ?? 0) + (available[$0] ? 1001 : 0) }
+    popular = listed.sorted { (worth[$0], since[$0]) > (worth[$1], since[$1]) }
+    newest = popular.filter { since[$0] > .min && since[$0] <= now }.sorted { since[$0] > since[$1] }
+    for number in popular {
+      for genre in slots[number].card?.title.genres ?? [] { byGenre[genre, default: []].append(number) }
+    }
+    genres = byGenre.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }.map(\.key)
+    let ends = slots.map { $0.rights?.windows.compactMap(\.endsAt).filter { $0 > now }.min() ?? .max }
+    ending = popular.filter { ends[$0] <= now + Self.soonMilliseconds }.sorted { ends[$0] < ends[$1] }
+  }
+}
+
+extension Title {
+  /// When it went live, else about when its year began; since 1970.
+  var newSinceMilliseconds: Int64? {
+    liveFromMilliseconds ?? year.map { (min(max($0, 0), 9999) - 1970) * 31_556_952_000 }
+  }
+}

@@ -1,0 +1,70 @@
+import Base
+import Titles
+
+/// A row with all the titles that it could show, the best first.
+struct Row {
+  /// In the order of the page.
+  enum Kind: String, CaseIterable {
+    case continueWatching = "continue_watching"
+    case top10 = "top_10"
+    case forYou = "for_you"
+    case becauseYouWatched = "because_you_watched"
+    case myList = "my_list"
+    case trendingNow = "trending_now"
+    case newReleases = "new_releases"
+    case fromYourList = "from_your_list"
+    case leavingSoon = "leaving_soon"
+    case genre, popular
+
+    /// Those whose titles no others could replace, in the order in which they get a title that two of them have.
+    static let fixed = [continueWatching, myList, top10]
+
+    /// Whether it is to bring something that the profile has not seen.
+    var isDiscovery: Bool { !Self.fixed.contains(self) && self != .popular }
+  }
+
+  /// Titles are named by their numbers on the shelf.
+  struct Pick {
+    var number: Int32
+    /// The title that speaks for it, where the row does not say all.
+    var cause: Int32 = -1
+
+    init(_ number: Int, cause: Int? = nil) { (self.number, self.cause) = (Int32(number), Int32(cause ?? -1)) }
+  }
+
+  /// Those that a row holds for its further pages.
+  static let maxTitles = 100
+
+  var kind: Kind
+  var id: String
+  var title: String
+  /// Why a title is in it, as a sentence for the viewer.
+  var reason: String
+  var picks: [Pick]
+  /// More members of each pick's JSON, where there are any.
+  var details: [[JSON.Member]] = []
+
+  /// - Parameter subject: tells it from others of its kind.
+  init(
+    _ kind: Kind, of subject: String? = nil, _ title: String, why reason: String = "It is like what you chose.",
+    _ picks: [Pick]
+  ) {
+    (self.kind, self.title, self.reason, self.picks) = (kind, title, reason, picks)
+    id = subject.map { "\(kind.rawValue)_\($0)" } ?? kind.rawValue
+  }
+
+  /// About.
+  var byteCount: Int { 256 + 2 * title.utf8.count + 8 * picks.count + 256 * details.count }
+}
+
+extension Sequence<Int> {
+  /// The first that are admitted, each once.
+  func picks(_ limit: Int = Row.maxTitles, where admits: (Int) -> Bool) -> [Row.Pick] {
+    var (picks, taken): ([Row.Pick], Set<Int>) = ([], [])
+    for number in self where admits(number) && taken.insert(number).inserted {
+      picks.append(Row.Pick(number))
+      if picks.count >= limit { break }
+    }
+    return picks
+  }
+}

@@ -1,0 +1,145 @@
+// My list, thumbs, and what is taken out of "Continue Watching" (`Titles/Marks.swift` reads them). All of it goes on with
+// a single replica, and of two changes to one thing the later stands.
+
+import Base
+import Query
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+public final class ListService {
+  /// As long as a bookmark lasts, seconds.
+  private static let markSeconds = 730 * 86_400
+  /// Rows that one request deletes besides.
+  private static let maxTidied = 64
+
+  let shelf: Shelf
+  private let session: AvailableSession
+  private let epochs: ProfileEpochs
+  private let clock: any Clock
+  private let findTitle: FindTitle
+
+  public init(session: AvailableSession, shelf: Shelf, world: World, findTitle: @escaping FindTitle) {
+    (self.session, self.shelf, self.findTitle) = (session, shelf, findTitle)
+    epochs = ProfileEpochs(session: session, entropy: world.entropy)
+    clock = world.clock
+  }
+
+  /// Reads a profile's marks, and deletes the rows of its list that count no more.
+  func marks(_ profileID: UUID) async throws -> Marks {
+    let found = try await session.execute(Marks.reads(profileID))
+    let marks = try Marks(list: found[0], marks: found[1])
+    try await delete(marks.surplus.prefix(Self.maxTidied), of: profileID)
+    return marks
+  }
+
+  /// The film or the series that a request's path names.
+  /// - Throws: 404 where the profile is not shown it.
+  func title(of request: WebRequest) async throws -> String {
+    let title = try await findTitle(request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes))
+    guard let title, title.isLive(atMilliseconds: clock.wallMilliseconds), title.suits(try shelf.viewer(of: request))
+    else { throw Shelf.noTitle }
+    return title.id
+  }
+
+  /// A title that is there already comes to the front: a removal that this node has not heard of must not take it.
+  func add(_ videoID: String, to profileID: UUID) async throws {
+    let marks = try await marks(profileID)
+    let older = marks.list.filter { $0.videoID == videoID }
+    guard marks.list.count - older.count < Marks.maxListed else {
+      throw Problem(409, "list-full", "The list is full", "It has \(Marks.maxListed) titles: remove one first.")
+    }
+    let at = time(after: max(older.first?.addedAt ?? 0, marks.unlistedAt[videoID] ?? 0))
+    let insert = SimpleStatement(
+      "INSERT INTO marquee.my_list (profile_id, added_at, video_id) VALUES (?, ?, ?)",
+      [.uuid(profileID), .timestamp(at), .text(videoID)])
+    _ = try await session.execute([insert])
+    try await delete(older, of: profileID)
+    try await epochs.advance(profileID)
+  }
+
+  func remove(_ videoID: String, from profileID: UUID) async throws {
+    let marks = try await marks(profileID)
+    let rows = marks.list.filter { $0.videoID == videoID }
+    // Whoever has said too much can still empty his list.
+    if hasRoom(for: videoID, in: marks) {
+      try await note("unlisted_at", time(after: rows.first?.addedAt ?? 0), videoID, profileID)
+    }
+    try await delete(rows, of: profileID)
+    try await epochs.advance(profileID)
+  }
+
+  /// - Parameter thumb: nil takes it back.
+  func rate(_ videoID: String, _ thumb: Thumb?, for profileID: UUID) async throws {
+    if thumb != nil { try await checkRoom(for: videoID, profileID) }
+    _ = try await session.execute(
+      "UPDATE marquee.title_marks SET thumb = ? WHERE profile_id = ? AND video_id = ?",
+      [.text(thumb?.rawValue), .uuid(profileID), .text(videoID)])
+    try await epochs.advance(profileID)
+  }
+
+  /// Until it is played again.
+  func hide(_ videoID: String, from profileID: UUID) async throws {
+    try await checkRoom(for: videoID, profileID)
+    try await note("hidden_at", clock.wallMilliseconds, videoID, profileID)
+    try await epochs.advance(profileID)
+  }
+
+  /// Now, or just behind what another node's clock has written; not as far ahead as plain CQL may write.
+  private func time(after known: Int64) -> Int64 {
+    max(clock.wallMilliseconds, min(known, clock.wallMilliseconds + 300_000) + 1)
+  }
+
+  /// Written at the time that it says, so that the latest stands.
+  private func note(_ column: String, _ at: Int64, _ videoID: String, _ profileID: UUID) async throws {
+    let update = SimpleStatement(
+      "UPDATE marquee.title_marks USING TTL \(Self.markSeconds) SET \(column) = ? WHERE profile_id = ? AND video_id = ?",
+      [.timestamp(at), .uuid(profileID), .text(videoID)])
+    _ = try await session.execute([update], timestampMicroseconds: at * 1000)
+  }
+
+  private func delete(_ entries: some Sequence<Marks.Entry>, of profileID: UUID) async throws {
+    let text = "DELETE FROM marquee.my_list WHERE profile_id = ? AND added_at = ? AND video_id = ?"
+    _ = try await session.execute(
+      entries.map { SimpleStatement(text, [.uuid(profileID), .timestamp($0.addedAt), .text($0.videoID)]) })
+  }
+
+  private func hasRoom(for id: String, in marks: Marks) -> Bool {
+    marks.markedCount < Marks.maxMarked || marks.thumbs[id] != nil
+      || (marks.unlistedAt[id] ?? marks.hiddenAt[id]) != nil
+  }
+
+  private func checkRoom(for videoID: String, _ profileID: UUID) async throws {
+    if hasRoom(for: videoID, in: try await marks(profileID)) { return }
+    throw Problem(
+      409, "marks-full", "Too many titles are marked", "At most \(Marks.maxMarked): take a thumb back first.")
+  }
+
+  // MARK: A person's data
+
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    var lists: [JSON] = []
+    for id in person.profileIDs {
+      let marks = try await marks(id)
+      lists.append(
+        .object([
+          "profile_id": .string("\(id)"),
+          "my_list": .array(
+            marks.list.map { .object(["video_id": .string($0.videoID), "added_at_ms": .integer($0.addedAt)]) }),
+          "ratings": .object(marks.thumbs.sorted { $0.key < $1.key }.map { JSON.Member($0, .string($1.rawValue)) }),
+          "removed_from_list": .array(marks.unlistedAt.keys.sorted().map(JSON.string)),
+          "removed_from_continue_watching": .array(marks.hiddenAt.keys.sorted().map(JSON.string)),
+        ]))
+    }
+    return [JSON.Member("lists", .array(lists))]
+  }
+
+  public func forget(profile profileID: UUID) async throws {
+    _ = try await session.execute(
+      ["my_list", "title_marks"].map {
+        SimpleStatement("DELETE FROM marquee.\($0) WHERE profile_id = ?", [.uuid(profileID)])
+      },
+      timestampMicroseconds: Person.endMicroseconds(clock))
+  }
+}

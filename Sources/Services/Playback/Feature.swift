@@ -1,0 +1,80 @@
+// What is played when a title is asked for: a film, the episode that is named, or the one at which the profile is.
+
+import Base
+import Query
+import Titles
+import Web
+import World
+
+struct Feature: Equatable, Sendable {
+  var title: Title
+  var episode: Title.Episode?
+  /// Where it can be played.
+  var next: Title.Episode?
+  /// 0 where the profile never began it, or watched it to its end.
+  var resumeMilliseconds: Int64 = 0
+
+  /// What it is encoded under.
+  var playedID: String { episode?.id ?? title.id }
+
+  /// What a manifest has of it; nothing for a film without markers.
+  var members: [JSON.Member] {
+    func json(_ episode: Title.Episode) -> JSON {
+      .object(["episode_id": .string(episode.id), "episode": .string(episode.label), "title": .string(episode.title)])
+    }
+    let markers = title.markers(of: episode?.id)
+    return JSON.present([
+      "episode": episode.map(json), "next_episode": next.map(json),
+      "markers": markers.isEmpty ? nil : .array(markers.map(\.json)),
+    ]).members ?? []
+  }
+
+  private static let episode = RouteField.Kind.object([
+    RouteField("episode_id", .string), RouteField("episode", .string, "Such as S4:E5."), RouteField("title", .string),
+  ])
+  static let fields = [
+    RouteField("episode", episode, isRequired: false, "What is played of a series."),
+    RouteField("next_episode", episode, isRequired: false, "Where there is one, and it can be played."),
+    RouteField("markers", .array(of: .object(Marker.fields)), isRequired: false, "What a player offers to skip."),
+  ]
+}
+
+extension PlaybackService {
+  func feature(_ request: ManifestRequest, for profile: Profile) async throws -> Feature {
+    // An encode of which the catalogue says nothing is a film without a rating.
+    let title = try await findTitle(request.videoID) ?? Title(id: request.videoID, title: "")
+    guard title.isLive(atMilliseconds: world.clock.wallMilliseconds) else { throw PlaybackFailure.noTitle }
+    let bookmark = try await bookmark(of: title.id, profile).map(Bookmark.init)
+    var feature = Feature(title: title, episode: try title.episode(named: request.videoID, request.episodeID))
+    if feature.episode == nil, title.isSeries {
+      let resumption = bookmark.flatMap(title.resumption)
+      feature.episode = resumption?.episode ?? title.firstEpisode
+    }
+    if let bookmark, feature.episode.map({ $0.id == bookmark.episodeID }) ?? true {
+      feature.resumeMilliseconds = bookmark.resumeMilliseconds
+    }
+    feature.next = feature.episode.flatMap(title.episode(after:)).flatMap { shelf[$0.id]?.isEncoded == true ? $0 : nil }
+    return feature
+  }
+
+  /// With `written_at`, its timestamp.
+  func bookmark(of videoID: String, _ profile: Profile) async throws -> ResultRow? {
+    try await session.acting(for: .user(profile.userID)).execute(
+      "SELECT episode_id, position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
+        + " WHERE profile_id = ? AND video_id = ?", [.uuid(profile.id), .text(videoID)]
+    ).first
+  }
+}
+
+extension Bookmark {
+  var resumeMilliseconds: Int64 { isCompleted ? 0 : positionMilliseconds }
+}
+
+extension Title {
+  /// The episode that a request names, by its `episode_id` or in the place of the series; nil where it names none.
+  func episode(named videoID: String, _ episodeID: String?) throws(PlaybackFailure) -> Episode? {
+    guard !episodes.isEmpty, let named = episodeID ?? (videoID == id ? nil : videoID) else { return nil }
+    guard let episode = episode(named) else { throw .noEpisode }
+    return episode
+  }
+}

@@ -1,0 +1,88 @@
+// What a profile has watched, as it looks through it and takes titles out.
+
+import Base
+import Query
+import Titles
+import Web
+
+extension PlaybackService {
+  private static let pageViewings = 50
+
+  private func history(_ request: WebRequest) async throws -> JSON {
+    let profile = try request.profile
+    let cursors = Cursors(of: "history \(profile.id)")
+    let state = try cursors.place(request.query).map { Hex.decode($0) ?? [] }
+    let rows: Rows
+    do {
+      rows = try await session.execute(
+        "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
+          + " FROM marquee.viewing_history WHERE profile_id = ?", [.uuid(profile.id)], pageSize: Self.pageViewings,
+        pagingState: state)
+    } catch {
+      // The store knows its own pages by their seal.
+      throw state != nil && error.problem.status == 500 ? Cursors.refusal : error.problem
+    }
+    let viewings = try rows.map { row in
+      let slot = shelf[try row.required("video_id")]
+      let title = slot?.isListed == true ? slot?.card?.title : nil
+      let names = JSON.present([
+        "title": title.map { .string($0.text(in: profile.language).title) },
+        "episode": title?.episode(try row.optional("episode_id")).map { .string($0.label) },
+      ])
+      return try Self.position(row, of: profile.id).adding(names.members ?? [])
+    }
+    return JSON.object(["viewings": .array(viewings)]).adding(cursors.next(rows.pagingState.map { Hex.encode($0) }))
+  }
+
+  /// As if it had never been watched.
+  private func removeViewings(of videoID: String, _ profile: Profile) async throws {
+    let key: [CQLValue] = [.uuid(profile.id), .text(videoID)]
+    let writtenAt: Int64? = try await bookmark(of: videoID, profile)?.optional("written_at")
+    let timestamp = max(session.nextTimestamp(), writtenAt ?? 0)
+    sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
+    try await session.scan(
+      "SELECT watched_at, video_id FROM marquee.viewing_history WHERE profile_id = ?", [key[0]], pageRows: 500,
+      spawner: world.spawner
+    ) { rows in
+      let deletions = try rows.filter { try $0.required("video_id") == videoID }.map { row in
+        SimpleStatement(
+          "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND video_id = ? AND watched_at = ?",
+          key + [.timestamp(try row.required("watched_at") as Int64)])
+      }
+      _ = try await session.execute(deletions, timestampMicroseconds: timestamp)
+      return true
+    }
+    // Made-up ids leave no tombstones.
+    if writtenAt != nil || shelf[videoID] != nil {
+      let deletion = SimpleStatement("DELETE FROM marquee.bookmarks WHERE profile_id = ? AND video_id = ?", key)
+      _ = try await session.execute([deletion], timestampMicroseconds: timestamp)
+    }
+    try await epochs.advance(profile.id)
+  }
+
+  var historyRoutes: [Route] {
+    let viewing = [
+      Profile.field, RouteField("video_id", .string), RouteField("position_ms", .integer, format: "int64"),
+      RouteField("completed", .boolean), RouteField("at_ms", .integer, format: "int64", "When it began."),
+      RouteField("episode_id", .string, isRequired: false),
+      RouteField("title", .string, isRequired: false, "While it is in the catalogue."),
+      RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
+    ]
+    return [
+      Route(
+        .get, "/api/v1/history", access: .profile, lookup: .withAccount, importance: .browsing, operation: "history",
+        summary: "What a profile has watched in the last two years.", query: [Profile.field, Cursors.field],
+        answers: [(200, "The newest first.")] + Profile.refusals,
+        result: .json([RouteField("viewings", .array(of: .object(viewing))), Cursors.nextField])
+      ) { request in WebResponse(json: try await self.history(request)) },
+      Route(
+        .delete, "/api/v1/history/{video_id}", access: .profile, operation: "removeFromHistory",
+        summary: "Forgets that a film or a series was watched, and where it was left.", query: [Profile.field],
+        answers: [(204, "It is not there any more.")] + Profile.refusals
+      ) { request in
+        try await self.removeViewings(of: request.parameter("video_id").identifier(), request.profile)
+        return WebResponse(204)
+      },
+    ]
+  }
+}

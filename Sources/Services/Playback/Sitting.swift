@@ -1,0 +1,60 @@
+// A player's reports, one after the other, as the node that takes them remembers them.
+
+import Base
+import Query
+
+struct Sitting {
+  struct Key: Hashable {
+    var profileID: UUID
+    var videoID: String
+  }
+
+  /// A player reports each 10 s: after so long it has stopped, or tells another node.
+  static let maxSilence = Duration.seconds(15)
+  /// How far the history may be behind the bookmark: two minutes, and a twentieth of the title.
+  private static let maxLagMilliseconds: Int64 = 120_000
+  /// Two years.
+  private static let keeping = " USING TTL 63072000"
+  private static let bookmarkText =
+    "INSERT INTO marquee.bookmarks (profile_id, video_id, episode_id, position_ms, completed, updated_at)"
+    + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
+  private static let historyText =
+    "INSERT INTO marquee.viewing_history (profile_id, video_id, episode_id, progress_ms, completed, watched_at)"
+    + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
+
+  var profileID: UUID
+  /// The last one.
+  var report: PositionReport
+  /// That report's, microseconds since 1970.
+  var timestamp: Int64
+  var heardAt: Instant
+  /// Its history row's key, milliseconds since 1970.
+  var watchedAt: Int64
+  /// The position that the history has, milliseconds.
+  var settledPosition: Int64
+
+  var key: Key { Key(profileID: profileID, videoID: report.videoID) }
+  var bookmark: SimpleStatement { statement(Self.bookmarkText, at: timestamp / 1000) }
+  var history: SimpleStatement { statement(Self.historyText, at: watchedAt) }
+
+  /// Whether it is the same player's next report.
+  func isFollowed(by next: PositionReport, at now: Instant) -> Bool {
+    now - heardAt <= Self.maxSilence && next.sessionID == report.sessionID && next.episodeID == report.episodeID
+      && !report.isCompleted
+  }
+
+  /// Whether that says no more than that the title goes on.
+  func goesOn(to next: PositionReport, of durationMilliseconds: Int64) -> Bool {
+    let lag = next.positionMilliseconds - settledPosition
+    return !next.isCompleted && lag >= 0 && lag <= min(Self.maxLagMilliseconds, durationMilliseconds / 20)
+  }
+
+  private func statement(_ text: String, at milliseconds: Int64) -> SimpleStatement {
+    SimpleStatement(
+      text,
+      [
+        .uuid(profileID), .text(report.videoID), .text(report.episodeID), .bigint(report.positionMilliseconds),
+        .boolean(report.isCompleted), .timestamp(milliseconds),
+      ])
+  }
+}

@@ -1,0 +1,52 @@
+// Where a profile left a title, and where it goes on from there: the same for a player and for the home page.
+
+import Query
+
+public struct Bookmark: Hashable, Sendable {
+  public var episodeID: String?
+  public var positionMilliseconds: Int64
+  /// As the player said.
+  public var isCompleted: Bool
+
+  /// - Parameter row: with `episode_id`, `position_ms` and `completed`.
+  public init(_ row: ResultRow) throws(QueryFailure) {
+    episodeID = try row.optional("episode_id")
+    positionMilliseconds = max(0, try row.optional("position_ms") ?? 0)
+    isCompleted = try row.optional("completed") ?? false
+  }
+}
+
+/// Where a title goes on.
+public struct Resumption: Equatable, Sendable {
+  /// A series' alone.
+  public var episode: Title.Episode?
+  public var positionMilliseconds: Int64
+  /// How much of the film or the episode is seen: 0 to 1, and 0 where its length is not known.
+  public var progress: Double
+}
+
+extension Title {
+  /// Who has seen so much has seen it all, where no marker says when the credits begin.
+  private static let finishedProgress = 0.97
+
+  /// - Returns: nil where it is watched to its end, a series to the end of its last episode.
+  public func resumption(after bookmark: Bookmark) -> Resumption? {
+    let episode = episode(bookmark.episodeID)
+    let position = bookmark.positionMilliseconds
+    let duration = episode?.durationMilliseconds ?? durationMilliseconds
+    let progress = duration.map { min(1, Double(position) / Double(max(1, $0))) } ?? 0
+    // Opening credits end nothing.
+    let credits = markers(of: episode?.id).filter { $0.kind == "credits" && $0.fromMilliseconds > (duration ?? 0) / 2 }
+    let isAtEnd = credits.map(\.fromMilliseconds).max().map { position >= $0 } ?? (progress >= Self.finishedProgress)
+    guard bookmark.isCompleted || isAtEnd else {
+      return Resumption(episode: episode, positionMilliseconds: position, progress: progress)
+    }
+    return episode.flatMap(episode(after:)).map { Resumption(episode: $0, positionMilliseconds: 0, progress: 0) }
+  }
+
+  /// What a bookmark says of its viewer's liking: 1 for what he has finished or stayed with, down to 0.1.
+  public func liking(by bookmark: Bookmark) -> Float {
+    guard let resumption = resumption(after: bookmark), resumption.episode?.id == firstEpisode?.id else { return 1 }
+    return Float(max(0.1, resumption.progress))
+  }
+}

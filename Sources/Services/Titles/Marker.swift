@@ -1,0 +1,32 @@
+import Base
+import Web
+
+/// A stretch that a player offers to skip.
+public struct Marker: Hashable, Sendable {
+  private static let kinds = ["intro", "recap", "credits"]
+  public static let fields = [
+    RouteField("kind", .oneOf(kinds)), RouteField("from_ms", .integer), RouteField("to_ms", .integer),
+    RouteField("episode_id", .string, isRequired: false, "Left out in a series: of each episode."),
+  ]
+
+  var kind: String
+  var fromMilliseconds: Int64
+  var toMilliseconds: Int64
+  var episodeID: String?
+
+  public init(_ json: RequestValue) throws(Problem) {
+    let json = try json.object(of: Self.fields.map(\.name))
+    kind = try json["kind"].oneOf(Self.kinds)
+    fromMilliseconds = try json["from_ms"].integer(in: 0...1_000_000_000)
+    toMilliseconds = try json["to_ms"].integer(in: 0...1_000_000_000)
+    episodeID = try json.optional("episode_id")?.identifier(maxBytes: Title.maxIDBytes)
+    if toMilliseconds <= fromMilliseconds { throw json["to_ms"].refused("It ends before it begins.") }
+  }
+
+  public var json: JSON {
+    .present([
+      "kind": .string(kind), "from_ms": .integer(fromMilliseconds), "to_ms": .integer(toMilliseconds),
+      "episode_id": episodeID.map(JSON.string),
+    ])
+  }
+}

@@ -1,0 +1,164 @@
+// What a node knows of all titles without asking anybody. The catalogue fills it, whoever counts plays brings the charts,
+// and each service that offers titles looks here. It may be seconds behind the store, so it decides what is shown and
+// never what is granted.
+
+import Web
+import World
+
+/// Loop-bound.
+public final class Shelf {
+  /// All that is known under one id. Its number is the same as long as the node runs.
+  public struct Slot: Sendable {
+    public let id: String
+    public fileprivate(set) var card: TitleCard?
+    /// Whether it is live, and no episode.
+    public fileprivate(set) var isListed = false
+    public fileprivate(set) var isEncoded = false
+    /// Nil: it may be shown everywhere.
+    public fileprivate(set) var rights: TitleRights?
+    /// The number of the series whose episode it is.
+    fileprivate var series: Int?
+    fileprivate var hasEpisodes = false
+    /// Nil where it differs by country.
+    fileprivate var maturity: Maturity?
+  }
+
+  public static let notReady = Problem(
+    503, "catalog", "The catalogue is being read", "Another node may have it.", retryAfterSeconds: 2)
+  public static let noTitle = Problem(
+    404, "no-title", "No such title", "There is none by this video_id, or not for this profile.")
+  /// Titles and episodes; more are not taken.
+  private static let maxSlots = 1_000_000
+
+  public private(set) var slots: [Slot] = []
+  /// Whether all that the store has was looked at since the node began.
+  public var isWhole = false
+  /// By region, and `Chart.world`.
+  public var charts: [String: Chart] = [:] { didSet { chartsEpoch += 1 } }
+  public private(set) var chartsEpoch = 0
+  /// Grows when a title changes, comes or goes.
+  public private(set) var titlesEpoch = 0
+  /// Grows when rights or encodes change, and when a window opens or shuts.
+  public private(set) var termsEpoch = 0
+  /// Whether any title has had rights or ratings by country.
+  public private(set) var hasTerms = false
+  private var numbers: [String: Int] = [:]
+  /// Titles by the names of their cast, in lower case.
+  private var roles: [String: [Int]] = [:]
+  private var nextWindowEdge = Int64.max
+  private let clock: any Clock
+  private let country: (_ address: String) -> String?
+
+  /// - Parameter country: in which one an address is (ISO 3166); nil where nobody knows.
+  public init(clock: any Clock, country: @escaping (_ address: String) -> String? = { _ in nil }) {
+    self.clock = clock
+    self.country = country
+  }
+
+  // MARK: Looking
+
+  public func number(of id: String) -> Int? { numbers[id] }
+
+  public subscript(id: String) -> Slot? { numbers[id].map { slots[$0] } }
+
+  /// The id of the series whose episode this is.
+  public func series(of id: String) -> String? { numbers[id].flatMap { slots[$0].series }.map { slots[$0].id } }
+
+  /// The numbers of the titles in which somebody plays.
+  public func titles(with person: String) -> [Int] { roles[person.lowercased()] ?? [] }
+
+  /// Who asks, on a route that looks its profile up with the account.
+  public func viewer(of request: WebRequest) throws(Problem) -> Viewer {
+    let profile = try request.profile
+    return viewer(profile, plan: profile.plan, country: profile.country, address: request.host)
+  }
+
+  public func viewer(_ profile: Profile, plan: Plan, country: String?, address: String) -> Viewer {
+    Viewer(plan: plan, countries: [country, self.country(address)], maturity: Maturity(level: profile.maturityLevel))
+  }
+
+  /// Says of titles' numbers whether the viewer is shown them now. Good until the loop goes on.
+  public func filter(for viewer: Viewer) -> (Int) -> Bool {
+    { [slots, now = clock.wallMilliseconds] number in
+      guard slots[number].isListed else { return false }
+      let suits = slots[number].maturity.map { $0 <= viewer.maturity } ?? slots[number].card?.title.suits(viewer)
+      return suits == true && slots[number].rights?.refusal(of: viewer, nowMilliseconds: now) == nil
+    }
+  }
+
+  /// Whether it can be played yet: a series, once an episode can.
+  public func isAvailable(_ number: Int) -> Bool {
+    guard slots[number].hasEpisodes else { return slots[number].isEncoded }
+    return slots[number].card?.title.episodes.contains { self[$0.id]?.isEncoded == true } ?? false
+  }
+
+  // MARK: Filling
+
+  private func place(_ id: String, isNeeded: Bool = true) -> Int? {
+    if let known = numbers[id] { return known }
+    guard isNeeded, slots.count < Self.maxSlots else { return nil }
+    numbers[id] = slots.count
+    slots.append(Slot(id: id))
+    return slots.count - 1
+  }
+
+  /// Puts a title in, or with nil takes it away. The same again lists one whose time has come.
+  /// - Returns: the ids that have become episodes of it, or are none any more.
+  @discardableResult
+  public func set(_ title: Title?, as id: String) -> [String] {
+    guard let number = place(id, isNeeded: title != nil) else { return [] }
+    defer { list(number) }
+    let old = slots[number].card
+    guard old?.digest != title?.hashValue else { return [] }
+    titlesEpoch += 1
+    slots[number].card = title.map(TitleCard.init)
+    slots[number].hasEpisodes = title?.episodes.isEmpty == false
+    slots[number].maturity = title?.ratings.isEmpty == false ? nil : Maturity(rating: title?.rating)
+    if slots[number].maturity == nil { hasTerms = true }
+    for name in old?.title.cast ?? [] {
+      let rest = titles(with: name).filter { $0 != number }
+      roles[name.lowercased()] = rest.isEmpty ? nil : rest
+    }
+    for name in title?.cast ?? [] { roles[name.lowercased(), default: []].append(number) }
+    let (before, after) = (old?.title.episodes.map(\.id) ?? [], title?.episodes.map(\.id) ?? [])
+    for episode in before where series(of: episode) == id { link(episode, to: nil) }
+    for episode in after { link(episode, to: id) }
+    return Set(before).symmetricDifference(after).sorted()
+  }
+
+  /// Says whose episode an id is; nil: nobody's.
+  public func link(_ episodeID: String, to seriesID: String?) {
+    guard episodeID != seriesID, let number = place(episodeID) else { return }
+    let series = seriesID.flatMap { place($0) }
+    slots[number].series = series
+    list(number)
+  }
+
+  private func list(_ number: Int) {
+    let isLive = slots[number].card?.title.isLive(atMilliseconds: clock.wallMilliseconds) ?? false
+    let isListed = isLive && slots[number].series == nil
+    guard isListed != slots[number].isListed else { return }
+    slots[number].isListed = isListed
+    titlesEpoch += 1
+  }
+
+  public func set(rights: TitleRights?, isEncoded: Bool, of id: String) {
+    let rights = rights == TitleRights() ? nil : rights
+    guard let number = place(id, isNeeded: rights != nil || isEncoded),
+      slots[number].rights != rights || slots[number].isEncoded != isEncoded
+    else { return }
+    (slots[number].rights, slots[number].isEncoded) = (rights, isEncoded)
+    termsEpoch += 1
+    guard let rights else { return }
+    hasTerms = true
+    nextWindowEdge = min(nextWindowEdge, rights.nextChange(after: clock.wallMilliseconds))
+  }
+
+  /// Notices windows that have opened or shut.
+  public func keepTime() {
+    let now = clock.wallMilliseconds
+    guard now >= nextWindowEdge else { return }
+    termsEpoch += 1
+    nextWindowEdge = slots.lazy.compactMap { $0.rights?.nextChange(after: now) }.min() ?? .max
+  }
+}

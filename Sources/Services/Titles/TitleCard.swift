@@ -1,0 +1,57 @@
+import Base
+import Web
+
+/// A title as a node keeps it in memory and lists show it. Never changed: an edit makes another.
+public final class TitleCard: Sendable {
+  /// What `write` writes.
+  public static let fields = [
+    RouteField("id", .string, "Its video_id."), RouteField("title", .string),
+    RouteField("artwork", .string, "Its poster's address."), RouteField("type", .oneOf(Title.types)),
+    RouteField("is_available", .boolean, "Whether it can be played yet."),
+  ]
+
+  /// Without synopses, which are most of a catalogue's bytes.
+  public let title: Title
+  /// The whole title's hash in this process.
+  public let digest: Int
+  /// Its JSON without the closing brace: a home page has hundreds.
+  private let opening: [UInt8]
+
+  init(_ whole: Title) {
+    digest = whole.hashValue
+    var title = whole
+    title.synopsis = nil
+    for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
+    for index in title.episodes.indices { title.episodes[index].synopsis = nil }
+    self.title = title
+    opening = Self.opening(title, name: title.title)
+  }
+
+  private static func opening(_ title: Title, name: String) -> [UInt8] {
+    let json = JSON.object([
+      "id": .string(title.id), "title": .string(name), "artwork": .string(title.poster),
+      "type": title.isSeries ? "series" : "movie",
+    ])
+    return Array(json.utf8.dropLast())
+  }
+
+  /// A JSON object of `fields` and `more`.
+  fileprivate func write(to writer: inout ByteWriter, in language: String?, isAvailable: Bool, more: [JSON.Member]) {
+    let isTranslated = language != nil && !title.translations.isEmpty
+    writer.append(isTranslated ? Self.opening(title, name: title.text(in: language).title) : opening)
+    writer.append(isAvailable ? #","is_available":true"# as StaticString : #","is_available":false"#)
+    writer.close(with: more)
+  }
+}
+
+extension Shelf {
+  /// Writes the JSON member `videos`: the cards of titles that are listed, each with more members of its own.
+  public func write(videos: [(number: Int, more: [JSON.Member])], in language: String?, to writer: inout ByteWriter) {
+    writer.append(#""videos":["# as StaticString)
+    for (index, (number, more)) in videos.enumerated() {
+      if index > 0 { writer.uint8(UInt8(ascii: ",")) }
+      slots[number].card?.write(to: &writer, in: language, isAvailable: isAvailable(number), more: more)
+    }
+    writer.uint8(UInt8(ascii: "]"))
+  }
+}

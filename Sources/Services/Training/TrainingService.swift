@@ -1,0 +1,185 @@
+// One node trains the recommender, all nodes answer with it. The trainer holds a lease, learns beside the loop, writes the
+// bytes in pieces under its fence as their version, and publishes them with one conditional write: who has lost the lease
+// meanwhile publishes nothing. Without a quorum every node goes on with what it has.
+
+import Base
+import Query
+import Recommend
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+public final class TrainingService {
+  private static let table = "marquee_strong.recommenders"
+  private static let key: CQLValue = "home"
+  private static let partBytes = 128 << 10
+  private static let maxParts = 4096
+  private static let leaseTime = Duration.seconds(30)
+  /// A trainer rests so many times as long as it has worked.
+  private static let restFactor = 50
+
+  /// What stands in the store.
+  private struct Published {
+    var version: Int64 = 0
+    var parts = 0
+    /// Milliseconds since 1970.
+    var restsUntil: Int64 = 0
+    var report = JSON.object([])
+  }
+
+  /// Nil until one is published.
+  public private(set) var current: (version: Int64, recommender: Recommender)?
+  private var published = Published()
+  private var lease: Lease?
+  /// By an operator, of this node.
+  private var isAsked = false
+  private var nextLook = Instant(nanoseconds: 0)
+  private var nextFetch = Instant(nanoseconds: 0)
+  private var chores: [Chore] = []
+  private let likings: Likings
+  private let leases: Leases
+  private let session: AvailableSession
+  private let shelf: Shelf
+  private let world: World
+  private let holder: String
+  private let isMine: () -> Bool
+
+  /// - Parameters:
+  ///   - holder: names this node.
+  ///   - isMine: whether this node is the one to ask for the lease.
+  public init(session: AvailableSession, shelf: Shelf, world: World, holder: String, isMine: @escaping () -> Bool) {
+    (self.session, self.shelf, self.world, self.holder, self.isMine) = (session, shelf, world, holder, isMine)
+    likings = Likings(session: session, shelf: shelf, world: world)
+    leases = Leases(session: session.strong, clock: world.clock, table: Self.table, key: "name")
+  }
+
+  public func start() {
+    chores = [
+      Chore(every: .seconds(3), world) {
+        try await self.follow()
+        try await self.trainIfDue()
+      },
+      Chore(every: Self.leaseTime / 3, world) {
+        if let lease = self.lease { _ = try await self.leases.renew(lease, of: Self.key, Self.leaseTime) }
+      },
+    ]
+  }
+
+  public func stop() { for chore in chores { chore.stop() } }
+
+  // MARK: Every node
+
+  private func readPublished() async throws {
+    let row = try await session.execute("SELECT * FROM \(Self.table) WHERE name = ?", [Self.key]).first
+    guard let row, let version: Int64 = try row.optional("version") else { return }
+    published = Published(
+      version: version, parts: min(max(0, try row.required("parts")), Self.maxParts),
+      restsUntil: try row.required("rests_until"), report: try JSON(parsing: row.required("report") as String))
+  }
+
+  func follow() async throws {
+    try await readPublished()
+    let wanted = published
+    guard wanted.version > current?.version ?? 0, world.clock.now >= nextFetch else { return }
+    var bytes: [UInt8] = []
+    for part in 0..<wanted.parts {
+      let rows = try await session.execute(
+        "SELECT bytes FROM marquee.recommender_parts WHERE version = ? AND part = ?",
+        [.int(wanted.version), .int(part)])
+      guard let piece: Blob = try rows.first?.optional("bytes") else { break }
+      bytes += piece.bytes.prefix(Self.partBytes)
+    }
+    if let recommender = try await world.workers.run({ [bytes] in try? Recommender(bytes) }) {
+      current = (wanted.version, recommender)
+    } else {
+      // Pieces are missing yet, or damaged until the next training.
+      nextFetch = world.clock.now + .seconds(wanted.parts)
+    }
+  }
+
+  // MARK: The trainer
+
+  func trainIfDue() async throws {
+    guard isAsked || isMine() else { return likings.removeAll() }
+    let isRested = world.clock.wallMilliseconds >= published.restsUntil && world.clock.now >= nextLook
+    guard isAsked || isRested, shelf.isWhole, !RequestContext.hasLackedQuorum else { return }
+    let (began, wasAsked) = (world.clock.now, isAsked)
+    if wasAsked { likings.removeAll() }
+    try await likings.refresh()
+    nextLook = world.clock.now + max(.seconds(10), (world.clock.now - began) * 10)
+    guard likings.areNew || wasAsked,
+      case .granted(let lease) = try await leases.acquire(Self.key, for: holder, Self.leaseTime)
+    else { return }
+    self.lease = lease
+    defer { self.lease = nil }
+    try await train(under: lease)
+    if wasAsked { isAsked = false }
+  }
+
+  private func train(under lease: Lease) async throws {
+    let began = world.clock.now
+    let lesson = try await world.workers.run { [all = likings.all, slots = shelf.slots] in
+      Lesson(all, ids: slots.map(\.id))
+    }
+    let took = world.clock.now - began
+    let starts = Array(stride(from: 0, to: lesson.bytes.count, by: Self.partBytes))
+    for (part, start) in starts.enumerated() {
+      _ = try await session.execute(
+        "INSERT INTO marquee.recommender_parts (version, part, bytes) VALUES (?, ?, ?)",
+        [.int(lease.fence), .int(part), .blob(Array(lesson.bytes[start...].prefix(Self.partBytes)))])
+      // No faster than a store that serves others takes it.
+      if part > 0 { try await world.spawner.sleep(.milliseconds(20)) }
+    }
+    try await readPublished()
+    let (before, now) = (published, world.clock.wallMilliseconds)
+    let report = JSON.object([
+      "version": .integer(lease.fence), "trained_at_ms": .integer(now), "training_ms": .integer(took.wholeMilliseconds),
+    ]).adding(lesson.report.members ?? [])
+    let restsUntil = now + (took * Self.restFactor).wholeMilliseconds
+    self.lease = nil
+    guard
+      try await session.strong.settle(
+        "UPDATE \(Self.table) SET version = ?, parts = ?, rests_until = ?, report = ?, held_until = 0"
+          + " WHERE name = ? IF fence = ?",
+        [
+          .int(lease.fence), .int(starts.count), .timestamp(restsUntil), .text(report.text), Self.key,
+          .int(lease.fence),
+        ])
+    else { return }
+    (current, likings.areNew) = ((lease.fence, lesson.recommender), false)
+    for part in 0..<before.parts {
+      _ = try await session.execute(
+        "DELETE FROM marquee.recommender_parts WHERE version = ? AND part = ?", [.int(before.version), .int(part)])
+    }
+  }
+}
+
+extension TrainingService: Service {
+  public var gauges: [ServiceGauge] {
+    [ServiceGauge("recommender_version", "The one that this node answers with; 0: none.", Int(current?.version ?? 0))]
+  }
+
+  public var routes: [Route] {
+    [
+      Route(
+        .get, "/recommender", access: .operations, listener: .admin, operation: "recommender",
+        summary: "The recommender that is published: its version, what it has learnt from, how good it is.",
+        answers: [(200, "is_training says whether this node still has to do what it was asked.")], result: .json([])
+      ) { _ in
+        let isTraining = self.isAsked
+        try await self.readPublished()
+        return WebResponse(json: self.published.report.adding([JSON.Member("is_training", .bool(isTraining))]))
+      },
+      Route(
+        .post, "/recommender/training", access: .operations, listener: .admin, operation: "trainRecommender",
+        summary: "Has this node read all viewings and train, as soon as it gets the lease.",
+        answers: [(202, "It will."), (503, "Too few nodes are up to publish it.")]
+      ) { _ in
+        _ = try await self.session.strong.read("SELECT fence FROM \(Self.table) WHERE name = ?", [Self.key])
+        self.isAsked = true
+        return WebResponse(202)
+      },
+    ]
+  }
+}

@@ -1,0 +1,120 @@
+// Whom a request is for. All that its route wants to know of a profile is read in one round trip.
+
+import Base
+import Query
+import World
+
+/// A profile of the account that asks. Only the frame makes one, so that what takes a `Profile` cannot be given another
+/// account's.
+public struct Profile: Equatable, Sendable {
+  public static let field = RouteField("profile_id", .string, format: "uuid", "Who watches.")
+  /// What each route that names a profile may answer.
+  public static let refusals = [
+    (400, "The request is malformed."), (403, "The profile is locked."),
+    (404, "The account has no such profile, or there is no such thing for it."),
+    (503, "Too few nodes are up, or the catalogue is still being read."),
+  ]
+
+  public let userID: UUID
+  public let id: UUID
+  /// As the store has it; nil where it was never set.
+  public let maturityLevel: String?
+  /// BCP 47. This and the next two are read unless the route's lookup is `alone`.
+  public internal(set) var language: String?
+  /// Good for what is offered; what is granted goes by a serial read.
+  public internal(set) var plan = Plan.basic
+  /// The account's (ISO 3166).
+  public internal(set) var country: String?
+  /// See `ProfileEpochs`; read where the lookup is `withEpoch`.
+  public internal(set) var epoch: Int64 = 0
+}
+
+/// What a route wants to know of its profile.
+public enum ProfileLookup: Sendable {
+  /// That it is the account's, and what it may watch.
+  case alone
+  /// Its language besides, and its account's plan and country.
+  case withAccount
+  /// Its epoch besides those.
+  case withEpoch
+  /// As `withAccount`, and it may be as old as a token gets: for what players report every few seconds.
+  case remembered
+}
+
+/// A profile's epoch changes after anything that its home page is made of, so that one small read tells any node
+/// whether what it keeps is still true. Each writer has a cell of its own: no clock hides another's change.
+public struct ProfileEpochs {
+  private let session: AvailableSession
+  private let entropy: any Entropy
+  private let writer: Int64
+
+  public init(session: AvailableSession, entropy: any Entropy) {
+    self.session = session
+    self.entropy = entropy
+    writer = Int64(bitPattern: entropy.next())
+  }
+
+  /// To be called when the change is written.
+  public func advance(_ profileID: UUID) async throws(QueryFailure) {
+    _ = try await session.execute(
+      "UPDATE marquee.profile_epochs SET epoch = ? WHERE profile_id = ? AND writer = ?",
+      [.int(Int64(bitPattern: entropy.next())), .uuid(profileID), .int(writer)])
+  }
+}
+
+/// Loop-bound.
+final class ProfileReader {
+  /// Shorter than a deletion hides what is on its way (`Person.endMicroseconds`).
+  private static let maxAge = Duration.seconds(300)
+
+  private let session: AvailableSession?
+  private var remembered = BoundedCache<UUID, (profile: Profile, by: Account, until: Instant)>(capacity: 65_536)
+
+  init(session: AvailableSession?) { self.session = session }
+
+  /// The profile if it is this account's, and has no PIN or is opened.
+  /// - Throws: 404 for other accounts' profiles as for those that are not there, so that ids cannot be tried out; 403
+  ///   for one that is locked; what the store throws.
+  func profile(_ id: UUID, of account: Account, _ lookup: ProfileLookup, now: Instant) async throws -> Profile {
+    guard lookup == .remembered else { return try await read(id, of: account, lookup) }
+    if let known = remembered.get(id), known.by == account, now < known.until { return known.profile }
+    let profile = try await read(id, of: account, lookup)
+    remembered.set(id, (profile, account, now + Self.maxAge))
+    return profile
+  }
+
+  private func read(_ id: UUID, of account: Account, _ lookup: ProfileLookup) async throws -> Profile {
+    let found = try await session?.acting(for: .user(account.userID)).execute(Self.reads(id, of: account, lookup))
+    guard let found, let row = found[0].first else {
+      throw Problem(404, "no-profile", "This account has no such profile")
+    }
+    if let lock = found[1].first, try lock.required("lock_id") != account.lockID {
+      throw Problem(
+        403, "pin", "The profile is locked",
+        "POST /api/v1/profiles/\(id)/unlock with its PIN answers an access token that opens it.")
+    }
+    var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.optional("maturity_level"))
+    guard lookup != .alone else { return profile }
+    profile.language = try row.optional("language")
+    profile.plan = Plan(stored: try found[2].first?.optional("subscription"))
+    profile.country = try found[2].first?.optional("country")
+    for cell in found.dropFirst(3).joined() { profile.epoch ^= try cell.required("epoch") }
+    return profile
+  }
+
+  private static func reads(_ id: UUID, of account: Account, _ lookup: ProfileLookup) -> [SimpleStatement] {
+    let key: [CQLValue] = [.uuid(account.userID), .uuid(id)]
+    var reads = [
+      SimpleStatement(
+        "SELECT maturity_level, language FROM marquee.profiles WHERE user_id = ? AND profile_id = ?", key),
+      SimpleStatement("SELECT lock_id FROM marquee.profile_locks WHERE user_id = ? AND profile_id = ?", key),
+    ]
+    if lookup != .alone {
+      reads.append(SimpleStatement("SELECT subscription, country FROM marquee.users WHERE user_id = ?", [key[0]]))
+    }
+    if lookup == .withEpoch {
+      reads.append(SimpleStatement("SELECT epoch FROM marquee.profile_epochs WHERE profile_id = ?", [key[1]]))
+    }
+    return reads
+  }
+}
