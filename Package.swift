@@ -122,6 +122,9 @@ let rooms: [Room] =
       Room(
         name: "Delivery", imports: ["Base", "World", "Media", "Web", "Crypto", "HTTP"],
         tests: ["TestWeb", "TestWorld"]),
+      Room(
+        name: "Artwork", imports: ["Base", "Crypto", "HTTP", "Query", "Media", "Web"],
+        tests: ["World", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
@@ -153,7 +156,7 @@ let rooms: [Room] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
     Room(

@@ -39,6 +39,11 @@ CREATE TABLE IF NOT EXISTS title_changes (minute INT, id TIMEUUID, video_id TEXT
 CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT,
   PRIMARY KEY ((video_id), version)) WITH default_time_to_live = 34560000;
 
+-- Artwork: a title's pictures, a partition for each kind, width and format (variant: poster-320.webp). origin is editor or frame,
+-- so that the first row is the best; tag is the image's ETag.
+CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB,
+  PRIMARY KEY ((video_id, variant), origin));
+
 -- Web: what operators have done to clients' requests for a while, as JSON; and what they have changed, by day since 1970.
 CREATE TABLE IF NOT EXISTS request_filters (scope TEXT, name TEXT, filter TEXT, PRIMARY KEY ((scope), name));
 CREATE TABLE IF NOT EXISTS audit (day INT, id TIMEUUID, who TEXT, operation TEXT, about TEXT, what TEXT, status INT,

@@ -2,6 +2,7 @@
 // everybody and one for operators.
 
 import Accounts
+import Artwork
 import Base
 import Catalog
 import Crypto
@@ -150,6 +151,10 @@ public final class NodeServices {
       if let series = shelf.series(of: stream.videoID) { try await licensing.checkGoingOn(series) }
       return parts.addresses.pass(for: stream.id, nowSeconds: parts.world.clock.wallSeconds)
     }
+    let artwork = ArtworkService(
+      session: parts.availableSession,
+      converter: Converter(world: parts.world, tools: options.tools, work: options.paths.work)
+    ) { try await catalog.drawnPoster(of: $0) }
     let playback = PlaybackService(
       session: parts.availableSession, world: parts.world, directory: parts.directory,
       localHostID: parts.localHostID, addresses: parts.addresses,
@@ -170,6 +175,7 @@ public final class NodeServices {
         localHostID: parts.localHostID,
         bearerTokens: parts.bearerTokens, options: options, logger: parts.log),
       catalog,
+      artwork,
       DeliveryService(
         world: parts.world, media: options.paths.media, addresses: parts.addresses, uploads: options.paths.uploads,
         maxFileBytes: UInt64(clamping: options.maxUploadBytes), maxUploadsBytes: options.maxUploadsBytes),

@@ -4,6 +4,7 @@
 //     marquee tool CLIP DIRECTORY PROGRAM ARGUMENT…
 
 import Loop
+import Media
 
 enum ToolProcess {
   /// No command of its own: what comes behind it is not looked at.
@@ -13,7 +14,7 @@ enum ToolProcess {
   private static let system = [
     "/usr", "/bin", "/lib", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/urandom", "/sys/devices/system/cpu",
   ]
-  private static let failedStatus: Int32 = 126
+  private static let failedStatus = MediaTools.notStartedStatus
 
   /// Becomes the tool; returns where it cannot.
   static func run(_ words: [String]) -> Int32 {

@@ -108,24 +108,17 @@ extension CatalogService: Service {
         ],
         result: .json(Title.shownFields)
       ) { request in WebResponse(tagged: try await self.page(request), for: request) },
-      Route(
-        .get, "/api/v1/titles/{video_id}/poster", access: .open, importance: .browsing, operation: "poster",
-        summary: "A poster for a title that has no other.", answers: [(200, "SVG."), (404, "No such title.")],
-        result: .binary
-      ) { request in try await self.poster(request.parameters["video_id"] ?? "") },
     ]
   }
 
-  private func poster(_ id: String) async throws -> WebResponse {
+  /// An SVG of the title's name, year and genre.
+  /// - Throws: 404 for a title that is not live.
+  public func drawnPoster(of id: String) async throws -> WebResponse {
     guard let title = try await store.title(id), title.isLive(atMilliseconds: world.clock.wallMilliseconds) else {
       throw Shelf.noTitle
     }
     let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
-    var response = WebResponse(200, contentType: "image/svg+xml", bytes: [UInt8](poster.svg.utf8))
-    response.head.add("Cache-Control", "public, max-age=86400")
-    // Whoever opens it by itself has no more than a picture.
-    response.head.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
-    return response
+    return WebResponse(200, contentType: "image/svg+xml", bytes: [UInt8](poster.svg.utf8))
   }
 
   private func page(_ request: WebRequest) async throws -> JSON {

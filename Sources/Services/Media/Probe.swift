@@ -46,9 +46,22 @@ public struct MediaTools: Hashable, Sendable {
   static let formats =
     "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,mpegts,mpeg,mpegvideo,avi,flv,ogg,mxf,asf,ivf,yuv4mpegpipe,nut,h264,hevc"
 
+  /// With which the launcher ends where it cannot start the tool.
+  public static let notStartedStatus: Int32 = 126
+  /// Filters to the only colours that JPEG has: BT.601 in full range.
+  public static let jpegColours = "scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p"
+
+  /// How a small run begins: one thread, and no words but errors.
+  var quietFFmpeg: [String] {
+    [
+      ffmpegPath, "-nostdin", "-loglevel", "error", "-y", "-threads", "1", "-filter_threads", "1",
+      "-filter_complex_threads", "1",
+    ]
+  }
+
   /// What every input gets: local files only, of those formats.
-  func input(_ absolutePath: String) -> [String] {
-    ["-protocol_whitelist", "file", "-format_whitelist", Self.formats, "-i", "file:" + absolutePath]
+  func input(_ absolutePath: String, formats: String = formats) -> [String] {
+    ["-protocol_whitelist", "file", "-format_whitelist", formats, "-i", "file:" + absolutePath]
   }
 
   /// - Parameters:

@@ -199,10 +199,11 @@ private final class CatalogBed {
     _ = try bed.put("a", #"{"title":"Tom & <Jerry>","release_year":1940,"genres":["Animated"]}"#)
     try bed.update()
     let path = try #require(try bed.get("/titles").json?["titles"]?[0]?["poster"]?.string)
-    let poster = try bed.site.get(path)
-    #expect(poster.status == 200 && poster.header("Content-Type") == "image/svg+xml")
-    #expect(poster.text.contains("Tom &amp;") && !poster.text.contains("<Jerry"))
-    #expect(try bed.site.get("/api/v1/titles/none/poster").status == 404)
+    #expect(path == "/api/v1/titles/a/poster")
+    let poster = try bed.site.loop.run { try await bed.service.drawnPoster(of: "a") }
+    guard case .bytes(let svg)? = poster.parts.first else { throw NeverEnded() }
+    #expect(svg.contains("Tom &amp;".utf8) && !svg.contains("<Jerry".utf8))
+    #expect(throws: CatalogFailure.noTitle) { try bed.site.loop.run { try await bed.service.drawnPoster(of: "b") } }
   }
 
   @Test(arguments: [

@@ -1,0 +1,124 @@
+// Artwork over HTTP. Viewers' addresses need no token, since an <img> sends none.
+
+import HTTP
+import Web
+
+extension ArtworkService: Service {
+  private static let editorsPath = "/api/v1/catalog/{video_id}/artwork/{kind}"
+  /// An address stays while its picture changes, so caches ask again soon.
+  private static let publicCaching = "public, max-age=300"
+  private static let query = [
+    RouteField(
+      "width", .integer, isRequired: false,
+      "Pixels; \(Variant.defaultWidth) if left out. The next larger size is sent, never enlarged.")
+  ]
+  private static let answers = [
+    (200, "The picture: WebP where Accept names it, else JPEG; a drawn poster is SVG."), (304, "The client has it."),
+    (400, "The query is malformed."), (404, "No such title or artwork."), (412, "If-Match means another picture."),
+  ]
+
+  public var routes: [Route] { viewerRoutes + editorRoutes }
+
+  private var viewerRoutes: [Route] {
+    [
+      Route(
+        .get, "/api/v1/titles/{video_id}/poster", access: .open, importance: .browsing, operation: "poster",
+        summary: "A live title's best poster: its editors', else a frame of it, else a drawn one.", query: Self.query,
+        answers: Self.answers, result: .binary
+      ) { request in try await self.show(.poster, request) },
+      Route(
+        .get, "/api/v1/titles/{video_id}/artwork/{kind}", access: .open, importance: .browsing, operation: "artwork",
+        summary: "A live title's best picture of a kind: \(ArtworkKind.names).", query: Self.query,
+        answers: Self.answers, result: .binary
+      ) { request in try await self.show(request.kind, request) },
+    ]
+  }
+
+  private var editorRoutes: [Route] {
+    [
+      Route(
+        .get, Self.editorsPath, access: .content, operation: "previewArtwork",
+        summary: "A title's uploaded picture or its frame, live or not.", query: Self.query, answers: Self.answers,
+        result: .binary
+      ) { request in
+        guard let response = try await self.stored(request.kind, request, caching: "private, no-cache") else {
+          throw ArtworkFailure.noArtwork
+        }
+        return response
+      },
+      Route(
+        .put, Self.editorsPath, access: .content, maxBodyBytes: UInt64(Resizing.maxUploadBytes),
+        operation: "putArtwork", summary: "Takes a JPEG, PNG or WebP file as one of: \(ArtworkKind.names).",
+        body: .binary,
+        answers: [
+          (204, "It is there in all sizes."), (404, "No such title or kind."),
+          (412, "If-None-Match is *, and one has been uploaded."), (413, "More than 20 MiB."), (415, "Not an image."),
+          (422, "Damaged, or too many pixels."), (503, "Too many uploads at once, or too few nodes are up."),
+        ]
+      ) { request in try await self.upload(request) },
+      Route(
+        .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
+        summary: "Removes an uploaded picture; the next best takes its place.",
+        answers: [(204, "It is gone."), (404, "No such kind.")]
+      ) { request in
+        try await self.store.removeUpload(request.kind, of: request.videoID)
+        return WebResponse(204)
+      },
+    ]
+  }
+
+  private func upload(_ request: WebRequest) async throws -> WebResponse {
+    let (id, kind) = (request.videoID, try request.kind)
+    try await converter.admit(or: Problem.busy("Other images are being resized.")) {
+      let image = try await request.body.collect(maxBytes: Resizing.maxUploadBytes)
+      guard try await store.hasTitle(id) else { throw ArtworkFailure.noTitle }
+      // Variants have tags, the upload has none: only * matches it.
+      let tag = try await store.hasUpload(kind, of: id) ? "" : nil
+      guard Precondition(request.head, tag: tag) == .holds else { throw Problem.preconditionFailed }
+      try await put(image, kind, of: id, from: .editor)
+    }
+    return WebResponse(204)
+  }
+
+  private func show(_ kind: ArtworkKind, _ request: WebRequest) async throws -> WebResponse {
+    // First, since it refuses a title that is not live.
+    let drawn = try await drawnPoster(request.videoID)
+    if let response = try await stored(kind, request, caching: Self.publicCaching) { return response }
+    guard kind == .poster, case .bytes(let svg)? = drawn.parts.first else { throw ArtworkFailure.noArtwork }
+    let image = StoredImage(tag: StoredImage.tag(of: svg), bytes: svg)
+    return try request.answer(image, contentType: "image/svg+xml", caching: Self.publicCaching)
+  }
+
+  private func stored(_ kind: ArtworkKind, _ request: WebRequest, caching: String) async throws -> WebResponse? {
+    let width = try request.query.optional("width")?.integer(in: 1...16_384) ?? Int64(Variant.defaultWidth)
+    let variant = Variant(kind, atLeast: Int(width), format: ImageFormat(acceptedBy: request.head))
+    guard let image = try await store.best(variant, of: request.videoID) else { return nil }
+    return try request.answer(image, contentType: variant.format.contentType, caching: caching)
+  }
+}
+
+extension WebRequest {
+  fileprivate var videoID: String { parameters["video_id"] ?? "" }
+
+  fileprivate var kind: ArtworkKind {
+    get throws {
+      guard let kind = ArtworkKind(rawValue: parameters["kind"] ?? "") else { throw ArtworkFailure.noKind }
+      return kind
+    }
+  }
+
+  fileprivate func answer(_ image: StoredImage, contentType: String, caching: String) throws -> WebResponse {
+    var response: WebResponse
+    switch Precondition(head, tag: image.tag) {
+    case .holds: response = WebResponse(200, contentType: contentType, bytes: image.bytes)
+    case .notModified: response = WebResponse(304)
+    case .failed: throw Problem.preconditionFailed
+    }
+    response.head.add("ETag", image.tag)
+    response.head.add("Vary", "Accept")
+    response.head.add("Cache-Control", caching)
+    // Whoever opens an SVG by itself has no more than a picture.
+    response.head.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
+    return response
+  }
+}

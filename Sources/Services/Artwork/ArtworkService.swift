@@ -1,0 +1,61 @@
+// A title's pictures: what an editor has uploaded, else a frame of the film, else (for a poster) one that is drawn.
+
+import Media
+import Query
+import Web
+
+enum ArtworkFailure: ProblemConvertible {
+  case noTitle, noKind, noArtwork, notAnImage, damaged, tooLarge
+
+  var problem: Problem {
+    switch self {
+    case .noTitle: Problem(404, "no-title", "No such title", "Add it to the catalogue first; a draft will do.")
+    case .noKind: Problem(404, "artwork-kind", "No such kind of artwork", "The kinds are \(ArtworkKind.names).")
+    case .noArtwork: Problem(404, "no-artwork", "The title has no such artwork", "Every live title has a poster.")
+    case .notAnImage: Problem(415, "not-an-image", "This is not an image", "Send a JPEG, PNG or WebP file as the body.")
+    case .damaged: Problem(422, "image-damaged", "The image cannot be read", "Export it again as a still picture.")
+    case .tooLarge:
+      Problem(
+        422, "image-too-large", "The image is too large",
+        "Scale it down: at most \(Resizing.maxPixels / 1_000_000) megapixels are taken.")
+    }
+  }
+}
+
+extension ArtworkKind {
+  static var names: String { allCases.map(\.rawValue).joined(separator: ", ") }
+}
+
+/// Loop-bound.
+public final class ArtworkService {
+  /// A title's poster as an SVG answer. It throws for a title that is not live, and so says whose pictures are shown.
+  public typealias DrawnPoster = (_ videoID: String) async throws -> WebResponse
+
+  let store: ArtworkStore
+  let converter: Converter
+  let drawnPoster: DrawnPoster
+
+  public init(session: AvailableSession, converter: Converter, drawnPoster: @escaping DrawnPoster) {
+    store = ArtworkStore(session: session)
+    self.converter = converter
+    self.drawnPoster = drawnPoster
+  }
+
+  /// Makes the pictures that are shown while editors have uploaded none.
+  /// - Parameter still: a frame of the film, as JPEG.
+  /// - Throws: where ffmpeg, the disk or the store fails; it may be tried again.
+  public func take(still: [UInt8], of videoID: String) async throws {
+    for kind in [ArtworkKind.poster, .backdrop, .thumbnail] { try await put(still, kind, of: videoID, from: .frame) }
+  }
+
+  func put(_ image: [UInt8], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
+    guard let conversion = Resizing.conversion(of: image, to: kind, from: origin) else {
+      throw ArtworkFailure.notAnImage
+    }
+    do {
+      try await store.put(converter.convert(image, conversion), kind, of: id, from: origin)
+    } catch let failure as ConversionFailure {
+      throw failure == .tooLarge ? ArtworkFailure.tooLarge : ArtworkFailure.damaged
+    }
+  }
+}

@@ -1,0 +1,68 @@
+// Pictures are small, so they are rows, and are replicated, repaired and moved as all rows are. A variant is a
+// partition whose first row is the best there is.
+
+import Base
+import Crypto
+import Query
+
+struct StoredImage {
+  /// A strong entity tag, with its quotes.
+  var tag: String
+  var bytes: [UInt8]
+
+  static func tag(of bytes: [UInt8]) -> String { "\"\(Hex.encode(SHA256.digest(bytes).prefix(12)))\"" }
+}
+
+/// Loop-bound.
+struct ArtworkStore {
+  private static let editorsRow = "marquee.artwork WHERE video_id = ? AND variant = ? AND origin = 'editor'"
+
+  let session: AvailableSession
+
+  /// A series without a picture shows its first episode's.
+  func best(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
+    if let image = try await own(variant, of: id) { return image }
+    let rows = try await session.execute(
+      "SELECT episode_id FROM marquee.episodes WHERE series_id = ? LIMIT 1", [.text(id)])
+    guard let episode: String = try rows.first?.optional("episode_id") else { return nil }
+    return try await own(variant, of: episode)
+  }
+
+  private func own(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
+    let rows = try await session.execute(
+      "SELECT tag, image FROM marquee.artwork WHERE video_id = ? AND variant = ? LIMIT 1",
+      [.text(id), .text(variant.name)])
+    guard let row = rows.first else { return nil }
+    let image: Blob = try row.required("image")
+    return StoredImage(tag: try row.required("tag"), bytes: image.bytes)
+  }
+
+  /// Live or not.
+  func hasTitle(_ id: String) async throws(QueryFailure) -> Bool {
+    try await !session.execute("SELECT video_id FROM marquee.videos WHERE video_id = ?", [.text(id)]).isEmpty
+  }
+
+  /// An upload that broke off between its variants does not count.
+  func hasUpload(_ kind: ArtworkKind, of id: String) async throws(QueryFailure) -> Bool {
+    try await session.execute(statements("SELECT tag FROM \(Self.editorsRow)", kind, id)).allSatisfy { !$0.isEmpty }
+  }
+
+  func removeUpload(_ kind: ArtworkKind, of id: String) async throws(QueryFailure) {
+    _ = try await session.execute(statements("DELETE FROM \(Self.editorsRow)", kind, id))
+  }
+
+  private func statements(_ text: String, _ kind: ArtworkKind, _ id: String) -> [SimpleStatement] {
+    kind.variants.map { SimpleStatement(text, [.text(id), .text($0.name)]) }
+  }
+
+  /// All have one timestamp: of two uploads at once the same wins in every size.
+  /// - Parameter images: in the order of `kind.variants`.
+  func put(_ images: [[UInt8]], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
+    _ = try await session.execute(
+      zip(kind.variants, images).map { variant, image in
+        SimpleStatement(
+          "INSERT INTO marquee.artwork (video_id, variant, origin, tag, image) VALUES (?, ?, ?, ?, ?)",
+          [.text(id), .text(variant.name), .text(origin.rawValue), .text(StoredImage.tag(of: image)), .blob(image)])
+      })
+  }
+}

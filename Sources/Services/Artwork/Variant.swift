@@ -1,0 +1,54 @@
+// The sizes and formats in which a picture is kept. All are made when it comes in, so that no viewer starts a process.
+
+import HTTP
+
+enum ArtworkKind: String, CaseIterable, Sendable {
+  case poster, backdrop, thumbnail, logo
+
+  /// Pixels, the smallest first.
+  var widths: [Int] { self == .backdrop ? [320, 640, 1280, 1920] : [160, 320, 640, 960] }
+
+  var variants: [Variant] {
+    widths.flatMap { width in ImageFormat.allCases.map { Variant(kind: self, width: width, format: $0) } }
+  }
+}
+
+enum ImageFormat: String, CaseIterable, Sendable {
+  case webp, jpeg
+
+  var contentType: String { "image/\(rawValue)" }
+
+  /// WebP for a client that names it: `*/*` is sent by those that cannot show it, too.
+  init(acceptedBy head: RequestHead) {
+    let ranges = head.values(of: "accept").flatMap { $0.lowercased().filter { !$0.isWhitespace }.split(separator: ",") }
+    let isNamed = ranges.contains { range in
+      let parts = range.split(separator: ";")
+      return parts.first == "image/webp" && !parts.contains { $0.hasPrefix("q=") && Double($0.dropFirst(2)) == 0 }
+    }
+    self = isNamed ? .webp : .jpeg
+  }
+}
+
+struct Variant: Hashable, Sendable {
+  static let defaultWidth = 640
+
+  var kind: ArtworkKind
+  /// Pixels at most: a picture is never enlarged.
+  var width: Int
+  var format: ImageFormat
+
+  /// Such as `poster-320.webp`; it is a part of its row's key.
+  var name: String { "\(kind.rawValue)-\(width).\(format.rawValue)" }
+}
+
+extension Variant {
+  /// The smallest that is as wide as wanted, else the largest.
+  init(_ kind: ArtworkKind, atLeast wanted: Int, format: ImageFormat) {
+    self.init(kind: kind, width: kind.widths.first { $0 >= wanted } ?? kind.widths.reduce(0, max), format: format)
+  }
+}
+
+/// Where a picture comes from. Rows sort by the raw values, the better first.
+enum ArtworkOrigin: String, Sendable {
+  case editor, frame
+}
