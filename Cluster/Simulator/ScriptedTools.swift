@@ -55,6 +55,7 @@ final class ScriptedTools: Processes {
 
   private func act(_ command: ProcessCommand) -> Act {
     let random = process.simulation.random.below(1_000)
+    if let act = pictures(command) { return act }
     guard let clip = clip(of: command), let frames = clip["frames"]?.integer else {
       return Act(nanoseconds: 50_000_000, errors: ["Invalid data found when processing input"])
     }
@@ -64,6 +65,17 @@ final class ScriptedTools: Processes {
     let isAboutPackets = command.arguments.contains("packet=pts,flags")
     let output = isAboutPackets ? (0..<frames).map { "\($0)|K__" } : [clip.text]
     return Act(nanoseconds: Int64(20 + random) * 1_000_000, output: output)
+  }
+
+  /// Sprite sheets, a still, or its variants; nil where the command writes none of them.
+  private func pictures(_ command: ProcessCommand) -> Act? {
+    let names = command.arguments.filter { [".jpg", ".jpeg", ".webp"].contains(where: $0.hasSuffix) }
+    guard !names.isEmpty else { return nil }
+    let folder = process.files.relativePath(command.workingDirectory ?? "")
+    return Act(
+      nanoseconds: 50_000_000,
+      output: ["frame:0", "lavfi.signalstats.YAVG=120", "lavfi.entropy.normalized_entropy.normal.Y=0.8"],
+      files: names.map { ("\(folder)/\($0.replacing("%d", with: "1"))", [0xFF, 0xD8, 0xFF] + $0.utf8) })
   }
 
   private func clip(of command: ProcessCommand) -> JSON? {

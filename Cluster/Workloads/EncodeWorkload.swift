@@ -106,8 +106,9 @@ final class EncodeWorkload: Workload {
 
   /// Each file that the manifest leads to stands where it says.
   private func checkFiles(_ manifest: JSON, _ client: WorkloadClient) async {
-    for kind in ["dash", "hls"] {
-      let url = manifest["manifests"]?[kind]?.string ?? ""
+    var urls = ["dash", "hls"].map { manifest["manifests"]?[$0]?.string ?? "" }
+    if let thumbnails = manifest["trick_play"]?["webvtt"]?.string { urls.append(thumbnails) }
+    for url in urls {
       guard let text = await file(url) else { continue }
       let pass = url.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
       for address in Self.addresses(in: text) { _ = await file("\(pass)/\(address)") }

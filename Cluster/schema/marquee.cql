@@ -103,10 +103,13 @@ CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id
 -- Encoding: what of a title is published, one row a title, written when its files stand on their holders.
 -- dash_path and hls_path are below /media/ on each holder (a node's host id); variants, audio_tracks and subtitle_tracks
 -- are JSON arrays as the API shows them: [{"bitrate", "resolution", "codec", "hdr", "manifest_url",
--- "segment_duration_ms"}], [{"language", "format"}], [{"language", "format"}].
+-- "segment_duration_ms"}], [{"language", "format"}], [{"language", "format", "kind"}]. trick_play_path is the index of its thumbnails.
 CREATE TABLE IF NOT EXISTS encodes (video_id TEXT PRIMARY KEY, job_id UUID, attempt_id UUID, encoding_profile TEXT, dash_path TEXT,
   hls_path TEXT, variants TEXT, audio_tracks TEXT, subtitle_tracks TEXT, segment_duration_ms INT, duration_ms BIGINT,
-  holders SET<TEXT>, published_at TIMESTAMP);
+  holders SET<TEXT>, published_at TIMESTAMP, trick_play_path TEXT);
+
+-- Encoding: subtitles that were sent for a title (track: en, en.forced, en.sdh); each encode of it publishes them.
+CREATE TABLE IF NOT EXISTS subtitles (video_id TEXT, track TEXT, webvtt TEXT, PRIMARY KEY ((video_id), track));
 
 -- Encoding: a job is a partition: what it is about, and a row for each of its tasks with its last attempt. state and
 -- failure hold codes; outcome (done, failed) stands apart from state, so that no late heartbeat undoes an end; failed is

@@ -173,7 +173,8 @@ public final class NodeServices {
       EncodingService(
         session: parts.session.acting(for: .service("encoding")), world: parts.world, directory: parts.directory,
         localHostID: parts.localHostID,
-        bearerTokens: parts.bearerTokens, options: options, logger: parts.log),
+        bearerTokens: parts.bearerTokens, options: options, logger: parts.log,
+        takeStill: { try await artwork.take(still: $0, of: $1) }),
       catalog,
       artwork,
       DeliveryService(

@@ -17,7 +17,7 @@ extension Command {
         positions: ["INPUT"],
         options: [
           OptionRule(name: "--video-id", value: "ID", help: "the title's id", isRequired: true),
-          OptionRule(name: "--title", value: "TEXT", help: "the title's name (default: the clip's)"),
+          OptionRule(name: "--title", value: "TEXT", help: "a new title's name (default: the clip's)"),
           node, secretFile,
         ],
         run: { try EncodeCommand($0).run() }),

@@ -114,7 +114,7 @@ final class MediaFiles {
   /// With a name of its own for its tag.
   private func content(_ grant: MediaAddresses.Grant) async throws(Problem) -> (Content, name: String) {
     let file = try await opened(grant.file)
-    guard grant.file.hasSuffix(".m3u8") || grant.file.hasSuffix(".mpd") else { return (.file(file), grant.file) }
+    guard PublishedFile.namesOthers(grant.file) else { return (.file(file), grant.file) }
     guard file.sizeBytes <= Self.maxManifestBytes else { throw .inside() }
     do throws(DiskFailure) {
       var text = String(decoding: try await file.read(at: 0, count: Int(file.sizeBytes)), as: UTF8.self)
@@ -166,7 +166,7 @@ final class MediaFiles {
     case "m4s", "cmfv", "cmfa": "video/iso.segment"
     case "mp4", "m4v": "video/mp4"
     case "m4a": "audio/mp4"
-    case "vtt": "text/vtt; charset=utf-8"
+    case "vtt", "webvtt": "text/vtt; charset=utf-8"
     case "jpg", "jpeg": "image/jpeg"
     case "webp": "image/webp"
     case "json": "application/json"

@@ -43,8 +43,8 @@ final class Attempt {
   private var child: (any ChildProcess)?
   private var isCancelled = false
 
-  private var world: World { service.world }
-  private var directory: String { "\(service.paths.work)/\(assignment.attemptID)" }
+  var world: World { service.world }
+  var directory: String { "\(service.paths.work)/\(assignment.attemptID)" }
 
   /// As logs name it.
   var names: KeyValuePairs<String, String> {
@@ -74,7 +74,7 @@ final class Attempt {
   }
 
   /// Unwinds a cancelled attempt. `run` keeps the failure to itself.
-  private func goOn() throws(MediaFailure) {
+  func goOn() throws(MediaFailure) {
     if isCancelled { throw MediaFailure(.workerDied) }
   }
 
@@ -87,10 +87,13 @@ final class Attempt {
     try await encode(plan, input)
     try await step(.packaging, 90)
     let (title, files) = try await package(plan)
+    let thumbnails = await publishThumbnails(plan, title)
     try await step(.copying, 96)
-    let holders = try await service.copies.spread(files)
+    let holders = try await service.copies.spread(thumbnails + files)
     try await step(.copying, 99)
-    return publication(plan, title, files, holders)
+    var publication = publication(plan, title, files, holders)
+    publication.trickPlayPath = thumbnails.last?.name
+    return publication
   }
 
   private func step(_ next: TaskState, _ percent: Int) async throws(MediaFailure) {
@@ -101,7 +104,7 @@ final class Attempt {
     try goOn()
   }
 
-  private func disk<T>(_ body: () async throws(DiskFailure) -> T) async throws(MediaFailure) -> T {
+  func disk<T>(_ body: () async throws(DiskFailure) -> T) async throws(MediaFailure) -> T {
     do throws(DiskFailure) { return try await body() } catch { throw MediaFailure(.diskFailed, "\(error)") }
   }
 
@@ -137,10 +140,14 @@ final class Attempt {
   private func encode(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) {
     let path = try await disk { () throws(DiskFailure) in try self.world.disk.absolutePath(self.directory) }
     var progress = EncodeProgress()
-    let failed = try await tool(plan.command(service.tools, input: input, directory: path), input) { line in
+    try await run(plan.command(service.tools, input: input, directory: path), input) { line in
       if progress.take(line: line) { self.percent = 1 + progress.percent(of: plan.expectedFrames) * 88 / 100 }
     }
-    if let failed { throw MediaFailure(.encoderFailed, failed) }
+  }
+
+  /// Runs ffmpeg to a good end.
+  func run(_ command: ProcessCommand, _ input: String, output: @escaping (String) -> Void) async throws(MediaFailure) {
+    if let failed = try await tool(command, input, output: output) { throw MediaFailure(.encoderFailed, failed) }
   }
 
   /// Runs a tool; nil if it ended well, else its last words.
@@ -208,7 +215,9 @@ final class Attempt {
       files.append(published)
       audios.append(PublishedAudio(name: published.name, plan: sound, track: track))
     }
-    let title = PublishedTitle(rate: plan.timing.rate, videos: videos, audios: audios)
+    var title = PublishedTitle(rate: plan.timing.rate, videos: videos, audios: audios)
+    title.subtitles = try await publishSubtitles()
+    files += title.subtitles.compactMap { PublishedFile(name: $0.name) }
     files += try await manifests(title)
     return (title, files)
   }
@@ -298,16 +307,21 @@ final class Attempt {
       files.append(try await publish(audio.track.mediaPlaylist(name: audio.name), "m3u8"))
     }
     let names = files.map(\.name)
+    for text in title.subtitles { files.append(try await publish(title.mediaPlaylist(of: text), "m3u8")) }
     let playlist = title.multivariantPlaylist(
       videoPlaylists: Array(names.prefix(title.videos.count)),
-      audioPlaylists: Array(names.dropFirst(title.videos.count)))
+      audioPlaylists: Array(names.dropFirst(title.videos.count)),
+      subtitlePlaylists: files.dropFirst(names.count).map(\.name))
     files.append(try await publish(title.dashManifest, "mpd"))
     files.append(try await publish(playlist, "m3u8"))
     return files
   }
 
-  private func publish(_ text: String, _ type: String) async throws(MediaFailure) -> PublishedFile {
-    let bytes = [UInt8](text.utf8)
+  func publish(_ text: String, _ type: String) async throws(MediaFailure) -> PublishedFile {
+    try await publish([UInt8](text.utf8), type)
+  }
+
+  func publish(_ bytes: [UInt8], _ type: String) async throws(MediaFailure) -> PublishedFile {
     let digest = Hex.encode(SHA256.digest(bytes))
     let file = PublishedFile(sha256: digest, type: type)
     let path = "\(service.paths.media)/\(file.name)"
@@ -318,7 +332,7 @@ final class Attempt {
   private func publication(
     _ plan: EncodePlan, _ title: PublishedTitle, _ files: [PublishedFile], _ holders: [String]
   ) -> Publication {
-    let playlists = files.suffix(title.videos.count + title.audios.count + 2).prefix(title.videos.count)
+    let playlists = files.filter { $0.type == "m3u8" }.prefix(title.videos.count)
     let segment = title.segmentMicroseconds / 1000
     let variants = zip(title.videos, playlists).map { video, playlist in
       JSON.object([
@@ -335,10 +349,13 @@ final class Attempt {
         "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
       ])
     }
+    let subtitles = title.subtitles.map(\.track).map {
+      JSON.object(["language": .string($0.language), "format": "webvtt", "kind": .string($0.kind.rawValue)])
+    }
     return Publication(
       videoID: job.videoID, title: job.title, jobID: job.id, attemptID: assignment.attemptID,
       dashPath: files[files.count - 2].name, hlsPath: files[files.count - 1].name, variants: .array(variants),
-      audioTracks: .array(sounds), subtitleTracks: .array([]), segmentMilliseconds: segment,
+      audioTracks: .array(sounds), subtitleTracks: .array(subtitles), segmentMilliseconds: segment,
       durationMilliseconds: title.durationMicroseconds / 1000, holders: holders)
   }
 }

@@ -22,7 +22,7 @@ extension JobRecord {
   /// What `json` has.
   static let fields = [
     RouteField("job_id", .string, format: "uuid"), RouteField("video_id", .string),
-    RouteField("title", .string, isRequired: false),
+    RouteField("title", .string, isRequired: false), RouteField("upload_id", .string, format: "uuid"),
     RouteField("state", .oneOf(TaskState.allCases.map(\.shownName))),
     RouteField("progress_percent", .integer), RouteField("attempt", .integer, "0: no worker has begun."),
     RouteField("worker", .string, isRequired: false, "The host id of the node that encodes."),
@@ -40,7 +40,9 @@ extension EncodingService: Service {
       }
   }
 
-  public var routes: [Route] {
+  public var routes: [Route] { jobRoutes + subtitles.routes }
+
+  private var jobRoutes: [Route] {
     [
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
@@ -48,7 +50,7 @@ extension EncodingService: Service {
         body: .json([
           RouteField("video_id", .string, "1 to 128 letters, digits, - _ and ."),
           RouteField("upload_id", .string, format: "uuid"),
-          RouteField("title", .string, isRequired: false, "The title's name in the catalog."),
+          RouteField("title", .string, isRequired: false, "The title's name, if the catalog has none for it."),
         ]),
         answers: [
           (202, "The job, as GET shows it."), (400, "The request is malformed. The upload is removed."),

@@ -41,6 +41,9 @@ public struct EncodingOptions: Sendable {
 
 /// Loop-bound.
 public final class EncodingService {
+  /// Is given a good frame of each title, as JPEG, before the title is published; again where it throws.
+  public typealias TakeStill = (_ still: [UInt8], _ videoID: String) async throws -> Void
+
   /// Between two rounds; after one that failed (no keyspace, no quorum) longer.
   private static let roundPause = Duration.seconds(1)
   private static let failurePause = Duration.seconds(5)
@@ -59,6 +62,8 @@ public final class EncodingService {
   let paths: EncodingPaths
   let copies: Copies
   let store: JobStore
+  let subtitles: SubtitleFiles
+  let takeStill: TakeStill
   private let holdings: Holdings
   private let directory: any EncodingDirectory
   let logger: Logger
@@ -77,16 +82,20 @@ public final class EncodingService {
   ///   - bearerTokens: mints the tokens that nodes show each other; nil where the cluster has no secret.
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, bearerTokens: BearerTokens?,
-    options: EncodingOptions, logger: Logger = .silent
+    options: EncodingOptions, logger: Logger = .silent, takeStill: @escaping TakeStill = { _, _ in }
   ) {
     self.world = world
     self.localHostID = localHostID
     self.directory = directory
     self.logger = logger
+    self.takeStill = takeStill
     tools = options.tools
     settings = options.settings
     paths = options.paths
     store = JobStore(session: session, clock: world.clock)
+    subtitles = SubtitleFiles(
+      session: AvailableSession(session: session, clock: world.clock),
+      converter: Converter(world: world, tools: options.tools, work: options.paths.work))
     worker = WorkerCore(slots: options.workers)
     copies = Copies(
       world: world, directory: directory, bearerTokens: bearerTokens, localHostID: localHostID, paths: options.paths,

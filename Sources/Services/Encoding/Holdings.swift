@@ -127,7 +127,7 @@ final class Holdings {
           logger.error("a published file is not here", ["video": title.videoID, "file": path])
           return []
         }
-        guard file.type != "mp4", status.sizeBytes <= Self.maxPlaylistBytes else { continue }
+        guard PublishedFile.namesOthers(file.name), status.sizeBytes <= Self.maxPlaylistBytes else { continue }
         let playlist = try await world.disk.open(path, .read)
         defer { playlist.close() }
         let text = String(decoding: try await playlist.read(at: 0, count: Int(status.sizeBytes)), as: UTF8.self)

@@ -107,6 +107,7 @@ public struct JobRecord: Hashable, Sendable {
       JSON.Member("state", .string(task.state.shownName)),
       JSON.Member("progress_percent", .integer(Int64(percent))),
       JSON.Member("attempt", .integer(Int64(task.attempt?.number ?? 0))),
+      JSON.Member("upload_id", .string(uploadID.description)),
     ]
     if let title { members.insert(JSON.Member("title", .string(title)), at: 2) }
     if let attempt = task.attempt { members.append(JSON.Member("worker", .string(attempt.worker))) }

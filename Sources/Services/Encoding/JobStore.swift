@@ -29,6 +29,8 @@ struct Publication: Sendable {
   var segmentMilliseconds: Int64
   var durationMilliseconds: Int64
   var holders: [String]
+  /// The index of its thumbnails.
+  var trickPlayPath: String?
 }
 
 /// A published title, and where its files are.
@@ -77,7 +79,7 @@ final class JobStore {
 
   // MARK: jobs
 
-  /// Writes a new job, then lists it as open.
+  /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
     for task in job.tasks {
       try await insert(
@@ -89,11 +91,11 @@ final class JobStore {
         ], at: job.createdAt)
     }
     try await insert(
-      "INSERT INTO marquee.encode_jobs_by_period (period, job_id) VALUES (?, ?)",
-      [.int(Self.period(of: job.createdAt)), .uuid(job.id)], at: job.createdAt)
-    try await insert(
       "INSERT INTO marquee.open_encode_jobs (shard, job_id) VALUES (?, ?)",
       [.int(Self.shard(of: job.id)), .uuid(job.id)], at: job.createdAt)
+    try await insert(
+      "INSERT INTO marquee.encode_jobs_by_period (period, job_id) VALUES (?, ?)",
+      [.int(Self.period(of: job.createdAt)), .uuid(job.id)], at: job.createdAt)
   }
 
   /// One that is made again undoes nothing that has come of it since.
@@ -259,12 +261,13 @@ final class JobStore {
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?) async throws(QueryFailure) -> [HeldTitle] {
     let rows = try await session.execute(
-      "SELECT video_id, dash_path, hls_path, holders, MAXWRITETIME(holders) AS held_at FROM marquee.encodes"
+      "SELECT video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at"
+        + " FROM marquee.encodes"
         + (last == nil ? "" : " WHERE token(video_id) > token(?)") + " LIMIT \(Self.pageTitles)",
       last.map { [.text($0)] } ?? [])
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
-      let playlists: [String?] = [try row.optional("dash_path"), try row.optional("hls_path")]
+      let playlists: [String?] = [try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path")]
       return HeldTitle(
         videoID: try row.required("video_id"), playlists: playlists.compactMap(\.self),
         holders: try row.optional("holders") ?? [], heldAt: try row.optional("held_at") ?? 0)
@@ -278,23 +281,35 @@ final class JobStore {
     _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1)
   }
 
+  /// Tells the catalog the measured length, and name and type where it has none. These are dated back, so that an editor
+  /// wins whom the read has missed: to the job's start, or without a quorum to before everything.
+  private func enter(_ title: Publication, as name: String) async throws(QueryFailure) {
+    let id = CQLValue.text(title.videoID)
+    let known = try? await exactSession.execute(
+      "SELECT title FROM marquee.videos WHERE video_id = ?", [id], consistency: .localQuorum)
+    let knownName: String? = try known?.first?.optional("title")
+    if knownName == nil {
+      try await insert(
+        "INSERT INTO marquee.videos (video_id, title, type) VALUES (?, ?, 'movie')", [id, .text(name)],
+        at: known == nil ? 1 : TimeUUIDs.milliseconds(of: title.jobID) ?? 1)
+    }
+    _ = try await session.execute(
+      "UPDATE marquee.videos SET duration_ms = ? WHERE video_id = ?", [.bigint(title.durationMilliseconds), id])
+  }
+
   /// Publishes: the catalog's row first, if there is a title, then the one row that makes it playable, then the task's
   /// end.
   func publish(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
-    if let name = title.title {
-      _ = try await session.execute(
-        "INSERT INTO marquee.videos (video_id, title, type, duration_ms) VALUES (?, ?, ?, ?)",
-        [.text(title.videoID), .text(name), .text("movie"), .bigint(title.durationMilliseconds)])
-    }
+    if let name = title.title { try await enter(title, as: name) }
     _ = try await session.execute(
       "INSERT INTO marquee.encodes (video_id, job_id, attempt_id, encoding_profile, dash_path, hls_path, variants,"
-        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at)"
-        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path)"
+        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       [
         .text(title.videoID), .uuid(title.jobID), .uuid(title.attemptID), .text("fixed_ladder"), .text(title.dashPath),
         .text(title.hlsPath), .text(title.variants.text), .text(title.audioTracks.text),
         .text(title.subtitleTracks.text), .int(title.segmentMilliseconds), .bigint(title.durationMilliseconds),
-        .texts(set: title.holders), .timestamp(nowMilliseconds),
+        .texts(set: title.holders), .timestamp(nowMilliseconds), .text(title.trickPlayPath),
       ])
     try await update(
       task, "outcome = ?, progress_percent = 100, failure = null, failure_details = null",

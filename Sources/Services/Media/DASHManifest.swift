@@ -14,6 +14,7 @@ extension PublishedTitle {
     ]
     lines += videoSet
     for (index, audio) in audios.enumerated() { lines += audioSet(audio, id: index + 1) }
+    for (index, text) in subtitles.enumerated() { lines += textSet(text, id: audios.count + index + 1) }
     lines += ["  </Period>", "</MPD>", ""]
     return lines.joined(separator: "\n")
   }
@@ -54,6 +55,21 @@ extension PublishedTitle {
       #"        <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" "#
         + #"value="\#(audio.plan.channels)"/>"#,
     ] + base(audio.name, audio.track) + ["      </Representation>", "    </AdaptationSet>"]
+  }
+
+  private func textSet(_ text: PublishedSubtitles, id: Int) -> [String] {
+    let role =
+      switch text.track.kind {
+      case .full: "subtitle"
+      case .forced: "forced-subtitle"
+      case .sdh: "caption"
+      }
+    return [
+      #"    <AdaptationSet id="\#(id)" contentType="text" mimeType="text/vtt" lang="\#(text.track.language)">"#,
+      #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
+      #"      <Representation id="t\#(id)" bandwidth="256">"#, "        <BaseURL>\(text.name)</BaseURL>",
+      "      </Representation>", "    </AdaptationSet>",
+    ]
   }
 
   private func base(_ name: String, _ track: PackedTrack) -> [String] {

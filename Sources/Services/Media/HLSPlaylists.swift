@@ -4,11 +4,14 @@
 extension PublishedTitle {
   /// The group that all sound tracks are in; they have one codec and one set of rates.
   private static let audioGroup = "audio"
+  private static let subtitlesGroup = "subtitles"
 
   /// The multivariant playlist.
   /// - Parameters:
-  ///   - videoPlaylists, audioPlaylists: the media playlists' names, in the tracks' order.
-  public func multivariantPlaylist(videoPlaylists: [String], audioPlaylists: [String]) -> String {
+  ///   - videoPlaylists, audioPlaylists, subtitlePlaylists: the media playlists' names, in the tracks' order.
+  public func multivariantPlaylist(
+    videoPlaylists: [String], audioPlaylists: [String], subtitlePlaylists: [String] = []
+  ) -> String {
     precondition(videoPlaylists.count == videos.count && audioPlaylists.count == audios.count, "a playlist a track")
     var lines = ["#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-INDEPENDENT-SEGMENTS", ""]
     for (index, audio) in audios.enumerated() {
@@ -18,6 +21,7 @@ extension PublishedTitle {
           + #"LANGUAGE="\#(audio.plan.language)",DEFAULT=\#(isFirst),AUTOSELECT=YES,"#
           + #"CHANNELS="\#(audio.plan.channels)",URI="\#(audioPlaylists[index])""#)
     }
+    lines += zip(subtitles, subtitlePlaylists).map { Self.rendition($0.track, playlist: $1) }
     let audioPeak = audios.map(\.track.peakBitrate).max() ?? 0
     let audioAverage = audios.map(\.track.averageBitrate).max() ?? 0
     let audioCodecs = Set(audios.map(\.track.header.codec)).sorted()
@@ -30,9 +34,26 @@ extension PublishedTitle {
         + "AVERAGE-BANDWIDTH=\(video.track.averageBitrate + audioAverage),CODECS=\"\(codecs)\","
         + "RESOLUTION=\(size.width)x\(size.height),FRAME-RATE=\(decimal(milliRate, unit: 1000))"
       if !audios.isEmpty { line += ",AUDIO=\"\(Self.audioGroup)\"" }
+      if !subtitlePlaylists.isEmpty { line += ",SUBTITLES=\"\(Self.subtitlesGroup)\"" }
       lines += [line + ",CLOSED-CAPTIONS=NONE", videoPlaylists[index]]
     }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  private static func rendition(_ track: SubtitleTrack, playlist: String) -> String {
+    let traits = "public.accessibility.transcribes-spoken-dialog,public.accessibility.describes-music-and-sound"
+    return #"#EXT-X-MEDIA:TYPE=SUBTITLES,GROUP-ID="\#(subtitlesGroup)",NAME="\#(track.name)","#
+      + #"LANGUAGE="\#(track.language)",DEFAULT=NO,AUTOSELECT=YES,FORCED=\#(track.kind == .forced ? "YES" : "NO"),"#
+      + (track.kind == .sdh ? #"CHARACTERISTICS="\#(traits)","# : "") + #"URI="\#(playlist)""#
+  }
+
+  /// One segment as long as the title. The picture starts at 0, so cues need no X-TIMESTAMP-MAP.
+  public func mediaPlaylist(of text: PublishedSubtitles) -> String {
+    [
+      "#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-TARGETDURATION:\(durationMicroseconds / 1_000_000 + 1)",
+      "#EXT-X-MEDIA-SEQUENCE:0", "#EXT-X-PLAYLIST-TYPE:VOD",
+      "#EXTINF:\(decimalSeconds(microseconds: durationMicroseconds)),", text.name, "#EXT-X-ENDLIST", "",
+    ].joined(separator: "\n")
   }
 }
 

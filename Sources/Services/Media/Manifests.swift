@@ -33,6 +33,7 @@ public struct PublishedTitle: Sendable {
   /// Largest first.
   public var videos: [PublishedVideo]
   public var audios: [PublishedAudio]
+  public var subtitles: [PublishedSubtitles] = []
 
   /// - Precondition: there is a video.
   public init(rate: Rational, videos: [PublishedVideo], audios: [PublishedAudio]) {

@@ -30,6 +30,8 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case diskFailed = "disk_failed"
     /// No other node took the title's files.
     case copyFailed = "copy_failed"
+    /// The store did not give or take what belongs to the title.
+    case storeFailed = "store_failed"
     /// Nothing was heard of the worker any more.
     case workerDied = "worker_died"
 
@@ -37,7 +39,8 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public var isFinal: Bool {
       switch self {
       case .unreadable, .noVideo, .unsupported, .clipGone: true
-      case .clipAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed, .workerDied:
+      case .clipAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed, .workerDied,
+        .storeFailed:
         false
       }
     }
@@ -55,6 +58,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .badOutput: "the encoder's output is wrong"
       case .diskFailed: ""  // The disk's own words name the file.
       case .copyFailed: "no second node took the files"
+      case .storeFailed: "the store failed"
       case .workerDied: "its worker died"
       }
     }

@@ -2,6 +2,8 @@
 
 /// A file below the media directory.
 public struct PublishedFile: Hashable, Sendable {
+  /// Subtitles end in this, and the index of thumbnails in `vtt`.
+  public static let subtitlesType = "webvtt"
   private static let digits = 64
 
   /// 64 hexadecimal digits.
@@ -24,6 +26,9 @@ public struct PublishedFile: Hashable, Sendable {
     else { return nil }
     self.init(sha256: String(parts[0]), type: String(parts[1]))
   }
+
+  /// Whether a file is a text of ours that names others. Subtitles are not: what they say must earn nobody a permit.
+  public static func namesOthers(_ name: String) -> Bool { [".m3u8", ".mpd", ".vtt"].contains(where: name.hasSuffix) }
 
   /// Where a line of a manifest names one; none of ours names two.
   static func range(in line: Substring) -> Range<Substring.Index>? {

@@ -15,6 +15,8 @@ struct Manifest: Equatable, Sendable {
   struct AudioTrack: Equatable, Sendable {
     var language: String
     var format: String
+    /// Of subtitles.
+    var kind: String?
   }
 
   var videoID: String
@@ -26,6 +28,8 @@ struct Manifest: Equatable, Sendable {
   var video: [VideoTrack]
   var audio: [AudioTrack]
   var subtitles: [AudioTrack]
+  /// The WebVTT index of its thumbnails, where it has any.
+  var trickPlayURL: String?
 
   var json: JSON {
     JSON.object([
@@ -34,6 +38,7 @@ struct Manifest: Equatable, Sendable {
       // A clear title has no licence to fetch.
       "drm": .null,
       "bookmarks": .object(["resume_position_ms": .integer(feature.resumeMilliseconds)]),
+      "trick_play": .object(trickPlayURL.map { [JSON.Member("webvtt", .string($0))] } ?? []),
       "available_tracks": .object([
         "video": .array(video.map(Self.json)), "audio": .array(audio.map(Self.json)),
         "subtitles": .array(subtitles.map(Self.json)),
@@ -50,6 +55,8 @@ struct Manifest: Equatable, Sendable {
   }
 
   private static func json(_ track: AudioTrack) -> JSON {
-    .object(["language": .string(track.language), "format": .string(track.format)])
+    let kind = track.kind.map { [JSON.Member("kind", .string($0))] } ?? []
+    return .object(
+      [JSON.Member("language", .string(track.language)), JSON.Member("format", .string(track.format))] + kind)
   }
 }

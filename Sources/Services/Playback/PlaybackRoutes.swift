@@ -127,7 +127,8 @@ extension Manifest {
   fileprivate static let manifests = RouteField.Kind.object([
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
   ])
-  private static let trackFields = [RouteField("language", .string), RouteField("format", .string)]
+  private static let trackFields = [RouteField("language", .string), RouteField("format", .string),
+ RouteField("kind", .string, isRequired: false, "Of subtitles: full, forced or sdh.")]
 
   /// What `json` has.
   static let fields = [
@@ -135,6 +136,9 @@ extension Manifest {
     RouteField("playback_session_id", .string, format: "uuid", "For the position reports of this playback."),
     RouteField("manifests", manifests),
     RouteField("drm", .null, "Titles are clear: there is no licence to fetch."), bookmarksField,
+    RouteField(
+      "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
+      "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."),
     RouteField(
       "available_tracks",
       .object([

@@ -123,8 +123,8 @@ public final class PlaybackService {
   ) async throws -> (Manifest, Place) {
     let feature = try await feature(request, for: profile)
     let encodes = try await session.acting(for: .user(profile.userID)).execute(
-      "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, holders FROM marquee.encodes"
-        + " WHERE video_id = ?", [.text(feature.playedID)])
+      "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, holders"
+        + " FROM marquee.encodes WHERE video_id = ?", [.text(feature.playedID)])
     guard let encode = encodes.first, let dash: String = try encode.optional("dash_path"),
       let hls: String = try encode.optional("hls_path")
     else { throw PlaybackFailure.noTitle }
@@ -152,7 +152,8 @@ public final class PlaybackService {
       videoID: request.videoID, sessionID: sessionID, dashURL: url(dash), hlsURL: url(hls),
       feature: feature, video: video,
       audio: Self.tracks(try encode.optional("audio_tracks")),
-      subtitles: Self.tracks(try encode.optional("subtitle_tracks")))
+      subtitles: Self.tracks(try encode.optional("subtitle_tracks")),
+      trickPlayURL: try encode.optional("trick_play_path").map(url))
     return (manifest, place)
   }
 
@@ -180,7 +181,7 @@ public final class PlaybackService {
     guard let text, let items = (try? JSON(parsing: text))?.array else { return [] }
     return items.compactMap { item in
       guard let language = item["language"]?.string, let format = item["format"]?.string else { return nil }
-      return Manifest.AudioTrack(language: language, format: format)
+      return Manifest.AudioTrack(language: language, format: format, kind: item["kind"]?.string)
     }
   }
 

@@ -180,5 +180,13 @@ import World
     #expect(json["state"]?.string == "published" && json["reason"] == nil)
     #expect(bed.store.rows("SELECT title, duration_ms FROM marquee.videos") == ["Film|9000"])
     #expect(bed.store.rows("SELECT dash_path, holders FROM marquee.encodes") == ["a.mpd|{'a', 'b'}"])
+    // What the catalog knows stays, however old it is.
+    let row =
+"INSERT INTO marquee.videos (video_id, title, type) VALUES ('known', 'Known', 'series') USING TIMESTAMP 5000"
+#expect(bed.store.error(row) == "")
+    var known = title
+    known.videoID = "known"
+    try bed.run { try await store.publish(known, task) }
+    #expect(bed.store.rows("SELECT title, type FROM marquee.videos WHERE video_id = 'known'") == ["Known|series"])
   }
 }

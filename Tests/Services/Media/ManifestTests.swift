@@ -23,6 +23,51 @@ import Testing
     return PublishedTitle(rate: timing.rate, videos: videos, audios: audios)
   }
 
+  @Test func subtitlesStandInBothManifests() throws {
+    var title = try title(channels: [])
+    title.subtitles = try ["ger.forced", "pt-BR.sdh"].map {
+      PublishedSubtitles(name: "text.webvtt", track: try #require(SubtitleTrack(name: $0)))
+    }
+    let hls = title.multivariantPlaylist(videoPlaylists: ["a", "b"], audioPlaylists: [], subtitlePlaylists: ["c", "d"])
+    #expect(hls.contains(#"LANGUAGE="de",DEFAULT=NO,AUTOSELECT=YES,FORCED=YES,URI="c""#))
+    #expect(hls.contains(#"music-and-sound",URI="d""#) && hls.ranges(of: #",SUBTITLES="subtitles""#).count == 2)
+    let dash = ManifestCut.cut(title.dashManifest, maxLines: 480)
+    #expect(dash.contains("forced-subtitle") && dash.contains(#"mimeType="text/vtt" lang="pt-br""#))
+    for name in ["", "e", "en.", "en.loud", "en\"", "en\n", "é-a"] { #expect(SubtitleTrack(name: name) == nil) }
+  }
+
+  /// Of a title with so many segments of two seconds.
+  private func trickPlay(segments: Int64) throws -> TrickPlay {
+    var title = try title()
+    title.videos.removeLast()
+    title.videos[0].track.segments = (0..<segments).map {
+      Segment(range: FileRange(offset: 0, count: 1), typeBytes: 0, startTicks: $0 * 48_000, durationTicks: 48_000)
+    }
+    return TrickPlay(title)
+  }
+
+  @Test func thumbnailsCoverAFilm() throws {
+    let film = try trickPlay(segments: 3598)
+    let index = film.index(sheets: film.sheetFiles)
+    #expect(index.hasPrefix("WEBVTT\n\n00:00:00.000 --> 00:00:10.000\nsheet1.jpg#xywh=0,0,256,144\n"))
+    #expect(index.contains("00:06:10.000 --> 00:06:20.000\nsheet2.jpg#xywh=256,0,256,144\n"))
+    #expect(index.hasSuffix("01:59:50.000 --> 01:59:56.000\nsheet20.jpg#xywh=1280,720,256,144\n"))
+  }
+
+  @Test func theStillIsNeitherBlackNorTheEnding() throws {
+    func best(_ frames: [(luma: Int, entropy: Double)]) throws -> Int? {
+      var choice = StillChoice(try trickPlay(segments: Int64(frames.count)))
+      for frame in frames {
+        choice.take(line: "frame:0")
+        choice.take(line: "lavfi.signalstats.YAVG=\(frame.luma)")
+        choice.take(line: "lavfi.entropy.normalized_entropy.normal.Y=\(frame.entropy)")
+      }
+      return choice.best
+    }
+    #expect(try best([(16, 0), (100, 0.6), (100, 0.8), (20, 0.9), (120, .nan), (120, 0.95)]) == 2)
+    #expect(try best([(16, 0), (120, 0.1)]) == nil)
+  }
+
   @Test func lengths() throws {
     let title = try title()
     #expect(title.durationMicroseconds == 2_500_000)

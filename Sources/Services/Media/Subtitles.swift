@@ -1,0 +1,69 @@
+// Subtitles are published as one WebVTT file a track, which both manifests name.
+
+/// What tells a title's subtitles apart.
+public struct SubtitleTrack: Hashable, Sendable {
+  public enum Kind: String, CaseIterable, Sendable {
+    /// All that is said.
+    case full
+    /// Only what is said or written in another language.
+    case forced
+    /// For the deaf and hard of hearing: sounds and speakers too.
+    case sdh
+  }
+
+  /// Of a file as it is sent, and as WebVTT.
+  public static let maxBytes = 2 << 20
+  /// Windows' code pages by language; the others had 1252.
+  private static let codePages = [
+    (1250, "bs cs hr hu pl ro sk sl sq"), (1251, "be bg mk ru uk"), (1253, "el"), (1254, "tr"), (1255, "he"),
+    (1256, "ar fa ur"), (1257, "et lt lv"), (1258, "vi"), (874, "th"), (932, "ja"), (950, "zh-tw zh-hk zh-hant"),
+    (936, "zh"), (949, "ko"),
+  ]
+
+  /// BCP 47, in lower case.
+  public let language: String
+  public let kind: Kind
+
+  /// `en`, `en.forced`, `pt-br.sdh`.
+  public var name: String { kind == .full ? language : "\(language).\(kind.rawValue)" }
+
+  /// nil where `language` has not the shape of a language tag.
+  public init?(language: String, kind: Kind) {
+    let tag = language.lowercased()
+    guard tag.utf8.count <= 16, tag.allSatisfy(\.isASCII), tag.wholeMatch(of: /[a-z]{2,3}(-[a-z0-9]{2,8})*/) != nil
+    else { return nil }
+    self.language = Language.tag(tag)
+    self.kind = kind
+  }
+
+  public init?(name: String) {
+    let parts = name.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    guard let kind = parts.count == 2 ? Kind(rawValue: parts[1]) : .full else { return nil }
+    self.init(language: parts[0], kind: kind)
+  }
+
+  /// From SubRip, ASS or WebVTT to WebVTT. A file that is not Unicode is read in its language's code page.
+  public func conversion(of file: [UInt8]) -> Conversion {
+    let isUnicode =
+      file.starts(with: [0xFF, 0xFE]) || file.starts(with: [0xFE, 0xFF])
+      || String(validating: file, as: UTF8.self) != nil
+    return Conversion(
+      formats: "srt,ass,webvtt", inputOptions: ["-xerror"] + (isUnicode ? [] : ["-sub_charenc", "CP\(codePage)"]),
+      outputs: [(["-map", "0:s:0", "-f", "webvtt"], "output")], maxOutputBytes: Self.maxBytes)
+  }
+
+  private var codePage: Int {
+    Self.codePages.first { $0.1.split(separator: " ").contains { "\(language)-".hasPrefix("\($0)-") } }?.0 ?? 1252
+  }
+}
+
+public struct PublishedSubtitles: Sendable {
+  /// File name, relative to the manifest.
+  public var name: String
+  public var track: SubtitleTrack
+
+  public init(name: String, track: SubtitleTrack) {
+    self.name = name
+    self.track = track
+  }
+}
