@@ -165,7 +165,7 @@ let rooms: [Room] =
       path: "Cluster/Workloads",
       exclude: [
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
-        "increments.py",
+        "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py",
         "steady_inserts.py",
       ]),
@@ -181,7 +181,7 @@ let rooms: [Room] =
 /// What the executable imports.
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "Licensing", "Encoding", "Search", "Recommend",
-  "Node", "Simulator", "Workloads", "CYAML", "Access", "Frames", "Migration",
+  "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -195,6 +195,8 @@ let libraries: [Target] = [
   .systemLibrary(name: "CSnappy", path: "Sources/Libraries/CSnappy", providers: [.apt(["libsnappy-dev"])]),
   .systemLibrary(
     name: "CZstd", path: "Sources/Libraries/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
+  .systemLibrary(
+    name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
   .target(name: "CZones", path: "Sources/Libraries/CZones"),
   .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(

@@ -24,6 +24,7 @@ import test_growing
 import test_host
 import test_hostile_peers
 import test_large_reads
+import test_library
 import test_licences
 import test_metrics
 import test_node
@@ -45,6 +46,7 @@ MODULES = [
     test_access_matrix,
     test_gateway,
     test_catalog,
+    test_library,
     test_accounts_apart,
     test_licences,
     test_large_reads,

@@ -11,8 +11,9 @@ from pathlib import Path
 from urllib.parse import quote
 
 import harness
+import library
 import test_bad_clips
-from cluster import ROOT, TOOLS, address, expect
+from cluster import ROOT, TOOLS, address, expect, request
 
 # The folder of the peers; set by the runner.
 PEERS = Path()
@@ -22,6 +23,17 @@ PLAYERS = [("hlsjs", "hls"), ("shaka", "dash"), ("shaka", "hls"), ("dashjs", "da
 PLAY_SECONDS = 150
 PASS_SECONDS = 10
 HOOKS = ROOT / "Cluster" / "Clients" / "media_pass.js"
+CUE = "A rabbit wakes up."
+SHOW_SUBTITLES = {"hlsjs": "player.subtitleTrack = 0;", "shaka": "player.selectTextTrack(player.getTextTracks()[0]);",
+                  "dashjs": "player.enableText(true); player.setTextTrack(0);"}
+# Adds the cues that were on the screen to the page's report.
+NOTE_CUES = """
+const cues = new Set(), plain = window.report;
+harness.video.addEventListener("timeupdate", () => {
+  for (const track of harness.video.textTracks) for (const cue of track.activeCues ?? []) cues.add(cue.text);
+});
+window.report = () => JSON.stringify({...JSON.parse(plain()), cues: [...cues]});
+"""
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
@@ -60,6 +72,9 @@ def test_three_web_players_play_a_title_to_its_end(directory):
     configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\n"
     with harness.running_cluster(directory, 3, lambda node: configuration) as cluster, pages() as base:
         test_bad_clips.load_schema()
+        code, _, body = request("PUT", f"http://{address(1)}:8080/api/v1/videos/bunny/subtitles/en", library.SUBRIP.format(CUE).encode(),
+                                token=cluster.token(test_bad_clips.USER, "content"), headers={"Content-Type": "text/plain"})
+        expect(code == 204, f"the subtitles were answered {code}: {body[:300]}")
         status, said = test_bad_clips.encode(cluster, CLIP, "bunny")
         expect(status == 0, f"encode exited {status}: {said}")
         for player, kind in PLAYERS:
@@ -70,7 +85,8 @@ def test_three_web_players_play_a_title_to_its_end(directory):
                       "stream": manifest["playback_session_id"], "every": PASS_SECONDS * 500}
             script = (HOOKS.read_text() + f"marquee.hook.{player}(window.player, marquee.addresses({json.dumps(stream)}));"
                       f"harness.video.pause(); setTimeout(() => harness.video.play(), {PASS_SECONDS * 1100})")
-            report = play(base, player, manifest["manifests"][kind], script)
+            report = play(base, player, manifest["manifests"][kind], NOTE_CUES + SHOW_SUBTITLES[player] + script)
+            expect(CUE in report["cues"], f"{player} {kind} showed the subtitles {report['cues']}")
             fatal = [error for error in report["errors"] if error.get("fatal")]
             expect(not fatal, f"{player} {kind}: {fatal}")
             expect(report["playedSeconds"] > CLIP_SECONDS - 2, f"{player} {kind} played {report['playedSeconds']} s")

@@ -19,6 +19,7 @@ import urllib.parse
 import uuid
 from pathlib import Path
 
+import library
 import steady_inserts
 from cluster import MARQUEE, ROOT, SCHEMAS, TOOLS, Cluster, Progress, StepFailed, address, cqlsh, expect, load_schemas, request, wait_until
 
@@ -69,6 +70,7 @@ class Demo:
         self.check_media()
         play = self.share_an_account()
         self.find_a_film()
+        self.move_a_library_in()
         self.take_down(play)
         self.forget_a_password()
         self.resume_elsewhere()
@@ -340,6 +342,26 @@ class Demo:
             films.append({name: str(value) if name == "video_id" else value for name, value in film.items() if name in known} | {
                 "video_id": str(film.get("video_id", 0))})
         return films
+
+    def move_a_library_in(self):
+        self.step(
+            "a Jellyfin library moves in, with its artwork and subtitles",
+            "`marquee import --jellyfin DIR`; each encode also yields thumbnails for seeking, and artwork where there is none.",
+        )
+        folder = self.letters.parent / "library"
+        library.make(folder)
+        options = ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
+        film, series = library.ids(self.cluster.marquee("import", "--jellyfin", folder, *options))
+        wait_until(lambda: set(self.cluster.marquee("jobs", *options).split()[1::3]) == {"published"}, 120, "its videos are encoded")
+        for video_id, what in ((film, "the film's poster, resized"), (series, "the series had no poster, and has a frame")):
+            url = f"http://{address(3)}:8080/api/v1/titles/{video_id}/poster?width=320"
+            expect(request("GET", url, headers={"Accept": "image/webp"})[2][8:12] == b"WEBP", f"{url} is no WebP")
+            self.say(f"{what}: {url}")
+        manifest = self._manifest(2, {"video_id": film})
+        languages = [track["language"] for track in manifest["available_tracks"]["subtitles"]]
+        thumbnails = request("GET", manifest["trick_play"]["webvtt"])[2].count(b"#xywh=")
+        expect(languages == ["en"] and thumbnails, f"the film has subtitles in {languages} and {thumbnails} thumbnails")
+        self.say(f"the film plays with subtitles ({', '.join(languages)}) and {thumbnails} thumbnails for seeking")
 
     def take_down(self, play):
         self.step(

@@ -8,6 +8,7 @@ import World
 struct APIClient {
   /// Tells a refusal that asking again will not change from a node that is away.
   static let finalStatus: Int32 = 2
+  private static let maxTries = 10
 
   let node: Endpoint
   let bearerTokens: BearerTokens
@@ -64,12 +65,27 @@ struct APIClient {
     let json = try? JSON(parsing: response.body)
     guard !response.isSuccess else { return json ?? .null }
     // A problem document's words where there is one.
-    let words = [json?["title"]?.string, json?["detail"]?.string].compactMap(\.self).joined(separator: ": ")
+    let words = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }.joined(separator: ": ")
     let advice = response.status == 401 ? " (--secret-file names the cluster's, DIR/token-secret)" : ""
     let isFinal = (400..<500).contains(response.status) && response.status != 429
     throw CommandFailure(
       "\(node) refused \(what) with \(response.status)\(words.isEmpty ? "" : ": \(words)")\(advice)",
-      status: isFinal ? Self.finalStatus : 1)
+      status: isFinal ? Self.finalStatus : 1,
+      problem: json?["type"]?.string?.split(separator: ":").last.map(String.init))
+  }
+
+  /// The same for a request that does no harm twice: it is sent again while its node is away or busy.
+  func sendRetrying(
+    _ request: FetchRequest, _ what: String, world: World, progress: ((FetchProgress) -> Void)? = nil
+  ) async throws -> JSON {
+    for _ in 1..<Self.maxTries {
+      do {
+        return try await send(request, what, world: world, progress: progress)
+      } catch let failure as CommandFailure where failure.status != Self.finalStatus {
+        try await world.spawner.sleep(.seconds(1))
+      }
+    }
+    return try await send(request, what, world: world, progress: progress)
   }
 }
 

@@ -20,10 +20,13 @@ struct UsageFailure: Error, Equatable {
 struct CommandFailure: Error, CustomStringConvertible {
   var message: String
   var status: Int32 = 1
+  /// Where a node has refused: the last part of its problem's type.
+  var problem: String?
 
-  init(_ message: String, status: Int32 = 1) {
+  init(_ message: String, status: Int32 = 1, problem: String? = nil) {
     self.message = message
     self.status = status
+    self.problem = problem
   }
 
   var description: String { message }

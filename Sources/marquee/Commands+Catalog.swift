@@ -35,11 +35,26 @@ extension Command {
         notes: "Who has its id may play it still: `marquee licence take-down` ends that.",
         run: { try edit($0, adding: [JSON.Member("state", "withdrawn")]) }),
       Command(
-        words: ["import"], summary: "adds titles to the catalogue, or replaces them: a JSON object a line",
-        positions: ["FILE"], options: [node, secretFile],
-        notes: "Members as `title show` prints them; video_id and title are needed. May be run again.",
-        run: { try ImportCommand($0).run() }),
+        words: ["import"], summary: "adds titles to the catalogue: a JSON object a line, or a Jellyfin library",
+        positions: ["[FILE]"],
+        options: [
+          OptionRule(name: "--jellyfin", value: "DIR", help: "films and series, with NFO files, artwork and subtitles"),
+          OptionRule(
+            name: "--replace", help: "the library's texts and pictures win, and failed encodes are tried again"),
+          node, secretFile,
+        ],
+        notes: "FILE has members as `title show` prints them; video_id and title are needed. It replaces titles.\n"
+          + "A library adds what is missing, and queues new or changed films for encoding. Both may be run again.",
+        run: importTitles),
     ]
+  }
+
+  private static func importTitles(_ arguments: Arguments) throws -> Int32 {
+    switch (arguments.words.first, arguments.text("--jellyfin")) {
+    case (.some, nil): return try ImportCommand(arguments).run()
+    case (nil, let folder?): return try LibraryImport.run(folder, arguments)
+    default: throw UsageFailure(message: "name either FILE or --jellyfin DIR")
+    }
   }
 
   private static let texts = [
@@ -97,7 +112,6 @@ extension Command {
 private struct ImportCommand {
   private static let pieceBytes = 1 << 20
   private static let maxFileBytes = 1 << 30
-  private static let maxTries = 10
 
   private let path: String
   private let client: APIClient
@@ -133,19 +147,11 @@ private struct ImportCommand {
 
   private func send(_ piece: [UInt8]) throws -> JSON {
     try RealLoop.run { world in
-      for attempt in 1... {
-        let request = FetchRequest(
-          .post, "http://\(client.node)/api/v1/catalog/import",
-          headers: client.headers(world, type: "application/x-ndjson"), body: .bytes(piece), timeout: .seconds(120))
-        do { return try await client.send(request, "the titles", world: world) } catch {
-          // What was taken is taken again: nothing is there twice.
-          guard attempt < Self.maxTries, (error as? CommandFailure)?.status != APIClient.finalStatus else {
-            throw error
-          }
-          try await world.spawner.sleep(.seconds(1))
-        }
-      }
-      throw CommandFailure("the titles were not taken")
+      let request = FetchRequest(
+        .post, "http://\(client.node)/api/v1/catalog/import",
+        headers: client.headers(world, type: "application/x-ndjson"), body: .bytes(piece), timeout: .seconds(120))
+      // What was taken is taken again: nothing is there twice.
+      return try await client.sendRetrying(request, "the titles", world: world)
     }
   }
 }

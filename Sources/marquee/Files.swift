@@ -33,6 +33,12 @@ enum Files {
     return Int64(status.st_size)
   }
 
+  /// `S_IFREG`, `S_IFLNK`, ...: of the name itself, not of what a link names. Nil where it cannot be looked at.
+  static func type(of path: String) -> mode_t? {
+    var status = stat()
+    return unsafe lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
+  }
+
   static func exists(_ path: String) -> Bool { unsafe access(path, F_OK) == 0 }
 
   /// The whole file.

@@ -40,6 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
+  "CExpat",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -135,7 +136,7 @@ let importTable: [RoomRule] =
       "marquee",
       [
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "Licensing", "Encoding", "Search", "Recommend",
-        "Node", "Simulator", "Workloads", "CYAML", "Access", "Frames", "Migration",
+        "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -137,6 +137,9 @@ final class Uploads {
     guard isNew, try await !isThere(id) else {
       throw Problem(409, "upload-there", "A clip has this upload_id", "Draw a new UUID for each clip.")
     }
+    if announcedBytes.map({ $0 > maxBytesOfOne - ownedBytes[owner, default: 0] }) ?? true {
+      try await disownUsedUp(of: owner)
+    }
     try own(id, Int64(clamping: announcedBytes ?? 0), owner, isSure: false)
     do throws(Problem) {
       return try await receiver.receive(id.description, body: body, announcedBytes: announcedBytes, mayBeEmpty: false) {
@@ -160,6 +163,13 @@ final class Uploads {
     guard isSure else { return }
     ownedBytes[owner] = all + bytes
     owned[id] = (owner, (owned[id]?.bytes ?? 0) + bytes)
+  }
+
+  /// A clip that is encoded on this node is removed without a request, and must not count for ever.
+  private func disownUsedUp(of owner: String) async throws(Problem) {
+    for id in owned.filter({ $0.value.owner == owner }).keys.sorted() where !coming.contains(id) {
+      if try await !isThere(id) { disown(id) }
+    }
   }
 
   private func disown(_ id: UUID) {

@@ -267,7 +267,9 @@ final class JobStore {
       last.map { [.text($0)] } ?? [])
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
-      let playlists: [String?] = [try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path")]
+      let playlists: [String?] = [
+        try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path"),
+      ]
       return HeldTitle(
         videoID: try row.required("video_id"), playlists: playlists.compactMap(\.self),
         holders: try row.optional("holders") ?? [], heldAt: try row.optional("held_at") ?? 0)

@@ -127,8 +127,10 @@ extension Manifest {
   fileprivate static let manifests = RouteField.Kind.object([
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
   ])
-  private static let trackFields = [RouteField("language", .string), RouteField("format", .string),
- RouteField("kind", .string, isRequired: false, "Of subtitles: full, forced or sdh.")]
+  private static let trackFields = [
+    RouteField("language", .string), RouteField("format", .string),
+    RouteField("kind", .string, isRequired: false, "Of subtitles: full, forced or sdh."),
+  ]
 
   /// What `json` has.
   static let fields = [

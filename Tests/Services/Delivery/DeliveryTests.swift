@@ -296,6 +296,9 @@ private struct Bed {
     #expect(try put(paths[1], scope: "content", pieces([half]), length: 50 << 20).problem == "quota")
     #expect(site.loop.disk.files.count == 1)
     #expect(try put(paths[2], scope: "content", pieces(["clip"])).status == 201)
+    // As when this node has encoded them.
+    site.loop.disk.files = [:]
+    #expect(try put(paths[1], scope: "content", pieces([half]), length: 50 << 20).status == 201)
   }
 
   @Test func theStoreKeepsTheDisksLastPart() throws {

@@ -182,8 +182,8 @@ import World
     #expect(bed.store.rows("SELECT dash_path, holders FROM marquee.encodes") == ["a.mpd|{'a', 'b'}"])
     // What the catalog knows stays, however old it is.
     let row =
-"INSERT INTO marquee.videos (video_id, title, type) VALUES ('known', 'Known', 'series') USING TIMESTAMP 5000"
-#expect(bed.store.error(row) == "")
+      "INSERT INTO marquee.videos (video_id, title, type) VALUES ('known', 'Known', 'series') USING TIMESTAMP 5000"
+    #expect(bed.store.error(row) == "")
     var known = title
     known.videoID = "known"
     try bed.run { try await store.publish(known, task) }

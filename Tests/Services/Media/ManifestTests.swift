@@ -28,7 +28,8 @@ import Testing
     title.subtitles = try ["ger.forced", "pt-BR.sdh"].map {
       PublishedSubtitles(name: "text.webvtt", track: try #require(SubtitleTrack(name: $0)))
     }
-    let hls = title.multivariantPlaylist(videoPlaylists: ["a", "b"], audioPlaylists: [], subtitlePlaylists: ["c", "d"])
+    let hls = title.multivariantPlaylist(
+      videoPlaylists: ["a", "b"], audioPlaylists: [], subtitlePlaylists: ["c", "d"])
     #expect(hls.contains(#"LANGUAGE="de",DEFAULT=NO,AUTOSELECT=YES,FORCED=YES,URI="c""#))
     #expect(hls.contains(#"music-and-sound",URI="d""#) && hls.ranges(of: #",SUBTITLES="subtitles""#).count == 2)
     let dash = ManifestCut.cut(title.dashManifest, maxLines: 480)

@@ -1,0 +1,182 @@
+// `marquee import --jellyfin DIR`. It keeps no state of its own: it asks the cluster what is there and sends the rest,
+// so it goes on wherever it was ended. A film's upload is named after its files, and so its job is known again.
+
+import Base
+import Crypto
+import Media
+import World
+
+/// One run. Loop-bound.
+final class LibraryImport {
+  /// So much of a film's end, with its size, tells it from another: reading a library whole would take hours.
+  private static let fingerprintBytes = 64 << 10
+  private static let roomPause = Duration.seconds(10)
+
+  private let client: APIClient
+  private let world: World
+  private let replaces: Bool
+  private let status = StatusLine()
+  /// The newest job of each upload, by the upload's id.
+  private var jobs: [String: JSON] = [:]
+  private var counts = (pictures: 0, queued: 0, known: 0, problems: 0)
+
+  private init(client: APIClient, world: World, replaces: Bool) {
+    self.client = client
+    self.world = world
+    self.replaces = replaces
+  }
+
+  static func run(_ folder: String, _ arguments: Arguments) throws -> Int32 {
+    guard Files.isFolder(folder) else { throw CommandFailure("\(folder) is not a folder that can be read") }
+    let client = try APIClient(arguments)
+    let library = Library(Files.absolute(folder))
+    if library.titles.isEmpty, library.problems.isEmpty { throw CommandFailure("there are no films in \(folder)") }
+    return try RealLoop.run { world in
+      try await LibraryImport(client: client, world: world, replaces: arguments.has("--replace")).run(library)
+    }
+  }
+
+  private func run(_ library: Library) async throws -> Int32 {
+    defer { status.finish() }
+    for problem in library.problems { report(problem.path, problem.why) }
+    try await readJobs()
+    let titles = library.titles
+    var taken = 0
+    for (number, title) in titles.enumerated() {
+      status.say("\(number + 1) of \(titles.count)  \(title.id)")
+      try await reporting(title.path) {
+        try await take(title)
+        taken += 1
+      }
+    }
+    status.finish()
+    print("titles in the catalogue: \(taken); pictures sent: \(counts.pictures); problems: \(counts.problems)")
+    print("videos queued: \(counts.queued), and \(counts.known) before; marquee jobs says how far they are")
+    return counts.problems > 0 ? 1 : 0
+  }
+
+  private func take(_ title: LibraryTitle) async throws {
+    let path = "/api/v1/catalog/\(title.id)"
+    let known = try await send(.get, path, "the title", passing: "no-title")
+    let merged = title.merged(with: known, replaces: replaces)
+    if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
+      try await send(.put, path, "the title", body: .bytes(merged.utf8))
+    }
+    for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) {
+      try await reporting(file) {
+        let answer = try await send(
+          .put, "\(path)/artwork/\(kind)", "the picture", body: body(file),
+          headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
+        if answer != nil { counts.pictures += 1 }
+      }
+    }
+    for video in title.videos {
+      // With a name an episode would become a title of its own.
+      try await reporting(video.path) { try await queue(video, name: video.episode == nil ? merged["title"] : nil) }
+    }
+  }
+
+  // MARK: Encoding
+
+  private func readJobs() async throws {
+    jobs = [:]
+    var query = ""
+    while let page = try await send(.get, "/api/v1/encodes\(query)", "the jobs")?["jobs"]?.array, !page.isEmpty {
+      jobs.merge(page.map { ($0["upload_id"]?.string ?? "", $0) }) { newer, _ in newer }
+      query = "?before=\(page.last?["job_id"]?.string ?? "")"
+    }
+  }
+
+  private func queue(_ video: LibraryVideo, name: JSON?) async throws {
+    let upload = try Self.uploadID(video)
+    if let job = jobs[upload] {
+      guard job["state"] == "failed" else {
+        counts.known += 1
+        return
+      }
+      guard replaces else {
+        return report(video.path, "it was not encoded: \(job["reason"]?.string ?? ""); --replace tries again")
+      }
+    }
+    for (track, file) in video.subtitles {
+      try await reporting(file) {
+        try await send(.put, "/api/v1/videos/\(video.id)/subtitles/\(track.name)", "the subtitles", body: body(file))
+      }
+    }
+    try await self.upload(video, as: upload)
+    let job = JSON.object(JSON.members(["video_id": .string(video.id), "upload_id": .string(upload), "title": name]))
+    let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?["job_id"]?.string ?? ""))
+    try await send(.post, "/api/v1/encodes", "the job", body: .bytes(job.utf8), headers: [key])
+    counts.queued += 1
+  }
+
+  /// A library is larger than a node's room for clips: it waits while encodes make room.
+  private func upload(_ video: LibraryVideo, as id: String) async throws {
+    var mayGetRoom = true
+    while true {
+      do {
+        try await send(.put, MediaPath.upload(id).text, "the film", body: body(video.path), passing: "upload-there") {
+          guard $0.sentTotalBytes > 0 else { return }
+          self.status.show("  uploading \(video.id)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
+        }
+        return
+      } catch let failure as CommandFailure where mayGetRoom && ["quota", "disk-full"].contains(failure.problem) {
+        try await readJobs()
+        mayGetRoom = jobs.values.contains { $0["state"] != "published" && $0["state"] != "failed" }
+        status.show("  waiting for encodes to make room on \(client.node)", percent: 0)
+        if mayGetRoom { try await world.spawner.sleep(Self.roomPause) }
+      }
+    }
+  }
+
+  /// Another one when the film or its subtitles change.
+  private static func uploadID(_ video: LibraryVideo) throws -> String {
+    var hash = SHA256()
+    hash.update(Array("\(video.id) \(try Files.size(video.path))".utf8))
+    hash.update(try Files.tail(video.path, maxBytes: fingerprintBytes))
+    for (track, file) in video.subtitles {
+      hash.update(Array(track.name.utf8) + ((try? Files.read(file, maxBytes: SubtitleTrack.maxBytes)) ?? []))
+    }
+    return UUID(bytes: Array(hash.finish().prefix(16)))?.description ?? ""
+  }
+
+  // MARK: Requests and problems
+
+  /// - Throws: where the file cannot be read, which would look like a node's failure later.
+  private func body(_ file: String) throws -> FetchBody {
+    _ = try Files.tail(file, maxBytes: 1)
+    return .file(absolutePath: file)
+  }
+
+  /// - Parameter problem: one that is expected; the answer is nil then.
+  @discardableResult
+  private func send(
+    _ method: FetchMethod, _ path: String, _ what: String, body: FetchBody = .none, headers: [FetchHeader] = [],
+    passing problem: String? = nil, progress: ((FetchProgress) -> Void)? = nil
+  ) async throws -> JSON? {
+    let type = if case .file = body { "application/octet-stream" } else { "application/json" }
+    let request = FetchRequest(
+      method, "http://\(client.node)\(path)", headers: client.headers(world, type: type) + headers, body: body,
+      timeout: nil)
+    do {
+      return try await client.sendRetrying(request, what, world: world, progress: progress)
+    } catch let failure as CommandFailure where problem != nil && failure.problem == problem {
+      return nil
+    }
+  }
+
+  /// What is wrong with a file is told, and the rest goes on. A node that stays away ends the run.
+  private func reporting(_ path: String, _ body: () async throws -> Void) async throws {
+    do { try await body() } catch let failure as FileFailure {
+      report(path, Files.reason(failure.number))
+    } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
+      report(path, failure.message)
+    }
+  }
+
+  private func report(_ path: String, _ why: String) {
+    counts.problems += 1
+    status.finish()
+    Console.error("\(path): \(why)".singleLine + "\n")
+  }
+}
