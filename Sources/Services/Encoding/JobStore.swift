@@ -283,8 +283,8 @@ final class JobStore {
     _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1)
   }
 
-  /// Tells the catalog the measured length, and name and type where it has none. These are dated back, so that an editor
-  /// wins whom the read has missed: to the job's start, or without a quorum to before everything.
+  /// Tells the catalog the measured length, and name and type where it has none. These are dated back, so that an
+  /// editor wins whom the read has missed: to the job's start, or without a quorum to before everything.
   private func enter(_ title: Publication, as name: String) async throws(QueryFailure) {
     let id = CQLValue.text(title.videoID)
     let known = try? await exactSession.execute(

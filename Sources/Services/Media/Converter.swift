@@ -11,7 +11,7 @@ public struct Conversion: Sendable {
   var inputOptions: [String]
   var filterOptions: [String]
   var outputs: [(options: [String], file: String)]
-  /// Of each output.
+  /// The limit for each output.
   var maxOutputBytes: Int
 
   public init(

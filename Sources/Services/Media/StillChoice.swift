@@ -1,5 +1,5 @@
-// Which frame stands for a title that has no artwork. The thumbnails are measured as they are made, and the one with the
-// most tones and colour wins: that passes over black, fades, title cards and credits.
+// Which frame stands for a title that has no artwork. The thumbnails are measured as they are made, and the one with
+// the most tones and colour wins: that passes over black, fades, title cards and credits.
 
 import World
 
@@ -9,7 +9,7 @@ public struct StillChoice: Sendable {
   static let filters = "signalstats,entropy,bbox=min_val=24,metadata=print:file=-"
 
   private struct Frame {
-    /// Of its luma's histogram, 0 to 1.
+    /// The entropy of its luma's histogram, 0 to 1.
     var entropy = 0.0
     /// Means, of 255.
     var luma = 0.0

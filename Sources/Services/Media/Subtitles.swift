@@ -11,7 +11,7 @@ public struct SubtitleTrack: Hashable, Sendable {
     case sdh
   }
 
-  /// Of a file as it is sent, and as WebVTT.
+  /// The limit for a file as it is sent, and as WebVTT.
   public static let maxBytes = 2 << 20
   /// Windows' code pages by language; the others had 1252.
   private static let codePages = [

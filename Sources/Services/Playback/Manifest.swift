@@ -15,7 +15,7 @@ struct Manifest: Equatable, Sendable {
   struct AudioTrack: Equatable, Sendable {
     var language: String
     var format: String
-    /// Of subtitles.
+    /// Subtitles are `full`, `forced` or `sdh`.
     var kind: String?
   }
 

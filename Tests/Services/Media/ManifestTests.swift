@@ -37,7 +37,7 @@ import Testing
     for name in ["", "e", "en.", "en.loud", "en\"", "en\n", "é-a"] { #expect(SubtitleTrack(name: name) == nil) }
   }
 
-  /// Of a title with so many segments of two seconds.
+  /// Thumbnails for a title with so many segments of two seconds.
   private func trickPlay(segments: Int64) throws -> TrickPlay {
     var title = try title()
     title.videos.removeLast()

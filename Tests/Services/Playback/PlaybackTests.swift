@@ -32,6 +32,7 @@ extension TableStore {
               + #"{"bitrate":5000,"resolution":"1080p"},{"bitrate":3000,"resolution":"720p"},{"resolution":"x"},7]"#)
         ), ("audio_tracks", .text, #"[{"language":"en","format":"aac"},{"language":"es"}]"#),
         ("subtitle_tracks", .text, "[]"), ("duration_ms", .bigint, 6_000_000),
+        ("trick_play_path", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-1", "node-2"])),
       ])
     try set(
@@ -109,7 +110,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         == #"{"video_id":"v","playback_session_id":"\#(manifest.sessionID)","#
         + #""manifests":{"dash":"http://localhost:8080/media/a1/manifest.mpd","#
         + #""hls":"http://localhost:8080/media/a1/master.m3u8"},"drm":null,"#
-        + #""bookmarks":{"resume_position_ms":1823000},"available_tracks":{"video":["#
+        + #""bookmarks":{"resume_position_ms":1823000},"trick_play":{},"available_tracks":{"video":["#
         + #"{"bitrate":9000,"resolution":"4k","hdr":"hdr10"},{"bitrate":5000,"resolution":"1080p"},"#
         + #"{"bitrate":3000,"resolution":"720p"},{"bitrate":800,"resolution":"360p"}],"#
         + #""audio":[{"language":"en","format":"aac"}],"subtitles":[]}}"#)
@@ -141,6 +142,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       [
         ("dash_path", .text, "m.mpd"), ("hls_path", .text, "m.m3u8"), ("variants", .text, "[]"),
         ("audio_tracks", .text, "[]"), ("subtitle_tracks", .text, "[]"),
+        ("trick_play_path", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-2"])),
       ])
     let path = String(try setup.manifest().hlsURL.dropFirst("http://localhost:8080/media/".count))
@@ -212,6 +214,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         ("encoding_profile", .text, "fixed_ladder"), ("dash_path", .text, "a1/m.mpd"), ("hls_path", .text, "a1/m.m3u8"),
         ("variants", .text, #"[{"bitrate":800,"codec":"h264","manifest_url":"/media/a1/v0.m3u8"}]"#),
         ("audio_tracks", .text, #"[{"language":"en","format":"aac"}]"#), ("subtitle_tracks", .text, .null),
+        ("trick_play_path", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-1"])),
       ])
     let service = setup.service
