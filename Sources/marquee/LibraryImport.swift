@@ -123,8 +123,9 @@ final class LibraryImport {
       } catch let failure as CommandFailure where mayGetRoom && ["quota", "disk-full"].contains(failure.problem) {
         try await readJobs()
         mayGetRoom = jobs.values.contains { $0["state"] != "published" && $0["state"] != "failed" }
-        status.show("  waiting for encodes to make room on \(client.node)", percent: 0)
-        if mayGetRoom { try await world.spawner.sleep(Self.roomPause) }
+        guard mayGetRoom else { continue }
+        status.show("  \(video.id) waits for encodes to make room on \(client.node)", percent: 0)
+        try await world.spawner.sleep(Self.roomPause)
       }
     }
   }
