@@ -33,6 +33,7 @@ import test_roles
 import test_scenarios
 import test_schema_changes
 import test_security
+import test_staff
 import test_strangers
 import test_twin
 
@@ -63,6 +64,7 @@ MODULES = [
     test_durability,
     test_security,
     test_roles,
+    test_staff,
     test_hostile_peers,
     test_strangers,
     test_twin,

@@ -58,13 +58,17 @@ class Cluster:
         self.configuration = configuration
         self.listen = listen
 
-    def marquee(self, *words, seconds=120, check=True):
-        """Runs the binary and returns its standard output."""
+    def run(self, *words, seconds=120, typed="", token=None):
+        """Runs the binary to its end. `typed` is its standard input, `token` that of a member of staff."""
         expect(MARQUEE.exists(), f"{MARQUEE} is not there: Tools/build makes it")
-        done = subprocess.run(
-            [str(MARQUEE), *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-            text=True, timeout=seconds,
+        return subprocess.run(
+            [str(MARQUEE), *map(str, words)], input=typed, capture_output=True, text=True, timeout=seconds,
+            env={**os.environ, "MARQUEE_TOKEN": token} if token else None,
         )
+
+    def marquee(self, *words, check=True, **options):
+        """Runs the binary and returns its standard output."""
+        done = self.run(*words, **options)
         if check:
             expect(done.returncode == 0, f"marquee {' '.join(map(str, words))} exited {done.returncode}: {done.stderr.strip()}")
         return done.stdout
@@ -147,6 +151,12 @@ class Cluster:
         if scopes:
             words += ["--scope", " ".join(scopes)]
         return self.marquee(*words).strip()
+
+    def hire(self, name, roles, password):
+        """Adds a member of staff, who signs in; returns the token."""
+        node, typed = ["--node", address(1)], f"{password}\n"
+        self.marquee("staff", "add", name, roles, "--secret-file", self.directory / "token-secret", *node, typed=typed)
+        return self.marquee("staff", "sign-in", name, *node, typed=typed).strip()
 
     def metrics(self, node):
         """The node's metrics: {name with labels: value}."""

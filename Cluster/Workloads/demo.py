@@ -383,8 +383,13 @@ class Demo:
             told = refusal()
             expect(told == (title or "it answers 200"), f"after licence {words}: {told}")
             self.say(f"licence {' '.join(words[:1] + words[2:])}: somebody in Britain {'is told: ' + title if title else 'plays'}")
-        decisions = self.cluster.marquee("account", "why", "ada@example.org", *secret)
+        sam = self.cluster.hire("sam", "support", "open sesame")
+        decisions = self.cluster.marquee("account", "why", "ada@example.org", token=sam)
         expect("taken down" in decisions, f"support is told {decisions}")
+        refused = self.cluster.run("licence", "take-down", VIDEO, "--why", "a whim", token=sam)
+        expect("needs the scope" in refused.stderr, f"support takes a title down: {refused}")
+        expect("staff:sam" in self.cluster.marquee("audit", *secret), "the audit trail does not name Sam")
+        self.say("Sam of support signs in and sees why she was refused, but cannot take a title down; `marquee audit` names him")
 
     def forget_a_password(self):
         self.step(

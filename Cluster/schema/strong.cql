@@ -20,6 +20,9 @@ CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password
   kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP, used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP,
   esn TEXT, lock_id UUID, profile_id UUID, PRIMARY KEY ((user_id), kind, id));
 
+-- Who works here, in one partition (team is 'all'): a scrypt hash, and roles of content, support and operator.
+CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name));
+
 -- What was answered to whom gave his request an Idempotency-Key, by a digest of it, for a day; sealed by that key.
 CREATE TABLE IF NOT EXISTS requests (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB)
   WITH default_time_to_live = 86400;

@@ -136,7 +136,7 @@ public final class NodeServices {
     let catalog = CatalogService(
       session: parts.availableSession, shelf: shelf, world: parts.world, upheavals: parts.upheavals)
     parts.watch(catalog)
-    let streams = Streams(store: parts.accounts, clock: parts.world.clock)
+    let streams = Streams(store: parts.accounts, clock: parts.world.clock, passSeconds: parts.addresses.lifetimeSeconds)
     let downloads = Downloads(store: parts.accounts, clock: parts.world.clock)
     let licensing = LicensingService(
       session: parts.session.acting(for: .service("licensing")), world: parts.world, country: parts.country)
@@ -168,6 +168,7 @@ public final class NodeServices {
       }, downloads: AccountDownloads(downloads: downloads), shelf: shelf, findTitle: catalog.title)
     var services: [any Service] = [
       accounts,
+      StaffService(accounts: accounts),
       licensing,
       playback,
       EncodingService(
@@ -253,6 +254,7 @@ public final class NodeServices {
     var forClients = Self.options(node, secrets)
     forClients.maxRequestsPerSecond = limits.httpRequestsPerSecond
     forClients.filters = filters
+    forClients.audit = audit
     var forOperators = Self.options(node, secrets)
     forOperators.audience = .operators(names: node.configuration.listen.adminNames)
     forOperators.audit = audit

@@ -1,8 +1,6 @@
 // The HTTP APIs as content teams and operators use them, with a token of its own.
 
 import Base
-import Crypto
-import Glibc
 import World
 
 struct APIClient {
@@ -11,7 +9,7 @@ struct APIClient {
   private static let maxTries = 10
 
   let node: Endpoint
-  let bearerTokens: BearerTokens
+  let identity: Identity
   private let scope: String
 
   /// - Parameters:
@@ -20,19 +18,18 @@ struct APIClient {
   ///   - port: where `--node` names none.
   init(_ arguments: Arguments, scope: String = "content", port: UInt16 = 8080) throws {
     node = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: port, option: "--node")
-    bearerTokens = try Command.bearerTokens(arguments)
+    identity = try Identity(arguments)
     self.scope = scope
   }
 
-  init(node: Endpoint, _ bearerTokens: BearerTokens, scope: String) {
+  init(node: Endpoint, _ identity: Identity, scope: String) {
     self.node = node
-    self.bearerTokens = bearerTokens
+    self.identity = identity
     self.scope = scope
   }
 
   func headers(_ world: World, type: String? = nil) -> [FetchHeader] {
-    let bearer = bearerTokens.header(scope: scope, world)
-    return type.map { [bearer, FetchHeader("Content-Type", $0)] } ?? [bearer]
+    identity.headers(scope: scope, world) + (type.map { [FetchHeader("Content-Type", $0)] } ?? [])
   }
 
   func get(_ path: String, _ what: String, world: World) async throws -> JSON {
@@ -66,7 +63,7 @@ struct APIClient {
     guard !response.isSuccess else { return json ?? .null }
     // A problem document's words where there is one.
     let words = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }.joined(separator: ": ")
-    let advice = response.status == 401 ? " (--secret-file names the cluster's, DIR/token-secret)" : ""
+    let advice = response.status == 401 ? " (\(identity.advice))" : ""
     let isFinal = (400..<500).contains(response.status) && response.status != 429
     throw CommandFailure(
       "\(node) refused \(what) with \(response.status)\(words.isEmpty ? "" : ": \(words)")\(advice)",
@@ -86,27 +83,5 @@ struct APIClient {
       }
     }
     return try await send(request, what, world: world, progress: progress)
-  }
-}
-
-extension BearerTokens {
-  private static let commandSeconds: Int64 = 24 * 3600
-
-  /// Who types, as far as the system says it: whoever has the secret could say anything.
-  private static var person: String {
-    for name in ["SUDO_USER", "USER", "LOGNAME"] {
-      if let value = unsafe getenv(name), unsafe value.pointee != 0 { return unsafe String(cString: value) }
-    }
-    return "marquee"
-  }
-
-  /// What a command shows that it may.
-  func header(scope: String, _ world: World) -> FetchHeader {
-    let now = world.clock.wallSeconds
-    let token = mint(
-      BearerClaims(
-        subject: Self.person, audience: Self.apiAudience, issuedAt: now, expiresAt: now + Self.commandSeconds,
-        scopes: [scope]))
-    return FetchHeader("Authorization", "Bearer \(token)")
   }
 }

@@ -19,7 +19,7 @@ extension Command {
         positions: ["EMAIL"], options: [admin, secretFile],
         run: { arguments in
           let userID = try ask(.get, "", arguments)["user_id"]?.string ?? ""
-          let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account")
+          let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
           print(AccountText.decisions(decisions["decisions"]?.array ?? []), terminator: "")
           return 0
         }),
@@ -57,14 +57,16 @@ extension Command {
   private static func ask(
     _ method: FetchMethod, _ path: String, _ arguments: Arguments, body: FetchBody = .none
   ) throws -> JSON {
-    try operate(method, "/accounts/\(inPath(arguments.words[0]))\(path)", arguments, "the account", body: body)
+    try operate(
+      method, "/accounts/\(inPath(arguments.words[0]))\(path)", arguments, "the account", scope: "support", body: body)
   }
 
   /// Asks a node's operators' listener.
   static func operate(
-    _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ what: String, body: FetchBody = .none
+    _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ what: String, scope: String = "operations",
+    body: FetchBody = .none
   ) throws -> JSON {
-    let client = try APIClient(arguments, scope: "operations", port: 10_000)
+    let client = try APIClient(arguments, scope: scope, port: 10_000)
     return try RealLoop.run { world in
       let request = FetchRequest(method, "http://\(client.node)\(path)", headers: client.headers(world), body: body)
       return try await client.send(request, what, world: world)

@@ -68,7 +68,7 @@ extension Command {
     return 0
   }
 
-  private static func password() throws(CommandFailure) -> [UInt8] {
+  static func password() throws(CommandFailure) -> [UInt8] {
     guard let line = Console.secretLine(prompt: "password: ", maxBytes: Credentials.maxPasswordBytes) else {
       throw CommandFailure("a password has at most \(Credentials.maxPasswordBytes) bytes")
     }

@@ -38,7 +38,7 @@ extension Command {
           return 0
         }),
       Command(
-        words: ["audit"], summary: "what operators have changed, who, and when",
+        words: ["audit"], summary: "what staff have done, who, and when",
         options: [
           OptionRule(name: "--days-back", value: "N", help: "1 is yesterday (default: 0)"), admin, secretFile,
         ],

@@ -94,9 +94,9 @@ extension Command {
     _ path: String, _ arguments: Arguments, _ report: @escaping (JSON) -> Report?
   ) throws -> Report {
     let endpoint = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 10_000, option: "--node")
-    let bearerTokens = try readersTokens(arguments, of: endpoint)
+    let identity = try reader(arguments, of: endpoint)
     return try RealLoop.run { world in
-      let headers = bearerTokens.map { [$0.header(scope: "operations", world)] } ?? []
+      let headers = identity.headers(scope: "operations", world)
       let response: FetchResponse
       do {
         response = try await world.fetch.send(FetchRequest(.get, "http://\(endpoint)\(path)", headers: headers))
@@ -117,9 +117,10 @@ extension Command {
   }
 
   /// A node on loopback is read without a token: there need not be a secret.
-  private static func readersTokens(_ arguments: Arguments, of endpoint: Endpoint) throws -> BearerTokens? {
+  private static func reader(_ arguments: Arguments, of endpoint: Endpoint) throws -> Identity {
     let mayDoWithout = InternetAddress.isLoopback(endpoint.host) || !Files.exists(usualSecretFile)
-    return mayDoWithout && !arguments.has("--secret-file") ? nil : try bearerTokens(arguments)
+    let isNamed = arguments.has("--secret-file") || Identity.staffToken != nil
+    return mayDoWithout && !isNamed ? .anonymous : try Identity(arguments)
   }
 }
 
@@ -138,20 +139,20 @@ struct Departure {
   }
 
   init(node: Endpoint, secretFile: String) throws {
-    client = APIClient(node: node, try Command.bearerTokens(secretFile: secretFile), scope: "operations")
+    client = APIClient(node: node, .secret(try Command.bearerTokens(secretFile: secretFile)), scope: "operations")
   }
 
   init(node: Endpoint, secret: [UInt8]) throws {
     guard let tokens = BearerTokens(secret: secret) else {
       throw CommandFailure("the configuration names no token_secret_file: without it no node can be asked to leave")
     }
-    client = APIClient(node: node, tokens, scope: "operations")
+    client = APIClient(node: node, .secret(tokens), scope: "operations")
   }
 
   /// The node that is asked.
   func decommission() throws -> Int32 {
     try RealLoop.run { world in
-      let probe = Probe(world: world, client.bearerTokens)
+      let probe = Probe(world: world, client.identity)
       if isTrial {
         guard let report = await probe.ring(client.node) else { throw CommandFailure("\(client.node) does not answer") }
         return try await tryOut(world, [report.hostID], report)
@@ -183,7 +184,7 @@ struct Departure {
   /// Whether the node that is asked knows a member at an address.
   func knows(_ address: String) throws -> Bool {
     try RealLoop.run { world in
-      guard let report = await Probe(world: world, client.bearerTokens).ring(client.node) else {
+      guard let report = await Probe(world: world, client.identity).ring(client.node) else {
         throw CommandFailure("\(client.node) does not answer")
       }
       return report.lines.contains { $0.address == address }
@@ -195,7 +196,7 @@ struct Departure {
   ///   - isForced: they leave even where too few copies are left.
   func remove(_ names: [String], isForced: Bool = false) throws -> Int32 {
     try RealLoop.run { world in
-      let probe = Probe(world: world, client.bearerTokens)
+      let probe = Probe(world: world, client.identity)
       guard let report = await probe.ring(client.node) else { throw CommandFailure("\(client.node) does not answer") }
       let lines = try names.map { name in
         let found = report.lines.filter { $0.hostID == name || $0.address == name }

@@ -51,16 +51,16 @@ private final class OptionsProbe: StreamHandler {
 struct Probe {
   let world: World
   /// For nodes whose operators' listener others than this machine reach.
-  private let bearerTokens: BearerTokens?
+  private let identity: Identity
 
   /// - Parameter secret: the cluster's; empty where it has none.
   init(world: World, secret: [UInt8]) {
-    self.init(world: world, BearerTokens(secret: secret))
+    self.init(world: world, BearerTokens(secret: secret).map(Identity.secret) ?? .anonymous)
   }
 
-  init(world: World, _ bearerTokens: BearerTokens?) {
+  init(world: World, _ identity: Identity) {
     self.world = world
-    self.bearerTokens = bearerTokens
+    self.identity = identity
   }
 
   /// Whether the node answers OPTIONS with SUPPORTED within two seconds.
@@ -95,7 +95,7 @@ struct Probe {
 
   /// The cluster as the node sees it; nil if it does not answer.
   func ring(_ admin: Endpoint) async -> RingReport? {
-    let headers = bearerTokens.map { [$0.header(scope: "operations", world)] } ?? []
+    let headers = identity.headers(scope: "operations", world)
     guard let response = await get("http://\(admin)\(RingReport.path)", headers), response.isSuccess,
       let json = try? JSON(parsing: response.body)
     else { return nil }

@@ -102,6 +102,11 @@ extension AccountService: Service {
       + supportRoutes
   }
 
+  public var gauges: [ServiceGauge] {
+    let help = "Silent streams that lost their place while their addresses were good: they may play beyond the limit."
+    return [ServiceGauge("surplus_streams_total", help, streams.surplus)]
+  }
+
   /// How somebody comes in.
   private var ways: [Route] {
     [

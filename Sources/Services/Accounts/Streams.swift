@@ -46,8 +46,14 @@ public final class Streams {
 
   private let store: AccountStore
   private let clock: any Clock
+  private let passSeconds: Int64
+  /// Streams that fell silent and lost their place while their addresses were still good. Their players have crashed,
+  /// or are cut off and play on beyond the limit: no node can tell which.
+  private(set) var surplus = 0
 
-  public init(store: AccountStore, clock: any Clock) {
+  /// - Parameter passSeconds: how long a stream's addresses outlast its last renewal.
+  public init(store: AccountStore, clock: any Clock, passSeconds: Int64 = 600) {
+    self.passSeconds = passSeconds
     self.store = store
     self.clock = clock
   }
@@ -58,10 +64,15 @@ public final class Streams {
     stream.heldUntilMilliseconds + AccountStore.skewMilliseconds > nowMilliseconds
   }
 
+  private func canFetch(_ stream: PlayingStream) -> Bool {
+    stream.heldUntilMilliseconds - Self.leaseMilliseconds + passSeconds * 1000 > nowMilliseconds
+  }
+
   /// Lets a device play.
   /// - Parameter limit: how many may at once.
   /// - Throws: `StreamRefusal`; `request` where no quorum answers.
   public func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) async throws {
+    var displaced = 0
     try await store.change(userID) { record in
       try record.check(stream.sessionID)
       if record.streams.contains(where: { $0.id == stream.id }) { return ((), []) }
@@ -71,8 +82,10 @@ public final class Streams {
       var next = stream
       next.heldUntilMilliseconds = nowMilliseconds + Self.leaseMilliseconds
       let gone = record.streams.filter { !others.contains($0) }
+      displaced = gone.count { canFetch($0) && !$0.isSameDevice(as: stream) }
       return ((), gone.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(next, of: userID)])
     }
+    surplus += displaced
   }
 
   /// Keeps a stream for longer.

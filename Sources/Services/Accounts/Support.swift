@@ -36,14 +36,14 @@ extension AccountService {
   var supportRoutes: [Route] {
     [
       Route(
-        .get, "/accounts/{email}", access: .operations, listener: .admin, operation: "account",
+        .get, "/accounts/{email}", access: .support, listener: .admin, operation: "account",
         summary: "An account by its e-mail address: its plan, its devices, and what plays.",
         answers: [(200, "The account."), Self.absent, Self.noQuorum], result: .json(CustomerAccount.fields)
       ) { request in
         WebResponse(json: try await self.customer(self.customerID(request)).json)
       },
       Route(
-        .put, "/accounts/{email}/plan", access: .operations, listener: .admin, operation: "setPlan",
+        .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
         summary: "Gives an account another plan; what plays goes on as it began.",
         body: .json([RouteField("plan", .oneOf(Plan.names))]),
         answers: [(204, "It has the plan."), (400, "No such plan."), Self.absent, Self.noQuorum]
@@ -55,7 +55,7 @@ extension AccountService {
         return WebResponse(204)
       },
       Route(
-        .delete, "/accounts/{email}/sessions", access: .operations, listener: .admin, operation: "signOutCustomer",
+        .delete, "/accounts/{email}/sessions", access: .support, listener: .admin, operation: "signOutCustomer",
         summary: "Signs all devices of an account out.",
         answers: [(204, "None is signed in any more."), Self.absent, Self.noQuorum]
       ) { request in
@@ -64,7 +64,7 @@ extension AccountService {
         return WebResponse(204)
       },
       Route(
-        .delete, "/accounts/{email}", access: .operations, listener: .admin, operation: "eraseCustomer",
+        .delete, "/accounts/{email}", access: .support, listener: .admin, operation: "eraseCustomer",
         summary: "Deletes an account and all that is known of its people, for good.",
         answers: [(204, "It is gone."), Self.absent, Self.noQuorum]
       ) { request in

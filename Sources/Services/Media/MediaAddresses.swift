@@ -53,7 +53,7 @@ public struct MediaAddresses: Sendable {
   private static let sealBytes = 16
 
   private let secrets: SecretRing
-  private let lifetimeSeconds: Int64
+  public let lifetimeSeconds: Int64
 
   /// - Parameters:
   ///   - secrets: the cluster's; passes of another one mean nothing.

@@ -41,7 +41,7 @@ extension PlaybackService {
 
   var decisionsRoute: Route {
     Route(
-      .get, "/playback-decisions/{user_id:uuid}", access: .operations, listener: .admin, operation: "playbackDecisions",
+      .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
       summary: "What an account wanted to play in the last 90 days, and why it was refused.",
       answers: [(200, "The newest \(Self.maxShown), the newest first."), (400, "No user's id.")],
       result: .json([

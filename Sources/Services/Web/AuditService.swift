@@ -1,10 +1,18 @@
-// What operators have changed, who, and when: each request to their listener that changes something is noted, in the
+// What staff have done, who, and when: each change of theirs, and each look at a customer's account, is noted in the
 // node's log and in the store, where no node's end takes it away.
 
 import Base
 import HTTP
 import Query
 import World
+
+extension AdmittedRequest {
+  /// Not what customers do, nor the copies that nodes send one another.
+  var isAudited: Bool {
+    guard case .scope = route.access, bearer != nil || route.listener == .admin else { return false }
+    return route.method != .get || route.access == .support
+  }
+}
 
 /// Loop-bound.
 public final class AuditService {
@@ -28,9 +36,12 @@ public final class AuditService {
     let who = request.bearer?.subject ?? ""
     let about = RequestContext.current?.subject ?? route.path(with: request.parameters)
     logger.info(
-      "an operator's change", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
+      "an action of staff", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
     let id = world.timeUUIDs.next()
-    let what = request.json.isNull ? nil : String(request.json.text.prefix(Self.maxBodyBytes))
+    let what = request.json.json.members.map { members in
+      let body = JSON.object(members.filter { $0.key != "password" })
+      return String(decoding: body.utf8.prefix(Self.maxBodyBytes), as: UTF8.self)
+    }
     _ = try? await session.execute(
       "INSERT INTO marquee.audit (day, id, who, operation, about, what, status) VALUES (?, ?, ?, ?, ?, ?, ?)",
       [
@@ -64,7 +75,7 @@ extension AuditService: Service {
     [
       Route(
         .get, "/audit", access: .operations, listener: .admin, operation: "audit",
-        summary: "What operators have changed on a day.",
+        summary: "What staff have done on a day.",
         query: [RouteField("days_back", .integer, isRequired: false, "1 is yesterday; left out: today.")],
         answers: [(200, "The newest first."), (400, "days_back is no number of days.")],
         result: .json([

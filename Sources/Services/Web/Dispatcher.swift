@@ -182,7 +182,7 @@ public final class Dispatcher {
       }
       response = problem.response
     }
-    if admitted.route.method != .get {
+    if admitted.isAudited {
       await options.audit?.note(request, of: admitted.route, status: response.head.status)
     }
     if let level = admitted.context.servedLevel { response.head.add("Consistency", level.text) }

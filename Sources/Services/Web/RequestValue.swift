@@ -14,7 +14,7 @@ public struct RequestValue {
   public static let maxTextBytes = 256
   public static let maxItems = 32
 
-  private let json: JSON
+  let json: JSON
   private let pointer: String
 
   public init(_ json: JSON) { self.init(json, at: "") }

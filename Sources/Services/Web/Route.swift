@@ -24,6 +24,8 @@ public enum RouteAccess: Equatable, Sendable {
 
   /// Content teams.
   public static let content = scope("content")
+  /// Those who help customers with their accounts.
+  public static let support = scope("support")
   /// Operators who change the cluster.
   public static let operations = scope("operations")
 }

@@ -48,7 +48,7 @@ extension Service {
   public func stop() {}
 }
 
-/// A number that goes up and down; only up where its name ends in `_total`.
+/// A number that goes up and down; only up, where its name ends in `_total`.
 public struct ServiceGauge {
   /// As Prometheus has it, without the product's name.
   public var name: String

@@ -135,6 +135,15 @@ final class AccountBed {
 
   init() throws { bed = try AccountBed() }
 
+  @Test func streamsThatMayPlayOnWithoutAPlaceAreCounted() throws {
+    let (television, phone) = (try bed.signUp(), try bed.signIn())
+    for (seconds, device, surplus) in [(0, phone, 0), (60, phone, 0), (60, television, 1), (601, phone, 1)] {
+      bed.pass(.seconds(seconds))
+      _ = try bed.play("film", on: device)
+      #expect(bed.service.gauges.map(\.value) == [surplus])
+    }
+  }
+
   @Test func anAddressHasOneAccount() throws {
     let first = try bed.signUp()
     #expect(first.status == 201)
@@ -154,7 +163,7 @@ final class AccountBed {
   @Test func supportFindsAnAccountAndChangesIt() throws {
     let device = try bed.signUp()
     let site = bed.site
-    let token = site.token(subject: "sam", scopes: ["operations"])
+    let token = site.token(subject: "sam", scopes: ["support"])
     func ask(_ method: HTTPMethod, _ path: String, json: String = "") throws -> SiteAnswer {
       try site.ask(method, "/accounts/\(path)", token: token, json: json)
     }

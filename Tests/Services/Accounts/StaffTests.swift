@@ -1,0 +1,72 @@
+import Base
+import HTTP
+import TestWeb
+import Testing
+import Web
+
+@testable import Accounts
+
+@Suite struct StaffTests {
+  private let bed: AccountBed
+  private let site: Site
+
+  init() throws {
+    bed = try AccountBed()
+    var options = DispatcherOptions()
+    options.audit = AuditService(session: bed.service.available, world: bed.site.loop.world)
+    let routes = bed.service.routes + StaffService(accounts: bed.service).routes
+    site = Site(RouteTable(routes), loop: bed.site.loop, options: options)
+  }
+
+  private var root: String { site.token(subject: "root", scopes: ["operations"]) }
+
+  private func add(_ name: String, _ role: String, by token: String) throws -> Int {
+    try site.ask(.put, "/staff/\(name)", token: token, json: #"{"password":"open sesame","roles":["\#(role)"]}"#).status
+  }
+
+  private func signIn(_ name: String, _ password: String = "open sesame") throws -> SiteAnswer {
+    try site.ask(.post, "/api/v1/staff/sessions", token: "", json: #"{"name":"\#(name)","password":"\#(password)"}"#)
+  }
+
+  private func hire(_ name: String, _ role: String) throws -> String {
+    #expect(try add(name, role, by: root) == 204)
+    return try #require(try signIn(name).json?["access_token"]?.string)
+  }
+
+  @Test(arguments: StaffRole.allCases) func aRoleOpensItsRoutesAndNoOthers(role: StaffRole) throws {
+    // Named like a customer, to no avail.
+    let token = try hire(Site.userID, role.rawValue)
+    for route in site.dispatcher.table.routes where route.access != .open {
+      let path = route.pattern.split(separator: "/").map { $0.hasPrefix("{") ? "/a@example.org" : "/\($0)" }.joined()
+      let status = try site.ask(route.method, path, token: token, json: "{}").status
+      #expect((status != 403) == (route.access == .scope(role.scope)), "\(route.operation): \(status)")
+    }
+    bed.pass(.seconds(20 * 60))
+    #expect(try site.ask(.get, "/staff", token: token, json: "").status == 401)
+  }
+
+  @Test func strangersLearnNothing() throws {
+    _ = try hire("sam", "support")
+    _ = try bed.signUp()
+    let wrong = try signIn("sam", "open barley")
+    #expect(wrong.status == 403)
+    #expect(try signIn("ada@example.org", "analytical engine").text == wrong.text)
+    #expect(try [add("Sam", "support", by: root), add("sam", "king", by: root)] == [400, 400])
+  }
+
+  @Test func aRemovedOperatorCannotComeBack() throws {
+    let token = try hire("olga", "operator")
+    #expect(try add("sam", "support", by: token) == 204)
+    #expect(try add("olga", "content", by: root) == 204)
+    #expect(try add("olga", "operator", by: token) == 403)
+    #expect(try site.ask(.delete, "/staff/olga", token: root, json: "").status == 204)
+    #expect(try [add("olga", "operator", by: token), signIn("olga").status] == [403, 403])
+  }
+
+  @Test func theTrailHasNamesAndNoPasswords() throws {
+    let token = try hire("sam", "support")
+    _ = try site.ask(.get, "/accounts/ada@example.org", token: token, json: "")
+    #expect(bed.bed.rows("SELECT who, operation FROM marquee.audit") == ["staff:sam|account", "root|putStaff"])
+    #expect(bed.bed.rows("SELECT what FROM marquee.audit").last == #"{"roles":["support"]}"#)
+  }
+}
