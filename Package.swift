@@ -125,6 +125,9 @@ let rooms: [Room] =
       Room(
         name: "Artwork", imports: ["Base", "Crypto", "HTTP", "Query", "Media", "Web"],
         tests: ["World", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+      Room(
+        name: "Canary", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Web"],
+        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
@@ -156,7 +159,7 @@ let rooms: [Room] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
     Room(

@@ -11,6 +11,7 @@ import test_accounts
 import test_accounts_apart
 import test_bad_clients
 import test_bad_clips
+import test_canary
 import test_catalog
 import test_clients
 import test_command_line
@@ -41,6 +42,7 @@ MODULES = [
     test_command_line,
     test_node,
     test_metrics,
+    test_canary,
     test_bad_clients,
     test_bad_clips,
     test_accounts,

@@ -18,6 +18,8 @@ NODES = 3
 
 def test_nodes_are_exchanged_one_by_one_under_load(directory):
     new, binaries.MARQUEE = binaries.MARQUEE, Path(sys.argv[1])
+    # The last release may not know them.
+    binaries.Cluster.up_options = []
     everybody = list(range(1, NODES + 1))
     with harness.running_cluster(directory, NODES) as cluster:
         cqlsh(1, "-f", ROOT / "Cluster" / "schema" / "marquee.cql")

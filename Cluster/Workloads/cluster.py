@@ -52,6 +52,9 @@ class Cluster:
     """Nodes 1 to `nodes`, in a folder of their own. `configuration` is YAML that is added to each node's; a function
     is given the node's number. `listen` is more of the section listen, such as ", https_port: 8443"."""
 
+    # Tests and benchmarks count what nodes do. For a canary, say so in `configuration`.
+    up_options = ["--no-canary"]
+
     def __init__(self, directory, nodes=3, configuration="", listen=""):
         self.directory = Path(directory)
         self.nodes = nodes
@@ -80,7 +83,7 @@ class Cluster:
         if self.configuration or self.listen or NETWORK != USUAL_NETWORK:
             for node in range(1, self.nodes + 1):
                 self._configure(node)
-        return self._cluster("up", "--nodes", self.nodes)
+        return self._cluster("up", "--nodes", self.nodes, *self.up_options)
 
     def grow(self, nodes):
         """More nodes; those that are new have their share of the rows when it returns."""

@@ -73,6 +73,7 @@ class Demo:
         self.move_a_library_in()
         self.take_down(play)
         self.forget_a_password()
+        self.read_the_canary()
         self.resume_elsewhere()
         self.grow()
         self.lose_a_disk()
@@ -415,6 +416,22 @@ class Demo:
         expect(status == 201, f"signing in with the new password: {status} {answer}")
         self.say("the code sets a password once; all devices are signed out, and the new password lets one in")
 
+    def _show(self, text):
+        for line in text.splitlines():
+            self.say(line)
+
+    def read_the_canary(self):
+        self.step(
+            f"node {VICTIM} has probed itself each second, and says what is left of its error budget",
+            "`marquee canary`. Conditional writes failed while it was alone.",
+        )
+
+        def report():
+            done = self.cluster.run("canary", "--node", address(VICTIM))
+            return done.returncode == 0 and "waits" not in done.stdout and done.stdout
+
+        self._show(wait_until(report, 30, "all probes succeed"))
+
     def resume_elsewhere(self):
         self.step(
             "a position stored through node 1 is there when node 1 is not",
@@ -526,7 +543,7 @@ def main():
     directory = Path(arguments.directory or tempfile.mkdtemp(prefix="marquee-demo-"))
     letters = directory / "letters"
     letters.mkdir(parents=True, exist_ok=True)
-    cluster = Cluster(directory / "cluster", configuration=f"mail: {{url: 'file:{letters}', from: marquee@example.org}}\n")
+    cluster = Cluster(directory / "cluster", configuration=f"canary: true\nmail: {{url: 'file:{letters}', from: marquee@example.org}}\n")
     demo = Demo(cluster, letters, arguments.check, arguments.catalog)
     status, is_failed = 1, True
     try:

@@ -44,6 +44,9 @@ CREATE TABLE IF NOT EXISTS title_versions (video_id TEXT, version TEXT, at TIMES
 CREATE TABLE IF NOT EXISTS artwork (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB,
   PRIMARY KEY ((video_id, variant), origin));
 
+-- Canary: a row a node, written and read each second.
+CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
+
 -- Web: what operators have done to clients' requests for a while, as JSON; and what they have changed, by day since 1970.
 CREATE TABLE IF NOT EXISTS request_filters (scope TEXT, name TEXT, filter TEXT, PRIMARY KEY ((scope), name));
 CREATE TABLE IF NOT EXISTS audit (day INT, id TIMEUUID, who TEXT, operation TEXT, about TEXT, what TEXT, status INT,

@@ -36,3 +36,6 @@ CREATE TABLE IF NOT EXISTS recommenders (name TEXT PRIMARY KEY, fence BIGINT, ho
 -- times it is for all of them; a title without rows may be shown everywhere, one that is taken down nowhere.
 CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id UUID, is_blackout BOOLEAN,
   territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY KEY ((video_id), id));
+
+-- A row a node, which its canary changes each second.
+CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);

@@ -46,6 +46,9 @@ trust_whoever_reaches_the_internode_port: false
 # everywhere needs it. Empty: that of Debian's geoip-database, where it is installed.
 country_database: ""
 
+# true: the node probes the store and the API once a second; `marquee canary` shows what it finds.
+canary: true
+
 # Who may speak CQL. AllowAllAuthenticator: everybody. PasswordAuthenticator: who stands in
 # credentials_file. Without TLS passwords travel in the open.
 authenticator: AllowAllAuthenticator

@@ -163,6 +163,8 @@ public struct Configuration: Hashable, Sendable {
   public var mail = Mail()
   /// A database of countries by address; empty: the system's, where it has one.
   public var countryDatabase = ""
+  /// Whether the node probes itself.
+  public var hasCanary = false
   /// How drivers' connections are secured.
   public var clientSecurity = WireSecurity.plain
   /// How connections to `listen.https` are.

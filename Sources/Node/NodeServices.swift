@@ -4,6 +4,7 @@
 import Accounts
 import Artwork
 import Base
+import Canary
 import Catalog
 import Crypto
 import Data
@@ -207,7 +208,7 @@ public final class NodeServices {
   }
 
   private let node: Node
-  private let services: [any Service]
+  private var services: [any Service]
   /// What tokens and addresses of media are signed by.
   private let secrets: SecretRing
   private let api: HTTPListener
@@ -266,6 +267,7 @@ public final class NodeServices {
       node.metadata.snapshot.members.contains { Endpoint(address)?.host == $0.address }
     }
     filters.operations = { [unowned api] in api.dispatcher.table.routes.map(\.operation) }
+    if node.configuration.hasCanary { services.append(Self.canary(node, parts, api.dispatcher)) }
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
     var operations = NodeRoutes.admin(
       services, reading: NodeRoutes.reading(at: node.configuration.listen.admin), metrics: { metrics.text },
@@ -278,6 +280,18 @@ public final class NodeServices {
       operations, forOperators, maxConnections: limits.adminConnections)
     // Operators are answered until the end.
     node.retireServices = { [unowned self] in stop([api], $0) }
+  }
+
+  /// It is a client of the other services, so it comes after their listener.
+  private static func canary(_ node: Node, _ parts: ServiceParts, _ api: Dispatcher) -> CanaryService {
+    let session = parts.availableSession.acting(for: .service("canary"))
+    let (hostID, clock) = (node.metadata.snapshot.localHostID, node.world.clock)
+    return CanaryService(
+      store: StoreProbes(session: session, hostID: hostID, clock: clock),
+      viewer: ViewerProbes(
+        session: session, hostID: hostID, dispatcher: api, bearerTokens: parts.bearerTokens, clock: clock),
+      world: node.world, reading: NodeRoutes.reading(at: node.configuration.listen.admin),
+      isServing: { [unowned node] in node.isServing })
   }
 
   /// What both listeners do.

@@ -64,6 +64,8 @@ struct ClusterLayout {
   static let maxNodes = 9
   /// Absolute.
   var directory: String
+  /// Whether the nodes of a new cluster probe themselves; later ones do as the first does.
+  var hasCanary = true
 
   func folder(_ node: Int) -> String { "\(directory)/node-\(node)" }
   func configuration(_ node: Int) -> String { "\(folder(node))/marquee.yaml" }
@@ -94,7 +96,8 @@ struct ClusterLayout {
     for node in nodes {
       try Files.makeFolders(folder(node))
       guard !Files.exists(configuration(node)) else { continue }
-      let text = Self.text(node: node, of: datacenters, beside: peer, isProven: isProven)
+      let text = Self.text(
+        node: node, of: datacenters, beside: peer, isProven: isProven, hasCanary: other?.values.hasCanary ?? hasCanary)
       try Files.write(text, to: configuration(node))
     }
   }
@@ -102,9 +105,11 @@ struct ClusterLayout {
   /// Node N's configuration file.
   /// - Parameter isProven: whether the cluster has a secret.
   static func text(
-    node: Int, of datacenters: Datacenters, beside peer: Configuration? = nil, isProven: Bool = true
+    node: Int, of datacenters: Datacenters, beside peer: Configuration? = nil, isProven: Bool = true,
+    hasCanary: Bool = true
   ) -> String {
     var file = file(node: node, of: datacenters)
+    file.values.hasCanary = hasCanary
     if !isProven { file.clusterSecretFile = "" }
     if let peer {
       file.values.datacenter = peer.datacenter

@@ -32,6 +32,10 @@ extension Command {
         ],
         notes: "Exits with 1 where a stranger gets in.", run: review),
       Command(
+        words: ["canary"], summary: "what a node's probes have found since it started, and its error budget",
+        options: [admin, secretFile], notes: "Exits with 1 where a probe fails now, or has overspent its budget.",
+        run: canary),
+      Command(
         words: ["schema", "apply"],
         summary: "makes the services' keyspace and tables, or adds what an older release's lack",
         options: [
@@ -89,9 +93,22 @@ extension Command {
     return findings.contains { $0.state == .open } ? 1 : 0
   }
 
+  private static func canary(_ arguments: Arguments) throws -> Int32 {
+    let report = try read("/canary", arguments, missing: "has no canary: set canary: true in its configuration") { $0 }
+    let probes = report["probes"]?.array ?? []
+    let rows = probes.map { probe in
+      ["name", "count", "failures", "budget_left", "state"].map { probe[$0]?.string ?? probe[$0]?.text ?? "" }
+    }
+    print(report["objective"]?.string ?? "")
+    print(TextTable.lines([["Probe", "Made", "Failed", "Budget left", "Now"]] + rows).joined(separator: "\n"))
+    let isFailing = probes.contains { $0["state"]?.string?.hasPrefix("fails") == true }
+    return isFailing || probes.contains { ($0["budget_left"]?.integer ?? 0) < 0 } ? 1 : 0
+  }
+
   /// What a node's admin endpoint has at a path.
+  /// - Parameter missing: what to say of a node that has nothing there.
   private static func read<Report: Sendable>(
-    _ path: String, _ arguments: Arguments, _ report: @escaping (JSON) -> Report?
+    _ path: String, _ arguments: Arguments, missing: String? = nil, _ report: @escaping (JSON) -> Report?
   ) throws -> Report {
     let endpoint = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 10_000, option: "--node")
     let identity = try reader(arguments, of: endpoint)
@@ -104,6 +121,7 @@ extension Command {
         let hint = arguments.has("--node") ? "" : "; --node asks another node"
         throw CommandFailure("\(endpoint) does not answer: \(error)\(hint)")
       }
+      if response.status == 404, let missing { throw CommandFailure("\(endpoint) \(missing)") }
       guard response.isSuccess, let json = try? JSON(parsing: response.body), let report = report(json) else {
         let isRefused = response.status == 401 || response.status == 403
         throw CommandFailure(

@@ -157,6 +157,9 @@ extension ConfigurationKey {
         name: "country_database", kind: .text(\.values.countryDatabase),
         comment: "In which country an IP address is: a file in MaxMind's format (.mmdb). A title that is not licensed\n"
           + "everywhere needs it. Empty: that of Debian's geoip-database, where it is installed."),
+      ConfigurationKey(
+        name: "canary", kind: .flag(\.values.hasCanary),
+        comment: "true: the node probes the store and the API once a second; `marquee canary` shows what it finds."),
     ] + authentication
   }
 

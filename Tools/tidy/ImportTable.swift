@@ -99,6 +99,7 @@ let importTable: [RoomRule] =
       RoomRule("Encoding", ["Base", "World", "Query", "Media", "Web", "Crypto"]),
       RoomRule("Delivery", ["Base", "World", "Media", "Web", "Crypto", "HTTP"]),
       RoomRule("Artwork", ["Base", "Crypto", "HTTP", "Query", "Media", "Web"]),
+      RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
       RoomRule("Recommend", ["Base", "Codec"], system: ["Glibc"]),
       RoomRule("Catalog", ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"]),
@@ -119,7 +120,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers",
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
       ]),
     RoomRule("Checkers", folder: "Cluster/Checkers"),
     RoomRule(

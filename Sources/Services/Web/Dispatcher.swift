@@ -13,6 +13,8 @@ public struct AdmittedRequest {
   /// Nil on open routes, and where a node asks.
   public var bearer: Bearer?
   var context: RequestContext
+  /// In place of a new `RequestIDs.time`, for a request that the node itself makes again and again.
+  public var time: UUID?
 }
 
 /// What becomes of a request once its head is read.
@@ -163,7 +165,7 @@ public final class Dispatcher {
     }
     var request = WebRequest(
       head: head, parameters: admitted.parameters, body: body, local: local, host: host(of: peer, head),
-      ids: RequestIDs(time: timeUUIDs.next(), seed: entropy.bytes(16)))
+      ids: RequestIDs(time: admitted.time ?? timeUUIDs.next(), seed: entropy.bytes(16)))
     request.isSecure = isSecure
     var response: WebResponse
     do {
