@@ -29,7 +29,7 @@ public struct CellKey: Hashable, Comparable, Sendable, CustomStringConvertible {
 }
 
 /// A write or a deletion of one cell.
-public struct CellWrite: Equatable, Sendable {
+public struct CellWrite: Equatable, Sendable, CustomStringConvertible {
   public var key: CellKey
   public var timestamp: Int64
   /// Nil deletes.
@@ -40,6 +40,8 @@ public struct CellWrite: Equatable, Sendable {
     self.timestamp = timestamp
     self.value = value
   }
+
+  public var description: String { "\(value.map { "the write of \($0)" } ?? "the deletion") at \(timestamp)" }
 
   /// Whether this write hides `other`.
   public func beats(_ other: CellWrite) -> Bool {

@@ -18,6 +18,7 @@ import test_command_line
 import test_conditional
 import test_datacenter_cut
 import test_datacenters
+import test_drill
 import test_durability
 import test_events
 import test_gateway
@@ -70,6 +71,7 @@ MODULES = [
     test_hostile_peers,
     test_strangers,
     test_twin,
+    test_drill,
 ]
 
 if __name__ == "__main__":

@@ -87,7 +87,7 @@ final class RegisterWorkload: CellWorkload {
       for key in history.keys {
         for node in nodes {
           _ = await check(
-            key, .one, client, node: node, owed: true, reader: "node \(node + 1) after healing, by hints alone")
+            key, .one, client, node: node, owed: true, reader: "\(runner.name(of: node)) after healing, by hints alone")
         }
       }
     }
@@ -97,7 +97,7 @@ final class RegisterWorkload: CellWorkload {
       let whole = await check(key, .all, client, node: 0, reader: "a read at ALL after healing")
       guard runner.options.everyNodeHoldsAll, let whole else { continue }
       for node in nodes {
-        let reader = "node \(node + 1) after a read at ALL"
+        let reader = "\(runner.name(of: node)) after a read at ALL"
         let state = await check(key, .one, client, node: node, reader: reader)
         if let state, state != whole { runner.fail("\(reader): \(key) shows \(state), not \(whole)") }
       }

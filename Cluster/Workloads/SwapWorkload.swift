@@ -81,7 +81,7 @@ final class SwapWorkload: Workload {
     let before = found.rows.first.flatMap { integer($0, 0) }
     let named = runner.random.oneIn(2) ? before : nil
     lastValue += 2
-    let expected = lastValue - 1
+    let (expected, swapped) = (lastValue - 1, lastValue)
     let write = "UPDATE \(table) USING TIMESTAMP \(last + 1) SET value = ? WHERE id = ?"
     let swap = "UPDATE \(table) SET value = ? WHERE id = ? IF value = ?"
     mixedKey += 1
@@ -89,12 +89,13 @@ final class SwapWorkload: Workload {
       write, QueryParameters(consistency: Consistency.quorum.rawValue, values: [.bigint(expected), key]))
     guard await client.attempt(plain, level: .quorum, node: client.anyNode) != nil,
       let answer = await client.decide(
-        swap, [.bigint(lastValue), key, .bigint(named ?? expected)], level: .quorum)
+        swap, [.bigint(swapped), key, .bigint(named ?? expected)], level: .quorum)
     else { return }
     mixedKey -= 1
     sometimes("conditional write behind another")
     let seen = answer.isApplied ? named ?? expected : integer(answer.row, 1)
-    guard seen != expected, !isDamaged else { return }
+    let isOwnFirstTry = runner.options.tries > 1 && named == nil && seen == swapped
+    guard seen != expected, !isOwnFirstTry, !isDamaged else { return }
     runner.fail("a conditional write saw \(seen ?? 0), not \(expected), which was acknowledged before")
   }
 
@@ -132,7 +133,7 @@ final class SwapWorkload: Workload {
       guard let last = await look(key, client, node: 0) else { return }
       for node in runner.options.nodes.indices.dropFirst() {
         guard let other = await look(key, client, node: node) else { return }
-        if other != last { runner.fail("node \(node + 1) reads \(String(describing: other)) of key \(key)") }
+        if other != last { runner.fail("\(runner.name(of: node)) reads \(String(describing: other)) of key \(key)") }
       }
       for problem in history.problems(key, last: last) { runner.fail(problem) }
     }

@@ -57,7 +57,21 @@ final class WorkloadClient {
 
   /// Asks, and counts; nil where nobody knows how it ended, or it was refused.
   func attempt(_ request: Request, level: Consistency, node: Int) async -> Answered? {
-    let began = runner.world.clock.now.nanoseconds
+    let clock = runner.world.clock
+    let began = clock.now.nanoseconds
+    defer {
+      runner.counters.slowestNanoseconds = max(runner.counters.slowestNanoseconds, clock.now.nanoseconds - began)
+    }
+    // Client 0 makes the last check, and means the node that it names.
+    for turn in 0..<(number == 0 ? 1 : runner.options.tries) {
+      let next = (node + turn) % runner.options.nodes.count
+      if let answer = await attemptOnce(request, level: level, node: next, began: began) { return answer }
+    }
+    runner.counters.failed += 1
+    return nil
+  }
+
+  private func attemptOnce(_ request: Request, level: Consistency, node: Int, began: Int64) async -> Answered? {
     let outcome = await ask(request, node: node)
     let span = Span(began: began, ended: runner.world.clock.now.nanoseconds, node: node)
     switch outcome {

@@ -17,6 +17,10 @@ public struct WorkloadCounters: Sendable {
   public var reads = 0
   public var refused = 0
   public var unknown = 0
+  /// Requests of which no try succeeded.
+  public var failed = 0
+  /// The longest request, with all its tries.
+  public var slowestNanoseconds: Int64 = 0
   /// By their name in the protocol.
   public var errors: [String: Int] = [:]
 
@@ -79,6 +83,8 @@ public final class WorkloadRunner {
     if problems.count < Self.maxProblems { problems.append(problem) }
   }
 
+  func name(of node: Int) -> String { "node \(options.nodes[node].number ?? node + 1)" }
+
   // MARK: Life
 
   /// Makes the keyspace and what each workload needs.
@@ -89,6 +95,27 @@ public final class WorkloadRunner {
       for workload in workloads where isDone { isDone = await workload.setUp(clients[0]) }
       completion(isDone)
     }
+  }
+
+  /// Waits for the clients to end, and drops the keyspace.
+  /// - Returns: whether it is gone.
+  public func tearDown() async -> Bool {
+    while !isIdle { try? await world.spawner.sleep(.milliseconds(50)) }
+    defer { clients[0].close() }
+    return await clients[0].make(["DROP KEYSPACE IF EXISTS \(options.keyspace)"])
+  }
+
+  /// How many copies each keyspace has over all datacenters, but for the system's; nil where the cluster does not say.
+  public func copiesByKeyspace() async -> [String: Int]? {
+    let select = "SELECT keyspace_name, toJson(replication) FROM system_schema.keyspaces"
+    guard let answer = await clients[0].read(select, [], level: .one, node: 0) else { return nil }
+    var copies: [String: Int] = [:]
+    for row in answer.rows {
+      guard let name = text(row, 0), name != "system", !name.hasPrefix("system_") else { continue }
+      let factors = (try? JSON(parsing: text(row, 1) ?? ""))?.members ?? []
+      copies[name] = factors.compactMap { Int($0.value.string ?? "") }.reduce(0, +)
+    }
+    return copies
   }
 
   /// Starts the clients.

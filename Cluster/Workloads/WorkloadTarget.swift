@@ -13,6 +13,8 @@ public struct WorkloadNode: Sendable {
   var http: Endpoint { Endpoint(endpoint.host, 8080) }
   /// Its datacenter's number in the placement.
   public var datacenter: Int
+  /// What people call it; nil: its place in the list, from 1.
+  public var number: Int?
 
   public init(endpoint: Endpoint, datacenter: Int) {
     self.endpoint = endpoint
@@ -66,6 +68,8 @@ public struct WorkloadOptions: Sendable {
   public var partitions = 12
   /// A client that waits no longer than this has requests that were done and not answered.
   public var requestTimeout = Duration.seconds(20)
+  /// How often a client sends a request that fails, each time to another node. `registers` and `swaps` bear more than 1.
+  public var tries = 1
   /// How often a request of the last check is tried.
   public var verifyAttempts = 1
   /// Whether a node answers a read at ONE of what it holds itself, without another replica's help.

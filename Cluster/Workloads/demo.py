@@ -74,6 +74,7 @@ class Demo:
         self.take_down(play)
         self.forget_a_password()
         self.read_the_canary()
+        self.drill()
         self.resume_elsewhere()
         self.grow()
         self.lose_a_disk()
@@ -431,6 +432,13 @@ class Demo:
             return done.returncode == 0 and "waits" not in done.stdout and done.stdout
 
         self._show(wait_until(report, 30, "all probes succeed"))
+
+    def drill(self):
+        self.step("a drill kills a node under a checker, and says what clients saw", "`marquee drill`; with --pause it freezes one.")
+        wait_until(lambda: not any(self._hints(node) for node in (1, 2, 3)), 60, "no hints wait")
+        done = self.cluster.run("drill", "--seconds", 2, "--directory", self.cluster.directory)
+        self._show(done.stdout)
+        expect(done.returncode == 0 and "no operation failed" in done.stdout, f"the drill exited {done.returncode}: {done.stderr}")
 
     def resume_elsewhere(self):
         self.step(

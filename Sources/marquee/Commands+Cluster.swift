@@ -7,7 +7,7 @@ import Node
 import World
 
 extension Command {
-  private static let directory = OptionRule(
+  static let directory = OptionRule(
     name: "--directory", value: "DIR", help: "the cluster's folder (default: .marquee in this folder)")
 
   static var clusterCommands: [Command] {

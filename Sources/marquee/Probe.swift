@@ -102,6 +102,14 @@ struct Probe {
     return RingReport(json)
   }
 
+  /// One of the node's metrics that has no labels; nil if it does not answer.
+  func metric(_ name: String, _ admin: Endpoint) async -> Int? {
+    let body = await get("http://\(admin)/metrics", identity.headers(scope: "operations", world))?.body ?? []
+    let head = "marquee_\(name) ".utf8
+    let line = body.split(separator: UInt8(ascii: "\n")).first { $0.starts(with: head) }
+    return line.flatMap { Int(String(decoding: $0.dropFirst(head.count), as: UTF8.self)) }
+  }
+
   private func status(_ url: String) async -> Int? { await get(url)?.status }
 
   private func get(_ url: String, _ headers: [FetchHeader] = []) async -> FetchResponse? {

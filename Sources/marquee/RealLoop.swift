@@ -6,11 +6,16 @@ import World
 
 enum RealLoop {
   /// Runs `body` on a loop of its own and returns what it returns.
-  static func run<Value>(_ body: @escaping (World) async throws -> Value) throws -> Value {
+  /// - Parameter onSignal: called on SIGINT, SIGTERM and SIGHUP, which then do not end the process.
+  static func run<Value>(onSignal: (() -> Void)? = nil, _ body: @escaping (World) async throws -> Value) throws -> Value
+  {
     let loop = Loop()
     defer { loop.shutDown() }
     // Commands use clock, timers, wire and fetch; the disk's root is only a place that is there.
     let world = try loop.makeWorld(root: Files.absolute("."), workerThreads: 1)
+    if let onSignal {
+      for signal in [LoopSignal.interrupt, .terminate, .hangUp] { loop.onSignal(signal, onSignal) }
+    }
     let outcome = Outcome<Value>()
     world.spawner.spawn {
       do {

@@ -1,0 +1,82 @@
+// `marquee drill`: one node is killed or paused on purpose, under the simulator's clients and checkers.
+
+import Base
+import Workloads
+
+extension Command {
+  static var drillCommand: Command {
+    Command(
+      words: ["drill"], summary: "kills or pauses one node under a checker, and says what clients saw",
+      positions: ["[N]"],
+      options: [
+        OptionRule(name: "--pause", help: "freezes the node (SIGSTOP) instead of killing it (SIGKILL)"),
+        OptionRule(name: "--seconds", value: "S", help: "how long it stays away (default: 5)"), directory,
+      ],
+      notes: "N is a node of `marquee cluster` (default: the last). Nothing is done to a cluster that is not healthy,"
+        + " or has a keyspace with fewer than three copies. The node is brought back in any case, also on Ctrl-C."
+        + " Exits with 1 where something broke, and with 2 where it refuses.",
+      run: drill)
+  }
+
+  private static func drill(_ arguments: Arguments) throws -> Int32 {
+    let layout = ClusterLayout(directory: Files.absolute(arguments.text("--directory") ?? ".marquee"))
+    let seconds = try arguments.integer("--seconds", in: 1...600, default: 5)
+    let nodes = try layout.nodes.map {
+      Drill.Member(
+        number: $0, process: layout.process($0), configuration: try ConfigurationReader.load(layout.configuration($0)))
+    }
+    guard nodes.count >= 3 else {
+      throw Drill.refusal("it takes three nodes, and \(layout.directory) has \(nodes.count)")
+    }
+    let named = arguments.words.first
+    guard let victim = nodes.lastIndex(where: { named == nil || named == "\($0.number)" }) else {
+      throw UsageFailure(message: "N wants one of \(layout.nodes), not \(named ?? "")")
+    }
+    guard let lock = try FileLock(free: "\(layout.directory)/drill.lock") else {
+      throw Drill.refusal("another drill runs")
+    }
+    defer { lock.release() }
+    let fault = Drill.Fault(victim: victim, isPause: arguments.has("--pause"), seconds: seconds)
+    var isInterrupted = false
+    let interrupt = { isInterrupted = true }
+    return try RealLoop.run(onSignal: interrupt) { world in
+      let report = try await Drill(nodes, fault, world: world, isInterrupted: { isInterrupted }).run()
+      Console.out(report.text)
+      return report.hasHeld ? 0 : 1
+    }
+  }
+}
+
+/// What a drill has found.
+struct DrillReport {
+  private static let maxShown = 5
+
+  var clients: WorkloadCounters
+  /// By the number of each node that stayed.
+  var hintsKept: [(node: Int, count: Int)]
+  var problems: [String]
+
+  var hasHeld: Bool { problems.isEmpty && clients.failed == 0 && clients.acknowledgedWrites > 0 }
+
+  var text: String {
+    let refusals = clients.errors.sorted { $0.key < $1.key }.map { ", \($0.value) answered \($0.key)" }.joined()
+    let rows = [
+      [
+        "operations",
+        "\(clients.operations): \(clients.acknowledgedWrites) writes acknowledged, \(clients.reads) reads",
+      ],
+      ["tries that failed", "\(clients.unknown) unanswered\(refusals)"],
+      ["failed after retry", "\(clients.failed)"],
+      ["slowest, with retries", "\(clients.slowestNanoseconds / 1_000_000) ms"],
+    ]
+    var lines = ["", "What clients saw"] + TextTable.lines(rows).map { "  \($0)" } + [""]
+    lines.append("Hints kept: " + hintsKept.map { "\($0.count) by node \($0.node)" }.joined(separator: ", "))
+    lines += problems.prefix(Self.maxShown).map { "BROKEN: \($0)" }
+    if problems.count > Self.maxShown { lines.append("and \(problems.count - Self.maxShown) more") }
+    lines.append(
+      hasHeld
+        ? "Passed: no operation failed after retry, and nothing acknowledged was lost."
+        : "Failed: \(clients.failed) operations failed after retry, \(problems.count) promises were broken.")
+    return lines.map { $0 + "\n" }.joined()
+  }
+}
