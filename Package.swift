@@ -161,6 +161,7 @@ let rooms: [Room] =
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
         "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
+    Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
     Room(
       name: "Workloads",
@@ -184,7 +185,7 @@ let rooms: [Room] =
 /// What the executable imports.
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "Licensing", "Encoding", "Search", "Recommend",
-  "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration",
+  "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.

@@ -78,6 +78,7 @@ class Demo:
         self.resume_elsewhere()
         self.grow()
         self.lose_a_disk()
+        self.size()
 
     # One step after another.
 
@@ -483,6 +484,12 @@ class Demo:
         self.cluster.replace(3)
         print("".join(f"    {line}\n" for line in self.cluster.marquee("status").splitlines()), end="", flush=True)
         self.say(f"{self._read('ONE', [address(3)]):,} rows read back through {address(3)} alone, each as it was written")
+
+    def size(self):
+        self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from what operations cost on three nodes.")
+        report = self.cluster.marquee("size", "--subscribers", "250M")
+        self._show(report)
+        expect("25M streams" in report and re.search(r"In all: \d+ nodes", report), "it tells no size")
 
     def leave_up(self):
         manifests = self._manifest(1)["manifests"]

@@ -59,7 +59,7 @@ struct Command {
     nodeCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands + accountCommands
       + licenceCommands + filterCommands + contentCommands + catalogCommands + migrateCommands + searchCommands
       + recommendCommands + simulatorCommands
-      + staffCommands + twinCommands + [drillCommand]
+      + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + otherCommands
   }
 }

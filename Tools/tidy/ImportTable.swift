@@ -122,6 +122,7 @@ let importTable: [RoomRule] =
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
         "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
       ]),
+    RoomRule("Sizing", ["Base"], folder: "Cluster/costs"),
     RoomRule("Checkers", folder: "Cluster/Checkers"),
     RoomRule(
       "Workloads", ["Base", "World", "Crypto", "Data", "Ring", "Frames", "Client", "Checkers", "ServicesSchema"],
@@ -137,7 +138,7 @@ let importTable: [RoomRule] =
       "marquee",
       [
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "Licensing", "Encoding", "Search", "Recommend",
-        "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration",
+        "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -1,0 +1,71 @@
+// What a size rests on besides costs. The defaults give the numbers that Marquee is designed for.
+
+/// Its raw value is its option's name.
+public enum Assumption: String, CaseIterable, Sendable {
+  case subscribers, daily, streaming, browsing, home, cold, search, viewings, minutes
+  case historyDays = "history-days"
+  case titles
+  case titleBytes = "title-bytes"
+  case bitrate, edge, datacenters, utilization
+  case nodeDisk = "node-disk"
+  case nodeNetwork = "node-network"
+  case cores
+
+  private var rule: (usual: String, range: ClosedRange<Double>, meaning: String) {
+    switch self {
+    case .subscribers: ("250M", 1...1e11, "accounts")
+    case .daily: ("40", 0...100, "% of them watch on a day")
+    case .streaming: ("10", 0...100, "% of them stream at the peak")
+    case .browsing: ("240", 0...1e6, "browsing requests a second for each million of them")
+    case .home: ("50", 0...100, "% of those are for home pages")
+    case .cold: ("20", 0...100, "% of home pages are not cached")
+    case .search: ("30", 0...100, "% of browsing is search; the rest costs as profiles do")
+    case .viewings: ("2", 0...1000, "viewings a day for each who watches")
+    case .minutes: ("45", 1...1440, "minutes a viewing")
+    case .historyDays: ("365", 0...36_500, "days of history on disk")
+    case .titles: ("15k", 0...1e9, "titles")
+    case .titleBytes: ("100G", 0...1e15, "bytes of media a title")
+    case .bitrate: ("5M", 0...1e9, "bits a second a stream")
+    case .edge: ("90", 0...100, "% of media bytes come from edges")
+    case .datacenters: ("3", 1...100, "datacenters with 3 copies each; of several, one may fail")
+    case .utilization: ("50", 1...100, "% of a node's core, disk and network are used at most")
+    case .nodeDisk: ("500G", 1e6...1e15, "bytes of disk a node")
+    case .nodeNetwork: ("1G", 1e6...1e15, "bits a second a node")
+    case .cores: ("32", 1...4096, "cores a machine, a node on each")
+    }
+  }
+
+  public var option: String { "--\(rawValue)" }
+  public var usual: String { rule.usual }
+  public var meaning: String { rule.meaning }
+
+  func value(of text: String) throws(SizingFailure) -> Double {
+    let isCount = self == .datacenters || self == .cores
+    guard let value = Quantity.value(of: text), rule.range.contains(value), !isCount || value == value.rounded() else {
+      let range = "\(Quantity.text(rule.range.lowerBound)) to \(Quantity.text(rule.range.upperBound))"
+      throw SizingFailure(description: "\(option) wants a \(isCount ? "whole " : "")number from \(range), not \(text)")
+    }
+    return value
+  }
+}
+
+/// Numbers with SI prefixes.
+public enum Quantity {
+  private static let prefixes: [(letter: String, factor: Double)] = [
+    ("P", 1e15), ("T", 1e12), ("G", 1e9), ("M", 1e6), ("k", 1e3),
+  ]
+
+  static func value(of text: String) -> Double? {
+    guard let prefix = prefixes.first(where: { text.uppercased().hasSuffix($0.letter.uppercased()) }) else {
+      return Double(text)
+    }
+    return Double(text.dropLast()).map { $0 * prefix.factor }
+  }
+
+  /// Such as `2.5M`, or with a unit `2.5 MB`.
+  public static func text(_ value: Double, _ unit: String = "") -> String {
+    let (letter, factor) = prefixes.first { value >= $0.factor } ?? ("", 1)
+    let digits = "\((value / factor * 10).rounded() / 10)"
+    return "\(digits.dropLast(digits.hasSuffix(".0") ? 2 : 0))\(unit.isEmpty ? "" : " ")\(letter)\(unit)"
+  }
+}
