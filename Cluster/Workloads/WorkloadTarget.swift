@@ -68,7 +68,7 @@ public struct WorkloadOptions: Sendable {
   public var partitions = 12
   /// A client that waits no longer than this has requests that were done and not answered.
   public var requestTimeout = Duration.seconds(20)
-  /// How often a client sends a request that fails, each time to another node. `registers` and `swaps` bear more than 1.
+  /// How often a request that fails is sent, each time to another node. `registers` and `swaps` bear more than 1.
   public var tries = 1
   /// How often a request of the last check is tried.
   public var verifyAttempts = 1

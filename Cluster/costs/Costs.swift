@@ -1,4 +1,4 @@
-// What operations cost on three nodes, as `Tools/bench --services --output` writes it. `costs.json` stands in the binary.
+// What operations cost on three nodes, as `Tools/bench --services --output` writes it to `costs.json`.
 
 import Base
 

@@ -63,7 +63,7 @@ struct DrillReport {
     let rows = [
       [
         "operations",
-        "\(clients.operations): \(clients.acknowledgedWrites) writes acknowledged, \(clients.reads) reads",
+        "\(clients.operations), with \(clients.acknowledgedWrites) acknowledged writes",
       ],
       ["tries that failed", "\(clients.unknown) unanswered\(refusals)"],
       ["failed after retry", "\(clients.failed)"],
