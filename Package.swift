@@ -115,7 +115,7 @@ let rooms: [Room] =
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
-        tests: ["Data", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+        tests: ["Data", "TestCompany", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Encoding", imports: ["Base", "World", "Query", "Media", "Web", "Crypto"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
@@ -144,7 +144,7 @@ let rooms: [Room] =
         tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Home", imports: ["Base", "World", "Codec", "Query", "Recommend", "Titles", "Web"],
-        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+        tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "HTTPServer", imports: ["Base", "World", "HTTP", "Web"], tests: ["Crypto", "TestWorld"]),
     ])
   + [
@@ -171,7 +171,7 @@ let rooms: [Room] =
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
         "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py",
-        "steady_inserts.py",
+        "steady_inserts.py", "http_load.py", "services.py", "viewers.py",
       ]),
     Room(
       name: "Simulator",

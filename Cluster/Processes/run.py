@@ -23,6 +23,7 @@ import test_durability
 import test_events
 import test_gateway
 import test_growing
+import test_home
 import test_host
 import test_hostile_peers
 import test_large_reads
@@ -50,6 +51,7 @@ MODULES = [
     test_access_matrix,
     test_gateway,
     test_catalog,
+    test_home,
     test_library,
     test_accounts_apart,
     test_licences,

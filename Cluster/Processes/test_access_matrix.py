@@ -1,9 +1,6 @@
 """Every route that the OpenAPI document has, by every method, by every kind of token, with the ids of somebody else's account:
 whoever may not is refused, learns nothing, and changes nothing. The requests are made of the document, so a new route is
 among them by itself."""
-import base64
-import hashlib
-import hmac
 import json
 import time
 import uuid
@@ -11,21 +8,10 @@ import uuid
 import harness
 from cluster import address, expect, load_schemas, request
 from test_accounts import PASSWORD, ask, sign_up
+from viewers import signed
 
 METHODS = ("get", "put", "post", "delete", "patch")
 HOURS = 3600
-
-
-def encoded(data):
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-def signed(claims, secret, algorithm="HS256"):
-    """A token of our own making (RFC 7519)."""
-    head = encoded(json.dumps({"alg": algorithm, "typ": "JWT"}).encode())
-    text = f"{head}.{encoded(json.dumps(claims).encode())}"
-    mac = b"" if algorithm == "none" else hmac.new(secret, text.encode(), hashlib.sha256).digest()
-    return f"{text}.{encoded(mac)}"
 
 
 class Victim:
@@ -75,7 +61,9 @@ def routes(document, victim):
             operation = operations.get(method)
             content = (operation or {}).get("requestBody", {}).get("content", {})
             schema = content.get("application/json", {}).get("schema")
-            yield method.upper(), path, schema and victim.sample(schema), operation and bool(operation.get("security"))
+            wanted = [one for one in (operation or {}).get("parameters", []) if one["in"] == "query" and one["required"]]
+            query = "&".join(f"{one['name']}={victim.sample(one['schema'], one['name'])}" for one in wanted)
+            yield method.upper(), f"{path}?{query}" if query else path, schema and victim.sample(schema), operation and bool(operation.get("security"))
 
 
 def test_nobody_gets_at_what_is_another_accounts(directory):
@@ -107,6 +95,8 @@ def test_nobody_gets_at_what_is_another_accounts(directory):
                 continue
             status, _, text = request(method, f"http://{address(1)}:8080{path}", body, token=thief["access_token"])
             expect(status < 500, f"{method} {path} as another account: {status} {text}")
+            if "profile_id=" in path or "profile_id" in (body or {}):
+                expect(status in (403, 404), f"{method} {path} for her profile as another account: {status} {text}")
             expect(b"ada@example" not in text and victim.ids["session_id"].encode() not in text, f"{method} {path} tells {text}")
             count += 1
             if (method, path) == ("DELETE", "/api/v1/sessions"):

@@ -5,7 +5,7 @@ import steady_inserts
 from cluster import address, expect, request, wait_until
 from harness import running_cluster
 
-PROBES = ["write", "read", "conditional_write", "manifest"]
+PROBES = ["write", "read", "conditional_write", "home", "manifest"]
 
 
 def admin(path):

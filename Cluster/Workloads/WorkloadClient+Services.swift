@@ -89,8 +89,9 @@ extension WorkloadClient {
   ) async -> ServiceAnswer? {
     let world = runner.world
     let type = body == nil ? "application/octet-stream" : "application/json"
+    let listener = path.hasPrefix("/api/") ? runner.options.nodes[node].http : runner.options.nodes[node].admin
     let request = FetchRequest(
-      method, "http://\(runner.options.nodes[node].http)\(path)",
+      method, "http://\(listener)\(path)",
       headers: [FetchHeader("Authorization", "Bearer \(token)"), FetchHeader("Content-Type", type)],
       body: .bytes(body?.utf8 ?? bytes), timeout: runner.options.requestTimeout)
     let began = world.clock.now.nanoseconds
@@ -122,6 +123,17 @@ extension WorkloadClient {
     }
     runner.fail("\(method.rawValue) \(path): no answer after healing")
     return nil
+  }
+
+  /// Looks until nothing is wrong any more: for what follows the store within a bound.
+  func converge(within bound: Duration, _ problems: () async -> [String]) async {
+    let deadline = runner.world.clock.now + bound
+    while true {
+      let isLast = runner.world.clock.now >= deadline
+      let found = await problems()
+      if found.isEmpty || isLast { return found.forEach(runner.fail) }
+      try? await runner.world.spawner.sleep(.seconds(5))
+    }
   }
 
   /// What a player asks before it plays.

@@ -11,6 +11,7 @@ public struct WorkloadNode: Sendable {
   public var endpoint: Endpoint
   /// Where its services listen.
   var http: Endpoint { Endpoint(endpoint.host, 8080) }
+  var admin: Endpoint { Endpoint(endpoint.host, 10_000) }
   /// Its datacenter's number in the placement.
   public var datacenter: Int
   /// What people call it; nil: its place in the list, from 1.

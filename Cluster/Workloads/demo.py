@@ -21,6 +21,7 @@ from pathlib import Path
 
 import library
 import steady_inserts
+import viewers
 from cluster import MARQUEE, ROOT, SCHEMAS, TOOLS, Cluster, Progress, StepFailed, address, cqlsh, expect, load_schemas, request, wait_until
 
 CLIP = TOOLS / "clips" / "trailer_bbb.mp4"
@@ -70,6 +71,7 @@ class Demo:
         self.check_media()
         play = self.share_an_account()
         self.find_a_film()
+        self.offer()
         self.move_a_library_in()
         self.take_down(play)
         self.forget_a_password()
@@ -307,7 +309,7 @@ class Demo:
             "a catalogue is imported, and every node finds its films, misspelt ones too",
             "`marquee import FILE`, a JSON object a line; then GET /api/v1/titles?q=... on each node.",
         )
-        films = self._films()
+        films = viewers.films(viewers.OUR_FILMS) + (viewers.films(self.catalog) if self.catalog else [])
         file = self.letters.parent / "films.ndjson"
         file.write_text("".join(json.dumps(film, ensure_ascii=False) + "\n" for film in films))
         began = time.monotonic()
@@ -332,19 +334,40 @@ class Demo:
         expect(request("GET", f"http://{address(2)}:8080{poster}")[0] == 200, "it has no poster")
         self.say(f"a film without a picture has a poster: http://{address(2)}:8080{poster}")
 
-    def _films(self):
-        """Ours, and those of the catalogue that was given, whose lines may have other names for the same."""
-        films = [json.loads(line) for line in (ROOT / "Cluster" / "Workloads" / "films.ndjson").read_text().splitlines()]
-        if not self.catalog:
-            return films
-        words = ["zstd", "-dc", self.catalog] if self.catalog.endswith(".zst") else ["cat", self.catalog]
-        names = {"id": "video_id", "year": "release_year"}
-        known = {"video_id", "title", "release_year", "genres", "cast", "synopsis", "type", "maturity_rating", "popularity"}
-        for line in subprocess.run(words, check=True, capture_output=True, text=True).stdout.splitlines():
-            film = {names.get(name, name): value for name, value in json.loads(line).items() if value}
-            films.append({name: str(value) if name == "video_id" else value for name, value in film.items() if name in known} | {
-                "video_id": str(film.get("video_id", 0))})
-        return films
+    def _page(self, viewer, node):
+        rows = viewer.rows(node)
+        for row in rows.values():
+            names = [video["title"] + (f" ({video['progress_percent']}%)" if "progress_percent" in video else "") for video in row["videos"]]
+            self.say(f"  {row['title']:<34}{', '.join(names[:3])}{', ...' if names[3:] else ''}")
+        return rows
+
+    def offer(self):
+        self.step(
+            "a home page, before and after something is watched",
+            "Thirty others have watched films, and a node learns from them. Then GET /api/v1/home, on one node and on another.",
+        )
+        secret = ["--secret-file", self.cluster.directory / "token-secret"]
+        newcomer, *others = viewers.make(self.cluster, ["GB"] * 11 + ["DE"] * 20)
+        circles = [("kid", "gold-rush"), ("nosferatu", "metropolis"), ("general", "wings")]
+        for number, other in enumerate(others):
+            for film in circles[number // 10]:
+                other.watch(1 + number % 3, film)
+        self._show(self.cluster.marquee("recommend", "train", *secret))
+        wait_until(lambda: all(len(newcomer.row(node, "top_10")) == 2 for node in (1, 2, 3)), 30, "Britain's plays are counted")
+        self.say("somebody new in Britain is offered:")
+        expect("continue_watching" not in self._page(newcomer, 1), "there is something to go on with")
+        newcomer.watch(2, "nosferatu")
+        newcomer.watch(2, VIDEO, until_ms=11_000)
+        newcomer.ask(2, "PUT", "/my-list/zorro")
+        wait_until(lambda: newcomer.row(3, "because_you_watched_nosferatu")[:1] == ["metropolis"], 30, "node 3 has the recommender")
+        self.say("after Nosferatu, a part of the trailer, and a film for her list:")
+        rows = self._page(newcomer, 3)
+        expect(rows["continue_watching"]["videos"][0]["progress_percent"] == 20 and "my_list" in rows, f"the page is {rows}")
+        reasons = [reason["text"] for reason in newcomer.ask(3, "GET", "/home/why/metropolis")["reasons"]]
+        reason = next((text for text in reasons if "Nosferatu" in text), None)
+        expect(reason, f"Metropolis is offered for {reasons}")
+        self.say(f"why Metropolis? {reason}")
+        self._show(self.cluster.marquee("top", "--country", "DE", *secret))
 
     def move_a_library_in(self):
         self.step(

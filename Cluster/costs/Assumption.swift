@@ -22,7 +22,7 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .search: ("30", 0...100, "% of browsing is search; the rest costs as profiles do")
     case .viewings: ("2", 0...1000, "viewings a day for each who watches")
     case .minutes: ("45", 1...1440, "minutes a viewing")
-    case .historyDays: ("365", 0...36_500, "days of history on disk")
+    case .historyDays: ("730", 0...36_500, "days of history on disk")
     case .titles: ("15k", 0...1e9, "titles")
     case .titleBytes: ("100G", 0...1e15, "bytes of media a title")
     case .bitrate: ("5M", 0...1e9, "bits a second a stream")

@@ -58,7 +58,7 @@ struct Command {
   static var all: [Command] {
     nodeCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands + accountCommands
       + licenceCommands + filterCommands + contentCommands + catalogCommands + migrateCommands + searchCommands
-      + recommendCommands + simulatorCommands
+      + recommendCommands + viewingCommands + simulatorCommands
       + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + otherCommands
   }

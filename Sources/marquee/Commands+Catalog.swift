@@ -32,7 +32,7 @@ extension Command {
       Command(
         words: ["title", "withdraw"], summary: "takes a title out of what viewers find", positions: ["VIDEO_ID"],
         options: [node, secretFile],
-        notes: "Who has its id may play it still: `marquee licence take-down` ends that.",
+        notes: "Nobody begins it any more. Who plays it sees it to its end: `marquee licence take-down` ends that.",
         run: { try edit($0, adding: [JSON.Member("state", "withdrawn")]) }),
       Command(
         words: ["import"], summary: "adds titles to the catalogue: a JSON object a line, or a Jellyfin library",
@@ -46,7 +46,49 @@ extension Command {
         notes: "FILE has members as `title show` prints them; video_id and title are needed. It replaces titles.\n"
           + "A library adds what is missing, and queues new or changed films for encoding. Both may be run again.",
         run: importTitles),
+    ] + archiveCommands
+  }
+
+  private static var archiveCommands: [Command] {
+    [
+      Command(
+        words: ["export"], summary: "prints all titles, a JSON object a line, as `import` takes them",
+        options: [node, secretFile], run: exportTitles),
+      Command(
+        words: ["title", "versions"], summary: "what a title has been, who made it so, and when",
+        positions: ["VIDEO_ID"],
+        options: [node, secretFile],
+        run: { arguments in
+          let versions = try title(.get, arguments, at: "/versions")["versions"]?.array ?? []
+          let rows = versions.map {
+            [$0["version"]?.string ?? "", TextTable.time($0["at_ms"]?.integer), $0["editor"]?.string ?? ""]
+          }
+          print(TextTable.text(["version", "since", "editor"], rows, orElse: "no editor has written this title"))
+          return 0
+        }),
+      Command(
+        words: ["title", "restore"], summary: "makes a title what it was", positions: ["VIDEO_ID", "VERSION"],
+        options: [node, secretFile],
+        run: { arguments in
+          _ = try title(.put, arguments, title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))"))
+          print("\(arguments.words[0]): restored; searches show it within two seconds")
+          return 0
+        }),
     ]
+  }
+
+  private static func exportTitles(_ arguments: Arguments) throws -> Int32 {
+    let client = try APIClient(arguments)
+    return try RealLoop.run { world in
+      var query: String? = ""
+      while let next = query {
+        let request = FetchRequest(.get, "http://\(client.node)/api/v1/catalog\(next)", headers: client.headers(world))
+        let page = try await client.sendRetrying(request, "the titles", world: world)
+        for title in page["titles"]?.array ?? [] { print(title.text) }
+        query = page["next_cursor"]?.string.map { "?cursor=\($0)" }
+      }
+      return 0
+    }
   }
 
   private static func importTitles(_ arguments: Arguments) throws -> Int32 {
@@ -74,11 +116,14 @@ extension Command {
 
   private static func path(_ arguments: Arguments) -> String { "/api/v1/catalog/\(inPath(arguments.words[0]))" }
 
-  private static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil) throws -> JSON {
+  private static func title(_ method: FetchMethod, _ arguments: Arguments, _ body: JSON? = nil, at rest: String = "")
+    throws -> JSON
+  {
     let client = try APIClient(arguments)
     return try RealLoop.run { world in
       let request = FetchRequest(
-        method, "http://\(client.node)\(path(arguments))", headers: client.headers(world, type: "application/json"),
+        method, "http://\(client.node)\(path(arguments))\(rest)",
+        headers: client.headers(world, type: "application/json"),
         body: body.map { .bytes($0.utf8) } ?? .none)
       return try await client.send(request, "the title", world: world)
     }
@@ -100,7 +145,10 @@ extension Command {
       changes.append(JSON.Member(name, .integer(number)))
     }
     // A title that is not there yet is made of what is named.
-    let known = (try? title(.get, arguments))?.members ?? []
+    var known: [JSON.Member] = []
+    do {
+      known = try title(.get, arguments).members ?? []
+    } catch let failure as CommandFailure where failure.problem == "no-title" && members.isEmpty {}
     let names = Set(changes.map(\.key))
     _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
     print("\(arguments.words[0]): \(known.isEmpty ? "added" : "changed"); searches show it within two seconds")

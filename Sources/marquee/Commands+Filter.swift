@@ -1,7 +1,6 @@
 // `marquee filter` and `marquee audit`: what operators do to clients' requests, and what they have changed.
 
 import Base
-import Data
 import World
 
 extension Command {
@@ -89,7 +88,7 @@ enum FilterText {
   static func changes(_ changes: [JSON]) -> String {
     TextTable.lines(
       changes.map { change in
-        let time = CQLType.timestamp.text(of: Values.timestamp(milliseconds: change["at_ms"]?.integer ?? 0))
+        let time = TextTable.time(change["at_ms"]?.integer)
         let names = ["who", "operation", "about", "what"].map { change[$0]?.string ?? "" }
         return [time, "\(change["status"]?.integer ?? 0)"] + names
       }

@@ -1,4 +1,4 @@
-// `marquee recommend evaluate`: how good each method is on viewings that are known, without a node around it.
+// `marquee recommend`: the recommender that nodes answer with, and how good each method is on viewings that are known.
 
 import Base
 import Recommend
@@ -21,8 +21,46 @@ extension Command {
           NDCG@10 are means over the test's profiles. What a profile has seen is never recommended to it. Then come \
           the CPU seconds of the training, the microseconds of a median answer, and the recommender's megabytes.
           """,
-        run: evaluateRecommender)
+        run: evaluateRecommender),
+      Command(
+        words: ["recommend", "status"], summary: "the recommender that nodes answer with, and how good it is",
+        options: [admin, secretFile],
+        run: { arguments in
+          print(describe(recommender: try operate(.get, "/recommender", arguments, "the recommender")))
+          return 0
+        }),
+      Command(
+        words: ["recommend", "train"], summary: "has a node learn from all viewings now, and waits for it",
+        options: [admin, secretFile],
+        notes: "Nodes train by themselves as viewings come; those that plain CQL has written, every six hours.",
+        run: trainRecommender),
     ]
+  }
+
+  private static func trainRecommender(_ arguments: Arguments) throws -> Int32 {
+    _ = try operate(.post, "/recommender/training", arguments, "the training")
+    for _ in 0..<3600 {
+      try RealLoop.run { world in try await world.spawner.sleep(.milliseconds(500)) }
+      let report = try operate(.get, "/recommender", arguments, "the recommender")
+      if report["is_training"] == true { continue }
+      print(describe(recommender: report))
+      return 0
+    }
+    throw CommandFailure("it has not ended in half an hour; `marquee status` says whether most nodes are up")
+  }
+
+  private static func describe(recommender report: JSON) -> String {
+    guard let version = report["version"]?.integer else { return "none yet: nodes train once something was watched" }
+    func number(_ name: String) -> Int64 { report[name]?.integer ?? 0 }
+    let rows = (report["measures"]?.array ?? []).map { one in
+      [one["method"]?.string ?? ""]
+        + ["recall_at_20", "ndcg_at_10"].map { TextTable.number(one[$0]?.number, digits: 4) }
+    }
+    return """
+      version \(version) (\(report["method"]?.string ?? "")) of \(TextTable.time(number("trained_at_ms")))
+      \(number("viewings")) viewings by \(number("profiles")) profiles, \(number("training_ms")) ms, \(number("bytes") / 1024) KiB
+      \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to hold any back and measure it"))
+      """
   }
 
   private static let maxViewingBytes = 1 << 30

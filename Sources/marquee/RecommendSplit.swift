@@ -83,16 +83,10 @@ struct RecommendSplit {
     }
     let middle = times.isEmpty ? 0 : times.sorted()[times.count / 2]
     return [
-      Self.text(evaluation.recall, digits: 4), Self.text(evaluation.gain, digits: 4), Self.text(seconds, digits: 2),
-      "\(middle / 1000)", Self.text(Double(recommender.encoded.count) / 1e6, digits: 1),
+      TextTable.number(evaluation.recall, digits: 4), TextTable.number(evaluation.gain, digits: 4),
+      TextTable.number(seconds, digits: 2),
+      "\(middle / 1000)", TextTable.number(Double(recommender.encoded.count) / 1e6, digits: 1),
     ]
   }
 
-  /// A number with so many digits behind its point.
-  private static func text(_ value: Double, digits: Int) -> String {
-    let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
-    let rounded = Int((value * Double(scale)).rounded())
-    let rest = "\(rounded % scale)"
-    return "\(rounded / scale)." + String(repeating: "0", count: digits - rest.count) + rest
-  }
 }

@@ -3,6 +3,7 @@
 import Access
 import Accounts
 import Base
+import Catalog
 import Crypto
 import Data
 import Encoding
@@ -30,7 +31,7 @@ private final class OneProfile: StatementRunner {
   ) {
     let store = TableStore()
     if values.first == UUID(Site.userID).map({ CQLValue.uuid($0 as UUID) }) {
-      try? store.set("profiles", [("maturity_level", .text, "adult")])
+      try? store.set("profiles", [("maturity_level", .text, "adult"), ("language", .text, .null)])
     }
     store.run(cql, values, options, for: principal, completion: completion)
   }
@@ -53,6 +54,9 @@ private final class OneProfile: StatementRunner {
         log: .silent),
       encoding: EncodingOptions(tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")))
     site = Site(NodeRoutes.api(services, version: "1", trouble: { nil }), loop: loop, store: store)
+    // Home waits for the catalogue to be read.
+    for service in services where service is CatalogService { service.start() }
+    loop.pass(.seconds(1))
   }
 
   private func ask(_ route: Route, token: String) throws -> SiteAnswer {
@@ -77,8 +81,8 @@ private final class OneProfile: StatementRunner {
       let other = site.token(subject: "00000000-0000-4000-8000-000000000002")
       #expect(try ask(route, token: other).problem == "no-profile", "\(route.operation)")
       // Its own account gets as far as what is missing here.
-      let missing = ["request", "no-download", "no-title", "catalog"]
-      #expect(missing.contains(try ask(route, token: site.token()).problem ?? ""), "\(route.operation)")
+      let problem = try ask(route, token: site.token()).problem
+      #expect([nil, "request", "no-download", "no-title", "no-row"].contains(problem), "\(route.operation)")
     }
   }
 

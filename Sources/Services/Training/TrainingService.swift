@@ -126,8 +126,8 @@ public final class TrainingService {
     let starts = Array(stride(from: 0, to: lesson.bytes.count, by: Self.partBytes))
     for (part, start) in starts.enumerated() {
       _ = try await session.execute(
-        "INSERT INTO marquee.recommender_parts (version, part, bytes) VALUES (?, ?, ?)",
-        [.int(lease.fence), .int(part), .blob(Array(lesson.bytes[start...].prefix(Self.partBytes)))])
+        "UPDATE marquee.recommender_parts SET bytes = ? WHERE version = ? AND part = ?",
+        [.blob(Array(lesson.bytes[start...].prefix(Self.partBytes))), .int(lease.fence), .int(part)])
       // No faster than a store that serves others takes it.
       if part > 0 { try await world.spawner.sleep(.milliseconds(20)) }
     }
@@ -148,9 +148,11 @@ public final class TrainingService {
         ])
     else { return }
     (current, likings.areNew) = ((lease.fence, lesson.recommender), false)
+    // By cells, whose bytes folding gives back to the disk.
     for part in 0..<before.parts {
       _ = try await session.execute(
-        "DELETE FROM marquee.recommender_parts WHERE version = ? AND part = ?", [.int(before.version), .int(part)])
+        "DELETE bytes FROM marquee.recommender_parts WHERE version = ? AND part = ?",
+        [.int(before.version), .int(part)])
     }
   }
 }

@@ -180,8 +180,8 @@ public final class Route {
     }.joined()
   }
 
-  /// Whether the path is this route's. Looked at from its end, where routes differ.
-  func matches(_ path: [String]) -> Bool {
+  /// Looks at a path from its end, where routes differ.
+  private func fits(_ path: [String]) -> Bool {
     if segments.count != path.count {
       guard segments.count < path.count, case .rest? = segments.last else { return false }
     }
@@ -190,8 +190,9 @@ public final class Route {
     }
   }
 
-  /// - Parameter path: one that it matches.
-  func parameters(of path: [String]) -> [String: String] {
+  /// The parameters if the path is this route's.
+  func match(_ path: [String]) -> [String: String]? {
+    guard fits(path) else { return nil }
     var parameters: [String: String] = [:]
     for (index, segment) in segments.enumerated() {
       switch segment {
@@ -237,9 +238,10 @@ public struct RouteTable {
     var found: Found?
     // Who names more of the path is meant: `/sessions/refresh` is no session.
     var literalCount = 0
-    for route in routes where route.literalCount >= literalCount && route.matches(path) {
+    for route in routes where route.literalCount >= literalCount {
+      guard let parameters = route.match(path) else { continue }
       if route.literalCount > literalCount { (literalCount, methods, found) = (route.literalCount, [], nil) }
-      if route.method == wanted { found = .route(route, route.parameters(of: path)) }
+      if route.method == wanted { found = .route(route, parameters) }
       methods.append(route.method)
       if route.method == .get { methods.append(.head) }
     }

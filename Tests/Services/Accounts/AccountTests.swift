@@ -396,11 +396,13 @@ final class AccountBed {
   @Test func aPersonSeesAllAndHasItDeleted() throws {
     final class Other: Service {
       let routes: [Route] = []
-      var forgotten: [Person] = []
+      var forgotten: [UUID] = []
+      var profiles: [String] = []
       func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
         [JSON.Member("seen", .integer(Int64(person.profileIDs.count))), JSON.Member("before", .integer(milliseconds))]
       }
-      func forget(_ person: Person) async throws { forgotten.append(person) }
+      func forget(account userID: UUID) async throws { forgotten.append(userID) }
+      func forget(profile profileID: UUID) async throws { profiles.append("\(profileID)") }
     }
     let other = Other()
     let device = try bed.signUp()
@@ -409,12 +411,16 @@ final class AccountBed {
     #expect(data?["email"] == "ada@example.org" && data?["seen"]?.integer == 1 && data?["before"]?.integer == 7)
     #expect(data?["profiles"]?.array?.count == 1 && data?["sessions"]?.array?.count == 1)
     #expect(try bed.ask(.get, "/api/v1/account/data?before_ms=now", as: device).status == 400)
+    // A profile that is removed takes its data along, and a stranger's id takes nothing.
+    let second = try bed.ask(.post, "/api/v1/profiles", as: device, json: #"{"name":"B"}"#).json?["profile_id"]?.string
+    for id in [Site.userID, second ?? ""] { _ = try bed.ask(.delete, "/api/v1/profiles/\(id)", as: device) }
+    #expect(other.profiles == [second])
     func erase(_ password: String) throws -> SiteAnswer {
       try bed.ask(.post, "/api/v1/account/erasure", as: device, json: #"{"password":"\#(password)"}"#)
     }
     #expect(try erase("wrong").problem == "password" && other.forgotten.isEmpty)
     #expect(try erase("analytical engine").status == 204)
-    #expect(other.forgotten.map { "\($0.userID)" } == [device.json?["user_id"]?.string])
+    #expect(other.forgotten.map { "\($0)" } == [device.json?["user_id"]?.string] && other.profiles.count == 2)
     #expect(try bed.refresh(device).status == 403 && bed.signIn().status == 403)
     for table in ["marquee.users", "marquee.profiles", "marquee_strong.addresses"] {
       #expect(bed.bed.rows("SELECT * FROM \(table)") == [], "\(table)")

@@ -8,6 +8,7 @@ import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import Web
 import World
 
@@ -19,8 +20,7 @@ private final class CatalogBed {
   let bed: TestBed
   let site: Site
   let service: CatalogService
-  /// What plain CQL has written.
-  var writes: UInt64 = 0
+  var upheavals: UInt64 = 0
 
   init() {
     let loop = TestLoop()
@@ -32,11 +32,15 @@ private final class CatalogBed {
     let session = Session(runner: runner, principal: .service("catalog"))
     var written: () -> UInt64 = { 0 }
     service = CatalogService(
-      session: AvailableSession(session: session, clock: loop.clock), world: loop.world,
-      writes: { written() })
+      session: AvailableSession(session: session, clock: loop.clock), shelf: Shelf(clock: loop.clock),
+      world: loop.world,
+      upheavals: { written() })
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     set(level: "adult")
-    written = { [unowned self] in writes }
+    written = { [unowned self] in upheavals }
+    bed.engine.watch(CatalogService.watchedTables, except: CatalogService.principal) { [unowned self] in
+      service.touched(String(decoding: $0, as: UTF8.self))
+    }
   }
 
   func set(level: String) {
@@ -44,8 +48,18 @@ private final class CatalogBed {
     #expect(bed.error("INSERT INTO marquee.profiles (user_id, profile_id, maturity_level) VALUES \(row)") == "")
   }
 
-  /// What the node does each second.
-  func update() throws { try site.loop.run { try await self.service.index.update() } }
+  /// What the node does in so long.
+  func update(seconds: Int = 1) throws {
+    for _ in 0..<(2 * seconds) {
+      site.loop.pass(.milliseconds(500))
+      try site.loop.run { try await self.service.index.update() }
+    }
+  }
+
+  func cql(_ text: String) {
+    site.loop.pass(.milliseconds(1))
+    #expect(bed.error(text) == "")
+  }
 
   func put(_ id: String, _ json: String) throws -> SiteAnswer {
     try site.ask(.put, "/api/v1/catalog/\(id)", token: site.token(scopes: ["content"]), json: json)
@@ -143,10 +157,10 @@ private final class CatalogBed {
     #expect(answer.json?["imported"]?.integer == 201 && answer.json?["refused"]?.integer == 3)
     #expect(answer.json?["problems"]?.array?.compactMap { $0["line"]?.integer } == [201, 202, 203])
     try bed.update()
-    #expect(bed.service.index.search.count == 200)
+    #expect(bed.service.index.search.index.count == 200)
     _ = try bed.importTitles(lines.joined(separator: "\n"))
     try bed.update()
-    #expect(bed.service.index.search.count == 200)
+    #expect(bed.service.index.search.index.count == 200)
   }
 
   /// More than fits into one answer of the store is followed to its end.
@@ -158,7 +172,7 @@ private final class CatalogBed {
       #expect(try bed.importTitles(lines.joined(separator: "\n")).status == 200)
     }
     try bed.update()
-    #expect(bed.service.index.search.count == 1500)
+    #expect(bed.service.index.search.index.count == 1500)
   }
 
   /// Other systems go on from where they were.
@@ -181,18 +195,118 @@ private final class CatalogBed {
     #expect(try bed.edit("/changes?after=\(next)").problem == "changes-gone")
   }
 
-  /// What plain CQL has written, and taken away.
-  @Test func theStoreIsLookedThrough() throws {
+  @Test func whatPlainCQLWritesIsFoundAtOnce() throws {
     _ = try bed.put("a", #"{"title":"A"}"#)
     try bed.update()
-    #expect(bed.bed.error("INSERT INTO marquee.videos (video_id, title) VALUES ('b', 'B')") == "")
-    #expect(bed.bed.error("DELETE FROM marquee.videos WHERE video_id = 'a'") == "")
-    bed.writes += 2
+    bed.cql("INSERT INTO marquee.videos (video_id, title) VALUES ('b', 'B') IF NOT EXISTS")
+    bed.cql(
+      "BEGIN BATCH DELETE FROM marquee.videos WHERE video_id = 'a';"
+        + " INSERT INTO marquee.videos (video_id, title) VALUES ('c', 'C'); APPLY BATCH")
+    bed.cql("INSERT INTO marquee.encodes (video_id) VALUES ('c')")
     try bed.update()
+    #expect(try bed.found() == ["b", "c"] && bed.found("&available=true") == ["c"])
+  }
+
+  @Test func whatNobodyTellsIsFoundByASweep() throws {
+    try bed.update(seconds: 45)
+    for number in 0..<300 { bed.cql("INSERT INTO marquee.videos (video_id, title) VALUES ('\(number)', 'B')") }
+    try bed.update(seconds: 25)
+    #expect(bed.service.index.search.index.count == 300)
+    bed.cql("TRUNCATE marquee.videos")
+    try bed.update(seconds: 25)
+    #expect(bed.service.index.search.index.count == 300)
+    bed.upheavals += 1
+    try bed.update()
+    #expect(try bed.found().isEmpty)
+  }
+
+  /// A change by a clock that is ten seconds behind.
+  @Test func aLateChangeIsFoundByTheSecondLook() throws {
+    try bed.update(seconds: 45)
+    let at = bed.site.loop.clock.wallMilliseconds - 10_001
+    bed.cql(
+      "INSERT INTO marquee.title_changes (minute, id, video_id, what, title) VALUES (\(at / 60_000),"
+        + #" \#(TimeUUIDs.first(atMilliseconds: at)), 'a', 'added', '{"video_id":"a","title":"A"}')"#)
+    try bed.update(seconds: 10)
     #expect(try bed.found() == ["a"])
-    bed.site.loop.clock.advance(.seconds(61))
+  }
+
+  @Test func aViewerFindsWhatIsShownWhereHeIs() throws {
+    bed.cql("INSERT INTO marquee.users (user_id, country) VALUES (\(Site.userID), 'DE')")
+    _ = try bed.put("a", #"{"title":"Film A","maturity_rating":"R","ratings":{"DE":"FSK 6"}}"#)
+    _ = try bed.put("b", #"{"title":"Film B","maturity_rating":"G","ratings":{"DE":"FSK 16"}}"#)
+    _ = try bed.put("c", #"{"title":"Film C"}"#)
+    let window = "INSERT INTO marquee_strong.licences (video_id, id, territories, ends_at) VALUES"
+    bed.cql("\(window) ('c', \(profile), {'FR'}, null)")
+    bed.cql("\(window) ('a', \(profile), {'DE'}, \(bed.site.loop.clock.wallMilliseconds + 20_000))")
     try bed.update()
-    #expect(try bed.found() == ["b"])
+    #expect(try bed.found("&q=film").sorted() == ["a", "b"] && bed.get("/titles/c").problem == "territory")
+    bed.set(level: "kids")
+    #expect(try bed.found() == ["a"] && bed.get("/titles/b").status == 404)
+    #expect(try bed.get("/suggestions", "&q=fil").json?["suggestions"]?.array == ["Film A"])
+    try bed.update(seconds: 10)
+    #expect(try bed.found().isEmpty)
+  }
+
+  @Test func pagesFollowOneAnother() throws {
+    let lines = (0..<150).map { #"{"video_id":"f\#($0)","title":"Film","cast":["Actor \#($0 % 50)"]}"# }
+    _ = try bed.importTitles(lines.joined(separator: "\n"))
+    try bed.update()
+    func all(_ page: (String) throws -> SiteAnswer) throws -> [String] {
+      var (ids, query): ([String], String?) = ([], "")
+      while let next = query {
+        let json = try page(next).json
+        ids += json?["titles"]?.array?.compactMap { $0["video_id"]?.string } ?? []
+        query = json?["next_cursor"]?.string.map { "cursor=" + $0 }
+      }
+      return ids.sorted()
+    }
+    let ids = (0..<150).map { "f\($0)" }.sorted()
+    #expect(try all { try bed.get("/titles", "&q=film&limit=50&" + $0) } == ids)
+    #expect(try all { try bed.edit("?" + $0) } == ids)
+    let cursor = try #require(try bed.get("/titles").json?["next_cursor"]?.string)
+    #expect(try bed.get("/titles", "&q=film&cursor=\(cursor)").problem == "cursor")
+    #expect(try bed.found("&person=actor%201") == ["f1", "f101", "f51"])
+    bed.service.shelf.charts[Chart.world] = Chart(top: [Chart.Place(videoID: "f77", plays: 3)], trending: [])
+    try bed.update()
+    #expect(try bed.found().first == "f77" && bed.found("&q=film").first == "f77")
+  }
+
+  @Test func aTitleHasVersions() throws {
+    for name in ["A", "A", "B"] {
+      _ = try bed.put("a", #"{"title":"\#(name)","genres":["Z","Y"]}"#)
+      try bed.update(seconds: 3)
+    }
+    let versions = try bed.edit("/a/versions").json?["versions"]?.array?.compactMap { $0["version"]?.string } ?? []
+    try #require(versions.count == 2)
+    #expect(try bed.edit("/a").header("ETag") == "\"\(versions[0])\"")
+    #expect(try bed.edit("/a?version=\(versions[1])").json?["title"] == "A")
+    #expect(try bed.edit("/changes").json?["changes"]?.array?.last?["members"]?.array == ["title"])
+    let fields = "Host: a\r\nAuthorization: Bearer \(bed.site.token(scopes: ["content"]))\r\n"
+    #expect(
+      try bed.site.ask("GET /api/v1/catalog/a HTTP/1.1\r\n\(fields)If-None-Match: \"\(versions[0])\"").status == 304)
+    for (version, status) in [(versions[1], 412), (versions[0], 204)] {
+      let head = "PUT /api/v1/catalog/a HTTP/1.1\r\n\(fields)If-Match: \"\(version)\""
+      #expect(try bed.site.ask(head, body: RequestBody(Array(#"{"title":"C"}"#.utf8))).status == status)
+    }
+    #expect(try bed.get("/titles/a", "&fields=title").text == #"{"video_id":"a","title":"C"}"#)
+  }
+
+  @Test func episodesAreNeitherFilmsNorSeries() throws {
+    func series(_ id: String, _ episode: String) -> String {
+      #"{"video_id":"\#(id)","title":"S","type":"series","episodes":"#
+        + #"[{"season_number":1,"episode_number":1,"episode_id":"\#(episode)","title":"E"}]}"#
+    }
+    let report = try bed.importTitles(series("a", "b") + "\n" + series("b", "a")).json
+    #expect(report?["imported"] == 1 && report?["problems"]?[0]?["line"] == 2)
+    _ = try bed.put("b", #"{"title":"B"}"#)
+    // Also before the node has read the catalogue.
+    #expect(try bed.get("/titles/b").json?["video_id"] == "a")
+    try bed.update()
+    #expect(try bed.found() == ["a"] && bed.put("c", series("c", "b")).status == 400)
+    _ = try bed.importTitles(series("a", "x"))
+    try bed.update()
+    #expect(try bed.found() == ["a", "b"])
   }
 
   @Test func everyTitleHasAPoster() throws {

@@ -1,1 +1,139 @@
+// Events and plays, from a player to the sums and the charts.
+
+import Base
+import Crypto
+import Query
+import TestCompany
+import TestStore
+import TestWeb
+import TestWorld
 import Testing
+import Titles
+import Web
+import World
+
+@testable import Events
+
+@Suite struct EventsTests {
+  private let company: Company
+  private let playback: UUID
+
+  init() throws {
+    company = try Company()
+    playback = company.loop.world.timeUUIDs.next()
+    for id in ["a", "b"] { company.add(title: id) }
+  }
+
+  /// A node that knows nothing but the store.
+  @discardableResult
+  private func node(counts: Bool = true) -> EventService {
+    let service = EventService(
+      session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
+      cluster: Counting(isMine: { _ in counts }, handedOver: { 0 }), findTitle: company.findTitle)
+    company.serve(service)
+    return service
+  }
+
+  private func event(_ sequence: Int, _ kind: String, _ more: String = "", after: Int64 = 0) -> String {
+    #"{"sequence":\#(sequence),"kind":"\#(kind)","at_ms":\#(company.now + after)\#(more)}"#
+  }
+
+  @discardableResult
+  private func tell(_ events: [String], of id: String = "a", in session: UUID? = nil, as person: Int = 1) throws
+    -> SiteAnswer
+  {
+    let about = #""playback_session_id":"\#(session ?? playback)","video_id":"\#(id)","device_type":"fridge""#
+    return try company.ask(
+      .post, "/playback/events", #"\#(about),"events":[\#(events.joined(separator: ","))]"#, as: person)
+  }
+
+  private func play(_ id: String, by people: ClosedRange<Int>, in country: String = "GB") throws {
+    for person in people {
+      try company.add(person: person, country: country)
+      #expect(try tell([event(0, "start")], of: id, in: company.loop.world.timeUUIDs.next(), as: person).status == 204)
+    }
+  }
+
+  private func top(_ region: String) -> [String] {
+    company.shelf.charts[region]?.top.map { "\($0.videoID) \($0.plays)" } ?? []
+  }
+
+  @Test func anEventIsCountedOnceWhoeverTakesAndCountsIt() throws {
+    let events = [
+      event(0, "start", #","duration_ms":800"#), event(1, "heartbeat", #","duration_ms":60000,"bitrate":3000"#),
+      event(2, "rebuffer", #","duration_ms":500"#), event(3, "switch"), event(4, "error", #","error":"x""#),
+      event(5, "stop", #","duration_ms":1000,"bitrate":1000"#),
+    ]
+    let first = node()
+    try tell(Array(events[..<3]))
+    company.pass(seconds: 11)
+    try tell(Array(events[1...]))
+    first.stop()
+    node()
+    company.pass(seconds: 70)
+    #expect(
+      try company.operate(.get, "/quality?by=device&hours=1").json?["sums"]?.text
+        == #"[{"name":"other","starts":1,"startup_ms":800,"played_ms":61000,"kilobits":181000,"rebuffers":1,"#
+        + #""rebuffer_ms":500,"switches":1,"errors":1,"stops":1}]"#)
+    #expect(company.bed.rows("SELECT * FROM marquee.recounts").isEmpty)
+  }
+
+  @Test func whatComesHoursLateCountsInItsHour() throws {
+    node()
+    try tell([event(1, "error", after: -20 * Hour.milliseconds), event(2, "error")])
+    company.pass(seconds: 300)
+    let sums = try company.operate(.get, "/quality?by=hour&hours=24&video_id=a").json
+    #expect(sums?.texts("sums", "name") == ["1799928000000", "1800000000000"])
+  }
+
+  @Test func nonsenseAndFloodsAreRefused() throws {
+    node(counts: false)
+    for after in [600_000, -25 * Hour.milliseconds] {
+      #expect(try tell([event(0, "start"), event(1, "stop", after: after)]).json?["pointer"] == "/events/1/at_ms")
+    }
+    #expect(try tell([], of: "none").problem == "no-title" && tell([], in: Company.id(1)).status == 400)
+    #expect(try tell((0...100).map { event($0, "switch") }).status == 400)
+    #expect(company.bed.rows("SELECT * FROM marquee.playback_events").isEmpty)
+    let statuses = try (0..<11).map { _ in try tell((0..<100).map { event($0, "switch") }).status }
+    #expect(statuses == Array(repeating: 204, count: 10) + [429])
+  }
+
+  @Test func chartsCountAccountsByCountryAndForget() throws {
+    node()
+    for _ in 0..<3 { try play("a", by: 1...4) }
+    try play("b", by: 5...10, in: "DE")
+    company.pass(seconds: 8)
+    #expect(top("GB") == ["a 4.0"] && top(Chart.world) == ["b 6.0", "a 4.0"])
+    company.loop.pass(.seconds(48 * 3600))
+    try play("b", by: 1...3)
+    company.pass(seconds: 8)
+    #expect(top("GB") == ["b 3.0", "a 2.0"] && company.shelf.charts["GB"]?.trending.map(\.videoID) == ["b"])
+  }
+
+  @Test func playsBeyondTheSampleAreNotEvenWritten() throws {
+    node().popularity.sampleSize = 30
+    for part in 0..<3 {
+      try play("a", by: (100 * part + 1)...(100 * part + 100))
+      company.pass(seconds: 8)
+    }
+    let place = try #require(try company.operate(.get, "/charts/GB").json?["top"]?[0])
+    #expect(abs((place["plays"]?.number ?? 0) - 300) < min(150, place["margin"]?.number ?? 0))
+    #expect(company.bed.rows("SELECT digest FROM marquee.plays").count < 200)
+  }
+
+  @Test(arguments: 1...5 as ClosedRange<UInt64>)
+  func estimatesAreWithinTheirMargins(seed: UInt64) {
+    var dice = SeededGenerator(seed: seed)
+    let exact = (1...50).map { (id: "\($0)", plays: 4000 / $0) }
+    let plays = exact.flatMap { title in (0..<title.plays).map { _ in (Int64(dice.next() >> 1), title.id) } }
+    var sample = PlaySample(size: 4000)
+    for (digest, id) in plays.sorted(by: <) { sample.add(id, digest: digest) }
+    let estimates = sample.plays
+    for (id, plays) in exact {
+      #expect(
+        abs(estimates[id, default: 0] - Double(plays))
+          <= PlaySample.margin(of: estimates[id] ?? 0, sampled: sample.sampled))
+    }
+    #expect(PlaySample.margin(of: 4000, sampled: sample.sampled) < 600)
+  }
+}

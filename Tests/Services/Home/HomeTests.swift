@@ -1,1 +1,208 @@
+// The home page over the query engine.
+
+import Access
+import Base
+import Query
+import Recommend
+import TestCompany
+import TestStore
+import TestWeb
+import TestWorld
 import Testing
+import Titles
+import Web
+
+@testable import Home
+
+/// The store, but for a table that does not answer; and the recommender.
+private final class Sources: StatementRunner {
+  let engine: EngineRunner
+  var silentTable = "none"
+  var recommender: (version: Int64, recommender: Recommender)?
+
+  init(_ bed: TestBed) { engine = EngineRunner(engine: bed.engine) }
+
+  func run(
+    _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
+    completion: @escaping (Result<Rows, QueryFailure>) -> Void
+  ) {
+    if cql.contains("marquee.\(silentTable) ") { return completion(.failure(.request(.overloaded("late")))) }
+    engine.run(cql, values, options, for: principal, completion: completion)
+  }
+}
+
+@Suite struct HomeTests {
+  private let company: Company
+  private let sources: Sources
+  private let service: HomeService
+  private let profile = Company.id(1)
+
+  /// Films f0 to f299, the first the most popular and the oldest, each tenth for children; and a series of two episodes.
+  init() throws {
+    company = try Company()
+    for number in 0..<300 {
+      company.add(title: "f\(number)") { film in
+        (film.popularity, film.year) = (1000 - Int64(number), 1725 + Int64(number))
+        (film.genres, film.rating) = (
+          [["Drama", "Comedy", "Crime", "Science Fiction"][number % 4]], number % 10 == 0 ? "G" : "R"
+        )
+      }
+    }
+    company.add(title: "s") { series in
+      series.type = "series"
+      series.episodes = (5...6).map { Title.Episode(season: 4, number: $0, id: "e\($0)", title: "") }
+    }
+    let sources = Sources(company.bed)
+    let session = AvailableSession(session: Session(runner: sources, principal: .anonymous), clock: company.loop.clock)
+    service = HomeService(session: session, shelf: company.shelf, world: company.loop.world) { sources.recommender }
+    self.sources = sources
+    company.serve(service)
+    company.pass(seconds: 1)
+  }
+
+  private func rows(as person: Int = 1) throws -> [String: [String]] {
+    let rows = try #require(try company.ask(.get, "/home", as: person).json?["rows"]?.array)
+    let ids = rows.flatMap { $0.texts("videos") }
+    #expect(Set(ids).count == ids.count && rows.allSatisfy { !$0.texts("videos").isEmpty })
+    return Dictionary(uniqueKeysWithValues: rows.map { ($0["id"]?.string ?? "", $0.texts("videos")) })
+  }
+
+  /// As the services that own these tables do.
+  private func write(_ table: String, _ id: String, _ columns: String, _ values: String) throws {
+    try company.cql(
+      "INSERT INTO marquee.\(table) (profile_id, video_id, \(columns)) VALUES (\(profile), '\(id)', \(values))")
+    try company.cql(
+      "UPDATE marquee.profile_epochs SET epoch = \(company.now) WHERE profile_id = \(profile) AND writer = 1")
+  }
+
+  private func watch(_ id: String, percent: Int, episode: String = "") throws {
+    try write(
+      "bookmarks", id, "position_ms, episode_id, updated_at", "\(percent * 60_000), '\(episode)', \(company.now)")
+  }
+
+  private func learn(_ ids: [String]) {
+    var viewings = Viewings()
+    for id in ids { viewings.add(profile: profile, title: id) }
+    sources.recommender = ((sources.recommender?.version ?? 0) + 1, Recommender(viewings))
+  }
+
+  private func made(_ how: String) -> Int? { service.gauges.first { $0.label?.value == how }?.value }
+
+  @Test func aNewProfileGetsWhatIsPopularWhereItIs() throws {
+    #expect(
+      try Set(rows().keys) == ["top_10", "new_releases", "genre_comedy", "genre_crime", "genre_drama", "popular"])
+    #expect(try rows()["top_10"] == (0..<10).map { "f\($0)" } && rows()["new_releases"]?.first == "f299")
+    let places = ["f70", "none", "f60"].map { Chart.Place(videoID: $0, plays: 1) }
+    company.shelf.charts["GB"] = Chart(top: places, trending: [Chart.Place(videoID: "f99", plays: 1)])
+    try company.add(person: 2, country: "DE")
+    #expect(
+      try rows()["top_10"] == ["f70", "f60"] && rows()["trending_now"] == ["f99"]
+        && rows(as: 2)["top_10"]?.first == "f0")
+    #expect(try company.ask(.get, "/home/first-picks").json?.texts("videos").first == "f70")
+    try write("title_marks", "f203", "thumb", "'up'")
+    #expect(try rows()["genre_science_fiction"] != nil && rows()["for_you"]?.count == Page.rowTitles)
+  }
+
+  @Test func continueWatchingHasWhatIsUnfinished() throws {
+    func first() throws -> JSON? { try company.ask(.get, "/home").json?["rows"]?[0]?["videos"]?[0] }
+    try watch("f1", percent: 10)
+    try watch("s", percent: 30, episode: "e5")
+    #expect(
+      try rows()["continue_watching"] == ["s", "f1"] && first()?["progress_percent"] == 30
+        && first()?["episode"] == "S4:E5")
+    try watch("s", percent: 99, episode: "e5")
+    #expect(try first()?["progress_percent"] == 0 && first()?["episode"] == "S4:E6")
+    try watch("s", percent: 99, episode: "e6")
+    try write("title_marks", "f1", "hidden_at", "\(company.now)")
+    #expect(try rows()["continue_watching"] == nil)
+    try watch("f1", percent: 11)
+    #expect(try rows()["continue_watching"] == ["f1"])
+  }
+
+  @Test func aRecommendationHasItsReason() throws {
+    learn(["f200", "f201", "f202"])
+    try watch("f200", percent: 100)
+    try write("title_marks", "f202", "thumb", "'down'")
+    let row = try company.ask(.get, "/home/rows/because_you_watched_f200?whole=true").json
+    #expect(row?["title"] == "Because You Watched: F200" && row?.texts("videos").first == "f201")
+    #expect(try company.ask(.get, "/home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched F200.")
+    #expect(try Set(rows().values.joined()).isDisjoint(with: ["f200", "f202"]))
+    #expect(try company.ask(.get, "/home/why/none").problem == "no-title")
+  }
+
+  @Test func whatMayNotBeSeenIsOnNoPageThatWasKept() throws {
+    try watch("f1", percent: 50)
+    try write("my_list", "f2", "added_at", "1")
+    #expect(try rows()["my_list"] == ["f2"] && rows()["because_you_watched_f1"] != nil)
+    for (id, territory) in [("f2", "FR"), ("f150", "GB")] {
+      try company.cql(
+        "INSERT INTO marquee_strong.licences (video_id, id, territories, ends_at)"
+          + " VALUES ('\(id)', \(profile), {'\(territory)'}, \(company.now + 86_400_000))")
+      let read = "SELECT * FROM marquee_strong.licences WHERE video_id = '\(id)'"
+      company.shelf.set(
+        rights: try company.loop.run { try TitleRights(await company.session.execute(read)) }, isEncoded: false, of: id)
+    }
+    #expect(try !rows().values.joined().contains("f2"))
+    company.pass(seconds: 1)
+    #expect(try rows()["leaving_soon"] == ["f150"])
+    try company.add(person: 1, level: "kids")
+    #expect(try rows().values.joined().allSatisfy { $0.hasSuffix("0") } && rows()["because_you_watched_f1"] == nil)
+  }
+
+  @Test func aRowThatFailsIsOldOrMissingAndThePageStands() throws {
+    try watch("f1", percent: 50)
+    try write("my_list", "f2", "added_at", "1")
+    sources.silentTable = "bookmarks"
+    #expect(try rows()["continue_watching"] == nil && rows()["my_list"] == ["f2"] && rows()["popular"] != nil)
+    sources.silentTable = "my_list"
+    #expect(try rows()["continue_watching"] == ["f1"] && rows()["my_list"] == ["f2"])
+    #expect(try company.ask(.get, "/home").json?["is_partial"] == true)
+    sources.silentTable = "none"
+    #expect(try company.ask(.get, "/home").json?["is_partial"] == nil)
+  }
+
+  @Test func regularsArePreparedForANewRecommender() throws {
+    try watch("f200", percent: 100)
+    for _ in 0..<2 { _ = try rows() }
+    learn(["f200", "f201"])
+    company.pass(seconds: 2)
+    #expect(try rows()["for_you"]?.first == "f201")
+    #expect([made("cold"), made("warm"), made("prepared")] == [1, 2, 1])
+  }
+
+  @Test func rowsAndTitlesComeInPages() throws {
+    let first = try #require(try company.ask(.get, "/home?limit=2").json)
+    let cursor = first["next_cursor"]?.string ?? ""
+    let rest = try #require(try company.ask(.get, "/home?cursor=\(cursor)").json)
+    #expect(try first.texts("rows") + rest.texts("rows") == company.ask(.get, "/home").json?.texts("rows"))
+    var (ids, row) = (try Array(rows().values.joined()), rest["rows"]?.array?.last)
+    while let next = row?["next_cursor"]?.string {
+      row = try company.ask(.get, "/home/rows/popular?cursor=\(next)").json
+      ids += row?.texts("videos") ?? []
+    }
+    #expect(Set(ids).count == ids.count && ids.contains("f99"))
+    #expect(try company.ask(.get, "/home/rows/popular?cursor=\(cursor)").problem == "cursor")
+    #expect(try company.ask(.get, "/home/rows/none").problem == "no-row")
+  }
+
+  @Test func aRowIsTriedOnSomeAndCompared() throws {
+    #expect(try company.operate(.put, "/experiments/ten", #"{"row":"top_10","percent":50}"#).status == 204)
+    #expect(try company.operate(.put, "/experiments/other", #"{"row":"top_10","percent":5}"#).status == 409)
+    var shown: Int64 = 0
+    for person in 1...40 {
+      try company.add(person: person)
+      let play = { try company.loop.run { try await service.experiments.notePlay(by: Company.id(person)) } }
+      // What was played before the page was seen is none of its doing.
+      try play()
+      guard try rows(as: person)["top_10"] != nil else { continue }
+      shown += 1
+      try play()
+    }
+    let found = try #require(try company.operate(.get, "/experiments").json?["experiments"]?[0])
+    #expect((10...30).contains(shown) && found["with"]?["played"]?.integer == shown)
+    #expect(found["without"] == .object(["profiles": .integer(40 - shown), "played": 0]))
+    #expect(found["difference"]?.number ?? 0 > found["margin"]?.number ?? 1)
+    try company.operate(.delete, "/experiments/ten")
+    #expect(try (1...10).allSatisfy { try rows(as: $0)["top_10"] != nil })
+  }
+}

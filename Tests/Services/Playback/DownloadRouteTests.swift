@@ -9,6 +9,7 @@ import Query
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import Web
 
 @testable import Playback
@@ -56,7 +57,8 @@ private final class Shelf: DownloadKeeper {
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
       world: loop.world, directory: NoDirectory(), localHostID: "here", addresses: addresses,
       checkLicence: { _ in if let refusal = rights.refusal { throw refusal } },
-      beginStream: { _ in Issue.record("nothing plays") }, downloads: shelf)
+      beginStream: { _ in Issue.record("nothing plays") }, downloads: shelf, shelf: Titles.Shelf(clock: loop.clock),
+      findTitle: { _ in nil })
     site = Site(RouteTable(service.routes), loop: loop, store: store)
     try store.set("profiles", [("maturity_level", .text, "teen")])
     try store.set("users", [("subscription", .text, "standard"), ("country", .text, "GB")])

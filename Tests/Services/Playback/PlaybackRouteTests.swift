@@ -9,6 +9,7 @@ import Query
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import Web
 
 @testable import Playback
@@ -29,9 +30,9 @@ private final class NoDirectory: MediaDirectory {
       world: loop.world,
       directory: NoDirectory(), localHostID: "here",
       addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), checkLicence: { _ in },
-      beginStream: { _ in }, downloads: NoDownloads())
+      beginStream: { _ in }, downloads: NoDownloads(), shelf: Shelf(clock: loop.clock), findTitle: { _ in nil })
     site = Site(RouteTable(service.routes), loop: loop, store: store)
-    try store.set("profiles", [("maturity_level", .text, "adult")])
+    try store.set("profiles", [("maturity_level", .text, "adult"), ("language", .text, .null)])
   }
 
   private func manifest() throws -> SiteAnswer {
@@ -72,7 +73,7 @@ private final class NoDirectory: MediaDirectory {
   }
 
   @Test func aPosition() throws {
-    try store.set("videos", [("duration_ms", .bigint, 5_000_000)])
+    try store.set("encodes", [("duration_ms", .bigint, 5_000_000)])
     let answer = try site.ask(
       .put, "/api/v1/playback/position", token: site.token(),
       json: #"{"video_id":"v","profile_id":"\#(profile)","position_ms":1823000}"#)

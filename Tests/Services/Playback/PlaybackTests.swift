@@ -8,6 +8,7 @@ import Query
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import World
 
 @testable import Playback
@@ -20,7 +21,6 @@ extension TableStore {
   /// A title that everything is known of.
   fileprivate func fill() throws {
     try set("users", [("subscription", .text, "premium"), ("country", .text, "GB")])
-    try set("videos", [("maturity_rating", .text, "TV-14")])
     try set(
       "encodes",
       [
@@ -37,7 +37,10 @@ extension TableStore {
       ])
     try set(
       "bookmarks",
-      [("position_ms", .bigint, 1_823_000), ("completed", .boolean, false), ("written_at", .bigint, 1)])
+      [
+        ("position_ms", .bigint, 1_823_000), ("episode_id", .text, .null), ("completed", .boolean, false),
+        ("written_at", .bigint, 1),
+      ])
   }
 }
 
@@ -53,13 +56,15 @@ private struct Setup {
   let directory = Directory()
   let service: PlaybackService
 
-  init(on host: String = "node-3", filled: Bool = true) throws {
+  init(on host: String = "node-3", filled: Bool = true, rating: String? = nil) throws {
+    var title = Title(id: "v", title: "V")
+    title.rating = rating
     if filled { try store.fill() }
     service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
       world: loop.world,
       directory: directory, localHostID: host, addresses: Self.addresses, checkLicence: { _ in }, beginStream: { _ in },
-      downloads: NoDownloads())
+      downloads: NoDownloads(), shelf: Shelf(clock: loop.clock), findTitle: { _ in title })
   }
 
   func manifest(level: String? = "adult") throws -> Manifest {
@@ -83,7 +88,7 @@ private struct Setup {
 
   func store(_ report: PositionReport) throws {
     let profile = Profile(userID: user, id: profileID, maturityLevel: nil)
-    _ = try loop.run { try await self.service.store(report, for: profile) }
+    _ = try loop.run { try await self.service.store(report, for: profile, from: "10.0.0.9") }
   }
 }
 
@@ -100,7 +105,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let manifest = try setup.manifest()
     #expect(manifest.dashURL.unsigned == "http://localhost:8080/media/a1/manifest.mpd")
     #expect(manifest.hlsURL.unsigned == "http://localhost:8080/media/a1/master.m3u8")
-    #expect(manifest.resumeMilliseconds == 1_823_000)
+    #expect(manifest.feature.resumeMilliseconds == 1_823_000)
     #expect(manifest.video.map(\.resolution) == ["4k", "1080p", "720p", "360p"])
     #expect(manifest.audio == [Manifest.AudioTrack(language: "en", format: "aac")])
     #expect(manifest.subtitles == [])
@@ -149,15 +154,11 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     #expect(try Setup.addresses.grant(path, nowSeconds: setup.loop.clock.wallSeconds).maxLines == 720)
   }
 
-  @Test func readsSideBySideAtQuorum() throws {
+  @Test func readsAtQuorum() throws {
     let setup = try Setup()
-    setup.store.isHeld = true
-    // It waits: nothing is answered yet, and all is asked.
-    #expect(throws: NeverEnded.self) { try setup.manifest() }
-    #expect(setup.store.runs.map(\.table) == ["videos", "encodes", "bookmarks"])
-    #expect(setup.store.runs.allSatisfy { $0.consistency == .localQuorum && $0.verb == "SELECT" })
-    setup.store.release()
-    setup.loop.drain()
+    _ = try setup.manifest()
+    let reads = setup.store.runs.filter { $0.consistency == .localQuorum && $0.verb == "SELECT" }
+    #expect(reads.map(\.table) == ["bookmarks", "encodes"])
   }
 
   /// A plan that was changed is so for whoever asks next.
@@ -186,8 +187,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func withoutAQuorumOneReplicaAnswers() throws {
     let setup = try Setup()
     setup.store.failures["*"] = [.localQuorum: unavailable]
-    #expect(try setup.manifest().resumeMilliseconds == 1_823_000)
-    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 7)
+    #expect(try setup.manifest().feature.resumeMilliseconds == 1_823_000)
+    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 5)
     setup.store.failures["*"]?[.one] = unavailable
     #expect(throws: unavailable) { try setup.manifest() }
   }
@@ -196,7 +197,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     setup.store.failures["bookmarks"] = [.localQuorum: .syntax("no")]
     #expect(throws: QueryFailure.syntax("no")) { try setup.manifest() }
-    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 3)
+    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 1)
   }
 
   @Test func nothingIsThere() throws {
@@ -258,10 +259,11 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
 
   @Test func aFinishedTitleBeginsAnew() throws {
     let setup = try Setup()
-    try setup.store.set("bookmarks", [("position_ms", .bigint, 5), ("completed", .boolean, true)])
-    #expect(try setup.manifest().resumeMilliseconds == 0)
+    try setup.store.set(
+      "bookmarks", [("position_ms", .bigint, 5), ("episode_id", .text, .null), ("completed", .boolean, true)])
+    #expect(try setup.manifest().feature.resumeMilliseconds == 0)
     setup.store.rows["bookmarks"] = nil
-    #expect(try setup.manifest().resumeMilliseconds == 0)
+    #expect(try setup.manifest().feature.resumeMilliseconds == 0)
   }
 
   @Test(
@@ -271,8 +273,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       (nil, "R", true), ("KIDS", "g", true),
     ] as [(String?, String?, Bool)])
   func maturity(level: String?, rating: String?, admitted: Bool) throws {
-    let setup = try Setup()
-    try setup.store.set("videos", [("maturity_rating", .text, .text(rating))])
+    let setup = try Setup(rating: rating)
     #expect(try setup.refusal(level: level) == (admitted ? nil : .notForProfile))
   }
 
@@ -294,7 +295,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     try setup.store(report)
     let writes = setup.store.runs.filter { $0.verb == "INSERT" }
     #expect(writes.map(\.table) == ["viewing_history", "bookmarks"])
-    #expect(writes[0].values == [.uuid(profileID), .timestamp(1_800_000_000_000), "v", .null, 5000, false])
+    #expect(writes[0].values == writes[1].values)
     #expect(writes[1].values == [.uuid(profileID), "v", .null, 5000, false, .timestamp(1_800_000_000_000)])
     #expect(writes.allSatisfy { $0.consistency == .localQuorum && $0.timestamp == writes[0].timestamp })
   }
@@ -316,7 +317,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     report.sessionID = try setup.manifest().sessionID
     let began = setup.loop.clock.wallMicroseconds / 1000
     for _ in 0..<3 {
-      setup.loop.pass(.seconds(10))
+      setup.loop.pass(.seconds(20))
       try setup.store(report)
     }
     let keys = setup.store.runs.filter { $0.table == "viewing_history" }.map { $0.values[1] }

@@ -5,11 +5,12 @@ import Crypto
 import HTTP
 import Media
 import Query
-import ServicesSchema
+import TestCompany
 import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import Web
 
 @testable import Playback
@@ -19,55 +20,111 @@ private final class NoOthers: MediaDirectory {
 }
 
 @Suite struct PositionRouteTests {
-  private let bed: TestBed
-  private let site: Site
-  private let profile = "00000000-0000-4000-8000-000000000002"
-  private var now: Int64 { site.loop.clock.wallMicroseconds / 1000 }
+  private let company: Company
+  private let service: PlaybackService
+  private var bed: TestBed { company.bed }
+  private var now: Int64 { company.now }
+  private let profile = Company.id(1)
 
-  /// A film of 100 s, and a series of which one episode of 50 s is known.
+  /// A film of 100 s, one of 100 minutes, and a series for adults: episodes of 50 s, the third not encoded yet.
   init() throws {
-    let loop = TestLoop()
-    let clock = loop.clock
-    bed = TestBed(keyspace: nil, clock: clock)
-    let rows = [
-      "INSERT INTO marquee.profiles (user_id, profile_id) VALUES (\(Site.userID), \(profile))",
-      "INSERT INTO marquee.videos (video_id, title, type, duration_ms) VALUES ('film', 'Film', 'movie', 100000)",
-      "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
-        + " VALUES ('film', 'd', 'h', 100000, {'here'})",
-      "INSERT INTO marquee.videos (video_id, title, type) VALUES ('series', 'Series', 'series')",
-      "INSERT INTO marquee.episodes (series_id, season_number, episode_number, episode_id, duration_ms)"
-        + " VALUES ('series', 1, 1, 'e1', 50000)",
-    ]
-    for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}")
-      + rows
-    {
-      #expect(bed.error(statement) == "", "\(statement)")
+    company = try Company()
+    company.add(title: "film")
+    company.add(title: "long")
+    let intro = try Marker(RequestValue(JSON(parsing: #"{"kind":"intro","from_ms":0,"to_ms":9}"#)))
+    company.add(title: "series") { series in
+      (series.type, series.rating, series.markers) = ("series", "R", [intro])
+      series.episodes = (1...3).map { Title.Episode(season: 1, number: $0, id: "e\($0)", title: "Part \($0)") }
     }
-    let runner = EngineRunner(engine: bed.engine)
-    let service = PlaybackService(
-      session: AvailableSession(session: Session(runner: runner, principal: .service("playback")), clock: clock),
-      world: loop.world, directory: NoOthers(), localHostID: "here",
-      addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), checkLicence: { _ in },
-      beginStream: { _ in }, downloads: NoDownloads())
-    site = Site(RouteTable(service.routes), loop: loop, store: runner)
+    for (id, length) in [("film", 100_000), ("e1", 50_000), ("e2", 50_000)] {
+      try company.cql(
+        "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
+          + " VALUES ('\(id)', 'd', '\(id).m3u8', \(length), {'here'})")
+      company.shelf.set(rights: nil, isEncoded: true, of: id)
+    }
+    service = PlaybackService(
+      session: company.session, world: company.loop.world, directory: NoOthers(), localHostID: "here",
+      addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600),
+      checkLicence: { if $0.videoID == "series", $0.country == "FR" { throw LicenceRefusal.takenDown } },
+      beginStream: { _ in }, downloads: NoDownloads(), shelf: company.shelf, findTitle: company.findTitle)
+    company.serve(service)
   }
 
+  @discardableResult
   private func report(_ position: Int64, of video: String = "film", _ more: String = "") throws -> SiteAnswer {
-    try site.ask(
-      .put, "/api/v1/playback/position", token: site.token(),
-      json: #"{"video_id":"\#(video)","profile_id":"\#(profile)","position_ms":\#(position)\#(more)}"#)
+    try company.ask(.put, "/playback/position", #""video_id":"\#(video)","position_ms":\#(position)\#(more)"#)
   }
 
-  private func resumePosition() throws -> Int64? {
-    let answer = try site.ask(
-      .post, "/api/v1/playback/manifest", token: site.token(),
-      json: #"{"video_id":"film","profile_id":"\#(profile)","device":{"type":"web"}}"#)
-    return answer.json?["bookmarks"]?["resume_position_ms"]?.integer
+  private func manifest(_ video: String = "film", as person: Int = 1) throws -> SiteAnswer {
+    try company.ask(.post, "/playback/manifest", #""video_id":"\#(video)","device":{"type":"web"}"#, as: person)
+  }
+
+  private func resumePosition(_ video: String = "film") throws -> Int64? {
+    try manifest(video).json?["bookmarks"]?["resume_position_ms"]?.integer
+  }
+
+  @Test func aTitleThatGoesOnCostsOneWrite() throws {
+    var plays: [String] = []
+    service.countPlay = { plays.append($0.videoID + $0.region) }
+    try report(0, of: "long")
+    (bed.replica.reads, bed.replica.writes) = ([], [])
+    for step in Int64(1)...12 {
+      company.pass(seconds: 10)
+      try report(step * 10_000, of: "long")
+    }
+    #expect(bed.replica.reads.isEmpty && bed.replica.writes.count == 12)
+    #expect(bed.rows("SELECT position_ms FROM marquee.bookmarks") == ["120000"])
+    for position in [130_000, 140_000] as [Int64] { try report(position, of: "long") }
+    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["130000"])
+    let epoch = bed.rows("SELECT epoch FROM marquee.profile_epochs")
+    company.pass(seconds: 17)
+    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["140000"])
+    #expect(bed.rows("SELECT epoch FROM marquee.profile_epochs") != epoch && plays == ["longGB"])
+    company.loop.pass(.seconds(731 * 86_400))
+    #expect(bed.rows("SELECT * FROM marquee.viewing_history") + bed.rows("SELECT * FROM marquee.bookmarks") == [])
+  }
+
+  @Test func aSeriesGoesOnWhereItsProfileIs() throws {
+    let first = try #require(try manifest("series").json)
+    #expect(first["episode"]?["episode"] == "S1:E1" && first["next_episode"]?["episode_id"] == "e2")
+    #expect(first.texts("markers", "kind") == ["intro"])
+    try report(20_000, of: "e1")
+    #expect(try resumePosition("series") == 20_000 && resumePosition("e1") == 20_000 && resumePosition("e2") == 0)
+    try report(50_000, of: "e1", #","completed":true"#)
+    let second = try #require(try manifest("series").json)
+    #expect(second["manifests"]?["hls"]?.string?.hasSuffix("e2.m3u8") == true && second["next_episode"] == nil)
+  }
+
+  @Test func anEpisodeHasItsSeriesRatingRightsAndState() throws {
+    try company.add(person: 2, level: "teen")
+    try company.add(person: 3, country: "FR")
+    #expect(try manifest("e1", as: 2).problem == "maturity" && manifest("e1", as: 3).problem == "taken-down")
+    var series = try #require(company.shelf["series"]?.card?.title)
+    series.state = .draft
+    company.shelf.set(series, as: "series")
+    #expect(try manifest("e1").problem == "no-title" && report(1, of: "e1").problem == "no-title")
+  }
+
+  @Test func historyHasPagesAndForgets() throws {
+    for day in 0..<60 {
+      company.loop.pass(.seconds(86_400))
+      try report(1000, of: day % 2 == 0 ? "film" : "e1")
+    }
+    let page = try #require(try company.ask(.get, "/history").json)
+    #expect(page.texts("viewings", "title").prefix(2) == ["SERIES", "FILM"])
+    let rest = try company.ask(.get, "/history?cursor=\(page["next_cursor"]?.string ?? "")").json
+    #expect(rest?["viewings"]?.array?.count == 10 && rest?["next_cursor"] == nil)
+    let forged = Cursors(of: "history \(profile)").next("00ff")[0].value.string ?? ""
+    #expect(try company.ask(.get, "/history?cursor=\(forged)").problem == "cursor")
+    try company.ask(.delete, "/history/film")
+    #expect(
+      try company.ask(.get, "/history").json?.texts("viewings", "video_id") == Array(repeating: "series", count: 30))
+    #expect(try resumePosition() == 0)
   }
 
   @Test func whatIsNotThereHasNoPosition() throws {
     #expect(try report(5, of: "none").problem == "no-title")
-    #expect(try report(5, of: "series", #","episode_id":"e2""#).problem == "no-episode")
+    #expect(try report(5, of: "series", #","episode_id":"e9""#).problem == "no-episode")
     #expect(try report(5, of: "series", #","episode_id":"e1""#).status == 200)
     #expect(bed.rows("SELECT video_id FROM marquee.bookmarks") == ["series"])
     #expect(bed.rows("SELECT video_id FROM marquee.viewing_history") == ["series"])
@@ -88,7 +145,7 @@ private final class NoOthers: MediaDirectory {
 
   @Test func aLateReportDoesNotUndoANewerOne() throws {
     let began = now
-    site.loop.pass(.seconds(60))
+    company.loop.pass(.seconds(60))
     #expect(try report(30_000, of: "film", #","reported_at_ms":\#(began + 50_000)"#).status == 200)
     // It waited in a device without a network.
     let late = try report(10_000, of: "film", #","reported_at_ms":\#(began + 20_000),"completed":true"#)
@@ -100,12 +157,10 @@ private final class NoOthers: MediaDirectory {
   }
 
   @Test func oneSessionsHistoryIsNotUndoneEither() throws {
-    let answer = try site.ask(
-      .post, "/api/v1/playback/manifest", token: site.token(),
-      json: #"{"video_id":"film","profile_id":"\#(profile)","device":{"type":"web"}}"#)
+    let answer = try manifest()
     let session = try #require(answer.json?["playback_session_id"]?.string)
     let began = now
-    site.loop.pass(.seconds(60))
+    company.loop.pass(.seconds(60))
     for (position, age) in [(30_000, 50_000), (10_000, 20_000)] as [(Int64, Int64)] {
       let more = #","playback_session_id":"\#(session)","reported_at_ms":\#(began + age)"#
       #expect(try report(position, of: "film", more).status == 200)
@@ -114,7 +169,7 @@ private final class NoOthers: MediaDirectory {
   }
 
   @Test func anotherNodesFastClockHidesNothing() throws {
-    let inAnHour = site.loop.clock.wallMicroseconds + 3_600_000_000
+    let inAnHour = company.loop.clock.wallMicroseconds + 3_600_000_000
     let bookmark =
       "INSERT INTO marquee.bookmarks (profile_id, video_id, position_ms, completed)"
       + " VALUES (\(profile), 'film', 10000, false) USING TIMESTAMP \(inAnHour)"
@@ -125,7 +180,7 @@ private final class NoOthers: MediaDirectory {
 
   @Test func aPlayersFastClockHidesNothingEither() throws {
     #expect(try report(10_000, of: "film", #","reported_at_ms":\#(now + 86_400_000)"#).status == 200)
-    site.loop.pass(.seconds(1))
+    company.loop.pass(.seconds(1))
     #expect(try report(20_000).status == 200)
     #expect(try resumePosition() == 20_000)
   }

@@ -1,0 +1,21 @@
+import Data
+
+extension TextTable {
+  /// Rows under their heads, or a sentence where there are none.
+  static func text(_ heads: [String], _ rows: [[String]], orElse nothing: String) -> String {
+    rows.isEmpty ? nothing : lines([heads] + rows).joined(separator: "\n")
+  }
+
+  /// - Parameter milliseconds: since 1970.
+  static func time(_ milliseconds: Int64?) -> String {
+    CQLType.timestamp.text(of: Values.timestamp(milliseconds: milliseconds ?? 0))
+  }
+
+  /// With so many digits behind the point; a dash for what is no number, as a mean over nothing.
+  static func number(_ value: Double?, digits: Int = 0) -> String {
+    let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
+    guard let value, let whole = Int(exactly: (abs(value) * Double(scale)).rounded()) else { return "-" }
+    let fraction = digits == 0 ? "" : "." + String(scale + whole % scale).dropFirst()
+    return (value < 0 && whole > 0 ? "-" : "") + String(whole / scale) + fraction
+  }
+}
