@@ -20,12 +20,13 @@ def raw(method, path, body=None, token=None):
 
 
 class Load:
-    """Runs (node, bytes) pairs to their end. `failed` are those without a good answer; `answered` is given the others'
+    """Runs (node, bytes) pairs to their end. `failed` are those whose status does not begin with `good`; `answered` is given the others'
     number and body."""
 
-    def __init__(self, requests, rate=None, answered=None):
+    def __init__(self, requests, rate=None, answered=None, good=b"2"):
         self.seconds, self.failed, self.bytes = [], [], 0
         self._answered = answered
+        self._good = b"HTTP/1.1 " + good
         # Select has microseconds, where epoll has milliseconds.
         self._selector = selectors.SelectSelector()
         self._idle = collections.defaultdict(list)
@@ -74,7 +75,7 @@ class Load:
                 self._idle[node].append(key.fileobj)
             else:
                 key.fileobj.close()
-            if not piece or not head.startswith(b"HTTP/1.1 2"):
+            if not piece or not head.startswith(self._good):
                 self.failed.append((request, bytes(body)))
                 continue
             self.seconds.append(time.monotonic() - due)

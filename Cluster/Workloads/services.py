@@ -66,9 +66,9 @@ class Bench:
         """Requests of one viewer after the other; each keeps to a node."""
         return [(self.nodes[at % VIEWERS % len(self.nodes)], raw(*words(self.people[at % VIEWERS], at))) for at in range(count)]
 
-    def measure(self, name, requests, rate=None, max_us=None, max_p99_ms=None, answered=None):
+    def measure(self, name, requests, rate=None, max_us=None, max_p99_ms=None, **options):
         sent, cpu = self.total("marquee_peer_sent_bytes_total"), self.cluster.cpu_seconds(self.nodes)
-        load = Load(requests, rate, answered)
+        load = Load(requests, rate, **options)
         count = len(load.seconds)
         expect(count, f"{name}: {load.failed[:1]}")
         cost = {
@@ -138,7 +138,8 @@ class Bench:
     # The parts.
 
     def frame(self):
-        self.measure("health", self.each(60_000, lambda one, at: ("GET", "/health")))
+        # It names no profile: its token is checked, and a small problem answered, without the store.
+        self.measure("frame", self.each(100_000, lambda one, at: ("GET", "/api/v1/titles", None, one.token)), max_us=60, good=b"400")
         self.measure("profiles", self.each(100_000, lambda one, at: ("GET", "/api/v1/profiles", None, one.token)))
 
     def searches(self, count):
@@ -171,12 +172,12 @@ class Bench:
         self.measure("manifest", self.manifests(VIEWERS), answered=lambda at, body: sessions.update({at: json.loads(body)["playback_session_id"]}))
         self.measure("renewal", self.each(VIEWERS, lambda one, at: ("PUT", f"/api/v1/streams/{sessions[at]}", None, one.token)))
         # Each skips some seconds at first, so that they do not all write their histories together.
-        reports = self.each(31 * VIEWERS, lambda one, at: one.words("PUT", "/playback/position", {
+        reports = self.each(35 * VIEWERS, lambda one, at: one.words("PUT", "/playback/position", {
             "video_id": self.ids[at % ENCODED], "playback_session_id": sessions[at % VIEWERS],
-            "position_ms": at // VIEWERS * 10_000 + (at % VIEWERS % 13 * 10_000 if at >= VIEWERS else 0)}))
+            "position_ms": at // VIEWERS * 10_000 + (at % VIEWERS % 30 * 10_000 if at >= VIEWERS else 0)}))
         self.measure("position, the first", reports[:VIEWERS])
-        self.measure("position", reports[VIEWERS:27 * VIEWERS], max_us=120)
-        self.measure("position", reports[27 * VIEWERS:], VIEWERS / 10)
+        self.measure("position", reports[VIEWERS:32 * VIEWERS], max_us=120)
+        self.measure("position", reports[32 * VIEWERS:], VIEWERS / 10)
         self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "/playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
 
     def dead(self):

@@ -101,3 +101,12 @@ public struct ByteWriter: Sendable {
     for index in 0..<4 { bytes[offset + index] = UInt8(truncatingIfNeeded: raw >> UInt32(24 - 8 * index)) }
   }
 }
+
+extension String {
+  /// `utf8.allSatisfy`, over the bytes where they lie: several times as fast.
+  @inlinable @inline(__always)
+  public func allBytes(_ holds: (UInt8) -> Bool) -> Bool {
+    var text = self
+    return text.withUTF8 { unsafe $0.allSatisfy(holds) }
+  }
+}

@@ -18,6 +18,9 @@ extension JSON {
 }
 
 private struct JSONParser {
+  /// So many keys are compared faster than they are hashed.
+  private static let fewMembers = 12
+
   let bytes: [UInt8]
   var at = 0
 
@@ -35,8 +38,8 @@ private struct JSONParser {
     while let byte = current, byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0D { at += 1 }
   }
 
-  mutating func take(_ byte: Character) -> Bool {
-    guard let ascii = byte.asciiValue, current == ascii else { return false }
+  mutating func take(_ byte: Unicode.Scalar) -> Bool {
+    guard current == UInt8(ascii: byte) else { return false }
     at += 1
     return true
   }
@@ -68,11 +71,14 @@ private struct JSONParser {
     var keys: Set<String> = []
     skipSpace()
     if take("}") { return .object([]) }
+    members.reserveCapacity(4)
     repeat {
       skipSpace()
       guard current == UInt8(ascii: "\"") else { throw failure("a key must be a string") }
       let key = try string()
-      guard keys.insert(key).inserted else { throw failure("the key \"\(key)\" stands twice") }
+      if members.count == Self.fewMembers { keys = Set(members.map(\.key)) }
+      let isNew = members.count < Self.fewMembers ? !members.contains { $0.key == key } : keys.insert(key).inserted
+      guard isNew else { throw failure("the key \"\(key)\" stands twice") }
       skipSpace()
       guard take(":") else { throw failure("':' is missing") }
       members.append(JSON.Member(key, try value(depth: depth + 1)))
@@ -97,7 +103,13 @@ private struct JSONParser {
 
   mutating func string() throws(JSONError) -> String {
     at += 1
-    var text: [UInt8] = []
+    // Most are ASCII without escapes, and need no copy of their own.
+    let plain = bytes[at...].prefix {
+      (0x20..<0x80).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+    }
+    at = plain.endIndex
+    if take("\"") { return String(decoding: plain, as: UTF8.self) }
+    var text = Array(plain)
     while let byte = current {
       at += 1
       switch byte {

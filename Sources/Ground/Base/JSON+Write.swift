@@ -41,7 +41,7 @@ extension JSON {
   public static func write(_ text: String, to writer: inout ByteWriter) {
     writer.uint8(UInt8(ascii: "\""))
     defer { writer.uint8(UInt8(ascii: "\"")) }
-    if text.utf8.allSatisfy({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
+    if text.allBytes({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
       return writer.append(utf8: text)
     }
     for byte in text.utf8 {

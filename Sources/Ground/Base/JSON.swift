@@ -1,7 +1,7 @@
 // JSON (RFC 8259), strict: one value, no trailing bytes, no duplicate keys, bounded depth. Objects keep their order.
 // For requests, administration and tool output; hot answers are written straight into the output.
 
-public indirect enum JSON: Equatable, Sendable {
+public enum JSON: Equatable, Sendable {
   case null
   case bool(Bool)
   case integer(Int64)
@@ -26,7 +26,10 @@ public indirect enum JSON: Equatable, Sendable {
 
   /// An object of the pairs that have a value.
   public static func present(_ pairs: KeyValuePairs<String, JSON?>) -> JSON {
-    .object(pairs.compactMap { key, value in value.map { Member(key, $0) } })
+    var members: [Member] = []
+    members.reserveCapacity(pairs.count)
+    for case (let key, let value?) in pairs { members.append(Member(key, value)) }
+    return .object(members)
   }
 
   /// The object with more members behind its own.

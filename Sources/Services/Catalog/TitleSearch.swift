@@ -28,6 +28,7 @@ final class TitleSearch {
   /// In tenths of the most played title's, so that few titles move when the charts do.
   private var plays: [String: Int] = [:]
   private var masks = BoundedCache<Audience, Availability>(capacity: 256)
+  private var changedAt = Instant(nanoseconds: 0)
   private var known = (chartsEpoch: 0, termsEpoch: 0)
 
   init(shelf: Shelf, world: World) {
@@ -46,7 +47,11 @@ final class TitleSearch {
 
   /// Lets searches find what was set. What fails stays for the next time.
   func commit() async throws {
-    guard !pending.isEmpty else { return }
+    guard !pending.isEmpty else {
+      if world.clock.now - changedAt > .seconds(3), let merge = index.beginFullMerge() { try await run(merge) }
+      return
+    }
+    changedAt = world.clock.now
     index.remove(pending.filter { $0.value == nil }.map(\.key))
     let documents = pending.values.compactMap(\.self).sorted { $0.id < $1.id }
     for start in stride(from: 0, to: documents.count, by: Self.segmentTitles) {
@@ -58,7 +63,11 @@ final class TitleSearch {
       }
     }
     pending = [:]
-    while let merge = index.beginMerge() { index.finish(merge, with: try await world.workers.run { merge.run() }) }
+    while let merge = index.beginMerge() { try await run(merge) }
+  }
+
+  private func run(_ merge: SegmentMerge) async throws {
+    index.finish(merge, with: try await world.workers.run { merge.run() })
   }
 
   /// - Returns: the titles that are to be set again, since they are played more or less than they were.

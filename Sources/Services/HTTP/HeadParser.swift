@@ -34,6 +34,7 @@ struct HeadParser {
     let target = try requestTarget(parts[1], method: method)
     head = RequestHead(method: method, version: version, target: target, bytes: [])
     head?.bytes.reserveCapacity(512)
+    head?.fields.reserveCapacity(8)
   }
 
   private static func version(_ text: ArraySlice<UInt8>) throws(HTTPRefusal) -> HTTPVersion {
@@ -132,7 +133,7 @@ struct HeadParser {
   /// The finished head, after its empty line.
   mutating func finish() throws(HTTPRefusal) -> RequestHead {
     guard var head else { fatalError("a head without a request line: \(self)") }
-    for name in Self.singletons where head.values(of: name).count > 1 {
+    for name in Self.singletons where head.count(of: name) > 1 {
       throw HTTPRefusal(400, "the header \(name) stands twice")
     }
     try readHost(&head)

@@ -60,6 +60,8 @@ public struct RequestHead: Sendable {
     fields.filter { matches($0.name, name) }.map { text($0.value) }
   }
 
+  func count(of name: String) -> Int { fields.count { matches($0.name, name) } }
+
   private func matches(_ range: Range<Int>, _ name: String) -> Bool {
     guard range.count == name.utf8.count else { return false }
     var index = range.lowerBound

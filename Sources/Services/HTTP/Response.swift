@@ -18,8 +18,8 @@ public struct ResponseHead: Sendable {
 
   /// Appends a field.
   public mutating func add(_ name: String, _ value: String) {
-    precondition(!name.isEmpty && name.utf8.allSatisfy(\.isTokenCharacter), "a header named \(name)")
-    fields.append((name, value.utf8.allSatisfy { $0.isFieldValueCharacter && $0 < 0x80 } ? value : Self.escaped(value)))
+    precondition(!name.isEmpty && name.allBytes { $0.isTokenCharacter }, "a header named \(name)")
+    fields.append((name, value.allBytes { $0.isFieldValueCharacter && $0 < 0x80 } ? value : Self.escaped(value)))
   }
 
   /// Replaces the fields of this name.
@@ -119,7 +119,9 @@ extension ByteWriter {
     }
     switch framing {
     case .none, .untilClose: break
-    case .length(let bytes): append(utf8: "Content-Length: \(bytes)\r\n")
+    case .length(let bytes):
+      append("Content-Length: " as StaticString)
+      append(utf8: String(bytes) + "\r\n")
     case .chunked: append("Transfer-Encoding: chunked\r\n" as StaticString)
     }
     if closes {

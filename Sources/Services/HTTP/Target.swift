@@ -42,6 +42,7 @@ public struct HTTPTarget: Equatable, Sendable {
     let mark = bytes.firstIndex(of: UInt8(ascii: "?")) ?? bytes.endIndex
     guard bytes.first == UInt8(ascii: "/") else { throw HTTPRefusal(400, "the target does not begin with a slash") }
     segments = []
+    segments.reserveCapacity(6)
     for raw in bytes[..<mark].dropFirst().split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false) {
       let segment = try percentDecoded(raw, plusIsSpace: false)
       guard segment != ".", segment != "..", !segment.utf8.contains(UInt8(ascii: "/")),
@@ -71,6 +72,9 @@ public struct HTTPTarget: Equatable, Sendable {
 
 /// The text that `raw` spells with its %XX escapes.
 private func percentDecoded(_ raw: ArraySlice<UInt8>, plusIsSpace: Bool) throws(HTTPRefusal) -> String {
+  guard raw.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
+    return String(decoding: raw, as: UTF8.self)
+  }
   var bytes: [UInt8] = []
   bytes.reserveCapacity(raw.count)
   var index = raw.startIndex

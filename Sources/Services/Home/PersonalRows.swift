@@ -102,6 +102,7 @@ struct RowMaker {
     guard !causes.isEmpty else { return [] }
     let isNew = { (number: Int) in !seen.contains(Int32(number)) && admits(number) }
     var picks = recommended(after: causes, where: isNew)
+    guard picks.count < Page.rowTitles else { return picks }
     let latest = causes.prefix(3)
     for (index, cause) in latest.enumerated() where picks.count < Self.maxRecommended {
       let taken = Set(picks.map(\.number))
@@ -113,21 +114,32 @@ struct RowMaker {
   }
 
   private func recommended(after causes: [Liked], where isNew: (Int) -> Bool) -> [Row.Pick] {
+    guard let recommender else { return [] }
     let seen = causes.map { SeenTitle($0.card.title.id, weight: $0.weight) }
-    let found = recommender?.recommendations(after: seen, limit: Self.maxRecommended) {
-      shelf.number(of: $0).map(isNew) ?? false
+    func pick(_ one: Recommendation) -> Row.Pick? {
+      guard let reason = one.reason, let number = shelf.number(of: one.id), isNew(number) else { return nil }
+      return Row.Pick(number, cause: shelf.number(of: reason))
     }
+    // Most viewers are shown most titles, and asking about each that might be among the best is the dearest part.
+    var found = recommender.recommendations(after: seen, limit: Self.maxRecommended)
+    var picks = found.compactMap(pick)
+    if picks.count < Page.rowTitles, found.last?.reason != nil {
+      found = recommender.recommendations(after: seen, limit: Self.maxRecommended) {
+        shelf.number(of: $0).map(isNew) ?? false
+      }
+      picks = found.compactMap(pick)
+    }
+    // Who asks for more like one title wants its genre.
+    return causes.count == 1 ? picks : varied(found).compactMap(pick)
+  }
+
+  private func varied(_ found: [Recommendation]) -> [Recommendation] {
     var arrangement = Arrangement()
     arrangement.freshness = 0.3
-    // Who asks for more like one title wants its genre.
-    if causes.count == 1 { arrangement.maxOfGenre = .max }
-    let row = arrangement.row(of: (found ?? []).filter { $0.reason != nil }, limit: Self.maxRecommended) { id in
+    return arrangement.row(of: found, limit: found.count) { id in
       let card = shelf[id]?.card
       let age = max(0, nowMilliseconds - (card?.title.newSinceMilliseconds ?? 0))
       return Arrangement.Facts(genres: card?.title.genres ?? [], ageDays: Float(age / 86_400_000))
-    }
-    return row.compactMap { one in
-      shelf.number(of: one.id).map { Row.Pick($0, cause: one.reason.flatMap(shelf.number)) }
     }
   }
 

@@ -33,7 +33,7 @@ struct Taste: Equatable {
         + " WHERE profile_id = ? LIMIT 5000",
       // Other systems write the product's table alone.
       "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
-        + " FROM marquee.viewing_history WHERE profile_id = ? LIMIT 50",
+        + " FROM marquee.viewing_history WHERE profile_id = ? LIMIT 20",
     ].map { SimpleStatement($0, [.uuid(profileID)]) }
     let found = await session.attempt(reads + Marks.reads(profileID), within: Self.patience)
     if let bookmarks = found[0], let history = found[1], let read = try? Self.watched([bookmarks, history]) {

@@ -1,6 +1,6 @@
 // Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
 // that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home page
-// follow at the first report, a seek, the end, each two minutes, and when the player falls silent.
+// follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the

@@ -11,8 +11,8 @@ struct Sitting {
 
   /// A player reports each 10 s: after so long it has stopped, or tells another node.
   static let maxSilence = Duration.seconds(15)
-  /// How far the history may be behind the bookmark: two minutes, and a twentieth of the title.
-  private static let maxLagMilliseconds: Int64 = 120_000
+  /// How far the history may be behind the bookmark: five minutes, and a twentieth of the title.
+  private static let maxLagMilliseconds: Int64 = 300_000
   /// Two years.
   private static let keeping = " USING TTL 63072000"
   private static let bookmarkText =

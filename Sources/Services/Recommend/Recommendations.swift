@@ -102,8 +102,10 @@ private struct BestTitles {
     let stretch = 64
     for start in stride(from: 0, to: scores.count, by: stretch) {
       let range = start..<min(start + stretch, scores.count)
+      // In a constant, and without a check for overflow, so that several are compared at once.
       var high: UInt32 = 0
-      for title in range { high += unsafe scores[unchecked: title] > least ? 1 : 0 }
+      let bar = least
+      for title in range { high &+= unsafe scores[unchecked: title] > bar ? 1 : 0 }
       guard high > 0 else { continue }
       for title in range where scores[title] > least && admits(title) { insert(title, scores[title]) }
     }

@@ -92,6 +92,15 @@ extension SearchIndex {
     return merging
   }
 
+  /// As `beginMerge`, for when nothing has changed for a while: a search looks into each segment, so all become one,
+  /// unless those beside the largest are too small for the work.
+  public func beginFullMerge() -> SegmentMerge? {
+    let rest = count - (segments.map(\.count).max() ?? 0)
+    let isDue = rest > max(Self.maxSmallMerge, count / 16) && count <= SearchLimits.maxSegmentDocuments
+    merging = isDue ? SegmentMerge(sources: segments) : nil
+    return merging
+  }
+
   /// Puts the merged segment into the place of those it was made of. What was removed meanwhile stays removed.
   public func finish(_ merge: SegmentMerge, with segment: SearchSegment) {
     guard merge.isSame(as: merging) else { return }

@@ -124,13 +124,13 @@ struct SearchRun {
   private func select(in place: Int, reach: Reach, most: Int, before: Set<Int>, into selection: inout Selection) {
     let (documents, scores, facts) = (matches.documents, matches.scores, segments[place].segment.facts)
     let bonuses = reach == .names || reach == .similar ? titleStarts[place].bonuses : []
-    let popularity = Int32(most) * Int32(Ranking.popularity) / 255
+    let popularity = Int32(most) * Int32(Ranking.popularity)
     let filter = filters[place]
     let isFiltered = filtersAll || filter.admitsAll
     var (least, lastTie) = (selection.least, selection.lastTie(in: place))
     for index in documents.indices {
       let document = Int(documents[index])
-      var score = scores[index] + Int32(facts[document].popularity) * popularity
+      var score = scores[index] + (Int32(facts[document].popularity) * popularity) >> 8
       if !bonuses.isEmpty { score += Int32(bonuses[document]) * Int32(most) }
       guard score > least || score == least && document < lastTie else { continue }
       guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(place << 16 | document)

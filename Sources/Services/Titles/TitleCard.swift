@@ -16,6 +16,7 @@ public final class TitleCard: Sendable {
   public let digest: Int
   /// Its JSON without the closing brace: a home page has hundreds.
   private let opening: [UInt8]
+  private let hasTranslations: Bool
 
   init(_ whole: Title) {
     digest = whole.hashValue
@@ -24,6 +25,7 @@ public final class TitleCard: Sendable {
     for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
     for index in title.episodes.indices { title.episodes[index].synopsis = nil }
     self.title = title
+    hasTranslations = !title.translations.isEmpty
     opening = Self.opening(title, name: title.title)
   }
 
@@ -37,10 +39,10 @@ public final class TitleCard: Sendable {
 
   /// A JSON object of `fields` and `more`.
   fileprivate func write(to writer: inout ByteWriter, in language: String?, isAvailable: Bool, more: [JSON.Member]) {
-    let isTranslated = language != nil && !title.translations.isEmpty
+    let isTranslated = language != nil && hasTranslations
     writer.append(isTranslated ? Self.opening(title, name: title.text(in: language).title) : opening)
     writer.append(isAvailable ? #","is_available":true"# as StaticString : #","is_available":false"#)
-    writer.close(with: more)
+    if more.isEmpty { writer.uint8(UInt8(ascii: "}")) } else { writer.close(with: more) }
   }
 }
 

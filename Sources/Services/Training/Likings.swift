@@ -45,6 +45,7 @@ final class Likings {
     if let readAt, world.clock.now - readAt < Self.maxAge, !all.isEmpty {
       for id in Set(current.keys).union(epochs.keys).filter({ current[$0] != epochs[$0] }).sorted() {
         try await read(id)
+        try await world.spawner.sleep(.milliseconds(2))
       }
     } else {
       removeAll()

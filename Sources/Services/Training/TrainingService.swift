@@ -107,7 +107,7 @@ public final class TrainingService {
     let (began, wasAsked) = (world.clock.now, isAsked)
     if wasAsked { likings.removeAll() }
     try await likings.refresh()
-    nextLook = world.clock.now + max(.seconds(10), (world.clock.now - began) * 10)
+    nextLook = world.clock.now + max(.seconds(10), (world.clock.now - began) * 20)
     guard likings.areNew || wasAsked,
       case .granted(let lease) = try await leases.acquire(Self.key, for: holder, Self.leaseTime)
     else { return }

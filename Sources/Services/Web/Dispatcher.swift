@@ -218,11 +218,11 @@ public final class Dispatcher {
   }
 
   /// - Throws: 429 where the client asks too often: who bears a token, or who comes from a place.
-  private func takeTurn(_ admitted: AdmittedRequest, from place: String) throws(Problem) {
+  private func takeTurn(_ admitted: AdmittedRequest, from place: @autoclosure () -> String) throws(Problem) {
     let route = admitted.route
     // A player fetches in small pieces, and many may come from one place; nodes ask as they must.
     if route.access == .node || route.access == .open && route.isBinary && route.importance == .playback { return }
-    guard rates?.take(admitted.bearer?.subject ?? place, now: clock.now) == false else { return }
+    guard rates?.take(admitted.bearer?.subject ?? place(), now: clock.now) == false else { return }
     throw Problem(
       429, "rate", "Too many requests", "One client may ask \(rates?.perSecond ?? 0) times a second.",
       retryAfterSeconds: 1)

@@ -5,7 +5,7 @@ import Base
 import Data
 
 /// A value for a bind marker.
-public indirect enum CQLValue: Equatable, Sendable {
+public enum CQLValue: Equatable, Sendable {
   case null
   /// Leaves the column as it is.
   case unset

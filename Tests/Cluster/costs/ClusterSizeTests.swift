@@ -6,11 +6,11 @@ import Testing
     let names = ["home", "home_cold", "search", "profiles", "manifest", "position", "renewal", "events", "unknown"]
     let operations = names.filter { $0 != missing }
       .map { #""\#($0)":{"cpu_us":100,"client_bytes":1000,"internode_bytes":500.0,"more":1}"# }.joined(separator: ",")
-    let text = #"{"date":"2026-01-01","operations":{\#(operations)},"disk_bytes":{"viewing":100,"title":1000}}"#
+    let text = #"{"date":"2026-01-01","operations":{\#(operations)},"disk_bytes":{"viewing":50,"title":1000}}"#
     return try ClusterSize(Costs(Array(text.utf8)), assuming: given)
   }
 
-  /// By hand: 4,175,926 writes and half of 60,000 reads a second; 73 billion viewings in three copies.
+  /// By hand: 4,175,926 writes and half of 60,000 reads a second; 146 billion viewings in three copies.
   @Test func theProductsNumbers() throws {
     let size = try size()
     #expect(

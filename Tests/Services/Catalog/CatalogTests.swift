@@ -317,7 +317,7 @@ private final class CatalogBed {
     let poster = try bed.site.loop.run { try await bed.service.drawnPoster(of: "a") }
     guard case .bytes(let svg)? = poster.parts.first else { throw NeverEnded() }
     #expect(svg.contains("Tom &amp;".utf8) && !svg.contains("<Jerry".utf8))
-    #expect(throws: CatalogFailure.noTitle) { try bed.site.loop.run { try await bed.service.drawnPoster(of: "b") } }
+    #expect(throws: Shelf.noTitle) { try bed.site.loop.run { try await bed.service.drawnPoster(of: "b") } }
   }
 
   @Test(arguments: [

@@ -41,7 +41,10 @@ private final class Shelf: DownloadKeeper {
 }
 
 @Suite struct DownloadRouteTests {
-  private final class Rights { var refusal: Problem? }
+  private final class Rights {
+    var title = Title(id: "v", title: "V")
+    var refusal: Problem?
+  }
 
   private let addresses = MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600)
   private let store = TableStore()
@@ -58,7 +61,7 @@ private final class Shelf: DownloadKeeper {
       world: loop.world, directory: NoDirectory(), localHostID: "here", addresses: addresses,
       checkLicence: { _ in if let refusal = rights.refusal { throw refusal } },
       beginStream: { _ in Issue.record("nothing plays") }, downloads: shelf, shelf: Titles.Shelf(clock: loop.clock),
-      findTitle: { _ in nil })
+      findTitle: { _ in rights.title })
     site = Site(RouteTable(service.routes), loop: loop, store: store)
     try store.set("profiles", [("maturity_level", .text, "teen")])
     try store.set("users", [("subscription", .text, "standard"), ("country", .text, "GB")])
@@ -104,7 +107,7 @@ private final class Shelf: DownloadKeeper {
 
   /// Support people see what was refused.
   @Test func whoMayNotPlayItMayNotKeepIt() throws {
-    try store.set("videos", [("maturity_rating", .text, "R")])
+    rights.title.rating = "R"
     #expect(try download().problem == "maturity" && shelf.questions.isEmpty)
     let noted = store.runs.filter { $0.table == "playback_decisions" }
     #expect(noted.count == 1 && noted[0].values.contains("maturity"))

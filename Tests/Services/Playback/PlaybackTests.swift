@@ -320,7 +320,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       setup.loop.pass(.seconds(20))
       try setup.store(report)
     }
-    let keys = setup.store.runs.filter { $0.table == "viewing_history" }.map { $0.values[1] }
+    let keys = setup.store.runs.filter { $0.table == "viewing_history" }.map { $0.values[5] }
     #expect(keys == Array(repeating: CQLValue.timestamp(began), count: 3))
   }
 

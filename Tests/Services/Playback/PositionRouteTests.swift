@@ -68,17 +68,17 @@ private final class NoOthers: MediaDirectory {
     service.countPlay = { plays.append($0.videoID + $0.region) }
     try report(0, of: "long")
     (bed.replica.reads, bed.replica.writes) = ([], [])
-    for step in Int64(1)...12 {
-      company.pass(seconds: 10)
+    for step in Int64(1)...30 {
+      company.pass(seconds: 9)
       try report(step * 10_000, of: "long")
     }
-    #expect(bed.replica.reads.isEmpty && bed.replica.writes.count == 12)
-    #expect(bed.rows("SELECT position_ms FROM marquee.bookmarks") == ["120000"])
-    for position in [130_000, 140_000] as [Int64] { try report(position, of: "long") }
-    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["130000"])
+    #expect(bed.replica.reads.isEmpty && bed.replica.writes.count == 30)
+    #expect(bed.rows("SELECT position_ms FROM marquee.bookmarks") == ["300000"])
+    for position in [310_000, 320_000] as [Int64] { try report(position, of: "long") }
+    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["310000"])
     let epoch = bed.rows("SELECT epoch FROM marquee.profile_epochs")
     company.pass(seconds: 17)
-    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["140000"])
+    #expect(bed.rows("SELECT progress_ms FROM marquee.viewing_history") == ["320000"])
     #expect(bed.rows("SELECT epoch FROM marquee.profile_epochs") != epoch && plays == ["longGB"])
     company.loop.pass(.seconds(731 * 86_400))
     #expect(bed.rows("SELECT * FROM marquee.viewing_history") + bed.rows("SELECT * FROM marquee.bookmarks") == [])
