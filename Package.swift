@@ -3,7 +3,8 @@
 // imports of every file; Sources/README.md says what each room is for.
 import PackageDescription
 
-/// `MARQUEE_INVARIANTS=1` lets an optimised build check its cores as debug builds do (`Sources/Ground/Base/Core.swift`).
+/// `MARQUEE_INVARIANTS=1` lets an optimised build check its cores as debug builds do
+/// (`Sources/Ground/Base/Core.swift`).
 let invariants: [SwiftSetting] = Context.environment["MARQUEE_INVARIANTS"] == "1" ? [.define("INVARIANTS")] : []
 let settings: [SwiftSetting] =
   invariants + [
@@ -105,7 +106,7 @@ let rooms: [Room] =
         name: "TestWeb",
         imports: ["Base", "World", "Crypto", "Data", "Ring", "HTTP", "Access", "Query", "Web", "TestWorld"],
         path: "Tests/TestWeb", tests: nil),
-      Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"], tests: ["TestWorld"]),
+      Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
       Room(
         name: "Accounts", imports: ["Base", "World", "Crypto", "Access", "Query", "Web"],
@@ -115,7 +116,7 @@ let rooms: [Room] =
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
-        tests: ["Data", "TestCompany", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+        tests: ["Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Encoding", imports: ["Base", "World", "Query", "Media", "Web", "Crypto"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),

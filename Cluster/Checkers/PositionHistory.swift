@@ -47,8 +47,8 @@ public struct PositionHistory {
 
   public mutating func suffered(_ damage: Damage, at time: Int64) { hints.suffered(damage, at: time) }
 
-  /// Whether a healed node may say what it does, where that tells only which kind of report stands: as with a title that
-  /// odd ones put on a list and even ones take off.
+  /// Whether a healed node may say what it does, where that tells only which kind of report stands: as with a title
+  /// that odd ones put on a list and even ones take off.
   public func admits(_ key: Key, oneThat fits: (_ position: Int64) -> Bool) -> Bool {
     ([0] + (reports[key] ?? []).map(\.position)).contains { fits($0) && check(key, $0, isHealed: true) == nil }
   }

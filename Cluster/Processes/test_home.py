@@ -20,7 +20,7 @@ def test_home_goes_on_while_nodes_die(directory):
         for number, other in enumerate(others):
             batch = viewers.events("kid" if number < 4 else "faust")
             for node in (1, 2):
-                other.ask(node, "POST", "/playback/events", batch)
+                other.ask(node, "POST", "playback/events", batch)
         cluster.kill(1)
         wait_until(lambda: ada.row(2, "top_10") == ada.row(3, "top_10") == ["kid", "faust"], 40, "the plays are counted")
         wait_until(lambda: marquee("top", "--country", "gb").split()[4:8] == ["1", "4", "0", "kid"], 20, "each play once")
@@ -29,17 +29,17 @@ def test_home_goes_on_while_nodes_die(directory):
 
         # Node 3 keeps her page, and is not told.
         ada.watch(2, "wings", until_ms=5000)
-        ada.ask(2, "PUT", "/my-list/zorro")
+        ada.ask(2, "PUT", "my-list/zorro")
         expect((ada.row(3, "continue_watching"), ada.row(3, "my_list")) == (["wings"], ["zorro"]), f"node 3 shows {ada.rows(3)}")
 
-        manifest = ada.ask(3, "POST", "/playback/manifest", {"video_id": "call", "device": {"type": "web"}})
+        manifest = ada.ask(3, "POST", "playback/manifest", {"video_id": "call", "device": {"type": "web"}})
         last = 2 if address(2) in manifest["manifests"]["hls"] else 3
         cluster.kill(5 - last)
         cluster.wait_for_views([last], up=[last])
         report = {"video_id": "call", "position_ms": 2000, "playback_session_id": manifest["playback_session_id"]}
         for words in (
-            ("PUT", "/playback/position", report), ("POST", "/playback/events", viewers.events("call")),
-            ("DELETE", "/my-list/zorro"), ("GET", "/history"), ("GET", "/home"),
+            ("PUT", "playback/position", report), ("POST", "playback/events", viewers.events("call")),
+            ("DELETE", "my-list/zorro"), ("GET", "history"), ("GET", "home"),
         ):
             ada.ask(last, *words)
             expect(ada.consistency.startswith("one; as-of="), f"{words} says {ada.consistency}")

@@ -30,7 +30,8 @@ final class CatalogWorkload: Workload {
     guard await client.makeServices(accounts: 0) else { return false }
     premiereAt = runner.world.clock.wallMilliseconds + Int64(runner.random.below(30_000))
     return await client.insert([
-      #"INSERT INTO marquee.publications (video_id, details) VALUES ('\#(Self.premiere)', '{"live_from_ms":\#(premiereAt)}')"#,
+      #"INSERT INTO marquee.publications (video_id, details)"#
+        + #" VALUES ('\#(Self.premiere)', '{"live_from_ms":\#(premiereAt)}')"#,
       "INSERT INTO marquee.videos (video_id, title, genres) VALUES ('\(Self.premiere)', '0', {'Edited'})",
     ])
   }

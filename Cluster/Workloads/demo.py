@@ -358,12 +358,12 @@ class Demo:
         expect("continue_watching" not in self._page(newcomer, 1), "there is something to go on with")
         newcomer.watch(2, "nosferatu")
         newcomer.watch(2, VIDEO, until_ms=11_000)
-        newcomer.ask(2, "PUT", "/my-list/zorro")
+        newcomer.ask(2, "PUT", "my-list/zorro")
         wait_until(lambda: newcomer.row(3, "because_you_watched_nosferatu")[:1] == ["metropolis"], 30, "node 3 has the recommender")
         self.say("after Nosferatu, a part of the trailer, and a film for her list:")
         rows = self._page(newcomer, 3)
         expect(rows["continue_watching"]["videos"][0]["progress_percent"] == 20 and "my_list" in rows, f"the page is {rows}")
-        reasons = [reason["text"] for reason in newcomer.ask(3, "GET", "/home/why/metropolis")["reasons"]]
+        reasons = [reason["text"] for reason in newcomer.ask(3, "GET", "home/why/metropolis")["reasons"]]
         reason = next((text for text in reasons if "Nosferatu" in text), None)
         expect(reason, f"Metropolis is offered for {reasons}")
         self.say(f"why Metropolis? {reason}")

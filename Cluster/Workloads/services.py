@@ -148,7 +148,7 @@ class Bench:
             asked = {}
             while not asked.get("text"):
                 asked = search.query(kind, {"cast": [], "synopsis": ""} | self.rng.choice(self.films), self.rng)
-            return one.words("GET", f"/titles?q={urllib.parse.quote(asked['text'])}" + "&facets=true" * (kind == "facets"))
+            return one.words("GET", f"titles?q={urllib.parse.quote(asked['text'])}" + "&facets=true" * (kind == "facets"))
 
         return self.each(count, words)
 
@@ -157,7 +157,7 @@ class Bench:
         self.measure("search", self.searches(4500), 300, max_p99_ms=10)
 
     def homes(self, count):
-        return self.each(count, lambda one, at: one.words("GET", "/home"))
+        return self.each(count, lambda one, at: one.words("GET", "home"))
 
     def home(self):
         self.measure("home_cold", self.homes(VIEWERS), 300, max_p99_ms=15)
@@ -165,20 +165,20 @@ class Bench:
         self.measure("home", self.homes(4500), 300, max_p99_ms=15)
 
     def manifests(self, count):
-        return self.each(count, lambda one, at: one.words("POST", "/playback/manifest", {"video_id": self.ids[at % ENCODED], "device": {"type": "web"}}))
+        return self.each(count, lambda one, at: one.words("POST", "playback/manifest", {"video_id": self.ids[at % ENCODED], "device": {"type": "web"}}))
 
     def playback(self):
         sessions = collections.defaultdict(lambda: str(uuid.uuid1()))
         self.measure("manifest", self.manifests(VIEWERS), answered=lambda at, body: sessions.update({at: json.loads(body)["playback_session_id"]}))
         self.measure("renewal", self.each(VIEWERS, lambda one, at: ("PUT", f"/api/v1/streams/{sessions[at]}", None, one.token)))
         # Each skips some seconds at first, so that they do not all write their histories together.
-        reports = self.each(35 * VIEWERS, lambda one, at: one.words("PUT", "/playback/position", {
+        reports = self.each(35 * VIEWERS, lambda one, at: one.words("PUT", "playback/position", {
             "video_id": self.ids[at % ENCODED], "playback_session_id": sessions[at % VIEWERS],
             "position_ms": at // VIEWERS * 10_000 + (at % VIEWERS % 30 * 10_000 if at >= VIEWERS else 0)}))
         self.measure("position, the first", reports[:VIEWERS])
         self.measure("position", reports[VIEWERS:32 * VIEWERS], max_us=120)
         self.measure("position", reports[32 * VIEWERS:], VIEWERS / 10)
-        self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "/playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
+        self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
 
     def dead(self):
         def answers():
@@ -216,7 +216,7 @@ class Bench:
                     id = self.ids[(rank + 3 * countries.index(one.country)) % len(self.ids)]
                     exact[one.country][id] += 1
                     event = batch["events"][0] | {"sequence": number * 20 + ranks.index(rank)}
-                    yield 1 + number % 3, raw(*one.words("POST", "/playback/events", batch | {"video_id": id, "events": [event]}))
+                    yield 1 + number % 3, raw(*one.words("POST", "playback/events", batch | {"video_id": id, "events": [event]}))
 
         before = self.megabytes()
         failed, again = Load(requests()).failed, 0

@@ -52,8 +52,8 @@ class Viewer:
     def words(self, method, path, body=None):
         """Method, path, body and token of a request for its profile."""
         if body is None:
-            return method, f"/api/v1{path}{'&' if '?' in path else '?'}profile_id={self.id}", None, self.token
-        return method, f"/api/v1{path}", {"profile_id": str(self.id), **body}, self.token
+            return method, f"/api/v1/{path}{'&' if '?' in path else '?'}profile_id={self.id}", None, self.token
+        return method, f"/api/v1/{path}", {"profile_id": str(self.id), **body}, self.token
 
     def ask(self, node, method, path, body=None):
         """The JSON of an answer that must be a good one."""
@@ -65,15 +65,15 @@ class Viewer:
 
     def watch(self, node, video_id, until_ms=None):
         """To its end, or until then."""
-        self.ask(node, "PUT", "/playback/position", {"video_id": video_id, "position_ms": until_ms or 0, "completed": not until_ms})
+        self.ask(node, "PUT", "playback/position", {"video_id": video_id, "position_ms": until_ms or 0, "completed": not until_ms})
 
     def rows(self, node):
         """Its home page, by the rows' ids."""
-        return {row["id"]: row for row in self.ask(node, "GET", "/home")["rows"]}
+        return {row["id"]: row for row in self.ask(node, "GET", "home")["rows"]}
 
     def row(self, node, row_id):
         """The ids of a row's first titles, also of those that other rows show."""
-        return [video["id"] for video in self.ask(node, "GET", f"/home/rows/{row_id}?whole=true")["videos"]]
+        return [video["id"] for video in self.ask(node, "GET", f"home/rows/{row_id}?whole=true")["videos"]]
 
 
 def events(video_id, kind="start"):

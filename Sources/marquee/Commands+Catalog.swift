@@ -67,11 +67,13 @@ extension Command {
           return 0
         }),
       Command(
-        words: ["title", "restore"], summary: "makes a title what it was", positions: ["VIDEO_ID", "VERSION"],
+        words: ["title", "restore"], summary: "makes a title what it was, but for its being live",
+        positions: ["VIDEO_ID", "VERSION"],
         options: [node, secretFile],
         run: { arguments in
-          _ = try title(.put, arguments, title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))"))
-          print("\(arguments.words[0]): restored; searches show it within two seconds")
+          let old = try title(.get, arguments, at: "?version=\(inPath(arguments.words[1]))").members ?? []
+          _ = try title(.put, arguments, .object(old.filter { $0.key != "state" && $0.key != "live_from_ms" }))
+          print("\(arguments.words[0]): restored; every node knows within two seconds")
           return 0
         }),
     ]
@@ -133,7 +135,7 @@ extension Command {
   private static func edit(_ arguments: Arguments, adding members: [JSON.Member]) throws -> Int32 {
     var changes = members
     for (option, name, _, _) in texts {
-      if let text = arguments.text(option) { changes.append(JSON.Member(name, .string(text))) }
+      if let text = arguments.text(option) { changes.append(JSON.Member(name, text.isEmpty ? .null : .string(text))) }
     }
     for (option, name, _, _) in lists {
       guard let text = arguments.text(option) else { continue }
@@ -148,10 +150,10 @@ extension Command {
     var known: [JSON.Member] = []
     do {
       known = try title(.get, arguments).members ?? []
-    } catch let failure as CommandFailure where failure.problem == "no-title" && members.isEmpty {}
+    } catch let failure as CommandFailure where failure.problem == "no-title" && arguments.text("--title") != nil {}
     let names = Set(changes.map(\.key))
     _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
-    print("\(arguments.words[0]): \(known.isEmpty ? "added" : "changed"); searches show it within two seconds")
+    print("\(arguments.words[0]): \(known.isEmpty ? "added" : "changed"); every node knows within two seconds")
     return 0
   }
 }
@@ -189,7 +191,7 @@ private struct ImportCommand {
       if isatty(STDERR_FILENO) == 1 { Console.error("\r\(start * 100 / bytes.count)%  \(imported) titles") }
     }
     if isatty(STDERR_FILENO) == 1 { Console.error("\n") }
-    print("\(imported) titles are in the catalogue" + (refused > 0 ? "; \(refused) lines were refused" : ""))
+    print("\(imported) titles were imported" + (refused > 0 ? "; \(refused) lines were refused" : ""))
     return refused > 0 ? 1 : 0
   }
 

@@ -58,8 +58,9 @@ extension Command {
     }
     return """
       version \(version) (\(report["method"]?.string ?? "")) of \(TextTable.time(number("trained_at_ms")))
-      \(number("viewings")) viewings by \(number("profiles")) profiles, \(number("training_ms")) ms, \(number("bytes") / 1024) KiB
-      \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to hold any back and measure it"))
+      \(number("viewings")) viewings by \(number("profiles")) profiles, \
+      \(number("training_ms")) ms, \(number("bytes") / 1024) KiB
+      \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
       """
   }
 

@@ -104,7 +104,8 @@ private enum ViewingText {
         "\(one[$0]?["played"]?.integer ?? 0) of \(one[$0]?["profiles"]?.integer ?? 0)"
       }
       let verdict = abs(difference) <= margin ? "not clear" : difference > 0 ? "it helps" : "it hurts"
-      return ["name", "row"].map { one[$0]?.string ?? "" } + arms + [points, verdict]
+      return ["name", "row"].map { one[$0]?.string ?? "" } + arms
+        + (arms.contains("0 of 0") ? ["-", "too early"] : [points, verdict])
     }
     return TextTable.text(["name", "row", "played with it", "without", "points (95%)", ""], rows, orElse: "none runs")
   }

@@ -1,3 +1,5 @@
+// Times and numbers as the commands print them.
+
 import Data
 
 extension TextTable {

@@ -81,7 +81,7 @@ public final class Company {
     let id = Self.id(person)
     let query = members != nil ? "" : (path.contains("?") ? "&" : "?") + "profile_id=\(id)"
     let body = members.map { #"{"profile_id":"\#(id)",\#($0)}"# } ?? ""
-    return try site.ask(method, "/api/v1" + path + query, token: site.token(subject: "\(id)"), json: body)
+    return try site.ask(method, "/api/v1/" + path + query, token: site.token(subject: "\(id)"), json: body)
   }
 
   /// Asks as an operator.

@@ -39,17 +39,19 @@ extension CatalogIndex {
   }
 
   private func sweepTerms() async throws {
-    var encoded: Set<String> = []
-    try await scan("SELECT video_id FROM marquee.encodes") { rows in
-      for row in rows { encoded.insert(try row.required("video_id")) }
+    var encoded: [String: Int64?] = [:]
+    try await scan("SELECT video_id, duration_ms FROM marquee.encodes") { rows in
+      for row in rows { encoded.updateValue(try row.optional("duration_ms"), forKey: try row.required("video_id")) }
     }
     var licences: [String: [ResultRow]] = [:]
     try await scan("SELECT * FROM marquee_strong.licences") { rows in
       for row in rows { licences[try row.required("video_id"), default: []].append(row) }
     }
     let known = shelf.slots.lazy.filter { $0.isEncoded || $0.rights != nil }.map(\.id)
-    for id in encoded.union(licences.keys).union(known).subtracting(followed ?? []).sorted() {
-      shelf.set(rights: try licences[id].map { try TitleRights($0) }, isEncoded: encoded.contains(id), of: id)
+    for id in Set(encoded.keys).union(licences.keys).union(known).subtracting(followed ?? []).sorted() {
+      shelf.set(
+        rights: try licences[id].map { try TitleRights($0) }, isEncoded: encoded[id] != nil,
+        durationMilliseconds: encoded[id] ?? nil, of: id)
     }
   }
 

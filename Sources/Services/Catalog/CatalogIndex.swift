@@ -1,5 +1,5 @@
-// Keeps the node's shelf and its search index as the store is: all titles, since asking other nodes would cost more than
-// even a large catalogue weighs. Nothing of it is kept on disk: a node that starts reads the store.
+// Keeps the node's shelf and its search index as the store is: all titles, since asking other nodes would cost more
+// than even a large catalogue weighs. Nothing of it is kept on disk: a node that starts reads the store.
 //
 // Three looks, each for what the one before may miss. The list of changes is followed twice a second. It is read once
 // more a quarter of a minute behind, for what came late or by another clock. And all titles are swept where somebody is
@@ -38,7 +38,7 @@ final class CatalogIndex {
   private var seen: Set<UUID> = []
   private var followedUntil: Int64
   private var checkedUntil: Int64
-  private var followedAt: Instant
+  private(set) var caughtUpAt: Instant
   private var sweptAt: Instant
   private var isInDoubt = false
   private let upheavals: () -> UInt64
@@ -49,7 +49,7 @@ final class CatalogIndex {
     (self.store, self.shelf, self.world, self.upheavals) = (store, shelf, world, upheavals)
     search = TitleSearch(shelf: shelf, world: world)
     (followedUntil, checkedUntil) = (world.clock.wallMilliseconds, world.clock.wallMilliseconds)
-    (followedAt, sweptAt) = (world.clock.now, world.clock.now)
+    (caughtUpAt, sweptAt) = (world.clock.now, world.clock.now)
   }
 
   /// One round.
@@ -69,11 +69,10 @@ final class CatalogIndex {
 
   /// For who takes longer than a round should.
   func keepUpIfDue() async throws {
-    if world.clock.now - followedAt >= Self.followInterval { try await keepUp() }
+    if world.clock.now - caughtUpAt >= Self.followInterval { try await keepUp() }
   }
 
   private func keepUp() async throws {
-    defer { followedAt = world.clock.now }
     shelf.keepTime()
     if knownUpheavals != upheavals() {
       knownUpheavals = upheavals()
@@ -86,6 +85,7 @@ final class CatalogIndex {
     stale.formUnion(search.takeCharts())
     try await reread(Array(stale.sorted().prefix(Self.maxReread)))
     try await search.commit()
+    caughtUpAt = world.clock.now
   }
 
   // MARK: What changes
@@ -129,7 +129,7 @@ final class CatalogIndex {
     stale.subtract(ids)
     followed?.formUnion(ids)
     for (id, rights) in zip(ids, rights) {
-      shelf.set(rights: rights, isEncoded: encoded.contains(id), of: id)
+      shelf.set(rights: rights, isEncoded: encoded[id] != nil, durationMilliseconds: encoded[id] ?? nil, of: id)
       set(titles[id], as: id)
     }
   }

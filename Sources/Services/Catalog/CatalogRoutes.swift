@@ -46,6 +46,9 @@ extension CatalogService: Service {
   public var gauges: [ServiceGauge] {
     [
       ServiceGauge("search_titles", "Titles that this node's search knows.", index.search.index.count),
+      ServiceGauge(
+        "search_lag_seconds", "Since it has last caught up with the store.",
+        Int((world.clock.now - index.caughtUpAt).wholeMilliseconds / 1000)),
       ServiceGauge("search_bytes", "What its index takes in memory.", index.search.index.byteCount),
     ]
   }
@@ -114,7 +117,7 @@ extension CatalogService: Service {
   /// An SVG of the title's name, year and genre.
   /// - Throws: 404 for a title that is not live.
   public func drawnPoster(of id: String) async throws -> WebResponse {
-    guard let title = try await store.title(id), title.isLive(atMilliseconds: world.clock.wallMilliseconds) else {
+    guard let title = try await title(holding: id), title.isLive(atMilliseconds: world.clock.wallMilliseconds) else {
       throw Shelf.noTitle
     }
     let poster = Poster(title: title.title, year: title.year, genres: title.genres, id: id)
@@ -125,7 +128,8 @@ extension CatalogService: Service {
     let language = try request.query.optional("language")?.text() ?? request.profile.language
     let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(Title.shownFields.map(\.name)) }
     let page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
-    return .object((page.members ?? []).filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
+    let marks = try await marks(of: page["video_id"]?.string ?? "", request.profile)
+    return .object(((page.members ?? []) + marks).filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 
   private var editorRoutes: [Route] {
@@ -213,7 +217,7 @@ extension CatalogService: Service {
               of: .object([
                 RouteField("at_ms", .integer, format: "int64"), RouteField("video_id", .string),
                 RouteField(
-                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)), "touched: by CQL, an encode or a licence."),
+                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)), "touched: by CQL, encode or licence."),
                 RouteField("members", .array(of: .string), "Those that an edit has changed."),
               ]))), RouteField("next", .string, format: "uuid"),
         ])
@@ -258,5 +262,9 @@ extension Title {
       guard field.name == "episodes" else { return RouteField(field.name, field.kind, isRequired: false, field.note) }
       return RouteField(
         "episodes", .array(of: .object(Episode.fields + [RouteField("is_available", .boolean)])), isRequired: false)
-    } + [RouteField("is_available", .boolean, isRequired: false, "Whether it can be played yet.")]
+    } + [
+      RouteField("is_on_my_list", .boolean, isRequired: false),
+      RouteField("thumb", .oneOf(Thumb.allCases.map(\.rawValue)), isRequired: false),
+      RouteField("is_available", .boolean, isRequired: false, "Whether it can be played yet."),
+    ]
 }

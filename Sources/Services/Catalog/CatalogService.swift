@@ -40,13 +40,16 @@ public final class CatalogService {
   /// Has every node read a title again.
   public func touched(_ videoID: String) { store.changes.owe(videoID) }
 
-  /// What an id belongs to, as the store has it now: an episode's series, else the title itself; nil where there is none.
+  /// What an id belongs to, as the store has it now: an episode's series, else the title itself; nil where there is
+  /// none.
   public func title(holding id: String) async throws -> Title? {
     try await index.knowEpisodes()
     if let seriesID = shelf.series(of: id), let series = try await store.title(seriesID), series.episode(id) != nil {
       return series
     }
-    return try await store.title(id)
+    if let title = try await store.title(id) { return title }
+    // An episode that has left its series has a state, and maybe nothing else.
+    return try await store.completing([Title(id: id, title: "")]).first { $0.state != .live }
   }
 
   // MARK: Viewers
@@ -62,16 +65,27 @@ public final class CatalogService {
     // A series has too many episodes to ask the store about each.
     let available =
       title.episodes.isEmpty
-      ? try await store.encoded([id]) : Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
+      ? Set(try await store.encoded([id]).keys) : Set(title.episodes.map(\.id).filter { shelf[$0]?.isEncoded == true })
     let text = title.text(in: language)
     (title.title, title.synopsis, title.artwork["poster"]) = (text.title, text.synopsis, title.poster)
     title.rating = title.ratings[viewer.region] ?? title.rating
+    for (index, episode) in title.episodes.enumerated() where episode.durationMilliseconds == nil {
+      title.episodes[index].durationMilliseconds = shelf[episode.id]?.durationMilliseconds
+    }
     let episodes = title.episodes.map {
       $0.json.adding([JSON.Member("is_available", .bool(available.contains($0.id)))])
     }
     return .object(
       [JSON.Member("video_id", .string(title.id)), JSON.Member("title", .string(title.title))] + title.shownMembers
         + [JSON.Member("episodes", .array(episodes)), JSON.Member("is_available", .bool(!available.isEmpty))])
+  }
+
+  /// What a profile has said of a title.
+  func marks(of id: String, _ profile: Profile) async throws -> [JSON.Member] {
+    let found = try await store.session.execute(Marks.reads(profile.id))
+    let marks = try Marks(list: found[0], marks: found[1])
+    return [JSON.Member("is_on_my_list", .bool(marks.list.contains { $0.videoID == id }))]
+      + (marks.thumbs[id].map { [JSON.Member("thumb", .string($0.rawValue))] } ?? [])
   }
 
   /// A page of what a request's query finds.
@@ -124,13 +138,16 @@ public final class CatalogService {
 
   /// - Throws: 412 where the request's If-Match names another version than the one that is read before the write.
   func put(_ title: Title, _ request: WebRequest) async throws {
+    let title = request.json.optional("state") == nil ? try await store.keepingState([title])[0] : title
     let old = try await store.title(title.id)
     guard Precondition(request.head, tag: old.map { "\"\(Title.version($0.json.text))\"" }) == .holds else {
       throw Problem.preconditionFailed
     }
-    try await store.checkEpisodes(of: title)
+    try await store.check(title)
     try await store.put(
-      [title], title.state == .withdrawn ? .withdrawn : old == nil ? .added : .edited,
+      [title],
+      title.state == .withdrawn
+        ? .withdrawn : old == nil ? .added : title.state == .live && old?.state != .live ? .published : .edited,
       members: old.map(title.changedMembers) ?? [], by: request.bearer?.subject ?? "")
   }
 }

@@ -55,10 +55,15 @@ struct CatalogStore {
     return titles
   }
 
-  /// - Returns: those of the titles that are encoded, and so can be played.
-  func encoded(_ ids: [String]) async throws -> Set<String> {
-    let found = try await read("SELECT video_id FROM marquee.encodes WHERE video_id = ?", each: ids)
-    return Set(zip(ids, found).filter { !$0.1.isEmpty }.map(\.0))
+  /// - Returns: those of the titles that are encoded, and so can be played, with their lengths in milliseconds.
+  func encoded(_ ids: [String]) async throws -> [String: Int64?] {
+    var lengths: [String: Int64?] = [:]
+    for row in try await read("SELECT video_id, duration_ms FROM marquee.encodes WHERE video_id = ?", each: ids)
+      .joined()
+    {
+      lengths.updateValue(try row.optional("duration_ms"), forKey: try row.required("video_id"))
+    }
+    return lengths
   }
 
   /// For each of the titles, in order.
@@ -77,8 +82,9 @@ struct CatalogStore {
 
   // MARK: Writing
 
-  /// - Throws: a problem where series would hold one another, or share an episode.
-  func checkEpisodes(of title: Title) async throws {
+  /// - Throws: a problem where it would not work as it is meant, or series would hold one another or share an episode.
+  func check(_ title: Title) async throws {
+    try title.checkNames()
     let ids = title.episodes.map(\.id)
     for id in ids {
       guard let other = shelf.series(of: id), other != title.id, try await self.title(other)?.episode(id) != nil
@@ -97,12 +103,14 @@ struct CatalogStore {
     let timestamp = session.nextTimestamp()
     var isTold = false
     defer { if !isTold { for title in titles { changes.owe(title.id) } } }
+    let series = titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
+    try await write(try await leavingEpisodes(of: series).flatMap(Self.details), at: timestamp - 1)
     try await write(titles.flatMap(Self.details), at: timestamp)
     try await write(titles.map(Self.core), at: timestamp)
-    let series = titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
     try await write(
       series.map { SimpleStatement("DELETE FROM marquee.episodes WHERE series_id = ?", [.text($0.id)]) },
       at: timestamp - 1)
+    for one in series { for episode in one.episodes { shelf.link(episode.id, to: one.id) } }
     let records = titles.flatMap { title in
       let text = title.json.text
       let version = SimpleStatement(
@@ -112,6 +120,27 @@ struct CatalogStore {
     }
     try await write(records, at: timestamp)
     isTold = !RequestContext.hasLackedQuorum
+  }
+
+  /// The titles, with the state and the schedule that the store has: who says nothing of these publishes nothing.
+  func keepingState(_ titles: [Title]) async throws -> [Title] {
+    zip(titles, try await completing(titles.map { Title(id: $0.id, title: "") })).map { title, known in
+      var title = title
+      (title.state, title.liveFromMilliseconds) = (
+        known.state, title.liveFromMilliseconds ?? known.liveFromMilliseconds
+      )
+      return title
+    }
+  }
+
+  /// What series have no more becomes a draft: it would be a film without their ratings and rights.
+  private func leavingEpisodes(of series: [Title]) async throws -> [Title] {
+    let kept = Set(series.flatMap(\.episodes).map(\.id) + [""])
+    return try await titles(series.map(\.id)).flatMap(\.episodes).filter { !kept.contains($0.id) }.map { episode in
+      var draft = Title(id: episode.id, title: episode.title)
+      draft.state = .draft
+      return draft
+    }
   }
 
   private func write(_ statements: [SimpleStatement], at timestamp: Int64) async throws {
@@ -190,7 +219,7 @@ extension Title {
 extension Title.Episode {
   fileprivate init(_ row: ResultRow) throws(QueryFailure) {
     self.init(
-      season: try row.required("season_number"), number: try row.required("episode_number"),
+      season: try row.optional("season_number") ?? 0, number: try row.optional("episode_number") ?? 0,
       id: try row.optional("episode_id") ?? "", title: try row.optional("title") ?? "")
     synopsis = try row.optional("synopsis")
     durationMilliseconds = try row.optional("duration_ms")

@@ -10,7 +10,7 @@ import World
 /// A title that has changed.
 struct TitleChange: Equatable, Sendable {
   enum Kind: String, CaseIterable {
-    case added, edited, imported, withdrawn
+    case added, edited, imported, published, withdrawn
     /// By plain CQL, an encode or a licence.
     case touched
   }

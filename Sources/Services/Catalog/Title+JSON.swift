@@ -55,6 +55,25 @@ extension Title {
     }
   }
 
+  /// What is asked of new titles besides. Those in the store are read without it.
+  func checkNames() throws(Problem) {
+    // Swift takes two spellings of é for one text, the store does not; and paths have words of their own.
+    for id in [id] + episodes.map(\.id)
+    where !id.allSatisfy({ $0.isASCII && $0 != "/" && $0 != "\\" }) || [".", "..", "changes", "import"].contains(id) {
+      throw .badRequest(
+        "\(id) cannot be an id: use ASCII without slashes, and not the words changes or import.",
+        pointer: id == self.id ? "/video_id" : "/episodes")
+    }
+    guard ratings.keys.allSatisfy(Countries.codes.contains) else {
+      throw .badRequest("Countries are named by two capital letters, such as DE (ISO 3166).", pointer: "/ratings")
+    }
+    guard
+      artwork.values.allSatisfy({ !$0.contains(":") || ["https://", "http://", "/"].contains(where: $0.hasPrefix) })
+    else {
+      throw .badRequest("An address is a path, or begins with https:// or http://.", pointer: "/artwork")
+    }
+  }
+
   static let fields =
     [RouteField("video_id", .string, isRequired: false, "Where the path does not say it.")] + editableFields
 
@@ -68,7 +87,9 @@ extension Title {
     RouteField("synopsis", .string, isRequired: false), RouteField("duration_ms", .integer, isRequired: false),
     RouteField("artwork", .object([]), isRequired: false, "Addresses by kind, such as poster."),
     RouteField("popularity", .integer, isRequired: false, "0 to 1000, beside the most watched title."),
-    RouteField("state", .oneOf(PublicationState.allCases.map(\.rawValue)), isRequired: false, "live if left out."),
+    RouteField(
+      "state", .oneOf(PublicationState.allCases.map(\.rawValue)), isRequired: false,
+      "Left out: as it is; live for a new title."),
     RouteField("live_from_ms", .integer, format: "int64", isRequired: false, "Since 1970; until then it waits."),
     RouteField("translations", .object([]), isRequired: false, "By language: title and synopsis."),
     RouteField("ratings", .object([]), isRequired: false, "Ratings by country, where they differ."),

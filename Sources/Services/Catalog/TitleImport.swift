@@ -38,6 +38,8 @@ struct ImportReport {
 
 /// One import. Loop-bound.
 struct TitleImport {
+  private typealias Line = (title: Title, hasState: Bool)
+
   private static let maxLineBytes = 1 << 20
   /// Titles that are written side by side.
   private static let batchTitles = 64
@@ -50,7 +52,7 @@ struct TitleImport {
   /// - Throws: where the body breaks off, or the store takes no more: the titles before that are there.
   func run(_ body: RequestBody) async throws -> ImportReport {
     var report = ImportReport()
-    var titles: [Title] = []
+    var titles: [Line] = []
     var rest: [UInt8] = []
     var number = 0
     var waitingBytes = 0
@@ -58,11 +60,11 @@ struct TitleImport {
       number += 1
       guard !line.allSatisfy({ $0 <= 0x20 }) else { return }
       do {
-        let title = try Self.title(line)
+        let (title, hasState) = try Self.title(line)
         // Its episodes are held against the lines before it, too.
         if title.isSeries { try await write(&titles, &report) }
-        try await store.checkEpisodes(of: title)
-        titles.append(title)
+        try await store.check(title)
+        titles.append((title, hasState))
       } catch let problem as Problem { report.refuse(number, problem) }
     }
     while let piece = try await body.next() {
@@ -86,21 +88,21 @@ struct TitleImport {
     return report
   }
 
-  private func write(_ titles: inout [Title], _ report: inout ImportReport) async throws {
+  private func write(_ titles: inout [Line], _ report: inout ImportReport) async throws {
     guard !titles.isEmpty else { return }
     // Where two lines are about one title the last counts.
-    var last: [String: Title] = [:]
-    for title in titles { last[title.id] = title }
-    try await store.put(last.values.sorted { $0.id < $1.id }, .imported, by: editor)
+    let last = Dictionary(titles.map { ($0.title.id, $0) }) { $1 }.values.sorted { $0.title.id < $1.title.id }
+    let unstated = try await store.keepingState(last.filter { !$0.hasState }.map(\.title))
+    try await store.put(last.filter(\.hasState).map(\.title) + unstated, .imported, by: editor)
     report.importedCount += titles.count
     titles = []
   }
 
-  private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> Title {
+  private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> Line {
     let json: JSON
     // Editors on Windows begin a file with a byte order mark.
     let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
     do { json = try JSON(parsing: text) } catch { throw .badRequest("It is not JSON: \(error).") }
-    return try Title(RequestValue(json).object(of: Title.fields.map(\.name)))
+    return (try Title(RequestValue(json).object(of: Title.fields.map(\.name))), json["state"]?.string != nil)
   }
 }

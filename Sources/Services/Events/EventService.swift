@@ -50,6 +50,12 @@ public final class EventService {
 
   /// Has a play counted for the charts; it may be told again.
   public func count(_ play: Play) async throws {
+    // What its viewer is not shown he has not played. The shelf may not have a new title yet.
+    if let number = shelf.number(of: play.videoID), shelf.slots[number].isListed,
+      !shelf.filter(for: play.viewer)(number)
+    {
+      return
+    }
     try await popularity.count(play)
     await onPlay(play)
   }
@@ -62,11 +68,11 @@ public final class EventService {
         retryAfterSeconds: EventBatch.maxEvents / Self.eventsPerSecond)
     }
     batch.videoID = try await title(holding: batch.videoID)
-    let region = try shelf.viewer(of: request).region
-    try await quality.keep(batch, region: region)
+    let viewer = try shelf.viewer(of: request)
+    try await quality.keep(batch, region: viewer.region)
     if batch.events.contains(where: { $0.kind == .start }) {
       try await count(
-        Play(request.profile, videoID: batch.videoID, region: region, atMilliseconds: batch.beganMilliseconds))
+        Play(request.profile, videoID: batch.videoID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))
     }
     takenEvents += batch.events.count
   }

@@ -3,7 +3,8 @@
 // there once: a partition that is ordered by digest *is* the sketch, and replication merges it.
 //
 // The bound. Up to `size` plays all are in it, and counts are exact. Beyond, each play is in it with the same chance p,
-// and a title's n plays are estimated without bias, with a standard deviation of √(n(1 − p)/p); `margin` is four of them.
+// and a title's n plays are estimated without bias, with a standard deviation of √(n(1 − p)/p); `margin` is four of
+// them.
 
 import Glibc
 import Titles

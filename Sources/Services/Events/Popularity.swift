@@ -31,15 +31,16 @@ final class Popularity {
   private var now: Hour { Hour(atMilliseconds: world.clock.wallMilliseconds) }
 
   func count(_ play: Play) async throws {
-    let part = Recounts.Part(hour: Hour(atMilliseconds: play.atMilliseconds), name: play.region)
-    guard part.hour >= now - Hour.maxLate else { return }
+    let part = Recounts.Part(hour: Hour(atMilliseconds: play.atMilliseconds), name: play.viewer.region)
+    // Whoever could say when he played would have a vote for each hour that is past.
+    guard part.hour >= now - 1 else { return }
     let mac = hmacSHA256(
       key: secrets.first, Array("play \(play.profile.userID) \(part.hour.number) \(play.videoID)".utf8))
     let digest = mac.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) } & .max
     guard digest <= thresholds[part] ?? .max else { return }
     let row = SimpleStatement(
       "INSERT INTO marquee.plays (region, hour, digest, video_id) VALUES (?, ?, ?, ?)",
-      [.text(play.region), part.hour.value, .int(digest), .text(play.videoID)])
+      [.text(play.viewer.region), part.hour.value, .int(digest), .text(play.videoID)])
     try await recounts.write([row], to: part)
   }
 
@@ -54,7 +55,7 @@ final class Popularity {
       "SELECT digest, video_id FROM marquee.plays WHERE region = ? AND hour = ? LIMIT ?", key + [.int(sampleSize + 1)],
       pageRows: 500, spawner: world.spawner
     ) { rows in
-      for row in rows { sample.add(try row.required("video_id"), digest: try row.required("digest")) }
+      for row in rows { sample.add(try row.optional("video_id") ?? "", digest: try row.required("digest")) }
       work += rows.count
       return true
     }
@@ -100,14 +101,14 @@ final class Popularity {
   /// Brings the charts that have changed to the shelf.
   func follow() async throws {
     let listed = try await session.execute("SELECT * FROM marquee.chart_versions WHERE scope = 'all'")
-    thresholds = thresholds.filter { $0.key.hour >= now - Hour.maxLate }
+    thresholds = thresholds.filter { $0.key.hour >= now - 1 }
     var (regions, newest): ([String: DecayedPlays], [String: Int64]) = ([:], [:])
     for row in listed {
       let region: String = try row.required("region")
-      let part = Recounts.Part(hour: Hour(atMilliseconds: try row.required("hour")), name: region)
+      let part = Recounts.Part(hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), name: region)
       thresholds[part] = try row.optional("threshold")
       (regions[region], newest[region]) = (decayed[region], versions[region])
-      guard try row.required("version") > versions[region] ?? .min,
+      guard try row.optional("version") ?? .min > versions[region] ?? .min,
         let chart = try await session.execute("SELECT * FROM marquee.charts WHERE region = ?", [.text(region)]).first
       else { continue }
       (regions[region], newest[region]) = (try DecayedPlays(chart), try chart.optional("version"))
@@ -135,8 +136,8 @@ final class Popularity {
 extension DecayedPlays {
   fileprivate init(_ row: ResultRow) throws(QueryFailure) {
     self.init(
-      hour: Hour(atMilliseconds: try row.required("hour")), top: try row.required("top"),
-      recent: try row.required("recent"), sampled: try row.required("sampled"))
+      hour: Hour(atMilliseconds: try row.optional("hour") ?? 0), top: try row.required("top"),
+      recent: try row.required("recent"), sampled: try row.optional("sampled") ?? 1)
   }
 }
 

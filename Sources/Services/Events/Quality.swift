@@ -26,7 +26,7 @@ struct QualitySums {
 
   fileprivate mutating func add(event row: ResultRow) throws(QueryFailure) {
     let duration: Int64 = try row.optional("duration_ms") ?? 0
-    let kind = PlaybackEvent.Kind(rawValue: try row.required("kind"))
+    let kind = PlaybackEvent.Kind(rawValue: try row.optional("kind") ?? "")
     switch kind {
     case .start: (self[.starts], self[.startup]) = (self[.starts] + 1, self[.startup] &+ duration)
     case .rebuffer: (self[.rebuffers], self[.rebuffered]) = (self[.rebuffers] + 1, self[.rebuffered] &+ duration)
@@ -90,7 +90,9 @@ final class Quality {
         + " WHERE hour = ? AND shard = ?", [part.hour.value, .int(Int(part.name) ?? 0)], pageRows: Self.pageRows,
       spawner: world.spawner
     ) { rows in
-      for row in rows { try sums[Self.groups.map { try row.required($0) }, default: QualitySums()].add(event: row) }
+      for row in rows {
+        try sums[Self.groups.map { try row.optional($0) ?? "" }, default: QualitySums()].add(event: row)
+      }
       work += rows.count
       return true
     }

@@ -1,8 +1,9 @@
-// Counting once, without a counter and without a quorum. What is counted stands in rows whose key is the thing itself, so
-// that it is one row however often and wherever it comes; and a sum is never added to, only made anew from its rows.
+// Counting once, without a counter and without a quorum. What is counted stands in rows whose key is the thing itself,
+// so that it is one row however often and wherever it comes; and a sum is never added to, only made anew from its rows.
 //
-// Who writes such a row first marks its partition. The node whose turn that partition is counts it again and again while
-// marks come, once more when they have stopped, and only then removes them. If it dies, the next one finds the marks.
+// Who writes such a row first marks its partition. The node whose turn that partition is counts it again and again
+// while marks come, once more when they have stopped, and only then removes them. If it dies, the next one finds the
+// marks.
 
 import Base
 import Query
@@ -113,7 +114,8 @@ final class Recounts {
     rounds += 1
     let hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
     for hour in hours.sorted() {
-      for part in try await openParts(of: hour) { try await recount(part, count) }
+      // One that cannot be counted holds up no other.
+      for part in try await openParts(of: hour) where !Task.isCancelled { try? await recount(part, count) }
     }
   }
 

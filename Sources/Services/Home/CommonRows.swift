@@ -29,13 +29,14 @@ final class CommonRows {
       return then == .ended && admits(number)
     }
     let trending = (shown(here?.trending) + shown(world?.trending)).picks(where: admits)
+    let popular = [played, rankings.popular].joined().picks(where: admits)
     rows = [
       topTen(shown(here?.top), admits),
       Row(.trendingNow, "Trending Now", why: "It is watched more than usual.", trending),
       Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
       Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
       Row(
-        .popular, "Popular on Marquee", why: "It is popular.", [played, rankings.popular].joined().picks(where: admits)),
+        .popular, "Popular on Marquee", why: "It is popular.", popular),
     ]
   }
 

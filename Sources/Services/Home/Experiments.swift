@@ -12,7 +12,7 @@ struct Experiment {
   /// Drawn for it, so that no two divide the profiles alike.
   var seed: Int64
   var kind: Row.Kind
-  /// Of a hundred profiles so many have the row.
+  /// The share of the profiles that has the row.
   var percent: Int64
 
   func digest(_ profileID: UUID) -> Int64 { Int64(XXH3.hash(profileID.bytes, seed: UInt64(bitPattern: seed)) >> 1) }
@@ -34,9 +34,10 @@ final class Experiments {
   func read() async throws {
     let rows = try await session.execute("SELECT * FROM marquee.experiments WHERE scope = 'all' LIMIT 100")
     running = try rows.compactMap { row in
-      guard let kind = Row.Kind(rawValue: try row.required("row_kind")) else { return nil }
+      guard let kind = Row.Kind(rawValue: try row.optional("row_kind") ?? "") else { return nil }
       return Experiment(
-        name: try row.required("name"), seed: try row.required("seed"), kind: kind, percent: try row.required("percent")
+        name: try row.required("name"), seed: try row.optional("seed") ?? 0, kind: kind,
+        percent: try row.optional("percent") ?? 100
       )
     }
   }
@@ -58,6 +59,7 @@ final class Experiments {
   }
 
   func forget(_ profileID: UUID) async throws {
+    try await read()
     try await write("DELETE FROM marquee.experiment_profiles", [], profileID, at: Person.endMicroseconds(world.clock))
   }
 

@@ -1,5 +1,5 @@
-// What a viewer is offered. A page that is warm asks the store nothing besides what the frame reads with the profile: its
-// epoch says whether what this node keeps of the profile still holds.
+// What a viewer is offered. A page that is warm asks the store nothing besides what the frame reads with the profile:
+// its epoch says whether what this node keeps of the profile still holds.
 
 import Base
 import Query
@@ -93,7 +93,7 @@ public final class HomeService {
     }
     let isKnown = visitor.known.map { $0.epoch == profile.epoch && world.clock.now < $0.until } ?? false
     if !isKnown { await read(profile, into: &visitor) }
-    let seeds = experiments.running.map(\.seed)
+    let seeds = profile.isCustomer ? experiments.running.map(\.seed) : []
     if isKnown, hasRows(visitor), visitor.experiments == seeds {
       counts.warm += 1
     } else {

@@ -36,7 +36,11 @@ struct Page {
     for genre in common.genres.prefix(Self.minGenres) where genres.count < Self.minGenres && !genres.contains(genre) {
       genres.append(genre)
     }
-    let rows = visitor.personal.rows + common.rows + genres.map(common.row)
+    var rows = visitor.personal.rows + common.rows
+    // Two spellings of a genre have one id.
+    for row in genres.map(common.row) where !rows.suffix(genres.count).contains(where: { $0.id == row.id }) {
+      rows.append(row)
+    }
     stretches = []
     stretches.reserveCapacity(rows.count)
     for kind in Row.Kind.allCases where !withheld.contains(kind) {
@@ -45,12 +49,21 @@ struct Page {
     deal()
   }
 
-  /// The fixed rows take theirs. The others take turns, so that in a small catalogue each gets some.
+  /// Rows whose titles no others could replace take theirs. The others take turns, so that in a small catalogue each
+  /// gets some.
   private mutating func deal() {
     var dealt = stretches
-    for kind in Row.Kind.fixed {
-      for index in dealt.indices where dealt[index].row.kind == kind { fill(&dealt[index], to: Self.rowTitles) }
+    func rows(_ kind: Row.Kind) -> [Int] { stretches.indices.filter { stretches[$0].row.kind == kind } }
+    for index in rows(.continueWatching) + rows(.myList) { fill(&dealt[index], to: Self.rowTitles) }
+    // The top 10 leaves one title to a row that has no others.
+    let (top, because) = (rows(.top10), rows(.becauseYouWatched))
+    let ten = top.flatMap { dealt[$0].row.picks.map(\.number) }
+    for index in because
+    where dealt[index].row.picks.allSatisfy({ ten.contains($0.number) || taken.contains($0.number) }) {
+      fill(&dealt[index], to: 1)
     }
+    for index in top { fill(&dealt[index], to: Self.rowTitles) }
+    for index in because { fill(&dealt[index], to: 1) }
     for count in [1, 3, 6, Self.rowTitles] {
       for index in dealt.indices { fill(&dealt[index], to: count) }
     }
@@ -99,7 +112,7 @@ struct Page {
   /// Why a title is offered: for each row that has it, first the one that shows it at once.
   func reasons(for number: Int) -> [JSON] {
     var reasons: [JSON] = []
-    for stretch in stretches {
+    for stretch in stretches where !stretch.places.isEmpty {
       guard let place = stretch.row.picks.firstIndex(where: { $0.number == number }),
         !unwanted(in: stretch.row.kind).contains(Int32(number))
       else { continue }

@@ -47,7 +47,7 @@ struct RowMaker {
     made.seen = numbers(taste.watched.map(\.videoID) + thumbs.map(\.key))
     made.disliked = numbers(thumbs.filter { $0.value == .down }.map(\.key))
     let watched = taste.watched.prefix(Self.maxCauses).compactMap { one in
-      liked(one.videoID) { $0.liking(by: one.bookmark) }
+      liked(one.videoID) { $0.liking(by: one.bookmark, shelf) }
     }
     let all = watched + thumbs.filter { $0.value == .up }.prefix(Self.maxCauses).compactMap { liked($0.key) }
     let listed = taste.marks.list.prefix(Self.maxCauses).compactMap { liked($0.videoID) }
@@ -83,7 +83,7 @@ struct RowMaker {
     var row = Row(.continueWatching, "Continue Watching", why: "You have not finished it.", [])
     for one in taste.watched where row.picks.count < Row.maxTitles {
       guard one.atMilliseconds > taste.marks.hiddenAt[one.videoID] ?? .min, let number = shelf.number(of: one.videoID),
-        admits(number), let resumption = shelf.slots[number].card?.title.resumption(after: one.bookmark)
+        admits(number), let resumption = shelf.slots[number].card?.title.resumption(after: one.bookmark, shelf)
       else { continue }
       let details = JSON.present([
         "progress_percent": .integer(Int64((resumption.progress * 100).rounded())),

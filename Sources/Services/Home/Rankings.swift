@@ -1,3 +1,5 @@
+// Sorting a catalogue takes longer than a page may, so it is sorted when it changes, and rows take the beginnings.
+
 import Titles
 
 /// All listed titles in the orders that rows need, by their numbers on the shelf. Made beside the loop.

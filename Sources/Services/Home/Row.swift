@@ -1,3 +1,5 @@
+// Rows hold numbers, not titles: they are small to keep, and show a title as it is when they are answered.
+
 import Base
 import Titles
 
@@ -16,11 +18,8 @@ struct Row {
     case leavingSoon = "leaving_soon"
     case genre, popular
 
-    /// Those whose titles no others could replace, in the order in which they get a title that two of them have.
-    static let fixed = [continueWatching, myList, top10]
-
     /// Whether it is to bring something that the profile has not seen.
-    var isDiscovery: Bool { !Self.fixed.contains(self) && self != .popular }
+    var isDiscovery: Bool { self != .continueWatching && self != .myList && self != .top10 && self != .popular }
   }
 
   /// Titles are named by their numbers on the shelf.

@@ -1,5 +1,5 @@
-// What the store has of a profile. Its two halves are read side by side, each within a deadline: one that fails is taken
-// as it was known, and where it was not, the page has popular titles in its rows' place.
+// What the store has of a profile. Its two halves are read side by side, each within a deadline: one that fails is
+// taken as it was known, and where it was not, the page has popular titles in its rows' place.
 
 import Base
 import Query

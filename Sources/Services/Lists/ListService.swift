@@ -1,5 +1,5 @@
-// My list, thumbs, and what is taken out of "Continue Watching" (`Titles/Marks.swift` reads them). All of it goes on with
-// a single replica, and of two changes to one thing the later stands.
+// My list, thumbs, and what is taken out of "Continue Watching" (`Titles/Marks.swift` reads them). All of it goes on
+// with a single replica, and of two changes to one thing the later stands.
 
 import Base
 import Query
@@ -94,7 +94,8 @@ public final class ListService {
   /// Written at the time that it says, so that the latest stands.
   private func note(_ column: String, _ at: Int64, _ videoID: String, _ profileID: UUID) async throws {
     let update = SimpleStatement(
-      "UPDATE marquee.title_marks USING TTL \(Self.markSeconds) SET \(column) = ? WHERE profile_id = ? AND video_id = ?",
+      "UPDATE marquee.title_marks USING TTL \(Self.markSeconds) SET \(column) = ?"
+        + " WHERE profile_id = ? AND video_id = ?",
       [.timestamp(at), .uuid(profileID), .text(videoID)])
     _ = try await session.execute([update], timestampMicroseconds: at * 1000)
   }

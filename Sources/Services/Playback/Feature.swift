@@ -47,7 +47,7 @@ extension PlaybackService {
     let bookmark = try await bookmark(of: title.id, profile).map(Bookmark.init)
     var feature = Feature(title: title, episode: try title.episode(named: request.videoID, request.episodeID))
     if feature.episode == nil, title.isSeries {
-      let resumption = bookmark.flatMap(title.resumption)
+      let resumption = bookmark.flatMap { title.resumption(after: $0, shelf) }
       feature.episode = resumption?.episode ?? title.firstEpisode
     }
     if let bookmark, feature.episode.map({ $0.id == bookmark.episodeID }) ?? true {

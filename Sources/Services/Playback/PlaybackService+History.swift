@@ -22,9 +22,11 @@ extension PlaybackService {
       // The store knows its own pages by their seal.
       throw state != nil && error.problem.status == 500 ? Cursors.refusal : error.problem
     }
+    let admits = shelf.filter(for: try shelf.viewer(of: request))
     let viewings = try rows.map { row in
-      let slot = shelf[try row.required("video_id")]
-      let title = slot?.isListed == true ? slot?.card?.title : nil
+      let title = shelf.number(of: try row.required("video_id")).flatMap {
+        admits($0) ? shelf.slots[$0].card?.title : nil
+      }
       let names = JSON.present([
         "title": title.map { .string($0.text(in: profile.language).title) },
         "episode": title?.episode(try row.optional("episode_id")).map { .string($0.label) },
@@ -65,7 +67,7 @@ extension PlaybackService {
       Profile.field, RouteField("video_id", .string), RouteField("position_ms", .integer, format: "int64"),
       RouteField("completed", .boolean), RouteField("at_ms", .integer, format: "int64", "When it began."),
       RouteField("episode_id", .string, isRequired: false),
-      RouteField("title", .string, isRequired: false, "While it is in the catalogue."),
+      RouteField("title", .string, isRequired: false, "While the profile is shown it."),
       RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
     ]
     return [
@@ -80,7 +82,8 @@ extension PlaybackService {
         summary: "Forgets that a film or a series was watched, and where it was left.", query: [Profile.field],
         answers: [(204, "It is not there any more.")] + Profile.refusals
       ) { request in
-        try await self.removeViewings(of: request.parameter("video_id").identifier(), request.profile)
+        let id = try request.parameter("video_id").identifier()
+        try await self.removeViewings(of: self.shelf.series(of: id) ?? id, request.profile)
         return WebResponse(204)
       },
     ]

@@ -1,6 +1,6 @@
 // Where a profile is in a title. Each report is in the bookmark (one row a title) before it is answered. Most say only
-// that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home page
-// follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
+// that the title goes on, and that one write is all they cost. The viewing history (one row a sitting) and the home
+// page follow at the first report, a seek, the end, each five minutes, and when the player falls silent.
 //
 // The newest report wins, whenever it comes and whatever node it comes to: its time is its write's timestamp. A player
 // that kept reports while it had no network says when each was true; where it says nothing it is now, or just after the
@@ -70,10 +70,10 @@ extension PlaybackService {
     let writtenAt: Int64 = try row?.optional("written_at") ?? 0
     if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
     if writtenAt < sitting.timestamp - Self.newPlayMicroseconds {
-      let region = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address).region
+      let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address)
       // A position is kept whatever becomes of the charts.
       try? await countPlay(
-        Play(profile, videoID: sitting.report.videoID, region: region, atMilliseconds: sitting.watchedAt))
+        Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
     }
     let isNewest = sitting.timestamp > writtenAt
     _ = try await session.execute(
@@ -104,9 +104,9 @@ extension PlaybackService {
   }
 
   /// When the session began, which is the history row's key: a player that reports every ten seconds writes one row
-  /// and not hundreds. Without a session the minute stands for it.
+  /// and not hundreds. Without a session a sitting's first report stands for it.
   static func watchedAt(_ report: PositionReport, reportedAt: Int64) throws(PlaybackFailure) -> Int64 {
-    guard let id = report.sessionID else { return reportedAt - reportedAt % 60_000 }
+    guard let id = report.sessionID else { return reportedAt }
     guard let began = TimeUUIDs.milliseconds(of: id),
       (reportedAt - maxReportAgeMilliseconds...reportedAt + maxSessionAheadMilliseconds).contains(began)
     else {

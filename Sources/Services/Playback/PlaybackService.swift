@@ -135,6 +135,11 @@ public final class PlaybackService {
     let country: String? = try payer?.optional("country")
     let viewer = shelf.viewer(profile, plan: plan, country: country, address: clientAddress)
     guard feature.title.suits(viewer) else { throw PlaybackFailure.notForProfile }
+    // What editors have said of an episode by itself can only be stricter.
+    if let own = feature.episode.flatMap({ shelf[$0.id]?.card?.title }) {
+      if own.state == .withdrawn { throw PlaybackFailure.noTitle }
+      if own.rating != nil, !own.suits(viewer) { throw PlaybackFailure.notForProfile }
+    }
     for id in [feature.title.id, feature.episode?.id].compactMap(\.self) {
       try await checkLicence(LicenceQuestion(videoID: id, plan: plan, country: country, address: clientAddress))
     }

@@ -22,10 +22,11 @@ struct Labels: Equatable, Sendable {
   /// The names at a document.
   func names(at document: Int) -> [String] { self[Int(sets[document])].map { names[Int($0)] } }
 
-  /// For each set whether that label is in it.
+  /// For each set whether that label is in it, in any case of letters.
   func setsHolding(_ name: String) -> [Bool] {
-    let number = names.firstIndex(of: name)
-    return (0..<setCount).map { set in self[set].contains { Int($0) == number } }
+    let name = name.lowercased()
+    let isMeant = names.map { $0.lowercased() == name }
+    return (0..<setCount).map { set in self[set].contains { isMeant[Int($0)] } }
   }
 
   /// Adds up how many documents have which label, given how many have which set.

@@ -30,10 +30,12 @@ extension Title {
   private static let finishedProgress = 0.97
 
   /// - Returns: nil where it is watched to its end, a series to the end of its last episode.
-  public func resumption(after bookmark: Bookmark) -> Resumption? {
+  public func resumption(after bookmark: Bookmark, _ shelf: Shelf) -> Resumption? {
+    if bookmark.isCompleted, episodes.isEmpty { return nil }
     let episode = episode(bookmark.episodeID)
     let position = bookmark.positionMilliseconds
-    let duration = episode?.durationMilliseconds ?? durationMilliseconds
+    let duration =
+      shelf[episode?.id ?? id]?.durationMilliseconds ?? episode?.durationMilliseconds ?? durationMilliseconds
     let progress = duration.map { min(1, Double(position) / Double(max(1, $0))) } ?? 0
     // Opening credits end nothing.
     let credits = markers(of: episode?.id).filter { $0.kind == "credits" && $0.fromMilliseconds > (duration ?? 0) / 2 }
@@ -45,8 +47,10 @@ extension Title {
   }
 
   /// What a bookmark says of its viewer's liking: 1 for what he has finished or stayed with, down to 0.1.
-  public func liking(by bookmark: Bookmark) -> Float {
-    guard let resumption = resumption(after: bookmark), resumption.episode?.id == firstEpisode?.id else { return 1 }
+  public func liking(by bookmark: Bookmark, _ shelf: Shelf) -> Float {
+    guard let resumption = resumption(after: bookmark, shelf), resumption.episode?.id == firstEpisode?.id else {
+      return 1
+    }
     return Float(max(0.1, resumption.progress))
   }
 }

@@ -1,3 +1,5 @@
+// Editors set markers with a title; manifests hand them to players, and the credits end "Continue Watching".
+
 import Base
 import Web
 

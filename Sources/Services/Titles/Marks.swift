@@ -53,7 +53,7 @@ public struct Marks: Equatable, Sendable {
     }
     var listed: Set<String> = []
     for row in rows {
-      let entry = Entry(videoID: try row.required("video_id"), addedAt: try row.required("added_at"))
+      let entry = Entry(videoID: try row.required("video_id"), addedAt: try row.optional("added_at") ?? 0)
       let isRemoved = entry.addedAt <= unlistedAt[entry.videoID] ?? .min
       if !isRemoved, listed.insert(entry.videoID).inserted { list.append(entry) } else { surplus.append(entry) }
     }

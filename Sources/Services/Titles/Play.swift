@@ -1,3 +1,5 @@
+// What playback and events tell whoever counts.
+
 import Base
 import Web
 
@@ -6,12 +8,11 @@ public struct Play: Equatable, Sendable {
   public var profile: Profile
   /// A film's or a series'.
   public var videoID: String
-  /// `Viewer.region`.
-  public var region: String
+  public var viewer: Viewer
   /// Since 1970.
   public var atMilliseconds: Int64
 
-  public init(_ profile: Profile, videoID: String, region: String, atMilliseconds: Int64) {
-    (self.profile, self.videoID, self.region, self.atMilliseconds) = (profile, videoID, region, atMilliseconds)
+  public init(_ profile: Profile, videoID: String, viewer: Viewer, atMilliseconds: Int64) {
+    (self.profile, self.videoID, self.viewer, self.atMilliseconds) = (profile, videoID, viewer, atMilliseconds)
   }
 }

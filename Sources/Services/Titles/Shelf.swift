@@ -1,6 +1,6 @@
-// What a node knows of all titles without asking anybody. The catalogue fills it, whoever counts plays brings the charts,
-// and each service that offers titles looks here. It may be seconds behind the store, so it decides what is shown and
-// never what is granted.
+// What a node knows of all titles without asking anybody. The catalogue fills it, whoever counts plays brings the
+// charts, and each service that offers titles looks here. It may be seconds behind the store, so it decides what is
+// shown and never what is granted.
 
 import Web
 import World
@@ -14,6 +14,8 @@ public final class Shelf {
     /// Whether it is live, and no episode.
     public fileprivate(set) var isListed = false
     public fileprivate(set) var isEncoded = false
+    /// As the encoder has measured it.
+    public fileprivate(set) var durationMilliseconds: Int64?
     /// Nil: it may be shown everywhere.
     public fileprivate(set) var rights: TitleRights?
     /// The number of the series whose episode it is.
@@ -142,12 +144,14 @@ public final class Shelf {
     titlesEpoch += 1
   }
 
-  public func set(rights: TitleRights?, isEncoded: Bool, of id: String) {
+  public func set(rights: TitleRights?, isEncoded: Bool, durationMilliseconds: Int64? = nil, of id: String) {
     let rights = rights == TitleRights() ? nil : rights
     guard let number = place(id, isNeeded: rights != nil || isEncoded),
       slots[number].rights != rights || slots[number].isEncoded != isEncoded
+        || slots[number].durationMilliseconds != durationMilliseconds
     else { return }
     (slots[number].rights, slots[number].isEncoded) = (rights, isEncoded)
+    slots[number].durationMilliseconds = durationMilliseconds
     termsEpoch += 1
     guard let rights else { return }
     hasTerms = true

@@ -1,3 +1,5 @@
+// Lists are written straight into their answers, from bytes that each title has ready.
+
 import Base
 import Web
 

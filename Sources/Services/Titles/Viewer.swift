@@ -1,3 +1,5 @@
+// What rights and ratings are held against.
+
 import Web
 
 /// Who wants to see a title, as far as that decides whether he may. Many people are the same viewer.
@@ -15,6 +17,6 @@ public struct Viewer: Hashable, Sendable {
     self.plan = plan
     self.countries = known.count > 1 ? Set(known).sorted() : known
     self.maturity = maturity
-    region = known.first ?? Chart.nowhere
+    region = known.first(where: Countries.codes.contains) ?? Chart.nowhere
   }
 }

@@ -1,5 +1,5 @@
-// What is learnt from, in the memory of the node that trains. It reads the whole history seldom; in between, only that of
-// the profiles whose epochs have changed.
+// What is learnt from, in the memory of the node that trains. It reads the whole history seldom; in between, only that
+// of the profiles whose epochs have changed.
 
 import Base
 import Query
@@ -40,7 +40,7 @@ final class Likings {
   func refresh() async throws {
     var current: [UUID: Int64] = [:]
     try await scan("SELECT profile_id, epoch FROM marquee.profile_epochs LIMIT \(Self.maxProfiles)") { row in
-      current[try row.required("profile_id"), default: 0] ^= try row.required("epoch")
+      current[try row.required("profile_id"), default: 0] ^= try row.optional("epoch") ?? 0
     }
     if let readAt, world.clock.now - readAt < Self.maxAge, !all.isEmpty {
       for id in Set(current.keys).union(epochs.keys).filter({ current[$0] != epochs[$0] }).sorted() {
@@ -71,7 +71,7 @@ final class Likings {
 
   private func takeViewing(_ row: ResultRow) throws {
     let bookmark = try Bookmark(row)
-    try update(row) { known, card in max(known, card.title.liking(by: bookmark)) }
+    try update(row) { known, card in max(known, card.title.liking(by: bookmark, shelf)) }
   }
 
   private func takeThumb(_ row: ResultRow) throws {

@@ -1,6 +1,6 @@
-// One node trains the recommender, all nodes answer with it. The trainer holds a lease, learns beside the loop, writes the
-// bytes in pieces under its fence as their version, and publishes them with one conditional write: who has lost the lease
-// meanwhile publishes nothing. Without a quorum every node goes on with what it has.
+// One node trains the recommender, all nodes answer with it. The trainer holds a lease, learns beside the loop, writes
+// the bytes in pieces under its fence as their version, and publishes them with one conditional write: who has lost the
+// lease meanwhile publishes nothing. Without a quorum every node goes on with what it has.
 
 import Base
 import Query

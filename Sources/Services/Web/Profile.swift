@@ -19,12 +19,14 @@ public struct Profile: Equatable, Sendable {
   public let id: UUID
   /// As the store has it; nil where it was never set.
   public let maturityLevel: String?
-  /// BCP 47. This and the next two are read unless the route's lookup is `alone`.
+  /// BCP 47. This and the next three are read unless the route's lookup is `alone`.
   public internal(set) var language: String?
   /// Good for what is offered; what is granted goes by a serial read.
   public internal(set) var plan = Plan.basic
   /// The account's (ISO 3166).
   public internal(set) var country: String?
+  /// False for a node's canary, which has no row in `users`.
+  public internal(set) var isCustomer = true
   /// See `ProfileEpochs`; read where the lookup is `withEpoch`.
   public internal(set) var epoch: Int64 = 0
 }
@@ -96,9 +98,10 @@ final class ProfileReader {
     var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.optional("maturity_level"))
     guard lookup != .alone else { return profile }
     profile.language = try row.optional("language")
+    profile.isCustomer = !found[2].isEmpty
     profile.plan = Plan(stored: try found[2].first?.optional("subscription"))
     profile.country = try found[2].first?.optional("country")
-    for cell in found.dropFirst(3).joined() { profile.epoch ^= try cell.required("epoch") }
+    for cell in found.dropFirst(3).joined() { profile.epoch ^= try cell.optional("epoch") ?? 0 }
     return profile
   }
 

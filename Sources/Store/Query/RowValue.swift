@@ -39,6 +39,8 @@ extension ResultRow {
     guard let bytes = value(at: index) else { return nil }
     let type = columns.columns[index].type
     guard let value = Value.read(bytes, type.unfrozen) else {
+      // CQL lets any type be empty (`blobAsInt(0x)`), and drivers read that as null.
+      if bytes.isEmpty, type != .text, type != .blob { return nil }
       throw .invalid("column \(name) of type \(type) holds no \(Value.self)")
     }
     return value

@@ -306,7 +306,31 @@ private final class CatalogBed {
     #expect(try bed.found() == ["a"] && bed.put("c", series("c", "b")).status == 400)
     _ = try bed.importTitles(series("a", "x"))
     try bed.update()
-    #expect(try bed.found() == ["a", "b"])
+    #expect(try bed.found() == ["a"] && bed.edit("/b").json?["state"] == "draft")
+    #expect(try bed.importTitles(series("a", "y") + "\n" + series("d", "y")).json?["refused"] == 1)
+    try bed.update()
+    #expect(try bed.site.loop.run { try await bed.service.title(holding: "x") }?.state == .draft)
+  }
+
+  @Test func anImportThatNamesNoStatePublishesNothing() throws {
+    _ = try bed.put("a", #"{"title":"A","state":"withdrawn"}"#)
+    _ = try bed.importTitles(#"{"video_id":"a","title":"B"}"#)
+    #expect(try bed.edit("/a").json?["state"] == "withdrawn" && bed.edit("/a").json?["title"] == "B")
+  }
+
+  @Test(arguments: [
+    #""changes""#, #""a/b""#, #""é""#, #""a","ratings":{"de":"18"}"#, #""a","artwork":{"poster":"javascript:x"}"#,
+  ])
+  func whatWouldNotWorkIsRefused(rest: String) throws {
+    #expect(try bed.importTitles(#"{"title":"A","video_id":\#(rest)}"#).json?["refused"] == 1)
+  }
+
+  @Test func anOddRowHoldsNothingUp() throws {
+    bed.cql(
+      "INSERT INTO marquee.videos (video_id, title, genres, release_year) VALUES ('a', 'A', {'War'}, blobAsInt(0x))")
+    bed.cql("INSERT INTO marquee.my_list (profile_id, added_at, video_id) VALUES (\(profile), 1, 'a')")
+    try bed.update()
+    #expect(try bed.found("&genre=war") == ["a"] && bed.get("/titles/a").json?["is_on_my_list"] == true)
   }
 
   @Test func everyTitleHasAPoster() throws {

@@ -44,7 +44,7 @@ import World
   {
     let about = #""playback_session_id":"\#(session ?? playback)","video_id":"\#(id)","device_type":"fridge""#
     return try company.ask(
-      .post, "/playback/events", #"\#(about),"events":[\#(events.joined(separator: ","))]"#, as: person)
+      .post, "playback/events", #"\#(about),"events":[\#(events.joined(separator: ","))]"#, as: person)
   }
 
   private func play(_ id: String, by people: ClosedRange<Int>, in country: String = "GB") throws {
@@ -108,6 +108,18 @@ import World
     try play("b", by: 1...3)
     company.pass(seconds: 8)
     #expect(top("GB") == ["b 3.0", "a 2.0"] && company.shelf.charts["GB"]?.trending.map(\.videoID) == ["b"])
+  }
+
+  @Test func nobodyVotesForHoursThatArePastOrTitlesThatHeIsNotShown() throws {
+    node()
+    try play("b", by: 2...2, in: "")
+    for hours in Int64(2)...5 {
+      try tell([event(0, "start")], in: TimeUUIDs.first(atMilliseconds: company.now - hours * Hour.milliseconds))
+    }
+    try company.add(person: 3, level: "kids")
+    try tell([event(0, "start")], as: 3)
+    company.pass(seconds: 8)
+    #expect(top(Chart.world) == ["b 1.0"] && top(Chart.nowhere) == ["b 1.0"])
   }
 
   @Test func playsBeyondTheSampleAreNotEvenWritten() throws {

@@ -37,7 +37,8 @@ private final class Sources: StatementRunner {
   private let service: HomeService
   private let profile = Company.id(1)
 
-  /// Films f0 to f299, the first the most popular and the oldest, each tenth for children; and a series of two episodes.
+  /// Films f0 to f299, the first the most popular and the oldest, each tenth for children; and a series of two
+  /// episodes.
   init() throws {
     company = try Company()
     for number in 0..<300 {
@@ -61,7 +62,7 @@ private final class Sources: StatementRunner {
   }
 
   private func rows(as person: Int = 1) throws -> [String: [String]] {
-    let rows = try #require(try company.ask(.get, "/home", as: person).json?["rows"]?.array)
+    let rows = try #require(try company.ask(.get, "home", as: person).json?["rows"]?.array)
     let ids = rows.flatMap { $0.texts("videos") }
     #expect(Set(ids).count == ids.count && rows.allSatisfy { !$0.texts("videos").isEmpty })
     return Dictionary(uniqueKeysWithValues: rows.map { ($0["id"]?.string ?? "", $0.texts("videos")) })
@@ -98,15 +99,16 @@ private final class Sources: StatementRunner {
     #expect(
       try rows()["top_10"] == ["f70", "f60"] && rows()["trending_now"] == ["f99"]
         && rows(as: 2)["top_10"]?.first == "f0")
-    #expect(try company.ask(.get, "/home/first-picks").json?.texts("videos").first == "f70")
+    #expect(try company.ask(.get, "home/first-picks").json?.texts("videos").first == "f70")
     try write("title_marks", "f203", "thumb", "'up'")
     #expect(try rows()["genre_science_fiction"] != nil && rows()["for_you"]?.count == Page.rowTitles)
   }
 
   @Test func continueWatchingHasWhatIsUnfinished() throws {
-    func first() throws -> JSON? { try company.ask(.get, "/home").json?["rows"]?[0]?["videos"]?[0] }
+    func first() throws -> JSON? { try company.ask(.get, "home").json?["rows"]?[0]?["videos"]?[0] }
     try watch("f1", percent: 10)
-    try watch("s", percent: 30, episode: "e5")
+    company.shelf.set(rights: nil, isEncoded: true, durationMilliseconds: 3_000_000, of: "e5")
+    try watch("s", percent: 15, episode: "e5")
     #expect(
       try rows()["continue_watching"] == ["s", "f1"] && first()?["progress_percent"] == 30
         && first()?["episode"] == "S4:E5")
@@ -123,11 +125,19 @@ private final class Sources: StatementRunner {
     learn(["f200", "f201", "f202"])
     try watch("f200", percent: 100)
     try write("title_marks", "f202", "thumb", "'down'")
-    let row = try company.ask(.get, "/home/rows/because_you_watched_f200?whole=true").json
+    let row = try company.ask(.get, "home/rows/because_you_watched_f200?whole=true").json
     #expect(row?["title"] == "Because You Watched: F200" && row?.texts("videos").first == "f201")
-    #expect(try company.ask(.get, "/home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched F200.")
+    #expect(try company.ask(.get, "home/why/f201").json?["reasons"]?[0]?["text"] == "Because you watched F200.")
     #expect(try Set(rows().values.joined()).isDisjoint(with: ["f200", "f202"]))
-    #expect(try company.ask(.get, "/home/why/none").problem == "no-title")
+    #expect(try company.ask(.get, "home/why/none").problem == "no-title")
+  }
+
+  @Test func aSmallCatalogueHasTheProductsRows() throws {
+    for number in 5..<300 { company.shelf.set(nil, as: "f\(number)") }
+    company.pass(seconds: 1)
+    try watch("f0", percent: 50)
+    #expect(
+      try rows() == ["continue_watching": ["f0"], "because_you_watched_f0": ["f4"], "top_10": ["f1", "f2", "f3", "s"]])
   }
 
   @Test func whatMayNotBeSeenIsOnNoPageThatWasKept() throws {
@@ -156,9 +166,9 @@ private final class Sources: StatementRunner {
     #expect(try rows()["continue_watching"] == nil && rows()["my_list"] == ["f2"] && rows()["popular"] != nil)
     sources.silentTable = "my_list"
     #expect(try rows()["continue_watching"] == ["f1"] && rows()["my_list"] == ["f2"])
-    #expect(try company.ask(.get, "/home").json?["is_partial"] == true)
+    #expect(try company.ask(.get, "home").json?["is_partial"] == true)
     sources.silentTable = "none"
-    #expect(try company.ask(.get, "/home").json?["is_partial"] == nil)
+    #expect(try company.ask(.get, "home").json?["is_partial"] == nil)
   }
 
   @Test func regularsArePreparedForANewRecommender() throws {
@@ -166,23 +176,23 @@ private final class Sources: StatementRunner {
     for _ in 0..<2 { _ = try rows() }
     learn(["f200", "f201"])
     company.pass(seconds: 2)
-    #expect(try rows()["for_you"]?.first == "f201")
+    #expect(try rows()["because_you_watched_f200"]?.first == "f201")
     #expect([made("cold"), made("warm"), made("prepared")] == [1, 2, 1])
   }
 
   @Test func rowsAndTitlesComeInPages() throws {
-    let first = try #require(try company.ask(.get, "/home?limit=2").json)
+    let first = try #require(try company.ask(.get, "home?limit=2").json)
     let cursor = first["next_cursor"]?.string ?? ""
-    let rest = try #require(try company.ask(.get, "/home?cursor=\(cursor)").json)
-    #expect(try first.texts("rows") + rest.texts("rows") == company.ask(.get, "/home").json?.texts("rows"))
+    let rest = try #require(try company.ask(.get, "home?cursor=\(cursor)").json)
+    #expect(try first.texts("rows") + rest.texts("rows") == company.ask(.get, "home").json?.texts("rows"))
     var (ids, row) = (try Array(rows().values.joined()), rest["rows"]?.array?.last)
     while let next = row?["next_cursor"]?.string {
-      row = try company.ask(.get, "/home/rows/popular?cursor=\(next)").json
+      row = try company.ask(.get, "home/rows/popular?cursor=\(next)").json
       ids += row?.texts("videos") ?? []
     }
     #expect(Set(ids).count == ids.count && ids.contains("f99"))
-    #expect(try company.ask(.get, "/home/rows/popular?cursor=\(cursor)").problem == "cursor")
-    #expect(try company.ask(.get, "/home/rows/none").problem == "no-row")
+    #expect(try company.ask(.get, "home/rows/popular?cursor=\(cursor)").problem == "cursor")
+    #expect(try company.ask(.get, "home/rows/none").problem == "no-row")
   }
 
   @Test func aRowIsTriedOnSomeAndCompared() throws {

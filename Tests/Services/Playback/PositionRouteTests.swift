@@ -52,11 +52,11 @@ private final class NoOthers: MediaDirectory {
 
   @discardableResult
   private func report(_ position: Int64, of video: String = "film", _ more: String = "") throws -> SiteAnswer {
-    try company.ask(.put, "/playback/position", #""video_id":"\#(video)","position_ms":\#(position)\#(more)"#)
+    try company.ask(.put, "playback/position", #""video_id":"\#(video)","position_ms":\#(position)\#(more)"#)
   }
 
   private func manifest(_ video: String = "film", as person: Int = 1) throws -> SiteAnswer {
-    try company.ask(.post, "/playback/manifest", #""video_id":"\#(video)","device":{"type":"web"}"#, as: person)
+    try company.ask(.post, "playback/manifest", #""video_id":"\#(video)","device":{"type":"web"}"#, as: person)
   }
 
   private func resumePosition(_ video: String = "film") throws -> Int64? {
@@ -65,7 +65,7 @@ private final class NoOthers: MediaDirectory {
 
   @Test func aTitleThatGoesOnCostsOneWrite() throws {
     var plays: [String] = []
-    service.countPlay = { plays.append($0.videoID + $0.region) }
+    service.countPlay = { plays.append($0.videoID + $0.viewer.region) }
     try report(0, of: "long")
     (bed.replica.reads, bed.replica.writes) = ([], [])
     for step in Int64(1)...30 {
@@ -99,6 +99,8 @@ private final class NoOthers: MediaDirectory {
     try company.add(person: 2, level: "teen")
     try company.add(person: 3, country: "FR")
     #expect(try manifest("e1", as: 2).problem == "maturity" && manifest("e1", as: 3).problem == "taken-down")
+    company.add(title: "e2") { $0.state = .withdrawn }
+    #expect(try manifest("e1").status == 200 && manifest("e2").problem == "no-title")
     var series = try #require(company.shelf["series"]?.card?.title)
     series.state = .draft
     company.shelf.set(series, as: "series")
@@ -110,15 +112,15 @@ private final class NoOthers: MediaDirectory {
       company.loop.pass(.seconds(86_400))
       try report(1000, of: day % 2 == 0 ? "film" : "e1")
     }
-    let page = try #require(try company.ask(.get, "/history").json)
+    let page = try #require(try company.ask(.get, "history").json)
     #expect(page.texts("viewings", "title").prefix(2) == ["SERIES", "FILM"])
-    let rest = try company.ask(.get, "/history?cursor=\(page["next_cursor"]?.string ?? "")").json
+    let rest = try company.ask(.get, "history?cursor=\(page["next_cursor"]?.string ?? "")").json
     #expect(rest?["viewings"]?.array?.count == 10 && rest?["next_cursor"] == nil)
     let forged = Cursors(of: "history \(profile)").next("00ff")[0].value.string ?? ""
-    #expect(try company.ask(.get, "/history?cursor=\(forged)").problem == "cursor")
-    try company.ask(.delete, "/history/film")
+    #expect(try company.ask(.get, "history?cursor=\(forged)").problem == "cursor")
+    try company.ask(.delete, "history/film")
     #expect(
-      try company.ask(.get, "/history").json?.texts("viewings", "video_id") == Array(repeating: "series", count: 30))
+      try company.ask(.get, "history").json?.texts("viewings", "video_id") == Array(repeating: "series", count: 30))
     #expect(try resumePosition() == 0)
   }
 
