@@ -98,7 +98,7 @@ final class CatalogWorkload: Workload {
     }
     for key in history.keys {
       let answer = await client.demand(.get, "/api/v1/catalog/\(Self.id(key))", as: "editor", scopes: ["content"])
-      let edit = Int64(answer?.json["title"]?.string ?? "0") ?? -1
+      let edit = answer?.status == 404 ? 0 : Int64(answer?.json["title"]?.string ?? "0") ?? -1
       if let problem = history.check(key, edit, isHealed: true) { runner.fail("the catalogue: \(problem)") }
     }
   }

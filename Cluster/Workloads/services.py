@@ -63,8 +63,11 @@ class Bench:
         wait_until(is_quiet, 600, "the nodes come to rest")
 
     def each(self, count, words):
-        """Requests of one viewer after the other; each keeps to a node."""
-        return [(self.nodes[at % VIEWERS % len(self.nodes)], raw(*words(self.people[at % VIEWERS], at))) for at in range(count)]
+        """Requests of one viewer after the other; each keeps to a node as long as that lives."""
+        def node(number):
+            return 1 + number % 3 if 1 + number % 3 in self.nodes else self.nodes[number % len(self.nodes)]
+
+        return [(node(at % VIEWERS), raw(*words(self.people[at % VIEWERS], at))) for at in range(count)]
 
     def measure(self, name, requests, rate=None, max_us=None, max_p99_ms=None, **options):
         sent, cpu = self.total("marquee_peer_sent_bytes_total"), self.cluster.cpu_seconds(self.nodes)
@@ -225,7 +228,7 @@ class Bench:
             failed = Load([(1 + at % 3, words) for at, (words, _) in enumerate(failed)], 3000).failed
         expect(not failed, f"plays are refused: {failed[:1]}")
         print(f"{sum(counts.total() for counts in exact.values()):,} plays, {again:,} sent again; a node had {before} MiB and has {self.megabytes()}", flush=True)
-        token = self.cluster.token("bench", "operations")
+        token = self.cluster.token(people[0].id, "operations")
         for country, counts in exact.items():
             def within():
                 top = json.loads(request("GET", f"http://{address(2)}:10000/charts/{country}", token=token)[2])["top"]

@@ -1,5 +1,6 @@
 // A look at everything, table by table. Changes are followed meanwhile.
 
+import Base
 import Query
 import Titles
 import World
@@ -76,7 +77,11 @@ extension CatalogIndex {
 
   private func scan(_ text: String, take: (Rows) async throws -> Void) async throws {
     try await store.session.scan(text, pageRows: Self.pageRows, spawner: world.spawner) { rows in
+      let began = world.clock.exactNow
       try await take(rows)
+      // All nodes sweep at once, and only the first time does anybody wait for it.
+      let pause = min((world.clock.exactNow - began) * 10, .milliseconds(25))
+      if shelf.isWhole, pause > .zero { try await world.spawner.sleep(pause) }
       try await keepUpIfDue()
       return true
     }

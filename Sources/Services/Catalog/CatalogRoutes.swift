@@ -110,7 +110,7 @@ extension CatalogService: Service {
           (404, "No such title, or not for this profile."), Self.noStore,
         ],
         result: .json(Title.shownFields)
-      ) { request in WebResponse(tagged: try await self.page(request), for: request) },
+      ) { request in WebResponse(tagged: try await self.page(request).utf8, for: request) },
     ]
   }
 
@@ -150,7 +150,7 @@ extension CatalogService: Service {
             try await self.store.title(id)?.json
           }
         guard let json else { throw version == nil ? Shelf.noTitle : .notFound("The title has no such version.") }
-        return WebResponse(tagged: json, for: request)
+        return WebResponse(tagged: json.utf8, for: request)
       },
       Route(
         .get, "/api/v1/catalog/{video_id}/versions", access: .content, operation: "titleVersions",

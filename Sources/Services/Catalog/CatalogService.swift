@@ -88,8 +88,8 @@ public final class CatalogService {
       + (marks.thumbs[id].map { [JSON.Member("thumb", .string($0.rawValue))] } ?? [])
   }
 
-  /// A page of what a request's query finds.
-  func search(_ request: WebRequest) throws -> JSON {
+  /// A page of what a request's query finds, as JSON.
+  func search(_ request: WebRequest) throws -> [UInt8] {
     var query = try SearchQuery(request.query, filter: filter(for: request))
     let asked = request.head.target.parameters.filter { !["cursor", "limit", "facets"].contains($0.name) }
     let cursors = Cursors(of: asked.map { $0.name + "=" + $0.value }.sorted().joined(separator: "&"))
@@ -99,10 +99,16 @@ public final class CatalogService {
     query.limit += 1
     let found = index.search.index.search(query)
     let language = try request.profile.language
-    return JSON.present([
-      "titles": .array(found.hits.prefix(limit).compactMap { shown($0, in: language) }), "facets": found.facets?.json,
-      "did_you_mean": found.correction.map(JSON.string), "is_partial": found.isPartial ? true : nil,
-    ]).adding(cursors.next(found.hits.count > limit ? "\(query.offset + limit)" : nil))
+    var writer = ByteWriter(reserving: 256 * query.limit)
+    writer.append(#"{"titles":["# as StaticString)
+    for hit in found.hits.prefix(limit) { write(hit, in: language, to: &writer) }
+    writer.uint8(UInt8(ascii: "]"))
+    let more = JSON.present([
+      "facets": found.facets?.json, "did_you_mean": found.correction.map(JSON.string),
+      "is_partial": found.isPartial ? true : nil,
+    ])
+    writer.close(with: (more.members ?? []) + cursors.next(found.hits.count > limit ? "\(query.offset + limit)" : nil))
+    return writer.take()
   }
 
   /// What the request's viewer is shown.
@@ -119,19 +125,29 @@ public final class CatalogService {
     return filter
   }
 
-  private func shown(_ hit: SearchHit, in language: String?) -> JSON? {
-    guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return nil }
-    let local = card.title.translations.isEmpty ? hit.title : card.title.text(in: language).title
-    let highlights = hit.highlights.map {
-      JSON.object(["start": .integer(Int64($0.lowerBound)), "end": .integer(Int64($0.upperBound))])
+  /// The next item of a list, straight into the answer.
+  private func write(_ hit: SearchHit, in language: String?, to writer: inout ByteWriter) {
+    guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return }
+    func add(_ lead: StaticString, _ value: JSON) {
+      writer.append(lead)
+      value.write(to: &writer)
     }
-    return .present([
-      "video_id": .string(hit.id), "title": .string(hit.title),
-      "local_title": local == hit.title ? nil : .string(local),
-      "type": .string(card.title.type), "release_year": card.title.year.map(JSON.integer),
-      "poster": .string(card.title.poster), "is_available": .bool(shelf.isAvailable(number)),
-      "highlights": .array(highlights),
-    ])
+    add(writer.bytes.last == UInt8(ascii: "[") ? #"{"video_id":"# : #",{"video_id":"#, .string(hit.id))
+    add(#","title":"#, .string(hit.title))
+    if language != nil, case let local = card.title.text(in: language).title, local != hit.title {
+      add(#","local_title":"#, .string(local))
+    }
+    add(#","type":"#, .string(card.title.type))
+    if let year = card.title.year { add(#","release_year":"#, .integer(year)) }
+    add(#","poster":"#, .string(card.poster))
+    add(#","is_available":"#, .bool(shelf.isAvailable(number)))
+    writer.append(#","highlights":["# as StaticString)
+    for (index, range) in hit.highlights.enumerated() {
+      add(index == 0 ? #"{"start":"# : #",{"start":"#, .integer(Int64(range.lowerBound)))
+      add(#","end":"#, .integer(Int64(range.upperBound)))
+      writer.uint8(UInt8(ascii: "}"))
+    }
+    writer.append("]}" as StaticString)
   }
 
   // MARK: Editors

@@ -14,6 +14,8 @@ public final class TitleCard: Sendable {
 
   /// Without synopses, which are most of a catalogue's bytes.
   public let title: Title
+  /// `Title.poster`, made once.
+  public let poster: String
   /// The whole title's hash in this process.
   public let digest: Int
   /// Its JSON without the closing brace: a home page has hundreds.
@@ -27,6 +29,7 @@ public final class TitleCard: Sendable {
     for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
     for index in title.episodes.indices { title.episodes[index].synopsis = nil }
     self.title = title
+    poster = title.poster
     hasTranslations = !title.translations.isEmpty
     opening = Self.opening(title, name: title.title)
   }

@@ -172,8 +172,7 @@ public struct WebResponse {
   }
 
   /// JSON with an ETag of its content; 304 where the request's If-None-Match names that.
-  public init(tagged json: JSON, for request: WebRequest) {
-    let bytes = json.utf8
+  public init(tagged bytes: [UInt8], for request: WebRequest) {
     let tag = "\"\(Self.digest(bytes))\""
     if Precondition(request.head, tag: tag) == .notModified {
       self.init(304)
