@@ -1,5 +1,6 @@
 // Editors import, edit, withdraw and publish titles while viewers search. Each client is the only editor of its titles,
 // and each edit has a number, which is the title's name and decides its state. One title is scheduled.
+// Others are added by plain CQL, of which a node that dies may have told nobody.
 
 import Base
 import Checkers
@@ -12,10 +13,14 @@ final class CatalogWorkload: Workload {
   private static let titles = 3
   private static let premiere = "premiere"
   private static let viewer = Account(0)
-  private static let searchPath = "/api/v1/titles?profile_id=\(viewer.profile)&limit=100&genre=Edited"
+  private static let searchPath = path(genre: "Edited")
+  /// A search has no more pages.
+  private static let maxAdded = 500
 
   private unowned let runner: WorkloadRunner
   private var history = PositionHistory()
+  /// By plain CQL, and on all replicas.
+  private var added: Set<String> = []
   private var lastEdit: Int64 = 0
   /// Milliseconds since 1970.
   private var premiereAt: Int64 = 0
@@ -36,12 +41,16 @@ final class CatalogWorkload: Workload {
     ])
   }
 
+  private static func path(genre: String) -> String {
+    "/api/v1/titles?profile_id=\(viewer.profile)&limit=100&genre=\(genre)"
+  }
   private static func id(_ key: PositionHistory.Key) -> String { "edited-\(key.profile)-\(key.title)" }
   private static func isLive(_ key: PositionHistory.Key, _ edit: Int64) -> Bool {
     edit > 0 && (key.title > 0 || edit % 2 == 1)
   }
 
   func step(_ client: WorkloadClient) async {
+    if added.count < Self.maxAdded, runner.random.oneIn(4) { return await addByCQL(client) }
     guard runner.random.oneIn(2) else { return await edit(client, imports: runner.random.oneIn(3)) }
     let answer = await client.ask(.get, Self.searchPath, as: "\(Self.viewer.user)", node: client.anyNode)
     guard let answer, answer.isSuccess else { return }
@@ -76,6 +85,25 @@ final class CatalogWorkload: Workload {
     for key in keys { history.answered(key, answer.span, isAcknowledged: answer.isSuccess) }
   }
 
+  /// Each is written once, so that no later write makes up for it.
+  private func addByCQL(_ client: WorkloadClient) async {
+    lastEdit += 1
+    let id = "added-\(lastEdit)"
+    let text = "INSERT INTO marquee.videos (video_id, title, genres) VALUES ('\(id)', 'Added', {'Added'})"
+    if await client.insert([text]) { added.insert(id) }
+  }
+
+  /// Those added by plain CQL that a node does not find.
+  private func missing(at node: Int, _ client: WorkloadClient) async -> Set<String> {
+    var (missing, cursor): (Set<String>, String?) = (added, "")
+    while let next = cursor {
+      let answer = await client.demand(.get, Self.path(genre: "Added") + next, as: "\(Self.viewer.user)", node: node)
+      missing.subtract((answer?.json["titles"]?.array ?? []).compactMap { $0["video_id"]?.string })
+      cursor = answer?.json["next_cursor"]?.string.map { "&cursor=\($0)" }
+    }
+    return missing
+  }
+
   /// By the titles' ids.
   private func edits(in answer: ServiceAnswer) -> [String: Int64] {
     let pairs = (answer.json["titles"]?.array ?? []).map {
@@ -93,6 +121,7 @@ final class CatalogWorkload: Workload {
       var all: [String] = []
       for node in runner.options.nodes.indices {
         all += await problems(at: node, client).map { "node \(node + 1)'s search: \($0)" }
+        all += await missing(at: node, client).sorted().map { "node \(node + 1)'s search: \($0) is missing" }
       }
       return all
     }
