@@ -18,15 +18,16 @@ import test_migrate
 import test_players
 import test_promtool
 
+# The players take long and little CPU: the clusters of Cassandra, which take much, run beside them.
 MODULES = [
+    test_players,
+    test_levels,
     test_cassandra,
+    test_migrate,
+    test_made_up_requests,
     test_clients_peers,
     test_gocql,
     test_latte,
-    test_levels,
-    test_made_up_requests,
-    test_migrate,
-    test_players,
     test_promtool,
 ]
 

@@ -116,7 +116,6 @@ def compare(name, ours, theirs):
     if TABLES:
         for whose, found in (("marquee", ours), ("cassandra", theirs)):
             (Path(TABLES) / f"{name}-{whose}.txt").write_text(levels.lines(found) + "\n")
-    print(levels.lines(ours), flush=True)
     differing, explained = [], {}
     for key, outcome in ours.items():
         if outcome == theirs.get(key):

@@ -45,9 +45,11 @@ extension Recommender {
 
   /// What was seen, by number and each title once, so that neither order nor repetition changes an answer.
   private func known(_ seen: [SeenTitle]) -> [Weights.Seen] {
-    let found = seen.compactMap { one in numbers[one.id].map { Weights.Seen(number: $0, weight: one.weight) } }
-      .sorted { $0.number == $1.number ? $0.weight > $1.weight : $0.number < $1.number }
-    return found.indices.filter { $0 == 0 || found[$0].number != found[$0 - 1].number }.map { found[$0] }
+    var found = seen.compactMap { one in numbers[one.id].map { Weights.Seen(number: $0, weight: one.weight) } }
+    found.sort { $0.number == $1.number ? $0.weight > $1.weight : $0.number < $1.number }
+    var known: [Weights.Seen] = []
+    for one in found where one.number != known.last?.number { known.append(one) }
+    return known
   }
 
   private func addPopular(

@@ -147,12 +147,12 @@ private func words(_ document: SearchDocument) -> Set<String> {
     let index = SearchIndex()
     let text = vocabulary.joined(separator: " ")
     index.add((0..<1_000).map { SearchDocument(id: "\($0)", title: "\(text) \($0)", synopsis: text) })
-    let hostile = [
+    let hostile: [String] = [
       String(repeating: "ship ", count: 100_000), vocabulary.joined(separator: " "),
-      "\"" + vocabulary.joined(separator: " ") + "\"", String(repeating: "\"ship boat\" ", count: 50),
+      "\"\(text)\"", String(repeating: "\"ship boat\" ", count: 50),
       String(repeating: "\"", count: 10_000), String(repeating: "東", count: 10_000),
       String(repeating: "a", count: 1_000_000),
-      (0..<26).map { String(UnicodeScalar(UInt8(97 + $0))) }.joined(separator: " "),
+      "a b c d e f g h i j k l m n o p q r s t u v w x y z",
       String(repeating: "e\u{301}", count: 10_000), "\u{0}\u{FFFF}\u{1F600}",
       "captxin lighthxuse islxnd lettxr harbxr stxrm",
     ]
