@@ -10,6 +10,8 @@ public enum Importance: Int, Sendable {
   case account
   /// A film stops without it.
   case playback
+  /// All of the admin listener: who is to relieve a node must see it, and steer it.
+  case operating
 }
 
 /// How busy a node is as a request comes.
@@ -28,6 +30,7 @@ struct Load {
       case .browsing: (2, .milliseconds(25))
       case .account: (3, .milliseconds(100))
       case .playback: (4, .milliseconds(500))
+      case .operating: (5, .seconds(10))
       }
     return requestsInFlight < Self.maxRequestsInFlight * share / 4 && turn < patience
   }

@@ -132,7 +132,7 @@ public final class Route {
     members = body.members
     self.listener = listener
     self.maxBodyBytes = maxBodyBytes
-    self.importance = importance
+    self.importance = listener == .admin ? .operating : importance
     self.operation = operation
     self.summary = summary
     self.body = body

@@ -84,6 +84,13 @@ import World
     #expect(answers.allSatisfy { $0.status == 200 || $0.header("Retry-After") == "1" })
   }
 
+  @Test func operatorsSeeANodeThatRefusesAllOthers() throws {
+    let route = Route(.get, "/metrics", access: .open, listener: .admin, operation: "m", summary: "", answers: []) {
+      _ in WebResponse(200)
+    }
+    #expect(Load(requestsInFlight: 2048, turn: .milliseconds(700)).admits(route.importance))
+  }
+
   @Test func aSlowStoreKeepsPlacesForWhoPlays() {
     func admitted(_ requests: Int) -> [Bool] {
       [.browsing, .account, .playback].map { Load(requestsInFlight: requests, turn: .zero).admits($0) }
