@@ -37,6 +37,7 @@ public enum Values {
   }
 
   /// A big-endian two's complement integer of 1 to 8 bytes.
+  @inlinable
   public static func integer(_ bytes: some Collection<UInt8>) -> Int64? {
     guard let first = bytes.first, bytes.count <= 8 else { return nil }
     var value: Int64 = first >= 0x80 ? -1 : 0
