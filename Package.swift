@@ -108,6 +108,7 @@ let rooms: [Room] =
         path: "Tests/TestWeb", tests: nil),
       Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
+      Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
       Room(
         name: "Accounts", imports: ["Base", "World", "Crypto", "Access", "Query", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
@@ -118,10 +119,10 @@ let rooms: [Room] =
         name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
         tests: ["Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Encoding", imports: ["Base", "World", "Query", "Media", "Web", "Crypto"],
+        name: "Encoding", imports: ["Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Delivery", imports: ["Base", "World", "Media", "Web", "Crypto", "HTTP"],
+        name: "Delivery", imports: ["Base", "World", "Media", "MediaStore", "Web", "Crypto", "HTTP"],
         tests: ["TestWeb", "TestWorld"]),
       Room(
         name: "Artwork", imports: ["Base", "Crypto", "HTTP", "Query", "Media", "Web"],
@@ -158,7 +159,7 @@ let rooms: [Room] =
       name: "Node",
       imports: [
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
-        "Coordinator", "Metadata", "Membership", "Query", "Media", "Accounts", "Licensing", "Playback",
+        "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
         "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
@@ -185,7 +186,8 @@ let rooms: [Room] =
 
 /// What the executable imports.
 let marqueeImports = [
-  "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "Licensing", "Encoding", "Search", "Recommend",
+  "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
+  "Recommend",
   "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
 ]
 

@@ -8,12 +8,14 @@ import sys
 from pathlib import Path
 
 import harness
+import test_bucket
 import test_cassandra
 import test_clients_peers
 import test_gocql
 import test_latte
 import test_levels
 import test_made_up_requests
+import test_media_cases
 import test_migrate
 import test_players
 import test_promtool
@@ -23,6 +25,8 @@ MODULES = [
     test_players,
     test_levels,
     test_cassandra,
+    test_media_cases,
+    test_bucket,
     test_migrate,
     test_made_up_requests,
     test_clients_peers,

@@ -29,8 +29,10 @@ import test_hostile_peers
 import test_large_reads
 import test_library
 import test_licences
+import test_media_store
 import test_metrics
 import test_node
+import test_odd_clips
 import test_replica_death
 import test_roles
 import test_scenarios
@@ -47,6 +49,8 @@ MODULES = [
     test_canary,
     test_bad_clients,
     test_bad_clips,
+    test_odd_clips,
+    test_media_store,
     test_accounts,
     test_access_matrix,
     test_gateway,

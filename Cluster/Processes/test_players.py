@@ -13,14 +13,16 @@ from urllib.parse import quote
 import harness
 import library
 import test_bad_clips
+import test_odd_clips
 from cluster import ROOT, TOOLS, address, expect, request
+from titles import FILM, WORKERS, Title, beeps, ffmpeg, flashes
 
 # The folder of the peers; set by the runner.
 PEERS = Path()
 CLIP = TOOLS / "clips" / "trailer_bbb.mp4"
 CLIP_SECONDS = 55.1
 PLAYERS = [("hlsjs", "hls"), ("shaka", "dash"), ("shaka", "hls"), ("dashjs", "dash")]
-PLAY_SECONDS = 150
+PLAY_SECONDS = 300
 PASS_SECONDS = 10
 HOOKS = ROOT / "Cluster" / "Clients" / "media_pass.js"
 CUE = "A rabbit wakes up."
@@ -34,9 +36,42 @@ harness.video.addEventListener("timeupdate", () => {
 });
 window.report = () => JSON.stringify({...JSON.parse(plain()), cues: [...cues]});
 """
+# Notes where the browser has laid the end of the picture and of the sound, which are equally long.
+NOTE_ENDS = """
+{
+  const end = MediaSource.prototype.endOfStream;
+  MediaSource.prototype.endOfStream = function (...words) {
+    window.ends = [...this.sourceBuffers].map(({buffered}) => buffered.length && buffered.end(buffered.length - 1));
+    return end.apply(this, words);
+  };
+}
+"""
+# A page that plays the pages which its fragment lists, two at a time.
+ALL_PAGES = """<title>loading</title><body><script>
+const pages = JSON.parse(decodeURIComponent(location.hash.slice(1))), reports = [];
+window.report = () => JSON.stringify(reports);
+async function lane() {
+  for (let page; page = pages.shift();) {
+    const frame = document.body.appendChild(Object.assign(document.createElement("iframe"), {src: page.url}));
+    while (!/^(ended|error)/.test(frame.contentDocument?.title)) await new Promise(go => setTimeout(go, 100));
+    reports.push({...page, state: frame.contentDocument.title, ends: frame.contentWindow.ends});
+    frame.remove();
+  }
+}
+Promise.all([lane(), lane()]).then(() => document.title = "ended");
+</script>"""
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
+    def do_GET(self):
+        name = self.path.rpartition("/")[2]
+        if name not in ("all.html", "report.js"):
+            return super().do_GET()
+        self.send_response(200)
+        self.send_header("Content-Type", self.guess_type(name))
+        self.end_headers()
+        self.wfile.write((ALL_PAGES if name == "all.html" else (PEERS / "players" / name).read_text() + NOTE_ENDS).encode())
+
     def log_message(self, *_):
         pass
 
@@ -58,13 +93,16 @@ def pages():
 def play(base, player, source, script):
     """The page's report once the title has ended."""
     # A buffer that does not hold it all: it must fetch after the pause.
-    url = f"{base}/{player}.html?buffer=8&src={quote(source, safe=':/')}"
+    return report_of(f"{base}/{player}.html?buffer=8&src={quote(source, safe=':/')}", script)
+
+
+def report_of(url, script=""):
     done = subprocess.run(
         [sys.executable, str(PEERS / "players" / "play.py"), url, "--until", "ended", "--seconds", str(PLAY_SECONDS),
          "--script", script],
         capture_output=True, text=True, timeout=PLAY_SECONDS + 60, stdin=subprocess.DEVNULL,
     )
-    expect(done.returncode == 0, f"{player} {source}: {done.stderr[-1200:]}{done.stdout[-1200:]}")
+    expect(done.returncode == 0, f"{url[:300]}: {done.stderr[-1200:]}{done.stdout[-1200:]}")
     return json.loads(done.stdout)
 
 
@@ -94,3 +132,22 @@ def test_three_web_players_play_a_title_to_its_end(directory):
                 f"        {player} {report['version']} {kind}: ended after {report['playedSeconds']:.1f} s, start "
                 f"{report['startupMs']} ms, {len(report['stalls'])} stalls, {report['renditions']}", flush=True,
             )
+
+
+def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
+    ffmpeg(*flashes(4, "180x320"), *beeps(4), directory / "vertical.mp4")
+    ffmpeg(*flashes(3.2), *beeps(4), directory / "held.mp4")
+    ffmpeg(*flashes(4), *beeps(4), "-vf", "zscale=tin=bt709:min=bt709:pin=bt709:t=smpte2084:m=bt2020nc:p=bt2020:npl=203,format=yuv420p10le",
+           "-c:v", "libx265", "-preset", "ultrafast", directory / "hdr10.mp4")
+    clips = [test_odd_clips.make_pulldown(directory), test_odd_clips.make_tracks(directory), *directory.glob("*.mp4")]
+    with harness.running_cluster(directory, configuration=WORKERS) as cluster, pages() as base:
+        test_bad_clips.load_schema()
+        wanted = []
+        for title in [Title(cluster, clip) for clip in clips]:
+            for kind, source in title.encoding()["manifests"].items():
+                title.plays(*(96, FILM) if title.name == "pulldown.ts" else (100, 25), 3, kind)
+                wanted += [{"name": f"{title.name} {player} {kind}", "url": f"{player}.html?src={source}"} for player, its in PLAYERS if its == kind]
+        reports = report_of(f"{base}/all.html#{quote(json.dumps(wanted))}")
+    wrong = [one for one in reports if one["state"] != "ended" or abs(one["ends"][0] - one["ends"][1]) > 1 / 25]
+    expect(len(reports) == 20 and not wrong, [(one["name"], one["state"], one.get("ends")) for one in wrong])
+    print(f"        picture and sound are {max(abs(one['ends'][0] - one['ends'][1]) for one in reports) * 1000:.0f} ms apart at most", flush=True)

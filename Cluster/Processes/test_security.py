@@ -1,5 +1,6 @@
 """TLS and passwords with real processes and the stock Python driver: what is let in, what is refused, and in which
 words; certificates renewed while a node runs; nodes that believe only their own authority."""
+import hashlib
 import json
 import os
 import shutil
@@ -393,13 +394,14 @@ def test_players_come_under_tls(directory):
         device = post(1, "/accounts", {"email": "ada@example.org", "password": "correct horse battery"})
         bearer = ["--header", f"Authorization: Bearer {device['access_token']}"]
         profile = json.loads(curl(*bearer, f"https://{address(1)}:8443/api/v1/profiles"))["profiles"][0]["profile_id"]
-        folder = cluster.directory / "node-2" / "data" / "media" / "media" / "a"
+        folder = cluster.directory / "node-2" / "data" / "media" / "media"
         folder.mkdir(parents=True, exist_ok=True)
-        (folder / "film.mp4").write_bytes(film)
+        name = hashlib.sha256(film).hexdigest() + ".mp4"
+        (folder / name).write_bytes(film)
         opened, asked = steady_inserts.connect([address(2)], "QUORUM")
         hosts = {str(asked.execute("SELECT host_id FROM system.local").one().host_id)}
         asked.execute(
-            "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES ('film', 'a/film.mp4', 'a/film.mp4', %s)", [hosts])
+            "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES ('film', %s, %s, %s)", [name, name, hosts])
         opened.shutdown()
         wish = {"video_id": "film", "profile_id": profile, "device": {"type": "web"}}
         place = post(1, "/playback/manifest", wish, *bearer)["manifests"]["dash"]

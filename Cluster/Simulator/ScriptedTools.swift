@@ -33,7 +33,7 @@ final class ScriptedTools: Processes {
     }
     let act = act(command)
     // One that hangs is ended by its time limit.
-    if process.simulation.random.oneIn(40) { return child }
+    if process.simulation.random.oneIn(60) { return child }
     process.schedule(after: act.nanoseconds) { [process] in
       guard !child.isOver else { return }
       for (path, bytes) in act.files { process.files.put(path, bytes) }
@@ -56,15 +56,22 @@ final class ScriptedTools: Processes {
   private func act(_ command: ProcessCommand) -> Act {
     let random = process.simulation.random.below(1_000)
     if let act = pictures(command) { return act }
+    // An inspection finds nothing.
+    if command.arguments.suffix(2) == ["null", "-"] { return Act(nanoseconds: 50_000_000) }
     guard let clip = clip(of: command), let frames = clip["frames"]?.integer else {
       return Act(nanoseconds: 50_000_000, errors: ["Invalid data found when processing input"])
     }
-    if command.arguments.first == Self.tools.ffmpegPath {
+    if command.arguments.contains("libx264") {
       return encode(clip, frames: Int(frames), into: command.workingDirectory ?? "", milliseconds: 500 + 10 * random)
     }
-    let isAboutPackets = command.arguments.contains("packet=pts,flags")
-    let output = isAboutPackets ? (0..<frames).map { "\($0)|K__" } : [clip.text]
+    let output = command.arguments.contains("framecrc") ? Self.surveyed(Int(frames)) : [clip.text]
     return Act(nanoseconds: Int64(20 + random) * 1_000_000, output: output)
+  }
+
+  /// Each picture, and the sound in one piece.
+  private static func surveyed(_ frames: Int) -> [String] {
+    (0..<frames).map { "0, \(Survey.pictureMark), \($0 * 1_000_000 / 24), 41667" }
+      + ["0, \(Survey.pictureMark - 1), 0, \(frames * 2000)"]
   }
 
   /// Sprite sheets, a still, or its variants; nil where the command writes none of them.
@@ -88,10 +95,9 @@ final class ScriptedTools: Processes {
 
   private func encode(_ clip: JSON, frames: Int, into directory: String, milliseconds: Int) -> Act {
     var act = Act(nanoseconds: Int64(milliseconds) * 1_000_000)
-    var scan = PacketScan()
-    for frame in 0..<frames { scan.take(line: "\(frame)|K__") }
-    guard let info = try? SourceInfo(ffprobe: clip.text), let timing = try? scan.finish(info.video),
-      let plan = try? EncodePlan(info, timing)
+    var survey = try? Survey(SourceInfo(ffprobe: clip.text))
+    for line in Self.surveyed(frames) { survey?.take(line: line) }
+    guard let survey, let plan = try? EncodePlan(survey)
     else { preconditionFailure("a clip that was probed has a plan: \(clip.text)") }
     let folder = process.files.relativePath(directory)
     for (index, rung) in plan.rungs.enumerated() {

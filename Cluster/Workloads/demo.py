@@ -68,6 +68,7 @@ class Demo:
         self.one_of_many()
         self.read_from_the_restarted_node_alone()
         self.encode()
+        self.damage()
         self.check_media()
         play = self.share_an_account()
         self.find_a_film()
@@ -194,7 +195,7 @@ class Demo:
     def encode(self):
         self.step(
             f"a real clip is encoded through node 3: {CLIP.name}, 55 s of 1280x720",
-            "It is uploaded, one node takes the job and runs ffmpeg, and the segments are copied onto two nodes.",
+            "It is uploaded, one node takes the job and runs ffmpeg, and the segments are copied onto all three.",
         )
         began = time.monotonic()
         words = [
@@ -210,6 +211,27 @@ class Demo:
         self.say(f"encoded in {time.monotonic() - began:.0f} s: {rungs}")
         self.say(f"DASH {manifest['manifests']['dash']}")
         self.say(f"HLS  {manifest['manifests']['hls']}")
+
+    def damage(self):
+        self.step(
+            "a clip that was cut short is held back, and a file that rots is healed",
+            "An editor is told what is wrong with an encode; a viewer never gets a wrong byte.",
+        )
+        cut = self.cluster.directory / "cut.mkv"
+        subprocess.run([TOOLS / "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", TOOLS / "clips" / "bikes.mp4", "-c", "copy", cut], check=True)
+        cut.write_bytes(cut.read_bytes()[:cut.stat().st_size // 4])
+        done = self.cluster.run("encode", cut, "--video-id", "cut", "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
+        verdict = re.search("hold  the clip is cut short.*", done.stdout)
+        expect(verdict and "marquee overrule" in done.stderr, f"marquee encode said: {done.stdout}{done.stderr}")
+        self.say(verdict[0])
+        dash = self._manifest(1)["manifests"]["dash"]
+        track = re.search("<BaseURL>../(.*?)<", request("GET", dash)[2].decode())[1]
+        file = self.cluster.directory / "node-1" / "data" / "media" / "media" / track.rpartition("/")[2]
+        whole = file.read_bytes()
+        file.write_bytes(whole[:100_000] + bytes([whole[100_000] ^ 1]) + whole[100_001:])
+        served = request("GET", f"{dash.rsplit('/', 2)[0]}/{track}", seconds=60)[2]
+        expect(served == whole == file.read_bytes(), "a damaged file was served, or stays damaged")
+        self.say(f"one bit of {TITLE} is flipped on node 1: it fetches the file anew, and serves the right {len(whole):,} bytes")
 
     def one_of_many(self):
         self.step(

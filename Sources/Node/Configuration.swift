@@ -140,6 +140,19 @@ public struct Configuration: Hashable, Sendable {
     public init() {}
   }
 
+  /// How published files are kept.
+  public struct Media: Hashable, Sendable {
+    /// From one reading of all files to the next.
+    public var scrubSeconds = 86_400
+    /// Empty: there is no bucket.
+    public var bucketURL = ""
+    public var region = "us-east-1"
+    /// Absolute once it is read.
+    public var credentialsFile = ""
+
+    public init() {}
+  }
+
   /// Nodes of another cluster are refused.
   public var clusterName: String
   public var datacenter = "datacenter1"
@@ -160,6 +173,7 @@ public struct Configuration: Hashable, Sendable {
   /// What nodes prove to one another that they know; empty: whoever reaches the internode port is a node.
   public var clusterSecret: [UInt8] = []
   public var authorization = Authorization.allowAll
+  public var media = Media()
   public var mail = Mail()
   /// A database of countries by address; empty: the system's, where it has one.
   public var countryDatabase = ""

@@ -16,6 +16,7 @@ import Home
 import Licensing
 import Lists
 import Media
+import MediaStore
 import Metadata
 import Playback
 import Query
@@ -48,10 +49,11 @@ final class ServiceDirectory: EncodingDirectory {
     }
   }
 
+  private var placement: Placement? { metadata.snapshot.schema.keyspaces[Self.keyspace]?.replication.placement }
+  var replicationFactor: Int { max(1, placement?.factor ?? 1) }
+
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool {
-    guard let placement = metadata.snapshot.schema.keyspaces[Self.keyspace]?.replication.placement else {
-      return false
-    }
+    guard let placement else { return false }
     let map = metadata.replicaMap(placement)
     let replicas = map.replicas(of: Murmur3.token(of: partitionKey)).map { map.members[$0].hostID }
     return replicas.first { metadata.isAlive($0) } == metadata.snapshot.localHostID
@@ -112,6 +114,13 @@ struct ServiceParts {
   /// Where the company's pages are; letters lead there.
   var site = ""
   var log: Logger
+  var bucket: Bucket?
+
+  /// - Parameter folder: below the disk's root.
+  fileprivate func files(in folder: String) -> FileStore {
+    let others = OtherNodes(world: world, directory: directory, localHostID: localHostID, bearerTokens: bearerTokens)
+    return FileStore(world: world, directory: folder, others: others, bucket: bucket, logger: log)
+  }
 
   fileprivate mutating func follow(_ node: Node) {
     upheavals = { [unowned node] in
@@ -167,6 +176,8 @@ public final class NodeServices {
           id: question.id, sessionID: question.account.sessionID, device: question.device, videoID: question.videoID)
         try await streams.begin(stream, of: question.account.userID, limit: question.limit)
       }, downloads: AccountDownloads(downloads: downloads), shelf: shelf, findTitle: catalog.title)
+    playback.hasBucket = parts.bucket != nil
+    let files = parts.files(in: options.paths.media)
     var services: [any Service] = [
       accounts,
       StaffService(accounts: accounts),
@@ -175,12 +186,12 @@ public final class NodeServices {
       EncodingService(
         session: parts.session.acting(for: .service("encoding")), world: parts.world, directory: parts.directory,
         localHostID: parts.localHostID,
-        bearerTokens: parts.bearerTokens, options: options, logger: parts.log,
+        files: files, options: options, logger: parts.log,
         takeStill: { try await artwork.take(still: $0, of: $1) }),
       catalog,
       artwork,
       DeliveryService(
-        world: parts.world, media: options.paths.media, addresses: parts.addresses, uploads: options.paths.uploads,
+        world: parts.world, store: files, addresses: parts.addresses, uploads: options.paths.uploads,
         maxFileBytes: UInt64(clamping: options.maxUploadBytes), maxUploadsBytes: options.maxUploadsBytes),
     ]
     services += offers(parts, shelf, catalog, playback)
@@ -218,10 +229,11 @@ public final class NodeServices {
   ///   - options: what encodes; see `EncodingOptions`.
   ///   - country: in which one an address is (ISO 3166); nil where nobody knows.
   ///   - mailer: nil: no letters are written.
+  ///   - bucket: nil: media stand on the nodes alone.
   ///   - process: what the system says of this process, asked for the metrics.
   public init(
     node: Node, encoding options: EncodingOptions, country: @escaping (_ address: String) -> String? = { _ in nil },
-    mailer: (any Mailer)? = nil, process: @escaping () -> ProcessFigures? = { nil }
+    mailer: (any Mailer)? = nil, bucket: Bucket? = nil, process: @escaping () -> ProcessFigures? = { nil }
   ) {
     self.node = node
     let world = node.world
@@ -236,7 +248,7 @@ public final class NodeServices {
       world: world, directory: ServiceDirectory(metadata: node.metadata),
       localHostID: node.metadata.snapshot.localHostID.description,
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
-      country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log)
+      country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log, bucket: bucket)
     parts.secrets = secrets
     parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)

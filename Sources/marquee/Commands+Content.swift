@@ -2,6 +2,7 @@
 // published or the job has failed with its reason. `marquee jobs` and `marquee titles` list what there is.
 
 import Base
+import Crypto
 import Encoding
 import Media
 import World
@@ -13,7 +14,8 @@ extension Command {
   static var contentCommands: [Command] {
     [
       Command(
-        words: ["encode"], summary: "uploads a clip to a node, has it encoded, and waits until it is published",
+        words: ["encode"],
+        summary: "uploads a clip (or names s3:sources/NAME), and waits until it is encoded and published",
         positions: ["INPUT"],
         options: [
           OptionRule(name: "--video-id", value: "ID", help: "the title's id", isRequired: true),
@@ -22,7 +24,7 @@ extension Command {
         ],
         run: { try EncodeCommand($0).run() }),
       Command(
-        words: ["jobs"], summary: "lists the newest encode jobs, and why those that failed did",
+        words: ["jobs"], summary: "lists the newest encode jobs, with their remarks, and why those that failed did",
         options: [node, secretFile],
         run: { arguments in
           let client = try APIClient(arguments)
@@ -30,6 +32,13 @@ extension Command {
           print(ContentText.jobs(jobs ?? []), terminator: "")
           return 0
         }),
+      Command(
+        words: ["overrule"], summary: "publishes an encode that its verdict holds back", positions: ["JOB"],
+        options: [
+          OptionRule(name: "--reason", value: "TEXT", help: "why it is good enough", isRequired: true), node,
+          secretFile,
+        ],
+        run: overrule),
       Command(
         words: ["titles"], summary: "lists the titles that can be played", options: [node, secretFile],
         run: { arguments in
@@ -39,10 +48,35 @@ extension Command {
         }),
     ]
   }
+
+  private static func overrule(_ arguments: Arguments) throws -> Int32 {
+    guard let id = UUID(arguments.words[0]) else { throw UsageFailure(message: "JOB is an id that marquee jobs lists") }
+    let client = try APIClient(arguments)
+    let body = JSON.object(["reason": .string(arguments.text("--reason") ?? "")])
+    let job = try RealLoop.run { world in
+      let request = FetchRequest(
+        .post, "http://\(client.node)/api/v1/encodes/\(id)/overruling",
+        headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8))
+      return try await client.send(request, "the overruling", world: world)
+    }
+    print(ContentText.jobs([job]), terminator: "")
+    return 0
+  }
 }
 
 /// The lists in text.
 enum ContentText {
+  /// Whether no worker has anything left to do for a job.
+  static func isOver(_ job: JSON) -> Bool { ["published", "failed", "held"].contains(job["state"]?.string) }
+
+  /// A job's remarks, each behind its verdict, and who has overruled them.
+  static func remarks(_ job: JSON) -> [String] {
+    func text(_ json: JSON, _ key: String) -> String { json[key]?.string ?? "" }
+    let lines = (job["quality"]?["remarks"]?.array ?? []).map { "\(text($0, "verdict"))  \(text($0, "text"))" }
+    guard let word = job["quality"]?["overruled"] else { return lines }
+    return lines + ["overruled by \(text(word, "by")): \(text(word, "reason"))"]
+  }
+
   static func jobs(_ jobs: [JSON]) -> String {
     if jobs.isEmpty { return "no jobs; marquee encode makes one\n" }
     var text = ""
@@ -53,13 +87,14 @@ enum ContentText {
           let percent = job["progress_percent"]?.integer ?? 0
           let state = job["state"]?.string ?? ""
           return [
-            job["job_id"]?.string ?? "", ["published", "failed"].contains(state) ? state : "\(state) \(percent)%",
+            job["job_id"]?.string ?? "", isOver(job) ? state : "\(state) \(percent)%",
             job["video_id"]?.string ?? "",
           ]
         }))
     {
       text += line + "\n"
       if let reason = job["reason"]?.string { text += "  \(reason)\n" }
+      for remark in remarks(job) { text += "  \(remark)\n" }
     }
     return text
   }
@@ -87,21 +122,27 @@ enum ContentText {
 /// One run of `marquee encode`.
 private struct EncodeCommand {
   private static let pollInterval = Duration.milliseconds(500)
+  private static let pieceBytes = 8 << 20
 
   private let path: String
+  /// Where the clip stands in the cluster's bucket, and not here.
+  private let sourceKey: String?
+  /// Its name without the ending.
+  private let stem: String
   private let videoID: String
   private let title: String
   private let client: APIClient
 
   init(_ arguments: Arguments) throws {
-    path = Files.absolute(arguments.words[0])
+    sourceKey = arguments.words[0].hasPrefix("s3:") ? String(arguments.words[0].dropFirst(3)) : nil
+    path = sourceKey ?? Files.absolute(arguments.words[0])
     videoID = arguments.text("--video-id") ?? ""
     if let problem = VideoID.problem(with: videoID) { throw UsageFailure(message: "--video-id \(videoID): \(problem)") }
-    let name = arguments.words[0].split(separator: "/").last ?? ""
-    title = arguments.text("--title") ?? String(name.split(separator: ".").first ?? name)
+    stem = LibraryFile(String(path.split(separator: "/").last ?? ""), in: Files.folder(of: path)).stem
+    title = arguments.text("--title") ?? stem
     if let problem = VideoID.problem(withTitle: title) { throw UsageFailure(message: "--title: \(problem)") }
     client = try APIClient(arguments)
-    guard try Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
+    guard try sourceKey != nil || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
   }
 
   func run() throws -> Int32 {
@@ -110,8 +151,11 @@ private struct EncodeCommand {
       defer { status.finish() }
       // Whether the node takes jobs at all is better known before a long upload.
       _ = try await client.get("/api/v1/encodes", "encoding", world: world)
-      let upload = world.entropy.uuid()
-      try await self.upload(upload, world: world, status: status)
+      let upload = sourceKey == nil ? world.entropy.uuid() : nil
+      if let upload {
+        try await sendSubtitles(world: world, status: status)
+        try await self.upload(upload, world: world, status: status)
+      }
       let job = try await start(upload, world: world)
       status.say("job \(job)")
       do {
@@ -127,22 +171,45 @@ private struct EncodeCommand {
     }
   }
 
-  private func upload(_ id: UUID, world: World, status: StatusLine) async throws {
-    let request = FetchRequest(
-      .put, "http://\(client.node)\(MediaPath.upload(id.description).text)",
-      headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: path), timeout: nil)
-    _ = try await client.send(request, "the upload", world: world) { progress in
-      guard progress.sentTotalBytes > 0 else { return }
-      let percent = progress.sentBytes * 100 / progress.sentTotalBytes
-      status.show("uploading \(RingText.size(progress.sentTotalBytes)) to \(client.node)", percent: Int(percent))
+  /// Those that lie beside the clip, such as `film.en.srt`.
+  private func sendSubtitles(world: World, status: StatusLine) async throws {
+    for file in LibraryFolder(Files.folder(of: path)).subtitles[stem] ?? [] {
+      guard let track = SubtitleTrack(tags: file.stem.dropFirst(stem.count)) else { continue }
+      let request = FetchRequest(
+        .put, "http://\(client.node)/api/v1/videos/\(videoID)/subtitles/\(track.name)",
+        headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: file.path))
+      _ = try await client.sendRetrying(request, file.path, world: world)
+      status.say("subtitles \(track.name) from \(file.path)")
     }
+  }
+
+  /// Piece by piece, so that a connection that breaks or a node that restarts costs one.
+  private func upload(_ id: UUID, world: World, status: StatusLine) async throws {
+    func put(_ what: String, _ bytes: [UInt8], type: String) async throws {
+      let request = FetchRequest(
+        .put, "http://\(client.node)\(MediaPath.upload("\(id)").text)/\(what)",
+        headers: client.headers(world, type: type),
+        body: .bytes(bytes), timeout: nil, idleTimeout: .seconds(300))
+      _ = try await client.sendRetrying(request, "the upload", world: world)
+    }
+    let size = Int(try Files.size(path))
+    var hash = SHA256()
+    for offset in stride(from: 0, to: size, by: Self.pieceBytes) {
+      status.show("uploading \(RingText.size(Int64(size))) to \(client.node)", percent: offset * 100 / size)
+      let piece = try Files.piece(path, at: offset, maxBytes: Self.pieceBytes)
+      hash.update(piece)
+      try await put("bytes?offset=\(offset)", piece, type: "application/octet-stream")
+    }
+    let digest = Hex.encode(hash.finish())
+    try await put("checksum", JSON.object(["sha256": .string(digest)]).utf8, type: "application/json")
     status.say("uploaded to \(client.node)")
   }
 
   /// Makes the job; returns its id.
-  private func start(_ upload: UUID, world: World) async throws -> String {
-    let body = JSON.object([
-      "video_id": .string(videoID), "title": .string(title), "upload_id": .string(upload.description),
+  private func start(_ upload: UUID?, world: World) async throws -> String {
+    let body = JSON.present([
+      "video_id": .string(videoID), "title": .string(title), "upload_id": upload.map { .string("\($0)") },
+      "source_key": sourceKey.map(JSON.string),
     ])
     let request = FetchRequest(
       .post, "http://\(client.node)/api/v1/encodes", headers: client.headers(world, type: "application/json"),
@@ -178,6 +245,12 @@ private struct EncodeCommand {
       throw CommandFailure(
         "\(path) was not encoded: \(job["reason"]?.string ?? "no reason was given")",
         status: APIClient.finalStatus)
+    }
+    if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
+    if state == "held" {
+      throw CommandFailure(
+        "\(path) is encoded, and held back. Send a better clip, or publish this one with\n"
+          + "  marquee overrule \(job["job_id"]?.string ?? "") --reason TEXT", status: APIClient.finalStatus)
     }
     if state == "published" { return true }
     status.show(state, percent: Int(job["progress_percent"]?.integer ?? 0))

@@ -94,6 +94,7 @@ extension ConfigurationKey {
       ConfigurationSection(name: "timeouts", comment: "How long a coordinator waits for replicas, in milliseconds."),
       recoverySection,
       ConfigurationSection(name: "encoding", comment: "How this node encodes."),
+      ConfigurationSection(name: "media", comment: "How published files are kept."),
       ConfigurationSection(
         name: "mail",
         comment: "Letters to customers: who forgets a password gets another by one. The same on every node."),
@@ -105,7 +106,7 @@ extension ConfigurationKey {
 
   /// In the order of the file.
   static var all: [ConfigurationKey] {
-    top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + mail
+    top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + media + mail
   }
 
   private static var top: [ConfigurationKey] {
@@ -282,6 +283,22 @@ extension ConfigurationKey {
         section: "timeouts", name: "read_ms", kind: .integer(\.values.timeouts.readMilliseconds, range), comment: ""),
       ConfigurationKey(
         section: "timeouts", name: "write_ms", kind: .integer(\.values.timeouts.writeMilliseconds, range), comment: ""),
+    ]
+  }
+
+  private static var media: [ConfigurationKey] {
+    [
+      ConfigurationKey(
+        section: "media", name: "scrub_s", kind: .integer(\.values.media.scrubSeconds, 1...31_536_000),
+        comment: "How often all files are read, at 16 MiB a second, and the damaged ones fetched anew."),
+      ConfigurationKey(
+        section: "media", name: "s3_url", kind: .text(\.values.media.bucketURL),
+        comment: "A bucket that has one more copy of every file, such as https://s3.example.org/BUCKET; the same on\n"
+          + "every node, and this cluster's alone. Empty: none."),
+      ConfigurationKey(section: "media", name: "s3_region", kind: .text(\.values.media.region), comment: ""),
+      ConfigurationKey(
+        section: "media", name: "s3_credentials_file", kind: .text(\.values.media.credentialsFile),
+        comment: "One line: ACCESS_KEY:SECRET_KEY."),
     ]
   }
 

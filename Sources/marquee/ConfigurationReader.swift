@@ -219,6 +219,8 @@ extension ConfigurationFile {
     ]
     for (address, listener) in own where !address.isEmpty { result.listen[keyPath: listener].host = address }
     if !values.countryDatabase.isEmpty { result.countryDatabase = absolute(values.countryDatabase, in: folder) }
+    let bucketFile = values.media.credentialsFile
+    if !bucketFile.isEmpty { result.media.credentialsFile = absolute(bucketFile, in: folder) }
     let passwordFile = values.mail.passwordFile
     if !passwordFile.isEmpty { result.mail.passwordFile = absolute(passwordFile, in: folder) }
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }

@@ -60,10 +60,15 @@ enum Files {
 
   /// The last bytes of a file that may be large.
   static func tail(_ path: String, maxBytes: Int) throws(FileFailure) -> [UInt8] {
+    try piece(path, at: nil, maxBytes: maxBytes)
+  }
+
+  /// - Parameter offset: nil: as near to the end as can be.
+  static func piece(_ path: String, at offset: Int?, maxBytes: Int) throws(FileFailure) -> [UInt8] {
     let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw FileFailure(path, "open") }
     defer { close(descriptor) }
-    let start = max(0, lseek(descriptor, 0, SEEK_END) - maxBytes)
+    let start = offset ?? max(0, lseek(descriptor, 0, SEEK_END) - maxBytes)
     var bytes = [UInt8](repeating: 0, count: maxBytes)
     let count = unsafe pread(descriptor, &bytes, maxBytes, start)
     guard count >= 0 else { throw FileFailure(path, "read") }

@@ -122,7 +122,7 @@ final class LibraryImport {
         return
       } catch let failure as CommandFailure where mayGetRoom && ["quota", "disk-full"].contains(failure.problem) {
         try await readJobs()
-        mayGetRoom = jobs.values.contains { $0["state"] != "published" && $0["state"] != "failed" }
+        mayGetRoom = jobs.values.contains { !ContentText.isOver($0) }
         guard mayGetRoom else { continue }
         status.show("  \(video.id) waits for encodes to make room on \(client.node)", percent: 0)
         try await world.spawner.sleep(Self.roomPause)

@@ -8,6 +8,7 @@ import Glibc
 import Licensing
 import Loop
 import Media
+import MediaStore
 import Node
 import Storage
 import World
@@ -57,7 +58,8 @@ enum NodeProcess {
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
     let services = NodeServices(
       node: node, encoding: encodingOptions(configuration), country: { countries?.country(of: $0) },
-      mailer: try mailer(configuration, loop: loop, world: world), process: { process.figures })
+      mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
+      process: { process.figures })
     do {
       try services.start()
       try node.start()
@@ -190,10 +192,23 @@ enum NodeProcess {
       maxEncodeCPUSeconds: encoding.cpuSeconds, launcher: ToolProcess.launcher, areConfined: Confinement.isPossible)
     var settings = EncodeSettings()
     if encoding.threads > 0 { settings.threads = encoding.threads }
-    return EncodingOptions(
+    var options = EncodingOptions(
       workers: encoding.workers, tools: tools, settings: settings,
       maxUploadBytes: Int64(clamping: configuration.limits.uploadBytes),
       maxUploadsBytes: Int64(clamping: configuration.limits.uploadsBytes))
+    options.scrubInterval = .seconds(configuration.media.scrubSeconds)
+    return options
+  }
+
+  private static func bucket(_ media: Configuration.Media, _ world: World) throws -> Bucket? {
+    if media.bucketURL.isEmpty { return nil }
+    guard ["http://", "https://"].contains(where: media.bucketURL.hasPrefix), !media.credentialsFile.isEmpty else {
+      throw CommandFailure("media.s3_url wants https://HOST/BUCKET, and media.s3_credentials_file beside it")
+    }
+    try Files.checkSecret(media.credentialsFile)
+    let line = String(try Files.text(media.credentialsFile).prefix { !$0.isNewline })
+    guard line.contains(":") else { throw CommandFailure("\(media.credentialsFile) wants ACCESS_KEY:SECRET_KEY") }
+    return Bucket(world: world, url: media.bucketURL, signing: FetchSigning(region: media.region, credentials: line))
   }
 
   /// What the configuration names; else the one beside this binary, where `Tools/build` puts it; else the system's.

@@ -19,6 +19,7 @@ import World
 @testable import Node
 
 private final class Directory: EncodingDirectory {
+  let replicationFactor = 1
   func members() -> [MediaNode] { [] }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { false }
 }

@@ -2,7 +2,7 @@
 //
 // Node-to-node media and the CLI make few and large requests; a thread each costs nothing beside them, and
 // files are read and written where blocking is allowed. Redirects, proxies, cookies, netrc and every
-// scheme but http are off: a URL that came out of the store leads nowhere else.
+// scheme but http (and https to a bucket) are off: a URL that came out of the store leads nowhere else.
 
 import Base
 import CCurl
@@ -121,7 +121,10 @@ private final class Transfer: FetchTransfer {
 
   func run() -> Result<FetchResponse, FetchFailure> {
     if shared.isCancelled.load(ordering: .relaxed) { return .failure(.cancelled) }
-    guard request.url.hasPrefix("http://"), !request.url.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F }) else {
+    let schemes = request.signing == nil ? ["http://"] : ["http://", "https://"]
+    guard schemes.contains(where: request.url.hasPrefix),
+      !request.url.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F })
+    else {
       return .failure(.badURL(request.url))
     }
     for header in request.headers where (header.name + header.value).utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
@@ -188,7 +191,11 @@ private final class Transfer: FetchTransfer {
 
   private func setOptions() {
     unsafe ccurl_set_text(handle, CURLOPT_URL, request.url)
-    unsafe ccurl_set_text(handle, CURLOPT_PROTOCOLS_STR, "http")
+    unsafe ccurl_set_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+    if let signing = request.signing {
+      unsafe ccurl_set_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(signing.region):s3")
+      unsafe ccurl_set_text(handle, CURLOPT_USERPWD, signing.credentials)
+    }
     unsafe ccurl_set_text(handle, CURLOPT_PROXY, "")
     set(CURLOPT_NOSIGNAL, 1)
     set(CURLOPT_FOLLOWLOCATION, 0)

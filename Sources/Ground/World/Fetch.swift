@@ -38,10 +38,20 @@ public enum FetchSink: Hashable, Sendable {
   case file(absolutePath: String)
 }
 
+/// What a request is signed with (AWS Signature Version 4, for the service s3).
+public struct FetchSigning: Hashable, Sendable {
+  public var region: String
+  /// `ACCESS_KEY:SECRET_KEY`.
+  public var credentials: String
+
+  public init(region: String, credentials: String) { (self.region, self.credentials) = (region, credentials) }
+}
+
 /// One request.
 public struct FetchRequest: Hashable, Sendable {
   public var method: FetchMethod
-  /// `http://127.0.0.1:8080/path?query`; already percent-encoded. Other schemes are refused.
+  /// `http://127.0.0.1:8080/path?query`; already percent-encoded. Other schemes are refused, but https
+  /// where it is signed.
   public var url: String
   public var headers: [FetchHeader]
   public var body: FetchBody
@@ -53,6 +63,7 @@ public struct FetchRequest: Hashable, Sendable {
   public var timeout: Duration?
   /// Ends a transfer on which nothing moves for this long.
   public var idleTimeout: Duration
+  public var signing: FetchSigning?
 
   public init(
     _ method: FetchMethod, _ url: String, headers: [FetchHeader] = [], body: FetchBody = .none,

@@ -4,34 +4,41 @@
 import Base
 import HTTP
 import Media
+import MediaStore
 import Web
 import World
 
 /// Loop-bound.
 public final class DeliveryService: Service {
-  let files: MediaFiles
+  private let files: MediaFiles
+  private let store: FileStore
+  private let disk: any Disk
   private let addresses: MediaAddresses
   private let clock: any Clock
   private let copies: FileReceiver
   private let uploads: Uploads
+  private let resumable: ResumableUploads
   private let spawner: Spawner
   private let maxFileBytes: UInt64
 
   /// - Parameters:
-  ///   - media: the directory of published files, below the disk's root.
+  ///   - store: the published files.
   ///   - addresses: by which players fetch them.
   ///   - uploads: the directory of clips to be encoded.
   ///   - maxFileBytes: of a clip or a copy.
   ///   - maxUploadsBytes: of the clips that wait here for one who uploads.
   public init(
-    world: World, media: String, addresses: MediaAddresses, uploads: String, maxFileBytes: UInt64,
+    world: World, store: FileStore, addresses: MediaAddresses, uploads: String, maxFileBytes: UInt64,
     maxUploadsBytes: Int64
   ) {
-    files = MediaFiles(disk: world.disk, directory: media, addresses: addresses)
+    files = MediaFiles(store: store, addresses: addresses)
+    (self.store, disk) = (store, world.disk)
     self.addresses = addresses
     clock = world.clock
-    copies = FileReceiver(world: world, directory: media)
+    copies = FileReceiver(world: world, directory: store.directory)
     self.uploads = Uploads(world: world, directory: uploads, maxBytesOfOne: maxUploadsBytes)
+    resumable = ResumableUploads(
+      self.uploads, world: world, others: store.others, maxBytes: Int64(clamping: maxFileBytes))
     spawner = world.spawner
     self.maxFileBytes = maxFileBytes
   }
@@ -44,7 +51,9 @@ public final class DeliveryService: Service {
     }
   }
 
-  public var routes: [Route] { uploadRoutes + [mediaRoute, copyRoute, PlayerPage.route] }
+  public var routes: [Route] {
+    uploadRoutes + resumable.routes + [mediaRoute, copyRoute, fetchRoute, PlayerPage.route]
+  }
 
   /// Published files, for players.
   private var mediaRoute: Route {
@@ -57,6 +66,7 @@ public final class DeliveryService: Service {
         (200, "The file."), (206, "The ranges asked for."), (304, "The client has it."),
         (403, "The address has ended, or was never given out."), (404, "No such file here."),
         (412, "If-Match means another file."), (416, "The range is not there."),
+        (503, "It is damaged here, and no good copy is within reach."),
       ],
       result: .binary
     ) { request in
@@ -88,12 +98,26 @@ public final class DeliveryService: Service {
       result: .json(Self.fileFields)
     ) { request in
       let path = request.parameters["path"] ?? ""
-      guard MediaFiles.isServable(path), let file = PublishedFile(name: path) else {
+      guard let file = PublishedFile(name: path) else {
         throw Problem.badRequest("The name is not one of a published file.")
       }
       let received = try await self.copies.receive(
         path, body: request.body, announcedBytes: request.announcedBytes, expectedSHA256: file.sha256)
+      // Its checksums are made now, so that no viewer waits for them.
+      self.spawner.spawn { try? await self.store.mend(file) }
       return WebResponse(201, json: received.json)
+    }
+  }
+
+  /// Unchecked: who asks checks it, and two that are both damaged do not wait for each other.
+  private var fetchRoute: Route {
+    Route(
+      .get, MediaPath.copy("{path...}").text, access: .node, operation: "fetchMedia",
+      summary: "A published file, for a node whose own is damaged or missing.",
+      answers: [(200, "The file."), (404, "No such file here.")], result: .binary
+    ) { request in
+      guard let file = PublishedFile(name: request.parameters["path"] ?? "") else { throw Problem.notFound() }
+      return WebResponse(whole: try await self.disk.open(self.store.path(file), .read))
     }
   }
 
@@ -124,7 +148,7 @@ public final class DeliveryService: Service {
         summary: "The clip, for the node that encodes it.",
         answers: [(200, "The clip."), (404, "No such upload here.")], result: .binary
       ) { request in
-        try await self.uploads.serve(try Self.uploadID(request))
+        WebResponse(whole: try await self.disk.open(self.uploads.path(Self.uploadID(request)), .read))
       },
       Route(
         .delete, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "removeUpload",
@@ -137,17 +161,17 @@ public final class DeliveryService: Service {
   }
 
   /// What is told of a file that was received.
-  private static let fileFields = [
+  static let fileFields = [
     RouteField("size_bytes", .integer, format: "int64"),
     RouteField("sha256", .string, "64 hexadecimal digits."),
   ]
 
-  private static func uploadID(_ request: WebRequest) throws(Problem) -> UUID {
+  static func uploadID(_ request: WebRequest) throws(Problem) -> UUID {
     guard let id = UUID(request.parameters["upload_id"] ?? "") else { throw .badRequest("upload_id is not a UUID.") }
     return id
   }
 }
 
 extension ReceivedFile {
-  fileprivate var json: JSON { .object(["size_bytes": .integer(sizeBytes), "sha256": .string(sha256)]) }
+  var json: JSON { .object(["size_bytes": .integer(sizeBytes), "sha256": .string(sha256)]) }
 }

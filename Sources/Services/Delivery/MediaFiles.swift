@@ -1,13 +1,12 @@
 // Published media over HTTP: whole files and ranges (RFC 9110 section 14), sent by the kernel from the page cache.
 //
-// What is published never changes: a name is the name of a content or of an attempt, and another attempt has
-// another name. So answers may be kept for ever, and open files are kept open in a small cache, since opening is a
-// hop to a worker thread and back.
+// What is published never changes: a name is the name of a content. So answers may be kept for ever.
 
 import Base
 import Crypto
 import HTTP
 import Media
+import MediaStore
 import Web
 import World
 
@@ -34,27 +33,14 @@ private enum Content {
 
 /// The node's media directory, served. Loop-bound.
 final class MediaFiles {
-  /// Files kept open.
-  static let maxOpenFiles = 64
-  /// A manifest is read whole; ours have a few KiB, and 120 bytes for each segment of a playlist.
-  private static let maxManifestBytes: Int64 = 8 << 20
-
-  private let disk: any Disk
-  /// Below the disk's root.
-  private let directory: String
+  private let store: FileStore
   private let addresses: MediaAddresses
-  private var open: BoundedCache<String, any DiskFile>
 
-  init(disk: any Disk, directory: String, addresses: MediaAddresses) {
-    self.addresses = addresses
-    self.disk = disk
-    self.directory = directory
-    open = BoundedCache(capacity: Self.maxOpenFiles)
-  }
+  init(store: FileStore, addresses: MediaAddresses) { (self.store, self.addresses) = (store, addresses) }
 
   /// The answer to a GET or HEAD of one file.
-  func serve(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws(Problem) -> WebResponse {
-    let (content, name) = try await content(grant)
+  func serve(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws -> WebResponse {
+    let (content, name) = try await content(grant, head)
     let sizeBytes = content.sizeBytes
     let tag = Self.entityTag(name, sizeBytes: sizeBytes)
     var answer = ResponseHead(200)
@@ -64,15 +50,12 @@ final class MediaFiles {
     let contentType = Self.contentType(grant.file)
     switch Precondition(head, tag: tag) {
     case .holds: break
-    case .failed: throw .preconditionFailed
+    case .failed: throw Problem.preconditionFailed
     case .notModified:
       answer.status = 304
       return WebResponse(head: answer)
     }
-    // A range of another representation than the client has is of no use to it: it gets the whole. Only GET has ranges.
-    let condition = head.value(of: "if-range")
-    let isRanged = head.method == .get && (condition == nil || condition == tag)
-    switch RangeRequest(isRanged ? head.value(of: "range") : nil, sizeBytes: sizeBytes) {
+    switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
     case .whole:
       answer.add("Content-Type", contentType)
       return WebResponse(head: answer, parts: [content.part(0..<sizeBytes)])
@@ -111,46 +94,31 @@ final class MediaFiles {
     return WebResponse(head: head, parts: parts)
   }
 
-  /// With a name of its own for its tag.
-  private func content(_ grant: MediaAddresses.Grant) async throws(Problem) -> (Content, name: String) {
-    let file = try await opened(grant.file)
-    guard PublishedFile.namesOthers(grant.file) else { return (.file(file), grant.file) }
-    guard file.sizeBytes <= Self.maxManifestBytes else { throw .inside() }
-    do throws(DiskFailure) {
-      var text = String(decoding: try await file.read(at: 0, count: Int(file.sizeBytes)), as: UTF8.self)
-      if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
-      let addressed = addresses.addressed(text, for: grant.playback)
-      return (.bytes(Array(addressed.utf8)), "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0)")
-    } catch { throw Problem(error) }
+  /// A range of another representation than the client has is of no use to it: it gets the whole. Only GET has ranges.
+  private static func wanted(_ head: RequestHead, tag: String, sizeBytes: Int64) -> RangeRequest {
+    let isRanged = head.method == .get && head.value(of: "if-range") ?? tag == tag
+    return RangeRequest(isRanged ? head.value(of: "range") : nil, sizeBytes: sizeBytes)
   }
 
-  private func opened(_ path: String) async throws(Problem) -> any DiskFile {
-    guard Self.isServable(path) else { throw .notFound() }
-    if let file = open.get(path) { return file }
-    do throws(DiskFailure) {
-      let file = try await disk.open("\(directory)/\(path)", .read)
-      open.set(path, file)
-      return file
-    } catch {
-      throw Problem(error)
-    }
-  }
-
-  /// Forgets a file that is going to be removed.
-  func forget(_ path: String) { open.remove(path) }
-
-  /// Names as they are given to published files: nothing hidden, nothing that is not ours.
-  static func isServable(_ path: String) -> Bool {
-    guard path.utf8.count <= 256 else { return false }
-    return path.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { name in
-      !name.isEmpty && !name.hasPrefix(".")
-        && name.utf8.allSatisfy { byte in
-          (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
-            || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
-            || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || byte == UInt8(ascii: "-")
-            || byte == UInt8(ascii: "_") || byte == UInt8(ascii: ".")
+  /// With a name of its own for its tag. What the request will get of it is checked.
+  private func content(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws -> (Content, name: String) {
+    guard let file = PublishedFile(name: grant.file) else { throw Problem.notFound() }
+    guard PublishedFile.namesOthers(file.name) else {
+      let opened = try await store.open(file) { sizeBytes in
+        let tag = Self.entityTag(file.name, sizeBytes: sizeBytes)
+        guard head.method == .get, Precondition(head, tag: tag) == .holds else { return [] }
+        return switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
+        case .whole: [0..<sizeBytes]
+        case .ranges(let ranges): ranges
+        case .unsatisfiable: []
         }
+      }
+      return (.file(opened), file.name)
     }
+    var text = try await store.text(file)
+    if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
+    let addressed = addresses.addressed(text, for: grant.playback)
+    return (.bytes(Array(addressed.utf8)), "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0)")
   }
 
   /// The same on every holder, so that a player may go on at another node.
@@ -172,5 +140,22 @@ final class MediaFiles {
     case "json": "application/json"
     default: "application/octet-stream"
     }
+  }
+}
+
+extension FileStoreFailure: ProblemConvertible {
+  public var problem: Problem {
+    guard self == .damaged else { return .notFound() }
+    return Problem(
+      503, "damaged", "The file is damaged here", "No good copy is within reach now.", retryAfterSeconds: 5)
+  }
+}
+
+extension WebResponse {
+  /// A file as it stands, for another node.
+  init(whole file: any DiskFile) {
+    self.init(head: ResponseHead(200), parts: [.file(file, offset: 0, count: file.sizeBytes)])
+    head.add("Content-Type", "application/octet-stream")
+    head.add("Cache-Control", "no-store")
   }
 }

@@ -20,7 +20,7 @@ final class FileReceiver {
   private static let reservedPart: Int64 = 20
   private static let maxReservedBytes: Int64 = 10 << 30
   /// Between two looks at the space that is left: others take of it too.
-  private static let bytesBetweenLooks: Int64 = 64 << 20
+  static let bytesBetweenLooks: Int64 = 64 << 20
 
   private let world: World
   private let directory: String
@@ -69,7 +69,7 @@ final class FileReceiver {
     }
   }
 
-  private func makeSure(of bytes: Int64, for path: String) async throws {
+  func makeSure(of bytes: Int64, for path: String) async throws {
     let space = try await world.disk.space()
     let reserved = min(space.totalBytes / Self.reservedPart, Self.maxReservedBytes)
     guard bytes <= space.freeBytes - reserved else { throw DiskFailure.full(path) }
@@ -106,8 +106,10 @@ final class FileReceiver {
 
 /// Uploaded clips, each under its UUID. Loop-bound.
 final class Uploads {
+  static let taken = Problem(409, "upload-there", "A clip has this upload_id", "Draw a new UUID for each clip.")
+
   private let disk: any Disk
-  private let directory: String
+  let directory: String
   private let receiver: FileReceiver
   private let maxBytesOfOne: Int64
   /// Clips that have come in this life, or are coming: whose each is, and its bytes so far. Those of before count for
@@ -134,9 +136,7 @@ final class Uploads {
   ) async throws(Problem) -> ReceivedFile {
     let isNew = coming.insert(id).inserted
     defer { if isNew { coming.remove(id) } }
-    guard isNew, try await !isThere(id) else {
-      throw Problem(409, "upload-there", "A clip has this upload_id", "Draw a new UUID for each clip.")
-    }
+    guard isNew, try await !isThere(id) else { throw Self.taken }
     if announcedBytes.map({ $0 > maxBytesOfOne - ownedBytes[owner, default: 0] }) ?? true {
       try await disownUsedUp(of: owner)
     }
@@ -151,9 +151,27 @@ final class Uploads {
     }
   }
 
+  /// Refuses what the disk or the owner's quota has no room for.
+  func makeRoom(_ bytes: Int64, for id: UUID, of owner: String) async throws {
+    if bytes > maxBytesOfOne - ownedBytes[owner, default: 0] { try await disownUsedUp(of: owner) }
+    try own(id, bytes, owner, isSure: false)
+    try await disk.makeDirectories(directory)
+    try await receiver.makeSure(of: bytes, for: path(id))
+  }
+
+  /// Gives a clip another id, which none has.
+  func rename(_ source: UUID, to id: UUID) async throws {
+    guard coming.insert(id).inserted else { throw Self.taken }
+    defer { coming.remove(id) }
+    guard try await !isThere(id) else { throw Self.taken }
+    try await disk.rename(path(source), to: path(id))
+    disown(id)
+    owned[id] = owned.removeValue(forKey: source)
+  }
+
   /// Counts bytes of a clip.
   /// - Parameter isSure: they have come, and are not only announced.
-  private func own(_ id: UUID, _ bytes: Int64, _ owner: String, isSure: Bool = true) throws(Problem) {
+  func own(_ id: UUID, _ bytes: Int64, _ owner: String, isSure: Bool = true) throws(Problem) {
     let all = ownedBytes[owner, default: 0]
     guard bytes <= maxBytesOfOne - all else {
       throw Problem(
@@ -183,25 +201,15 @@ final class Uploads {
   }
 
   private func isThere(_ id: UUID) async throws(Problem) -> Bool {
-    do throws(DiskFailure) { return try await disk.status("\(directory)/\(id)") != nil } catch { throw Problem(error) }
+    do throws(DiskFailure) { return try await disk.status(path(id)) != nil } catch { throw Problem(error) }
   }
 
-  /// The whole clip.
-  func serve(_ id: UUID) async throws(Problem) -> WebResponse {
-    do throws(DiskFailure) {
-      let file = try await disk.open("\(directory)/\(id)", .read)
-      var head = ResponseHead(200)
-      head.add("Content-Type", "application/octet-stream")
-      head.add("Cache-Control", "no-store")
-      return WebResponse(head: head, parts: [.file(file, offset: 0, count: file.sizeBytes)])
-    } catch {
-      throw Problem(error)
-    }
-  }
+  /// Below the disk's root.
+  func path(_ id: UUID) -> String { "\(directory)/\(id)" }
 
   /// Removes a clip; one that is not there is fine.
   func remove(_ id: UUID) async throws(Problem) {
-    do throws(DiskFailure) { try await disk.remove("\(directory)/\(id)") } catch { throw Problem(error) }
+    do throws(DiskFailure) { try await disk.remove(path(id)) } catch { throw Problem(error) }
     disown(id)
   }
 

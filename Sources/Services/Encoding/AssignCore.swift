@@ -96,15 +96,17 @@ struct AssignCore: Core {
     case .queued: return attempt.number >= Self.maxAttempts || silence >= Self.restMilliseconds * Int64(attempt.number)
     case .assigned: return silence >= Self.maxStartMilliseconds
     case .probing, .encoding, .packaging, .copying: return silence >= Self.maxSilenceMilliseconds
-    case .done, .failed: return false
+    case .done, .failed, .held: return false
     }
   }
 
   private mutating func next(_ task: TaskRecord, of job: JobRecord, _ draw: () -> UUID) -> [AssignDirective] {
     // Its node was lost and removed.
-    guard members.contains(job.uploadNode) else { return [.fail(task.id, MediaFailure(.clipGone))] }
+    guard job.sourceKey != nil || members.contains(job.uploadNode) else {
+      return [.fail(task.id, MediaFailure(.clipGone))]
+    }
     // No attempt is wasted on a clip that nobody can fetch.
-    guard live.contains(job.uploadNode) else {
+    guard job.sourceKey != nil || live.contains(job.uploadNode) else {
       let isKnown = task.state == .queued && task.failure?.code == .clipAway
       return isKnown ? [] : [.release(task.id, MediaFailure(.clipAway))]
     }

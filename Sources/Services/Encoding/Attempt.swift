@@ -7,6 +7,7 @@
 import Base
 import Crypto
 import Media
+import MediaStore
 import Query
 import World
 
@@ -30,16 +31,14 @@ public struct EncodingPaths: Hashable, Sendable {
 final class Attempt {
   /// Bytes read and hashed at once.
   private static let pieceBytes = 256 << 10
-  /// ffprobe's longest answer, bytes.
-  private static let maxProbeBytes = 1 << 20
-  /// Lines of a tool's errors that are kept.
-  private static let maxErrorLines = 20
 
   let job: JobRecord
   let assignment: Assignment
   let service: EncodingService
   private(set) var state = TaskState.probing
   private(set) var percent = 0
+  /// What an editor is told of it.
+  var remarks: [Remark] = []
   private var child: (any ChildProcess)?
   private var isCancelled = false
 
@@ -82,18 +81,36 @@ final class Attempt {
     try await disk { () throws(DiskFailure) in try await self.world.disk.makeDirectories(self.directory) }
     try await step(.probing, 0)
     let input = try await fetchInput()
-    let plan = try await probe(input)
+    let plan = try EncodePlan(try await survey(input, try await probe(input)), service.settings)
+    remarks = plan.remarks
     try await step(.encoding, 1)
     try await encode(plan, input)
     try await step(.packaging, 90)
-    let (title, files) = try await package(plan)
+    let (title, files) = try await package(plan, input)
+    try await inspect(plan)
     let thumbnails = await publishThumbnails(plan, title)
     try await step(.copying, 96)
+    try await keep(thumbnails + files)
     let holders = try await service.copies.spread(thumbnails + files)
     try await step(.copying, 99)
     var publication = publication(plan, title, files, holders)
     publication.trickPlayPath = thumbnails.last?.name
+    let length = publication.durationMilliseconds
+    publication.chapters = .array(plan.source.chapters.compactMap { $0.json(withinMilliseconds: length) })
+    publication.quality = .object([
+      "verdict": .string(Verdict(remarks).rawValue), "remarks": .array(remarks.map(\.json)),
+    ])
     return publication
+  }
+
+  /// Reads the files back, which gives them their checksums, and puts them into the bucket.
+  private func keep(_ files: [PublishedFile]) async throws(MediaFailure) {
+    do {
+      for file in files {
+        try await service.files.mend(file)
+        try await service.files.bucket?.put(file, from: service.files.path(file))
+      }
+    } catch { throw error as? MediaFailure ?? MediaFailure(.diskFailed, "\(error)") }
   }
 
   private func step(_ next: TaskState, _ percent: Int) async throws(MediaFailure) {
@@ -110,61 +127,46 @@ final class Attempt {
 
   // MARK: the clip
 
-  /// The clip's absolute path: where it was uploaded, or a copy in the attempt's directory.
-  private func fetchInput() async throws(MediaFailure) -> String {
-    let upload = "\(service.paths.uploads)/\(job.uploadID)"
-    if job.uploadNode == service.localHostID {
-      let status = try await disk { () throws(DiskFailure) in try await self.world.disk.status(upload) }
-      guard let status, !status.isDirectory else { throw MediaFailure(.clipGone) }
-      return try await disk { () throws(DiskFailure) in try self.world.disk.absolutePath(upload) }
-    }
-    let copy = try await disk { () throws(DiskFailure) in try self.world.disk.absolutePath("\(self.directory)/input") }
-    try await service.copies.fetchUpload(job.uploadID, from: job.uploadNode, to: copy)
-    return copy
+  private var isClipHere: Bool { job.sourceKey == nil && job.uploadNode == service.localHostID }
+
+  /// Where it was uploaded, or a copy in the attempt's directory.
+  var clipPath: String {
+    isClipHere ? "\(service.paths.uploads)/\(job.uploadID)" : "\(directory)/input"
   }
 
-  private func probe(_ input: String) async throws(MediaFailure) -> EncodePlan {
-    var answer = ""
-    let asked = try await tool(Probe.streams(service.tools, input: input), input) { line in
-      if answer.utf8.count + line.utf8.count < Self.maxProbeBytes { answer += line + "\n" }
-    }
-    if let reason = asked { throw MediaFailure(.unreadable, reason) }
-    let info = try SourceInfo(ffprobe: answer)
-    var scan = PacketScan()
-    let packets = Probe.packets(service.tools, input: input, stream: info.video.index)
-    let counted = try await tool(packets, input) { scan.take(line: $0) }
-    if let reason = counted { throw MediaFailure(.unreadable, reason) }
-    return try EncodePlan(info, try scan.finish(info.video), service.settings)
+  func absolute(_ path: String) throws(MediaFailure) -> String {
+    do { return try world.disk.absolutePath(path) } catch { throw MediaFailure(.diskFailed, "\(error)") }
+  }
+
+  /// - Returns: the clip's absolute path.
+  private func fetchInput() async throws(MediaFailure) -> String {
+    let input = try absolute(clipPath)
+    if !isClipHere { try await service.copies.fetchClip(of: job, to: input) }
+    return input
   }
 
   private func encode(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) {
-    let path = try await disk { () throws(DiskFailure) in try self.world.disk.absolutePath(self.directory) }
+    let path = try absolute(directory)
     var progress = EncodeProgress()
-    try await run(plan.command(service.tools, input: input, directory: path), input) { line in
+    try await run(plan.command(service.tools, input: input, directory: path), input, blaming: .unsupported) { line in
       if progress.take(line: line) { self.percent = 1 + progress.percent(of: plan.expectedFrames) * 88 / 100 }
     }
   }
 
-  /// Runs ffmpeg to a good end.
-  func run(_ command: ProcessCommand, _ input: String, output: @escaping (String) -> Void) async throws(MediaFailure) {
-    if let failed = try await tool(command, input, output: output) { throw MediaFailure(.encoderFailed, failed) }
-  }
-
-  /// Runs a tool; nil if it ended well, else its last words.
-  private func tool(
-    _ command: ProcessCommand, _ input: String, output: @escaping (String) -> Void
+  /// Runs a tool to a good end.
+  /// - Parameter code: what it means where the tool's input is at fault.
+  /// - Returns: the first thing that it has complained of.
+  @discardableResult
+  func run(
+    _ command: ProcessCommand, _ input: String, blaming code: MediaFailure.Code = .badOutput,
+    output: @escaping (String) -> Void = { _ in }
   ) async throws(MediaFailure) -> String? {
     try goOn()
-    var errors: [String] = []
+    var errors = ToolErrors(input: input)
     let result: Result<ProcessStatus, ProcessFailure> = await suspend { resume in
       do throws(ProcessFailure) {
         child = try world.processes.spawn(command) { channel, line in
-          if channel == .output {
-            output(line)
-          } else {
-            errors.append(line)
-            if errors.count > Self.maxErrorLines { errors.removeFirst() }
-          }
+          if channel == .output { output(line) } else { errors.take(line: line) }
         } exited: { status in
           self.child = nil
           resume(.success(status))
@@ -174,35 +176,30 @@ final class Attempt {
       }
     }
     try goOn()
-    do throws(ProcessFailure) {
-      let status = try result.get()
-      if status.isSuccess { return nil }
-      if status != .exited(code: 1), errors.isEmpty { return "\(status)" }
-      return Probe.reason(errors.joined(separator: "\n"), input: input)
-    } catch {
-      throw MediaFailure(.toolMissing, "\(error)")
-    }
+    let status = try result.mapError { MediaFailure(.toolMissing, "\($0)") }.get()
+    if let failure = errors.failure(status, blaming: code) { throw failure }
+    return errors.cause
   }
 
   // MARK: packaging
 
-  private func package(_ plan: EncodePlan) async throws(MediaFailure) -> (PublishedTitle, [PublishedFile]) {
+  private func package(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) -> (
+    PublishedTitle, [PublishedFile]
+  ) {
     try await disk { () throws(DiskFailure) in try await self.world.disk.makeDirectories(self.service.paths.media) }
     var files: [PublishedFile] = []
     var videos: [PublishedVideo] = []
     for (index, rung) in plan.rungs.enumerated() {
       let name = plan.videoFile(index)
-      let expected = videos.first?.track.frameCount
       let file = try await scan(name)
       let track = try checked(name) { () throws(MediaFailure) in
-        try file.packedVideo(plan, rung: rung, expectedFrames: expected)
+        try file.packedVideo(plan, rung: rung)
       }
       let published = try await write(track.pieces, from: name)
       files.append(published)
       videos.append(PublishedVideo(name: published.name, rung: rung, track: track))
     }
     let picture = videos[0].track
-    try Self.check(picture.frameCount, against: plan)
     let starts = picture.segments.map(\.startTicks) + [picture.durationTicks]
     var audios: [PublishedAudio] = []
     for (index, sound) in plan.audio.enumerated() {
@@ -215,19 +212,11 @@ final class Attempt {
       files.append(published)
       audios.append(PublishedAudio(name: published.name, plan: sound, track: track))
     }
-    var title = PublishedTitle(rate: plan.timing.rate, videos: videos, audios: audios)
-    title.subtitles = try await publishSubtitles()
+    var title = PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
+    title.subtitles = try await publishSubtitles(plan, input)
     files += title.subtitles.compactMap { PublishedFile(name: $0.name) }
     files += try await manifests(title)
     return (title, files)
-  }
-
-  /// A clip of which a hundredth cannot be decoded is a broken clip; one that loses a frame at a cut is not.
-  private static func check(_ frames: Int, against plan: EncodePlan) throws(MediaFailure) {
-    let expected = plan.expectedFrames
-    guard abs(frames - expected) * 100 <= expected else {
-      throw MediaFailure(.unreadable, "only \(frames) of its \(expected) frames can be decoded")
-    }
   }
 
   /// Names the encoder's file that a failure is about.
@@ -344,8 +333,10 @@ final class Attempt {
       ])
     }
     let sounds = title.audios.map { audio in
-      JSON.object([
-        "language": .string(audio.plan.language), "format": .string(audio.plan.formatName), "codec": "aac",
+      JSON.present([
+        "language": .string(audio.plan.source.language), "format": .string(audio.plan.format.rawValue),
+        "codec": .string(audio.plan.isCopied ? "eac3" : "aac"), "kind": .string(audio.plan.source.kind.rawValue),
+        "label": audio.plan.source.label.map(JSON.string), "is_default": audio.plan.isDefault ? true : nil,
         "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
       ])
     }

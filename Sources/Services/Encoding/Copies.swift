@@ -1,9 +1,9 @@
 // Files between nodes, over HTTP: a worker fetches the clip from the node it was uploaded to, and puts what it
-// published onto a second node, which checks each file's digest before it keeps it.
+// published onto other nodes, which check each file's digest before they keep it.
 
 import Base
-import Crypto
 import Media
+import MediaStore
 import World
 
 /// What the service knows of the cluster; given by whoever assembles the node.
@@ -12,59 +12,49 @@ public protocol EncodingDirectory: MediaDirectory {
   /// such keyspace.
   /// - Parameter partitionKey: serialized.
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool
+  /// How many replicas that keyspace has, over all datacenters.
+  var replicationFactor: Int { get }
 }
 
 /// Loop-bound.
 final class Copies {
-  /// Nodes that a published file stands on, where there are so many.
-  static let holders = 2
   /// Rounds over the other nodes before an attempt gives up.
   private static let maxRounds = 6
   private static let pause = Duration.seconds(5)
-  /// A request begins within a minute, and clocks may be a minute apart.
-  private static let tokenSeconds: Int64 = 120
 
   private let world: World
   private let directory: any EncodingDirectory
-  private let bearerTokens: BearerTokens?
+  private let files: FileStore
   private let localHostID: String
   private let paths: EncodingPaths
   private let maxUploadBytes: Int64
 
   init(
-    world: World, directory: any EncodingDirectory, bearerTokens: BearerTokens?, localHostID: String,
+    world: World, directory: any EncodingDirectory, files: FileStore, localHostID: String,
     paths: EncodingPaths,
     maxUploadBytes: Int64
   ) {
     self.world = world
     self.directory = directory
-    self.bearerTokens = bearerTokens
+    self.files = files
     self.localHostID = localHostID
     self.paths = paths
     self.maxUploadBytes = maxUploadBytes
   }
 
-  /// A token that permits this request alone: it travels in the open.
-  private func headers(_ method: FetchMethod, _ path: MediaPath) -> [FetchHeader] {
-    guard let bearerTokens else { return [] }
-    let now = world.clock.wallSeconds
-    let claims = BearerClaims(
-      subject: localHostID, audience: BearerTokens.audience(of: method.rawValue, path.text), issuedAt: now,
-      expiresAt: now + Self.tokenSeconds)
-    return [FetchHeader("Authorization", "Bearer \(bearerTokens.mint(claims))")]
-  }
-
-  /// Copies an upload from the node that has it.
-  func fetchUpload(_ upload: UUID, from hostID: String, to absolutePath: String) async throws(MediaFailure) {
-    guard let address = directory.liveAddress(ofNode: hostID) else { throw MediaFailure(.clipAway) }
-    let path = MediaPath.upload(upload.description)
-    let request = FetchRequest(
-      .get, path.url(at: address), headers: headers(.get, path), sink: .file(absolutePath: absolutePath),
-      maxBodyBytes: maxUploadBytes, timeout: nil)
-    let response: FetchResponse
-    do throws(FetchFailure) { response = try await world.fetch.send(request) } catch {
-      throw MediaFailure(.fetchFailed, "\(error)")
+  /// Copies a job's clip from the bucket, or from the node that has it.
+  func fetchClip(of job: JobRecord, to absolutePath: String) async throws(MediaFailure) {
+    if let key = job.sourceKey {
+      guard let bucket = files.bucket else { throw MediaFailure(.bucketFailed, "this node has none configured") }
+      return try await bucket.get(key, to: absolutePath, maxBytes: maxUploadBytes)
     }
+    guard let address = directory.liveAddress(ofNode: job.uploadNode) else { throw MediaFailure(.clipAway) }
+    let response: FetchResponse
+    do {
+      response = try await files.others.ask(
+        .get, .upload("\(job.uploadID)"), at: address, sink: .file(absolutePath: absolutePath), maxBytes: maxUploadBytes
+      )
+    } catch { throw MediaFailure(.fetchFailed, "\(error)") }
     if response.status == 404 { throw MediaFailure(.clipGone) }
     guard response.isSuccess else { throw MediaFailure(.fetchFailed, "status \(response.status)") }
   }
@@ -76,22 +66,23 @@ final class Copies {
       return
     }
     guard let address = directory.liveAddress(ofNode: hostID) else { return }
-    let path = MediaPath.upload(upload.description)
-    let request = FetchRequest(.delete, path.url(at: address), headers: headers(.delete, path))
-    _ = try? await world.fetch.send(request)
+    _ = try? await files.others.ask(.delete, .upload("\(upload)"), at: address)
   }
 
-  /// Puts all files onto one more node, if the cluster has one.
+  /// Puts all files onto as many nodes as the keyspace has replicas. It insists on two; `Holdings` makes up for the
+  /// rest.
   /// - Returns: the host ids of the nodes that have them all.
   func spread(_ files: [PublishedFile]) async throws(MediaFailure) -> [String] {
-    for round in 1... {
-      if directory.members().allSatisfy({ $0.hostID == localHostID }) { break }
-      do throws(MediaFailure) { return [localHostID, try await add(files, besides: [localHostID])] } catch {
-        if round == Self.maxRounds { throw error }
+    var (holders, rounds) = ([localHostID], 0)
+    while holders.count < min(directory.replicationFactor, directory.members().count) {
+      do throws(MediaFailure) { holders.append(try await add(files, besides: holders)) } catch {
+        if holders.count > 1 { break }
+        rounds += 1
+        if rounds == Self.maxRounds { throw error }
+        try? await world.spawner.sleep(Self.pause)
       }
-      try? await world.spawner.sleep(Self.pause)
     }
-    return [localHostID]
+    return holders
   }
 
   /// Puts all files onto one more node that stays.
@@ -118,8 +109,7 @@ final class Copies {
     besides holders: [String], _ body: (_ address: String) async throws(MediaFailure) -> Void
   ) async throws(MediaFailure) -> String {
     var failure = MediaFailure(.copyFailed, "no other node is up")
-    let others = directory.members().filter { $0.isLive && !$0.isLeaving && !holders.contains($0.hostID) }
-    for node in shuffled(others) {
+    for node in files.others.live() where !node.isLeaving && !holders.contains(node.hostID) {
       do throws(MediaFailure) {
         try await body(node.httpAddress)
         return node.hostID
@@ -130,22 +120,12 @@ final class Copies {
     throw failure
   }
 
-  /// In an order by lot, so that no node gets all copies.
-  private func shuffled(_ nodes: [MediaNode]) -> [MediaNode] {
-    var rest = nodes
-    var order: [MediaNode] = []
-    while !rest.isEmpty { order.append(rest.remove(at: Int(world.entropy.below(UInt64(rest.count))))) }
-    return order
-  }
-
   private func put(_ file: String, to path: MediaPath, at address: String) async throws(MediaFailure) {
     let url = path.url(at: address)
     let response: FetchResponse
     do {
       let source = try world.disk.absolutePath(file)
-      let request = FetchRequest(
-        .put, url, headers: headers(.put, path), body: .file(absolutePath: source), timeout: nil)
-      response = try await world.fetch.send(request)
+      response = try await files.others.ask(.put, path, at: address, body: .file(absolutePath: source))
     } catch {
       throw MediaFailure(.copyFailed, "copying \(file) to \(url): \(error)")
     }

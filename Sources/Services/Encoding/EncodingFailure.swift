@@ -9,6 +9,10 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case leaving
   /// There is no such job.
   case noJob
+  /// The job is not held.
+  case notHeld
+  /// What a job held has expired, or its nodes are members no more.
+  case heldFilesGone
   /// The store did not do it.
   case store(QueryFailure)
 }

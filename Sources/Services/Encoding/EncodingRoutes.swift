@@ -1,7 +1,10 @@
 // The encoding service over HTTP: a job is made of an upload, and looked at until it is published.
 
 import Base
+import MediaStore
+import Titles
 import Web
+import World
 
 extension EncodingFailure: ProblemConvertible {
   public var problem: Problem {
@@ -13,6 +16,9 @@ extension EncodingFailure: ProblemConvertible {
     case .leaving:
       Problem(503, "leaving", "This node leaves the cluster", "Send the clip to another node, and make the job there.")
     case .noJob: Problem(404, "no-job", "No such job")
+    case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job in the state held can be overruled.")
+    case .heldFilesGone:
+      Problem(409, "held-gone", "The encode is over 30 days old, or its nodes have left", "Encode the clip again.")
     case .store(let failure): failure.problem
     }
   }
@@ -26,13 +32,21 @@ extension JobRecord {
     RouteField("state", .oneOf(TaskState.allCases.map(\.shownName))),
     RouteField("progress_percent", .integer), RouteField("attempt", .integer, "0: no worker has begun."),
     RouteField("worker", .string, isRequired: false, "The host id of the node that encodes."),
-    RouteField("reason", .string, isRequired: false, "Why it failed or waits."),
+    RouteField("reason", .string, isRequired: false, "Why it failed or waits."), EncodeFields.quality,
   ]
 }
 
 extension EncodingService: Service {
   public var gauges: [ServiceGauge] {
-    [ServiceGauge("encoding_attempts", "Encodes under way here.", runningAttempts)]
+    [
+      ServiceGauge("encoding_attempts", "Encodes under way here.", runningAttempts),
+      ServiceGauge("media_damaged_total", "Times that a published file was found damaged here.", files.counts.damaged),
+      ServiceGauge("media_healed_total", "Published files that were fetched anew.", files.counts.healed),
+      ServiceGauge("media_scrubs_total", "Rounds over all published files here.", upkeep.counts.rounds),
+      ServiceGauge(
+        "media_unmended_titles", "Titles with a file that the last round could not mend.", upkeep.counts.lost),
+      ServiceGauge("media_collected_total", "Files removed since no title named them.", upkeep.counts.collected),
+    ]
       + TaskState.allCases.filter { !$0.isFinal }.map { state in
         ServiceGauge(
           "encode_jobs", "Open jobs that this node looks after, by state; each is counted by one node.",
@@ -40,16 +54,44 @@ extension EncodingService: Service {
       }
   }
 
-  public var routes: [Route] { jobRoutes + subtitles.routes }
+  public var routes: [Route] { jobRoutes + [overrulingRoute] + subtitles.routes }
+
+  private var overrulingRoute: Route {
+    Route(
+      .post, "/api/v1/encodes/{job_id:uuid}/overruling", access: .content, operation: "overruleEncode",
+      summary: "Publishes an encode that its verdict holds back. The editor's name and reason stay with it.",
+      body: .json([RouteField("reason", .string, "Why it is good enough; up to 1000 bytes.")]),
+      answers: [
+        (200, "The job, published."), (400, "The request is malformed."), (404, "No such job."),
+        (409, "It is not held, or its files are gone."), (503, "Too few nodes are up."),
+      ], result: .json(JobRecord.fields)
+    ) { request in
+      guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
+      let reason = try request.json["reason"].text(maxBytes: 1000)
+      if reason.allSatisfy(\.isWhitespace) { throw Problem.badRequest("Say why.", pointer: "/reason") }
+      return WebResponse(json: try await self.overrule(id, by: request.bearer?.subject ?? "", reason: reason).json)
+    }
+  }
+
+  /// Editors get at nothing in the bucket but clips.
+  private func sourceKey(_ body: RequestValue) throws(Problem) -> String? {
+    guard let value = body.optional("source_key") else { return nil }
+    let key = try value.text(maxBytes: 1024)
+    guard files.bucket != nil else { throw value.refused("This node has no bucket (media.s3_url).") }
+    guard key.hasPrefix(Bucket.sourcesPrefix), (try? DiskPath.checked(key)) != nil, body.optional("upload_id") == nil
+    else { throw value.refused("A key below \(Bucket.sourcesPrefix) is needed, and no upload_id beside it.") }
+    return key
+  }
 
   private var jobRoutes: [Route] {
     [
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
-        summary: "Makes a job of a clip that was uploaded to this node.",
+        summary: "Makes a job of a clip that was uploaded to this node, or stands in the bucket.",
         body: .json([
           RouteField("video_id", .string, "1 to 128 letters, digits, - _ and ."),
-          RouteField("upload_id", .string, format: "uuid"),
+          RouteField("upload_id", .string, format: "uuid", isRequired: false, "Needed without source_key."),
+          RouteField("source_key", .string, isRequired: false, "An object of the bucket: sources/NAME."),
           RouteField("title", .string, isRequired: false, "The title's name, if the catalog has none for it."),
         ]),
         answers: [
@@ -59,14 +101,15 @@ extension EncodingService: Service {
         ],
         result: .json(JobRecord.fields)
       ) { request in
-        let upload = try request.json["upload_id"].uuid()
+        let key = try self.sourceKey(request.json)
+        let upload = key == nil ? try request.json["upload_id"].uuid() : request.ids.time
         let job = try await self.removingRefused(upload) {
           let videoID = try request.json["video_id"].text()
           if let problem = VideoID.problem(with: videoID) { throw Problem.badRequest(problem, pointer: "/video_id") }
           return try await self.createJob(
             request.ids.time, videoID: videoID,
             title: request.json.optional("title")?.text(maxBytes: VideoID.maxTitleBytes),
-            uploadID: upload)
+            uploadID: upload, sourceKey: key)
         }
         var response = WebResponse(202, json: job.json)
         response.head.add("Location", "/api/v1/encodes/\(job.id)")

@@ -8,9 +8,10 @@
 // its time to live; whoever is then the shard's first live replica names another worker.
 
 import Base
-import Crypto
 import Media
+import MediaStore
 import Query
+import Web
 import World
 
 /// What an operator chooses of it.
@@ -24,6 +25,8 @@ public struct EncodingOptions: Sendable {
   public var maxUploadBytes: Int64
   /// Clips that wait on a node for one who uploads.
   public var maxUploadsBytes: Int64
+  /// How often all published files are read, to find damage.
+  public var scrubInterval = Duration.seconds(86_400)
 
   public init(
     workers: Int = 1, tools: MediaTools, settings: EncodeSettings = EncodeSettings(),
@@ -62,6 +65,10 @@ public final class EncodingService {
   let paths: EncodingPaths
   let copies: Copies
   let store: JobStore
+  let files: FileStore
+  let upkeep: Upkeep
+  private let scrubInterval: Duration
+  private var chores: [Chore] = []
   let subtitles: SubtitleFiles
   let takeStill: TakeStill
   private let holdings: Holdings
@@ -78,10 +85,8 @@ public final class EncodingService {
   private var uploadsDue = Instant(nanoseconds: .min)
   private var registered: WorkerRecord?
 
-  /// - Parameters:
-  ///   - bearerTokens: mints the tokens that nodes show each other; nil where the cluster has no secret.
   public init(
-    session: Session, world: World, directory: any EncodingDirectory, localHostID: String, bearerTokens: BearerTokens?,
+    session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     options: EncodingOptions, logger: Logger = .silent, takeStill: @escaping TakeStill = { _, _ in }
   ) {
     self.world = world
@@ -98,11 +103,14 @@ public final class EncodingService {
       converter: Converter(world: world, tools: options.tools, work: options.paths.work))
     worker = WorkerCore(slots: options.workers)
     copies = Copies(
-      world: world, directory: directory, bearerTokens: bearerTokens, localHostID: localHostID, paths: options.paths,
+      world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
     holdings = Holdings(
-      world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: copies, store: store,
+      world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: copies, files: files,
+      store: store,
       logger: logger)
+    (self.files, scrubInterval) = (files, options.scrubInterval)
+    upkeep = Upkeep(world: world, files: files, store: store, localHostID: localHostID, logger: logger)
   }
 
   // MARK: life
@@ -111,11 +119,13 @@ public final class EncodingService {
   public func start() {
     precondition(task == nil, "the encoding service was started twice")
     task = world.spawner.spawn { await self.live() }
+    chores = upkeep.chores(scrubbingEvery: scrubInterval)
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
   public func stop() {
     task?.cancel()
+    for chore in chores { chore.stop() }
     for attempt in attempts.values { attempt.cancel() }
   }
 
@@ -148,19 +158,20 @@ public final class EncodingService {
 
   // MARK: for clients
 
-  /// Makes a job of a clip that was uploaded to this node.
+  /// Makes a job of a clip that was uploaded to this node, or stands in the bucket.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `store`.
   func createJob(
-    _ id: UUID, videoID: String, title: String?, uploadID: UUID
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil
   ) async throws(EncodingFailure) -> JobRecord {
     let status: DiskStatus?
     do { status = try await world.disk.status("\(paths.uploads)/\(uploadID)") } catch { status = nil }
-    guard let status, !status.isDirectory else { throw .noUpload }
+    guard sourceKey != nil || status?.isDirectory == false else { throw .noUpload }
     if directory.members().contains(where: { $0.hostID == localHostID && $0.isLeaving }) { throw .leaving }
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: localHostID,
-      createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))])
+      createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
+      sourceKey: sourceKey)
     do throws(QueryFailure) { try await store.insert(job) } catch { throw .store(error) }
     logger.info("an encode job was made", ["job": job.id.description])
     return job
@@ -173,6 +184,21 @@ public final class EncodingService {
     do throws(QueryFailure) { job = try await store.job(id) } catch { throw .store(error) }
     guard let job else { throw .noJob }
     return job
+  }
+
+  /// Publishes what a job holds, and keeps who has said so and why.
+  /// - Throws: `noJob`, `notHeld`, `heldFilesGone`, and what the store does.
+  func overrule(_ id: UUID, by editor: String, reason: String) async throws -> JobRecord {
+    let job = try await job(id)
+    guard job.state == .held else { throw EncodingFailure.notHeld }
+    guard var publication = try await store.held(by: job) else { throw EncodingFailure.heldFilesGone }
+    let staying = directory.members().filter { !$0.isLeaving }.map(\.hostID)
+    publication.holders = publication.holders.filter(staying.contains)
+    guard !publication.holders.isEmpty else { throw EncodingFailure.heldFilesGone }
+    let word = JSON.object(["by": .string(editor), "reason": .string(reason), "at_ms": .integer(store.nowMilliseconds)])
+    publication.quality = publication.quality.adding([JSON.Member("overruled", word)])
+    try await store.publish(publication, job.tasks[0].id)
+    return try await self.job(id)
   }
 
   /// The newest jobs; see `JobStore.newestJobs`.
@@ -328,6 +354,10 @@ public final class EncodingService {
     let task = attempt.assignment.task
     switch result {
     case .success(nil): break
+    case .success(let publication?) where publication.isHeld:
+      try await store.hold(publication, task)
+      logger.warning("an encode is held", ["job": job.id.description, "video": job.videoID])
+      await copies.removeUpload(job.uploadID, at: job.uploadNode)
     case .success(let publication?):
       try await store.publish(publication, task)
       logger.info("a title was published", ["job": job.id.description, "video": publication.dashPath])

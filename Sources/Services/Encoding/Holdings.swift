@@ -1,9 +1,11 @@
-// Published files stand on two nodes, also when nodes have gone. Each node looks at all titles when members come or go,
-// and cares for those that it has files of: one that leaves takes them to others first, and clips that are still to be
-// encoded too; where one has died and is a member no more, the first of those that are left makes another copy.
+// Published files stand on as many nodes as the keyspace has replicas, also when nodes have gone. Each node looks at
+// all titles when members come or go, and each hour, and cares for those that it has files of: one that leaves takes
+// them to others first, and clips that are still to be encoded too; where a copy is missing, the first living holder
+// makes it.
 
 import Base
 import Media
+import MediaStore
 import Query
 import World
 
@@ -13,21 +15,29 @@ final class Holdings {
   private struct Members: Equatable {
     var all: Set<String>
     var staying: Set<String>
+    /// Those that stay and are up.
+    var able: Set<String>
+    /// On how many a title should stand.
+    var copies: Int
 
-    init(_ nodes: [MediaNode]) {
+    init(_ directory: any EncodingDirectory) {
+      let nodes = directory.members()
       all = Set(nodes.map(\.hostID))
       staying = Set(nodes.filter { !$0.isLeaving }.map(\.hostID))
+      able = staying.intersection(nodes.filter(\.isLive).map(\.hostID))
+      copies = min(directory.replicationFactor, staying.count)
     }
   }
 
   private static let retryPause = Duration.seconds(10)
-  private static let maxPlaylistBytes = 16 << 20
+  private static let lookPause = Duration.seconds(3600)
 
   private let world: World
   private let directory: any EncodingDirectory
   private let localHostID: String
   private let paths: EncodingPaths
   private let copies: Copies
+  private let files: FileStore
   private let store: JobStore
   private let logger: Logger
   /// Among whom this node has nothing left to do.
@@ -37,26 +47,28 @@ final class Holdings {
 
   init(
     world: World, directory: any EncodingDirectory, localHostID: String, paths: EncodingPaths, copies: Copies,
-    store: JobStore, logger: Logger
+    files: FileStore, store: JobStore, logger: Logger
   ) {
     self.world = world
     self.directory = directory
     self.localHostID = localHostID
     self.paths = paths
     self.copies = copies
+    self.files = files
     self.store = store
     self.logger = logger
   }
 
   /// Whether this node leaves, and what it has may stand on no other yet.
   var isOwing: Bool {
-    let members = Members(directory.members())
+    let members = Members(directory)
     return !members.staying.contains(localHostID) && members != settled
   }
 
   /// Does what is to be done since members have come or gone.
   func keep() async throws(QueryFailure) {
-    let members = Members(directory.members())
+    let members = Members(directory)
+    if let tried, world.clock.now > tried.again + Self.lookPause { settled = nil }
     guard members != settled else { return }
     if let tried, tried.members == members, world.clock.now < tried.again { return }
     tried = (members, world.clock.now + Self.retryPause)
@@ -85,27 +97,31 @@ final class Holdings {
   }
 
   /// Whether a title stands on too few nodes that stay, and this one is to care for it.
-  private func isMine(_ title: HeldTitle, _ members: Members) -> Bool {
+  private func isMine(_ title: PlacedTitle, _ members: Members) -> Bool {
     guard title.holders.contains(localHostID) else { return false }
     let staying = title.holders.filter(members.staying.contains)
     if !members.staying.contains(localHostID) { return true }
-    guard staying.count < min(Copies.holders, members.staying.count) else { return false }
+    guard staying.count < members.copies, !members.able.isSubset(of: staying) else { return false }
     let living = title.holders.filter { directory.liveAddress(ofNode: $0) != nil }.sorted()
     return living.first { !members.staying.contains($0) } ?? living.first == localHostID
   }
 
-  private func keep(_ title: HeldTitle, _ members: Members) async throws(MediaFailure) {
+  private func keep(_ title: PlacedTitle, _ members: Members) async throws(MediaFailure) {
     var holders = title.holders.filter(members.staying.contains)
-    if holders.count < min(Copies.holders, members.staying.count) {
+    let before = holders.count
+    if before < members.copies {
       do throws(MediaFailure) {
-        let files = try await files(of: title)
+        let files = try await whole(title)
         // What is lost here is no reason to stay.
         guard !files.isEmpty else { return }
-        holders.append(try await copies.add(files, besides: title.holders))
+        repeat {
+          holders.append(try await copies.add(files, besides: holders))
+        } while holders.count < members.copies && !members.able.isSubset(of: holders)
       } catch {
         // Another one that has it makes the copy when this node has left: what is here may be damaged.
-        guard !members.staying.contains(localHostID), !holders.isEmpty else { throw error }
-        logger.warning("a title is left to its other holder", ["video": title.videoID, "reason": "\(error)"])
+        let isLeft = !members.staying.contains(localHostID) && before > 0
+        guard isLeft || holders.count > before else { throw error }
+        logger.warning("a copy of a title is left for later", ["video": title.videoID, "reason": "\(error)"])
       }
     }
     do throws(QueryFailure) { try await store.move(title, to: holders) } catch {
@@ -114,28 +130,16 @@ final class Holdings {
     logger.info("a title has moved", ["video": title.videoID, "holders": holders.sorted().joined(separator: " ")])
   }
 
-  /// What a title is made of: its playlists name the rest. Empty where one of them is not here.
-  private func files(of title: HeldTitle) async throws(MediaFailure) -> [PublishedFile] {
-    var files = title.playlists.compactMap { PublishedFile(name: $0) }
-    var next = 0
-    while next < files.count {
-      let file = files[next]
-      let path = "\(paths.media)/\(file.name)"
-      next += 1
-      do throws(DiskFailure) {
-        guard let status = try await world.disk.status(path) else {
-          logger.error("a published file is not here", ["video": title.videoID, "file": path])
-          return []
-        }
-        guard PublishedFile.namesOthers(file.name), status.sizeBytes <= Self.maxPlaylistBytes else { continue }
-        let playlist = try await world.disk.open(path, .read)
-        defer { playlist.close() }
-        let text = String(decoding: try await playlist.read(at: 0, count: Int(status.sizeBytes)), as: UTF8.self)
-        for named in PublishedFile.named(in: text) where !files.contains(named) { files.append(named) }
-      } catch { throw MediaFailure(.diskFailed, "\(error)") }
-    }
-    // Playlists last, so that none names what is not there.
-    return files.reversed()
+  /// What a title is made of, each file checked. Empty where one of them is nowhere to be had.
+  private func whole(_ title: PlacedTitle) async throws(MediaFailure) -> [PublishedFile] {
+    do {
+      let all = try await files.files(namedBy: title.roots)
+      for file in all { _ = try await files.open(file) { [0..<$0] } }
+      return all
+    } catch FileStoreFailure.missing {
+      logger.error("a published file is not here", ["video": title.videoID])
+      return []
+    } catch { throw MediaFailure(.diskFailed, "\(error)") }
   }
 
   /// - Returns: whether no job needs a clip that is here alone. One that is here no more fails its job, wherever it is.

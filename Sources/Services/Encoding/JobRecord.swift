@@ -25,8 +25,10 @@ enum TaskState: String, Hashable, Sendable, CaseIterable {
   case done
   /// It will not be done; its failure says why.
   case failed
+  /// It is encoded, and its verdict keeps it from being published.
+  case held
 
-  var isFinal: Bool { self == .done || self == .failed }
+  var isFinal: Bool { self == .done || self == .failed || self == .held }
 
   /// To clients.
   var shownName: String { self == .done ? "published" : rawValue }
@@ -65,10 +67,12 @@ struct TaskRecord: Hashable, Sendable {
   var progressPercent = 0
   /// Why it failed or has to wait, or why its last attempt failed.
   var failure: MediaFailure?
+  /// `Publication.quality` in text, once it is encoded.
+  var quality: String?
 
   /// `failure` for people.
   var reason: String? {
-    guard let failure, state != .done else { return nil }
+    guard let failure, state != .done, state != .held else { return nil }
     guard state == .failed, !failure.code.isFinal, let attempt else { return "\(failure)" }
     return "\(attempt.number) attempts failed; the last: \(failure)"
   }
@@ -86,9 +90,11 @@ public struct JobRecord: Hashable, Sendable {
   var createdAt: Int64
   /// In the order of their numbers, at least one.
   var tasks: [TaskRecord]
+  /// Where the clip stands in the bucket; then no node has it, and `uploadID` is the job's own.
+  var sourceKey: String?
 
   /// Whether nothing is left to do: a task has failed for good, or all are done.
-  var isOver: Bool { tasks.contains { $0.state == .failed } || tasks.allSatisfy { $0.state == .done } }
+  var isOver: Bool { tasks.contains { $0.state == .failed } || tasks.allSatisfy(\.state.isFinal) }
 
   /// The task that says how far the job is: the one that failed, else the first that is not done.
   private var foremost: TaskRecord {
@@ -112,6 +118,9 @@ public struct JobRecord: Hashable, Sendable {
     if let title { members.insert(JSON.Member("title", .string(title)), at: 2) }
     if let attempt = task.attempt { members.append(JSON.Member("worker", .string(attempt.worker))) }
     if let reason = task.reason { members.append(JSON.Member("reason", .string(reason))) }
+    if let quality = try? task.quality.map({ try JSON(parsing: $0) }) {
+      members.append(JSON.Member("quality", quality))
+    }
     return .object(members)
   }
 }

@@ -15,29 +15,11 @@ import World
 extension TaskState: RowValue {}
 extension MediaFailure.Code: RowValue {}
 
-/// What becomes the `encodes` row.
-struct Publication: Sendable {
-  var videoID: String
-  var title: String?
-  var jobID: UUID
-  var attemptID: UUID
-  var dashPath: String
-  var hlsPath: String
-  var variants: JSON
-  var audioTracks: JSON
-  var subtitleTracks: JSON
-  var segmentMilliseconds: Int64
-  var durationMilliseconds: Int64
-  var holders: [String]
-  /// The index of its thumbnails.
-  var trickPlayPath: String?
-}
-
 /// A published title, and where its files are.
-struct HeldTitle: Sendable {
+struct PlacedTitle: Sendable {
   var videoID: String
-  /// Names of the files that name the others.
-  var playlists: [String]
+  /// The files that name the others.
+  var roots: [PublishedFile]
   /// Host ids.
   var holders: [String]
   /// When that was written, in microseconds since the Unix epoch.
@@ -77,17 +59,22 @@ final class JobStore {
   /// The serialized partition key of a shard, an INT.
   static func partitionKey(ofShard shard: Int) -> [UInt8] { [0, 0, 0, UInt8(truncatingIfNeeded: shard)] }
 
+  /// - Parameter isExact: whether all replicas are asked, and must answer.
+  private func read(_ text: String, _ values: [CQLValue], isExact: Bool) async throws(QueryFailure) -> Rows {
+    isExact ? try await exactSession.execute(text, values, consistency: .all) : try await session.execute(text, values)
+  }
+
   // MARK: jobs
 
   /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
     for task in job.tasks {
       try await insert(
-        "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state)"
-          + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+        "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
+          + " source_key) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
         [
           .uuid(job.id), .text(job.videoID), .text(job.title), .uuid(job.uploadID), .text(job.uploadNode),
-          .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue),
+          .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.sourceKey),
         ], at: job.createdAt)
     }
     try await insert(
@@ -133,7 +120,8 @@ final class JobStore {
 
   private static let selectJob =
     "SELECT video_id, title, upload_id, upload_node, created_at, task, state, outcome, progress_percent, attempt,"
-    + " attempt_id, worker, heard_at, failure, failure_details FROM marquee.encode_jobs WHERE job_id = ?"
+    + " attempt_id, worker, heard_at, failure, failure_details, quality, source_key FROM marquee.encode_jobs"
+    + " WHERE job_id = ?"
 
   /// A page of a shard's open jobs, the oldest first: their ids are time UUIDs.
   /// - Parameters:
@@ -142,9 +130,7 @@ final class JobStore {
   func openJobs(shard: Int, after last: UUID?, isExact: Bool = false) async throws(QueryFailure) -> [UUID] {
     let text = "SELECT job_id FROM marquee.open_encode_jobs WHERE shard = ? AND job_id > ? LIMIT \(Self.pageJobs)"
     let values: [CQLValue] = [.int(shard), .uuid(last ?? UUID(high: 0, low: 0))]
-    let rows =
-      isExact
-      ? try await exactSession.execute(text, values, consistency: .all) : try await session.execute(text, values)
+    let rows = try await read(text, values, isExact: isExact)
     return try rows.map { row throws(QueryFailure) in try row.required("job_id") }
   }
 
@@ -231,10 +217,31 @@ final class JobStore {
   func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
     try await update(
       task, "failure = ?, failure_details = ?", [.text(failure.code.rawValue), .text(failure.details)])
+    try await end(task, as: .failed, rank: 1)
+  }
+
+  /// Keeps an encode for an editor. Older than "done", as "failed" is: no second attempt undoes an overruling.
+  func hold(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
+    _ = try await session.execute(
+      "INSERT INTO marquee.held_encodes (job_id, publication) VALUES (?, ?)", [.uuid(task.job), .text(title.json.text)])
+    let statement = SimpleStatement(
+      "UPDATE marquee.encode_jobs SET quality = ? WHERE job_id = ? AND task = ?",
+      [.text(title.quality.text), .uuid(task.job), .int(task.number)])
+    _ = try await session.execute([statement], timestampMicroseconds: 2)
+    try await end(task, as: .held, rank: 2)
+  }
+
+  /// What a job that is held would publish.
+  func held(by job: JobRecord) async throws -> Publication? {
+    try await session.execute("SELECT job_id, publication FROM marquee.held_encodes WHERE job_id = ?", [.uuid(job.id)])
+      .first.flatMap(Publication.init)
+  }
+
+  private func end(_ task: TaskID, as state: TaskState, rank: Int64) async throws(QueryFailure) {
     let outcome = SimpleStatement(
       "UPDATE marquee.encode_jobs SET outcome = ? WHERE job_id = ? AND task = ?",
-      [.text(TaskState.failed.rawValue), .uuid(task.job), .int(task.number)])
-    _ = try await session.execute([outcome], timestampMicroseconds: 1)
+      [.text(state.rawValue), .uuid(task.job), .int(task.number)])
+    _ = try await session.execute([outcome], timestampMicroseconds: rank)
   }
 
   // MARK: workers
@@ -259,25 +266,45 @@ final class JobStore {
 
   /// A page of all published titles.
   /// - Parameter last: video id of the page's last title before; nil for the first.
-  func titles(after last: String?) async throws(QueryFailure) -> [HeldTitle] {
-    let rows = try await session.execute(
+  func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
+    let rows = try await read(
       "SELECT video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at"
         + " FROM marquee.encodes"
         + (last == nil ? "" : " WHERE token(video_id) > token(?)") + " LIMIT \(Self.pageTitles)",
-      last.map { [.text($0)] } ?? [])
+      last.map { [.text($0)] } ?? [], isExact: isExact)
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
       let playlists: [String?] = [
         try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path"),
       ]
-      return HeldTitle(
-        videoID: try row.required("video_id"), playlists: playlists.compactMap(\.self),
+      return PlacedTitle(
+        videoID: try row.required("video_id"), roots: playlists.compactMap { PublishedFile(name: $0 ?? "") },
         holders: try row.optional("holders") ?? [], heldAt: try row.optional("held_at") ?? 0)
     }
   }
 
+  /// Goes through all encodes that have files: those that wait for an editor, and those that are published.
+  func eachTitle(isExact: Bool, _ visit: (PlacedTitle) async throws -> Void) async throws {
+    var job: UUID?
+    repeat {
+      let rows = try await read(
+        "SELECT job_id, publication FROM marquee.held_encodes" + (job == nil ? "" : " WHERE token(job_id) > token(?)")
+          + " LIMIT 1", job.map { [.uuid($0)] } ?? [], isExact: isExact)
+      job = try rows.first?.optional("job_id")
+      if let held = try rows.first.flatMap(Publication.init) {
+        let roots = [held.dashPath, held.hlsPath, held.trickPlayPath].compactMap { PublishedFile(name: $0 ?? "") }
+        try await visit(PlacedTitle(videoID: held.videoID, roots: roots, holders: held.holders, heldAt: 0))
+      }
+    } while job != nil
+    var page: [PlacedTitle] = []
+    repeat {
+      page = try await titles(after: page.last?.videoID, isExact: isExact)
+      for title in page { try await visit(title) }
+    } while !page.isEmpty
+  }
+
   /// A title's files stand on other nodes now; unless it was published anew meanwhile, with others.
-  func move(_ title: HeldTitle, to holders: [String]) async throws(QueryFailure) {
+  func move(_ title: PlacedTitle, to holders: [String]) async throws(QueryFailure) {
     let statement = SimpleStatement(
       "UPDATE marquee.encodes SET holders = ? WHERE video_id = ?", [.texts(set: holders), .text(title.videoID)])
     _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1)
@@ -305,17 +332,18 @@ final class JobStore {
     if let name = title.title { try await enter(title, as: name) }
     _ = try await session.execute(
       "INSERT INTO marquee.encodes (video_id, job_id, attempt_id, encoding_profile, dash_path, hls_path, variants,"
-        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path)"
-        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path,"
+        + " chapters, quality) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       [
         .text(title.videoID), .uuid(title.jobID), .uuid(title.attemptID), .text("fixed_ladder"), .text(title.dashPath),
         .text(title.hlsPath), .text(title.variants.text), .text(title.audioTracks.text),
         .text(title.subtitleTracks.text), .int(title.segmentMilliseconds), .bigint(title.durationMilliseconds),
-        .texts(set: title.holders), .timestamp(nowMilliseconds), .text(title.trickPlayPath),
+        .texts(set: title.holders), .timestamp(nowMilliseconds), .text(title.trickPlayPath), .text(title.chapters.text),
+        .text(title.quality.text),
       ])
     try await update(
-      task, "outcome = ?, progress_percent = 100, failure = null, failure_details = null",
-      [.text(TaskState.done.rawValue)])
+      task, "outcome = ?, quality = ?, progress_percent = 100, failure = null, failure_details = null",
+      [.text(TaskState.done.rawValue), .text(title.quality.text)])
   }
 }
 
@@ -327,7 +355,8 @@ extension JobRecord {
       id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
       createdAt: try row.required("created_at"),
-      tasks: try rows.map { row throws(QueryFailure) in try TaskRecord(row, job: id) })
+      tasks: try rows.map { row throws(QueryFailure) in try TaskRecord(row, job: id) },
+      sourceKey: try row.optional("source_key"))
   }
 }
 
@@ -337,7 +366,8 @@ extension TaskRecord {
     self.init(
       id: TaskID(job: job, number: try row.required("task")), state: try row.optional("outcome") ?? state,
       attempt: try AttemptRecord(row),
-      progressPercent: try row.optional("progress_percent") ?? 0, failure: try MediaFailure(row))
+      progressPercent: try row.optional("progress_percent") ?? 0, failure: try MediaFailure(row),
+      quality: try row.optional("quality"))
   }
 }
 

@@ -46,15 +46,27 @@ extension PublishedTitle {
   }
 
   private func audioSet(_ audio: PublishedAudio, id: Int) -> [String] {
-    [
-      #"    <AdaptationSet id="\#(id)" contentType="audio" mimeType="audio/mp4" lang="\#(audio.plan.language)" "#
-        + #"subsegmentAlignment="true" subsegmentStartsWithSAP="1" startWithSAP="1">"#,
-      #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(id == 1 ? "main" : "alternate")"/>"#,
-      #"      <Representation id="a\#(id - 1)" bandwidth="\#(audio.track.peakBitrate)" "#
-        + #"codecs="\#(audio.track.header.codec)" audioSamplingRate="\#(AudioPlan.sampleRate)">"#,
-      #"        <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" "#
-        + #"value="\#(audio.plan.channels)"/>"#,
-    ] + base(audio.name, audio.track) + ["      </Representation>", "    </AdaptationSet>"]
+    let source = audio.plan.source
+    let isMain = audios.contains { $0.plan.isDefault && $0.plan.source == source }
+    let role = [.commentary, .description].contains(source.kind) ? source.kind.rawValue : isMain ? "main" : "alternate"
+    let head = [
+      #"    <AdaptationSet id="\#(id)" contentType="audio" mimeType="audio/mp4" lang="\#(source.language)" "#
+        + #"subsegmentAlignment="true" subsegmentStartsWithSAP="1" startWithSAP="1" "#
+        + #"selectionPriority="\#(audio.plan.isDefault ? 2 : 1)">"#,
+      source.label.map { "      <Label>\($0)</Label>" },
+      #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
+    ].compactMap(\.self)
+    let atmos =
+      #"        <SupplementalProperty schemeIdUri="tag:dolby.com,2018:dash:EC3_ExtensionType:2018" value="JOC"/>"#
+    var lines =
+      head + [
+        #"      <Representation id="a\#(id - 1)" bandwidth="\#(audio.track.peakBitrate)" "#
+          + #"codecs="\#(audio.track.header.codec)" audioSamplingRate="\#(AudioPlan.sampleRate)">"#,
+        #"        <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" "#
+          + #"value="\#(audio.plan.channels)"/>"#,
+      ]
+    if audio.plan.format == .atmos { lines.append(atmos) }
+    return lines + base(audio.name, audio.track) + ["      </Representation>", "    </AdaptationSet>"]
   }
 
   private func textSet(_ text: PublishedSubtitles, id: Int) -> [String] {

@@ -1,12 +1,16 @@
 // ffmpeg's command line: one run decodes the clip once, scales it to every rung and encodes all of them
 // and the sound, each track into a fragmented MP4 of its own.
 //
-// What makes the segments exact: the frames are numbered anew in a time base of one tick a frame, a GOP is
-// a fixed number of frames (closed, no scene cuts, key frames forced), and the muxer starts a fragment at
-// each key frame: fragment = GOP = segment, at the same frame in every rung.
+// What makes the segments exact: the decoder's frames are laid on the timeline's grid by their times, a GOP is a fixed
+// number of frames (closed, no scene cuts, key frames forced), and the muxer starts a fragment at each key frame:
+// fragment = GOP = segment, at the same frame in every rung.
 //
-// The sound is shifted as the picture was, padded with silence or cut to the picture's length: a title's
-// tracks all end together. The muxer's edit list says how much the encoder's priming is.
+// ffmpeg builds a filter graph anew when a size or a layout changes, and the new one has forgotten how far it was. So
+// the picture's graph is never rebuilt and begins by fitting each frame into one size; and each sound is brought to one
+// layout first, then decoded again (`-dec`) into a graph of its own.
+//
+// Reordered pictures are stamped two frames late, which an edit list takes back. The sound has as much silence before
+// it and the same edit: so the two agree for players that read edit lists and for those that do not.
 //
 // argv only; nothing in it comes from a request but numbers that the plan has bounded.
 
@@ -22,60 +26,77 @@ extension EncodePlan {
       tools.ffmpegPath, "-nostdin", "-hide_banner", "-loglevel", "error", "-nostats", "-progress", "pipe:1", "-y",
       "-threads", "\(settings.threads)",
     ]
-    arguments += tools.input(input)
-    arguments += ["-filter_complex_threads", "1", "-filter_complex", filterGraph]
+    arguments += MediaTools.forgiving + ["-reinit_filter:v", "0"] + tools.input(input)
+    let encoded = audio.indices.filter { !audio[$0].isCopied }
+    for (number, index) in encoded.enumerated() { arguments += soundGraph(audio[index], index, decoder: number) }
+    arguments += ["-filter_threads", "1", "-filter_complex_threads", "1", "-filter_complex", pictureGraph]
     for (index, rung) in rungs.enumerated() { arguments += output(rung, index) }
     for (index, track) in audio.enumerated() { arguments += output(track, index) }
+    return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
+  }
+
+  /// The run that writes the `file` of each of the source's subtitles into `directory`.
+  public func subtitlesCommand(_ tools: MediaTools, input: String, directory: String) -> ProcessCommand {
+    let outputs = source.subtitles.flatMap { ["-map", "0:\($0.index)", "-f", "webvtt", $0.file] }
     return tools.command(
-      arguments, clip: input, directory: directory, cpuSeconds: tools.maxEncodeCPUSeconds,
-      wallTime: tools.maxEncodeTime)
+      tools.quietFFmpeg + MediaTools.forgiving.prefix(2) + tools.input(input) + outputs, clip: input,
+      directory: directory, cpuSeconds: budgetSeconds)
   }
 
-  /// The whole graph: picture to `[v0]`, `[v1]`, ...; sound to `[a0]`, ....
-  var filterGraph: String {
-    let splits = rungs.indices.map { "[s\($0)]" }.joined()
-    var chains = ["[0:\(source.video.index)]\(pictureFilters),split=\(rungs.count)\(splits)"]
-    for (index, rung) in rungs.enumerated() {
-      let size = rung.size
-      chains.append(
-        "[s\(index)]scale=\(size.width):\(size.height):flags=bicubic:out_range=tv,setsar=1,format=yuv420p[v\(index)]")
-    }
-    for (index, track) in audio.enumerated() {
-      chains.append("[0:\(track.sourceIndex)]\(soundFilters(track))[a\(index)]")
-    }
-    return chains.joined(separator: ";")
-  }
+  /// By how many frames x264 stamps pictures late. Stills are not reordered: two of them would be seconds.
+  private var reorderedFrames: Int { timeline.rate.double < FrameRate.lowestMoving || expectedFrames < 4 ? 0 : 2 }
 
-  private var pictureFilters: String {
-    let rate = timing.rate
-    var filters: [String] = []
-    if source.video.isInterlaced { filters.append("bwdif=mode=send_frame") }
-    if timing.isConstant {
-      // One tick a frame, numbered: what a container rounded or started late is gone. The fps filter then
-      // passes every frame and tells the encoder the rate.
-      filters += ["settb=\(rate.denominator)/\(rate.numerator)", "setpts=N", "fps=\(rate)"]
-    } else {
-      filters += ["setpts=PTS-STARTPTS", "fps=\(rate)"]
-    }
-    if source.video.isHighDynamicRange {
-      filters += [
-        "zscale=t=linear:npl=100", "format=gbrpf32le", "zscale=p=bt709", "tonemap=tonemap=hable:desat=0",
-        "zscale=t=bt709:m=bt709:r=tv", "format=yuv420p",
-      ]
-    }
-    return filters.joined(separator: ",")
-  }
-
-  private func soundFilters(_ track: AudioPlan) -> String {
-    let samples = audioSamples(frames: expectedFrames)
-    var filters: [String] = []
-    let late = source.video.startMicroseconds - source.startMicroseconds
-    if late > 0 { filters.append("asetpts=PTS-\(late)/1000000/TB") }
+  /// To `[v0]`, `[v1]`, ....
+  private var pictureGraph: String {
+    var filters = ["settb=1/1000000", "setpts=" + timeline.tracks[0].expression(origin: timeline.origin)]
+    filters += [source.video.colour.taggingFilter] + fittingFilters + fieldFilters
+    filters += source.video.colour.convertingFilters
     filters += [
-      "aresample=\(AudioPlan.sampleRate):async=1:first_pts=0", "aformat=channel_layouts=\(track.formatName)",
-      "apad=whole_len=\(samples)", "atrim=end_sample=\(samples)",
+      "fps=\(timeline.rate):start_time=0:eof_action=pass", "tpad=stop=-1:stop_mode=clone",
+      "trim=end_frame=\(expectedFrames)", "split=\(rungs.count)" + rungs.indices.map { "[s\($0)]" }.joined(),
     ]
-    return filters.joined(separator: ",")
+    let scalings = rungs.enumerated().map { index, rung in
+      ";[s\(index)]scale=\(rung.size.width):\(rung.size.height):flags=bicubic,setsar=1[v\(index)]"
+    }
+    return "[0:\(source.video.index)]" + filters.joined(separator: ",") + scalings.joined()
+  }
+
+  /// Into the first frame's size, between black bars where the shape has changed. ffmpeg has turned it upright before.
+  private var fittingFilters: [String] {
+    let (stored, shown) = (source.video.storedSize, source.video.displaySize)
+    let sides = [stored.width & ~1, stored.height & ~1]
+    let (width, height) = source.video.rotation % 180 == 0 ? (sides[0], sides[1]) : (sides[1], sides[0])
+    let wider = "(if(between(sar,0.25,4),dar,a)*\(shown.height)/\(shown.width))"
+    return [
+      "scale=w='if(lt(\(wider),0.97),2*ceil(\(width / 2)*\(wider)),\(width))'"
+        + ":h='if(gt(\(wider),1.03),2*ceil(\(height / 2)/\(wider)),\(height))':eval=frame:interl=-1",
+      "pad=\(width):\(height):-1:-1:eval=frame",
+    ]
+  }
+
+  /// A broadcast may change to fields at any frame.
+  private var fieldFilters: [String] {
+    let flagged = "bwdif=mode=send_frame:deint=interlaced"
+    if timeline.isTelecined { return ["fps=\(FrameRate.television)", "fieldmatch", flagged, "decimate"] }
+    return source.isBroadcast ? [flagged] : source.video.isInterlaced ? ["bwdif=mode=send_frame"] : []
+  }
+
+  /// To `[aINDEX]`, with silence in its gaps and up to the picture's end.
+  private func soundGraph(_ track: AudioPlan, _ index: Int, decoder: Int) -> [String] {
+    let times = timeline.tracks[1 + (source.audio.firstIndex(of: track.source) ?? 0)]
+    // The encoder's priming is one frame of it.
+    let lead = max(0, audioSamples(frames: reorderedFrames) - Int64(AudioPlan.frameSamples))
+    let slack = decimalSeconds(microseconds: TrackTimes.soundSlackMicroseconds)
+    let filters = [
+      "asetpts=" + times.expression(origin: timeline.origin),
+      "aresample=async=1:min_hard_comp=\(slack):first_pts=\(-lead)", "apad",
+      "atrim=end_pts=\(audioSamples(frames: expectedFrames))",
+    ]
+    let layout = "aresample=\(AudioPlan.sampleRate):ochl=\(track.format.rawValue):osf=flt:rematrix_maxval=1"
+    return [
+      "-map", "0:\(track.source.index)", "-af", layout, "-c:a", "pcm_f32le", "-bsf", "setts=ts=N", "-f", "null", "-",
+      "-dec", "\(decoder):0", "-filter_complex", "[dec:\(decoder)]\(filters.joined(separator: ","))[a\(index)]",
+    ]
   }
 
   private func output(_ rung: Rung, _ index: Int) -> [String] {
@@ -88,15 +109,20 @@ extension EncodePlan {
       "-sc_threshold", "0", "-x264-params", "open-gop=0:scenecut=0:threads=\(threads)",
       "-force_key_frames", "expr:eq(mod(n,\(segmentFrames)),0)", "-flags:v", "+bitexact", "-fps_mode", "passthrough",
       "-video_track_timescale", "\(timescale)", "-fflags", "+bitexact",
-      // No edit list for the picture: it starts at 0 with signed composition offsets (CMAF).
-      "-use_editlist", "0", "-movflags", "+cmaf+frag_keyframe+delay_moov+skip_trailer", "-f", "mp4", videoFile(index),
+      "-bf", reorderedFrames == 0 ? "0" : "3", "-use_editlist", "1",
+      "-movflags", "+default_base_moof+frag_keyframe+delay_moov+skip_trailer", "-f", "mp4", videoFile(index),
     ]
   }
 
   private func output(_ track: AudioPlan, _ index: Int) -> [String] {
-    [
-      "-map", "[a\(index)]", "-map_metadata", "-1", "-map_chapters", "-1", "-c:a", "aac",
-      "-b:a", "\(track.bitrateKbps)k", "-flags:a", "+bitexact", "-fflags", "+bitexact",
+    // What an edit list hides before the start is not copied.
+    let fromStart = #"noise=amount=0:drop=lt(pts*tb\,-0.02),setts=ts=TS-STARTPTS"#
+    let coding =
+      track.isCopied
+      ? ["-map", "0:\(track.source.index)", "-c:a", "copy", "-bsf", fromStart]
+      : ["-map", "[a\(index)]", "-c:a", "aac", "-b:a", "\(64 * track.channels)k", "-flags:a", "+bitexact"]
+    return coding + [
+      "-map_metadata", "-1", "-map_chapters", "-1", "-fflags", "+bitexact",
       "-movflags", "+cmaf+delay_moov+skip_trailer", "-frag_duration", "2000000", "-f", "mp4", audioFile(index),
     ]
   }

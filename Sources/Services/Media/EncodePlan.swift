@@ -36,59 +36,77 @@ public struct AudioPlan: Hashable, Sendable {
   /// Samples a frame of AAC-LC.
   public static let frameSamples = 1024
 
-  /// Stream number in the clip.
-  var sourceIndex: Int
-  /// 1, 2 or 6 (5.1): what AAC decoders everywhere play.
-  public var channels: Int
-  public var bitrateKbps: Int
-  /// BCP 47.
-  public var language: String
-
-  public init(_ source: AudioSource) {
-    sourceIndex = source.index
-    channels = source.channels >= 6 ? 6 : min(source.channels, 2)
-    bitrateKbps = channels == 6 ? 384 : channels == 2 ? 128 : 64
-    language = source.language
+  /// The raw values are the API's names, and for AAC ffmpeg's of the layout.
+  public enum Format: String, Sendable {
+    case stereo
+    case surround = "5.1"
+    /// Dolby Digital Plus as the clip has it, without and with Atmos.
+    case eac3, atmos
   }
 
-  /// `5.1`, `stereo` or `mono`: ffmpeg's name of the layout, and the API's of the format.
-  public var formatName: String { channels == 6 ? "5.1" : channels == 2 ? "stereo" : "mono" }
+  public var source: AudioSource
+  public var format: Format
+  /// Whether a player that knows no better begins with it.
+  public var isDefault = false
+
+  /// Whether it is the clip's own bytes.
+  public var isCopied: Bool { format == .eac3 || format == .atmos }
+  public var channels: Int { isCopied ? source.channels : format == .surround ? 6 : 2 }
 }
 
 /// What the encoder is asked for.
-public struct EncodePlan: Hashable, Sendable {
-  public var source: SourceInfo
-  public var timing: FrameTiming
+public struct EncodePlan: Sendable {
+  public let source: SourceInfo
+  public let timeline: Timeline
+  /// What is known by now.
+  public private(set) var remarks: [Remark]
   public var settings: EncodeSettings
   public var rungs: [Rung]
-  public var audio: [AudioPlan]
+  public var audio: [AudioPlan] = []
   /// Ticks a second and ticks a frame of every video track: whole, so that no frame's time is rounded.
   public var timescale: Int64
   public var frameTicks: Int64
   /// A closed GOP, which is a segment: a whole number of frames near `segmentSeconds`.
   public var segmentFrames: Int
 
-  /// - Throws: `unsupported` if the clip is beyond a limit.
-  public init(_ source: SourceInfo, _ timing: FrameTiming, _ settings: EncodeSettings = EncodeSettings())
-    throws(MediaFailure)
-  {
-    let rate = timing.rate
-    guard rate.numerator <= 1_000_000, rate.denominator <= 1_000_000, rate.double <= PacketScan.maxRate else {
-      throw MediaFailure(.unsupported, "\(rate) frames a second")
-    }
-    self.source = source
-    self.timing = timing
+  /// - Throws: what `Timeline` does.
+  public init(_ survey: Survey, _ settings: EncodeSettings = EncodeSettings()) throws(MediaFailure) {
+    source = survey.source
+    timeline = try Timeline(survey)
+    remarks = source.remarks + timeline.remarks
+    let rate = timeline.rate
     self.settings = settings
     rungs = Ladder.rungs(for: source.video.displaySize, rate: rate)
-    audio = source.audio.map(AudioPlan.init)
     let scale: Int64 = rate.numerator >= 10_000 ? 1 : rate.numerator >= 1000 ? 10 : 1000
     timescale = rate.numerator * scale
     frameTicks = rate.denominator * scale
     segmentFrames = max(1, Int((Double(settings.segmentSeconds) * rate.double).rounded()))
+    for (sound, times) in zip(source.audio, timeline.tracks.dropFirst()) { add(sound, times) }
+    let preferred =
+      audio.firstIndex(where: \.source.isDefault) ?? audio.firstIndex { [.main, .original].contains($0.source.kind) }
+    if !audio.isEmpty { audio[preferred ?? 0].isDefault = true }
+  }
+
+  /// Every player has stereo AAC; the others stand beside it.
+  private mutating func add(_ sound: AudioSource, _ times: TrackTimes) {
+    audio.append(AudioPlan(source: sound, format: .stereo))
+    guard sound.channels > 2 else { return }
+    audio.append(AudioPlan(source: sound, format: .surround))
+    guard sound.codec == "eac3" else { return }
+    let fits = abs(times.start - timeline.origin) <= 20_000 && times.end - times.start >= timeline.length - 100_000
+    if fits, times.runs.count == 1, sound.sampleRate == AudioPlan.sampleRate {
+      audio.append(AudioPlan(source: sound, format: sound.isAtmos ? .atmos : .eac3))
+    } else {
+      let text = "audio stream \(sound.index) (eac3) is there as AAC alone: untouched it would not fit the picture"
+      remarks.append(Remark(.leftOut, .look, text))
+    }
   }
 
   /// Frames the encoder will write a rung.
-  public var expectedFrames: Int { timing.encodedFrames }
+  public var expectedFrames: Int { timeline.frameCount }
+
+  /// CPU seconds that one run over the clip may take.
+  var budgetSeconds: Int { source.budgetSeconds(frames: max(expectedFrames, source.video.packetCount)) }
 
   /// The title's length: the picture's, in the video's ticks.
   public func durationTicks(frames: Int) -> Int64 { Int64(frames) * frameTicks }

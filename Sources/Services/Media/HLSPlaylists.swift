@@ -2,8 +2,6 @@
 // track's one file. Version 7: fragmented MP4 with EXT-X-MAP.
 
 extension PublishedTitle {
-  /// The group that all sound tracks are in; they have one codec and one set of rates.
-  private static let audioGroup = "audio"
   private static let subtitlesGroup = "subtitles"
 
   /// The multivariant playlist.
@@ -14,30 +12,43 @@ extension PublishedTitle {
   ) -> String {
     precondition(videoPlaylists.count == videos.count && audioPlaylists.count == audios.count, "a playlist a track")
     var lines = ["#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-INDEPENDENT-SEGMENTS", ""]
-    for (index, audio) in audios.enumerated() {
-      let isFirst = index == 0 ? "YES" : "NO"
-      lines.append(
-        #"#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="\#(Self.audioGroup)",NAME="\#(audio.plan.language)-\#(index)","#
-          + #"LANGUAGE="\#(audio.plan.language)",DEFAULT=\#(isFirst),AUTOSELECT=YES,"#
-          + #"CHANNELS="\#(audio.plan.channels)",URI="\#(audioPlaylists[index])""#)
+    // A player drops a variant of which it lacks any codec: so Dolby's tracks have variants of their own.
+    var groups = [("audio", audios.indices.filter { !audios[$0].plan.isCopied })]
+    let copied = audios.indices.filter { audios[$0].plan.isCopied }
+    if !copied.isEmpty { groups.append(("dolby", copied)) }
+    for (group, members) in groups {
+      lines += members.map { rendition(ofSound: $0, in: group, playlist: audioPlaylists[$0]) }
     }
     lines += zip(subtitles, subtitlePlaylists).map { Self.rendition($0.track, playlist: $1) }
-    let audioPeak = audios.map(\.track.peakBitrate).max() ?? 0
-    let audioAverage = audios.map(\.track.averageBitrate).max() ?? 0
-    let audioCodecs = Set(audios.map(\.track.header.codec)).sorted()
-    for (index, video) in videos.enumerated() {
-      let codecs = ([video.track.header.codec] + audioCodecs).joined(separator: ",")
-      let size = video.rung.size
-      let milliRate = scaled(rate.numerator, by: 1000, over: rate.denominator)
-      var line =
-        "#EXT-X-STREAM-INF:BANDWIDTH=\(video.track.peakBitrate + audioPeak),"
-        + "AVERAGE-BANDWIDTH=\(video.track.averageBitrate + audioAverage),CODECS=\"\(codecs)\","
-        + "RESOLUTION=\(size.width)x\(size.height),FRAME-RATE=\(decimal(milliRate, unit: 1000))"
-      if !audios.isEmpty { line += ",AUDIO=\"\(Self.audioGroup)\"" }
-      if !subtitlePlaylists.isEmpty { line += ",SUBTITLES=\"\(Self.subtitlesGroup)\"" }
-      lines += [line + ",CLOSED-CAPTIONS=NONE", videoPlaylists[index]]
+    for (group, members) in groups {
+      for (video, playlist) in zip(videos, videoPlaylists) {
+        var line = variant(video, sounds: members.map { audios[$0].track })
+        if !members.isEmpty { line += ",AUDIO=\"\(group)\"" }
+        if !subtitlePlaylists.isEmpty { line += ",SUBTITLES=\"\(Self.subtitlesGroup)\"" }
+        lines += [line + ",CLOSED-CAPTIONS=NONE", playlist]
+      }
     }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  private func variant(_ video: PublishedVideo, sounds: [PackedTrack]) -> String {
+    let peak = video.track.peakBitrate + (sounds.map(\.peakBitrate).max() ?? 0)
+    let average = video.track.averageBitrate + (sounds.map(\.averageBitrate).max() ?? 0)
+    let codecs = ([video.track.header.codec] + Set(sounds.map(\.header.codec)).sorted()).joined(separator: ",")
+    let milliRate = scaled(rate.numerator, by: 1000, over: rate.denominator)
+    return "#EXT-X-STREAM-INF:BANDWIDTH=\(peak),AVERAGE-BANDWIDTH=\(average),CODECS=\"\(codecs)\","
+      + "RESOLUTION=\(video.rung.size),FRAME-RATE=\(decimal(milliRate, unit: 1000))"
+  }
+
+  private func rendition(ofSound index: Int, in group: String, playlist: String) -> String {
+    let plan = audios[index].plan
+    let namesakes = audios[..<index].count { $0.plan.name == plan.name }
+    let name = plan.name + (namesakes > 0 ? " #\(namesakes + 1)" : "")
+    let isChosen = plan.isDefault || plan.source.kind != .commentary
+    let traits = plan.source.kind == .description ? #"CHARACTERISTICS="public.accessibility.describes-video","# : ""
+    return #"#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="\#(group)",NAME="\#(name)",LANGUAGE="\#(plan.source.language)","#
+      + "DEFAULT=\(plan.isDefault ? "YES" : "NO"),AUTOSELECT=\(isChosen ? "YES" : "NO"),\(traits)"
+      + #"CHANNELS="\#(plan.format == .atmos ? "16/JOC" : "\(plan.channels)")",URI="\#(playlist)""#
   }
 
   private static func rendition(_ track: SubtitleTrack, playlist: String) -> String {
@@ -57,10 +68,22 @@ extension PublishedTitle {
   }
 }
 
+extension AudioPlan {
+  /// In a player's menu.
+  fileprivate var name: String {
+    let name = source.label ?? source.language + (source.kind == .main ? "" : " \(source.kind.rawValue)")
+    return format == .stereo ? name : "\(name) (\(format.rawValue))"
+  }
+}
+
 extension PackedTrack {
   /// The track's media playlist.
   /// - Parameter name: its file, relative to the playlist.
   public func mediaPlaylist(name: String) -> String {
+    // Shaka Player moves each segment so that its decoding time is the playlist's: what the edit list skips of the
+    // sound must count here, or the sound comes that much early.
+    var segments = segments
+    if case .audio = header.kind, !segments.isEmpty { segments[0].durationTicks += header.skippedTicks }
     let longest = segments.map(\.durationTicks).max() ?? 0
     // Every duration, rounded to the nearest whole second, must be at most the target.
     let target = max(1, (longest * 2 + timescale) / (timescale * 2))

@@ -41,7 +41,7 @@ public struct MediaPath: Hashable, Sendable {
 
   /// A published file; players need one of `MediaAddresses`.
   public static func published(_ file: String) -> MediaPath { MediaPath("/media/\(file)") }
-  /// Where a node takes a copy of a published file from another.
+  /// Where a node takes a copy of a published file from another, and gives one.
   public static func copy(_ file: String) -> MediaPath { MediaPath("/api/v1/media/\(file)") }
   /// A clip to be encoded.
   public static func upload(_ id: String) -> MediaPath { MediaPath("/api/v1/uploads/\(id)") }

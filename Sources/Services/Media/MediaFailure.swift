@@ -22,7 +22,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case fetchFailed = "fetch_failed"
     /// A tool is not there, or could not be started.
     case toolMissing = "tool_missing"
-    /// The encoder ended with an error; its last words.
+    /// The encoder lacked time, memory or room.
     case encoderFailed = "encoder_failed"
     /// The encoder's files are not what was asked of it.
     case badOutput = "bad_output"
@@ -30,6 +30,8 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case diskFailed = "disk_failed"
     /// No other node took the title's files.
     case copyFailed = "copy_failed"
+    /// The S3 bucket did not give or take a file.
+    case bucketFailed = "bucket_failed"
     /// The store did not give or take what belongs to the title.
     case storeFailed = "store_failed"
     /// Nothing was heard of the worker any more.
@@ -40,7 +42,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       switch self {
       case .unreadable, .noVideo, .unsupported, .clipGone: true
       case .clipAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed, .workerDied,
-        .storeFailed:
+        .bucketFailed, .storeFailed:
         false
       }
     }
@@ -58,6 +60,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .badOutput: "the encoder's output is wrong"
       case .diskFailed: ""  // The disk's own words name the file.
       case .copyFailed: "no second node took the files"
+      case .bucketFailed: "the bucket failed"
       case .storeFailed: "the store failed"
       case .workerDied: "its worker died"
       }

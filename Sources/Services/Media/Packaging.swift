@@ -83,24 +83,23 @@ extension TrackFile {
   private static let maxSegmentBytes = Int64(0x7FFF_FFFF)
 
   /// The picture's file: the encoder's fragments as they are, each held against the plan.
-  /// - Parameter expectedFrames: of all rungs; nil for the first, which sets it.
   /// - Throws: `badOutput` where a fragment is not as planned.
-  public func packedVideo(_ plan: EncodePlan, rung: Rung, expectedFrames: Int?) throws(MediaFailure) -> PackedTrack {
+  public func packedVideo(_ plan: EncodePlan, rung: Rung) throws(MediaFailure) -> PackedTrack {
     guard case .video(let size) = header.kind, size == rung.size else {
       throw MediaFailure(.badOutput, "not a video of \(rung.size)")
     }
-    guard Int64(header.timescale) == plan.timescale, header.skippedTicks == 0 else {
-      throw MediaFailure(.badOutput, "timescale \(header.timescale), edit \(header.skippedTicks)")
+    guard Int64(header.timescale) == plan.timescale else {
+      throw MediaFailure(.badOutput, "timescale \(header.timescale)")
     }
-    if let expectedFrames, sampleCount != expectedFrames {
-      throw MediaFailure(.badOutput, "\(sampleCount) frames where another rung has \(expectedFrames)")
+    guard sampleCount == plan.expectedFrames else {
+      throw MediaFailure(.badOutput, "\(sampleCount) frames where \(plan.expectedFrames) were planned")
     }
     for (number, fragment) in fragments.enumerated() {
       let contents = fragment.contents
       let isLast = number == fragments.count - 1
       let count = isLast ? min(contents.samples.count, plan.segmentFrames) : plan.segmentFrames
       guard contents.samples.count == count, contents.startsWithSync, contents.syncCount == 1,
-        contents.firstCompositionOffset == 0
+        contents.firstCompositionOffset == header.skippedTicks
       else {
         throw MediaFailure(
           .badOutput, "segment \(number): \(contents.samples.count) frames, \(contents.syncCount) key frames")
@@ -125,13 +124,15 @@ extension TrackFile {
   ///   - starts: the picture's segments' starts, and its end, in ticks of `timescale`.
   /// - Throws: `badOutput` where the sound does not reach a cut.
   public func packedAudio(_ track: AudioPlan, starts: [Int64], timescale: Int64) throws(MediaFailure) -> PackedTrack {
-    guard case .audio(let channels, let rate) = header.kind, rate == AudioPlan.sampleRate, channels == track.channels,
+    guard case .audio(let channels, let rate) = header.kind, rate == AudioPlan.sampleRate,
+      track.isCopied || channels == track.channels,
       Int64(header.timescale) == Int64(AudioPlan.sampleRate)
     else {
       throw MediaFailure(.badOutput, "not a sound track of \(track.channels) channels at \(AudioPlan.sampleRate) Hz")
     }
     let samples = flattened()
-    guard samples.allSatisfy({ $0.duration > 0 && $0.duration <= Int64(AudioPlan.frameSamples) }) else {
+    let longest = Int64(AudioPlan.frameSamples) * (track.isCopied ? 2 : 1)
+    guard samples.allSatisfy({ $0.duration > 0 && $0.duration <= longest }) else {
       throw MediaFailure(.badOutput, "a sound frame's length")
     }
     let cuts = cuts(samples, starts.map { scaled($0, by: Int64(header.timescale), over: timescale) })

@@ -51,6 +51,11 @@ public struct MediaTools: Hashable, Sendable {
   /// Filters to the only colours that JPEG has: BT.601 in full range.
   public static let jpegColours = "scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p"
 
+  /// Lets ffmpeg go on however much does not decode, which is counted instead; but not with frames beyond our limit.
+  static let forgiving = [
+    "-max_error_rate", "1", "-max_pixels", "\(SourceInfo.maxSidePixels * SourceInfo.maxSidePixels)",
+  ]
+
   /// How a small run begins: one thread, and no words but errors.
   var quietFFmpeg: [String] {
     [
@@ -67,61 +72,39 @@ public struct MediaTools: Hashable, Sendable {
   /// - Parameters:
   ///   - clip: what the tool reads; absolute.
   ///   - directory: where it starts, and may write.
+  ///   - wallTime: nil: as long as its CPU seconds take on a busy machine.
   func command(
-    _ arguments: [String], clip: String, directory: String?, cpuSeconds: Int, wallTime: Duration
+    _ arguments: [String], clip: String, directory: String?, cpuSeconds: Int, wallTime: Duration? = nil
   ) -> ProcessCommand {
     ProcessCommand(
       arguments: launcher + (launcher.isEmpty ? [] : [clip, directory ?? ""]) + arguments,
       environment: ["LC_ALL": "C", "AV_LOG_FORCE_NOCOLOR": "1"], inherited: [],
       workingDirectory: directory,
       limits: ProcessLimits(
-        cpuSeconds: cpuSeconds, addressSpaceBytes: maxAddressSpaceBytes, fileSizeBytes: maxFileBytes, descriptors: 128,
-        wallTime: min(wallTime, maxEncodeTime)),
+        cpuSeconds: min(cpuSeconds, maxEncodeCPUSeconds), addressSpaceBytes: maxAddressSpaceBytes,
+        fileSizeBytes: maxFileBytes, descriptors: 128,
+        wallTime: min(wallTime ?? .seconds(4 * cpuSeconds), maxEncodeTime)),
       nice: nice)
   }
 }
 
-/// The two questions asked of a clip.
+/// The first question asked of a clip.
 public enum Probe {
-  static let streamEntries =
-    "format=format_name,start_time,duration:stream=index,codec_type,codec_name,width,height,sample_aspect_ratio,"
-    + "pix_fmt,field_order,color_transfer,r_frame_rate,avg_frame_rate,time_base,start_time,channels,sample_rate:"
-    + "stream_tags=language:stream_disposition=attached_pic,timed_thumbnails:stream_side_data=rotation"
+  private static let entries =
+    "format=format_name,start_time,duration,size:program_stream=index:chapter=start_time,end_time:chapter_tags=title:"
+    + "stream=index,codec_type,codec_name,profile,width,height,sample_aspect_ratio,pix_fmt,field_order,color_space,"
+    + "color_primaries,color_transfer,color_range,r_frame_rate,avg_frame_rate,duration,nb_read_packets,channels,"
+    + "sample_rate:stream_tags=language,title,name,DURATION:stream_disposition:"
+    + "stream_side_data=rotation,dv_profile,dv_bl_signal_compatibility_id"
 
-  /// Its streams, as JSON.
-  public static func streams(_ tools: MediaTools, input: String) -> ProcessCommand {
+  /// Its streams and how many packets each has, as JSON.
+  public static func streams(_ tools: MediaTools, input: String, sizeBytes: Int64) -> ProcessCommand {
     tools.command(
-      [tools.ffprobePath, "-v", "error", "-show_entries", streamEntries, "-of", "json"] + tools.input(input),
-      clip: input, directory: nil, cpuSeconds: 120, wallTime: .seconds(120))
+      [tools.ffprobePath, "-v", "error", "-count_packets", "-show_entries", entries, "-of", "json"]
+        + tools.input(input),
+      clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: sizeBytes))
   }
 
-  /// Its video's packets, one `pts|flags` a line.
-  public static func packets(_ tools: MediaTools, input: String, stream: Int) -> ProcessCommand {
-    tools.command(
-      [
-        tools.ffprobePath, "-v", "error", "-select_streams", "\(stream)", "-show_entries", "packet=pts,flags",
-        "-of", "compact=p=0:nk=1",
-      ] + tools.input(input),
-      clip: input, directory: nil, cpuSeconds: 1800, wallTime: .seconds(3600))
-  }
-
-  /// What a tool said last, for the person who sent the clip: without our path, and without the tool's own prefix.
-  public static func reason(_ standardError: String, input: String) -> String {
-    let lines = standardError.split(whereSeparator: \.isNewline).map(String.init).filter { !$0.isEmpty }
-    if let refused = lines.first(where: { $0.contains("Format not on whitelist") }),
-      let name = refused.dropFirst().split(separator: " ").first
-    {
-      return "its format (\(name)) is not accepted"
-    }
-    guard var line = lines.last else { return "the tool gave no reason" }
-    let path = "file:\(input): "
-    if line.hasPrefix(path) { line.removeFirst(path.count) }
-    if line.hasPrefix("["), let end = line.firstIndex(of: "]") {
-      line = String(line[line.index(after: end)...].drop { $0 == " " })
-    }
-    return String(line.prefix(maxReasonCharacters))
-  }
-
-  /// Characters of a tool's words that are kept.
-  static let maxReasonCharacters = 300
+  /// CPU seconds within which a slow machine has read a clip.
+  static func budgetSeconds(bytes: Int64) -> Int { 30 + Int(bytes / 1_000_000) }
 }

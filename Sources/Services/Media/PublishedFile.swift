@@ -21,8 +21,8 @@ public struct PublishedFile: Hashable, Sendable {
   /// nil for a name of another kind.
   public init?(name: some StringProtocol) {
     let parts = name.split(separator: ".", omittingEmptySubsequences: false)
-    guard parts.count == 2, parts[0].utf8.count == Self.digits, parts[0].allSatisfy(\.isHexDigit), !parts[1].isEmpty,
-      parts[1].allSatisfy({ $0.isLetter || $0.isNumber })
+    guard parts.count == 2, parts[0].utf8.count == Self.digits, parts[0].utf8.allSatisfy(Self.isDigit),
+      (1...8).contains(parts[1].utf8.count), parts[1].utf8.allSatisfy({ Self.isLetter($0) || Self.isDigit($0) })
     else { return nil }
     self.init(sha256: String(parts[0]), type: String(parts[1]))
   }

@@ -16,7 +16,7 @@ public struct PixelSize: Hashable, Sendable, CustomStringConvertible {
   public var description: String { "\(width)x\(height)" }
 }
 
-/// The clip's picture. The first video stream that is not a cover image.
+/// The clip's picture.
 public struct VideoSource: Hashable, Sendable {
   /// The stream's number in the file.
   public var index: Int
@@ -27,36 +27,11 @@ public struct VideoSource: Hashable, Sendable {
   public var sampleAspect: Rational
   /// Clockwise turn for display: 0, 90, 180 or 270 degrees.
   public var rotation: Int
-  public var pixelFormat: String
   public var isInterlaced: Bool
-  /// Whether its transfer curve is PQ or HLG, which H.264 in 8 bits cannot carry.
-  public var isHighDynamicRange: Bool
-  /// ffprobe's average, and the lowest rate that could hold all timestamps; nil where it does not know.
-  public var averageRate: Rational?
-  public var nominalRate: Rational?
-  /// Seconds a tick of the stream's timestamps.
-  public var timeBase: Rational
-  /// First timestamp, microseconds.
-  public var startMicroseconds: Int64
-
-  public init(
-    index: Int, codec: String, storedSize: PixelSize, sampleAspect: Rational, rotation: Int, pixelFormat: String,
-    isInterlaced: Bool, isHighDynamicRange: Bool, averageRate: Rational?, nominalRate: Rational?, timeBase: Rational,
-    startMicroseconds: Int64
-  ) {
-    self.index = index
-    self.codec = codec
-    self.storedSize = storedSize
-    self.sampleAspect = sampleAspect
-    self.rotation = rotation
-    self.pixelFormat = pixelFormat
-    self.isInterlaced = isInterlaced
-    self.isHighDynamicRange = isHighDynamicRange
-    self.averageRate = averageRate
-    self.nominalRate = nominalRate
-    self.timeBase = timeBase
-    self.startMicroseconds = startMicroseconds
-  }
+  var colour: Colour
+  /// The lowest rate that could hold all timestamps, and the average, as far as ffprobe knows them.
+  var claimedRates: [Rational]
+  var packetCount: Int
 
   /// The picture as it is looked at: square pixels (wide ones widen it), turned upright.
   public var displaySize: PixelSize {
@@ -66,58 +41,31 @@ public struct VideoSource: Hashable, Sendable {
   }
 }
 
-/// One of the clip's sound tracks.
-public struct AudioSource: Hashable, Sendable {
-  public var index: Int
-  public var codec: String
-  public var channels: Int
-  public var sampleRate: Int
-  /// BCP 47; `und` where the clip does not say.
-  public var language: String
-
-  public init(index: Int, codec: String, channels: Int, sampleRate: Int, language: String) {
-    self.index = index
-    self.codec = codec
-    self.channels = channels
-    self.sampleRate = sampleRate
-    self.language = language
-  }
-}
-
 /// What there is to know of a clip before it is decoded.
 public struct SourceInfo: Hashable, Sendable {
-  /// Sound tracks looked at; more are left out.
-  public static let maxAudioTracks = 8
+  /// Sound tracks that are taken, and as many subtitles; more are left out.
+  static let maxTracks = 32
   /// Pixels of the longer side.
   static let maxSidePixels = 8192
   /// Pixels of the shorter side; x264 wants at least a macroblock.
   static let minSidePixels = 16
+  /// More streams than these are left out without a remark each.
+  private static let maxRemarks = 64
 
-  public var format: String
-  /// The clip's first timestamp over all streams, microseconds: what ffmpeg subtracts from all of them.
-  public var startMicroseconds: Int64
-  /// The container's word for it; the frames decide in the end.
-  public var durationMicroseconds: Int64?
-  public var video: VideoSource
-  public var audio: [AudioSource]
-  /// Subtitle tracks seen (not carried over yet).
-  public var subtitleCount: Int
-
-  public init(
-    format: String, startMicroseconds: Int64, durationMicroseconds: Int64?, video: VideoSource, audio: [AudioSource],
-    subtitleCount: Int
-  ) {
-    self.format = format
-    self.startMicroseconds = startMicroseconds
-    self.durationMicroseconds = durationMicroseconds
-    self.video = video
-    self.audio = audio
-    self.subtitleCount = subtitleCount
-  }
+  /// A transport or program stream: it begins anywhere, and knows no length.
+  let isBroadcast: Bool
+  let sizeBytes: Int64
+  /// The container's word for it; the frames decide.
+  let durationMicroseconds: Int64?
+  public let video: VideoSource
+  public private(set) var audio: [AudioSource] = []
+  public private(set) var subtitles: [SubtitleSource] = []
+  public let chapters: [Chapter]
+  private(set) var remarks: [Remark]
 }
 
 extension SourceInfo {
-  /// Reads ffprobe's answer to `Probe.streams`.
+  /// Reads ffprobe's answer to `Probe.streams`, and chooses the streams that make the title.
   /// - Throws: `unreadable`, `noVideo`, `unsupported`.
   public init(ffprobe text: String) throws(MediaFailure) {
     let document: JSON
@@ -129,22 +77,80 @@ extension SourceInfo {
     guard let streams = document["streams"]?.array, let format = document["format"] else {
       throw MediaFailure(.unreadable, "ffprobe found no streams")
     }
-    let pictures = streams.filter { $0["codec_type"]?.string == "video" && !Self.isStill($0) }
-    guard let picture = pictures.first else { throw MediaFailure(.noVideo) }
-    let sounds = streams.filter { $0["codec_type"]?.string == "audio" && $0["codec_name"]?.string != nil }
-    self.init(
-      format: format["format_name"]?.string ?? "unknown",
-      startMicroseconds: Self.microseconds(format["start_time"]) ?? 0,
-      durationMicroseconds: Self.microseconds(format["duration"]).flatMap { $0 > 0 ? $0 : nil },
-      video: try VideoSource(ffprobe: picture),
-      audio: sounds.prefix(Self.maxAudioTracks).compactMap(AudioSource.init(ffprobe:)),
-      subtitleCount: streams.count { $0["codec_type"]?.string == "subtitle" })
+    let picture = try Self.film(among: streams)
+    video = try VideoSource(ffprobe: picture)
+    remarks = video.colour.remarks
+    isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
+    sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
+    durationMicroseconds = isBroadcast ? nil : Self.claimedLength(of: picture, in: format)
+    chapters = (document["chapters"]?.array ?? []).prefix(Chapter.maxCount).compactMap(Chapter.init)
+    let programmes = (document["programs"]?.array ?? []).map { ($0["streams"]?.array ?? []).map { $0["index"] } }
+    let own = programmes.count > 1 ? programmes.first { $0.contains(picture["index"]) } : nil
+    for stream in streams where stream["index"] != picture["index"] && !Self.isCover(stream) {
+      if own?.contains(stream["index"]) == false {
+        leaveOut(stream, .pass, "it belongs to another programme")
+      } else {
+        take(stream)
+      }
+    }
   }
 
-  /// A cover image travels as a video stream of one frame.
-  private static func isStill(_ stream: JSON) -> Bool {
-    guard let disposition = stream["disposition"] else { return false }
-    return disposition["attached_pic"]?.integer == 1 || disposition["timed_thumbnails"]?.integer == 1
+  /// Goes on without a sound track that the encoder cannot read.
+  public mutating func leaveOut(_ sound: AudioSource) {
+    audio.removeAll { $0 == sound }
+    remarks.append(
+      Remark(.leftOut, .look, "audio stream \(sound.index) (\(sound.codec)) was left out: nothing here decodes it"))
+  }
+
+  private mutating func leaveOut(_ stream: JSON, _ verdict: Verdict, _ why: String) {
+    guard remarks.count < Self.maxRemarks else { return }
+    let name = "\(stream["codec_type"]?.string ?? "") stream \(VideoSource.int(stream["index"]) ?? 0)"
+    remarks.append(
+      Remark(.leftOut, verdict, "\(name) (\(stream["codec_name"]?.string ?? "unknown")) was left out: \(why)"))
+  }
+
+  private mutating func take(_ stream: JSON) {
+    let tooMany = "a title has \(Self.maxTracks) at most"
+    switch stream["codec_type"]?.string {
+    case "video": leaveOut(stream, .pass, "stream \(video.index) is the film")
+    case "audio":
+      guard let sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "nothing here decodes it") }
+      if audio.count < Self.maxTracks { audio.append(sound) } else { leaveOut(stream, .look, tooMany) }
+    case "subtitle":
+      guard let text = SubtitleSource(ffprobe: stream) else {
+        return leaveOut(stream, .look, "it is not text; send SubRip beside the clip")
+      }
+      if subtitles.contains(where: { $0.track == text.track }) {
+        return leaveOut(stream, .look, "an earlier one is \(text.track.name) too")
+      }
+      if subtitles.count < Self.maxTracks { subtitles.append(text) } else { leaveOut(stream, .look, tooMany) }
+    default: break
+    }
+  }
+
+  /// Posters and chapters' pictures have few frames, however large they are; of the others the largest is meant.
+  private static func film(among streams: [JSON]) throws(MediaFailure) -> JSON {
+    func number(_ key: String, _ stream: JSON) -> Int { VideoSource.int(stream[key]) ?? 0 }
+    let pictures = streams.filter { $0["codec_type"]?.string == "video" && !isCover($0) }
+    let most = pictures.map { number("nb_read_packets", $0) }.max() ?? 0
+    let moving = pictures.filter { number("nb_read_packets", $0) >= (most + 3) / 4 }
+    guard let film = moving.max(by: { number("width", $0) < number("width", $1) }) else { throw MediaFailure(.noVideo) }
+    return film
+  }
+
+  private static func isCover(_ stream: JSON) -> Bool {
+    stream.has(disposition: "attached_pic") || stream.has(disposition: "timed_thumbnails")
+  }
+
+  /// The picture's own, where it is told: a file is as long as its last subtitle. Matroska tells when things end.
+  private static func claimedLength(of picture: JSON, in format: JSON) -> Int64? {
+    guard format["format_name"]?.string?.hasPrefix("matroska") == true else {
+      return microseconds(picture["duration"]) ?? microseconds(format["duration"])
+    }
+    let parts = (picture["tags"]?["DURATION"]?.string ?? "").split(separator: ":").compactMap { Double($0) }
+    let seconds = parts.reduce(0.0) { $0 * 60 + $1 }
+    let ends = [seconds > 0 ? microseconds(.string("\(seconds)")) : nil, microseconds(format["duration"])]
+    return ends.compactMap(\.self).min().map { $0 - (microseconds(format["start_time"]) ?? 0) }
   }
 
   /// ffprobe writes seconds as decimals in strings; nil for `N/A` and the absurd.
@@ -166,20 +172,19 @@ extension VideoSource {
       throw MediaFailure(
         .unsupported, "\(width)x\(height) pixels; \(SourceInfo.minSidePixels) to \(SourceInfo.maxSidePixels) are")
     }
-    guard let timeBase = stream["time_base"]?.string.flatMap(Rational.init(parsing:)) else {
-      throw MediaFailure(.unreadable, "its video has no time base")
-    }
     let fields = stream["field_order"]?.string ?? "progressive"
-    let transfer = stream["color_transfer"]?.string ?? ""
     self.init(
       index: index, codec: codec, storedSize: PixelSize(width, height),
       sampleAspect: Self.sampleAspect(stream["sample_aspect_ratio"]?.string),
-      rotation: Self.rotation(stream), pixelFormat: stream["pix_fmt"]?.string ?? "unknown",
-      isInterlaced: ["tt", "bb", "tb", "bt"].contains(fields),
-      isHighDynamicRange: ["smpte2084", "arib-std-b67"].contains(transfer),
-      averageRate: stream["avg_frame_rate"]?.string.flatMap(Rational.init(parsing:)),
-      nominalRate: stream["r_frame_rate"]?.string.flatMap(Rational.init(parsing:)),
-      timeBase: timeBase, startMicroseconds: SourceInfo.microseconds(stream["start_time"]) ?? 0)
+      rotation: Self.rotation(stream), isInterlaced: ["tt", "bb", "tb", "bt"].contains(fields),
+      colour: try Colour(ffprobe: stream, size: PixelSize(width, height)),
+      claimedRates: ["r_frame_rate", "avg_frame_rate"].compactMap {
+        stream[$0]?.string.flatMap(Rational.init(parsing:))
+      },
+      packetCount: Self.int(stream["nb_read_packets"]) ?? 0)
+    guard packetCount <= Survey.maxFrames else {
+      throw MediaFailure(.unsupported, "more than \(Survey.maxFrames) frames")
+    }
     guard max(displaySize.width, displaySize.height) <= SourceInfo.maxSidePixels,
       min(displaySize.width, displaySize.height) >= SourceInfo.minSidePixels
     else { throw MediaFailure(.unsupported, "it would be shown at \(displaySize) pixels") }
@@ -203,40 +208,9 @@ extension VideoSource {
     return 0
   }
 
+  /// Nil for what counts nothing in any clip, so that sums cannot overflow.
   static func int(_ value: JSON?) -> Int? {
-    if let number = value?.integer { return Int(exactly: number) }
-    return value?.string.flatMap { Int($0) }
-  }
-}
-
-extension AudioSource {
-  /// Nil for a track without channels, which no decoder makes sound of.
-  init?(ffprobe stream: JSON) {
-    guard let index = VideoSource.int(stream["index"]), let codec = stream["codec_name"]?.string,
-      let channels = VideoSource.int(stream["channels"]), (1...64).contains(channels),
-      let rate = VideoSource.int(stream["sample_rate"]), (1000...768_000).contains(rate)
-    else { return nil }
-    self.init(
-      index: index, codec: codec, channels: channels, sampleRate: rate,
-      language: Language.tag(stream["tags"]?["language"]?.string))
-  }
-}
-
-/// Language tags for manifests.
-enum Language {
-  /// The languages whose two letters are not the first two of their three (ISO 639-2 to 639-1), and some that are.
-  private static let short: [String: String] = [
-    "eng": "en", "spa": "es", "fra": "fr", "fre": "fr", "deu": "de", "ger": "de", "ita": "it", "por": "pt", "jpn": "ja",
-    "kor": "ko", "zho": "zh", "chi": "zh", "rus": "ru", "ukr": "uk", "pol": "pl", "nld": "nl", "dut": "nl", "swe": "sv",
-    "dan": "da", "nor": "no", "fin": "fi", "tur": "tr", "ara": "ar", "heb": "he", "hin": "hi", "tha": "th", "vie": "vi",
-    "ind": "id", "ces": "cs", "cze": "cs", "ell": "el", "gre": "el", "hun": "hu", "ron": "ro", "rum": "ro",
-  ]
-
-  /// BCP 47 of what a container says: letters, digits and hyphens only, since it goes into manifests.
-  static func tag(_ text: String?) -> String {
-    guard let text = text?.lowercased(), (2...16).contains(text.utf8.count),
-      text.utf8.allSatisfy({ ($0 >= 0x61 && $0 <= 0x7A) || ($0 >= 0x30 && $0 <= 0x39) || $0 == 0x2D })
-    else { return "und" }
-    return short[text] ?? text
+    guard let number = value?.integer ?? value?.string.flatMap({ Int64($0) }) else { return nil }
+    return (0..<1 << 48).contains(number) ? Int(number) : nil
   }
 }

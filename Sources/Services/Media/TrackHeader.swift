@@ -20,7 +20,7 @@ public struct TrackHeader: Hashable, Sendable {
   public var kind: TrackKind
   /// RFC 6381: `avc1.64001f`, `mp4a.40.2`.
   public var codec: String
-  /// Ticks of the media that come before time 0: the encoder's priming.
+  /// Ticks of the media that come before time 0: a sound's priming, a picture's reordering.
   public var skippedTicks: Int64
   /// What a fragment takes where it says nothing (trex).
   var defaults: SampleDefaults
@@ -111,6 +111,7 @@ public struct TrackHeader: Hashable, Sendable {
     let entry = try walker.next(&type)
     if type == BoxType("avc1") { return try videoEntry(entry) }
     if type == BoxType("mp4a") { return try audioEntry(entry) }
+    if type == BoxType("ec-3") { return try dolbyEntry(entry) }
     throw .badValue("sample entry")
   }
 
@@ -140,6 +141,13 @@ public struct TrackHeader: Hashable, Sendable {
       throw .badValue("esds")
     }
     return (.audio(channels: channels, sampleRate: rate), codec)
+  }
+
+  /// Its channel count means nothing (ETSI TS 102 366, F.5.2).
+  private static func dolbyEntry(_ entry: RawSpan) throws(DecodeError) -> (TrackKind, String) {
+    var reader = ByteReader(entry)
+    try reader.skip(24)
+    return (.audio(channels: 2, sampleRate: Int(try reader.uint32() >> 16)), "ec-3")
   }
 
   /// esds: ES descriptor (3) > decoder config (4) > AudioSpecificConfig (5): five bits of object type, four of

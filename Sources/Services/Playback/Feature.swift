@@ -17,15 +17,18 @@ struct Feature: Equatable, Sendable {
   /// What it is encoded under.
   var playedID: String { episode?.id ?? title.id }
 
-  /// What a manifest has of it; nothing for a film without markers.
-  var members: [JSON.Member] {
+  /// What a manifest has of it; nothing for a film without markers and chapters.
+  /// - Parameter chapters: the encode's. Where editors have set no markers, these may name some.
+  func members(chapters: [JSON]) -> [JSON.Member] {
     func json(_ episode: Title.Episode) -> JSON {
       .object(["episode_id": .string(episode.id), "episode": .string(episode.label), "title": .string(episode.title)])
     }
-    let markers = title.markers(of: episode?.id)
+    var markers = title.markers(of: episode?.id)
+    if markers.isEmpty { markers = chapters.compactMap(Marker.init(chapter:)) }
     return JSON.present([
       "episode": episode.map(json), "next_episode": next.map(json),
       "markers": markers.isEmpty ? nil : .array(markers.map(\.json)),
+      "chapters": chapters.isEmpty ? nil : .array(chapters),
     ]).members ?? []
   }
 
@@ -36,6 +39,7 @@ struct Feature: Equatable, Sendable {
     RouteField("episode", episode, isRequired: false, "What is played of a series."),
     RouteField("next_episode", episode, isRequired: false, "Where there is one, and it can be played."),
     RouteField("markers", .array(of: .object(Marker.fields)), isRequired: false, "What a player offers to skip."),
+    EncodeFields.chapters,
   ]
 }
 

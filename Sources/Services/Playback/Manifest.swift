@@ -15,8 +15,10 @@ struct Manifest: Equatable, Sendable {
   struct AudioTrack: Equatable, Sendable {
     var language: String
     var format: String
-    /// Subtitles are `full`, `forced` or `sdh`.
+    /// Subtitles are `full`, `forced` or `sdh`; sound is `main`, `original`, `commentary` or `description`.
     var kind: String?
+    var label: String?
+    var isDefault = false
   }
 
   var videoID: String
@@ -30,6 +32,7 @@ struct Manifest: Equatable, Sendable {
   var subtitles: [AudioTrack]
   /// The WebVTT index of its thumbnails, where it has any.
   var trickPlayURL: String?
+  var chapters: [JSON] = []
 
   var json: JSON {
     JSON.object([
@@ -43,7 +46,7 @@ struct Manifest: Equatable, Sendable {
         "video": .array(video.map(Self.json)), "audio": .array(audio.map(Self.json)),
         "subtitles": .array(subtitles.map(Self.json)),
       ]),
-    ]).adding(feature.members)
+    ]).adding(feature.members(chapters: chapters))
   }
 
   private static func json(_ track: VideoTrack) -> JSON {
@@ -55,8 +58,9 @@ struct Manifest: Equatable, Sendable {
   }
 
   private static func json(_ track: AudioTrack) -> JSON {
-    let kind = track.kind.map { [JSON.Member("kind", .string($0))] } ?? []
-    return .object(
-      [JSON.Member("language", .string(track.language)), JSON.Member("format", .string(track.format))] + kind)
+    .present([
+      "language": .string(track.language), "format": .string(track.format), "kind": track.kind.map(JSON.string),
+      "label": track.label.map(JSON.string), "is_default": track.isDefault ? true : nil,
+    ])
   }
 }

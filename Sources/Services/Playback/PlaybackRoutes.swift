@@ -1,6 +1,7 @@
 // The playback service over HTTP.
 
 import Base
+import Titles
 import Web
 
 extension PlaybackFailure: ProblemConvertible {
@@ -127,9 +128,12 @@ extension Manifest {
   fileprivate static let manifests = RouteField.Kind.object([
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
   ])
-  private static let trackFields = [
+  fileprivate static let trackFields = [
     RouteField("language", .string), RouteField("format", .string),
-    RouteField("kind", .string, isRequired: false, "Of subtitles: full, forced or sdh."),
+    RouteField(
+      "kind", .string, isRequired: false,
+      "Of subtitles: full, forced or sdh. Of sound: main, original, commentary or description."),
+    RouteField("label", .string, isRequired: false), RouteField("is_default", .boolean, isRequired: false),
   ]
 
   /// What `json` has.
@@ -179,12 +183,13 @@ extension PlaybackService {
     RouteField(
       "audio_tracks",
       .array(
-        of: .object([
-          RouteField("language", .string), RouteField("format", .string), RouteField("codec", .string),
-          RouteField("bitrate", .integer, "Kilobits a second."),
-        ]))),
-    RouteField(
-      "subtitle_tracks", .array(of: .object([RouteField("language", .string), RouteField("format", .string)]))),
+        of: .object(
+          Manifest.trackFields + [
+            RouteField("codec", .string),
+            RouteField("bitrate", .integer, "Kilobits a second."),
+          ]))),
+    RouteField("subtitle_tracks", .array(of: .object(Manifest.trackFields))), EncodeFields.chapters,
+    EncodeFields.quality,
   ]
 }
 

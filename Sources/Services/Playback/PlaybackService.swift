@@ -59,6 +59,8 @@ public final class PlaybackService {
   /// Who reports here, the most silent last.
   var sittings = BoundedCache<Sitting.Key, Sitting>(capacity: 131_072)
   var chore: Chore?
+  /// Whether a bucket has all files, so that this node can fetch what no living holder has.
+  public var hasBucket = false
 
   /// - Parameter localHostID: this node's host id in text.
   public init(
@@ -123,7 +125,7 @@ public final class PlaybackService {
   ) async throws -> (Manifest, Place) {
     let feature = try await feature(request, for: profile)
     let encodes = try await session.acting(for: .user(profile.userID)).execute(
-      "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, holders"
+      "SELECT dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, holders"
         + " FROM marquee.encodes WHERE video_id = ?", [.text(feature.playedID)])
     guard let encode = encodes.first, let dash: String = try encode.optional("dash_path"),
       let hls: String = try encode.optional("hls_path")
@@ -158,7 +160,8 @@ public final class PlaybackService {
       feature: feature, video: video,
       audio: Self.tracks(try encode.optional("audio_tracks")),
       subtitles: Self.tracks(try encode.optional("subtitle_tracks")),
-      trickPlayURL: try encode.optional("trick_play_path").map(url))
+      trickPlayURL: try encode.optional("trick_play_path").map(url),
+      chapters: try Self.json("chapters", of: encode)?.array ?? [])
     return (manifest, place)
   }
 
@@ -166,6 +169,7 @@ public final class PlaybackService {
   private func liveOrigin(_ holders: [String], _ reached: Arrival) throws(PlaybackFailure) -> String {
     if holders.contains(localHostID) { return reached.origin }
     let live = holders.sorted().compactMap { directory.liveAddress(ofNode: $0) }
+    if live.isEmpty, hasBucket { return reached.origin }
     guard !live.isEmpty else { throw .noLiveHolder }
     return reached.origin(ofNode: live[Int(world.entropy.below(UInt64(live.count)))])
   }
@@ -186,7 +190,9 @@ public final class PlaybackService {
     guard let text, let items = (try? JSON(parsing: text))?.array else { return [] }
     return items.compactMap { item in
       guard let language = item["language"]?.string, let format = item["format"]?.string else { return nil }
-      return Manifest.AudioTrack(language: language, format: format, kind: item["kind"]?.string)
+      return Manifest.AudioTrack(
+        language: language, format: format, kind: item["kind"]?.string,
+        label: item["label"]?.string, isDefault: item["is_default"] == true)
     }
   }
 
@@ -225,22 +231,24 @@ public final class PlaybackService {
   /// `subtitle_tracks`; `manifests` and the variants' manifest URLs on a live holder.
   func encoding(_ videoID: String, reached: Arrival) async throws -> JSON {
     let rows = try await session.execute(
-      "SELECT encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, holders"
-        + " FROM marquee.encodes"
-        + " WHERE video_id = ?", [.text(videoID)])
+      "SELECT encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality,"
+        + " holders FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
     guard let encode = rows.first else { throw PlaybackFailure.noTitle }
     let origin = try liveOrigin(try encode.required("holders"), reached)
-    func list(_ column: String) throws(QueryFailure) -> [JSON] {
-      let text: String? = try encode.optional(column)
-      return text.flatMap { (try? JSON(parsing: $0))?.array } ?? []
-    }
+    func list(_ column: String) throws(QueryFailure) -> [JSON] { try Self.json(column, of: encode)?.array ?? [] }
     let preview = Preview(addresses, world)
-    return .object([
+    return .present([
       "video_id": .string(videoID), "encoding_profile": .string(try encode.optional("encoding_profile") ?? ""),
       "manifests": try preview.manifests(of: encode, at: origin),
       "variants": .array(try list("variants").map { preview.addressed($0, at: origin) }),
       "audio_tracks": .array(try list("audio_tracks")), "subtitle_tracks": .array(try list("subtitle_tracks")),
+      "chapters": try Self.json("chapters", of: encode), "quality": try Self.json("quality", of: encode),
     ])
+  }
+
+  private static func json(_ column: String, of encode: ResultRow) throws(QueryFailure) -> JSON? {
+    let text: String? = try encode.optional(column)
+    return text.flatMap { try? JSON(parsing: $0) }
   }
 }
 

@@ -25,6 +25,18 @@ public struct Marker: Hashable, Sendable {
     if toMilliseconds <= fromMilliseconds { throw json["to_ms"].refused("It ends before it begins.") }
   }
 
+  /// Nil unless its title says what it is.
+  /// - Parameter chapter: one of `EncodeFields.chapters`.
+  public init?(chapter: JSON) {
+    switch chapter["title"]?.string?.lowercased() {
+    case "intro", "opening", "opening credits": kind = "intro"
+    case "recap", "previously on": kind = "recap"
+    case "credits", "end credits", "closing credits": kind = "credits"
+    default: return nil
+    }
+    (fromMilliseconds, toMilliseconds) = (chapter["from_ms"]?.integer ?? 0, chapter["to_ms"]?.integer ?? 0)
+  }
+
   public var json: JSON {
     .present([
       "kind": .string(kind), "from_ms": .integer(fromMilliseconds), "to_ms": .integer(toMilliseconds),

@@ -2,12 +2,22 @@ import Base
 import Crypto
 import HTTP
 import Media
+import MediaStore
 import TestWeb
 import TestWorld
 import Testing
 import Web
 
 @testable import Delivery
+
+private final class Alone: MediaDirectory {
+  func members() -> [MediaNode] { [] }
+}
+
+private func store(_ loop: TestLoop) -> FileStore {
+  let others = OtherNodes(world: loop.world, directory: Alone(), localHostID: "a", bearerTokens: nil)
+  return FileStore(world: loop.world, directory: "media", others: others)
+}
 
 /// The service over files in memory.
 private struct Bed {
@@ -18,15 +28,23 @@ private struct Bed {
 
   init() {
     service = DeliveryService(
-      world: loop.world, media: "media", addresses: Self.addresses, uploads: "uploads", maxFileBytes: 1 << 30,
+      world: loop.world, store: store(loop), addresses: Self.addresses, uploads: "uploads", maxFileBytes: 1 << 30,
       maxUploadsBytes: 100 << 20)
     site = Site(RouteTable(service.routes), loop: loop)
+  }
+
+  /// - Returns: its name.
+  func publish(_ type: String, _ text: String) -> String {
+    let name = "\(Hex.encode(SHA256.digest(Array(text.utf8)))).\(type)"
+    loop.disk.put("media/\(name)", text)
+    return name
   }
 }
 
 @Suite struct MediaTests {
   private let bed = Bed()
   private var site: Site { bed.site }
+  private let mpd, segment: String
   private let playback = UUID(high: 1, low: 2)
 
   private func path(_ file: String, maxLines: Int? = nil) -> String {
@@ -39,14 +57,13 @@ private struct Bed {
   }
 
   init() {
-    site.loop.disk.put("media/a1/manifest.mpd", "<MPD/>")
-    site.loop.disk.put("media/a1/v0/1.m4s", "0123456789")
+    (mpd, segment) = (bed.publish("mpd", "<MPD/>"), bed.publish("m4s", "0123456789"))
     site.loop.disk.put("media/.incoming-1", "secret")
     site.loop.disk.put("uploads/x", "secret")
   }
 
   @Test func whole() throws {
-    let answer = try get("a1/manifest.mpd")
+    let answer = try get(mpd)
     #expect(answer.status == 200)
     #expect(answer.text == "<MPD/>")
     #expect(answer.header("Content-Type") == "application/dash+xml")
@@ -56,11 +73,11 @@ private struct Bed {
 
   @Test(arguments: [(720, ["b"]), (1080, ["a", "b"]), (nil, ["a", "b"])])
   func aPlaylistIsCutToAPlan(maxLines: Int?, names: [String]) throws {
-    site.loop.disk.put(
-      "media/t.m3u8",
+    let playlist = bed.publish(
+      "m3u8",
       "#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=2,RESOLUTION=1920x800\na\n"
         + "#EXT-X-STREAM-INF:BANDWIDTH=1,RESOLUTION=1280x534\nb\n")
-    let answer = try get("t.m3u8", maxLines: maxLines)
+    let answer = try get(playlist, maxLines: maxLines)
     #expect(answer.status == 200)
     #expect(answer.text.split(separator: "\n").filter { !$0.hasPrefix("#") } == names.map { $0[...] })
     #expect(answer.header("Content-Type") == "application/vnd.apple.mpegurl")
@@ -69,13 +86,11 @@ private struct Bed {
 
   /// From the manifest's address on, and to nothing that it does not name.
   @Test func aPlayerGetsWhereItIsLed() throws {
-    let (small, large) = ("\(String(repeating: "a", count: 64)).mp4", "\(String(repeating: "b", count: 64)).mp4")
-    site.loop.disk.put("media/\(small)", "small")
-    site.loop.disk.put("media/\(large)", "large")
-    site.loop.disk.put(
-      "media/t.m3u8",
+    let (small, large) = (bed.publish("mp4", "small"), bed.publish("mp4", "large"))
+    let playlist = bed.publish(
+      "m3u8",
       "#EXTM3U\n#EXT-X-STREAM-INF:RESOLUTION=1920x1080\n\(large)\n#EXT-X-STREAM-INF:RESOLUTION=1280x720\n\(small)\n")
-    let manifest = path("t.m3u8", maxLines: 720)
+    let manifest = path(playlist, maxLines: 720)
     let named = try site.get(manifest).text.split(separator: "\n").filter { !$0.hasPrefix("#") }
     try #require(named.count == 1 && named[0].hasPrefix("../"))
     let pass = manifest.split(separator: "/")[1]
@@ -106,7 +121,7 @@ private struct Bed {
     ("bytes=5-2", 200, "0123456789", nil), ("lines=1-2", 200, "0123456789", nil),
   ])
   func ranges(range: String, status: Int, text: String, contentRange: String?) throws {
-    let answer = try get("a1/v0/1.m4s", "Range: \(range)")
+    let answer = try get(segment, "Range: \(range)")
     #expect(answer.status == status)
     #expect(answer.text == text)
     #expect(answer.header("Content-Range") == contentRange)
@@ -115,20 +130,20 @@ private struct Bed {
 
   @Test(arguments: ["bytes=0-3", "bytes=10-", "bytes=0-1,5-6"])
   func ofItsHeadThereAreNoRanges(range: String) throws {
-    let answer = try site.ask("HEAD \(path("a1/v0/1.m4s")) HTTP/1.1\r\nHost: a\r\nRange: \(range)")
+    let answer = try site.ask("HEAD \(path(segment)) HTTP/1.1\r\nHost: a\r\nRange: \(range)")
     #expect(answer.status == 200)
     #expect(answer.text.utf8.count == 10)
     #expect(answer.header("Content-Range") == nil)
   }
 
   @Test func beyondTheEnd() throws {
-    let answer = try get("a1/v0/1.m4s", "Range: bytes=10-")
+    let answer = try get(segment, "Range: bytes=10-")
     #expect(answer.status == 416)
     #expect(answer.header("Content-Range") == "bytes */10")
   }
 
   @Test func severalRanges() throws {
-    let answer = try get("a1/v0/1.m4s", "Range: bytes=0-1,5-6")
+    let answer = try get(segment, "Range: bytes=0-1,5-6")
     #expect(answer.status == 206)
     let type = try #require(answer.header("Content-Type"))
     let boundary = try #require(type.split(separator: "=").last)
@@ -140,19 +155,19 @@ private struct Bed {
   }
 
   @Test func conditions() throws {
-    let tag = try #require(try get("a1/v0/1.m4s").header("ETag"))
-    #expect(try get("a1/v0/1.m4s", "If-None-Match: \(tag)").status == 304)
-    #expect(try get("a1/v0/1.m4s", "If-None-Match: \"x\", W/\(tag)").status == 304)
-    #expect(try get("a1/v0/1.m4s", "If-None-Match: *").status == 304)
-    #expect(try get("a1/v0/1.m4s", "If-None-Match: \"x\"").status == 200)
-    #expect(try get("a1/v0/1.m4s", "Range: bytes=0-0\r\nIf-Range: \(tag)").status == 206)
-    #expect(try get("a1/v0/1.m4s", "Range: bytes=0-0\r\nIf-Range: \"x\"").status == 200)
-    #expect(try get("a1/manifest.mpd").header("ETag") != tag)
+    let tag = try #require(try get(segment).header("ETag"))
+    #expect(try get(segment, "If-None-Match: \(tag)").status == 304)
+    #expect(try get(segment, "If-None-Match: \"x\", W/\(tag)").status == 304)
+    #expect(try get(segment, "If-None-Match: *").status == 304)
+    #expect(try get(segment, "If-None-Match: \"x\"").status == 200)
+    #expect(try get(segment, "Range: bytes=0-0\r\nIf-Range: \(tag)").status == 206)
+    #expect(try get(segment, "Range: bytes=0-0\r\nIf-Range: \"x\"").status == 200)
+    #expect(try get(mpd).header("ETag") != tag)
   }
 
   @Test func onlyTheRepresentationThatIsMeant() throws {
-    let tag = try #require(try get("a1/v0/1.m4s").header("ETag"))
-    func status(_ fields: String) throws -> Int { try get("a1/v0/1.m4s", fields).status }
+    let tag = try #require(try get(segment).header("ETag"))
+    func status(_ fields: String) throws -> Int { try get(segment, fields).status }
     #expect(try status("If-Match: \(tag)") == 200)
     #expect(try status("If-Match: \"x\", \(tag)") == 200)
     #expect(try status("If-Match: \"x\"\r\nIf-Match: \(tag)") == 200)
@@ -175,11 +190,10 @@ private struct Bed {
   }
 
   @Test func filesStayOpen() throws {
-    for _ in 0..<5 { _ = try get("a1/manifest.mpd") }
-    #expect(site.loop.disk.opened == 1)
-    bed.service.files.forget("a1/manifest.mpd")
-    _ = try get("a1/manifest.mpd")
-    #expect(site.loop.disk.opened == 2)
+    _ = try get(mpd)
+    site.loop.disk.opened = 0
+    for _ in 0..<5 { _ = try get(mpd) }
+    #expect(site.loop.disk.opened == 0)
   }
 
   @Test(arguments: [
@@ -237,6 +251,22 @@ private struct Bed {
       "/api/v1/uploads/\(Site.userID)", scope: "content", pieces(["he"], HTTPRefusal(408, "too slow")))
     #expect(answer.status == 408)
     #expect(site.loop.disk.files.isEmpty)
+  }
+
+  @Test func anUploadGoesOnWhereItBrokeOff() throws {
+    let (path, token) = ("/api/v1/uploads/\(Site.userID)", site.token(subject: "x", scopes: ["content"]))
+    func send(_ text: String, at offset: Int, _ refusal: HTTPRefusal? = nil) throws -> Int {
+      try put("\(path)/bytes?offset=\(offset)", scope: "content", pieces([text], refusal)).status
+    }
+    func end() throws -> Int {
+      try site.ask(.put, "\(path)/checksum", token: token, json: #"{"sha256":"\#(hello)"}"#).status
+    }
+    let wrong = try [end(), send("jello", at: 0), end()]
+    #expect(wrong == [404, 200, 422] && site.loop.disk.files.isEmpty)
+    let right = try [send("he", at: 0, HTTPRefusal(408, "slow")), send("lo", at: 3), send("ello", at: 1), end(), end()]
+    #expect(right == [408, 409, 200, 200, 200])
+    #expect(try send("!", at: 5) == 409)
+    #expect(site.loop.disk.text("uploads/\(Site.userID)") == "hello")
   }
 
   @Test func aFullDiskLeavesNothing() throws {
@@ -340,14 +370,14 @@ private struct Bed {
       #expect(try put("/api/v1/media/\(other)", scope: "node", pieces(["hello"])).status == 400, "\(other)")
     }
     #expect(site.loop.disk.text("media/\(hello).mp4") == "hello")
-    #expect(site.loop.disk.files.count == 1)
+    #expect(site.loop.disk.files.keys.allSatisfy { $0.hasSuffix("/\(hello).mp4") })
   }
 
   @Test func whatNeverEndedIsSwept() throws {
     site.loop.disk.put("uploads/.incoming-1", "x")
     site.loop.disk.put("uploads/\(Site.userID)", "x")
     DeliveryService(
-      world: site.loop.world, media: "media", addresses: Bed.addresses, uploads: "uploads", maxFileBytes: 1,
+      world: site.loop.world, store: store(site.loop), addresses: Bed.addresses, uploads: "uploads", maxFileBytes: 1,
       maxUploadsBytes: 1
     ).start()
     site.loop.drain()

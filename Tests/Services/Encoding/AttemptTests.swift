@@ -13,6 +13,8 @@ let probeAnswer = """
   "r_frame_rate":"25/1","avg_frame_rate":"25/1","time_base":"1/25"}],"format":{"format_name":"mov"}}
   """
 
+let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 40000" }
+
 @Suite struct AttemptTests {
   private func attempt(_ bed: Bed, upload node: String = "a") -> Attempt {
     let task = TaskID(job: UUID(high: 1, low: 2), number: 0)
@@ -44,7 +46,7 @@ let probeAnswer = """
     }
     #expect(
       try failure(bed, attempt)
-        == MediaFailure(.unreadable, "Invalid data found"))
+        == MediaFailure(.unreadable, "moov atom not found"))
     #expect(bed.seams.commands.count == 1 && bed.seams.commands[0].arguments.contains("file:\(path)"))
   }
 
@@ -53,13 +55,13 @@ let probeAnswer = """
     bed.seams.tools = { command, number in
       switch number {
       case 1: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
-      case 2: (["0|K__", "1|___", "2|___"], [], .exited(code: 0))
+      case 2: (surveyAnswer, [], .exited(code: 0))
       default: (["frame=1"], ["No space left on device"], .exited(code: 1))
       }
     }
     let attempt = attempt(bed)
     #expect(try failure(bed, attempt) == MediaFailure(.encoderFailed, "No space left on device"))
-    #expect(bed.seams.commands.map { $0.arguments[0] } == ["/t/ffprobe", "/t/ffprobe", "/t/ffmpeg"])
+    #expect(bed.seams.commands.map { $0.arguments[0] } == ["/t/ffprobe", "/t/ffmpeg", "/t/ffmpeg"])
     #expect(bed.seams.commands[2].workingDirectory == "/bed/work/\(attempt.assignment.attemptID)")
     // The first of three frames is a third of what the encoder's share of the work is.
     #expect(attempt.state == .encoding && attempt.percent == 1 + 33 * 88 / 100)
@@ -70,7 +72,7 @@ let probeAnswer = """
     bed.seams.tools = { _, number in
       switch number {
       case 1: (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
-      case 2: (["0|K__"], [], .exited(code: 0))
+      case 2: (surveyAnswer, [], .exited(code: 0))
       default: ([], [], .exited(code: 0))
       }
     }
@@ -81,7 +83,7 @@ let probeAnswer = """
   @Test func aKilledToolAndAMissingOneAreSaid() throws {
     let bed = Bed()
     bed.seams.tools = { _, _ in ([], [], .timedOut) }
-    #expect(try failure(bed, attempt(bed))?.description == "the clip cannot be read: killed after its time limit")
+    #expect(try failure(bed, attempt(bed))?.description == "the encoder failed: killed after its time limit")
     bed.seams.missingTool = true
     #expect(
       try failure(bed, attempt(bed))

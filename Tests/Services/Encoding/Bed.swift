@@ -3,6 +3,7 @@
 // memory, with the schema that operators load.
 
 import Base
+import MediaStore
 import Query
 import ServicesSchema
 import TestStore
@@ -103,6 +104,9 @@ final class BedSeams: Disk, Processes, Fetch {
   ) -> any FetchTransfer {
     requests.append(request)
     let result = answer(request)
+    if case .file(let path) = request.sink, (try? result.get())?.isSuccess == true {
+      files.insert(String(path.dropFirst(root.count + 1)))
+    }
     completions.add { completion(result) }
     return BedTransfer()
   }
@@ -124,6 +128,7 @@ extension TestBed {
 
 final class Members: EncodingDirectory {
   var nodes: [MediaNode]
+  var replicationFactor = 2
   init(_ nodes: [MediaNode]) { self.nodes = nodes }
   func members() -> [MediaNode] { nodes }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { true }
@@ -158,8 +163,10 @@ final class Bed {
       clock: clock, timers: timers, entropy: TestEntropy(seed: seed), wire: absent, disk: disk ?? seams,
       processes: seams, workers: absent, fetch: seams, tick: absent,
       spawner: Spawner(executor: executor, timers: timers))
+    let others = OtherNodes(world: world, directory: members, localHostID: host, bearerTokens: nil)
     service = EncodingService(
-      session: session, world: world, directory: members, localHostID: host, bearerTokens: nil,
+      session: session, world: world, directory: members, localHostID: host,
+      files: FileStore(world: world, directory: "media", others: others),
       options: EncodingOptions(tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")))
   }
 

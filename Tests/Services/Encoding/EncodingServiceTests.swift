@@ -13,8 +13,8 @@ import World
   /// Tools that read the clip and then end as `encoder` says; nil: the encoder runs for ever.
   private func tools(_ encoder: ProcessStatus?) -> (ProcessCommand, Int) -> Answer {
     { command, _ in
-      if command.arguments[0] == "/t/ffmpeg" { return (["frame=1"], ["out of luck"], encoder) }
-      if command.arguments.contains("-select_streams") { return (["0|K__", "1|___"], [], .exited(code: 0)) }
+      if command.arguments.contains("libx264") { return (["frame=1"], ["Too many open files"], encoder) }
+      if command.arguments.contains("framecrc") { return (surveyAnswer, [], .exited(code: 0)) }
       return (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
     }
   }
@@ -55,11 +55,13 @@ import World
     let id = try start(bed)
     bed.pass(4)
     let first = try task(bed, id)
-    #expect(first.state == .queued && first.reason == "the encoder failed: out of luck" && first.attempt?.number == 1)
+    #expect(
+      first.state == .queued && first.reason == "the encoder failed: Too many open files" && first.attempt?.number == 1)
     bed.pass(60)
     let last = try task(bed, id)
-    #expect(last.state == .failed && last.reason == "4 attempts failed; the last: the encoder failed: out of luck")
-    #expect(bed.seams.commands.count { $0.arguments[0] == "/t/ffmpeg" } == AssignCore.maxAttempts)
+    #expect(
+      last.state == .failed && last.reason == "4 attempts failed; the last: the encoder failed: Too many open files")
+    #expect(bed.seams.commands.count { $0.arguments.contains("libx264") } == AssignCore.maxAttempts)
     #expect(openJobs(bed) == 0)
   }
 

@@ -1,6 +1,7 @@
 // Titles and clips when members come and go: what stands here must stand elsewhere before this node leaves.
 
 import Base
+import Crypto
 import Media
 import Query
 import TestWorld
@@ -9,13 +10,18 @@ import World
 
 @testable import Encoding
 
+extension MemoryDisk {
+  fileprivate func publish(_ text: String, _ type: String) -> PublishedFile {
+    let file = PublishedFile(sha256: Hex.encode(SHA256.digest(Array(text.utf8))), type: type)
+    put("media/\(file.name)", text)
+    return file
+  }
+}
+
 @Suite struct HoldingsTests {
   private let disk: MemoryDisk
   private let bed: Bed
-  private let video = PublishedFile(sha256: String(repeating: "a", count: 64), type: "mp4")
-  private let playlist = PublishedFile(sha256: String(repeating: "b", count: 64), type: "m3u8")
-  private let manifest = PublishedFile(sha256: String(repeating: "c", count: 64), type: "mpd")
-  private let main = PublishedFile(sha256: String(repeating: "d", count: 64), type: "m3u8")
+  private let video, playlist, manifest, main: PublishedFile
 
   init() {
     let completions = Completions()
@@ -23,14 +29,11 @@ import World
     bed = Bed(disk: disk)
     disk.later = bed.seams.completions.add
     bed.seams.answer = { _ in .success(FetchResponse(status: 201, headers: [], body: [], bodyBytes: 0)) }
-    for (file, text) in [
-      (video, "pictures"), (playlist, "#EXT-X-MAP:URI=\"\(video.name)\"\n\(video.name)\n"),
-      (manifest, "<BaseURL>\(video.name)</BaseURL>"), (main, "#EXTM3U\n\(playlist.name)\n"),
-    ] {
-      let contents = MemoryDisk.Contents()
-      contents.bytes = Array(text.utf8)
-      disk.files["media/\(file.name)"] = contents
-    }
+    disk.wallMicroseconds = { [clock = bed.clock] in clock.wallMicroseconds }
+    video = disk.publish("pictures", "mp4")
+    playlist = disk.publish("#EXT-X-MAP:URI=\"\(video.name)\"\n\(video.name)\n", "m3u8")
+    manifest = disk.publish("<BaseURL>\(video.name)</BaseURL>", "mpd")
+    main = disk.publish("#EXTM3U\n\(playlist.name)\n", "m3u8")
   }
 
   private func publish(_ holders: [String]) throws {
@@ -60,6 +63,45 @@ import World
     #expect(try holders() == ["b", "c"] && !bed.service.isOwing)
     let files = [video, playlist, manifest, main]
     #expect(sent == Set(files.map { "http://c:8080/api/v1/media/\($0.name)" }))
+  }
+
+  @Test func aNodeThatComesBackGetsTheCopyThatWasMissing() throws {
+    try publish(["a", "b"])
+    (bed.members.replicationFactor, bed.members.nodes[2].isLive) = (3, false)
+    bed.service.start()
+    bed.pass(2)
+    bed.members.nodes[2].isLive = true
+    bed.pass(2)
+    #expect(try holders() == ["a", "b", "c"])
+  }
+
+  /// - Returns: what is left.
+  private func collect(after pause: Duration) throws -> Set<PublishedFile> {
+    bed.clock.advance(pause)
+    try? bed.run { try await self.bed.service.upkeep.collect() }
+    return Set(try bed.run { try await self.bed.service.files.list() })
+  }
+
+  @Test func whatNothingNamesGoesAfterTwoDays() throws {
+    let (old, again, held) = (disk.publish("old", "mp4"), disk.publish("again", "mp4"), disk.publish("held", "mpd"))
+    let kept: Set = [video, playlist, manifest, main, held, again]
+    // Not while there is no title at all.
+    for _ in 0..<2 { #expect(try collect(after: Upkeep.grace).count == 7) }
+    try publish(["a"])
+    let id = bed.newID
+    let waiting = Publication(
+      videoID: "held", jobID: id, attemptID: id, dashPath: held.name, hlsPath: "", variants: .null, audioTracks: .null,
+      subtitleTracks: .null, segmentMilliseconds: 1, durationMilliseconds: 1, holders: ["a"])
+    try bed.run { try await self.bed.service.store.hold(waiting, TaskID(job: id, number: 0)) }
+    for pause in [.zero, Upkeep.grace - .seconds(1)] { #expect(try collect(after: pause) == kept.union([old])) }
+    _ = disk.publish("again", "mp4")
+    #expect(try collect(after: .seconds(1)) == kept)
+  }
+
+  @Test func nothingGoesWhileAManifestCannotBeRead() throws {
+    try publish(["a"])
+    for file in [manifest, main] { disk.put("media/\(file.name)", "rotten") }
+    for _ in 0..<3 { #expect(try collect(after: Upkeep.grace).count == 4) }
   }
 
   @Test func itStaysWhileNobodyTakesThem() throws {

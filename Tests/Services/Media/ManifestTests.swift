@@ -6,12 +6,11 @@ import Testing
 @Suite struct ManifestTests {
   /// Two seconds and a half at 24 frames a second, two rungs, one sound.
   private func title(channels: [Int] = [2]) throws -> PublishedTitle {
-    let (info, timing) = clip(frames: 60, channels: channels)
-    let plan = try EncodePlan(info, timing)
+    let plan = try EncodePlan(clip(frames: 60, channels: channels))
     var videos: [PublishedVideo] = []
     for (index, rung) in plan.rungs.prefix(2).enumerated() {
       let file = try FragmentedFile.scan(FragmentedFile.video(plan, rung, frames: 60))
-      let track = try file.packedVideo(plan, rung: rung, expectedFrames: nil)
+      let track = try file.packedVideo(plan, rung: rung)
       videos.append(PublishedVideo(name: "video\(index).mp4", rung: rung, track: track))
     }
     var audios: [PublishedAudio] = []
@@ -20,7 +19,7 @@ import Testing
       let track = try file.packedAudio(sound, starts: [0, 48_000, 60_000], timescale: 24_000)
       audios.append(PublishedAudio(name: "audio\(index).mp4", plan: sound, track: track))
     }
-    return PublishedTitle(rate: timing.rate, videos: videos, audios: audios)
+    return PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
   }
 
   @Test func subtitlesStandInBothManifests() throws {
@@ -103,7 +102,7 @@ import Testing
             </Representation>
           </AdaptationSet>
           <AdaptationSet id="1" contentType="audio" mimeType="audio/mp4" lang="en" subsegmentAlignment="true" \
-      subsegmentStartsWithSAP="1" startWithSAP="1">
+      subsegmentStartsWithSAP="1" startWithSAP="1" selectionPriority="2">
             <Role schemeIdUri="urn:mpeg:dash:role:2011" value="main"/>
             <Representation id="a0" bandwidth="80195" codecs="mp4a.40.2" audioSamplingRate="48000">
               <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" \
@@ -122,7 +121,7 @@ import Testing
   }
 
   @Test func theMultivariantPlaylist() throws {
-    let title = try title(channels: [2, 6])
+    let title = try title(channels: [6])
     let text = title.multivariantPlaylist(
       videoPlaylists: ["v0.m3u8", "v1.m3u8"], audioPlaylists: ["a0.m3u8", "a1.m3u8"])
     let expected = """
@@ -130,9 +129,9 @@ import Testing
       #EXT-X-VERSION:7
       #EXT-X-INDEPENDENT-SEGMENTS
 
-      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en-0",LANGUAGE="en",DEFAULT=YES,AUTOSELECT=YES,CHANNELS="2",\
+      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en",LANGUAGE="en",DEFAULT=YES,AUTOSELECT=YES,CHANNELS="2",\
       URI="a0.m3u8"
-      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en-1",LANGUAGE="en",DEFAULT=NO,AUTOSELECT=YES,CHANNELS="6",\
+      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en (5.1)",LANGUAGE="en",DEFAULT=NO,AUTOSELECT=YES,CHANNELS="6",\
       URI="a1.m3u8"
       #EXT-X-STREAM-INF:BANDWIDTH=106691,AVERAGE-BANDWIDTH=106691,CODECS="avc1.64001f,mp4a.40.2",\
       RESOLUTION=1280x720,FRAME-RATE=24.000,AUDIO="audio",CLOSED-CAPTIONS=NONE

@@ -8,22 +8,38 @@ func ratio(_ numerator: Int64, _ denominator: Int64) -> Rational {
   return rational
 }
 
-/// A clip of 1280x720 with some sound, at any rate.
-func clip(
-  rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2], startMicroseconds: Int64 = 0,
-  isConstant: Bool = true
-) -> (SourceInfo, FrameTiming) {
-  let video = VideoSource(
-    index: 0, codec: "h264", storedSize: PixelSize(1280, 720), sampleAspect: Rational(1), rotation: 0,
-    pixelFormat: "yuv420p", isInterlaced: false, isHighDynamicRange: false, averageRate: rate, nominalRate: rate,
-    timeBase: ratio(1, 90_000), startMicroseconds: startMicroseconds)
-  let audio = channels.enumerated().map {
-    AudioSource(index: $0.offset + 1, codec: "aac", channels: $0.element, sampleRate: 44_100, language: "en")
+/// A clip of 1280x720 with these streams besides, as ffprobe tells them.
+func source(rate: Rational = Rational(25), picture: String = "", _ others: [String] = []) throws -> SourceInfo {
+  let video =
+    #""codec_type":"video","codec_name":"h264","width":1280,"height":720,"r_frame_rate":"\#(rate)"\#(picture)"#
+  let streams = ([video] + others).enumerated().map { #"{"index":\#($0),\#($1)}"# }
+  return try SourceInfo(ffprobe: #"{"streams":[\#(streams.joined(separator: ","))],"format":{}}"#)
+}
+
+func sound(channels: Int = 2, codec: String = "aac") -> String {
+  #""codec_type":"audio","codec_name":"\#(codec)","channels":\#(channels),"sample_rate":48000,"tags":{"language":"en"}"#
+}
+
+/// - Parameters:
+///   - frames: their times in milliseconds.
+///   - sounds: when each of its sound tracks has any, milliseconds.
+func survey(_ source: SourceInfo, frames: [Double], sounds: [Range<Int>] = []) -> Survey {
+  var survey = Survey(source)
+  let duration = Int(1e6 / source.video.claimedRates[0].double)
+  for time in frames { survey.take(line: "0, \(Survey.pictureMark),  \(Int(time * 1000)), \(duration), 6, 0x1") }
+  for track in source.audio.indices {
+    let mark = Survey.pictureMark - Int64(track + 1)
+    for time in sounds.joined() { survey.take(line: "0, \(mark), \(time * 48), 48") }
   }
-  let info = SourceInfo(
-    format: "mov", startMicroseconds: 0, durationMicroseconds: nil, video: video, audio: audio, subtitleCount: 0)
-  let span = Int64((Double(frames) / rate.double * 1e6).rounded())
-  return (info, FrameTiming(frameCount: frames, rate: rate, isConstant: isConstant, spanMicroseconds: span))
+  return survey
+}
+
+/// One without a fault.
+func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2]) throws -> Survey {
+  let step = 1000 / rate.double
+  return survey(
+    try source(rate: rate, channels.map { sound(channels: $0) }), frames: (0..<frames).map { Double($0) * step },
+    sounds: [0..<1])
 }
 
 @Suite struct PlanTests {
@@ -36,24 +52,26 @@ func clip(
       (ratio(25, 2), 25_000, 2000, 25), (Rational(1), 1000, 1000, 2), (ratio(2997, 100), 29_970, 1000, 60),
     ]
     for (rate, timescale, ticks, frames) in cases {
-      let (info, timing) = clip(rate: rate)
-      let plan = try EncodePlan(info, timing)
+      let plan = try EncodePlan(clip(rate: rate, channels: []))
       #expect(plan.timescale == timescale && plan.frameTicks == ticks && plan.segmentFrames == frames, "\(rate)")
       // A frame's time is whole: timescale over ticks is the rate.
       #expect(Rational(plan.timescale, plan.frameTicks) == rate)
     }
-    let (info, timing) = clip(rate: Rational(240))
-    #expect(throws: MediaFailure.self) { try EncodePlan(info, timing) }
+    #expect(try EncodePlan(clip(rate: Rational(240))).timeline.rate == Rational(60))
   }
 
   @Test func soundLastsAsLongAsThePicture() throws {
-    let (info, timing) = clip(rate: ratio(30000, 1001), frames: 150)
-    let plan = try EncodePlan(info, timing)
+    let plan = try EncodePlan(clip(rate: ratio(30000, 1001), frames: 150))
     #expect(plan.audioSamples(frames: 150) == 240_240)
     #expect(plan.audioSamples(frames: 1) == 1602)
-    #expect(plan.audio.map(\.bitrateKbps) == [128])
-    let (many, _) = clip(channels: [1, 2, 3, 6, 8])
-    #expect(try EncodePlan(many, timing).audio.map(\.formatName) == ["mono", "stereo", "stereo", "5.1", "5.1"])
+  }
+
+  @Test func surroundStandsBesideStereo() throws {
+    #expect(try EncodePlan(clip(channels: [1, 8])).audio.map(\.format) == [.stereo, .stereo, .surround])
+    let atmos = try source([sound(channels: 6, codec: "eac3") + #","profile":"Dolby Digital Plus + Dolby Atmos""#])
+    #expect(try EncodePlan(survey(atmos, frames: [0, 40], sounds: [0..<80])).audio.last?.format == .atmos)
+    let late = try EncodePlan(survey(atmos, frames: [0, 40], sounds: [60..<80]))
+    #expect(late.audio.last?.format == .surround && late.remarks.map(\.code) == [.leftOut])
   }
 
   @Test func settingsStayWithinBounds() {
@@ -62,8 +80,7 @@ func clip(
   }
 
   @Test func theCommandIsAnArgumentListWithLimits() throws {
-    let (info, timing) = clip()
-    let plan = try EncodePlan(info, timing)
+    let plan = try EncodePlan(clip())
     let command = plan.command(tools, input: "/data/up load;rm", directory: "/data/work/1")
     let arguments = command.arguments
     #expect(arguments[0] == "/opt/ffmpeg")
@@ -79,31 +96,25 @@ func clip(
     #expect(command.limits.cpuSeconds != nil && command.limits.fileSizeBytes != nil && command.limits.wallTime != nil)
   }
 
-  @Test func noToolMayTakeLongerThanAnEncode() {
+  @Test func aToolsTimeGrowsWithTheClipUpToALimit() throws {
+    let seconds = try [10, 1000].map { try EncodePlan(clip(frames: $0)).budgetSeconds }
+    #expect(seconds == [39, 971])
     var hasty = tools
     hasty.maxEncodeTime = .seconds(40)
-    #expect(Probe.packets(hasty, input: "/a", stream: 0).limits.wallTime == .seconds(40))
-    #expect(Probe.packets(tools, input: "/a", stream: 0).limits.wallTime == .seconds(3600))
+    #expect(Probe.streams(hasty, input: "/a", sizeBytes: 1 << 30).limits.wallTime == .seconds(40))
+    #expect(Probe.streams(tools, input: "/a", sizeBytes: 1 << 30).limits.cpuSeconds == 1103)
   }
 
-  @Test func theGraphDecodesOnceAndNumbersFrames() throws {
-    let (info, timing) = clip(rate: ratio(24000, 1001), frames: 48)
-    let graph = try EncodePlan(info, timing).filterGraph
-    #expect(
-      graph == """
-        [0:0]settb=1001/24000,setpts=N,fps=24000/1001,split=3[s0][s1][s2];\
-        [s0]scale=1280:720:flags=bicubic:out_range=tv,setsar=1,format=yuv420p[v0];\
-        [s1]scale=640:360:flags=bicubic:out_range=tv,setsar=1,format=yuv420p[v1];\
-        [s2]scale=426:240:flags=bicubic:out_range=tv,setsar=1,format=yuv420p[v2];\
-        [0:1]aresample=48000:async=1:first_pts=0,aformat=channel_layouts=stereo,apad=whole_len=96096,\
-        atrim=end_sample=96096[a0]
-        """)
-    let (late, _) = clip(channels: [1], startMicroseconds: 500_000)
-    #expect(try EncodePlan(late, timing).filterGraph.contains("[0:1]asetpts=PTS-500000/1000000/TB,aresample"))
-    let (silent, variable) = clip(channels: [], isConstant: false)
-    let plan = try EncodePlan(silent, variable)
-    #expect(plan.filterGraph.hasPrefix("[0:0]setpts=PTS-STARTPTS,fps=24,split=3"))
-    #expect(!plan.filterGraph.contains("[a0]"))
+  @Test(arguments: [
+    ("black_start=0 black_end=0.5 r128.I=-23", ""), ("black_start=0", "black hold"), ("black_start=1.5", "black look"),
+    ("freezedetect.freeze_start=0", "frozen look"), ("silence_start=0 r128.I=-70", "silent look"),
+    ("r128.I=-3", "loudness look"), ("black_start=nan black_end=1e300 r128.I=inf", ""),
+  ])
+  func whatIsSeenHasAVerdict(lines: String, expected: String) throws {
+    var inspection = Inspection(try EncodePlan(clip()))
+    for line in lines.split(separator: " ") { inspection.take(line: "lavfi." + line) }
+    let found = inspection.remarks().map { "\($0.code) \($0.verdict)" }.joined()
+    #expect(found == expected)
   }
 
   @Test func progressCountsFrames() {

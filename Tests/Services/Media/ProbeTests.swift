@@ -1,4 +1,5 @@
 import Testing
+import World
 
 @testable import Media
 
@@ -16,10 +17,9 @@ import Testing
     let info = try SourceInfo(ffprobe: trailer)
     #expect(info.video.storedSize == PixelSize(1280, 720))
     #expect(info.video.displaySize == PixelSize(1280, 720))
-    #expect(info.video.averageRate == Rational(24))
-    #expect(info.video.timeBase == Rational(1, 12288))
+    #expect(info.video.claimedRates == [Rational(24), Rational(24)])
     #expect(info.durationMicroseconds == 55_125_000)
-    #expect(info.audio == [AudioSource(index: 1, codec: "mp3", channels: 2, sampleRate: 44_100, language: "en")])
+    #expect(info.audio.map(\.language) == ["en"])
   }
 
   private func video(_ members: String) throws -> VideoSource {
@@ -37,7 +37,7 @@ import Testing
     let absurd = try video(#""width":64,"height":48,"sample_aspect_ratio":"1000:1""#)
     #expect(absurd.sampleAspect == Rational(1))
     #expect(try video(#""width":64,"height":48,"field_order":"tt""#).isInterlaced)
-    #expect(try video(#""width":64,"height":48,"color_transfer":"arib-std-b67""#).isHighDynamicRange)
+    #expect(try video(#""width":64,"height":48,"color_transfer":"arib-std-b67""#).colour.matrix == "bt2020nc")
   }
 
   @Test func refusesWhatIsNoClip() {
@@ -50,10 +50,6 @@ import Testing
       (streams(#""codec_type":"video","width":8,"height":8"#), nil),
       (streams(#""codec_type":"video","codec_name":"x""#), nil),
       (streams(#""codec_type":"video","codec_name":"x","width":99999,"height":720,"time_base":"1/1""#), nil),
-      (
-        streams(#""codec_type":"video","codec_name":"x","width":640,"height":360"#),
-        MediaFailure(.unreadable, "its video has no time base")
-      ),
     ]
     for (text, expected) in cases {
       do throws(MediaFailure) {
@@ -71,73 +67,34 @@ import Testing
     for text in [nil, "", "x", "en\"><x", "a very long language name"] { #expect(Language.tag(text) == "und") }
   }
 
-  @Test func reasonsHaveNoPaths() {
-    let input = "/srv/media/uploads/1234"
-    #expect(
-      Probe.reason("[mov @ 0x1] moov atom not found\nfile:\(input): Invalid data found\n", input: input)
-        == "Invalid data found")
-    #expect(
-      Probe.reason("[concat @ 0x7f] Format not on whitelist 'mov'\nfile:\(input): Invalid argument", input: input)
-        == "its format (concat) is not accepted")
-    #expect(Probe.reason("[libx264 @ 0x55] broken", input: input) == "broken")
-    #expect(Probe.reason("\n", input: input) == "the tool gave no reason")
-    #expect(Probe.reason(String(repeating: "x", count: 9999), input: input).count == 300)
-  }
-}
-
-@Suite struct FrameTimingTests {
-  private func source(average: Rational?, nominal: Rational?, timeBase: Rational) -> VideoSource {
-    VideoSource(
-      index: 0, codec: "h264", storedSize: PixelSize(640, 360), sampleAspect: Rational(1), rotation: 0,
-      pixelFormat: "yuv420p", isInterlaced: false, isHighDynamicRange: false, averageRate: average,
-      nominalRate: nominal, timeBase: timeBase, startMicroseconds: 0)
+  @Test func whatIsLeftOutIsTold() throws {
+    let info = try source(
+      Array(repeating: sound(), count: 33) + [#""codec_type":"subtitle","codec_name":"dvb_subtitle""#])
+    #expect(info.audio.count == 32 && info.remarks.map(\.verdict) == [.look, .look])
   }
 
-  private func timing(_ lines: [String], _ video: VideoSource) throws(MediaFailure) -> FrameTiming {
-    var scan = PacketScan()
-    for line in lines { scan.take(line: line) }
-    return try scan.finish(video)
+  @Test(arguments: [(1, "smpte2084"), (4, "arib-std-b67"), (2, "bt709"), (0, nil)])
+  func dolbyVisionIsItsCompatibleLayer(layer: Int, transfer: String?) {
+    let info = try? source(picture: #","side_data_list":[{"dv_profile":8,"dv_bl_signal_compatibility_id":\#(layer)}]"#)
+    #expect(info?.video.colour.transfer == transfer)
   }
 
-  @Test func constantRatesAreSeenThroughReorderingAndRounding() throws {
-    let film = source(average: Rational(24000, 1001), nominal: nil, timeBase: ratio(1, 24000))
-    let order = [0, 3, 1, 2, 6, 4, 5]
-    let exact = try timing(order.map { "\($0 * 1001 + 2002)|K__" }, film)
-    #expect(
-      exact == FrameTiming(frameCount: 7, rate: ratio(24000, 1001), isConstant: true, spanMicroseconds: 291_958))
-    // Matroska's milliseconds: 0, 42, 83, 125, ... are 24000/1001 all the same.
-    let rounded = (0..<500).map { "\((Double($0) * 1001 / 24).rounded().formatted)|___" }
-    let matroska = source(average: Rational(24000, 1001), nominal: nil, timeBase: ratio(1, 1000))
-    #expect(try timing(rounded, matroska).isConstant)
-    #expect(try timing(rounded, matroska).encodedFrames == 500)
-    // A wrong average is overruled by the timestamps.
-    let wrong = source(average: Rational(17), nominal: Rational(90_000), timeBase: ratio(1, 1000))
-    #expect(try timing((0..<100).map { "\($0 * 40)|___" }, wrong).rate == Rational(25))
+  private func failure(_ lines: String..., status: ProcessStatus = .exited(code: 1)) -> MediaFailure? {
+    var errors = ToolErrors(input: "/srv/1")
+    for line in lines { errors.take(line: line) }
+    return errors.failure(status, blaming: .unreadable)
   }
 
-  @Test func discardedPacketsDoNotCount() throws {
-    let video = source(average: Rational(25), nominal: Rational(25), timeBase: ratio(1, 25))
-    let result = try timing(["-1|KD_", "0|K__", "1|___", "nonsense", ""], video)
-    #expect(result.frameCount == 2)
+  @Test func theFirstCauseIsToldWithoutPaths() {
+    #expect(failure("[in#0] [mov @ 0x1] no moov", "Invalid data") == MediaFailure(.unreadable, "no moov"))
+    #expect(failure("file:/srv/1: Invalid data in /srv/1")?.details == "Invalid data in clip")
+    #expect(failure("[concat @ 0x7f] Format not on whitelist 'mov'")?.details == "its format (concat) is not accepted")
+    #expect(failure(String(repeating: "x", count: 9999))?.details.count == 300)
   }
 
-  @Test func aMissingFrameMakesItVariable() throws {
-    let video = source(average: Rational(24), nominal: Rational(25), timeBase: ratio(1, 1000))
-    let lines = (0..<50).filter { $0 != 20 }.map { "\($0 * 40)|___" }
-    let result = try timing(lines, video)
-    #expect(!result.isConstant && result.rate == Rational(25) && result.frameCount == 49)
-    #expect(result.encodedFrames == 50)
+  @Test func whatIsTheMachinesFaultIsNotFinal() {
+    #expect(failure("a bad frame", "writing: No space left on device")?.code == .encoderFailed)
+    let statuses: [ProcessStatus] = [.timedOut, .signalled(signal: 9), .exited(code: 126), .signalled(signal: 11)]
+    #expect(statuses.map { failure(status: $0)?.code.isFinal } == [false, false, false, true])
   }
-
-  @Test func withoutTimestampsTheContainersRateCounts() throws {
-    let video = source(average: nil, nominal: Rational(30), timeBase: ratio(1, 30))
-    #expect(try timing(["N/A|K__", "N/A|___"], video).frameCount == 2)
-    #expect(throws: MediaFailure.self) { try timing([], video) }
-    let unknown = source(average: nil, nominal: nil, timeBase: ratio(1, 30))
-    #expect(throws: MediaFailure.self) { try timing(["N/A|K__"], unknown) }
-  }
-}
-
-extension Double {
-  fileprivate var formatted: String { String(Int(self)) }
 }

@@ -6,8 +6,7 @@ import Testing
 
 @Suite struct TrackTests {
   private func plan(frames: Int = 100, channels: [Int] = [2]) throws -> EncodePlan {
-    let (info, timing) = clip(frames: frames, channels: channels)
-    return try EncodePlan(info, timing)
+    return try EncodePlan(clip(frames: frames, channels: channels))
   }
 
   @Test func readsAPictureTrack() throws {
@@ -32,7 +31,7 @@ import Testing
   @Test func packsThePictureWithAnIndexInFront() throws {
     let plan = try plan()
     let source = FragmentedFile.video(plan, plan.rungs[0], frames: 100)
-    let track = try FragmentedFile.scan(source).packedVideo(plan, rung: plan.rungs[0], expectedFrames: nil)
+    let track = try FragmentedFile.scan(source).packedVideo(plan, rung: plan.rungs[0])
     let packed = FragmentedFile.carryOut(track, source)
     #expect(Int64(packed.count) == track.sizeBytes)
     #expect(track.segments.map(\.startTicks) == [0, 48_000, 96_000])
@@ -53,8 +52,8 @@ import Testing
     let plan = try plan()
     let rung = plan.rungs[0]
     let good = try FragmentedFile.scan(FragmentedFile.video(plan, rung, frames: 100))
-    #expect(throws: MediaFailure.self) { try good.packedVideo(plan, rung: plan.rungs[1], expectedFrames: nil) }
-    #expect(throws: MediaFailure.self) { try good.packedVideo(plan, rung: rung, expectedFrames: 99) }
+    #expect(throws: MediaFailure.self) { try good.packedVideo(plan, rung: plan.rungs[1]) }
+    #expect(throws: MediaFailure.self) { try good.packedVideo(self.plan(frames: 99), rung: rung) }
     let head = FragmentedFile.header(timescale: 24_000, entry: FragmentedFile.avc1(1280, 720))
     let sizes = [Int](repeating: 50, count: 48)
     let wrong: [String: [UInt8]] = [
@@ -65,7 +64,7 @@ import Testing
     ]
     for (what, fragments) in wrong {
       #expect(throws: MediaFailure.self, "\(what)") {
-        try FragmentedFile.scan(head + fragments).packedVideo(plan, rung: rung, expectedFrames: nil)
+        try FragmentedFile.scan(head + fragments).packedVideo(plan, rung: rung)
       }
     }
   }
@@ -110,9 +109,8 @@ import Testing
   private func survives(_ file: [UInt8]) {
     do throws(MediaFailure) {
       let track = try FragmentedFile.scan(file)
-      let (info, timing) = clip()
-      guard let plan = try? EncodePlan(info, timing) else { return }
-      _ = try track.packedVideo(plan, rung: plan.rungs[0], expectedFrames: nil)
+      guard let plan = try? EncodePlan(clip()) else { return }
+      _ = try track.packedVideo(plan, rung: plan.rungs[0])
     } catch {
       #expect(error.code == .badOutput && !error.details.isEmpty)
     }

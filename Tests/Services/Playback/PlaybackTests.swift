@@ -32,7 +32,7 @@ extension TableStore {
               + #"{"bitrate":5000,"resolution":"1080p"},{"bitrate":3000,"resolution":"720p"},{"resolution":"x"},7]"#)
         ), ("audio_tracks", .text, #"[{"language":"en","format":"aac"},{"language":"es"}]"#),
         ("subtitle_tracks", .text, "[]"), ("duration_ms", .bigint, 6_000_000),
-        ("trick_play_path", .text, .null),
+        ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-1", "node-2"])),
       ])
     try set(
@@ -147,7 +147,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       [
         ("dash_path", .text, "m.mpd"), ("hls_path", .text, "m.m3u8"), ("variants", .text, "[]"),
         ("audio_tracks", .text, "[]"), ("subtitle_tracks", .text, "[]"),
-        ("trick_play_path", .text, .null),
+        ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-2"])),
       ])
     let path = String(try setup.manifest().hlsURL.dropFirst("http://localhost:8080/media/".count))
@@ -215,7 +215,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         ("encoding_profile", .text, "fixed_ladder"), ("dash_path", .text, "a1/m.mpd"), ("hls_path", .text, "a1/m.m3u8"),
         ("variants", .text, #"[{"bitrate":800,"codec":"h264","manifest_url":"/media/a1/v0.m3u8"}]"#),
         ("audio_tracks", .text, #"[{"language":"en","format":"aac"}]"#), ("subtitle_tracks", .text, .null),
-        ("trick_play_path", .text, .null),
+        ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-1"])),
       ])
     let service = setup.service

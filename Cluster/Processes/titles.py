@@ -1,0 +1,135 @@
+"""Clips are sent to a cluster many at once, and what it publishes is measured as a player gets it."""
+import json
+import re
+import subprocess
+import uuid
+
+from cluster import TOOLS, StepFailed, address, expect, request, wait_until
+from test_bad_clips import USER
+
+API = f"http://{address(1)}:8080/api/v1"
+WORKERS = "encoding: {workers: 4}\n"
+FILM = 24000 / 1001
+# SMPTE RP 219: 75% white, yellow, green and blue.
+BARS = {(0.18, 0.3): (191, 191, 191), (0.285, 0.3): (191, 191, 0), (0.5, 0.3): (0, 191, 0), (0.82, 0.3): (0, 0, 191)}
+
+
+def ffmpeg(*words):
+    done = subprocess.run([str(TOOLS / "ffmpeg"), "-nostdin", "-y", "-hide_banner", "-nostats", *map(str, words)], capture_output=True)
+    expect(done.returncode == 0, done.stderr[-600:].decode(errors="replace"))
+    return done.stdout, done.stderr.decode(errors="replace")
+
+
+def flashes(seconds, size="320x180", rate="25"):
+    """ffmpeg's words for a picture with a white frame at each whole second."""
+    return ["-f", "lavfi", "-i", f"color=0x303030:s={size}:r={rate}:d={seconds},drawbox=t=fill:c=white:enable='lt(mod(t+0.5/({rate}),1),1/({rate}))'"]
+
+
+def beeps(seconds):
+    return ["-f", "lavfi", "-i", f"aevalsrc='0.6*sin(5000*t)*lt(mod(t,1),0.05)':s=48000:d={seconds}"]
+
+
+class Title:
+    """One clip's job; its methods wait for the job's end, and fail where the title is not as they say."""
+
+    def __init__(self, cluster, clip, name=None):
+        self.cluster, self.name, upload = cluster, name or clip.name, uuid.uuid4()
+        self.token = cluster.token(USER, "content")
+        self.ask("PUT", f"uploads/{upload}", clip.read_bytes())
+        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload)})["job_id"]
+
+    def ask(self, method, path, body=None):
+        code, _, answer = request(method, f"{API}/{path}", body, token=self.token)
+        self.expect(code < 300, f"{method} {path} answered {code}: {answer[:300]}")
+        return json.loads(answer)
+
+    def expect(self, condition, words):
+        expect(condition, f"{self.name}: {words}")
+
+    def ended(self, state, attempts=(1,)):
+        def over():
+            job = self.ask("GET", f"encodes/{self.id}")
+            return job["state"] in ("published", "held", "failed") and job
+
+        job = wait_until(over, 600, f"{self.name}'s job ends")
+        self.expect(job["state"] == state and job["attempt"] in attempts, job)
+        return job
+
+    def is_refused(self, words):
+        reason = self.ended("failed")["reason"]
+        self.expect(words in reason, reason)
+
+    def has_remarks(self, *patterns, state="published"):
+        """These and no others, but about loudness and stillness, which made-up clips earn."""
+        texts = [one["text"] for one in self.ended(state)["quality"]["remarks"] if one["code"] not in ("loudness", "frozen")]
+        self.expect(len(texts) == len(patterns) and all(map(re.search, patterns, texts)), texts)
+        return self
+
+    def encoding(self):
+        self.ended("published", range(5))
+        return self.ask("GET", f"videos/{self.name}/encoding")
+
+    def measure(self, kind="hls", *options):
+        """Of the largest rung and the first sound, by ffmpeg: (each frame's time, its mean luma), and when beeps begin."""
+        printed, log = ffmpeg(
+            "-copyts", *options, "-i", self.encoding()["manifests"][kind], "-map", "0:v:0", "-map", "0:a:0?", "-fps_mode", "passthrough",
+            "-vf", "scale=16:16,signalstats,metadata=print:key=lavfi.signalstats.YAVG:file=-",
+            "-af", "silencedetect=n=0.05:d=0.3", "-f", "null", "-")
+        frames = [(float(time), float(luma)) for time, luma in re.findall(r"pts_time:(\S+)\n.*=(\S+)", printed.decode())]
+        return frames, [float(time) for time in re.findall(r"silence_end: (\S+)", log)]
+
+    def plays(self, frames, rate, flashes=0, kind="hls", options=()):
+        """- Parameter flashes: how many, behind the first second's, are within a frame of a beep; none is only near one."""
+        seen, beeps = self.measure(kind, *options)
+        self.expect(len(seen) == frames, f"{len(seen)} frames, not {frames}")
+        self.expect(abs(seen[-1][0] - seen[0][0] - (frames - 1) / rate) < 0.002, f"frames from {seen[0]} to {seen[-1]}")
+        onsets = [time for (time, luma), (_, before) in zip(seen[1:], seen) if luma > 150 > before and time > 0.5]
+        offsets = [min((beep - time for beep in beeps), key=abs, default=9) for time in onsets]
+        near = [offset for offset in offsets if abs(offset) < 0.5]
+        self.expect(len(near) == flashes and all(abs(offset) <= 1 / rate for offset in near), f"flashes {onsets}, beeps {beeps}")
+        return self
+
+    def picture(self, rung=0, seconds=0):
+        """The colour of a rung's frame at a place (0 to 1, each way), as RGB. Every rung is tagged BT.709."""
+        variant = self.encoding()["variants"][rung]
+        width, height = variant["width"], variant["height"]
+        pixels, log = ffmpeg("-i", variant["manifest_url"], "-ss", seconds, "-frames:v", 1, "-sws_flags", "accurate_rnd+full_chroma_int",
+                             "-pix_fmt", "rgb24", "-f", "rawvideo", "-")
+        self.expect(re.search(r"h264.*yuv420p\(tv, bt709[,)]", log) and not re.search("(?i)display ?matrix|mastering", log), log)
+        return lambda x, y: tuple(pixels[3 * (int(y * height) * width + int(x * width)):][:3])
+
+    def shows(self, colours, within, **where):
+        at = self.picture(**where)
+        for place, colour in colours.items():
+            self.expect(max(abs(a - b) for a, b in zip(at(*place), colour)) <= within, f"at {place} it is {at(*place)}, not {colour}")
+        return self
+
+    def has_size(self, width, height):
+        top = self.encoding()["variants"][0]
+        self.expect((top["width"], top["height"]) == (width, height), top)
+        return self
+
+    def has(self, what, members, values):
+        found = [" ".join(str(one[name]) for name in members.split() if name in one) for one in self.encoding()[what]]
+        self.expect(found == values, found)
+        return self
+
+    def is_progressive(self):
+        log = ffmpeg("-i", self.encoding()["variants"][0]["manifest_url"], "-vf", "idet", "-f", "null", "-")[1]
+        top, bottom, whole = map(int, re.findall(r"Multi frame detection: TFF: *(\d+) BFF: *(\d+) Progressive: *(\d+)", log)[-1])
+        self.expect(top + bottom < whole / 4, f"{top + bottom} frames are combed, {whole} are not")
+        return self
+
+
+def check(cluster, folder, cases):
+    """- Parameter cases: by the clips' names, what must hold of each one's `Title`."""
+    titles = [Title(cluster, folder / name) for name in cases]
+    wrong = []
+    for title in titles:
+        try:
+            cases[title.name](title)
+        except StepFailed as failure:
+            wrong.append(str(failure))
+    expect(not wrong, "\n".join(wrong))
+    print(f"        {len(titles)} clips came out right", flush=True)
+    return {title.name: title for title in titles}

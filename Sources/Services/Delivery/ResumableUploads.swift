@@ -1,0 +1,174 @@
+// Uploads that go on where they broke off, on any node: a client asks for the offset, sends the rest, and ends with the
+// clip's SHA-256. Until then the bytes are an upload under another id, made of its own and its owner's name: so it has
+// a quota, is fetched by other nodes and is removed after a day as any other, and nobody adds to another's.
+//
+// Whatever a node has is a beginning of the same clip, so the longest one is the right one, and nothing is agreed on.
+
+import Base
+import Crypto
+import Media
+import MediaStore
+import Web
+import World
+
+/// Loop-bound.
+final class ResumableUploads {
+  private struct Upload {
+    let id: UUID
+    let owner: String
+    /// Under which its beginning stands.
+    let partID: UUID
+
+    init(_ request: WebRequest) throws(Problem) {
+      (id, owner) = (try DeliveryService.uploadID(request), request.bearer?.subject ?? "")
+      partID = UUID(bytes: Array(SHA256.digest(id.bytes + owner.utf8).prefix(16))) ?? id
+    }
+  }
+
+  private let uploads: Uploads
+  private let world: World
+  private let others: OtherNodes
+  private let maxBytes: Int64
+  /// By part, the one request that may write: the newest, since a broken connection can seem open for long.
+  private var writers: [UUID: UUID] = [:]
+
+  /// - Parameter maxBytes: of a clip.
+  init(_ uploads: Uploads, world: World, others: OtherNodes, maxBytes: Int64) {
+    (self.uploads, self.world, self.others, self.maxBytes) = (uploads, world, others, maxBytes)
+  }
+
+  private func size(_ id: UUID) async throws -> Int64? { try await world.disk.status(uploads.path(id))?.sizeBytes }
+
+  /// Runs a request as the upload's writer.
+  /// - Parameter body: is given what throws once a newer request has come.
+  private func writing<Value>(_ upload: Upload, _ body: (() throws -> Void) async throws -> Value) async throws -> Value
+  {
+    let turn = world.entropy.uuid()
+    writers[upload.partID] = turn
+    defer { if writers[upload.partID] == turn { writers[upload.partID] = nil } }
+    return try await body {
+      guard writers[upload.partID] != turn else { return }
+      throw Problem(409, "overtaken", "A newer request goes on with this upload", "Send one piece at a time.")
+    }
+  }
+
+  /// Brings the longest beginning that any node has to this one.
+  /// - Returns: its bytes.
+  private func gather(_ upload: Upload, _ checkTurn: () throws -> Void) async throws -> Int64 {
+    var bytes = try await size(upload.partID) ?? 0
+    let path = MediaPath.upload("\(upload.partID)")
+    for address in others.live().map(\.httpAddress) {
+      guard let head = try? await others.ask(.head, path, at: address), head.isSuccess,
+        let theirs = Int64(head.header("content-length") ?? ""), theirs > bytes
+      else { continue }
+      try await uploads.makeRoom(theirs, for: upload.partID, of: upload.owner)
+      let temporary = "\(uploads.directory)/.incoming-\(world.entropy.uuid())"
+      defer { world.disk.remove(temporary) { _ in } }
+      let sink = FetchSink.file(absolutePath: try world.disk.absolutePath(temporary))
+      guard let answer = try? await others.ask(.get, path, at: address, sink: sink, maxBytes: maxBytes),
+        answer.isSuccess, answer.bodyBytes > bytes
+      else { continue }
+      try checkTurn()
+      try uploads.own(upload.partID, answer.bodyBytes - bytes, upload.owner)
+      try await world.disk.rename(temporary, to: uploads.path(upload.partID))
+      bytes = answer.bodyBytes
+    }
+    return bytes
+  }
+
+  /// What has come stays, also where the body breaks off; what comes twice is passed over.
+  /// - Returns: the bytes that are here now, and on the disk.
+  private func append(_ request: WebRequest, to upload: Upload, _ checkTurn: () throws -> Void) async throws -> Int64 {
+    var at = try request.query["offset"].integer(in: 0...maxBytes)
+    guard try await size(upload.id) == nil else { throw Uploads.taken }
+    if try await at > size(upload.partID) ?? 0, case let known = try await gather(upload, checkTurn), at > known {
+      throw Problem(409, "offset", "Bytes before this offset are missing", "Go on at \(known).", pointer: "/offset")
+    }
+    try await uploads.makeRoom(Int64(clamping: request.announcedBytes ?? 0), for: upload.partID, of: upload.owner)
+    let file = try await world.disk.open(uploads.path(upload.partID), .write)
+    defer { file.close() }
+    while let piece = try await request.body.next() {
+      let new = Array(piece.dropFirst(Int(max(0, file.sizeBytes - at))))
+      at += Int64(piece.count)
+      guard at <= maxBytes else { throw Problem(413, "request", "The clip is too large", "\(maxBytes) bytes at most.") }
+      if at % FileReceiver.bytesBetweenLooks < piece.count {
+        try await uploads.makeRoom(0, for: upload.partID, of: upload.owner)
+      }
+      try checkTurn()
+      try uploads.own(upload.partID, Int64(new.count), upload.owner)
+      if !new.isEmpty { try await file.append(new) }
+    }
+    try await file.sync()
+    return file.sizeBytes
+  }
+
+  /// May be asked again. A clip that is not the one meant is removed everywhere, so that it can begin anew.
+  private func end(_ upload: Upload, sha256: String, _ checkTurn: () throws -> Void) async throws -> ReceivedFile {
+    let hasEnded = try await size(upload.id) != nil
+    if !hasEnded, try await gather(upload, checkTurn) == 0 {
+      throw Problem(404, "no-upload", "No such upload", "No node that is up has bytes of it.")
+    }
+    let file = try await world.disk.open(uploads.path(hasEnded ? upload.id : upload.partID), .read)
+    defer { file.close() }
+    let found = ReceivedFile(sizeBytes: file.sizeBytes, sha256: try await Fingerprint(of: file, world).sha256)
+    if hasEnded {
+      guard found.sha256 == sha256 else { throw Uploads.taken }
+      return found
+    }
+    try await file.sync()
+    try checkTurn()
+    if found.sha256 == sha256 { try await uploads.rename(upload.partID, to: upload.id) }
+    try await uploads.remove(upload.partID)
+    for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
+    guard found.sha256 == sha256 else {
+      throw Problem(
+        422, "digest", "Not the bytes that were meant",
+        "The \(found.sizeBytes) bytes that came have the SHA-256 \(found.sha256). Begin again at offset 0.")
+    }
+    return found
+  }
+
+  var routes: [Route] {
+    let path = MediaPath.upload("{upload_id:uuid}").text
+    let offset = [RouteField("offset", .integer, format: "int64", "How many of the clip's bytes have come.")]
+    let refusals = [
+      (400, "The request is malformed."), (409, "Bytes are missing, the id is taken, or a newer request has come."),
+      (413, "Too large, or too many wait here."), (507, "Too little space."),
+    ]
+    return [
+      Route(
+        .get, path + "/bytes", access: .content, operation: "uploadOffset",
+        summary: "Where an upload goes on, whichever nodes it was sent to; 0 for a new one.",
+        answers: [(200, "The offset.")] + refusals, result: .json(offset)
+      ) { [self] request in
+        let upload = try Upload(request)
+        var bytes = try await size(upload.id)
+        if bytes == nil { bytes = try await writing(upload) { try await gather(upload, $0) } }
+        return WebResponse(json: .object(["offset": .integer(bytes ?? 0)]))
+      },
+      Route(
+        .put, path + "/bytes", access: .content, maxBodyBytes: UInt64(maxBytes), operation: "uploadBytes",
+        summary: "Takes a clip's bytes from an offset on: the rest, or a piece. What has come stays if it breaks off.",
+        body: .binary, query: offset, answers: [(200, "The next offset.")] + refusals, result: .json(offset)
+      ) { [self] request in
+        let upload = try Upload(request)
+        let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
+        return WebResponse(json: .object(["offset": .integer(bytes)]))
+      },
+      Route(
+        .put, path + "/checksum", access: .content, operation: "endUpload",
+        summary: "Ends an upload. Its job is then made on this node.",
+        body: .json([RouteField("sha256", .string, "Of the whole clip: 64 hexadecimal digits.")]),
+        answers: [(200, "It is whole."), (404, "Nothing has come."), (422, "Other bytes have come; they are removed.")]
+          + refusals,
+        result: .json(DeliveryService.fileFields)
+      ) { [self] request in
+        let (upload, digest) = (try Upload(request), try request.json["sha256"].text().lowercased())
+        guard digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else {
+          throw request.json["sha256"].refused("64 hexadecimal digits are needed.")
+        }
+        return WebResponse(json: try await writing(upload) { try await end(upload, sha256: digest, $0) }.json)
+      },
+    ]
+  }
+}

@@ -1,0 +1,79 @@
+// Two slow rounds over a node's published files. One reads those that it holds, so that damage is found before the
+// other copies have some too. The other removes what no title names any more.
+//
+// A stream's lease is renewed for a day at most, and a download's addresses last as long. So a file goes when it has
+// been unnamed for two days, by what all replicas say: whoever played the encode before has finished by then. A node
+// that restarts begins to count anew.
+
+import Base
+import Media
+import MediaStore
+import Query
+import Web
+import World
+
+/// Loop-bound.
+final class Upkeep {
+  static let grace = Duration.seconds(2 * 86_400)
+  private static let collectPause = Duration.seconds(6 * 3600)
+
+  private let world: World
+  private let files: FileStore
+  private let store: JobStore
+  private let localHostID: String
+  private let logger: Logger
+  private var unnamedSince: [PublishedFile: Instant] = [:]
+  /// `lost`: by the last round; the others since the start.
+  private(set) var counts = (rounds: 0, lost: 0, collected: 0)
+
+  init(world: World, files: FileStore, store: JobStore, localHostID: String, logger: Logger) {
+    (self.world, self.files, self.store, self.localHostID, self.logger) = (world, files, store, localHostID, logger)
+  }
+
+  func chores(scrubbingEvery interval: Duration) -> [Chore] {
+    [
+      Chore(every: interval, world) { try await self.scrub() },
+      Chore(every: Self.collectPause, world) { try await self.collect() },
+    ]
+  }
+
+  func scrub() async throws {
+    var lost = 0
+    try await store.eachTitle(isExact: false) { title in
+      guard title.holders.contains(localHostID) else { return }
+      var (all, failure): ([PublishedFile], (any Error)?) = ([], nil)
+      do { all = try await files.files(namedBy: title.roots) } catch { failure = error }
+      for file in all {
+        do { try await files.scrub(file) } catch { failure = error }
+      }
+      try Task.checkCancellation()
+      guard let failure else { return }
+      lost += 1
+      logger.error("a title's files cannot be mended", ["video": title.videoID, "reason": "\(failure)"])
+    }
+    (counts.rounds, counts.lost) = (counts.rounds + 1, lost)
+  }
+
+  /// Removes nothing where anything that might name a file cannot be read.
+  func collect() async throws {
+    let here = Set(try await files.list())
+    var (unnamed, titles) = (here, 0)
+    try await store.eachTitle(isExact: true) { title in
+      titles += 1
+      // Titles share files that are equal, and the bucket has one for all nodes.
+      guard files.bucket != nil || title.holders.contains(localHostID) || !here.isDisjoint(with: title.roots) else {
+        return
+      }
+      unnamed.subtract(try await files.files(namedBy: title.roots))
+    }
+    // An empty table is more likely an accident.
+    if titles == 0 { unnamed = [] }
+    unnamedSince = Dictionary(uniqueKeysWithValues: unnamed.map { ($0, unnamedSince[$0] ?? world.clock.now) })
+    let due = unnamedSince.filter { world.clock.now - $0.value >= Self.grace }.keys.sorted { $0.name < $1.name }
+    let written = world.clock.wallMicroseconds - Self.grace.wholeNanoseconds / 1000
+    for file in due where try await files.remove(file, writtenBefore: written) {
+      counts.collected += 1
+      logger.info("a file that no title names is removed", ["file": file.name])
+    }
+  }
+}

@@ -1,0 +1,71 @@
+// A look at what the encoder has made, as a viewer will get it: the smallest rung for black and frozen stretches, the
+// default sound for silence and loudness. ffmpeg's filters measure; what is too much is decided here.
+
+import World
+
+public struct Inspection: Sendable {
+  /// Integrated loudness in LUFS (EBU R 128) between a quiet cinema mix and loud music.
+  private static let usualLoudness = -36.0 ... -8.0
+  /// Films have pauses, but few so long; microseconds.
+  private static let longPause: Int64 = 20_000_000
+  private static let findings: [(filter: String, code: Remark.Code, words: String)] = [
+    ("black", .black, "the picture is black"), ("freeze", .frozen, "the picture stands still"),
+    ("silence", .silent, "the sound is silent"),
+  ]
+
+  private let plan: EncodePlan
+  /// By what was found, microseconds.
+  private var since: [Remark.Code: Int64] = [:]
+  private var longest: [Remark.Code: Range<Int64>] = [:]
+  private var loudness: Double?
+
+  public init(_ plan: EncodePlan) { self.plan = plan }
+
+  /// The runs whose lines `take` reads, and the file that each looks at.
+  /// - Parameter directory: the encoder's, absolute.
+  public func commands(_ tools: MediaTools, directory: String) -> [(command: ProcessCommand, input: String)] {
+    let pictures = "blackdetect=d=0:pix_th=0.04:pic_th=0.999,freezedetect=d=2,metadata=print:file=-"
+    let sounds = "ebur128=metadata=1,silencedetect=d=2,ametadata=print:file=-"
+    var looks = [(file: plan.videoFile(plan.rungs.count - 1), filters: pictures)]
+    if let track = plan.audio.firstIndex(where: \.isDefault) { looks.append((plan.audioFile(track), sounds)) }
+    return looks.map { look in
+      let input = "\(directory)/\(look.file)"
+      let arguments = tools.quietFFmpeg + tools.input(input) + ["-filter", look.filters, "-f", "null", "-"]
+      return (tools.command(arguments, clip: input, directory: nil, cpuSeconds: plan.budgetSeconds), input)
+    }
+  }
+
+  /// Takes a line such as `lavfi.black_start=1.5`.
+  public mutating func take(line: String) {
+    let parts = line.split(separator: "=")
+    guard parts.count == 2, let value = Double(parts[1]), abs(value) < 1e6 else { return }
+    if parts[0] == "lavfi.r128.I" { loudness = value }
+    for finding in Self.findings {
+      if parts[0].hasSuffix(finding.filter + "_start") { since[finding.code] = Int64(max(0, value) * 1e6) }
+      if parts[0].hasSuffix(finding.filter + "_end") { end(finding.code, at: Int64(value * 1e6)) }
+    }
+  }
+
+  private mutating func end(_ code: Remark.Code, at time: Int64) {
+    guard let start = since.removeValue(forKey: code), time - start > longest[code]?.count ?? 0 else { return }
+    longest[code] = start..<time
+  }
+
+  /// A title with nothing to see is held; one that stands still may be a song with its cover.
+  public consuming func remarks() -> [Remark] {
+    let length = plan.timeline.length
+    var remarks: [Remark] = []
+    for finding in Self.findings {
+      end(finding.code, at: length)
+      guard let found = longest[finding.code], found.count >= min(Self.longPause, length / 2) else { continue }
+      let text = "\(finding.words) for \(secondsText(Int64(found.count))), from \(secondsText(found.lowerBound)) on"
+      remarks.append(
+        Remark(finding.code, finding.code == .black && found.count >= length * 9 / 10 ? .hold : .look, text))
+    }
+    // The meter says -70 of silence.
+    if let loudness, loudness > -70, !Self.usualLoudness.contains(loudness) {
+      remarks.append(Remark(.loudness, .look, "its loudness is \(Int(loudness.rounded())) LUFS; about -23 is usual"))
+    }
+    return remarks
+  }
+}

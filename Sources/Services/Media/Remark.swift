@@ -1,0 +1,43 @@
+// What an editor should know of an encode: what was not carried over, what was mended, what looks wrong.
+
+import Base
+
+/// What follows from a remark. The raw values are kept in rows and shown by the API.
+public enum Verdict: String, CaseIterable, Sendable {
+  case pass
+  /// It is published, and somebody should watch it.
+  case look
+  /// It is not published unless an editor overrules that.
+  case hold
+
+  /// The gravest of theirs.
+  public init(_ remarks: [Remark]) {
+    self = Self.allCases.last { verdict in remarks.contains { $0.verdict == verdict } } ?? .pass
+  }
+}
+
+public struct Remark: Hashable, Sendable {
+  /// The raw values are kept in rows and shown by the API.
+  public enum Code: String, CaseIterable, Sendable {
+    case leftOut = "left_out"
+    case cutShort = "cut_short"
+    case lostFrames = "lost_frames"
+    case converted, mended, damaged, drift, black, frozen, silent, loudness
+  }
+
+  public var code: Code
+  public var verdict: Verdict
+  /// For people.
+  public var text: String
+
+  public init(_ code: Code, _ verdict: Verdict, _ text: String) {
+    (self.code, self.verdict, self.text) = (code, verdict, text)
+  }
+
+  public var json: JSON {
+    .object(["code": .string(code.rawValue), "verdict": .string(verdict.rawValue), "text": .string(text)])
+  }
+}
+
+/// `4.0 s`, without a sign.
+func secondsText(_ microseconds: Int64) -> String { decimal((abs(microseconds) + 50_000) / 100_000, unit: 10) + " s" }

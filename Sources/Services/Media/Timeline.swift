@@ -1,0 +1,161 @@
+// Where each decoded frame goes in the title, and how long that is. Picture and sound keep their places: whatever is
+// mended in one is mended alike in the other, and where one is missing it is held, or silent. Times are microseconds.
+
+public struct Timeline: Sendable {
+  private static let maxLength: Int64 = 12 * 3_600_000_000
+  /// So much sound before and behind the picture is its encoder's padding.
+  private static let maxLead: Int64 = 50_000
+  private static let maxTail: Int64 = 70_000
+  /// So long a time without picture or sound is no pause but a wrong clock. Silent slides may stand for minutes.
+  private static let maxVoid: Int64 = 10_000_000
+  private static let maxSilentVoid: Int64 = 600_000_000
+  /// Less is not worth a remark.
+  private static let noticeable: Int64 = 1_000_000
+  /// In one track; ffmpeg's expressions take no more.
+  private static let maxSteps = 40
+  private static let disordered = MediaFailure(
+    .unreadable, "its timestamps jump in a way that cannot be mended; export it anew")
+
+  /// The picture, then each sound.
+  private(set) var tracks: [TrackTimes]
+  /// The clip's time at which the title begins.
+  private(set) var origin: Int64 = 0
+  public private(set) var rate = FrameRate.film
+  public private(set) var frameCount = 0
+  /// Whether four frames of film were spread over the fields of five.
+  private(set) var isTelecined = false
+  private(set) var remarks: [Remark] = []
+
+  var length: Int64 { scaled(Int64(frameCount) * rate.denominator, by: 1_000_000, over: rate.numerator) }
+  private var longestPause: Int64 { tracks.count > 1 ? Self.maxVoid : Self.maxSilentVoid }
+
+  /// - Throws: `unreadable` without a frame or where times cannot be mended, `unsupported` where it is too long.
+  public init(_ survey: Survey) throws(MediaFailure) {
+    guard !survey.frameTimes.isEmpty else {
+      throw MediaFailure(.unreadable, survey.complaint ?? "no frame of it can be decoded")
+    }
+    tracks = survey.tracks
+    try mend()
+    let times = tracks[0].mending(survey.frameTimes).sorted()
+    // A title ends with a whole frame, and sound should not wait long for that.
+    rate = FrameRate.of(
+      times, claimed: survey.source.video.claimedRates, lowest: tracks.count > 1 ? FrameRate.lowestMoving : 0.1)
+    // Two of five frames repeat a field, where anything moves.
+    isTelecined = rate == FrameRate.television && (20...45).contains(survey.repeatedFields * 100 / times.count)
+    if isTelecined {
+      rate = FrameRate.film
+      remarks.append(Remark(.converted, .pass, "its 3:2 pulldown was undone"))
+    }
+    // The last frame lasts as long as it says, if that is like any other's time or a pause.
+    let shortest = zip(times.dropFirst(), times).lazy.map { $0 - $1 }.min() ?? 0
+    let isBelieved = (min(shortest / 2 + 1, longestPause)...longestPause).contains(survey.lastFrameMicroseconds)
+    let last = isBelieved ? survey.lastFrameMicroseconds : Int64(1e6 / rate.double)
+    let picture = times[0]..<times[times.count - 1] + last
+    try place(picture, isBroadcast: survey.source.isBroadcast)
+    remarks += Self.losses(survey) + drifts(from: picture, survey.source.audio)
+  }
+
+  private mutating func place(_ picture: Range<Int64>, isBroadcast: Bool) throws(MediaFailure) {
+    origin = tracks.map(\.start).min() ?? 0
+    // Subtitles and chapters count from 0.
+    if !isBroadcast, (0...Self.maxVoid).contains(origin) { origin = 0 }
+    if picture.lowerBound - origin <= Self.maxLead { origin = picture.lowerBound }
+    let soundEnd = tracks.dropFirst().map(\.end).max() ?? picture.upperBound
+    let end = soundEnd - picture.upperBound > Self.maxTail ? soundEnd : picture.upperBound
+    guard end - origin <= Self.maxLength else {
+      throw MediaFailure(.unsupported, "it lasts \(secondsText(end - origin)); a title may last 12 hours")
+    }
+    frameCount = max(1, Int((Double(end - origin) * rate.double / 1e6).rounded()))
+  }
+
+  // MARK: Mending
+
+  private mutating func mend() throws(MediaFailure) {
+    for index in tracks.indices { tracks[index].fetchStrays() }
+    try joinRestarts()
+    try closeVoids()
+    guard tracks.allSatisfy({ $0.steps.count <= Self.maxSteps }) else { throw Self.disordered }
+    guard let farthest = tracks.flatMap(\.steps).map({ abs($0.by) }).max() else { return }
+    remarks.append(
+      Remark(
+        .mended, farthest < Self.noticeable ? .pass : .look,
+        "its timestamps jump by up to \(secondsText(farthest)); the parts were put one behind the other"))
+  }
+
+  /// Where the picture's clock goes back and the sound's does too, another recording begins.
+  private mutating func joinRestarts() throws(MediaFailure) {
+    var overlaps = tracks.map { $0.overlaps[...] }
+    // Many little ones are frames out of order, which lose no time.
+    if overlaps[0].count > Self.maxSteps { overlaps[0].removeAll { $0.by < Self.noticeable } }
+    guard overlaps[0].count <= Self.maxSteps else { throw Self.disordered }
+    for restart in overlaps[0] {
+      let time = tracks[0].runs[restart.run].start
+      var joined = 0
+      for sound in tracks.indices.dropFirst() {
+        let runs = tracks[sound].runs
+        let match = overlaps[sound].firstIndex {
+          abs(runs[$0.run].start - time) + abs($0.by - restart.by) < Self.noticeable
+        }
+        guard let match else { continue }
+        tracks[sound].move(from: overlaps[sound][match].run, by: restart.by)
+        overlaps[sound] = overlaps[sound][(match + 1)...]
+        joined += 1
+      }
+      if joined > 0 || tracks.count == 1 { tracks[0].move(from: restart.run, by: restart.by) }
+    }
+    if tracks.flatMap(\.overlaps).contains(where: { $0.by >= Self.noticeable }) { throw Self.disordered }
+  }
+
+  private mutating func closeVoids() throws(MediaFailure) {
+    let stretches = tracks.flatMap { $0.runs.map(\.mended) }.sorted { $0.lowerBound < $1.lowerBound }
+    var (voids, reached): ([Range<Int64>], Int64) = ([], stretches[0].upperBound)
+    for stretch in stretches {
+      if stretch.lowerBound - reached > longestPause { voids.append(reached..<stretch.lowerBound) }
+      reached = max(reached, stretch.upperBound)
+    }
+    guard voids.count <= Self.maxSteps else { throw Self.disordered }
+    for void in voids.reversed() {
+      for index in tracks.indices {
+        guard let run = tracks[index].runs.firstIndex(where: { $0.mended.lowerBound >= void.upperBound }) else {
+          continue
+        }
+        tracks[index].move(from: run, by: -Int64(void.count))
+      }
+    }
+  }
+
+  // MARK: Remarks
+
+  /// More than a tenth is no glitch.
+  private static func losses(_ survey: Survey) -> [Remark] {
+    var remarks: [Remark] = []
+    let pictureEnd = (survey.frameTimes.last ?? 0) + survey.lastFrameMicroseconds
+    let end = survey.tracks.map(\.end).reduce(pictureEnd, max)
+    if let claimed = survey.source.durationMicroseconds, claimed - end >= noticeable {
+      let text = "the clip is cut short: \(secondsText(claimed - end)) of its \(secondsText(claimed)) are missing"
+      remarks.append(Remark(.cutShort, claimed - end > claimed / 10 ? .hold : .look, text))
+    }
+    // Without a complaint, packets that give no frame are what an edit list leaves out.
+    guard let complaint = survey.complaint else { return remarks }
+    let (video, decoded) = (survey.source.video, survey.frameTimes.count)
+    let hasFieldPackets = video.isInterlaced && video.packetCount > decoded * 3 / 2
+    let frames = video.packetCount / (hasFieldPackets ? 2 : 1)
+    guard frames > decoded else { return remarks + [Remark(.damaged, .look, "the decoder complained: \(complaint)")] }
+    let text = "\(frames - decoded) of \(frames) frames were lost, and the picture is held there: \(complaint)"
+    return remarks + [Remark(.lostFrames, frames - decoded > max(50, frames / 10) ? .hold : .look, text)]
+  }
+
+  private func drifts(from picture: Range<Int64>, _ sounds: [AudioSource]) -> [Remark] {
+    zip(sounds, tracks.dropFirst()).compactMap { sound, track in
+      let (late, longer) = (track.start - picture.lowerBound, track.end - picture.upperBound)
+      let missing = track.end - track.start - track.units / Int64(AudioPlan.sampleRate / 1000) * 1000
+      let findings: [(by: Int64, text: String)] = [
+        (late, "begins \(secondsText(late)) \(late > 0 ? "after" : "before") the picture"),
+        (longer, "ends \(secondsText(longer)) \(longer > 0 ? "after" : "before") the picture"),
+        (missing, "has \(secondsText(missing)) \(missing > 0 ? "less" : "more") sound than its timestamps span"),
+      ]
+      let words = findings.filter { abs($0.by) >= Self.noticeable }.map(\.text).joined(separator: " and ")
+      return words.isEmpty ? nil : Remark(.drift, .look, "audio stream \(sound.index) \(words); both keep their places")
+    }
+  }
+}
