@@ -6,10 +6,12 @@ import harness
 import titles
 from cluster import TOOLS
 from test_bad_clips import load_schema
-from titles import BARS, FILM
+from titles import FILM
 
 # The folder of the peers; set by the runner.
 PEERS = Path()
+# SMPTE RP 219: 75% white, yellow, green and blue.
+BARS = {(0.18, 0.3): (191, 191, 191), (0.285, 0.3): (191, 191, 0), (0.5, 0.3): (0, 191, 0), (0.82, 0.3): (0, 0, 191)}
 WHITE = {(0.18, 0.3): (191, 191, 191)}
 # As rgb.mkv and full.mp4 have them.
 OWN_BARS = {**WHITE, (0.285, 0.3): (188, 201, 5), (0.5, 0.3): (13, 222, 3)}

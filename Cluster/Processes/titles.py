@@ -10,8 +10,6 @@ from test_bad_clips import USER
 API = f"http://{address(1)}:8080/api/v1"
 WORKERS = "encoding: {workers: 4}\n"
 FILM = 24000 / 1001
-# SMPTE RP 219: 75% white, yellow, green and blue.
-BARS = {(0.18, 0.3): (191, 191, 191), (0.285, 0.3): (191, 191, 0), (0.5, 0.3): (0, 191, 0), (0.82, 0.3): (0, 0, 191)}
 
 
 def ffmpeg(*words):
@@ -112,6 +110,15 @@ class Title:
     def has(self, what, members, values):
         found = [" ".join(str(one[name]) for name in members.split() if name in one) for one in self.encoding()[what]]
         self.expect(found == values, found)
+        return self
+
+    def is_like(self, graph):
+        """Frame by frame, by the PSNR of the worst."""
+        alike = "settb=1/24,setpts=N,extractplanes=y"
+        log = ffmpeg("-i", self.encoding()["variants"][0]["manifest_url"], "-f", "lavfi", "-i", graph,
+                     "-lavfi", f"[0]{alike}[a];[1]{alike}[b];[a][b]psnr", "-f", "null", "-")[1]
+        worst = float(re.search(r"PSNR.* min:(\S+)", log)[1])
+        self.expect(worst > 35, f"a frame has {worst} dB")
         return self
 
     def is_progressive(self):

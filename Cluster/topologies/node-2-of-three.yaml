@@ -196,6 +196,17 @@ encoding:
   # CPU time of one ffmpeg; after it the encode has failed.
   cpu_seconds: 14400
 
+# How published files are kept.
+media:
+  # How often all files are read, at 16 MiB a second, and the damaged ones fetched anew.
+  scrub_s: 86400
+  # A bucket that has one more copy of every file, such as https://s3.example.org/BUCKET; the same on
+  # every node, and this cluster's alone. Empty: none.
+  s3_url: ""
+  s3_region: us-east-1
+  # One line: ACCESS_KEY:SECRET_KEY.
+  s3_credentials_file: ""
+
 # Letters to customers: who forgets a password gets another by one. The same on every node.
 mail:
   # smtp://HOST:PORT or smtps://HOST:PORT; file:FOLDER, an absolute path, to develop with. Empty: none

@@ -192,6 +192,7 @@ public final class NodeServices {
       artwork,
       DeliveryService(
         world: parts.world, store: files, addresses: parts.addresses, uploads: options.paths.uploads,
+        secrets: parts.secrets,
         maxFileBytes: UInt64(clamping: options.maxUploadBytes), maxUploadsBytes: options.maxUploadsBytes),
     ]
     services += offers(parts, shelf, catalog, playback)

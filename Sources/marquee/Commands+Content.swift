@@ -150,7 +150,9 @@ private struct EncodeCommand {
       let status = StatusLine()
       defer { status.finish() }
       // Whether the node takes jobs at all is better known before a long upload.
-      _ = try await client.get("/api/v1/encodes", "encoding", world: world)
+      do { _ = try await client.get("/api/v1/encodes", "encoding", world: world) } catch let failure as CommandFailure
+        where failure.problem == "busy"
+      {}
       let upload = sourceKey == nil ? world.entropy.uuid() : nil
       if let upload {
         try await sendSubtitles(world: world, status: status)
@@ -173,8 +175,12 @@ private struct EncodeCommand {
 
   /// Those that lie beside the clip, such as `film.en.srt`.
   private func sendSubtitles(world: World, status: StatusLine) async throws {
+    var sent: Set<SubtitleTrack> = []
     for file in LibraryFolder(Files.folder(of: path)).subtitles[stem] ?? [] {
-      guard let track = SubtitleTrack(tags: file.stem.dropFirst(stem.count)) else { continue }
+      guard let track = SubtitleTrack(tags: file.stem.dropFirst(stem.count)), sent.insert(track).inserted else {
+        status.say("\(file.path) is left out: give it a language of its own, as in \(stem).pt-BR.srt")
+        continue
+      }
       let request = FetchRequest(
         .put, "http://\(client.node)/api/v1/videos/\(videoID)/subtitles/\(track.name)",
         headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: file.path))
@@ -212,9 +218,12 @@ private struct EncodeCommand {
       "source_key": sourceKey.map(JSON.string),
     ])
     let request = FetchRequest(
-      .post, "http://\(client.node)/api/v1/encodes", headers: client.headers(world, type: "application/json"),
+      .post, "http://\(client.node)/api/v1/encodes",
+      headers: client.headers(world, type: "application/json") + [
+        FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")
+      ],
       body: .bytes(body.utf8))
-    guard let job = try await client.send(request, "the job", world: world)["job_id"]?.string else {
+    guard let job = try await client.sendRetrying(request, "the job", world: world)["job_id"]?.string else {
       throw CommandFailure("the node's answer names no job")
     }
     return job

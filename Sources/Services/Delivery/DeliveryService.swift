@@ -2,6 +2,7 @@
 // each node that holds it.
 
 import Base
+import Crypto
 import HTTP
 import Media
 import MediaStore
@@ -25,10 +26,12 @@ public final class DeliveryService: Service {
   ///   - store: the published files.
   ///   - addresses: by which players fetch them.
   ///   - uploads: the directory of clips to be encoded.
+  ///   - secrets: the cluster's.
   ///   - maxFileBytes: of a clip or a copy.
   ///   - maxUploadsBytes: of the clips that wait here for one who uploads.
   public init(
-    world: World, store: FileStore, addresses: MediaAddresses, uploads: String, maxFileBytes: UInt64,
+    world: World, store: FileStore, addresses: MediaAddresses, uploads: String, secrets: SecretRing,
+    maxFileBytes: UInt64,
     maxUploadsBytes: Int64
   ) {
     files = MediaFiles(store: store, addresses: addresses)
@@ -38,7 +41,7 @@ public final class DeliveryService: Service {
     copies = FileReceiver(world: world, directory: store.directory)
     self.uploads = Uploads(world: world, directory: uploads, maxBytesOfOne: maxUploadsBytes)
     resumable = ResumableUploads(
-      self.uploads, world: world, others: store.others, maxBytes: Int64(clamping: maxFileBytes))
+      self.uploads, world: world, others: store.others, secrets: secrets, maxBytes: Int64(clamping: maxFileBytes))
     spawner = world.spawner
     self.maxFileBytes = maxFileBytes
   }

@@ -1,5 +1,5 @@
 // Uploads that go on where they broke off, on any node: a client asks for the offset, sends the rest, and ends with the
-// clip's SHA-256. Until then the bytes are an upload under another id, made of its own and its owner's name: so it has
+// clip's SHA-256. Until then the bytes are an upload under a secret id, made of its own and its owner's name: so it has
 // a quota, is fetched by other nodes and is removed after a day as any other, and nobody adds to another's.
 //
 // Whatever a node has is a beginning of the same clip, so the longest one is the right one, and nothing is agreed on.
@@ -19,21 +19,23 @@ final class ResumableUploads {
     /// Under which its beginning stands.
     let partID: UUID
 
-    init(_ request: WebRequest) throws(Problem) {
+    init(_ request: WebRequest, _ secrets: SecretRing) throws(Problem) {
       (id, owner) = (try DeliveryService.uploadID(request), request.bearer?.subject ?? "")
-      partID = UUID(bytes: Array(SHA256.digest(id.bytes + owner.utf8).prefix(16))) ?? id
+      partID = UUID(bytes: Array(hmacSHA256(key: secrets.first, Array("upload \(id) \(owner)".utf8)).prefix(16))) ?? id
     }
   }
 
   private let uploads: Uploads
   private let world: World
   private let others: OtherNodes
+  private let secrets: SecretRing
   private let maxBytes: Int64
   /// By part, the one request that may write: the newest, since a broken connection can seem open for long.
   private var writers: [UUID: UUID] = [:]
 
   /// - Parameter maxBytes: of a clip.
-  init(_ uploads: Uploads, world: World, others: OtherNodes, maxBytes: Int64) {
+  init(_ uploads: Uploads, world: World, others: OtherNodes, secrets: SecretRing, maxBytes: Int64) {
+    self.secrets = secrets
     (self.uploads, self.world, self.others, self.maxBytes) = (uploads, world, others, maxBytes)
   }
 
@@ -141,7 +143,7 @@ final class ResumableUploads {
         summary: "Where an upload goes on, whichever nodes it was sent to; 0 for a new one.",
         answers: [(200, "The offset.")] + refusals, result: .json(offset)
       ) { [self] request in
-        let upload = try Upload(request)
+        let upload = try Upload(request, secrets)
         var bytes = try await size(upload.id)
         if bytes == nil { bytes = try await writing(upload) { try await gather(upload, $0) } }
         return WebResponse(json: .object(["offset": .integer(bytes ?? 0)]))
@@ -151,7 +153,7 @@ final class ResumableUploads {
         summary: "Takes a clip's bytes from an offset on: the rest, or a piece. What has come stays if it breaks off.",
         body: .binary, query: offset, answers: [(200, "The next offset.")] + refusals, result: .json(offset)
       ) { [self] request in
-        let upload = try Upload(request)
+        let upload = try Upload(request, secrets)
         let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
         return WebResponse(json: .object(["offset": .integer(bytes)]))
       },
@@ -163,7 +165,7 @@ final class ResumableUploads {
           + refusals,
         result: .json(DeliveryService.fileFields)
       ) { [self] request in
-        let (upload, digest) = (try Upload(request), try request.json["sha256"].text().lowercased())
+        let (upload, digest) = (try Upload(request, secrets), try request.json["sha256"].text().lowercased())
         guard digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else {
           throw request.json["sha256"].refused("64 hexadecimal digits are needed.")
         }

@@ -153,7 +153,7 @@ final class Uploads {
 
   /// Refuses what the disk or the owner's quota has no room for.
   func makeRoom(_ bytes: Int64, for id: UUID, of owner: String) async throws {
-    if bytes > maxBytesOfOne - ownedBytes[owner, default: 0] { try await disownUsedUp(of: owner) }
+    try await disownUsedUp(of: owner)
     try own(id, bytes, owner, isSure: false)
     try await disk.makeDirectories(directory)
     try await receiver.makeSure(of: bytes, for: path(id))

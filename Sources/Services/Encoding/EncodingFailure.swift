@@ -11,6 +11,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case noJob
   /// The job is not held.
   case notHeld
+  /// A later job has published its title.
+  case outdated
   /// What a job held has expired, or its nodes are members no more.
   case heldFilesGone
   /// The store did not do it.

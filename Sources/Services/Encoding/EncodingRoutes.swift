@@ -11,12 +11,14 @@ extension EncodingFailure: ProblemConvertible {
     switch self {
     case .noUpload:
       Problem(
-        404, "no-upload", "No such upload", "This node has no such upload: make the job where the clip was sent.",
+        404, "no-upload", "No such upload", "Make the job on the node where the clip, or its checksum, was sent.",
         pointer: "/upload_id")
     case .leaving:
       Problem(503, "leaving", "This node leaves the cluster", "Send the clip to another node, and make the job there.")
     case .noJob: Problem(404, "no-job", "No such job")
     case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job in the state held can be overruled.")
+    case .outdated:
+      Problem(409, "outdated", "A later encode of this title is published", "Encode this clip again to replace it.")
     case .heldFilesGone:
       Problem(409, "held-gone", "The encode is over 30 days old, or its nodes have left", "Encode the clip again.")
     case .store(let failure): failure.problem
@@ -63,7 +65,7 @@ extension EncodingService: Service {
       body: .json([RouteField("reason", .string, "Why it is good enough; up to 1000 bytes.")]),
       answers: [
         (200, "The job, published."), (400, "The request is malformed."), (404, "No such job."),
-        (409, "It is not held, or its files are gone."), (503, "Too few nodes are up."),
+        (409, "It is not held, a later one is published, or its files are gone."), (503, "Too few nodes are up."),
       ], result: .json(JobRecord.fields)
     ) { request in
       guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }

@@ -98,6 +98,7 @@ public final class EncodingService {
     settings = options.settings
     paths = options.paths
     store = JobStore(session: session, clock: world.clock)
+    store.fewNodes = { directory.members().count < directory.replicationFactor ? directory.members().count : nil }
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock),
       converter: Converter(world: world, tools: options.tools, work: options.paths.work))
@@ -187,10 +188,11 @@ public final class EncodingService {
   }
 
   /// Publishes what a job holds, and keeps who has said so and why.
-  /// - Throws: `noJob`, `notHeld`, `heldFilesGone`, and what the store does.
+  /// - Throws: `noJob`, `notHeld`, `outdated`, `heldFilesGone`, and what the store does.
   func overrule(_ id: UUID, by editor: String, reason: String) async throws -> JobRecord {
     let job = try await job(id)
     guard job.state == .held else { throw EncodingFailure.notHeld }
+    guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }
     guard var publication = try await store.held(by: job) else { throw EncodingFailure.heldFilesGone }
     let staying = directory.members().filter { !$0.isLeaving }.map(\.hostID)
     publication.holders = publication.holders.filter(staying.contains)
@@ -257,10 +259,11 @@ public final class EncodingService {
     }
   }
 
-  /// Gives a task up, and the job with it: its clip is not needed any more.
+  /// Gives a task up, and the job with it. A clip that is not at fault stays for its day, for another job.
   private func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
     logger.warning("an encode task failed", ["task": task.description, "reason": "\(failure)"])
     try await store.fail(task, failure)
+    guard failure.code.isFinal else { return }
     if let job = try await store.job(task.job) { await copies.removeUpload(job.uploadID, at: job.uploadNode) }
   }
 

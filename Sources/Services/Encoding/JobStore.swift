@@ -43,6 +43,8 @@ final class JobStore {
   private let session: AvailableSession
   private let exactSession: Session
   private let clock: any Clock
+  /// How many nodes there are, where they are fewer than the keyspace's replicas: ALL never answers there.
+  var fewNodes: () -> Int? = { nil }
 
   init(session: Session, clock: any Clock) {
     self.session = AvailableSession(session: session, clock: clock)
@@ -61,7 +63,9 @@ final class JobStore {
 
   /// - Parameter isExact: whether all replicas are asked, and must answer.
   private func read(_ text: String, _ values: [CQLValue], isExact: Bool) async throws(QueryFailure) -> Rows {
-    isExact ? try await exactSession.execute(text, values, consistency: .all) : try await session.execute(text, values)
+    guard isExact else { return try await session.execute(text, values) }
+    let nodes = fewNodes()
+    return try await exactSession.execute(text, values, consistency: nodes == 1 ? .one : nodes == 2 ? .two : .all)
   }
 
   // MARK: jobs
@@ -235,6 +239,13 @@ final class JobStore {
   func held(by job: JobRecord) async throws -> Publication? {
     try await session.execute("SELECT job_id, publication FROM marquee.held_encodes WHERE job_id = ?", [.uuid(job.id)])
       .first.flatMap(Publication.init)
+  }
+
+  /// Whether a later job has published the same title.
+  func isOutdated(_ job: JobRecord) async throws(QueryFailure) -> Bool {
+    let rows = try await session.execute("SELECT job_id FROM marquee.encodes WHERE video_id = ?", [.text(job.videoID)])
+    let other: UUID? = try rows.first?.optional("job_id")
+    return other.flatMap { TimeUUIDs.milliseconds(of: $0) } ?? .min > job.createdAt
   }
 
   private func end(_ task: TaskID, as state: TaskState, rank: Int64) async throws(QueryFailure) {

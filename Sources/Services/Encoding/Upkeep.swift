@@ -32,12 +32,24 @@ final class Upkeep {
 
   func chores(scrubbingEvery interval: Duration) -> [Chore] {
     [
-      Chore(every: interval, world) { try await self.scrub() },
-      Chore(every: Self.collectPause, world) { try await self.collect() },
+      Chore(every: min(interval, .seconds(600)), world) { try await self.scrub(ifOlderThan: interval) },
+      Chore(every: Self.collectPause, world) {
+        do { try await self.collect() } catch { self.logger.warning("no files are collected", ["reason": "\(error)"]) }
+      },
     ]
   }
 
-  func scrub() async throws {
+  /// An empty file's time says when the last round ended, so that restarts put none off.
+  private func scrub(ifOlderThan interval: Duration) async throws {
+    let mark = "\(files.directory)/.scrubbed"
+    let last = try await world.disk.status(mark)?.modifiedMicroseconds ?? 0
+    guard .microseconds(abs(world.clock.wallMicroseconds - last)) >= interval else { return }
+    try await scrub()
+    try await world.disk.makeDirectories(files.directory)
+    try await world.disk.replace(mark, with: [])
+  }
+
+  private func scrub() async throws {
     var lost = 0
     try await store.eachTitle(isExact: false) { title in
       guard title.holders.contains(localHostID) else { return }

@@ -9,6 +9,7 @@ struct Colour: Hashable, Sendable {
   private static let matrices = ["bt709", "bt470bg", "smpte170m", "smpte240m", "fcc", "bt2020nc"]
   /// Those of standard definition are so near to BT.709's that players show them as such.
   private static let widePrimaries = ["bt2020", "smpte431", "smpte432"]
+  private static let scaling = "out_color_matrix=bt709:out_range=tv:flags=bicubic+accurate_rnd"
   private static let target = "colorspace=bt709:color_primaries=bt709:color_trc=bt709:range=tv"
 
   var matrix = "bt709"
@@ -17,6 +18,8 @@ struct Colour: Hashable, Sendable {
   var isFullRange = false
   var hasAlpha = false
   var isDolbyVision = false
+  /// Plain video that names its matrix: each frame is believed, as a recording may change from SD to HD.
+  var isBelieved = false
 
   private var isHighDynamicRange: Bool { transfer != "bt709" }
 
@@ -26,11 +29,14 @@ struct Colour: Hashable, Sendable {
     return [Remark(.converted, .pass, "the picture is \(name), and was tone-mapped to SDR")]
   }
 
-  /// Says of each frame what it is.
-  var taggingFilter: String {
-    "setparams=colorspace=\(matrix):color_primaries=\(primaries):color_trc=\(transfer)"
-      + ":range=\(isFullRange ? "pc" : "tv")"
+  /// Say of each frame what it is.
+  var taggingFilters: [String] {
+    let tags = "colorspace=\(matrix):color_primaries=\(primaries):color_trc=\(transfer)"
+    return isBelieved ? [] : ["setparams=\(tags):range=\(isFullRange ? "pc" : "tv")"]
   }
+
+  /// For the first `scale`, the only filter that notices when frames change.
+  var scalingOptions: String { isBelieved ? ":\(Self.scaling),format=yuv420p" : "" }
 
   /// Diffuse white is 203 cd/m² (ITU-R BT.2408). Up to 60% of it nothing changes, so the picture is not dim; the rest,
   /// up to the 1000 cd/m² that most is mastered for, is rolled off.
@@ -41,7 +47,7 @@ struct Colour: Hashable, Sendable {
       if isHighDynamicRange { filters.append("tonemap=mobius:param=0.6:peak=4.93:desat=0") }
       filters.append("zscale=t=bt709:m=bt709:r=tv")
     } else {
-      filters.append("scale=out_color_matrix=bt709:out_range=tv:flags=bicubic+accurate_rnd")
+      filters.append("scale=" + Self.scaling)
     }
     // What a frame says of its mastering display and its turn is true no longer.
     return filters + ["format=yuv420p", "setparams=" + Self.target, "sidedata=delete"]
@@ -72,5 +78,6 @@ extension Colour {
     isFullRange = isRGB || format.hasPrefix("yuvj") || stream["color_range"]?.string == "pc"
     hasAlpha = ["yuva", "gbrap", "rgba", "bgra", "argb", "abgr"].contains(where: format.hasPrefix)
     isDolbyVision = dolby != nil
+    isBelieved = matrix == stream["color_space"]?.string && primaries == "bt709" && !isWide && !isRGB && !hasAlpha
   }
 }

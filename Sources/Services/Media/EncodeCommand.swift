@@ -26,7 +26,7 @@ extension EncodePlan {
       tools.ffmpegPath, "-nostdin", "-hide_banner", "-loglevel", "error", "-nostats", "-progress", "pipe:1", "-y",
       "-threads", "\(settings.threads)",
     ]
-    arguments += MediaTools.forgiving + ["-reinit_filter:v", "0"] + tools.input(input)
+    arguments += source.decodingOptions + ["-reinit_filter:v", "0"] + tools.input(input)
     let encoded = audio.indices.filter { !audio[$0].isCopied }
     for (number, index) in encoded.enumerated() { arguments += soundGraph(audio[index], index, decoder: number) }
     arguments += ["-filter_threads", "1", "-filter_complex_threads", "1", "-filter_complex", pictureGraph]
@@ -39,7 +39,7 @@ extension EncodePlan {
   public func subtitlesCommand(_ tools: MediaTools, input: String, directory: String) -> ProcessCommand {
     let outputs = source.subtitles.flatMap { ["-map", "0:\($0.index)", "-f", "webvtt", $0.file] }
     return tools.command(
-      tools.quietFFmpeg + MediaTools.forgiving.prefix(2) + tools.input(input) + outputs, clip: input,
+      tools.quietFFmpeg + ["-max_error_rate", "1"] + tools.input(input) + outputs, clip: input,
       directory: directory, cpuSeconds: budgetSeconds)
   }
 
@@ -48,15 +48,20 @@ extension EncodePlan {
 
   /// To `[v0]`, `[v1]`, ....
   private var pictureGraph: String {
-    var filters = ["settb=1/1000000", "setpts=" + timeline.tracks[0].expression(origin: timeline.origin)]
-    filters += [source.video.colour.taggingFilter] + fittingFilters + fieldFilters
+    // Times that were rounded to milliseconds are not to be rounded up by a whole frame.
+    let origin = timeline.origin + (timeline.isThinned ? 600 : 0)
+    var filters = ["settb=1/1000000", "setpts=" + timeline.tracks[0].expression(origin: origin)]
+    filters += source.video.colour.taggingFilters + fittingFilters + fieldFilters
     filters += source.video.colour.convertingFilters
-    filters += [
-      "fps=\(timeline.rate):start_time=0:eof_action=pass", "tpad=stop=-1:stop_mode=clone",
-      "trim=end_frame=\(expectedFrames)", "split=\(rungs.count)" + rungs.indices.map { "[s\($0)]" }.joined(),
-    ]
+    // Of several frames for one place ffmpeg takes the last, which must not be a later one.
+    let rounding = timeline.isThinned ? "up" : "near"
+    // Behind the scaling: a frame that is held is then one in memory, however often it comes.
+    let grid =
+      "fps=\(timeline.rate):round=\(rounding):start_time=0:eof_action=pass,tpad=stop=-1:stop_mode=clone,"
+      + "trim=end_frame=\(expectedFrames)"
+    filters.append("split=\(rungs.count)" + rungs.indices.map { "[s\($0)]" }.joined())
     let scalings = rungs.enumerated().map { index, rung in
-      ";[s\(index)]scale=\(rung.size.width):\(rung.size.height):flags=bicubic,setsar=1[v\(index)]"
+      ";[s\(index)]scale=\(rung.size.width):\(rung.size.height):flags=bicubic,setsar=1,\(grid)[v\(index)]"
     }
     return "[0:\(source.video.index)]" + filters.joined(separator: ",") + scalings.joined()
   }
@@ -69,7 +74,8 @@ extension EncodePlan {
     let wider = "(if(between(sar,0.25,4),dar,a)*\(shown.height)/\(shown.width))"
     return [
       "scale=w='if(lt(\(wider),0.97),2*ceil(\(width / 2)*\(wider)),\(width))'"
-        + ":h='if(gt(\(wider),1.03),2*ceil(\(height / 2)/\(wider)),\(height))':eval=frame:interl=-1",
+        + ":h='if(gt(\(wider),1.03),2*ceil(\(height / 2)/\(wider)),\(height))':eval=frame:interl=-1"
+        + source.video.colour.scalingOptions,
       "pad=\(width):\(height):-1:-1:eval=frame",
     ]
   }
@@ -77,7 +83,9 @@ extension EncodePlan {
   /// A broadcast may change to fields at any frame.
   private var fieldFilters: [String] {
     let flagged = "bwdif=mode=send_frame:deint=interlaced"
-    if timeline.isTelecined { return ["fps=\(FrameRate.television)", "fieldmatch", flagged, "decimate"] }
+    // `decimate` tells its end too early, which would cost the last frame.
+    let film = ["fps=\(FrameRate.television)", "fieldmatch", flagged, "decimate", "tpad=stop=5:stop_mode=clone"]
+    if timeline.isTelecined { return film }
     return source.isBroadcast ? [flagged] : source.video.isInterlaced ? ["bwdif=mode=send_frame"] : []
   }
 

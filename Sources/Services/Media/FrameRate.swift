@@ -22,7 +22,7 @@ enum FrameRate {
       (lowest...highest).contains($0.double) && max($0.numerator, $0.denominator) <= 1_000_000
     }
     let fits = (claimed + standard).map { (rate: $0, error: error(of: $0, times)) }.filter { $0.error <= slack }
-    guard let least = fits.map(\.error).min() else { return variable(times, nominal: claimed.first) }
+    guard let least = fits.map(\.error).min() else { return variable(times, nominal: claimed.first, lowest: lowest) }
     // Times in milliseconds tell no better.
     return fits.first { $0.error <= least + 0.001 * $0.rate.double }?.rate ?? film
   }
@@ -40,12 +40,14 @@ enum FrameRate {
 
   /// The rate of its fastest quarter: the rest is where a camera left frames out. Two frames are timed together, as
   /// pulldown makes one short and one long.
-  private static func variable(_ times: [Int64], nominal: Rational?) -> Rational {
+  private static func variable(_ times: [Int64], nominal: Rational?, lowest: Double) -> Rational {
     let pairs = zip(times.dropFirst(2), times).map { $0 - $1 }.filter { $0 > 0 }.sorted()
     let typical = pairs.isEmpty ? 0 : 2e6 / Double(pairs[pairs.count / 4])
     func distance(_ rate: Rational) -> Double { abs(typical / rate.double - 1) }
     if let nominal, distance(nominal) <= 0.03 { return nominal }
     if let nearest = standard.min(by: { distance($0) < distance($1) }), distance(nearest) <= 0.12 { return nearest }
+    // Silent slides need no more, and hours of them would keep a worker busy for as long.
+    if typical < 0.1, lowest < 1 { return Rational(1) }
     return [25, 30].map(Rational.init).first { $0.double >= typical } ?? Rational(60)
   }
 }

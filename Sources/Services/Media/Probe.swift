@@ -44,17 +44,13 @@ public struct MediaTools: Hashable, Sendable {
   /// Demuxers a clip may need. What reads other files or addresses by itself (hls, dash, concat, image
   /// sequences, ...) is not among them, and text is no clip.
   static let formats =
-    "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,mpegts,mpeg,mpegvideo,avi,flv,ogg,mxf,asf,ivf,yuv4mpegpipe,nut,h264,hevc"
+    "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,"
+    + "mpegts,mpeg,mpegvideo,avi,flv,ogg,mxf,asf,ivf,yuv4mpegpipe,nut,h264,hevc,dv"
 
   /// With which the launcher ends where it cannot start the tool.
   public static let notStartedStatus: Int32 = 126
   /// Filters to the only colours that JPEG has: BT.601 in full range.
   public static let jpegColours = "scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p"
-
-  /// Lets ffmpeg go on however much does not decode, which is counted instead; but not with frames beyond our limit.
-  static let forgiving = [
-    "-max_error_rate", "1", "-max_pixels", "\(SourceInfo.maxSidePixels * SourceInfo.maxSidePixels)",
-  ]
 
   /// How a small run begins: one thread, and no words but errors.
   var quietFFmpeg: [String] {
@@ -94,7 +90,7 @@ public enum Probe {
     "format=format_name,start_time,duration,size:program_stream=index:chapter=start_time,end_time:chapter_tags=title:"
     + "stream=index,codec_type,codec_name,profile,width,height,sample_aspect_ratio,pix_fmt,field_order,color_space,"
     + "color_primaries,color_transfer,color_range,r_frame_rate,avg_frame_rate,duration,nb_read_packets,channels,"
-    + "sample_rate:stream_tags=language,title,name,DURATION:stream_disposition:"
+    + "sample_rate,has_b_frames,nb_frames,time_base:stream_tags=language,title,name,DURATION:stream_disposition:"
     + "stream_side_data=rotation,dv_profile,dv_bl_signal_compatibility_id"
 
   /// Its streams and how many packets each has, as JSON.

@@ -54,6 +54,8 @@ public struct SourceInfo: Hashable, Sendable {
 
   /// A transport or program stream: it begins anywhere, and knows no length.
   let isBroadcast: Bool
+  /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
+  let lateFrames: Int
   let sizeBytes: Int64
   /// The container's word for it; the frames decide.
   let durationMicroseconds: Int64?
@@ -81,6 +83,7 @@ extension SourceInfo {
     video = try VideoSource(ffprobe: picture)
     remarks = video.colour.remarks
     isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
+    lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
     sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
     durationMicroseconds = isBroadcast ? nil : Self.claimedLength(of: picture, in: format)
     chapters = (document["chapters"]?.array ?? []).prefix(Chapter.maxCount).compactMap(Chapter.init)
@@ -112,6 +115,8 @@ extension SourceInfo {
   private mutating func take(_ stream: JSON) {
     let tooMany = "a title has \(Self.maxTracks) at most"
     switch stream["codec_type"]?.string {
+    case "video" where isBroadcast && VideoSource.int(stream["nb_read_packets"]) ?? 0 > video.packetCount / 10:
+      leaveOut(stream, .hold, "it may be a part of the recording; encode each part by itself")
     case "video": leaveOut(stream, .pass, "stream \(video.index) is the film")
     case "audio":
       guard let sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "nothing here decodes it") }
@@ -144,6 +149,12 @@ extension SourceInfo {
 
   /// The picture's own, where it is told: a file is as long as its last subtitle. Matroska tells when things end.
   private static func claimedLength(of picture: JSON, in format: JSON) -> Int64? {
+    // ffprobe shortens an AVI's length by the bytes that it lacks, but not its count of frames.
+    if format["format_name"] == "avi", let frames = VideoSource.int(picture["nb_frames"]),
+      let tick = picture["time_base"]?.string.flatMap(Rational.init(parsing:)), frames <= 2 * Survey.maxFrames
+    {
+      return microseconds(.string("\(Double(frames) * tick.double)"))
+    }
     guard format["format_name"]?.string?.hasPrefix("matroska") == true else {
       return microseconds(picture["duration"]) ?? microseconds(format["duration"])
     }

@@ -49,7 +49,7 @@ public struct Survey: Sendable {
   private func command(_ tools: MediaTools, _ input: String, _ outputs: [String]) -> ProcessCommand {
     let budget = source.budgetSeconds(frames: source.video.packetCount)
     return tools.command(
-      tools.quietFFmpeg + MediaTools.forgiving + tools.input(input) + outputs, clip: input, directory: nil,
+      tools.quietFFmpeg + source.decodingOptions + tools.input(input) + outputs, clip: input, directory: nil,
       cpuSeconds: budget)
   }
 
@@ -84,6 +84,14 @@ public struct Survey: Sendable {
 }
 
 extension SourceInfo {
+  /// ffmpeg goes on however much does not decode, which is counted instead. It leaves a broadcast's clock to
+  /// `Timeline`: by itself it may mend one jump twice, for the picture and for the sound. That clock is set two days
+  /// ahead, since times before its wrap are negative, and sound at such times is lost.
+  var decodingOptions: [String] {
+    ["-max_error_rate", "1", "-max_pixels", "\(Self.maxSidePixels * Self.maxSidePixels)"]
+      + (isBroadcast ? ["-copyts", "-itsoffset", "200000"] : [])
+  }
+
   /// CPU seconds within which a slow machine has decoded the clip, and encoded so many frames of it.
   func budgetSeconds(frames: Int) -> Int {
     let pixels = video.storedSize.width * video.storedSize.height + 20_000 * audio.count

@@ -11,8 +11,8 @@ public struct Timeline: Sendable {
   private static let maxSilentVoid: Int64 = 600_000_000
   /// Less is not worth a remark.
   private static let noticeable: Int64 = 1_000_000
-  /// In one track; ffmpeg's expressions take no more.
-  private static let maxSteps = 40
+  /// In one track.
+  private static let maxSteps = 200
   private static let disordered = MediaFailure(
     .unreadable, "its timestamps jump in a way that cannot be mended; export it anew")
 
@@ -24,10 +24,12 @@ public struct Timeline: Sendable {
   public private(set) var frameCount = 0
   /// Whether four frames of film were spread over the fields of five.
   private(set) var isTelecined = false
+  /// Whether the clip has many more frames than the title.
+  private(set) var isThinned = false
   private(set) var remarks: [Remark] = []
 
   var length: Int64 { scaled(Int64(frameCount) * rate.denominator, by: 1_000_000, over: rate.numerator) }
-  private var longestPause: Int64 { tracks.count > 1 ? Self.maxVoid : Self.maxSilentVoid }
+  private let longestPause: Int64
 
   /// - Throws: `unreadable` without a frame or where times cannot be mended, `unsupported` where it is too long.
   public init(_ survey: Survey) throws(MediaFailure) {
@@ -35,7 +37,10 @@ public struct Timeline: Sendable {
       throw MediaFailure(.unreadable, survey.complaint ?? "no frame of it can be decoded")
     }
     tracks = survey.tracks
+    longestPause = tracks.count > 1 || survey.source.isBroadcast ? Self.maxVoid : Self.maxSilentVoid
     try mend()
+    let late = min(tracks[0].start, Int64(survey.source.lateFrames) * survey.lastFrameMicroseconds)
+    if late > 0 { tracks[0].move(from: 0, by: -late) }
     let times = tracks[0].mending(survey.frameTimes).sorted()
     // A title ends with a whole frame, and sound should not wait long for that.
     rate = FrameRate.of(
@@ -52,7 +57,13 @@ public struct Timeline: Sendable {
     let last = isBelieved ? survey.lastFrameMicroseconds : Int64(1e6 / rate.double)
     let picture = times[0]..<times[times.count - 1] + last
     try place(picture, isBroadcast: survey.source.isBroadcast)
-    remarks += Self.losses(survey) + drifts(from: picture, survey.source.audio)
+    isThinned = times.count > frameCount * 3 / 2
+    if isThinned {
+      remarks.append(Remark(.converted, .pass, "frames were left out to bring it to \(rate) a second"))
+    }
+    remarks +=
+      Self.losses(survey, gaps: survey.source.isBroadcast ? gaps(in: times) : 0)
+      + drifts(from: picture, survey.source.audio)
   }
 
   private mutating func place(_ picture: Range<Int64>, isBroadcast: Bool) throws(MediaFailure) {
@@ -89,19 +100,23 @@ public struct Timeline: Sendable {
     if overlaps[0].count > Self.maxSteps { overlaps[0].removeAll { $0.by < Self.noticeable } }
     guard overlaps[0].count <= Self.maxSteps else { throw Self.disordered }
     for restart in overlaps[0] {
-      let time = tracks[0].runs[restart.run].start
-      var joined = 0
+      // Recordings are cut by bytes, where picture and sound may be a second or two apart.
+      let (time, slack) = (tracks[0].runs[restart.run].start, min(restart.by + 500_000, 4_000_000))
+      var matches: [(track: Int, run: Int, by: Int64)] = []
       for sound in tracks.indices.dropFirst() {
         let runs = tracks[sound].runs
-        let match = overlaps[sound].firstIndex {
-          abs(runs[$0.run].start - time) + abs($0.by - restart.by) < Self.noticeable
+        let found = overlaps[sound].firstIndex {
+          abs(runs[$0.run].start - time) < slack && abs($0.by - restart.by) < slack && $0.by > restart.by / 4
         }
-        guard let match else { continue }
-        tracks[sound].move(from: overlaps[sound][match].run, by: restart.by)
-        overlaps[sound] = overlaps[sound][(match + 1)...]
-        joined += 1
+        guard let found else { continue }
+        matches.append((sound, overlaps[sound][found].run, overlaps[sound][found].by))
+        overlaps[sound] = overlaps[sound][(found + 1)...]
       }
-      if joined > 0 || tracks.count == 1 { tracks[0].move(from: restart.run, by: restart.by) }
+      guard !matches.isEmpty || tracks.count == 1 else { continue }
+      // The picture waits where more than padding of the sound would be lost.
+      let shift = matches.map(\.by).filter { $0 > restart.by + Self.maxTail }.max() ?? restart.by
+      tracks[0].move(from: restart.run, by: shift)
+      for match in matches { tracks[match.track].move(from: match.run, by: shift) }
     }
     if tracks.flatMap(\.overlaps).contains(where: { $0.by >= Self.noticeable }) { throw Self.disordered }
   }
@@ -126,8 +141,15 @@ public struct Timeline: Sendable {
 
   // MARK: Remarks
 
+  /// How many frames are missing between these, and before them. A broadcast leaves none out by itself.
+  private func gaps(in times: [Int64]) -> Int {
+    let first = times[0] - origin > Self.noticeable ? origin : times[0]
+    let steps = zip(times, [first] + times).map { Int((Double($0 - $1) * rate.double / 1e6).rounded()) }
+    return steps.filter { $0 > 3 }.reduce(0) { $0 + $1 - 1 }
+  }
+
   /// More than a tenth is no glitch.
-  private static func losses(_ survey: Survey) -> [Remark] {
+  private static func losses(_ survey: Survey, gaps: Int) -> [Remark] {
     var remarks: [Remark] = []
     let pictureEnd = (survey.frameTimes.last ?? 0) + survey.lastFrameMicroseconds
     let end = survey.tracks.map(\.end).reduce(pictureEnd, max)
@@ -136,13 +158,13 @@ public struct Timeline: Sendable {
       remarks.append(Remark(.cutShort, claimed - end > claimed / 10 ? .hold : .look, text))
     }
     // Without a complaint, packets that give no frame are what an edit list leaves out.
-    guard let complaint = survey.complaint else { return remarks }
+    guard let complaint = survey.complaint ?? (gaps > 0 ? "they are not in the clip" : nil) else { return remarks }
     let (video, decoded) = (survey.source.video, survey.frameTimes.count)
     let hasFieldPackets = video.isInterlaced && video.packetCount > decoded * 3 / 2
-    let frames = video.packetCount / (hasFieldPackets ? 2 : 1)
+    let frames = max(decoded + gaps, video.packetCount / (hasFieldPackets ? 2 : 1))
     guard frames > decoded else { return remarks + [Remark(.damaged, .look, "the decoder complained: \(complaint)")] }
     let text = "\(frames - decoded) of \(frames) frames were lost, and the picture is held there: \(complaint)"
-    return remarks + [Remark(.lostFrames, frames - decoded > max(50, frames / 10) ? .hold : .look, text)]
+    return remarks + [Remark(.lostFrames, frames - decoded > max(30, frames / 10) ? .hold : .look, text)]
   }
 
   private func drifts(from picture: Range<Int64>, _ sounds: [AudioSource]) -> [Remark] {

@@ -45,8 +45,10 @@ public struct ToolErrors: Sendable {
     case .exited(MediaTools.notStartedStatus): return MediaFailure(.toolMissing, cause ?? "")
     // ffmpeg ends so when it is told to: by an operator, or by the kernel as its CPU time runs out.
     case .exited(255), .timedOut: return MediaFailure(.encoderFailed, "\(status)")
+    // The kernel tells ffmpeg each second that its CPU time is over; at the fourth it ends with 123.
+    case .exited(123), .signalled(Self.cpuLimitSignal):
+      return MediaFailure(code, "it takes far more work than a clip of its size")
     case .exited: return MediaFailure(code, cause ?? "\(status)")
-    case .signalled(Self.cpuLimitSignal): return MediaFailure(code, "it takes far more work than a clip of its size")
     case .signalled(let signal):
       return MediaFailure(Self.ownSignals.contains(signal) ? code : .encoderFailed, "\(status)")
     }

@@ -18,7 +18,7 @@ struct TrackTimes: Sendable {
   static let maxStepMicroseconds: Int64 = 500_000
   /// Sound that is less out of place is left where it is: containers round.
   static let soundSlackMicroseconds: Int64 = 15_000
-  static let maxRuns = 100_000
+  static let maxRuns = 20_000
 
   let isPicture: Bool
   private(set) var runs: [Run] = []
@@ -76,7 +76,9 @@ struct TrackTimes: Sendable {
 
   /// For `setpts` and `asetpts`: the mended time, counted from `origin`.
   func expression(origin: Int64) -> String {
-    "'PTS+round((\(-origin)" + steps.map { "+gte(N,\($0.first))*(\($0.by))" }.joined() + ")/1000000/TB)'"
+    // In groups, since ffmpeg takes no sum of a hundred terms.
+    let terms = steps.enumerated().map { ($0 % 16 == 0 ? ")+(" : "+") + "gte(N,\($1.first))*(\($1.by))" }
+    return "'PTS+round(((\(-origin)\(terms.joined())))/1000000/TB)'"
   }
 
   /// - Parameter times: the picture's, as they were added.

@@ -84,7 +84,7 @@ public final class FileStore {
       guard let status = try await world.disk.status(path(file)), let checked = try await checked(file, status) else {
         return nil
       }
-      return try await checked.isSound(in: ranges(checked.file.sizeBytes), world.clock) ? checked.file : nil
+      return try await checked.isSound(in: ranges(checked.file.sizeBytes)) ? checked.file : nil
     }
   }
 
@@ -93,7 +93,7 @@ public final class FileStore {
     guard let sums = try await world.disk.contents(of: "\(sumsDirectory)/\(file.name)", maxBytes: Self.maxSumsBytes),
       let checked = CheckedFile(try await world.disk.open(path(file), .read), status, sums: sums),
       // One that was cut would tell a wrong length with every range.
-      try await checked.isSound(in: [max(0, checked.file.sizeBytes - 1)..<checked.file.sizeBytes], world.clock)
+      try await checked.isSound(in: [max(0, checked.file.sizeBytes - 1)..<checked.file.sizeBytes])
     else { return nil }
     open.set(file, checked)
     return checked
@@ -115,6 +115,7 @@ public final class FileStore {
     if isUnderWay { return }
     mending.insert(file)
     defer { mending.remove(file) }
+    let began = world.clock.now
     if try await accept(file, at: path(file)) { return }
     let failure: FileStoreFailure = try await world.disk.status(path(file)) == nil ? .missing : .damaged
     if failure == .damaged {
@@ -122,7 +123,8 @@ public final class FileStore {
       logger.error("a published file is damaged", ["file": file.name])
     }
     guard try await fetch(file) else {
-      lost.set(file, (failure, world.clock.now + Self.retryPause))
+      // A large file that is lost must not keep the disk busy.
+      lost.set(file, (failure, world.clock.now + max(Self.retryPause, (world.clock.now - began) * 4)))
       throw failure
     }
     counts.healed += 1

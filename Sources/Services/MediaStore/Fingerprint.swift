@@ -36,22 +36,18 @@ public struct Fingerprint: Sendable {
 }
 
 /// An open file with its blocks' checksums. Loop-bound.
-final class CheckedFile {
-  /// What was just read is sent from the page cache; later it may come from the disk again.
-  private static let trust = Duration.seconds(10)
-
+struct CheckedFile {
   let file: any DiskFile
   /// When it was opened.
   let status: DiskStatus
   private let sums: [UInt64]
-  private var trustedUntil: [Instant?]
 
   /// Nil unless there is a sum for each block.
   /// - Parameter sums: `Fingerprint.encodedSums`.
   init?(_ file: any DiskFile, _ status: DiskStatus, sums: [UInt8]) {
     let blocks = (Int(file.sizeBytes) + Fingerprint.blockBytes - 1) / Fingerprint.blockBytes
-    guard sums.count == 8 * blocks else { return nil }
-    (self.file, self.status, trustedUntil) = (file, status, Array(repeating: nil, count: blocks))
+    guard blocks > 0, sums.count == 8 * blocks else { return nil }
+    (self.file, self.status) = (file, status)
     self.sums = sums.withReader { reader in
       var all: [UInt64] = []
       while let sum = try? reader.uint64() { all.append(sum) }
@@ -59,15 +55,13 @@ final class CheckedFile {
     }
   }
 
+  /// Reads the blocks, which leaves them in the page cache for who sends them.
   /// - Parameter ranges: within the file.
-  func isSound(in ranges: [Range<Int64>], _ clock: any Clock) async throws(DiskFailure) -> Bool {
+  func isSound(in ranges: [Range<Int64>]) async throws(DiskFailure) -> Bool {
     let size = Fingerprint.blockBytes
-    for range in ranges where !range.isEmpty {
-      for block in Int(range.lowerBound) / size...Int(range.upperBound - 1) / size {
-        if let until = trustedUntil[block], clock.now < until { continue }
-        guard XXH3.hash(try await file.read(at: Int64(block * size), count: size)) == sums[block] else { return false }
-        trustedUntil[block] = clock.now + Self.trust
-      }
+    let blocks = ranges.filter { !$0.isEmpty }.flatMap { Int($0.lowerBound) / size...Int($0.upperBound - 1) / size }
+    for block in Set(blocks).sorted() {
+      guard XXH3.hash(try await file.read(at: Int64(block * size), count: size)) == sums[block] else { return false }
     }
     return true
   }

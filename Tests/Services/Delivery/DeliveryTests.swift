@@ -28,7 +28,8 @@ private struct Bed {
 
   init() {
     service = DeliveryService(
-      world: loop.world, store: store(loop), addresses: Self.addresses, uploads: "uploads", maxFileBytes: 1 << 30,
+      world: loop.world, store: store(loop), addresses: Self.addresses, uploads: "uploads",
+      secrets: SecretRing(Site.secret), maxFileBytes: 1 << 30,
       maxUploadsBytes: 100 << 20)
     site = Site(RouteTable(service.routes), loop: loop)
   }
@@ -329,6 +330,8 @@ private struct Bed {
     // As when this node has encoded them.
     site.loop.disk.files = [:]
     #expect(try put(paths[1], scope: "content", pieces([half]), length: 50 << 20).status == 201)
+    site.loop.disk.files = [:]
+    #expect(try put(paths[0] + "/bytes?offset=0", scope: "content", pieces([half, "x"])).status == 200)
   }
 
   @Test func theStoreKeepsTheDisksLastPart() throws {
@@ -377,7 +380,8 @@ private struct Bed {
     site.loop.disk.put("uploads/.incoming-1", "x")
     site.loop.disk.put("uploads/\(Site.userID)", "x")
     DeliveryService(
-      world: site.loop.world, store: store(site.loop), addresses: Bed.addresses, uploads: "uploads", maxFileBytes: 1,
+      world: site.loop.world, store: store(site.loop), addresses: Bed.addresses, uploads: "uploads",
+      secrets: SecretRing(Site.secret), maxFileBytes: 1,
       maxUploadsBytes: 1
     ).start()
     site.loop.drain()

@@ -62,7 +62,7 @@ import World
     #expect(
       last.state == .failed && last.reason == "4 attempts failed; the last: the encoder failed: Too many open files")
     #expect(bed.seams.commands.count { $0.arguments.contains("libx264") } == AssignCore.maxAttempts)
-    #expect(openJobs(bed) == 0)
+    #expect(openJobs(bed) == 0 && bed.seams.files.count == 1)
   }
 
   /// A job that `a` encodes, which has the clip, and `b`, which could too.

@@ -98,7 +98,7 @@ import Testing
   @Test func soundOfTheWrongKindIsRefused() throws {
     let plan = try plan(channels: [6])
     let stereo = try FragmentedFile.scan(FragmentedFile.sound(channels: 2, frames: 50))
-    #expect(throws: MediaFailure.self) { try stereo.packedAudio(plan.audio[0], starts: [0, 100], timescale: 24_000) }
+    #expect(throws: MediaFailure.self) { try stereo.packedAudio(plan.audio[1], starts: [0, 100], timescale: 24_000) }
     let picture = try FragmentedFile.scan(FragmentedFile.video(plan, plan.rungs[0], frames: 48))
     #expect(throws: MediaFailure.self) { try picture.packedAudio(plan.audio[0], starts: [0, 100], timescale: 24_000) }
   }

@@ -47,6 +47,12 @@ private final class Alone: MediaDirectory {
     #expect(served() == [false, false, false])
   }
 
+  @Test func anEmptyFileIsNoneWhateverItsChecksumsSay() {
+    contents.bytes = []
+    loop.disk.put("media/.sums/\(file.name)", "")
+    #expect(throws: FileStoreFailure.damaged) { try loop.run { try await self.store.text(self.file) } }
+  }
+
   @Test func checksumsAreMadeOfAWholeFileAlone() {
     loop.disk.put("media/.sums/\(file.name)", [UInt8](repeating: 0, count: 24))
     contents.bytes[0] = 6
