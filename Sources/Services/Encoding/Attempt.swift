@@ -314,7 +314,11 @@ final class Attempt {
     let digest = Hex.encode(SHA256.digest(bytes))
     let file = PublishedFile(sha256: digest, type: type)
     let path = "\(service.paths.media)/\(file.name)"
-    try await disk { () throws(DiskFailure) in try await self.world.disk.replace(path, with: bytes) }
+    // Another attempt may write a file of the same name at the same time.
+    try await disk { () throws(DiskFailure) in
+      try await self.world.disk.replace("\(self.directory)/\(file.name)", with: bytes)
+      try await self.world.disk.rename("\(self.directory)/\(file.name)", to: path)
+    }
     return file
   }
 
