@@ -50,10 +50,10 @@ def own_network():
     subprocess.run(LOOPBACK_UP, check=True)
 
 
-def lanes():
+def lanes(alone):
     """Where tests run. They mostly wait, so two run at once where namespaces can be made."""
     context = multiprocessing.get_context("fork")
-    if subprocess.run(["unshare", "--net", *LOOPBACK_UP], capture_output=True).returncode != 0:
+    if alone or subprocess.run(["unshare", "--net", *LOOPBACK_UP], capture_output=True).returncode != 0:
         return ProcessPoolExecutor(1, context)
     return ProcessPoolExecutor(2, context, own_network)
 
@@ -86,13 +86,13 @@ def attempt_in_lane(test):
         return outcome, f"{outcome:<8}{test.__name__}{words}", output.read()
 
 
-def run(modules, wanted=""):
+def run(modules, wanted="", alone=False):
     """Runs the modules' tests whose names contain `wanted`; prints a line each, the failures once more, and
     `N passed, N failed`."""
     tests = [test for module in modules for name, test in inspect.getmembers(module, inspect.isfunction)
              if name.startswith("test_") and test.__module__ == module.__name__ and wanted in name]
     lines = {"ok": [], "FAILED": [], "skipped": []}
-    pool = lanes()
+    pool = lanes(alone)
     try:
         for ended in as_completed(pool.submit(attempt_in_lane, test) for test in tests):
             outcome, line, output = ended.result()

@@ -20,7 +20,6 @@ import test_migrate
 import test_players
 import test_promtool
 
-# The players take long and little CPU: the clusters of Cassandra, which take much, run beside them.
 MODULES = [
     test_players,
     test_levels,
@@ -44,4 +43,5 @@ if __name__ == "__main__":
         # A test that needs the folder has a variable for it.
         if hasattr(module, "PEERS"):
             module.PEERS = Path(arguments.peers)
-    sys.exit(harness.run(MODULES, arguments.wanted))
+    # Two clusters of Cassandra at once fail on one small machine.
+    sys.exit(harness.run(MODULES, arguments.wanted, alone=True))
