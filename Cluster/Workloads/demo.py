@@ -400,7 +400,13 @@ class Demo:
         library.make(folder)
         options = ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
         film, series = library.ids(self.cluster.marquee("import", "--jellyfin", folder, *options))
-        wait_until(lambda: set(self.cluster.marquee("jobs", *options).split()[1::3]) == {"published"}, 120, "its videos are encoded")
+
+        def states():
+            """Remarks stand indented below their jobs; the clip that was cut short stays held."""
+            jobs = [line.split() for line in self.cluster.marquee("jobs", *options).splitlines() if line[:1].strip()]
+            return {job[1] for job in jobs if job[-1] != "cut"}
+
+        wait_until(lambda: states() == {"published"}, 120, "its videos are encoded")
         for video_id, what in ((film, "the film's poster, resized"), (series, "the series had no poster, and has a frame")):
             url = f"http://{address(3)}:8080/api/v1/titles/{video_id}/poster?width=320"
             expect(request("GET", url, headers={"Accept": "image/webp"})[2][8:12] == b"WEBP", f"{url} is no WebP")
