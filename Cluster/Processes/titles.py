@@ -68,7 +68,7 @@ class Title:
         return self.ask("GET", f"videos/{self.name}/encoding")
 
     def measure(self, kind="hls", *options):
-        """Of the largest rung and the first sound, by ffmpeg: (each frame's time, its mean luma), and when beeps begin."""
+        """Each frame's time and mean luma in the largest rung, and when beeps begin in the first sound."""
         printed, log = ffmpeg(
             "-copyts", *options, "-i", self.encoding()["manifests"][kind], "-map", "0:v:0", "-map", "0:a:0?", "-fps_mode", "passthrough",
             "-vf", "scale=16:16,signalstats,metadata=print:key=lavfi.signalstats.YAVG:file=-",
