@@ -134,11 +134,12 @@ def wait_until_seen(asked, alive, seconds=120):
 
 
 def table_of(cluster):
-    """Every outcome: {(what, level, nodes down): outcome}. `cluster` has address, kill, pause, resume."""
+    """Every outcome: {(what, level, nodes down): outcome}. `cluster` has address, kill, pause, resume, and the
+    tables that `timeouts_of` makes."""
     asked = Asked(cluster.address(ASKED))
     found = {}
     try:
-        prepare(asked)
+        wait_until_seen(asked, 3)
         absent = {name: keys_without(asked, name) for name in ("simple2", "network2")}
         for down in (0, 1, 2):
             if down:

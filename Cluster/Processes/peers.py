@@ -4,6 +4,7 @@
   peers.py --peers DIR [PART OF A NAME]
 """
 import argparse
+import os
 import sys
 from pathlib import Path
 
@@ -39,6 +40,8 @@ if __name__ == "__main__":
     parser.add_argument("--peers", required=True)
     parser.add_argument("wanted", nargs="?", default="")
     arguments = parser.parse_args()
+    # Cassandra lives for a minute here: Java's second compiler would cost more than it saves.
+    os.environ.setdefault("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
     for module in MODULES:
         # A test that needs the folder has a variable for it.
         if hasattr(module, "PEERS"):

@@ -97,7 +97,9 @@ class Theirs:
 def cassandra(directory):
     # On a busy machine a cold Cassandra is slower than its own timeouts; what it says at their end stays the same.
     patient = directory / "patient.yaml"
-    patient.write_text("".join(f"{kind}_request_timeout: 10000ms\n" for kind in ("read", "range", "write", "counter_write")))
+    patient.write_text("".join(f"{kind}_request_timeout: 10000ms\n" for kind in ("read", "range", "write", "counter_write"))
+                       # It would else ask another replica before itself, whenever that has been faster.
+                       + "dynamic_snitch: false\n")
     environment = {
         "PEER_HEAP": "512M", "PEER_YAML": str(patient), **os.environ, "PEER_DIR": str(directory / "cassandra"),
     }
@@ -136,15 +138,10 @@ def compare(name, ours, theirs):
     print(f"{len(ours)} outcomes compared", flush=True)
 
 
-def test_levels_answer_as_cassandras_do(directory):
+def test_levels_and_timeouts_answer_as_cassandras_do(directory):
+    """Timeouts first: the other table kills nodes."""
     with harness.running_cluster(directory, 3) as cluster:
-        ours = levels.table_of(Ours(cluster))
+        timeouts, table = levels.timeouts_of(Ours(cluster)), levels.table_of(Ours(cluster))
     with cassandra(directory) as theirs:
-        compare("levels", ours, levels.table_of(theirs))
-
-
-def test_timeouts_answer_as_cassandras_do(directory):
-    with harness.running_cluster(directory, 3) as cluster:
-        ours = levels.timeouts_of(Ours(cluster))
-    with cassandra(directory) as theirs:
-        compare("timeouts", ours, levels.timeouts_of(theirs))
+        compare("timeouts", timeouts, levels.timeouts_of(theirs))
+        compare("levels", table, levels.table_of(theirs))

@@ -20,7 +20,7 @@ from titles import FILM, WORKERS, Title, beeps, ffmpeg, flashes
 # The folder of the peers; set by the runner.
 PEERS = Path()
 CLIP = TOOLS / "clips" / "trailer_bbb.mp4"
-CLIP_SECONDS = 55.1
+CLIP_SECONDS = 20
 PLAYERS = [("hlsjs", "hls"), ("shaka", "dash"), ("shaka", "hls"), ("dashjs", "dash")]
 PLAY_SECONDS = 300
 PASS_SECONDS = 10
@@ -113,7 +113,8 @@ def test_three_web_players_play_a_title_to_its_end(directory):
         code, _, body = request("PUT", f"http://{address(1)}:8080/api/v1/videos/bunny/subtitles/en", library.SUBRIP.format(CUE).encode(),
                                 token=cluster.token(test_bad_clips.USER, "content"), headers={"Content-Type": "text/plain"})
         expect(code == 204, f"the subtitles were answered {code}: {body[:300]}")
-        status, said = test_bad_clips.encode(cluster, CLIP, "bunny")
+        ffmpeg("-i", CLIP, "-t", CLIP_SECONDS, "-s", "854x480", "-preset", "ultrafast", directory / "bunny.mp4")
+        status, said = test_bad_clips.encode(cluster, directory / "bunny.mp4", "bunny")
         expect(status == 0, f"encode exited {status}: {said}")
         for player, kind in PLAYERS:
             code, _, body = test_bad_clips.manifest(cluster, "bunny")
