@@ -110,6 +110,7 @@ public struct SiteAnswer {
     for part in response.parts {
       switch part {
       case .bytes(let more): bytes += more
+      case .later: preconditionFailure("so long a body needs a connection")
       case .file(let file, let offset, let count):
         guard let memory = file as? MemoryFile else { throw NeverEnded() }
         bytes += memory.contents.bytes[Int(offset)..<Int(offset + count)]

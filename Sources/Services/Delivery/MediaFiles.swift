@@ -12,21 +12,32 @@ import World
 
 /// What a file is sent as: as it is, or a manifest for one playback.
 private enum Content {
-  case file(any DiskFile)
+  /// Of each range that was asked for, the first stretch is checked.
+  case file(any DiskFile, PublishedFile, FileStore)
   case bytes([UInt8])
 
   var sizeBytes: Int64 {
     switch self {
-    case .file(let file): file.sizeBytes
+    case .file(let file, _, _): file.sizeBytes
     case .bytes(let bytes): Int64(bytes.count)
     }
   }
 
+  /// Players ask for all that is left of a film, and hang up after a little: so much is checked at a time.
+  static func stretch(of range: Range<Int64>) -> Range<Int64> { range.prefix(4 << 20) }
+
   /// - Parameter range: within its size.
-  func part(_ range: Range<Int64>) -> WebBodyPart {
+  func parts(_ range: Range<Int64>) -> [WebBodyPart] {
     switch self {
-    case .file(let file): .file(file, offset: range.lowerBound, count: Int64(range.count))
-    case .bytes(let bytes): .bytes(Array(bytes[Int(range.lowerBound)..<Int(range.upperBound)]))
+    case .bytes(let bytes): return [.bytes(Array(bytes[Int(range.lowerBound)..<Int(range.upperBound)]))]
+    case .file(let opened, let file, let store):
+      let rest = Self.stretch(of: range).upperBound..<range.upperBound
+      let later = WebBodyPart.later(count: Int64(rest.count)) {
+        let opened = try await store.open(file) { [Self.stretch(of: rest).clamped(to: 0..<$0)] }
+        return Content.file(opened, file, store).parts(rest)
+      }
+      return [.file(opened, offset: range.lowerBound, count: rest.lowerBound - range.lowerBound)]
+        + (rest.isEmpty ? [] : [later])
     }
   }
 }
@@ -58,7 +69,7 @@ final class MediaFiles {
     switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
     case .whole:
       answer.add("Content-Type", contentType)
-      return WebResponse(head: answer, parts: [content.part(0..<sizeBytes)])
+      return WebResponse(head: answer, parts: content.parts(0..<sizeBytes))
     case .unsatisfiable:
       var response = Problem(416, "range", "The range is not there", "The file has \(sizeBytes) bytes.").response
       response.head.add("Content-Range", "bytes */\(sizeBytes)")
@@ -67,7 +78,7 @@ final class MediaFiles {
       answer.status = 206
       answer.add("Content-Type", contentType)
       answer.add("Content-Range", "bytes \(ranges[0].lowerBound)-\(ranges[0].upperBound - 1)/\(sizeBytes)")
-      return WebResponse(head: answer, parts: [content.part(ranges[0])])
+      return WebResponse(head: answer, parts: content.parts(ranges[0]))
     case .ranges(let ranges):
       answer.status = 206
       return Self.multipart(answer, content, ranges, contentType: contentType, sizeBytes: sizeBytes)
@@ -88,7 +99,7 @@ final class MediaFiles {
         "\r\n--\(boundary)\r\nContent-Type: \(contentType)\r\n"
         + "Content-Range: bytes \(range.lowerBound)-\(range.upperBound - 1)/\(sizeBytes)\r\n\r\n"
       parts.append(.bytes([UInt8](text.utf8)))
-      parts.append(content.part(range))
+      parts += content.parts(range)
     }
     parts.append(.bytes([UInt8]("\r\n--\(boundary)--\r\n".utf8)))
     return WebResponse(head: head, parts: parts)
@@ -100,7 +111,7 @@ final class MediaFiles {
     return RangeRequest(isRanged ? head.value(of: "range") : nil, sizeBytes: sizeBytes)
   }
 
-  /// With a name of its own for its tag. What the request will get of it is checked.
+  /// With a name of its own for its tag.
   private func content(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws -> (Content, name: String) {
     guard let file = PublishedFile(name: grant.file) else { throw Problem.notFound() }
     guard PublishedFile.namesOthers(file.name) else {
@@ -108,12 +119,12 @@ final class MediaFiles {
         let tag = Self.entityTag(file.name, sizeBytes: sizeBytes)
         guard head.method == .get, Precondition(head, tag: tag) == .holds else { return [] }
         return switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
-        case .whole: [0..<sizeBytes]
-        case .ranges(let ranges): ranges
+        case .whole: [Content.stretch(of: 0..<sizeBytes)]
+        case .ranges(let ranges): ranges.map(Content.stretch)
         case .unsatisfiable: []
         }
       }
-      return (.file(opened), file.name)
+      return (.file(opened, file, store), file.name)
     }
     var text = try await store.text(file)
     if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
@@ -147,7 +158,7 @@ extension FileStoreFailure: ProblemConvertible {
   public var problem: Problem {
     guard self == .damaged else { return .notFound() }
     return Problem(
-      503, "damaged", "The file is damaged here", "No good copy is within reach now.", retryAfterSeconds: 5)
+      503, "damaged", "The file is damaged or missing here", "No good copy is within reach now.", retryAfterSeconds: 5)
   }
 }
 

@@ -105,6 +105,9 @@ public struct ConnectionCore: Core {
     phase == .flushing && isBodyComplete && queuedBytes > limits.maxQueuedOutputBytes
   }
 
+  /// Whether the client asks for more while it does not take what it has asked for.
+  public var isBacklogged: Bool { awaitsOutput && parser.bufferedBytes > 0 }
+
   // MARK: events from the wire
 
   public mutating func received(_ bytes: RawSpan, now: Instant, into out: inout [ConnectionDirective]) {

@@ -20,7 +20,7 @@ public struct HTTPLimits: Sendable {
   /// What a body that nobody wants may still hold for the connection to live on: more is not worth reading.
   var maxDiscardedBodyBytes: UInt64 = 64 * 1024
   /// Output that waits for the client: above it the next pipelined request is not begun.
-  var maxQueuedOutputBytes = 256 * 1024
+  var maxQueuedOutputBytes = 32 * 1024
   /// Requests served on one connection.
   public var maxRequests = 100_000
 

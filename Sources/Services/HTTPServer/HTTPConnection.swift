@@ -11,8 +11,8 @@ import World
 
 /// One HTTP/1.1 connection's shell.
 final class HTTPConnection: StreamHandler {
-  /// Between two looks whether an answer has gone out, where the connection's place was wanted.
-  private static let lookInterval = Duration.seconds(1)
+  /// Between two looks whether an answer has gone out.
+  private static let lookInterval = Duration.milliseconds(250)
 
   /// Its own among the listener's.
   let number: UInt64
@@ -25,6 +25,10 @@ final class HTTPConnection: StreamHandler {
   private var isClosed = false
   /// Its client still took an answer when its place was wanted.
   private var isWatched = false
+  private var isLookDue = false
+  /// What of the answer in hand is not queued yet, and how many of its files the kernel has not taken.
+  private var unsent: ArraySlice<WebBodyPart> = []
+  private var filesQueued = 0
   /// Its client is told that there are too many.
   private let isTurnedAway: Bool
 
@@ -58,6 +62,7 @@ final class HTTPConnection: StreamHandler {
 
   func received(_ bytes: RawSpan) {
     guard !isClosed else { return }
+    if core.awaitsOutput { outputChanged() }
     core.received(bytes, now: now, into: &pending)
     perform()
   }
@@ -76,6 +81,7 @@ final class HTTPConnection: StreamHandler {
   }
 
   private func cutOff() {
+    unsent = []
     let exchange = exchange
     self.exchange = nil
     exchange?.cutOff()
@@ -83,8 +89,10 @@ final class HTTPConnection: StreamHandler {
 
   /// Ends at once, for somebody else.
   /// - Returns: whether it does. It does not while its client still takes an answer, and says when it has taken it.
+  ///   Who pipelines must be ready to ask again (RFC 9112 section 9.3.2).
   func giveWay() -> Bool {
-    guard stream.queuedBytes == 0 else {
+    guard stream.queuedBytes == 0 || core.isBacklogged else {
+      isWatched = true
       lookAgain()
       return false
     }
@@ -94,16 +102,19 @@ final class HTTPConnection: StreamHandler {
 
   /// The stream does not tell when a small answer has gone out.
   private func lookAgain() {
-    isWatched = true
+    guard !isLookDue, !isClosed else { return }
+    isLookDue = true
     listener.world.timers.schedule(after: Self.lookInterval) { [self] in
-      isWatched = false
-      if stream.queuedBytes == 0 { settlePlace() } else if !isClosed { lookAgain() }
+      isLookDue = false
+      if stream.queuedBytes == 0 { isWatched = false }
+      outputChanged()
     }
   }
 
-  /// A connection that asks nothing has a place as long as nobody else wants it.
+  /// A connection that asks nothing, or reads nothing, has a place as long as nobody else wants it.
   private func settlePlace() {
-    if !isClosed, !isWatched, core.isAtRest { listener.waits(self) }
+    if !isClosed, !isWatched && core.isAtRest || core.isBacklogged { listener.waits(self) }
+    if isWatched || core.awaitsOutput { lookAgain() }
   }
 
   func shutDown() { step { core, _, out in core.shutDown(into: &out) } }
@@ -194,22 +205,47 @@ final class HTTPConnection: StreamHandler {
       $0.responseHead(
         response.head, framing: shape.framing, closes: shape.closes, saysKeepAlive: shape.saysKeepAlive, date: date)
     }
-    if shape.sendsBody {
-      for part in response.parts { send(part) }
+    if shape.sendsBody { unsent = response.parts[...] }
+    sendRest()
+  }
+
+  private func sendRest() {
+    while let part = unsent.first {
+      switch part {
+      case .bytes(let bytes): stream.withOutput { $0.append(bytes) }
+      case .file(let file, let offset, let count): send(file, offset: offset, count: count)
+      case .later:
+        outputChanged()
+        return makeNextPart()
+      }
+      unsent.removeFirst()
     }
+    unsent = []
     outputChanged()
     step { $0.endAnswer(now: $1, into: &$2) }
     // The stream tells `drained` only of output that one send did not bring below its mark: look again after it.
     if core.awaitsOutput { listener.world.timers.schedule(after: .zero) { self.outputChanged() } }
   }
 
-  private func send(_ part: WebBodyPart) {
-    switch part {
-    case .bytes(let bytes): stream.withOutput { $0.append(bytes) }
-    case .file(let file, let offset, let count):
-      guard count > 0 else { return }
-      // A file that ends early ends the stream: the client must not take half a body for a whole one.
-      stream.sendFile(file, offset: offset, count: count) { _ in self.outputChanged() }
+  /// A file that ends early ends the stream: the client must not take half a body for a whole one.
+  private func send(_ file: any DiskFile, offset: Int64, count: Int64) {
+    guard count > 0 else { return }
+    filesQueued += 1
+    stream.sendFile(file, offset: offset, count: count) { [self] isSent in
+      filesQueued -= 1
+      if isSent { makeNextPart() }
+      outputChanged()
+    }
+  }
+
+  /// No faster than the client takes them.
+  private func makeNextPart() {
+    guard filesQueued == 0, case .later(_, let make)? = unsent.first else { return }
+    listener.world.spawner.spawn { [self] in
+      guard let parts = try? await make() else { return stream.close() }
+      guard !unsent.isEmpty, core.isServing else { return }
+      unsent = (parts + unsent.dropFirst())[...]
+      sendRest()
     }
   }
 

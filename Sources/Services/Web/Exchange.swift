@@ -137,11 +137,13 @@ public enum WebBodyPart {
   case bytes([UInt8])
   /// `count` bytes of a file.
   case file(any DiskFile, offset: Int64, count: Int64)
+  /// `count` bytes, made when the files before them have gone out. Where that fails the connection is cut.
+  case later(count: Int64, make: () async throws -> [WebBodyPart])
 
   public var byteCount: UInt64 {
     switch self {
     case .bytes(let bytes): UInt64(bytes.count)
-    case .file(_, _, let count): UInt64(max(0, count))
+    case .file(_, _, let count), .later(let count, _): UInt64(max(0, count))
     }
   }
 }

@@ -314,6 +314,22 @@ private func ok(_ text: String, _ more: String = "") -> String {
     #expect(setup.listener.counters.requests == 2000)
   }
 
+  @Test func whoAsksAndNeverReadsHoldsLittleAndGivesWay() throws {
+    let setup = try HTTPSetup(maxConnections: 1)
+    let pipe = try #require(setup.connect())
+    pipe.takesAll = false
+    setup.send(String(repeating: get("/now"), count: 2000), to: pipe)
+    setup.loop.pass(.seconds(1))
+    #expect(pipe.queuedBytes < 40_000)
+    // Of so little a stream does not tell that it has gone.
+    pipe.queuedBytes = 0
+    setup.loop.pass(.seconds(1))
+    #expect(pipe.queuedBytes > 0)
+    let other = try #require(setup.connect())
+    setup.send(get("/now"), to: other)
+    #expect(pipe.isAborted && other.said() == ok("now"))
+  }
+
   @Test func anAnswerAfterTheConnectionIsGoneGoesNowhere() throws {
     let setup = try HTTPSetup()
     let pipe = try #require(setup.connect())
