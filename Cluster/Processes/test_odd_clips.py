@@ -50,6 +50,10 @@ def test_what_comes_out_is_what_went_in(directory):
     make_joined(directory / "streams.ts", *[[*flashes(2), "-mpegts_start_pid", pid] for pid in (256, 512)])
     make_joined(directory / "matrix.ts", *[["-f", "lavfi", "-i", f"color=0x20c040:d=1,format=rgb24,scale=out_color_matrix={matrix},format=yuv420p"]
                                            for matrix in ("smpte170m", "bt709")])
+    for name, size, matrix in (("range.ts", "320x180", "smpte170m"), ("range_hd.ts", "1280x180", "bt709")):
+        make_joined(directory / name, *[["-f", "lavfi", "-i", f"color=0x20c040:s={size}:d=1,format=rgb24,scale=out_color_matrix={colours}"] for colours in (
+            f"{matrix},format=yuv420p,setparams=colorspace=unknown:range=unknown", "bt709:out_range=pc,format=yuv420p")])
+    make_joined(directory / "rates.ts", *[[*flashes(2), "-f", "lavfi", "-i", f"sine=r={rate}:d=2", "-c:a", "aac"] for rate in (48000, 44100)])
     ffmpeg(*flashes(4), *beeps(4), "-c:v", "libx264", "-c:a", "pcm_s16le", directory / "reordered.avi")
     (directory / "cut.avi").write_bytes((directory / "reordered.avi").read_bytes()[:200_000])
     (directory / "list.mp4").write_text("ffconcat version 1.0\nfile /etc/passwd\n")
@@ -68,7 +72,8 @@ def test_what_comes_out_is_what_went_in(directory):
             "slides.mkv": lambda t: t.plays(60, 1),
             "camcorder.ts": lambda t: t.plays(100, 25, 3),
             "streams.ts": lambda t: t.ended("held"),
-            "matrix.ts": lambda t: [t.shows(GREEN, 5, seconds=seconds) for seconds in (0.5, 1.5)],
+            **dict.fromkeys(["matrix.ts", "range.ts", "range_hd.ts"], lambda t: [t.shows(GREEN, 5, seconds=seconds) for seconds in (0.5, 1.5)]),
+            "rates.ts": lambda t: t.sounds_throughout(2.2, 3.9),
             "reordered.avi": lambda t: t.plays(100, 25, 3).has_remarks(),
             "cut.avi": lambda t: t.ended("held"),
             "silent.mp4": lambda t: t.has_remarks("silent for 4.0 s"),

@@ -87,6 +87,11 @@ class Title:
         self.expect(len(near) == flashes and all(abs(offset) <= 1 / rate for offset in near), f"flashes {onsets}, beeps {beeps}")
         return self
 
+    def sounds_throughout(self, start, end):
+        log = ffmpeg("-i", self.encoding()["manifests"]["hls"], "-vn", "-af", f"atrim={start}:{end},silencedetect=n=0.02:d=0.005", "-f", "null", "-")[1]
+        gaps = re.findall(r"silence_start: (\S+)", log)
+        self.expect(not gaps, f"it is silent at {gaps}")
+
     def picture(self, rung=0, seconds=0):
         """The colour of a rung's frame at a place (0 to 1, each way), as RGB. Every rung is tagged BT.709."""
         variant = self.encoding()["variants"][rung]

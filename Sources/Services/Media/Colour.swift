@@ -18,8 +18,10 @@ struct Colour: Hashable, Sendable {
   var isFullRange = false
   var hasAlpha = false
   var isDolbyVision = false
-  /// Plain video that names its matrix: each frame is believed, as a recording may change from SD to HD.
+  /// Plain video: what each frame says of itself is believed, as a recording may change from SD to HD.
   var isBelieved = false
+  /// Whether `scale` would not come upon the matrix by itself: where none is named it takes BT.601.
+  var isMatrixGuessed = false
 
   private var isHighDynamicRange: Bool { transfer != "bt709" }
 
@@ -36,7 +38,9 @@ struct Colour: Hashable, Sendable {
   }
 
   /// For the first `scale`, the only filter that notices when frames change.
-  var scalingOptions: String { isBelieved ? ":\(Self.scaling),format=yuv420p" : "" }
+  var scalingOptions: String {
+    isBelieved ? (isMatrixGuessed ? ":in_color_matrix=\(matrix)" : "") + ":\(Self.scaling),format=yuv420p" : ""
+  }
 
   /// Diffuse white is 203 cd/m² (ITU-R BT.2408). Up to 60% of it nothing changes, so the picture is not dim; the rest,
   /// up to the 1000 cd/m² that most is mastered for, is rolled off.
@@ -78,6 +82,8 @@ extension Colour {
     isFullRange = isRGB || format.hasPrefix("yuvj") || stream["color_range"]?.string == "pc"
     hasAlpha = ["yuva", "gbrap", "rgba", "bgra", "argb", "abgr"].contains(where: format.hasPrefix)
     isDolbyVision = dolby != nil
-    isBelieved = matrix == stream["color_space"]?.string && primaries == "bt709" && !isWide && !isRGB && !hasAlpha
+    let said = stream["color_space"]?.string ?? "unknown"
+    isBelieved = [matrix, "unknown"].contains(said) && primaries == "bt709" && !isWide && !isRGB && !hasAlpha
+    isMatrixGuessed = said != matrix && matrix == "bt709"
   }
 }

@@ -26,7 +26,7 @@ extension EncodePlan {
       tools.ffmpegPath, "-nostdin", "-hide_banner", "-loglevel", "error", "-nostats", "-progress", "pipe:1", "-y",
       "-threads", "\(settings.threads)",
     ]
-    arguments += source.decodingOptions + ["-reinit_filter:v", "0"] + tools.input(input)
+    arguments += ["-reinit_filter:v", "0"] + source.inputs(tools.input(input))
     let encoded = audio.indices.filter { !audio[$0].isCopied }
     for (number, index) in encoded.enumerated() { arguments += soundGraph(audio[index], index, decoder: number) }
     arguments += ["-filter_threads", "1", "-filter_complex_threads", "1", "-filter_complex", pictureGraph]
@@ -102,7 +102,8 @@ extension EncodePlan {
     ]
     let layout = "aresample=\(AudioPlan.sampleRate):ochl=\(track.format.rawValue):osf=flt:rematrix_maxval=1"
     return [
-      "-map", "0:\(track.source.index)", "-af", layout, "-c:a", "pcm_f32le", "-bsf", "setts=ts=N", "-f", "null", "-",
+      "-map", source.specifier(of: track.source), "-af", layout, "-c:a", "pcm_f32le", "-bsf", "setts=ts=N", "-f",
+      "null", "-",
       "-dec", "\(decoder):0", "-filter_complex", "[dec:\(decoder)]\(filters.joined(separator: ","))[a\(index)]",
     ]
   }

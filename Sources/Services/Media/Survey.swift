@@ -49,13 +49,13 @@ public struct Survey: Sendable {
   private func command(_ tools: MediaTools, _ input: String, _ outputs: [String]) -> ProcessCommand {
     let budget = source.budgetSeconds(frames: source.video.packetCount)
     return tools.command(
-      tools.quietFFmpeg + source.decodingOptions + tools.input(input) + outputs, clip: input, directory: nil,
+      tools.quietFFmpeg + source.inputs(tools.input(input)) + outputs, clip: input, directory: nil,
       cpuSeconds: budget)
   }
 
   private func sound(_ number: Int) -> [String] {
     let format = "aformat=f=s16:r=\(AudioPlan.sampleRate):cl=mono"
-    return listed(["-map", "0:\(source.audio[number].index)", "-af", format], as: number + 1)
+    return listed(["-map", source.specifier(of: source.audio[number]), "-af", format], as: number + 1)
   }
 
   private func listed(_ track: [String], as number: Int) -> [String] {
@@ -87,10 +87,20 @@ extension SourceInfo {
   /// ffmpeg goes on however much does not decode, which is counted instead. It leaves a broadcast's clock to
   /// `Timeline`: by itself it may mend one jump twice, for the picture and for the sound. That clock is set two days
   /// ahead, since times before its wrap are negative, and sound at such times is lost.
-  var decodingOptions: [String] {
-    ["-max_error_rate", "1", "-max_pixels", "\(Self.maxSidePixels * Self.maxSidePixels)"]
-      + (isBroadcast ? ["-copyts", "-itsoffset", "200000"] : [])
+  /// - Parameter clip: the words that open it.
+  func inputs(_ clip: [String]) -> [String] {
+    let pixels = ["-max_pixels", "\(Self.maxSidePixels * Self.maxSidePixels)"]
+    let input = pixels + (isBroadcast ? ["-copyts", "-itsoffset", "200000"] : []) + clip
+    return ["-max_error_rate", "1"] + input
+      + (audio.contains(where: isReadApart) ? ["-fflags", "+nofillin"] + input : [])
   }
+
+  /// A broadcast stamps only some frames of AAC, and ffmpeg fills in the others' times by the first sample rate, also
+  /// when that has changed. The picture needs such filling in, so this sound comes from a second input without it.
+  private func isReadApart(_ sound: AudioSource) -> Bool { isBroadcast && sound.codec == "aac" }
+
+  /// What `-map` calls a sound of `inputs`.
+  func specifier(of sound: AudioSource) -> String { "\(isReadApart(sound) ? 1 : 0):\(sound.index)" }
 
   /// CPU seconds within which a slow machine has decoded the clip, and encoded so many frames of it.
   func budgetSeconds(frames: Int) -> Int {
