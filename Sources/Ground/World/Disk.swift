@@ -60,6 +60,9 @@ public struct DiskSpace: Hashable, Sendable {
     self.freeBytes = freeBytes
     self.totalBytes = totalBytes
   }
+
+  /// What media may take; below 0 they have taken too much. The store is left a twentieth, 10 GiB at most.
+  public var spareBytes: Int64 { freeBytes - min(totalBytes / 20, 10 << 30) }
 }
 
 /// How a file is opened.

@@ -16,9 +16,6 @@ struct ReceivedFile: Equatable, Sendable {
 
 /// Receives files into one directory below the disk's root. Loop-bound.
 final class FileReceiver {
-  /// What is received leaves the store this part of the disk, and at most so many bytes of it.
-  private static let reservedPart: Int64 = 20
-  private static let maxReservedBytes: Int64 = 10 << 30
   /// Between two looks at the space that is left: others take of it too.
   static let bytesBetweenLooks: Int64 = 64 << 20
 
@@ -70,9 +67,7 @@ final class FileReceiver {
   }
 
   func makeSure(of bytes: Int64, for path: String) async throws {
-    let space = try await world.disk.space()
-    let reserved = min(space.totalBytes / Self.reservedPart, Self.maxReservedBytes)
-    guard bytes <= space.freeBytes - reserved else { throw DiskFailure.full(path) }
+    guard try await bytes <= world.disk.space().spareBytes else { throw DiskFailure.full(path) }
   }
 
   private func copy(

@@ -41,6 +41,7 @@ final class Attempt {
   var remarks: [Remark] = []
   private var child: (any ChildProcess)?
   private var isCancelled = false
+  private var lacksRoom = false
 
   var world: World { service.world }
   var directory: String { "\(service.paths.work)/\(assignment.attemptID)" }
@@ -62,6 +63,13 @@ final class Attempt {
     child?.kill()
   }
 
+  /// Makes it fail where the disk has nothing left but the store's reserve.
+  func mindDisk() async {
+    guard let space = try? await world.disk.space(), space.spareBytes < 0 else { return }
+    lacksRoom = true
+    child?.kill()
+  }
+
   /// Runs it to its end, and removes what it left in work.
   /// - Returns: the published title; nil if the attempt was cancelled.
   func run() async throws(MediaFailure) -> Publication? {
@@ -75,6 +83,7 @@ final class Attempt {
   /// Unwinds a cancelled attempt. `run` keeps the failure to itself.
   func goOn() throws(MediaFailure) {
     if isCancelled { throw MediaFailure(.workerDied) }
+    if lacksRoom { throw MediaFailure.noRoom }
   }
 
   private func steps() async throws(MediaFailure) -> Publication {
@@ -353,4 +362,8 @@ final class Attempt {
       audioTracks: .array(sounds), subtitleTracks: .array(subtitles), segmentMilliseconds: segment,
       durationMilliseconds: title.durationMicroseconds / 1000, holders: holders)
   }
+}
+
+extension MediaFailure {
+  static let noRoom = MediaFailure(.diskFailed, "the worker's disk has no room left but what is kept for the store")
 }

@@ -44,17 +44,22 @@ final class Copies {
 
   /// Copies a job's clip from the bucket, or from the node that has it.
   func fetchClip(of job: JobRecord, to absolutePath: String) async throws(MediaFailure) {
+    let room = max(1, min(maxUploadBytes, (try? await world.disk.space())?.spareBytes ?? .max))
     if let key = job.sourceKey {
       guard let bucket = files.bucket else { throw MediaFailure(.bucketFailed, "this node has none configured") }
-      return try await bucket.get(key, to: absolutePath, maxBytes: maxUploadBytes)
+      do { return try await bucket.get(key, to: absolutePath, maxBytes: room) } catch {
+        throw error.code == .unsupported && room < maxUploadBytes ? .noRoom : error
+      }
     }
     guard let address = directory.liveAddress(ofNode: job.uploadNode) else { throw MediaFailure(.clipAway) }
     let response: FetchResponse
     do {
       response = try await files.others.ask(
-        .get, .upload("\(job.uploadID)"), at: address, sink: .file(absolutePath: absolutePath), maxBytes: maxUploadBytes
-      )
-    } catch { throw MediaFailure(.fetchFailed, "\(error)") }
+        .get, .upload("\(job.uploadID)"), at: address, sink: .file(absolutePath: absolutePath), maxBytes: room)
+    } catch {
+      throw error == .tooLarge(maxBodyBytes: room) && room < maxUploadBytes
+        ? .noRoom : MediaFailure(.fetchFailed, "\(error)")
+    }
     if response.status == 404 { throw MediaFailure(.clipGone) }
     guard response.isSuccess else { throw MediaFailure(.fetchFailed, "status \(response.status)") }
   }

@@ -36,6 +36,14 @@ extension EncodingService {
     }
   }
 
+  /// Removes the clip of a job that is over, unless another has the same; in doubt it stays for its day.
+  func removeClip(of job: JobRecord) async {
+    guard job.sourceKey == nil, let open = try? await store.allOpenJobs(isExact: false),
+      !open.contains(where: { $0.uploadID == job.uploadID && $0.id != job.id })
+    else { return }
+    await copies.removeUpload(job.uploadID, at: job.uploadNode)
+  }
+
   private func removeUnused(_ uploads: Set<UUID>) async throws(QueryFailure) {
     guard !uploads.isEmpty, let jobs = try await store.allOpenJobs(isExact: true) else { return }
     for upload in uploads.subtracting(jobs.map(\.uploadID)) {

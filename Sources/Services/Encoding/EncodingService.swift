@@ -121,6 +121,7 @@ public final class EncodingService {
     precondition(task == nil, "the encoding service was started twice")
     task = world.spawner.spawn { await self.live() }
     chores = upkeep.chores(scrubbingEvery: scrubInterval)
+    chores.append(Chore(every: Self.roundPause, world) { try await self.holdings.keep() })
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
@@ -140,7 +141,6 @@ public final class EncodingService {
     while !Task.isCancelled {
       var pause = Self.roundPause
       do throws(QueryFailure) {
-        try await holdings.keep()
         try await workerRound()
         try await assignerRound()
         if world.clock.now >= uploadsDue {
@@ -264,7 +264,7 @@ public final class EncodingService {
     logger.warning("an encode task failed", ["task": task.description, "reason": "\(failure)"])
     try await store.fail(task, failure)
     guard failure.code.isFinal else { return }
-    if let job = try await store.job(task.job) { await copies.removeUpload(job.uploadID, at: job.uploadNode) }
+    if let job = try await store.job(task.job) { await removeClip(of: job) }
   }
 
   // MARK: working
@@ -323,6 +323,7 @@ public final class EncodingService {
   func beat(_ attempt: Attempt) async {
     let assignment = attempt.assignment
     guard attempts[assignment.attemptID] != nil else { return }
+    await attempt.mindDisk()
     do throws(QueryFailure) {
       let job = try await store.job(assignment.task.job)
       let directives = worker.job(job, of: assignment)
@@ -360,11 +361,11 @@ public final class EncodingService {
     case .success(let publication?) where publication.isHeld:
       try await store.hold(publication, task)
       logger.warning("an encode is held", ["job": job.id.description, "video": job.videoID])
-      await copies.removeUpload(job.uploadID, at: job.uploadNode)
+      await removeClip(of: job)
     case .success(let publication?):
       try await store.publish(publication, task)
       logger.info("a title was published", ["job": job.id.description, "video": publication.dashPath])
-      await copies.removeUpload(job.uploadID, at: job.uploadNode)
+      await removeClip(of: job)
     case .failure(let failure):
       logger.warning("an attempt failed", ["task": task.description, "reason": "\(failure)"])
       // What became of the task since is not this attempt's to undo.

@@ -66,33 +66,29 @@ final class Holdings {
   }
 
   /// Does what is to be done since members have come or gone.
-  func keep() async throws(QueryFailure) {
+  func keep() async throws {
     let members = Members(directory)
     if let tried, world.clock.now > tried.again + Self.lookPause { settled = nil }
     guard members != settled else { return }
     if let tried, tried.members == members, world.clock.now < tried.again { return }
     tried = (members, world.clock.now + Self.retryPause)
-    do throws(QueryFailure) { if try await keep(among: members) { settled = members } } catch {
+    do { if try await keep(among: members) { settled = members } } catch QueryFailure.invalid {
       // Nobody has loaded the services' tables.
-      guard case .invalid = error else { throw error }
       settled = members
     }
   }
 
   /// - Returns: whether nothing is left to do.
-  private func keep(among members: Members) async throws(QueryFailure) -> Bool {
+  private func keep(among members: Members) async throws -> Bool {
     var isDone = members.staying.contains(localHostID) ? true : try await moveClips()
-    var last: String?
-    repeat {
-      let titles = try await store.titles(after: last)
-      for title in titles where isMine(title, members) {
-        do throws(MediaFailure) { try await keep(title, members) } catch {
-          logger.warning("a title has too few copies", ["video": title.videoID, "reason": "\(error)"])
-          isDone = false
-        }
+    try await store.eachTitle(isExact: false) { title in
+      guard isMine(title, members) else { return }
+      try Task.checkCancellation()
+      do throws(MediaFailure) { try await keep(title, members) } catch {
+        logger.warning("a title has too few copies", ["video": title.videoID, "reason": "\(error)"])
+        isDone = false
       }
-      last = titles.count == JobStore.pageTitles ? titles.last?.videoID : nil
-    } while last != nil
+    }
     return isDone
   }
 

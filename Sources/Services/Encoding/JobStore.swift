@@ -15,7 +15,7 @@ import World
 extension TaskState: RowValue {}
 extension MediaFailure.Code: RowValue {}
 
-/// A published title, and where its files are.
+/// An encode, and where its files are.
 struct PlacedTitle: Sendable {
   var videoID: String
   /// The files that name the others.
@@ -24,6 +24,8 @@ struct PlacedTitle: Sendable {
   var holders: [String]
   /// When that was written, in microseconds since the Unix epoch.
   var heldAt: Int64
+  /// Where it waits for an editor, and for how many seconds more.
+  var waiting: (publication: Publication, seconds: Int)?
 }
 
 /// Loop-bound.
@@ -33,7 +35,7 @@ final class JobStore {
   /// Open jobs a page.
   static let pageJobs = 64
   /// Published titles a page.
-  static let pageTitles = 100
+  private static let pageTitles = 100
   /// Notes of a worker that are read; it works them off in their order.
   private static let maxAssignments = 64
   /// A worker that says nothing for this long is none.
@@ -296,17 +298,9 @@ final class JobStore {
 
   /// Goes through all encodes that have files: those that wait for an editor, and those that are published.
   func eachTitle(isExact: Bool, _ visit: (PlacedTitle) async throws -> Void) async throws {
-    var job: UUID?
-    repeat {
-      let rows = try await read(
-        "SELECT job_id, publication FROM marquee.held_encodes" + (job == nil ? "" : " WHERE token(job_id) > token(?)")
-          + " LIMIT 1", job.map { [.uuid($0)] } ?? [], isExact: isExact)
-      job = try rows.first?.optional("job_id")
-      if let held = try rows.first.flatMap(Publication.init) {
-        let roots = [held.dashPath, held.hlsPath, held.trickPlayPath].compactMap { PublishedFile(name: $0 ?? "") }
-        try await visit(PlacedTitle(videoID: held.videoID, roots: roots, holders: held.holders, heldAt: 0))
-      }
-    } while job != nil
+    do { try await eachHeldTitle(isExact: isExact, visit) } catch QueryFailure.invalid where !isExact {
+      // Tables of an older release hold nothing back, and have titles all the same.
+    }
     var page: [PlacedTitle] = []
     repeat {
       page = try await titles(after: page.last?.videoID, isExact: isExact)
@@ -314,10 +308,33 @@ final class JobStore {
     } while !page.isEmpty
   }
 
+  private func eachHeldTitle(isExact: Bool, _ visit: (PlacedTitle) async throws -> Void) async throws {
+    var last: UUID?
+    while let row = try await read(
+      "SELECT job_id, publication, WRITETIME(publication) AS held_at, TTL(publication) AS seconds"
+        + " FROM marquee.held_encodes" + (last == nil ? "" : " WHERE token(job_id) > token(?)") + " LIMIT 1",
+      last.map { [.uuid($0)] } ?? [], isExact: isExact
+    ).first {
+      last = try row.optional("job_id")
+      guard let held = try Publication(row) else { continue }
+      let roots = [held.dashPath, held.hlsPath, held.trickPlayPath].compactMap { PublishedFile(name: $0 ?? "") }
+      try await visit(
+        PlacedTitle(
+          videoID: held.videoID, roots: roots, holders: held.holders, heldAt: try row.required("held_at"),
+          waiting: (held, try row.optional("seconds") ?? 0)))
+    }
+  }
+
   /// A title's files stand on other nodes now; unless it was published anew meanwhile, with others.
   func move(_ title: PlacedTitle, to holders: [String]) async throws(QueryFailure) {
-    let statement = SimpleStatement(
+    var statement = SimpleStatement(
       "UPDATE marquee.encodes SET holders = ? WHERE video_id = ?", [.texts(set: holders), .text(title.videoID)])
+    if case (var held, let seconds)? = title.waiting {
+      held.holders = holders
+      statement = SimpleStatement(
+        "UPDATE marquee.held_encodes USING TTL ? SET publication = ? WHERE job_id = ?",
+        [.int(seconds), .text(held.json.text), .uuid(held.jobID)])
+    }
     _ = try await session.execute([statement], timestampMicroseconds: title.heldAt + 1)
   }
 

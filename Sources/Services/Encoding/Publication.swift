@@ -40,7 +40,7 @@ extension Publication {
   }
 
   init?(_ row: ResultRow) throws(QueryFailure) {
-    let text: String = try row.required("publication")
+    let text: String = try row.optional("publication") ?? ""
     guard let json = try? JSON(parsing: text), let videoID = json["video_id"]?.string,
       let attempt = UUID(json["attempt_id"]?.string ?? ""), let dash = json["dash"]?.string,
       let hls = json["hls"]?.string, let variants = json["variants"], let audio = json["audio"],

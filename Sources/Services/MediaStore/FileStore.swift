@@ -10,7 +10,7 @@ import World
 public enum FileStoreFailure: Error, Equatable {
   /// Neither here nor anywhere within reach.
   case missing
-  /// Here it is damaged, and no good copy is within reach.
+  /// No good copy is to be had now, though there may be one.
   case damaged
 }
 
@@ -117,12 +117,12 @@ public final class FileStore {
     defer { mending.remove(file) }
     let began = world.clock.now
     if try await accept(file, at: path(file)) { return }
-    let failure: FileStoreFailure = try await world.disk.status(path(file)) == nil ? .missing : .damaged
+    var failure: FileStoreFailure = try await world.disk.status(path(file)) == nil ? .missing : .damaged
     if failure == .damaged {
       counts.damaged += 1
       logger.error("a published file is damaged", ["file": file.name])
     }
-    guard try await fetch(file) else {
+    guard try await fetch(file, doubting: &failure) else {
       // A large file that is lost must not keep the disk busy.
       lost.set(file, (failure, world.clock.now + max(Self.retryPause, (world.clock.now - began) * 4)))
       throw failure
@@ -151,18 +151,23 @@ public final class FileStore {
     return true
   }
 
-  private func fetch(_ file: PublishedFile) async throws -> Bool {
+  /// - Parameter failure: is `missing` no longer where somebody may have the file who has not handed it over.
+  private func fetch(_ file: PublishedFile, doubting failure: inout FileStoreFailure) async throws -> Bool {
     try await world.disk.makeDirectories(directory)
     let temporary = "\(directory)/.incoming-\(world.entropy.uuid())"
     defer { world.disk.remove(temporary) { _ in } }
     let target = try world.disk.absolutePath(temporary)
+    let room = max(1, min(Self.maxFileBytes, try await world.disk.space().spareBytes))
     for node in others.live() {
-      _ = try? await others.ask(
-        .get, .copy(file.name), at: node.httpAddress, sink: .file(absolutePath: target), maxBytes: Self.maxFileBytes)
+      let answer = try? await others.ask(
+        .get, .copy(file.name), at: node.httpAddress, sink: .file(absolutePath: target), maxBytes: room)
+      if answer?.status ?? 503 >= 500 { failure = .damaged }
       if try await accept(file, at: temporary) { return true }
       try await world.disk.remove(temporary)
     }
-    try? await bucket?.get(Bucket.key(file), to: target, maxBytes: Self.maxFileBytes)
+    do { try await bucket?.get(Bucket.key(file), to: target, maxBytes: room) } catch {
+      if error.code != .clipGone { failure = .damaged }
+    }
     return try await accept(file, at: temporary)
   }
 

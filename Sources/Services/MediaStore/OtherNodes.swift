@@ -26,7 +26,7 @@ public struct OtherNodes {
     return rest.indices.map { _ in rest.remove(at: Int(world.entropy.below(UInt64(rest.count)))) }
   }
 
-  /// Takes as long as bytes move.
+  /// Takes as long as bytes move. Who is sent a file may pause to sync it; who sends one has no reason to.
   /// - Parameter address: `host:port`.
   public func ask(
     _ method: FetchMethod, _ path: MediaPath, at address: String, body: FetchBody = .none, sink: FetchSink = .bytes,
@@ -40,6 +40,6 @@ public struct OtherNodes {
     return try await world.fetch.send(
       FetchRequest(
         method, path.url(at: address), headers: headers, body: body, sink: sink, maxBodyBytes: maxBytes,
-        timeout: method == .head ? .seconds(5) : nil))
+        timeout: method == .head ? .seconds(5) : nil, idleTimeout: .seconds(method == .get ? 5 : 30)))
   }
 }

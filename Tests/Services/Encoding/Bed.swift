@@ -19,6 +19,7 @@ final class BedSeams: Disk, Processes, Fetch {
   var files: Set<String> = []
   /// Microseconds since the Unix epoch, of all of them.
   var modifiedMicroseconds: Int64 = 0
+  var freeBytes: Int64 = 1 << 40
   var removed: [String] = []
   /// What a tool says and how it ends, by the name of its program and the number of its start.
   var tools: (ProcessCommand, Int) -> (output: [String], error: [String], status: ProcessStatus?) = { _, _ in
@@ -61,7 +62,7 @@ final class BedSeams: Disk, Processes, Fetch {
     completions.add { completion(.success(())) }
   }
   func space(completion: @escaping DiskCompletion<DiskSpace>) {
-    completions.add { completion(.success(DiskSpace(freeBytes: 1, totalBytes: 1))) }
+    completions.add { completion(.success(DiskSpace(freeBytes: self.freeBytes, totalBytes: 1 << 40))) }
   }
 
   // Processes
@@ -170,10 +171,10 @@ final class Bed {
       options: EncodingOptions(tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")))
   }
 
-  /// Runs `body` to its end; sleeps pass at once.
   /// A job's.
   var newID: UUID { world.timeUUIDs.next() }
 
+  /// Runs `body` to its end; sleeps pass at once.
   func run<Value>(_ body: @escaping () async throws -> Value) throws -> Value {
     let outcome = world.start(body)
     while outcome.result == nil, executor.run() || seams.completions.run() || timers.runNext() {}

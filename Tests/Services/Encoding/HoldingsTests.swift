@@ -3,6 +3,7 @@
 import Base
 import Crypto
 import Media
+import MediaStore
 import Query
 import TestWorld
 import Testing
@@ -44,6 +45,14 @@ extension MemoryDisk {
     }
   }
 
+  private func hold(_ root: PublishedFile) throws {
+    let id = bed.newID
+    let waiting = Publication(
+      videoID: "held", jobID: id, attemptID: id, dashPath: root.name, hlsPath: "", variants: .null, audioTracks: .null,
+      subtitleTracks: .null, segmentMilliseconds: 1, durationMilliseconds: 1, holders: ["a"])
+    try bed.run { try await self.bed.service.store.hold(waiting, TaskID(job: id, number: 0)) }
+  }
+
   private func holders() throws -> [String] {
     let rows = try bed.run { try await self.bed.session.execute("SELECT holders FROM marquee.encodes") }
     return try rows.first?.required("holders") ?? []
@@ -63,6 +72,22 @@ extension MemoryDisk {
     #expect(try holders() == ["b", "c"] && !bed.service.isOwing)
     let files = [video, playlist, manifest, main]
     #expect(sent == Set(files.map { "http://c:8080/api/v1/media/\($0.name)" }))
+  }
+
+  @Test func anEncodeThatWaitsForAnEditorMovesAsWell() throws {
+    try hold(manifest)
+    bed.members.nodes[0].isLeaving = true
+    bed.service.start()
+    bed.pass(3)
+    var holders: [String] = []
+    try bed.run { try await self.bed.service.store.eachTitle(isExact: false) { holders += $0.holders } }
+    #expect(holders.sorted() == ["b", "c"] && sent.count == 4 && !bed.service.isOwing)
+  }
+
+  @Test func aFileIsNotGivenUpWhileANodeDoesNotAnswer() throws {
+    disk.files = [:]
+    bed.seams.answer = { _ in .failure(.timedOut) }
+    #expect(throws: FileStoreFailure.damaged) { try bed.run { try await self.bed.service.files.mend(self.video) } }
   }
 
   @Test func aNodeThatComesBackGetsTheCopyThatWasMissing() throws {
@@ -88,11 +113,7 @@ extension MemoryDisk {
     // Not while there is no title at all.
     for _ in 0..<2 { #expect(try collect(after: Upkeep.grace).count == 7) }
     try publish(["a"])
-    let id = bed.newID
-    let waiting = Publication(
-      videoID: "held", jobID: id, attemptID: id, dashPath: held.name, hlsPath: "", variants: .null, audioTracks: .null,
-      subtitleTracks: .null, segmentMilliseconds: 1, durationMilliseconds: 1, holders: ["a"])
-    try bed.run { try await self.bed.service.store.hold(waiting, TaskID(job: id, number: 0)) }
+    try hold(held)
     for pause in [.zero, Upkeep.grace - .seconds(1)] { #expect(try collect(after: pause) == kept.union([old])) }
     _ = disk.publish("again", "mp4")
     #expect(try collect(after: .seconds(1)) == kept)

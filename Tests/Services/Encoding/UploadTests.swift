@@ -29,10 +29,30 @@ import Testing
     #expect(bed.seams.files == ["uploads/.incoming-1"])
   }
 
+  private func makeJob() throws -> JobRecord {
+    try bed.run { try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload) }
+  }
+
+  @Test func aClipStaysForItsSecondJob() throws {
+    for _ in 0..<2 { _ = try makeJob() }
+    bed.seams.tools = { _, number in ([], ["Invalid data found"], number == 1 ? .exited(code: 1) : nil) }
+    bed.service.start()
+    bed.pass(10)
+    #expect(bed.seams.commands.count == 2 && bed.seams.files.contains(path))
+  }
+
+  @Test func aToolThatFillsTheDiskIsEndedAndTheClipStays() throws {
+    let id = try makeJob().id
+    bed.service.start()
+    bed.pass(5)
+    bed.seams.freeBytes = 1 << 20
+    bed.pass(30)
+    #expect(bed.seams.commands.count == 1 && bed.seams.killed == 1 && bed.seams.files.contains(path))
+    #expect(try bed.run { try await self.bed.service.job(id) }.tasks[0].reason?.contains("room") == true)
+  }
+
   @Test func anOpenJobsClipStays() throws {
-    _ = try bed.run {
-      try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload)
-    }
+    _ = try makeJob()
     bed.clock.advance(.seconds(48 * 3600))
     bed.service.start()
     bed.pass(3)
@@ -40,9 +60,7 @@ import Testing
   }
 
   @Test func aClipStaysWhereAReplicaHasNotHeardOfItsJob() throws {
-    _ = try bed.run {
-      try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload)
-    }
+    _ = try makeJob()
     bed.clock.advance(.seconds(48 * 3600))
     bed.store.replica.isBehind = true
     bed.service.start()
@@ -51,9 +69,7 @@ import Testing
   }
 
   @Test func aJobThatOneReplicaAloneWasToldOfIsFound() throws {
-    _ = try bed.run {
-      try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload)
-    }
+    _ = try makeJob()
     bed.store.replica.isBehind = true
     bed.service.start()
     bed.pass(1)
