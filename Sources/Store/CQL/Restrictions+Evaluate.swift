@@ -112,13 +112,19 @@ extension BoundRestrictions {
 
   /// The one clustering that is named by `=` alone (`namesOneRow`, or no clustering columns at all).
   func oneClustering(_ context: borrowing EvaluationContext) throws(CQLFailure) -> [UInt8] {
+    guard let bytes = try onePrefix(context) else { preconditionFailure("several clusterings in \(table.name)") }
+    try checkLength(of: bytes)
+    return bytes
+  }
+
+  /// What the steps name, as nearly all do, by `=` alone; nil where one of them is of another kind.
+  private func onePrefix(_ context: borrowing EvaluationContext) throws(CQLFailure) -> [UInt8]? {
     var bytes: [UInt8] = []
     for (index, step) in steps.enumerated() {
-      guard case .choice(.one(let term)) = step else { preconditionFailure("several clusterings in \(table.name)") }
+      guard case .choice(.one(let term)) = step else { return nil }
       let column = table.clustering[index]
       try append(try keyValue(term, column, context), column, to: &bytes)
     }
-    try checkLength(of: bytes)
     return bytes
   }
 
@@ -141,6 +147,7 @@ extension BoundRestrictions {
 
   /// All clusterings that steps name, whole or a prefix.
   func clusteringPrefixes(_ context: borrowing EvaluationContext) throws(CQLFailure) -> [[UInt8]] {
+    if let prefix = try onePrefix(context) { return [prefix] }
     var prefixes: [[UInt8]] = [[]]
     var position = 0
     for step in steps {

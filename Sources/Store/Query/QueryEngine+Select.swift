@@ -33,7 +33,7 @@ extension QueryEngine {
       select: select, layout: layout, columns: columns, plan: plan, context: context,
       pageSize: options.pageSize.map { min($0, configuration.maxPageRows) }, state: state, seal: seal,
       turns: turns, receiver: options.receiver)
-    let deadline = [plan.timeout.map { clock.now + $0 }, options.deadline].compactMap(\.self).min()
+    let deadline = plan.timeout.map { min(clock.now + $0, options.deadline ?? .never) } ?? options.deadline
     var read = try source(of: select.table, isSystem: statement.readsSystemTable, until: deadline, options)
     if options.consistency.isSerial, !statement.readsSystemTable, case .partitions(let keys) = plan.scope,
       keys.count > 1
