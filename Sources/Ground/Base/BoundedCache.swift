@@ -4,24 +4,10 @@
 
 /// Least-recently-used map of at most `capacity` entries.
 public struct BoundedCache<Key: Hashable, Value> {
-  @usableFromInline
-  struct Slot {
-    @usableFromInline var key: Key
-    @usableFromInline var value: Value
-    @usableFromInline var newer: Int
-    @usableFromInline var older: Int
-
-    @inlinable
-    init(key: Key, value: Value, newer: Int, older: Int) {
-      self.key = key
-      self.value = value
-      self.newer = newer
-      self.older = older
-    }
-  }
-
   public let capacity: Int
-  @usableFromInline var slots: [Slot?] = []
+  @usableFromInline var slots: [(key: Key, value: Value)?] = []
+  /// Beside the slots, so that a use touches no other entry.
+  @usableFromInline var links: [(newer: Int, older: Int)] = []
   @usableFromInline var free: [Int] = []
   @usableFromInline var index: [Key: Int] = [:]
   // Ends of the list by use; -1 is no slot.
@@ -69,8 +55,9 @@ public struct BoundedCache<Key: Hashable, Value> {
     } else {
       at = slots.count
       slots.append(nil)
+      links.append((-1, -1))
     }
-    slots[at] = Slot(key: key, value: value, newer: -1, older: -1)
+    slots[at] = (key, value)
     index[key] = at
     pushNewest(at)
     return evicted
@@ -99,16 +86,15 @@ public struct BoundedCache<Key: Hashable, Value> {
 
   @inlinable
   mutating func unlink(_ at: Int) {
-    guard let slot = slots[at] else { return }
-    if slot.newer >= 0 { slots[slot.newer]?.older = slot.older } else { newest = slot.older }
-    if slot.older >= 0 { slots[slot.older]?.newer = slot.newer } else { oldest = slot.newer }
+    let link = links[at]
+    if link.newer >= 0 { links[link.newer].older = link.older } else { newest = link.older }
+    if link.older >= 0 { links[link.older].newer = link.newer } else { oldest = link.newer }
   }
 
   @inlinable
   mutating func pushNewest(_ at: Int) {
-    slots[at]?.older = newest
-    slots[at]?.newer = -1
-    if newest >= 0 { slots[newest]?.newer = at } else { oldest = at }
+    links[at] = (newer: -1, older: newest)
+    if newest >= 0 { links[newest].newer = at } else { oldest = at }
     newest = at
   }
 }

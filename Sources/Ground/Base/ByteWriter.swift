@@ -80,7 +80,10 @@ public struct ByteWriter: Sendable {
   public mutating func append(_ text: StaticString) {
     unsafe bytes.append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }
-  public mutating func append(utf8 text: String) { bytes.append(contentsOf: text.utf8) }
+  public mutating func append(utf8 text: String) {
+    var text = text
+    text.withUTF8 { unsafe bytes.append(contentsOf: $0) }
+  }
 
   /// A varint length, then the bytes.
   public mutating func lengthPrefixed(_ more: [UInt8]) {
@@ -91,7 +94,7 @@ public struct ByteWriter: Sendable {
   /// A varint length, then the text in UTF-8.
   public mutating func lengthPrefixed(_ text: String) {
     count(text.utf8.count)
-    bytes.append(contentsOf: text.utf8)
+    append(utf8: text)
   }
 
   /// Overwrites four bytes at `offset`, where a length stands that was not known before.

@@ -11,7 +11,7 @@ public struct ConnectionPlaces: Core {
   public typealias ID = UInt64
 
   private struct Place {
-    var client: [UInt8]
+    var client: UInt64
     /// Its number in the order in which connections began to wait; nil while it is served.
     var turn: UInt64?
     /// Who waits before and behind it, among the same client's.
@@ -33,7 +33,7 @@ public struct ConnectionPlaces: Core {
 
   let maxPlaces: Int
   private var places: [ID: Place] = [:]
-  private var clients: [[UInt8]: Client] = [:]
+  private var clients: [UInt64: Client] = [:]
   private var lastTurn: UInt64 = 0
 
   public init(maxPlaces: Int) { self.maxPlaces = maxPlaces }
@@ -58,31 +58,35 @@ public struct ConnectionPlaces: Core {
   }
 
   /// Whoever has an IPv6 address has its whole network (a /64) to draw others from.
-  private static func client(_ address: String) -> [UInt8] {
-    Array(InternetAddress.bytes(address)?.prefix(8) ?? Array(address.utf8)[...])
+  private static func client(_ address: String) -> UInt64 {
+    (InternetAddress.bytes(address) ?? Array(address.utf8)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
   }
 
   /// It waits for a request from now on. Nothing happens where it does so already, or has no place.
   public mutating func wait(_ id: ID) {
     defer { assertInvariants() }
-    guard let client = places[id]?.client, places[id]?.turn == nil else { return }
+    guard let at = places.index(forKey: id), case let place = places.values[at], place.turn == nil,
+      let client = clients.index(forKey: place.client)
+    else { return }
     lastTurn += 1
-    clients[client]?.served -= 1
-    let last = clients[client]?.last
-    places[id] = Place(client: client, turn: lastTurn, previous: last)
-    if let last { places[last]?.next = id } else { clients[client]?.first = id }
-    clients[client]?.last = id
+    clients.values[client].served -= 1
+    let last = clients.values[client].last
+    places.values[at] = Place(client: place.client, turn: lastTurn, previous: last)
+    if let last { places[last]?.next = id } else { clients.values[client].first = id }
+    clients.values[client].last = id
   }
 
   /// It is served from now on.
   public mutating func serve(_ id: ID) {
     defer { assertInvariants() }
-    guard let place = places[id], place.turn != nil else { return }
-    places[id] = Place(client: place.client)
-    clients[place.client]?.served += 1
+    guard let at = places.index(forKey: id), case let place = places.values[at], place.turn != nil,
+      let client = clients.index(forKey: place.client)
+    else { return }
+    places.values[at] = Place(client: place.client)
+    clients.values[client].served += 1
     let (previous, next) = (place.previous, place.next)
-    if let previous { places[previous]?.next = next } else { clients[place.client]?.first = next }
-    if let next { places[next]?.previous = previous } else { clients[place.client]?.last = previous }
+    if let previous { places[previous]?.next = next } else { clients.values[client].first = next }
+    if let next { places[next]?.previous = previous } else { clients.values[client].last = previous }
   }
 
   /// Its place is free.

@@ -15,6 +15,16 @@ public enum Hex {
     return String(decoding: text, as: UTF8.self)
   }
 
+  /// 32 digits.
+  public static func encode(high: UInt64, low: UInt64) -> String {
+    unsafe String(unsafeUninitializedCapacity: 32) { text in
+      for index in 0..<32 {
+        unsafe text[index] = ascii(UInt8((index < 16 ? high : low) >> (60 - index % 16 * 4) & 0xF))
+      }
+      return 32
+    }
+  }
+
   /// Pairs of digits of either case; nil for an odd count or another character.
   public static func decode(_ text: some StringProtocol) -> [UInt8]? {
     let utf8 = Array(text.utf8)
@@ -29,6 +39,7 @@ public enum Hex {
   }
 
   /// The value of one digit, given as ASCII.
+  @inlinable
   public static func digit(_ ascii: UInt8) -> UInt8? {
     switch ascii {
     case UInt8(ascii: "0")...UInt8(ascii: "9"): ascii - UInt8(ascii: "0")

@@ -28,22 +28,23 @@ public struct UUID: Hashable, Sendable {
   }
 
   /// The form 8-4-4-4-12 in hexadecimal digits; nil for anything else.
-  @inlinable
-  public init?(_ text: some StringProtocol) {
+  public init?(_ text: String) {
     guard text.utf8.count == 36 else { return nil }
-    self.init(high: 0, low: 0)
-    for (index, byte) in text.utf8.enumerated() {
-      if Self.hasHyphen(at: index) {
-        guard byte == UInt8(ascii: "-") else { return nil }
-      } else {
-        guard let digit = Hex.digit(byte) else { return nil }
-        (high, low) = (high << 4 | low >> 60, low << 4 | UInt64(digit))
-      }
+    var (high, low, index): (UInt64, UInt64, Int) = (0, 0, 0)
+    let isRead = text.allBytes { byte in
+      defer { index += 1 }
+      if Self.hasHyphen(at: index) { return byte == UInt8(ascii: "-") }
+      guard let digit = Hex.digit(byte) else { return false }
+      (high, low) = (high << 4 | low >> 60, low << 4 | UInt64(digit))
+      return true
     }
+    guard isRead else { return nil }
+    self.init(high: high, low: low)
   }
 
-  @inlinable
-  static func hasHyphen(at index: Int) -> Bool { index == 8 || index == 13 || index == 18 || index == 23 }
+  public init?(_ text: Substring) { self.init(String(text)) }
+
+  private static func hasHyphen(at index: Int) -> Bool { index == 8 || index == 13 || index == 18 || index == 23 }
 
   public var bytes: [UInt8] {
     var writer = ByteWriter(reserving: 16)

@@ -36,14 +36,11 @@ extension Entropy {
 extension [UInt8] {
   /// Fills eight bytes a draw.
   fileprivate init(count: Int, _ draw: () -> UInt64) {
-    self = []
-    reserveCapacity(count)
-    while self.count < count {
-      var bits = draw()
-      for _ in 0..<Swift.min(8, count - self.count) {
-        append(UInt8(truncatingIfNeeded: bits))
-        bits >>= 8
-      }
+    self.init(repeating: 0, count: count)
+    var bits: UInt64 = 0
+    for index in 0..<count {
+      bits = index % 8 == 0 ? draw() : bits >> 8
+      self[index] = UInt8(truncatingIfNeeded: bits)
     }
   }
 }

@@ -23,15 +23,14 @@ struct HeadParser {
   // MARK: the request line
 
   mutating func requestLine(_ line: ArraySlice<UInt8>) throws(HTTPRefusal) {
-    let parts = line.split(separator: 0x20, maxSplits: 3, omittingEmptySubsequences: false)
-    guard parts.count == 3, !parts[0].isEmpty, parts[0].allSatisfy({ $0.isTokenCharacter }) else {
-      throw HTTPRefusal(400, "the request line is malformed")
-    }
-    let version = try Self.version(parts[2])
-    guard let method = HTTPMethod(rawValue: String(decoding: parts[0], as: UTF8.self)) else {
+    guard let first = line.firstIndex(of: 0x20), let second = line[(first + 1)...].firstIndex(of: 0x20),
+      !line[(second + 1)...].contains(0x20), first > line.startIndex, line[..<first].allSatisfy({ $0.isTokenCharacter })
+    else { throw HTTPRefusal(400, "the request line is malformed") }
+    let version = try Self.version(line[(second + 1)...])
+    guard let method = HTTPMethod(rawValue: String(decoding: line[..<first], as: UTF8.self)) else {
       throw HTTPRefusal(501, "the method is not known here")
     }
-    let target = try requestTarget(parts[1], method: method)
+    let target = try requestTarget(line[(first + 1)..<second], method: method)
     head = RequestHead(method: method, version: version, target: target, bytes: [])
     head?.bytes.reserveCapacity(512)
     head?.fields.reserveCapacity(8)
@@ -110,6 +109,7 @@ struct HeadParser {
     let nameEnd = start + name.count
     head?.bytes.append(contentsOf: name)
     head?.bytes.append(contentsOf: value)
+    head?.nameLengths |= 1 &<< UInt64(name.count)
     head?.fields.append(RequestHead.Field(name: start..<nameEnd, value: nameEnd..<(nameEnd + value.count)))
   }
 
@@ -124,7 +124,10 @@ struct HeadParser {
     var value = line[(colon + 1)...]
     while let first = value.first, first == 0x20 || first == 0x09 { value.removeFirst() }
     while let last = value.last, last == 0x20 || last == 0x09 { value.removeLast() }
-    guard value.allSatisfy(\.isFieldValueCharacter) else { throw HTTPRefusal(400, "a character in a header's value") }
+    // Without a way out in the middle, so that many bytes are looked at at once: tokens are long.
+    guard value.reduce(UInt8(0), { $0 | ($1.isFieldValueCharacter ? 0 : 1) }) == 0 else {
+      throw HTTPRefusal(400, "a character in a header's value")
+    }
     return (name, value)
   }
 
@@ -145,8 +148,8 @@ struct HeadParser {
 
   private func readHost(_ head: inout RequestHead) throws(HTTPRefusal) {
     var host = ""
-    if let field = head.value(of: "host") {
-      host = try Self.host(Array(field.utf8)[...])
+    if let field = head.place(of: "host") {
+      host = try Self.host(head.bytes[field])
     } else if head.version == .http11 {
       throw HTTPRefusal(400, "the header host is missing")
     }
@@ -179,6 +182,8 @@ struct HeadParser {
   }
 
   private static func readConnection(_ head: inout RequestHead) {
+    head.keepsAlive = head.version == .http11
+    guard head.count(of: "connection") > 0 else { return }
     var options: [Substring] = []
     for value in head.values(of: "connection") {
       options += value.lowercased().split(separator: ",").map { $0.drop { $0 == " " || $0 == "\t" } }

@@ -1,6 +1,8 @@
 // A request's head: the request line and the header fields (RFC 9112 sections 3 and 5), kept as the bytes
 // they came in with the places of names and values, so that a head costs one allocation and not two a field.
 
+import Base
+
 /// Methods that a route may have, or refuse with 405; all others are refused with 501, CONNECT too: nobody here is a
 /// tunnel.
 public enum HTTPMethod: String, Sendable {
@@ -47,34 +49,37 @@ public struct RequestHead: Sendable {
   public internal(set) var keepsAlive = true
   var bytes: [UInt8]
   var fields: [Field] = []
+  /// A bit for each length that a name has, modulo 64: most fields that are asked for are not there.
+  var nameLengths: UInt64 = 0
 
   /// The value of a field, by its name in any case: the first one's where there are several.
   /// Fields of which a second would be dangerous (Host, Content-Length, Authorization, ...) stand at most once.
-  public func value(of name: String) -> String? {
-    for field in fields where matches(field.name, name) { return text(field.value) }
-    return nil
-  }
+  public func value(of name: String) -> String? { place(of: name).map(text) }
+
+  /// Where that stands in `bytes`.
+  func place(of name: String) -> Range<Int>? { mayHave(name) ? fields.first { matches($0.name, name) }?.value : nil }
 
   /// The values of all fields of this name, in order.
   public func values(of name: String) -> [String] {
-    fields.filter { matches($0.name, name) }.map { text($0.value) }
+    mayHave(name) ? fields.filter { matches($0.name, name) }.map { text($0.value) } : []
   }
 
-  func count(of name: String) -> Int { fields.count { matches($0.name, name) } }
+  func count(of name: String) -> Int { mayHave(name) ? fields.count { matches($0.name, name) } : 0 }
+
+  private func mayHave(_ name: String) -> Bool { nameLengths &>> UInt64(name.utf8.count) & 1 == 1 }
 
   private func matches(_ range: Range<Int>, _ name: String) -> Bool {
     guard range.count == name.utf8.count else { return false }
     var index = range.lowerBound
-    for byte in name.utf8 {
-      if bytes[index].asciiLowercased != byte.asciiLowercased { return false }
-      index += 1
+    return name.allBytes { byte in
+      defer { index += 1 }
+      return bytes[index].asciiLowercased == byte.asciiLowercased
     }
-    return true
   }
 
   /// Bytes from 0x80 on are read as Latin-1, which is what they meant when they were allowed.
   private func text(_ range: Range<Int>) -> String {
-    if bytes[range].allSatisfy({ $0 < 0x80 }) { return String(decoding: bytes[range], as: UTF8.self) }
+    if range.reduce(0, { $0 | bytes[$1] }) < 0x80 { return String(decoding: bytes[range], as: UTF8.self) }
     var text = ""
     for byte in bytes[range] { text.unicodeScalars.append(Unicode.Scalar(byte)) }
     return text

@@ -258,13 +258,11 @@ public struct RequestParser: Core {
 
   /// The next line without its CRLF, or nil until it is here whole.
   private mutating func line(maxBytes: Int, over: HTTPRefusal) throws(HTTPRefusal) -> ArraySlice<UInt8>? {
-    var index = max(start, searched)
-    while index < buffer.count, buffer[index] != 0x0A {
+    var index = buffer[max(start, searched)...].firstIndex { $0 == 0x0A || $0 == 0x0D } ?? buffer.count
+    if index < buffer.count, buffer[index] == 0x0D {
       // A CR is only good before its LF, which may not be here yet.
-      if buffer[index] == 0x0D, index + 1 < buffer.count, buffer[index + 1] != 0x0A {
-        throw HTTPRefusal(400, "a bare carriage return")
-      }
       index += 1
+      guard index == buffer.count || buffer[index] == 0x0A else { throw HTTPRefusal(400, "a bare carriage return") }
     }
     guard index - start <= maxBytes + 1 else { throw over }
     guard index < buffer.count else {

@@ -8,28 +8,42 @@ import Base
 /// A status and the fields of an answer; Date, Connection and the body's framing are the connection's to add.
 public struct ResponseHead: Sendable {
   public var status: Int
-  public private(set) var fields: [(name: String, value: String)] = []
+  private var own: [(name: String, value: String)] = []
+  /// Go out behind its own.
+  public var common: CommonFields?
+
+  public var fields: [(name: String, value: String)] { own + (common?.fields ?? []) }
 
   public init(_ status: Int) {
     precondition((100...599).contains(status), "status \(status)")
     self.status = status
-    fields.reserveCapacity(8)
+    own.reserveCapacity(6)
   }
 
   /// Appends a field.
   public mutating func add(_ name: String, _ value: String) {
     precondition(!name.isEmpty && name.allBytes { $0.isTokenCharacter }, "a header named \(name)")
-    fields.append((name, value.allBytes { $0.isFieldValueCharacter && $0 < 0x80 } ? value : Self.escaped(value)))
+    own.append((name, value.allBytes { $0.isFieldValueCharacter && $0 < 0x80 } ? value : Self.escaped(value)))
   }
 
   /// Replaces the fields of this name.
   public mutating func set(_ name: String, _ value: String) {
-    fields.removeAll { $0.name.lowercased() == name.lowercased() }
+    own.removeAll { $0.name.lowercased() == name.lowercased() }
     add(name, value)
   }
 
   public func value(of name: String) -> String? {
     fields.first { $0.name.lowercased() == name.lowercased() }?.value
+  }
+
+  fileprivate func writeFields(to writer: inout ByteWriter) {
+    for field in own {
+      writer.append(utf8: field.name)
+      writer.append(": " as StaticString)
+      writer.append(utf8: field.value)
+      writer.append("\r\n" as StaticString)
+    }
+    if let common { writer.append(common.lines) }
   }
 
   private static func escaped(_ value: String) -> String {
@@ -90,6 +104,19 @@ public struct ResponseHead: Sendable {
   }
 }
 
+/// Fields that many answers have, checked and written once.
+public final class CommonFields: Sendable {
+  fileprivate let fields: [(name: String, value: String)]
+  fileprivate let lines: [UInt8]
+
+  public init(_ fields: KeyValuePairs<String, String>) {
+    var (head, writer) = (ResponseHead(200), ByteWriter())
+    for (name, value) in fields { head.add(name, value) }
+    head.writeFields(to: &writer)
+    (self.fields, lines) = (head.fields, writer.take())
+  }
+}
+
 /// How an answer's body is marked off.
 public enum ResponseFraming: Equatable, Sendable {
   /// There is none, and none is announced (1xx, 204, 304).
@@ -107,21 +134,19 @@ extension ByteWriter {
     _ head: ResponseHead, framing: ResponseFraming, closes: Bool, saysKeepAlive: Bool = false, date: String
   ) {
     append("HTTP/1.1 " as StaticString)
-    append(utf8: "\(head.status) \(ResponseHead.reason(head.status))\r\n")
-    append("Date: " as StaticString)
+    append(utf8: String(head.status))
+    uint8(UInt8(ascii: " "))
+    append(utf8: ResponseHead.reason(head.status))
+    append("\r\nDate: " as StaticString)
     append(utf8: date)
     append("\r\n" as StaticString)
-    for field in head.fields {
-      append(utf8: field.name)
-      append(": " as StaticString)
-      append(utf8: field.value)
-      append("\r\n" as StaticString)
-    }
+    head.writeFields(to: &self)
     switch framing {
     case .none, .untilClose: break
     case .length(let bytes):
       append("Content-Length: " as StaticString)
-      append(utf8: String(bytes) + "\r\n")
+      append(utf8: String(bytes))
+      append("\r\n" as StaticString)
     case .chunked: append("Transfer-Encoding: chunked\r\n" as StaticString)
     }
     if closes {

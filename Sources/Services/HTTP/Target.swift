@@ -43,10 +43,11 @@ public struct HTTPTarget: Equatable, Sendable {
     guard bytes.first == UInt8(ascii: "/") else { throw HTTPRefusal(400, "the target does not begin with a slash") }
     segments = []
     segments.reserveCapacity(6)
-    for raw in bytes[..<mark].dropFirst().split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false) {
-      let segment = try percentDecoded(raw, plusIsSpace: false)
-      guard segment != ".", segment != "..", !segment.utf8.contains(UInt8(ascii: "/")),
-        !segment.utf8.contains(UInt8(ascii: "\\"))
+    var start = bytes.startIndex + 1
+    for end in start...mark where end == mark || bytes[end] == UInt8(ascii: "/") {
+      let segment = try percentDecoded(bytes[start..<end], plusIsSpace: false)
+      start = end + 1
+      guard segment != ".", segment != "..", segment.allBytes({ $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "\\") })
       else { throw HTTPRefusal(400, "a path that leads elsewhere") }
       segments.append(segment)
     }

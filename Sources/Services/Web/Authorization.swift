@@ -20,12 +20,15 @@ public struct Account: Equatable, Sendable {
 
 /// Who bears a token.
 public struct Bearer: Equatable, Sendable {
-  public var subject: String
-  public var sessionID: UUID?
-  var lockID: UUID?
-
+  public let subject: String
+  public let sessionID: UUID?
   /// Nil for whom is no user.
-  var account: Account? { UUID(subject).map { Account(userID: $0, sessionID: sessionID, lockID: lockID) } }
+  let account: Account?
+
+  init(_ claims: BearerClaims) {
+    (subject, sessionID) = (claims.subject, claims.sessionID)
+    account = UUID(subject).map { Account(userID: $0, sessionID: claims.sessionID, lockID: claims.lockID) }
+  }
 }
 
 /// Checks tokens under the cluster's secret, and profiles and sessions in the store. Loop-bound.
@@ -64,13 +67,14 @@ public final class Authorization {
     // A node's token names what it is for, and permits nothing else.
     let isForUsers = access == .user || access == .profile || access == .account
     let request = isForUsers ? nil : BearerTokens.audience(of: head.method.rawValue, head.target.path)
-    let claims = try bearer(head, request: request, nowSeconds: nowSeconds)
+    let claims = try claims(head, request: request, nowSeconds: nowSeconds)
     if claims.audience == request { return nil }
+    let bearer = Bearer(claims)
     switch access {
     case .open: return nil
     case .node: throw Problem(403, "node", "Nodes alone may do this")
     case .user, .profile, .account:
-      guard UUID(claims.subject) != nil else {
+      guard bearer.account != nil else {
         throw Problem(403, "subject", "Not a user's token", "The token's subject is not a user's UUID.")
       }
     case .scope(let scope):
@@ -80,7 +84,7 @@ public final class Authorization {
         throw problem
       }
     }
-    return Bearer(subject: claims.subject, sessionID: claims.sessionID, lockID: claims.lockID)
+    return bearer
   }
 
   /// Looks whether an account's session still stands.
@@ -91,7 +95,7 @@ public final class Authorization {
   }
 
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.
-  private func bearer(_ head: RequestHead, request: String?, nowSeconds: Int64) throws(Problem) -> BearerClaims {
+  private func claims(_ head: RequestHead, request: String?, nowSeconds: Int64) throws(Problem) -> BearerClaims {
     guard let bearerTokens else {
       throw Self.unauthorized("This node has no token secret (token_secret_file): nobody can be admitted.", error: nil)
     }

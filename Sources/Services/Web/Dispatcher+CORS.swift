@@ -4,14 +4,15 @@
 import HTTP
 
 extension Dispatcher {
-  func completed(_ response: WebResponse) -> WebResponse {
-    var response = response
-    response.head.add("X-Content-Type-Options", "nosniff")
-    guard case .everybody = audience else { return response }
-    response.head.add("Access-Control-Allow-Origin", "*")
-    response.head.add(
-      "Access-Control-Expose-Headers",
-      "Content-Length, Content-Range, Accept-Ranges, ETag, Retry-After, Date, X-Request-Id, Consistency")
+  private static let forOperators = CommonFields(["X-Content-Type-Options": "nosniff"])
+  private static let forEverybody = CommonFields([
+    "X-Content-Type-Options": "nosniff", "Access-Control-Allow-Origin": "*",
+    "Access-Control-Expose-Headers":
+      "Content-Length, Content-Range, Accept-Ranges, ETag, Retry-After, Date, X-Request-Id, Consistency",
+  ])
+
+  func completed(_ response: consuming WebResponse) -> WebResponse {
+    response.head.common = if case .everybody = audience { Self.forEverybody } else { Self.forOperators }
     return response
   }
 

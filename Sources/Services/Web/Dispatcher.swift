@@ -263,14 +263,13 @@ public final class Dispatcher {
   /// By which a client and the log speak of the same request: the trace that it is part of, or a number of its own.
   private func requestID(_ head: RequestHead?) -> String { head.flatMap(TraceParent.init)?.id ?? newID() }
 
-  private func newID() -> String { Hex.encode(entropy.bytes(16)) }
+  private func newID() -> String { Hex.encode(high: entropy.next(), low: entropy.next()) }
 
   private func refused(_ problem: Problem, _ head: RequestHead) -> WebResponse {
     counted("none", completed(problem.response), requestID(head))
   }
 
-  private func counted(_ operation: String, _ response: WebResponse, _ id: String) -> WebResponse {
-    var response = response
+  private func counted(_ operation: String, _ response: consuming WebResponse, _ id: String) -> WebResponse {
     response.head.add("X-Request-Id", id)
     counters.answeredBytes += response.lengthBytes
     counters.byRoute[WebCounters.Key(operation: operation, status: response.head.status), default: 0] += 1

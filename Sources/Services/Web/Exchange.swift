@@ -110,11 +110,11 @@ public struct WebRequest {
     guard !fields.isEmpty else { return }
     var members: [JSON.Member] = []
     for parameter in head.target.parameters {
+      if members.contains(where: { $0.key == parameter.name }) { throw .badRequest("The query says something twice.") }
       let kind = fields.first { $0.name == parameter.name }?.kind ?? .string
       members.append(JSON.Member(parameter.name, kind.value(of: parameter.value)))
     }
-    guard Set(members.map(\.key)).count == members.count else { throw .badRequest("The query says something twice.") }
-    query = try RequestValue(.object(members)).object(of: fields.map(\.name))
+    query = try RequestValue(.object(members)).object(of: fields.lazy.map { $0.name })
   }
 
   mutating func readJSON(members: [String], maxBytes: Int) async throws(Problem) {

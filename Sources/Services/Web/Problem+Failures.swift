@@ -14,7 +14,9 @@ extension Problem: ProblemConvertible {
   public var problem: Problem { self }
 
   /// Whatever a handler threw. What says nothing of itself is the node's fault, and its words stay inside.
-  public init(_ error: any Error) { self = (error as? any ProblemConvertible)?.problem ?? .inside() }
+  public init(_ error: any Error) {
+    self = error as? Problem ?? (error as? any ProblemConvertible)?.problem ?? .inside()
+  }
 }
 
 /// What the parser refused.

@@ -15,30 +15,31 @@ public struct RequestValue {
   public static let maxItems = 32
 
   let json: JSON
-  private let pointer: String
+  /// The pointer to what holds it, and its name there: they are joined only where something is wrong.
+  private let parent: String
+  private let name: String?
 
-  public init(_ json: JSON) { self.init(json, at: "") }
+  public init(_ json: JSON) { self.init(json, nil, in: "") }
 
-  private init(_ json: JSON, at pointer: String) {
-    self.json = json
-    self.pointer = pointer
+  private init(_ json: JSON, _ name: String?, in parent: String) {
+    (self.json, self.name, self.parent) = (json, name, parent)
   }
 
   /// As it was read, in one form.
   var utf8: [UInt8] { json.utf8 }
   var text: String { json.text }
-  var isNull: Bool { json == .null }
+  var isNull: Bool { if case .null = json { true } else { false } }
 
   // MARK: members
 
   /// A member that must be there: reading it says so where it is not.
-  public subscript(name: String) -> RequestValue { RequestValue(json[name] ?? .null, at: pointer(to: name)) }
+  public subscript(name: String) -> RequestValue { RequestValue(json[name] ?? .null, name, in: pointer) }
 
   /// nil where the member is missing or null.
   public func optional(_ name: String) -> RequestValue? {
     switch json[name] {
     case nil, .null?: nil
-    case let value?: RequestValue(value, at: pointer(to: name))
+    case let value?: RequestValue(value, name, in: pointer)
     }
   }
 
@@ -46,14 +47,15 @@ public struct RequestValue {
   public func object(of names: some Sequence<String>) throws(Problem) -> RequestValue {
     guard let members = json.members else { throw refused("An object is needed.") }
     for member in members where !names.contains(member.key) {
-      throw .badRequest("This member is not known.", pointer: pointer(to: member.key))
+      throw self[member.key].refused("This member is not known.")
     }
     return self
   }
 
-  private func pointer(to name: String) -> String {
-    let isPlain = !name.utf8.contains { $0 == UInt8(ascii: "~") || $0 == UInt8(ascii: "/") }
-    return isPlain ? pointer + "/" + name : "\(pointer)/\(name.replacing("~", with: "~0").replacing("/", with: "~1"))"
+  private var pointer: String {
+    guard let name else { return parent }
+    let isPlain = name.allBytes { $0 != UInt8(ascii: "~") && $0 != UInt8(ascii: "/") }
+    return parent + "/" + (isPlain ? name : name.replacing("~", with: "~0").replacing("/", with: "~1"))
   }
 
   /// That this value is not what it should be.
@@ -66,7 +68,7 @@ public struct RequestValue {
     guard let text = json.string, (1...maxBytes).contains(text.utf8.count) else {
       throw refused("A text of 1 to \(maxBytes) bytes is needed.")
     }
-    guard text.unicodeScalars.allSatisfy({ $0.value >= 0x20 && $0.value != 0x7F }) else {
+    guard text.allBytes({ $0 >= 0x20 && $0 != 0x7F }) else {
       throw refused("It must not hold control characters.")
     }
     return text
@@ -128,7 +130,7 @@ public struct RequestValue {
     guard let items = json.array, items.count <= max else {
       throw refused("A list of at most \(max) values is needed.")
     }
-    return items.enumerated().map { RequestValue($1, at: "\(pointer)/\($0)") }
+    return items.enumerated().map { RequestValue($1, String($0), in: pointer) }
   }
 
   public func texts(max: Int = maxItems) throws(Problem) -> [String] {
@@ -142,7 +144,7 @@ public struct RequestValue {
     guard let members = json.members, members.count <= Self.maxItems,
       members.allSatisfy({ (1...Self.maxTextBytes).contains($0.key.utf8.count) })
     else { throw refused("An object of at most \(Self.maxItems) members is needed.") }
-    return members.map { ($0.key, RequestValue($0.value, at: pointer(to: $0.key))) }
+    return members.map { ($0.key, RequestValue($0.value, $0.key, in: pointer)) }
   }
 
   public func textsByName() throws(Problem) -> [String: String] {

@@ -208,6 +208,8 @@ public final class Route {
 /// All routes of one listener.
 public struct RouteTable {
   public private(set) var routes: [Route] = []
+  /// The same by their last literal segments, where routes differ, and at which place of a path those stand.
+  private var byLiteral: [[String: [Route]]] = []
 
   public init(_ routes: [Route]) {
     for route in routes { add(route) }
@@ -222,6 +224,11 @@ public struct RouteTable {
         "two routes for \(route.method) \(route.pattern)")
     }
     routes.append(route)
+    for case (let place, .literal(let text)) in route.segments.enumerated().reversed() {
+      while byLiteral.count <= place { byLiteral.append([:]) }
+      return byLiteral[place][text, default: []].append(route)
+    }
+    preconditionFailure("\(route.pattern) is all parameters")
   }
 
   enum Found {
@@ -238,12 +245,13 @@ public struct RouteTable {
     var found: Found?
     // Who names more of the path is meant: `/sessions/refresh` is no session.
     var literalCount = 0
-    for route in routes where route.literalCount >= literalCount {
-      guard let parameters = route.match(path) else { continue }
-      if route.literalCount > literalCount { (literalCount, methods, found) = (route.literalCount, [], nil) }
-      if route.method == wanted { found = .route(route, parameters) }
-      methods.append(route.method)
-      if route.method == .get { methods.append(.head) }
+    for place in (0..<min(path.count, byLiteral.count)).reversed() where place + 1 >= literalCount {
+      for route in byLiteral[place][path[place]] ?? [] where route.literalCount >= literalCount {
+        guard let parameters = route.match(path) else { continue }
+        if route.literalCount > literalCount { (literalCount, methods, found) = (route.literalCount, [], nil) }
+        if route.method == wanted { found = .route(route, parameters) }
+        if found == nil { methods += route.method == .get ? [.get, .head] : [route.method] }
+      }
     }
     return found ?? (methods.isEmpty ? .nothing : .methods(methods))
   }
