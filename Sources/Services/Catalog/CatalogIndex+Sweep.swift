@@ -76,7 +76,9 @@ extension CatalogIndex {
   }
 
   private func scan(_ text: String, take: (Rows) async throws -> Void) async throws {
-    try await store.session.scan(text, pageRows: Self.pageRows, spawner: world.spawner) { rows in
+    // Until the first one has ended this node finds nothing, and on a busy cluster round trips are what takes long.
+    let pageRows = shelf.isWhole ? Self.pageRows : 5 * Self.pageRows
+    try await store.session.scan(text, pageRows: pageRows, spawner: world.spawner) { rows in
       let began = world.clock.exactNow
       try await take(rows)
       // All nodes sweep at once, and only the first time does anybody wait for it.

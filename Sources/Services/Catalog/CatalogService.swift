@@ -137,9 +137,7 @@ public final class CatalogService {
     if language != nil, case let local = card.title.text(in: language).title, local != hit.title {
       add(#","local_title":"#, .string(local))
     }
-    add(#","type":"#, .string(card.title.type))
-    if let year = card.title.year { add(#","release_year":"#, .integer(year)) }
-    add(#","poster":"#, .string(card.poster))
+    writer.append(card.facts)
     add(#","is_available":"#, .bool(shelf.isAvailable(number)))
     writer.append(#","highlights":["# as StaticString)
     for (index, range) in hit.highlights.enumerated() {

@@ -163,33 +163,19 @@ struct Matches {
     clear(below: end)
   }
 
-  /// Takes over what was laid out, in the order of documents. Most places are empty, so eight are looked at at once.
+  /// Takes over what was laid out, in the order of documents.
   private static func collect(
     _ impacts: [UInt8], below end: Int, into places: inout [UInt16], with sums: inout [Int32], worth: Int32
   ) -> Int {
     var count = 0
     var places = places.mutableSpan
     var sums = sums.mutableSpan
-    var document = 0
-    while document < end {
-      if document + 8 <= end, isEmpty(impacts, eightFrom: document) {
-        document += 8
-        continue
-      }
-      // Whether a place is empty cannot be foretold, so all are written and the empty ones written over.
-      for document in document..<min(document + 8, end) {
-        places[count] = UInt16(document)
-        sums[count] = Int32(impacts[document]) * worth
-        count += impacts[document] > 0 ? 1 : 0
-      }
-      document += 8
+    impacts.eachNonzero(below: end) { document in
+      places[count] = UInt16(document)
+      sums[count] = Int32(impacts[document]) * worth
+      count += 1
     }
     return count
-  }
-
-  @inline(__always)
-  private static func isEmpty(_ impacts: [UInt8], eightFrom document: Int) -> Bool {
-    unsafe impacts.span.bytes.unsafeLoadUnaligned(fromByteOffset: document, as: UInt64.self) == 0
   }
 
   private mutating func clear(below end: Int) {
@@ -209,5 +195,31 @@ struct Matches {
       sums[count] = sum
       count += 1
     }
+  }
+}
+
+extension [UInt8] {
+  /// Visits the places of the bytes that are not 0, in order. Which they are cannot be foretold, so 64 at a time become
+  /// the bits of one number, without a branch.
+  @inline(__always)
+  func eachNonzero(below end: Int, _ visit: (Int) -> Void) {
+    precondition(end <= count, "\(end) of \(count) bytes")
+    let low: UInt64 = 0x7F7F_7F7F_7F7F_7F7F
+    let bytes = unsafe span.bytes
+    for start in stride(from: 0, to: end & ~63, by: 64) {
+      var bits: UInt64 = 0
+      for place in 0..<8 {
+        let eight = unsafe bytes.unsafeLoadUnaligned(fromUncheckedByteOffset: start &+ 8 &* place, as: UInt64.self)
+          .littleEndian
+        let highBits = ((eight & low) &+ low | eight) & ~low
+        // The product has those eight bits in its highest byte.
+        bits |= ((highBits &* 0x0002_0408_1020_4081) >> 56) &<< UInt64(8 &* place)
+      }
+      while bits != 0 {
+        visit(start &+ bits.trailingZeroBitCount)
+        bits &= bits &- 1
+      }
+    }
+    for place in end & ~63..<end where self[place] != 0 { visit(place) }
   }
 }

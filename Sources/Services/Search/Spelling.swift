@@ -12,9 +12,16 @@ enum Spelling {
     word.reduce(0) { $0 | 1 << UInt32($1 & 31) }
   }
 
+  /// The places of the sets of letters of which at most `count` of `mask` differ from `mine`.
+  static func near(_ mine: UInt32, mask: UInt32, atMost count: Int, among all: [UInt32]) -> [Int] {
+    var places: [Int] = []
+    flags(mine, mask: mask, atMost: count, among: all).eachNonzero(below: all.count) { places.append($0) }
+    return places
+  }
+
   /// For each set of letters 1 where at most `count` of `mask` differ from `mine`, else 0. Nothing in it branches, so
   /// the compiler takes several sets at once.
-  static func near(_ mine: UInt32, mask: UInt32, atMost count: Int, among all: [UInt32]) -> [UInt8] {
+  private static func flags(_ mine: UInt32, mask: UInt32, atMost count: Int, among all: [UInt32]) -> [UInt8] {
     unsafe [UInt8](unsafeUninitializedCapacity: all.count) { flags, initialized in
       initialized = all.count
       unsafe all.withUnsafeBufferPointer { all in
@@ -53,8 +60,8 @@ extension SearchSegment {
     // What a prefix does not have may stand behind it.
     let near = Spelling.near(
       mine, mask: isPrefix ? mine : ~0, atMost: isPrefix ? edits : 2 * edits, among: letters)
-    work += near.count / 4
-    for index in near.indices where near[index] != 0 {
+    work += letters.count / 4
+    for index in near {
       let range = names.words.range(index)
       guard range.count >= max(Spelling.leastCorrected, word.count - edits),
         isPrefix || range.count <= word.count + edits
@@ -75,9 +82,9 @@ extension TitleOrder {
     guard Self.comparedBytes.contains(key.count) else { return [] }
     let distance = EditDistance(key, isPrefix: false)
     let near = Spelling.near(Spelling.letters(key), mask: ~0, atMost: 2, among: letters)
-    work += near.count / 4
-    return near.indices.filter { rank in
-      guard near[rank] != 0, abs(keys.length(rank) - key.count) <= 1 else { return false }
+    work += letters.count / 4
+    return near.filter { rank in
+      guard abs(keys.length(rank) - key.count) <= 1 else { return false }
       return distance.measure(keys.bytes, keys.range(rank), max: 1) == 1
     }.map { documents[$0] }
   }
@@ -109,14 +116,15 @@ struct EditDistance {
     var before: UInt64 = 0
     var distance = count
     var best = count
+    // A longer beginning is too far from the word by its length alone.
+    let range = isPrefix ? range.prefix(count + max) : range
     for index in range {
       let here = places[Int(bytes[index])]
       let swapped = ((~same & here) << 1) & before
       same = (((here & more) &+ more) ^ more) | here | less | swapped
       var across = less | ~(same | more)
       var back = same & more
-      if across & last != 0 { distance += 1 }
-      if back & last != 0 { distance -= 1 }
+      distance &+= (across & last != 0 ? 1 : 0) &- (back & last != 0 ? 1 : 0)
       best = min(best, distance)
       // Each letter that is left takes one off at most.
       if distance - (range.upperBound - index - 1) > max, !isPrefix || best > max { return max + 1 }

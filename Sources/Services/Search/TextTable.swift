@@ -36,13 +36,16 @@ struct TextTable: Equatable, Sendable {
 
   /// The first text that is not less than `text`.
   func lowerBound(_ text: [UInt8]) -> Int {
-    firstIndex { compare($0, text) >= 0 }
+    firstIndex(in: 0..<count) { compare($0, text) >= 0 }
   }
 
   /// The texts that begin with `prefix`.
   func range(prefix: [UInt8]) -> Range<Int> {
     let start = lowerBound(prefix)
-    return start..<max(start, firstIndex { compare($0, prefix, isPrefix: true) > 0 })
+    // Few begin alike, so the end is looked for from the start, in growing steps.
+    var step = 1
+    while start + step < count, compare(start + step, prefix, isPrefix: true) == 0 { step *= 8 }
+    return start..<firstIndex(in: start..<min(count, start + step)) { compare($0, prefix, isPrefix: true) > 0 }
   }
 
   func index(of text: [UInt8]) -> Int? {
@@ -50,9 +53,8 @@ struct TextTable: Equatable, Sendable {
     return index < count && length(index) == text.count && compare(index, text) == 0 ? index : nil
   }
 
-  private func firstIndex(where isBeyond: (Int) -> Bool) -> Int {
-    var low = 0
-    var high = count
+  private func firstIndex(in range: Range<Int>, where isBeyond: (Int) -> Bool) -> Int {
+    var (low, high) = (range.lowerBound, range.upperBound)
     while low < high {
       let middle = (low + high) / 2
       if isBeyond(middle) { high = middle } else { low = middle + 1 }

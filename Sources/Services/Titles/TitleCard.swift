@@ -14,8 +14,8 @@ public final class TitleCard: Sendable {
 
   /// Without synopses, which are most of a catalogue's bytes.
   public let title: Title
-  /// `Title.poster`, made once.
-  public let poster: String
+  /// The JSON members `type`, `release_year` and `poster`, each behind a comma, for searches' results.
+  public let facts: [UInt8]
   /// The whole title's hash in this process.
   public let digest: Int
   /// Its JSON without the closing brace: a home page has hundreds.
@@ -29,7 +29,10 @@ public final class TitleCard: Sendable {
     for language in whole.translations.keys { title.translations[language]?.synopsis = nil }
     for index in title.episodes.indices { title.episodes[index].synopsis = nil }
     self.title = title
-    poster = title.poster
+    let members = JSON.present([
+      "type": .string(title.type), "release_year": title.year.map(JSON.integer), "poster": .string(title.poster),
+    ])
+    facts = [UInt8(ascii: ",")] + members.utf8.dropFirst().dropLast()
     hasTranslations = !title.translations.isEmpty
     opening = Self.opening(title, name: title.title)
   }
