@@ -30,6 +30,7 @@ extension Recommender {
     after seen: [SeenTitle], limit: Int, where admits: (String) -> Bool = { _ in true }
   ) -> [Recommendation] {
     let known = known(seen)
+    if known.count == 1, let found = strongest(after: known[0], limit: limit, where: admits) { return found }
     var scores = [Float](repeating: 0, count: titles.count)
     for one in known { weights.add(one, to: &scores) }
     for one in known { scores[one.number] = -.infinity }
@@ -41,6 +42,18 @@ extension Recommender {
     }
     addPopular(to: &found, scores: &scores, chosen: best, limit: limit, where: admits)
     return found
+  }
+
+  /// The same for one title alone, of its own row, without a score for each of all others; nil where that has too few.
+  private func strongest(after one: Weights.Seen, limit: Int, where admits: (String) -> Bool) -> [Recommendation]? {
+    guard case .sparse(let rows) = weights else { return nil }
+    var best = BestTitles(limit: limit)
+    for index in rows[one.number] {
+      let (title, score) = (Int(rows.columns[index]), one.weight * rows.values[index])
+      if score > best.least, title != one.number, admits(titles[title]) { best.insert(title, score) }
+    }
+    guard best.found.count == limit else { return nil }
+    return best.found.map { Recommendation(id: titles[$0.title], score: $0.score, reason: titles[one.number]) }
   }
 
   /// What was seen, by number and each title once, so that neither order nor repetition changes an answer.
@@ -113,7 +126,7 @@ private struct BestTitles {
     }
   }
 
-  private mutating func insert(_ title: Int, _ score: Float) {
+  mutating func insert(_ title: Int, _ score: Float) {
     if found.count == limit { found.removeLast() }
     var place = found.count
     while place > 0, found[place - 1].score < score { place -= 1 }
