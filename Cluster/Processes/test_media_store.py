@@ -5,10 +5,12 @@ import random
 import re
 import socket
 import uuid
+from http.client import IncompleteRead
 from urllib.parse import urljoin
+from urllib.request import urlopen
 
 import harness
-from cluster import TOOLS, address, expect, request, wait_until
+from cluster import TOOLS, address, cqlsh, expect, request, wait_until
 from test_bad_clips import USER, load_schema, manifest
 from titles import Title, beeps, ffmpeg, flashes
 
@@ -71,6 +73,35 @@ def test_a_damaged_file_is_never_served_and_is_healed(directory):
         cluster.start(3)
         wait_until(lambda: request("GET", url)[0] == 200, 60, "it is healed once a good copy is back")
         expect_whole([url])
+
+
+def test_a_long_file_is_checked_as_it_goes_out(directory):
+    with harness.running_cluster(directory, 2) as cluster:
+        load_schema()
+
+        def publish(content, kind):
+            files = [folder(cluster, node) / "media" / f"{hashlib.sha256(content).hexdigest()}.{kind}" for node in (1, 2)]
+            for file in files:
+                file.parent.mkdir(parents=True, exist_ok=True)
+                file.write_bytes(content)
+            return files
+
+        film = random.Random(1).randbytes(40_000_000)
+        files = publish(film, "mp4")
+        root = publish(f"<BaseURL>{files[0].name}</BaseURL>".encode(), "mpd")[0].name
+        host = cqlsh(1, "-e", "SELECT host_id FROM system.local").split()[2]
+        cqlsh(1, "-e", f"INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES ('long', '{root}', '{root}', {{'{host}'}})")
+        url = tracks(cluster, "long")[0]
+        parts = request("GET", url, headers={"Range": "bytes=7-9000000,30000000-"})[2]
+        expect(film[7:9_000_001] + b"\r\n--" in parts and film[30_000_000:] + b"\r\n--" in parts, "two long ranges are not whole")
+        flip(files[0])
+        expect_whole([url])
+        for file in files:
+            flip(file)
+        try:
+            expect(False, f"it was answered {len(urlopen(url).read())} bytes")
+        except IncompleteRead as cut:
+            expect(cut.partial and film.startswith(cut.partial), "what came before the cut is not the film's")
 
 
 def test_a_title_plays_while_the_worker_of_its_next_encode_is_killed(directory):

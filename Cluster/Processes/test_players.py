@@ -6,6 +6,7 @@ import json
 import subprocess
 import sys
 import threading
+import uuid
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.parse import quote
@@ -60,17 +61,33 @@ async function lane() {
 }
 Promise.all([lane(), lane()]).then(() => document.title = "ended");
 </script>"""
+# Sends the first half of a clip to one node, and what is missing to another, as its fragment says.
+UPLOAD_PAGE = """<title>loading</title><script>
+const {first, second, token} = JSON.parse(decodeURIComponent(location.hash.slice(1)));
+const ask = async (method, url, body) => (await fetch(url, {method, body, headers: {Authorization: `Bearer ${token}`}})).json();
+(async () => {
+  const bytes = new Uint32Array(2e6).map((_, index) => index), clip = new File([bytes], "clip.mp4");
+  await ask("PUT", `${first}/bytes?offset=0`, clip.slice(0, clip.size / 2));
+  const {offset} = await ask("GET", `${second}/bytes`);
+  await ask("PUT", `${second}/bytes?offset=${offset}`, clip.slice(offset));
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
+  const sha256 = [...digest].map(byte => byte.toString(16).padStart(2, "0")).join("");
+  const end = await ask("PUT", `${second}/checksum`, new Blob([JSON.stringify({sha256})], {type: "application/json"}));
+  window.report = () => JSON.stringify({offset, sha256, end});
+})().then(() => document.title = "ended", error => document.title = `error ${error}`);
+</script>"""
+OWN_PAGES = {"all.html": ALL_PAGES, "upload.html": UPLOAD_PAGE}
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
     def do_GET(self):
         name = self.path.rpartition("/")[2]
-        if name not in ("all.html", "report.js"):
+        if name not in (*OWN_PAGES, "report.js"):
             return super().do_GET()
         self.send_response(200)
         self.send_header("Content-Type", self.guess_type(name))
         self.end_headers()
-        self.wfile.write((ALL_PAGES if name == "all.html" else (PEERS / "players" / name).read_text() + NOTE_ENDS).encode())
+        self.wfile.write((OWN_PAGES.get(name) or (PEERS / "players" / name).read_text() + NOTE_ENDS).encode())
 
     def log_message(self, *_):
         pass
@@ -152,3 +169,13 @@ def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
     wrong = [one for one in reports if one["state"] != "ended" or abs(one["ends"][0] - one["ends"][1]) > 1 / 25]
     expect(len(reports) == 20 and not wrong, [(one["name"], one["state"], one.get("ends")) for one in wrong])
     print(f"        picture and sound are {max(abs(one['ends'][0] - one['ends'][1]) for one in reports) * 1000:.0f} ms apart at most", flush=True)
+
+
+def test_a_browser_goes_on_with_an_upload_on_another_node(directory):
+    with harness.running_cluster(directory, 2) as cluster, pages() as base:
+        test_bad_clips.load_schema()
+        upload = uuid.uuid4()
+        first, second = (f"http://{address(node)}:8080/api/v1/uploads/{upload}" for node in (1, 2))
+        words = {"first": first, "second": second, "token": cluster.token(test_bad_clips.USER, "content")}
+        report = report_of(f"{base}/upload.html#{quote(json.dumps(words))}")
+    expect(report["offset"] == 4_000_000 and report["end"].get("sha256") == report["sha256"], report)

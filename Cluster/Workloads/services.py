@@ -13,6 +13,7 @@ import tempfile
 import time
 import urllib.parse
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import search
@@ -95,11 +96,18 @@ class Bench:
         file = self.cluster.directory / "films.ndjson"
         file.write_text("".join(json.dumps(film | {"duration_ms": FILM_MS}) + "\n" for film in self.films))
         began = time.monotonic()
-        self.cluster.marquee("import", file, *self.secret)
+        with ThreadPoolExecutor(1) as pool:
+            importing = pool.submit(self.cluster.marquee, "import", file, *self.secret)
+            # The first takes the titles, the second is one of those that keep them.
+            for node in (1, 2):
+                wait_until(lambda: self.found(3) > len(self.films) * node // 4 or importing.done(), 60, "titles arrive")
+                self.cluster.kill(node)
+                self.cluster.start(node)
+            importing.result()
         ended = time.monotonic()
         wait_until(lambda: all(self.found(node) == len(self.films) for node in self.nodes), 60, "all are found")
         lag = time.monotonic() - ended
-        print(f"{len(self.films):,} films imported in {ended - began:.1f} s, and found by every node {lag:.1f} s later", flush=True)
+        print(f"{len(self.films):,} films imported in {ended - began:.1f} s while two nodes were killed, and found by every node {lag:.1f} s later", flush=True)
         self.bar("import, seconds", ended - began, 60)
         self.bar("found after an import, seconds", lag, 2)
 

@@ -12,7 +12,7 @@ import World
 
 /// What a file is sent as: as it is, or a manifest for one playback.
 private enum Content {
-  /// Of each range that was asked for, the first stretch is checked.
+  /// The first stretch of each range that was asked for is checked.
   case file(any DiskFile, PublishedFile, FileStore)
   case bytes([UInt8])
 
