@@ -7,6 +7,9 @@
 // repair); of two writes with one timestamp a deletion wins, else the greater value, everywhere. The rule is written
 // here a second time, on purpose: a checker that called the code it checks would agree with its mistakes.
 //
+// A read neither asks nor repairs a node that is still to take its range over. So what it has seen while ranges move is
+// known of one replica less in each datacenter. Nothing is subtracted from what was acknowledged.
+//
 // A machine that loses power under `periodic` may lose what was applied within the sync interval before: one replica
 // less holds whatever was acknowledged or seen in that time, or was on its way. Under `group` nothing is subtracted.
 //
@@ -65,6 +68,8 @@ public struct Span: Equatable, Sendable {
   public var ended: Int64
   /// The coordinator's number.
   public var node: Int
+  /// Whether ranges passed from node to node meanwhile.
+  public var isAmidMove = false
 
   public init(began: Int64, ended: Int64, node: Int) {
     self.began = began
@@ -121,6 +126,7 @@ public struct CellHistory {
   public mutating func seen(_ key: CellKey, _ state: CellState, _ strength: Strength, _ span: Span) {
     guard case .value(let value, let timestamp) = state else { return }
     let known = cells[key]?.sent.filter { $0.value == value && (timestamp == nil || $0.timestamp == timestamp) } ?? []
+    let strength = span.isAmidMove ? placement.factors.indices.reduce(strength) { $0.losingOne(of: $1) } : strength
     // Without a timestamp two writes of one value cannot be told apart.
     if let write = known.first, known.count == 1 { add(write, strength, span, isAnswer: false) }
   }

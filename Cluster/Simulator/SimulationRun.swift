@@ -75,6 +75,9 @@ public final class SimulationRun {
     options.everyNodeHoldsAll =
       swarm.joins + swarm.moves + swarm.respreads == 0 && swarm.nodes == swarm.placement.total
     runner = WorkloadRunner(world: client.world, options: options, seed: cluster.simulation.random.next())
+    runner.areRangesMoving = { [unowned cluster] in
+      cluster.hosts.contains { $0.node?.metadata.snapshot.schema.dataHosts.transition != nil }
+    }
     faults = Faults(cluster: cluster, runner: runner)
   }
 

@@ -138,7 +138,7 @@ final class WorkloadClient {
     var parameters = QueryParameters(consistency: level.rawValue, values: values, pageSize: pageSize)
     var rows: [[[UInt8]?]] = []
     var strength: Strength?
-    let began = runner.world.clock.now.nanoseconds
+    let (began, wasAmidMove) = (runner.world.clock.now.nanoseconds, runner.areRangesMoving())
     while true {
       let chosen = node ?? anyNode
       var answer: Answered?
@@ -162,7 +162,8 @@ final class WorkloadClient {
         sometimes("paged over nodes")
         parameters.pagingState = state
       } else {
-        let span = Span(began: began, ended: answer.span.ended, node: chosen)
+        var span = Span(began: began, ended: answer.span.ended, node: chosen)
+        span.isAmidMove = wasAmidMove || runner.areRangesMoving()
         return (rows, span, strength ?? answer.strength)
       }
     }

@@ -47,6 +47,8 @@ public final class WorkloadRunner {
   public internal(set) var problems: [String] = []
   /// A batch is on its way to this node.
   public var onBatchSent: ((_ node: Int) -> Void)?
+  /// Whether any node knows of ranges that pass to another.
+  public var areRangesMoving: () -> Bool = { false }
   private var isStopped = false
   private var active = 0
   private var nextTimestamp: Int64 = 1_000

@@ -61,6 +61,17 @@ import Testing
       history.floor(of: key, readBy: Self.quorum, began: 25) == nil, "a read that began before need not see it")
   }
 
+  @Test func aMoveCostsWhatWasSeenOneReplicaAndWhatWasAcknowledgedNone() {
+    var (history, span) = (CellHistory(placement: Self.three), Span(began: 20, ended: 30, node: 0))
+    span.isAmidMove = true
+    let one = Strength(perDatacenter: [0], total: 1)
+    history.sent(new)
+    history.seen(key, state(new), .all(of: Self.three), span)
+    #expect(history.floor(of: key, readBy: one, began: 40) == nil && problem(history, .absent) != nil)
+    history.acknowledged(new, .all(of: Self.three), span)
+    #expect(history.floor(of: key, readBy: one, began: 40) == new)
+  }
+
   @Test func tiesGoToTheDeletionThenToTheGreaterValue() {
     let a = CellWrite(key: key, timestamp: 5, value: "a")
     let b = CellWrite(key: key, timestamp: 5, value: "b")
