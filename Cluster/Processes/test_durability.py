@@ -319,10 +319,19 @@ def test_batches_of_a_coordinator_that_dies_happen_or_do_not(directory):
         def replayed():
             return sum(nodes.metrics(node)["marquee_batchlog_replayed_total"] for node in (2, 3))
 
-        # Whether a kill comes between a batch's log and its end is luck, so as many kills as that takes.
+        def kill_between_log_and_end():
+            """While one holder is frozen batches stay with the other."""
+            os.kill(nodes.pid(3), signal.SIGSTOP)
+            try:
+                wait_until(lambda: nodes.metrics(2)["marquee_batchlog_waiting"] >= 32, 10, "batches wait in the log")
+            finally:
+                nodes.kill(1)
+                os.kill(nodes.pid(3), signal.SIGCONT)
+
+        # The first kills come wherever they do.
         for kill in range(MAX_BATCH_KILLS):
             with session(node=1, consistency=ConsistencyLevel.QUORUM) as opened:
-                sent = batches_until_killed(nodes, opened, sent)
+                sent = batches_until_killed(opened, sent, kill_between_log_and_end if kill >= 3 else lambda: nodes.kill(1))
             nodes.start(1)
             nodes.wait_for_views([1, 2, 3], [1, 2, 3])
             if kill >= 3 and replayed() > 0:
@@ -340,7 +349,7 @@ def test_batches_of_a_coordinator_that_dies_happen_or_do_not(directory):
             expect(not torn, f"{len(torn)} of {sent} batches happened in part: {torn[:5]}")
 
 
-def batches_until_killed(nodes, opened, first):
+def batches_until_killed(opened, first, kill):
     """Batches of two rows each with many in flight; the coordinator is killed in the middle. Returns the next number."""
     insert = opened.prepare("INSERT INTO t.kv (k, v) VALUES (?, 'x')")
     acknowledged, slots, number = [], threading.Semaphore(64), first
@@ -356,7 +365,7 @@ def batches_until_killed(nodes, opened, first):
             lambda _, n=number: (acknowledged.append(n), slots.release()), lambda _: slots.release())
         number += 1
         if killer is None and len(acknowledged) >= 200:
-            killer = threading.Thread(target=nodes.kill, args=(1,))
+            killer = threading.Thread(target=kill)
             killer.start()
         deadline = deadline or time.monotonic() + 60
         expect(time.monotonic() < deadline, f"{len(acknowledged)} batches in a minute")
