@@ -131,6 +131,7 @@ let rooms: [Room] =
         name: "Canary", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
+      Room(name: "Shots"),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
         name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],
@@ -172,7 +173,7 @@ let rooms: [Room] =
       exclude: [
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
         "increments.py", "library.py",
-        "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py",
+        "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "viewers.py",
       ]),
     Room(

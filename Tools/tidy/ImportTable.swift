@@ -102,6 +102,7 @@ let importTable: [RoomRule] =
       RoomRule("Artwork", ["Base", "Crypto", "HTTP", "Query", "Media", "Web"]),
       RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
+      RoomRule("Shots"),
       RoomRule("Recommend", ["Base", "Codec"], system: ["Glibc"]),
       RoomRule("Catalog", ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"]),
       RoomRule("Lists", ["Base", "World", "Query", "Titles", "Web"]),

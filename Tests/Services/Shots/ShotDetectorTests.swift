@@ -1,0 +1,127 @@
+import Testing
+
+@testable import Shots
+
+private typealias Thumbnail = [UInt8]
+
+private func noise(_ number: Int) -> UInt8 {
+  var bits = UInt64(truncatingIfNeeded: number) &* 0x9E37_79B9_7F4A_7C15
+  bits = (bits ^ bits >> 31) &* 0xBF58_476D_1CE4_E5B9
+  return UInt8(bits >> 56)
+}
+
+/// Grey tiles without end, seen from `left` on.
+private func scene(_ number: Int, left: Int = 0, tile: Int = 6) -> Thumbnail {
+  let luma = (0..<64 * 36).map { 50 + noise(number << 20 + ($0 / 64 / tile) << 10 + ($0 % 64 + left) / tile) / 2 }
+  return luma + Thumbnail(repeating: 128, count: 64 * 18)
+}
+
+private func blank(_ luma: UInt8) -> Thumbnail {
+  Thumbnail(repeating: luma, count: 64 * 36) + Thumbnail(repeating: 128, count: 64 * 18)
+}
+
+private func held(_ thumbnail: Thumbnail, _ count: Int = 12) -> [Thumbnail] {
+  Array(repeating: thumbnail, count: count)
+}
+
+/// The frames between the two.
+private func blends(_ one: Thumbnail, _ other: Thumbnail, _ count: Int) -> [Thumbnail] {
+  (1...count).map { step in zip(one, other).map { UInt8((Int($0) * (count + 1 - step) + Int($1) * step) / (count + 1)) }
+  }
+}
+
+private func detect(_ parts: [Thumbnail]..., framesPerSecond: Double = 24) -> ShotList {
+  var detector = ShotDetector(framesPerSecond: framesPerSecond)
+  for part in parts { detector.take(part.flatMap { $0 }) }
+  return detector.finish()
+}
+
+private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(frame: $0, kind: .cut) } }
+
+@Suite struct ShotDetectorTests {
+  private let one = scene(1)
+  private let two = scene(2)
+
+  @Test func cutsAndJumpCutsAreFoundAtTheirFrames() {
+    #expect(detect(held(one), held(two, 5), held(scene(2, tile: 8))).transitions == cuts(12, 17))
+    #expect(detect(held(one), held(scene(1, left: 9))).transitions == cuts(12))
+  }
+
+  @Test func blackBarsHideNoCut() {
+    let boxed = [one, two].map { thumbnail in
+      thumbnail.indices.map { $0 < 64 * 6 || (64 * 30..<64 * 36).contains($0) ? 16 : thumbnail[$0] }
+    }
+    #expect(detect(held(boxed[0]), held(boxed[1])).transitions == cuts(12))
+  }
+
+  @Test(arguments: [7, 23]) func aDissolveIsFoundAtItsMiddle(length: Int) throws {
+    let found = detect(held(one), blends(one, two, length), held(two)).transitions
+    #expect(found.map(\.kind) == [.dissolve])
+    #expect(abs(try #require(found.first).frame - (12 + length / 2)) <= 2)
+  }
+
+  @Test(arguments: [16, 235] as [UInt8]) func aFadeIsOneTransition(luma: UInt8) {
+    let found = detect(
+      held(one), blends(one, blank(luma), 5), held(blank(luma), 3), blends(blank(luma), two, 5), held(two))
+    #expect(found.transitions.map(\.kind) == [.fade])
+    #expect(found.transitions.allSatisfy { (17...19).contains($0.frame) })
+  }
+
+  @Test func theFirstAndLastFadeDivideNothing() {
+    let black = blank(16)
+    #expect(detect([black], blends(black, one, 8), held(one), blends(one, black, 8), [black]).transitions.isEmpty)
+  }
+
+  @Test func blackBetweenTwoCutsIsAShot() {
+    #expect(detect(held(one), held(blank(16)), held(two)).transitions == cuts(12, 24))
+  }
+
+  @Test func flashesAndStrobesAreNoCuts() {
+    let white = blank(235)
+    #expect(detect(held(one), [white, white], held(one)).transitions.isEmpty)
+    #expect(detect(held(one), [white], blends(white, one, 4), held(one)).transitions.isEmpty)
+    #expect(detect(held(one), (0..<12).map { $0 % 3 == 0 ? white : one }, held(one)).transitions.isEmpty)
+  }
+
+  @Test func aWhiteFrameBetweenTwoShotsIsOneCut() {
+    #expect(detect(held(one), [blank(235)], held(two)).transitions == cuts(12))
+  }
+
+  @Test(arguments: [[20, 25, 17, 24, 16, 23, 20], [20, 22, 28, 38, 50, 60, 66, 68]])
+  func aShakeOrAWhipPanIsNoCut(lefts: [Int]) {
+    let frames = lefts.map { scene(1, left: $0) }
+    #expect(detect(held(frames[0]), frames, held(frames[frames.count - 1])).transitions.isEmpty)
+  }
+
+  @Test(arguments: [0.1, 1, 24, 120, 0, -1, .nan, .infinity]) func nothingTraps(framesPerSecond: Double) {
+    let snow = (0..<4).map { frame in (0..<ShotDetector.frameBytes).map { noise(frame << 20 + $0) } }
+    var speck = blank(0)
+    speck[0] = 255
+    for film in [[], [one], held(blank(0), 3), snow + [blank(0), speck, blank(255), one, blank(0)]] {
+      let found = detect(film, [[1, 2, 3]], framesPerSecond: framesPerSecond)
+      let frames = found.transitions.map(\.frame)
+      #expect(found.frameCount == film.count)
+      #expect(zip([0] + frames, frames + [max(1, film.count)]).allSatisfy { $0 < $1 })
+      #expect(found.shots(minFrames: 2, maxFrames: 3).flatMap(\.frames) == Array(film.indices))
+    }
+  }
+
+  @Test func aShotIsMeasuredWithoutTheCutBeforeIt() {
+    let shots = detect(held(one), (0..<12).map { blank(100 + $0 % 2 * 2) }).shots(minFrames: 1, maxFrames: 100)
+    #expect(shots.first?.temporal == 0 && shots.first?.spatial ?? 0 > 3)
+    #expect(shots.last == Shot(frames: 12..<24, spatial: 0, temporal: 2, continues: false))
+  }
+
+  @Test func shortShotsAreJoinedAndLongOnesDivided() {
+    let measures = Array(repeating: Measures(one, after: one), count: 100)
+    let list = ShotList(transitions: cuts(3, 20, 24, 95), measures: measures)
+    let shots = list.shots(minFrames: 10, maxFrames: 30)
+    #expect(shots.map(\.frames) == [0..<20, 20..<46, 46..<73, 73..<100])
+    #expect(shots.map(\.continues) == [false, false, true, true])
+    #expect(list.shots(minFrames: 200, maxFrames: .max).map(\.frames) == [0..<100])
+    for least in 1...40 {
+      let lengths = list.shots(minFrames: least, maxFrames: 2 * least - 1).map(\.frames.count)
+      #expect(lengths.reduce(0, +) == 100 && lengths.allSatisfy((least..<2 * least).contains))
+    }
+  }
+}
