@@ -152,6 +152,7 @@ class Bench:
         # It names no profile: its token is checked, and a small problem answered, without the store.
         self.measure("frame", self.each(100_000, lambda one, at: ("GET", "/api/v1/titles", None, one.token)), max_us=60, good=b"400")
         self.measure("profiles", self.each(100_000, lambda one, at: ("GET", "/api/v1/profiles", None, one.token)))
+        self.measure("sessions", self.each(50_000, lambda one, at: ("GET", "/api/v1/sessions", None, one.token)))
 
     def searches(self, count):
         def words(one, at):

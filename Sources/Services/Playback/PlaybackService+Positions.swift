@@ -54,7 +54,13 @@ extension PlaybackService {
       if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
         sitting.settledPosition = last.settledPosition
         sittings.set(sitting.key, sitting)
-        _ = try await session.execute([sitting.bookmark], timestampMicroseconds: sitting.timestamp)
+        _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
+        return report.resumeMilliseconds
+      }
+      if !isLate, last.isPlayedOn(to: report) {
+        // The history catches up; the bookmark that stands is this player's, as it is for the reports between.
+        try await write(sitting, isNewest: true)
+        sittings.set(sitting.key, sitting)
         return report.resumeMilliseconds
       }
     }
@@ -76,14 +82,18 @@ extension PlaybackService {
         Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
     }
     let isNewest = sitting.timestamp > writtenAt
-    _ = try await session.execute(
-      isNewest ? [sitting.history, sitting.bookmark] : [sitting.history], timestampMicroseconds: sitting.timestamp)
-    try await epochs.advance(profile.id)
+    try await write(sitting, isNewest: isNewest)
     guard isNewest else { return try row.map(Bookmark.init)?.resumeMilliseconds ?? 0 }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting.key, sitting)
     if let replaced, replaced.watchedAt != sitting.watchedAt { await end(replaced) }
     return sitting.report.resumeMilliseconds
+  }
+
+  private func write(_ sitting: Sitting, isNewest: Bool) async throws {
+    _ = try await session.execute(
+      isNewest ? [sitting.history, sitting.bookmark] : [sitting.history], timestampMicroseconds: sitting.timestamp)
+    try await epochs.advance(sitting.profileID)
   }
 
   public func start() { chore = Chore(every: .seconds(1), world) { await self.endSilentSittings() } }
@@ -99,8 +109,7 @@ extension PlaybackService {
   /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.
   private func end(_ sitting: Sitting) async {
     guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
-    _ = try? await session.execute([sitting.history], timestampMicroseconds: sitting.timestamp)
-    try? await epochs.advance(sitting.profileID)
+    try? await write(sitting, isNewest: false)
   }
 
   /// When the session began, which is the history row's key: a player that reports every ten seconds writes one row

@@ -49,6 +49,12 @@ struct Sitting {
     return !next.isCompleted && lag >= 0 && lag <= min(Self.maxLagMilliseconds, durationMilliseconds / 20)
   }
 
+  /// Whether it has come there by playing, at twice the speed at most.
+  func isPlayedOn(to next: PositionReport) -> Bool {
+    let step = Duration.milliseconds(next.positionMilliseconds - report.positionMilliseconds)
+    return !next.isCompleted && step >= .zero && step <= Self.maxSilence * 2
+  }
+
   private func statement(_ text: String, at milliseconds: Int64) -> SimpleStatement {
     SimpleStatement(
       text,

@@ -67,10 +67,13 @@ public final class AvailableSession {
     _ text: String, _ values: [CQLValue] = [], pageSize: Int? = nil, pagingState: [UInt8]? = nil
   ) async throws(QueryFailure) -> Rows {
     let options = SessionOptions(pageSize: pageSize, pagingState: pagingState, timestampMicroseconds: nextTimestamp())
-    let result: Result<Rows, QueryFailure> = await suspend { resume in
-      run(SimpleStatement(text, values), options, completion: resume)
-    }
-    return try result.get()
+    return try await suspend { run(SimpleStatement(text, values), options, completion: $0) }.get()
+  }
+
+  /// Writes as of a time, in microseconds since the Unix epoch.
+  public func execute(_ statement: SimpleStatement, timestampMicroseconds: Int64) async throws(QueryFailure) -> Rows {
+    let options = SessionOptions(timestampMicroseconds: timestampMicroseconds)
+    return try await suspend { run(statement, options, completion: $0) }.get()
   }
 
   /// Runs statements side by side, with one timestamp for all; the results come in the order of the statements.

@@ -68,8 +68,8 @@ struct ReadCache {
   /// In order of arrival; one that was used since it last came to the front goes round again (CLOCK).
   private var order: [Key] = []
   private var front = 0
-  /// Partitions with mutations in the pending batch.
-  private var changing: Set<Key> = []
+  /// Partitions with mutations in the pending batch, once for each.
+  private var changing: [Key] = []
 
   init(maxBytes: Int) { self.maxBytes = maxBytes }
 
@@ -108,7 +108,7 @@ struct ReadCache {
   }
 
   mutating func willChange(prefix: [UInt8]) {
-    if maxBytes > 0 { changing.insert(Key(prefix).kept) }
+    if maxBytes > 0 { changing.append(Key(prefix).kept) }
   }
 
   /// The pending batch was committed, or lost in a way that leaves its fate unknown.
