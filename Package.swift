@@ -108,6 +108,8 @@ let rooms: [Room] =
         path: "Tests/TestWeb", tests: nil),
       Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
+      Room(name: "Hull", tests: ["Base"]),
+      Room(name: "Report", imports: ["Base", "Crypto", "Media"]),
       Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
       Room(
         name: "Accounts", imports: ["Base", "World", "Crypto", "Access", "Query", "Web"],
@@ -119,7 +121,10 @@ let rooms: [Room] =
         name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
         tests: ["Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Encoding", imports: ["Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto"],
+        name: "Encoding",
+        imports: [
+          "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
+        ],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Delivery", imports: ["Base", "World", "Media", "MediaStore", "Web", "Crypto", "HTTP"],
@@ -174,13 +179,13 @@ let rooms: [Room] =
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
         "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
-        "steady_inserts.py", "http_load.py", "services.py", "viewers.py",
+        "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
       ]),
     Room(
       name: "Simulator",
       imports: [
         "Base", "World", "Data", "Ring", "Storage", "Query", "Coordinator", "Node", "Codec", "Media",
-        "Encoding", "Crypto", "Checkers", "Workloads", "TestWorld",
+        "Encoding", "Shots", "Crypto", "Checkers", "Workloads", "TestWorld",
       ],
       path: "Cluster/Simulator", tests: ["Client"], exclude: ["seeds.txt"]),
   ]
@@ -188,7 +193,7 @@ let rooms: [Room] =
 /// What the executable imports.
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
-  "Recommend",
+  "Recommend", "Shots",
   "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
 ]
 

@@ -58,6 +58,10 @@ public struct JobHistory {
         return "job \(id) is published, and not every node knows of its title"
       case .failed(let reason):
         if hasTitle, agree { return "job \(id) has failed (\(reason)), and its title is published" }
+        // Workloads send good clips alone.
+        if ["the clip is not supported", "the clip cannot be read"].contains(where: reason.hasPrefix) {
+          return "job \(id) blames a good clip: \(reason)"
+        }
         return reason.isEmpty ? "job \(id) has failed without a reason" : nil
       // The same of its own row.
       case .gone: return hints.isOwed(job.accepted) ? "job \(id) was accepted and is gone" : nil

@@ -33,6 +33,7 @@ import test_media_store
 import test_metrics
 import test_node
 import test_odd_clips
+import test_per_shot
 import test_replica_death
 import test_roles
 import test_scenarios
@@ -50,6 +51,7 @@ MODULES = [
     test_bad_clients,
     test_bad_clips,
     test_odd_clips,
+    test_per_shot,
     test_media_store,
     test_accounts,
     test_access_matrix,

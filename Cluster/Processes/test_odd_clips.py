@@ -9,6 +9,9 @@ from titles import FILM, beeps, ffmpeg, flashes
 
 QUICK = ["-preset", "ultrafast", "-pix_fmt", "yuv420p"]
 MOVING = "testsrc2=s=352x240:r=24000/1001:d=4,hue=s=0,drawbox=t=fill:c=white:enable='not(mod(n,24))'"
+LONG = "testsrc2=s=160x90:r=24:d=16,hue=s=0"
+# Chunks so short that these clips are decoded from seeks, too.
+CHUNKS = "encoding: {workers: 4, chunk_s: 2, preset: faster}\n"
 GREEN = {(0.5, 0.5): (0x20, 0xC0, 0x40)}
 CUES = "1\n00:00:01,000 --> 00:00:02,000\nGrüß Gott\n"
 CHAPTERS = ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=1\ntitle=Intro\n[CHAPTER]\nTIMEBASE=1/1\nSTART=1\nEND=9\ntitle=<b>\n"
@@ -55,10 +58,11 @@ def test_what_comes_out_is_what_went_in(directory):
             f"{matrix},format=yuv420p,setparams=colorspace=unknown:range=unknown", "bt709:out_range=pc,format=yuv420p")])
     make_joined(directory / "rates.ts", *[[*flashes(2), "-f", "lavfi", "-i", f"sine=r={rate}:d=2", "-c:a", "aac"] for rate in (48000, 44100)])
     ffmpeg(*flashes(4), *beeps(4), "-c:v", "libx264", "-c:a", "pcm_s16le", directory / "reordered.avi")
+    ffmpeg("-f", "lavfi", "-i", LONG, "-c:v", "libx264", "-g", 1000, "-sc_threshold", 0, "-crf", 10, directory / "one_key_frame.ts")
     (directory / "cut.avi").write_bytes((directory / "reordered.avi").read_bytes()[:200_000])
     (directory / "list.mp4").write_text("ffconcat version 1.0\nfile /etc/passwd\n")
     (directory / "playlist.mp4").write_text("#EXTM3U\n#EXT-X-TARGETDURATION:1\n#EXTINF:1,\nhttp://127.0.0.1:10000/metrics\n")
-    with harness.running_cluster(directory, configuration=titles.WORKERS) as cluster:
+    with harness.running_cluster(directory, configuration=CHUNKS) as cluster:
         load_schema()
         titles.check(cluster, directory, {
             "tracks.mkv": lambda t: t.plays(100, 25, 3).plays(100, 25, 3, "dash")
@@ -66,6 +70,7 @@ def test_what_comes_out_is_what_went_in(directory):
             .has("audio_tracks", "format kind label", ["stereo main", "5.1 main", "eac3 main", "stereo description a#EXTx"])
             .has("chapters", "title to_ms", ["Intro 1000", "b 4000"]).has_remarks(),
             "pulldown.ts": lambda t: t.plays(96, FILM, 3).is_like(MOVING).has_remarks("pulldown was undone"),
+            "one_key_frame.ts": lambda t: t.plays(384, 24).is_like(LONG),
             "stray.mkv": lambda t: t.plays(100, 25, 3),
             "jump.mkv": lambda t: t.plays(100, 25, 3).has_remarks("jump by up to 500.0 s"),
             "untagged.mp4": lambda t: [t.shows(GREEN, 4, rung=rung) for rung in range(3)],
@@ -81,6 +86,7 @@ def test_what_comes_out_is_what_went_in(directory):
             "list.mp4": lambda t: t.is_refused("(concat) is not accepted"),
             "playlist.mp4": lambda t: t.is_refused("cannot be read"),
         })
+        expect("decoded from its start" in cluster.log_tail(1, 10_000), "a seek into a stream without key frames was believed")
         answer = manifest(cluster, "tracks.mkv")[2]
         expect(b'"markers":[{"kind":"intro","from_ms":0,"to_ms":1000}]' in answer, answer)
 

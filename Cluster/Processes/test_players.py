@@ -47,6 +47,33 @@ NOTE_ENDS = """
   };
 }
 """
+# With `restless` in its address a player takes the other rung for each segment, shows subtitles, and seeks twice.
+RESTLESS = """
+if (harness.query.get("restless")) {
+  const {video} = harness, named = harness.player, seeks = [[7, 1], [2, 6]];
+  let player;
+  harness.player = (name, version, made) => {
+    named(name, version, player = made);
+    if (name == "hls.js") player.on(Hls.Events.FRAG_LOADED, (_, {frag}) => frag.type == "main" && (player.loadLevel = 1 - frag.level));
+    if (name == "shaka") player.addEventListener("segmentappended", ({contentType}) => {
+      const all = player.getVariantTracks(), now = all.find(one => one.active);
+      if (contentType == "video") player.selectVariantTrack(all.find(one => one.language == now.language && one.height != now.height));
+    });
+    if (name == "dash.js") player.on("fragmentLoadingCompleted", ({request}) => {
+      // Else it would fetch again what it has of the lower rung.
+      player.updateSettings({streaming: {buffer: {fastSwitchEnabled: false}}});
+      if (request.mediaType == "video" && request.type == "MediaSegment") player.setRepresentationForTypeById("video", request.representation.id == "v0" ? "v1" : "v0");
+    });
+    video.addEventListener("playing", () => eval(SHOW[name]), {once: true});
+  };
+  window.cues = [];
+  video.addEventListener("timeupdate", () => {
+    video.playbackRate = 2;
+    for (const track of video.textTracks) for (const cue of track.activeCues ?? []) cues.push(cue.text);
+    if (seeks.length && video.currentTime > seeks[0][0]) video.currentTime = seeks.shift()[1];
+  });
+}
+""".replace("SHOW", json.dumps({"hls.js": SHOW_SUBTITLES["hlsjs"], "shaka": SHOW_SUBTITLES["shaka"], "dash.js": SHOW_SUBTITLES["dashjs"]}))
 # A page that plays the pages which its fragment lists, two at a time.
 ALL_PAGES = """<title>loading</title><body><script>
 const pages = JSON.parse(decodeURIComponent(location.hash.slice(1))), reports = [];
@@ -55,7 +82,8 @@ async function lane() {
   for (let page; page = pages.shift();) {
     const frame = document.body.appendChild(Object.assign(document.createElement("iframe"), {src: page.url}));
     while (!/^(ended|error)/.test(frame.contentDocument?.title)) await new Promise(go => setTimeout(go, 100));
-    reports.push({...page, state: frame.contentDocument.title, ends: frame.contentWindow.ends});
+    const {ends, cues, report} = frame.contentWindow;
+    reports.push({...page, state: frame.contentDocument.title, ends, cues, seen: JSON.parse(report())});
     frame.remove();
   }
 }
@@ -87,7 +115,7 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
         self.send_response(200)
         self.send_header("Content-Type", self.guess_type(name))
         self.end_headers()
-        self.wfile.write((OWN_PAGES.get(name) or (PEERS / "players" / name).read_text() + NOTE_ENDS).encode())
+        self.wfile.write((OWN_PAGES.get(name) or (PEERS / "players" / name).read_text() + NOTE_ENDS + RESTLESS).encode())
 
     def log_message(self, *_):
         pass
@@ -124,7 +152,7 @@ def report_of(url, script=""):
 
 
 def test_three_web_players_play_a_title_to_its_end(directory):
-    configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\n"
+    configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\nencoding: {{profile: fixed_ladder, preset: veryfast}}\n"
     with harness.running_cluster(directory, 3, lambda node: configuration) as cluster, pages() as base:
         test_bad_clips.load_schema()
         code, _, body = request("PUT", f"http://{address(1)}:8080/api/v1/videos/bunny/subtitles/en", library.SUBRIP.format(CUE).encode(),
@@ -169,6 +197,34 @@ def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
     wrong = [one for one in reports if one["state"] != "ended" or abs(one["ends"][0] - one["ends"][1]) > 1 / 25]
     expect(len(reports) == 20 and not wrong, [(one["name"], one["state"], one.get("ends")) for one in wrong])
     print(f"        picture and sound are {max(abs(one['ends'][0] - one['ends'][1]) for one in reports) * 1000:.0f} ms apart at most", flush=True)
+
+
+def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(directory):
+    clip = directory / "bikes.mkv"
+    (directory / "cues.srt").write_text(f"1\n00:00:00,500 --> 00:00:09,000\n{CUE}\n")
+    ffmpeg("-i", TOOLS / "clips" / "bikes.mp4", *beeps(10), "-i", directory / "cues.srt", *"-map 0 -map 1 -map 1 -map 2 -c:v copy -c:a flac".split(),
+           "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=ger", "-metadata:s:s", "language=eng", clip)
+    with harness.running_cluster(directory, configuration=WORKERS) as cluster, pages() as base:
+        test_bad_clips.load_schema()
+        wanted = []
+        for title in [Title(cluster, clip, scheme or "clear", protection=scheme, preset="veryfast") for scheme in (None, "cenc", "cbcs")]:
+            told = title.has("audio_tracks", "language", ["en", "de"]).encoding()
+            for player, kind in PLAYERS:
+                source, licence = told["manifests"][kind], ""
+                if "drm" in told:
+                    source, licence = told["drm"]["hls_eme"] if player == "hlsjs" else source, told["drm"]["license_url"]
+                wanted.append({"name": f"{title.name} {player} {kind}", "url": f"{player}.html?restless=1&abr=0&src={quote(source)}&license={licence}"})
+        reports = report_of(f"{base}/all.html#{quote(json.dumps(wanted))}")
+    expect(len(reports) == 12, f"{len(reports)} have played")
+    wrong = []
+    for one in reports:
+        # hls.js may fetch a segment again in the other rung, and says that it has gained nothing by that.
+        seen, errors = one["seen"], [error["message"] for error in one["seen"]["errors"] if "bufferAppendNoProgress" not in error["message"]]
+        holds = one["state"] == "ended" and not errors and CUE in one["cues"] and seen["seeks"] >= 2 and seen["switches"] >= 3
+        if not holds or len(seen["buffered"]) != 1 or abs(one["ends"][0] - one["ends"][1]) > 1 / 25:
+            wrong.append((one["name"], one["state"], errors, set(one["cues"]), one.get("ends"), seen["seeks"], seen["switches"], seen["buffered"]))
+    expect(not wrong, "\n".join(map(str, wrong)))
+    print(f"        {min(one['seen']['switches'] for one in reports)} changes of rung at least in each, in 5 shots and 2 seeks", flush=True)
 
 
 def test_a_browser_goes_on_with_an_upload_on_another_node(directory):

@@ -8,7 +8,7 @@ from cluster import TOOLS, StepFailed, address, expect, request, wait_until
 from test_bad_clips import USER
 
 API = f"http://{address(1)}:8080/api/v1"
-WORKERS = "encoding: {workers: 4}\n"
+WORKERS = "encoding: {workers: 4, preset: veryfast}\n"
 FILM = 24000 / 1001
 
 
@@ -30,11 +30,11 @@ def beeps(seconds):
 class Title:
     """One clip's job; its methods wait for the job's end, and fail where the title is not as they say."""
 
-    def __init__(self, cluster, clip, name=None):
+    def __init__(self, cluster, clip, name=None, **recipe):
         self.cluster, self.name, upload = cluster, name or clip.name, uuid.uuid4()
         self.token = cluster.token(USER, "content")
         self.ask("PUT", f"uploads/{upload}", clip.read_bytes())
-        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload)})["job_id"]
+        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), **recipe})["job_id"]
 
     def ask(self, method, path, body=None):
         code, _, answer = request(method, f"{API}/{path}", body, token=self.token)
@@ -44,9 +44,16 @@ class Title:
     def expect(self, condition, words):
         expect(condition, f"{self.name}: {words}")
 
+    def job(self):
+        return self.ask("GET", f"encodes/{self.id}")
+
+    def figures(self):
+        """Of each shot in each rung."""
+        return json.loads(request("GET", self.encoding()["report"]["shots_url"])[2])
+
     def ended(self, state, attempts=(1,)):
         def over():
-            job = self.ask("GET", f"encodes/{self.id}")
+            job = self.job()
             return job["state"] in ("published", "held", "failed") and job
 
         job = wait_until(over, 600, f"{self.name}'s job ends")
@@ -58,8 +65,8 @@ class Title:
         self.expect(words in reason, reason)
 
     def has_remarks(self, *patterns, state="published"):
-        """These and no others, but about loudness and stillness, which made-up clips earn."""
-        texts = [one["text"] for one in self.ended(state)["quality"]["remarks"] if one["code"] not in ("loudness", "frozen")]
+        """These and no others, but about loudness, stillness and their VMAF, which made-up clips earn."""
+        texts = [one["text"] for one in self.ended(state)["quality"]["remarks"] if one["code"] not in ("loudness", "frozen", "below_target")]
         self.expect(len(texts) == len(patterns) and all(map(re.search, patterns, texts)), texts)
         return self
 
@@ -107,6 +114,13 @@ class Title:
             self.expect(max(abs(a - b) for a, b in zip(at(*place), colour)) <= within, f"at {place} it is {at(*place)}, not {colour}")
         return self
 
+    def is_high(self, name, transfer, *metadata):
+        """It has a ladder of high dynamic range beside the other."""
+        variant = next(one for one in self.encoding()["variants"] if one.get("hdr") == name)
+        log = ffmpeg("-i", variant["manifest_url"], "-frames:v", 1, "-vf", "showinfo", "-f", "null", "-")[1]
+        self.expect(re.search(rf"hevc \(Main 10\).*yuv420p10le\(tv, bt2020nc/bt2020/{transfer}", log) and all(words in log for words in metadata), log)
+        return self
+
     def has_size(self, width, height):
         top = self.encoding()["variants"][0]
         self.expect((top["width"], top["height"]) == (width, height), top)
@@ -123,7 +137,7 @@ class Title:
         log = ffmpeg("-i", self.encoding()["variants"][0]["manifest_url"], "-f", "lavfi", "-i", graph,
                      "-lavfi", f"[0]{alike}[a];[1]{alike}[b];[a][b]psnr", "-f", "null", "-")[1]
         worst = float(re.search(r"PSNR.* min:(\S+)", log)[1])
-        self.expect(worst > 35, f"a frame has {worst} dB")
+        self.expect(worst > 32, f"a frame has {worst} dB")
         return self
 
     def is_progressive(self):

@@ -2,12 +2,21 @@
 // A clip here is a text, what ffprobe says of it, with its number of frames; anything else is no clip.
 
 import Base
+import Encoding
 import Media
+import Shots
 import TestWorld
 import World
 
 final class ScriptedTools: Processes {
   static let tools = MediaTools(ffmpegPath: "/tools/ffmpeg", ffprobePath: "/tools/ffprobe", maxEncodeTime: .seconds(40))
+
+  /// The clip is two chunks, and so five stages on whatever nodes.
+  static var options: EncodingOptions {
+    var options = EncodingOptions(tools: tools)
+    options.recipe.chunkSeconds = 1
+    return options
+  }
 
   /// Two and a half seconds with sound.
   static let clip = [UInt8](
@@ -33,7 +42,7 @@ final class ScriptedTools: Processes {
     }
     let act = act(command)
     // One that hangs is ended by its time limit.
-    if process.simulation.random.oneIn(60) { return child }
+    if process.simulation.random.oneIn(400) { return child }
     process.schedule(after: act.nanoseconds) { [process] in
       guard !child.isOver else { return }
       for (path, bytes) in act.files { process.files.put(path, bytes) }
@@ -54,18 +63,39 @@ final class ScriptedTools: Processes {
   }
 
   private func act(_ command: ProcessCommand) -> Act {
-    let random = process.simulation.random.below(1_000)
+    let words = command.arguments
     if let act = pictures(command) { return act }
-    // An inspection finds nothing.
-    if command.arguments.suffix(2) == ["null", "-"] { return Act(nanoseconds: 50_000_000) }
-    guard let clip = clip(of: command), let frames = clip["frames"]?.integer else {
+    let folder = process.files.relativePath(command.workingDirectory ?? "")
+    if words.contains("libx264") { return encode(command, into: folder) }
+    if words.contains(where: { $0.contains("libvmaf") }) { return score(in: folder) }
+    // An inspection finds nothing, and no loudness is measured.
+    if words.suffix(2) == ["null", "-"] { return Act(nanoseconds: 50_000_000) }
+    guard let clip = clip(of: command), let frames = clip["frames"]?.integer.map(Int.init) else {
       return Act(nanoseconds: 50_000_000, errors: ["Invalid data found when processing input"])
     }
-    if command.arguments.contains("libx264") {
-      return encode(clip, frames: Int(frames), into: command.workingDirectory ?? "", milliseconds: 500 + 10 * random)
+    var act = Act(nanoseconds: Int64(20 + process.simulation.random.below(1_000)) * 1_000_000)
+    if words.contains("rawvideo") {
+      act.files = [("\(folder)/\(EncodePlan.thumbnailsFile)", Self.thumbnails(command))]
+    } else if words.contains("aac") {
+      act.files = [("\(folder)/a0.mp4", FragmentedFile.sound(channels: 2, frames: frames * 2000 / 1024 + 3))]
+    } else {
+      act.output = words.contains("framecrc") ? Self.surveyed(frames) : [clip.text]
     }
-    let output = command.arguments.contains("framecrc") ? Self.surveyed(Int(frames)) : [clip.text]
-    return Act(nanoseconds: Int64(20 + random) * 1_000_000, output: output)
+    return act
+  }
+
+  /// One for each frame that the command asks for; there is a cut each second and a quarter.
+  private static func thumbnails(_ command: ProcessCommand) -> [UInt8] {
+    let bounds = ["start_frame=", "end_frame="].map { number(behind: $0, in: command) }
+    return (bounds[0]..<bounds[1]).flatMap { frame in
+      let line = (0..<64).map { UInt8(40 + ($0 / (2 + frame / 30 % 3 * 5) + frame / 30) % 2 * 150) }
+      return Array(repeatElement(line, count: ShotDetector.frameBytes / 64).joined())
+    }
+  }
+
+  private static func number(behind name: String, in command: ProcessCommand) -> Int {
+    let text = command.arguments.joined(separator: " ")
+    return text.firstRange(of: name).flatMap { Int(text[$0.upperBound...].prefix(while: \.isNumber)) } ?? 0
   }
 
   /// Each picture, and the sound in one piece.
@@ -93,38 +123,33 @@ final class ScriptedTools: Processes {
     return process.files.text(path).flatMap { try? JSON(parsing: $0) }
   }
 
-  private func encode(_ clip: JSON, frames: Int, into directory: String, milliseconds: Int) -> Act {
-    var act = Act(nanoseconds: Int64(milliseconds) * 1_000_000)
-    var survey = try? Survey(SourceInfo(ffprobe: clip.text))
-    for line in Self.surveyed(frames) { survey?.take(line: line) }
-    guard let survey, let plan = try? EncodePlan(survey)
-    else { preconditionFailure("a clip that was probed has a plan: \(clip.text)") }
-    let folder = process.files.relativePath(directory)
-    for (index, rung) in plan.rungs.enumerated() {
-      act.files.append(
-        (
-          "\(folder)/\(plan.videoFile(index))",
-          FragmentedFile.picture(
-            width: rung.size.width, height: rung.size.height, timescale: Int(plan.timescale),
-            frameTicks: Int(plan.frameTicks), segmentFrames: plan.segmentFrames, frames: plan.expectedFrames)
-        ))
-    }
-    for (index, track) in plan.audio.enumerated() {
-      let sounds = Int(plan.audioSamples(frames: plan.expectedFrames)) / AudioPlan.frameSamples + 3
-      act.files.append(
-        ("\(folder)/\(plan.audioFile(index))", FragmentedFile.sound(channels: track.channels, frames: sounds)))
-    }
-    if process.simulation.random.oneIn(12) {
+  /// A frame is the smaller the higher the rate factor is.
+  private func encode(_ command: ProcessCommand, into folder: String) -> Act {
+    let (frames, factor) = (Self.number(behind: "-frames:v ", in: command), Self.number(behind: "-crf ", in: command))
+    var bytes =
+      FragmentedFile.header(timescale: 24_000, entry: FragmentedFile.avc1(320, 180))
+      + FragmentedFile.pictureFragment(Array(repeating: 20 * (50 - factor), count: frames), duration: 1000, at: 0)
+    var act = Act(nanoseconds: Int64(100 + process.simulation.random.below(3_000)) * 1_000_000)
+    if process.simulation.random.oneIn(40) {
       sometimes("encoder failed")
       act.errors = ["No space left on device"]
-      act.files = act.files.map { ($0.path, Array($0.bytes.prefix($0.bytes.count / 2))) }
+      bytes.removeLast(bytes.count / 2)
     }
+    act.files = [("\(folder)/\(ShotCommands.encodeFile)", bytes)]
     return act
+  }
+
+  /// The larger, the better.
+  private func score(in folder: String) -> Act {
+    let bytes = process.files.text("\(folder)/\(ShotCommands.encodeFile)")?.utf8.count ?? 0
+    let text = "Frame,vmaf\n0,\(max(0, 99 - 150_000 / max(1, bytes)))\n"
+    return Act(nanoseconds: 50_000_000, files: [("\(folder)/\(ShotCommands.scoresFile)", Array(text.utf8))])
   }
 }
 
 private final class ScriptedChild: ChildProcess {
   let id: Int32
+  let cpuTime = Duration.seconds(1)
   private(set) var isOver = false
   private unowned let process: SimulatedWorld
   private let exited: (ProcessStatus) -> Void

@@ -137,7 +137,7 @@ private final class SimulatedTransfer: FetchTransfer, StreamHandler {
       status: head.status, headers: head.fields, body: Array(received.prefix(head.bodyBytes)),
       bodyBytes: Int64(head.bodyBytes))
     if case .file(let path) = request.sink, response.isSuccess {
-      files.put(files.relativePath(path), response.body)
+      files.put(files.relativePath(path), response.body, isSynced: true)
       response.body = []
     }
     end(.success(response))

@@ -86,7 +86,7 @@ public final class SimulatedHost {
     do throws(NodeStartFailure) {
       let node = try Node(
         configuration: cluster.configuration(of: self), world: process.world, store: store, log: cluster.log)
-      let services = NodeServices(node: node, encoding: EncodingOptions(tools: ScriptedTools.tools))
+      let services = NodeServices(node: node, encoding: ScriptedTools.options)
       node.onRemoved = { [unowned self] in onLeft() }
       try services.start()
       try node.start()

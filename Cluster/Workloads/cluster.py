@@ -129,12 +129,13 @@ class Cluster:
     def pid(self, node):
         return int((self.directory / f"node-{node}" / "pid").read_text())
 
-    def cpu_seconds(self, nodes=None):
-        """User and system time of the nodes' processes so far (fields 14 and 15 of /proc/PID/stat)."""
+    def cpu_seconds(self, nodes=None, with_tools=False):
+        """User and system time of the nodes' processes so far, and of their tools that have ended (fields 14 to 17 of
+        /proc/PID/stat)."""
         ticks = 0
         for node in nodes or range(1, self.nodes + 1):
             fields = Path(f"/proc/{self.pid(node)}/stat").read_text().rsplit(")", 1)[1].split()
-            ticks += int(fields[11]) + int(fields[12])
+            ticks += sum(map(int, fields[11:15 if with_tools else 13]))
         return ticks / os.sysconf("SC_CLK_TCK")
 
     def anonymous_bytes(self, node):

@@ -7,6 +7,7 @@
 """
 import argparse
 import json
+import os
 import re
 import shutil
 import signal
@@ -17,6 +18,7 @@ import threading
 import time
 import urllib.parse
 import uuid
+import webbrowser
 from pathlib import Path
 
 import library
@@ -194,23 +196,25 @@ class Demo:
 
     def encode(self):
         self.step(
-            f"a real clip is encoded through node 3: {CLIP.name}, 55 s of 1280x720",
-            "It is uploaded, one node takes the job and runs ffmpeg, and the segments are copied onto all three.",
+            f"a real clip is encoded shot by shot through node 3: {CLIP.name}, 55 s of 1280x720",
+            "One node finds its shots, all three probe them, and each shot gets the bits that it is worth. Some minutes on two cores.",
         )
         began = time.monotonic()
         words = [
             str(MARQUEE), "encode", str(CLIP), "--title", TITLE, "--video-id", VIDEO, "--node", address(3),
-            "--secret-file", str(self.cluster.directory / "token-secret"),
+            "--preset", "veryfast", "--secret-file", str(self.cluster.directory / "token-secret"),
         ]
-        done = subprocess.run(words, stdin=subprocess.DEVNULL, timeout=900)
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, timeout=1800)
         expect(done.returncode == 0, f"marquee encode exited {done.returncode}")
         manifest = self._manifest(1)
         video = manifest["available_tracks"]["video"]
         expect(len(video) >= MIN_RUNGS, f"the title has {len(video)} renditions, wanted are {MIN_RUNGS}: {video}")
-        rungs = ", ".join(f"{rung['resolution']} at {rung['bitrate']} kbps" for rung in video)
-        self.say(f"encoded in {time.monotonic() - began:.0f} s: {rungs}")
-        self.say(f"DASH {manifest['manifests']['dash']}")
-        self.say(f"HLS  {manifest['manifests']['hls']}")
+        page = self.cluster.directory / "report.html"
+        said = self.cluster.marquee("report", VIDEO, "--output", page, "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
+        expect("less than the fixed ladder" in said and page.read_text().count("<svg") == 3, f"its report says: {said}")
+        self.say(f"encoded in {time.monotonic() - began:.0f} s; its report, with every shot, is {page}")
+        if not self.is_check and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")):
+            webbrowser.open(page.as_uri())
 
     def damage(self):
         self.step(

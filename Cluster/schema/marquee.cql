@@ -107,21 +107,24 @@ CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id
 -- dash_path and hls_path are below /media/ on each holder (a node's host id); variants, audio_tracks and subtitle_tracks
 -- are JSON arrays as the API shows them: [{"bitrate", "resolution", "codec", "hdr", "manifest_url",
 -- "segment_duration_ms"}], [{"language", "format"}], [{"language", "format", "kind"}]. trick_play_path is the index of its thumbnails.
+-- report is JSON: the names of its page and of its shots' figures, and a summary.
 CREATE TABLE IF NOT EXISTS encodes (video_id TEXT PRIMARY KEY, job_id UUID, attempt_id UUID, encoding_profile TEXT, dash_path TEXT,
   hls_path TEXT, variants TEXT, audio_tracks TEXT, subtitle_tracks TEXT, segment_duration_ms INT, duration_ms BIGINT,
-  holders SET<TEXT>, published_at TIMESTAMP, trick_play_path TEXT, chapters TEXT, quality TEXT);
+  holders SET<TEXT>, published_at TIMESTAMP, trick_play_path TEXT, chapters TEXT, quality TEXT, report TEXT);
 
 -- Encoding: subtitles that were sent for a title (track: en, en.forced, en.sdh); each encode of it publishes them.
 CREATE TABLE IF NOT EXISTS subtitles (video_id TEXT, track TEXT, webvtt TEXT, PRIMARY KEY ((video_id), track));
 
 -- Encoding: a job is a partition: what it is about, and a row for each of its tasks with its last attempt. state and
 -- failure hold codes; outcome (done, held, failed) stands apart from state, so that no late heartbeat undoes an end; failed is
--- written with timestamp 1 and held with 2, so that done wins. quality has the verdict and the remarks as JSON.
+-- written with timestamp 1 and held with 2, so that done wins. quality has the verdict and the remarks as JSON. result names the
+-- piece that a task has made; the first task's chunks says which other tasks there are.
 -- Open jobs, a worker's notes and the workers themselves are a partition each. Of
 -- the open jobs a row read again after its deletion is harmless, so their tombstones may go as soon as no hint is older.
 CREATE TABLE IF NOT EXISTS encode_jobs (job_id UUID, video_id TEXT STATIC, title TEXT STATIC, upload_id UUID STATIC,
   upload_node TEXT STATIC, created_at TIMESTAMP STATIC, task INT, state TEXT, outcome TEXT, progress_percent INT,
   attempt INT, attempt_id UUID, worker TEXT, heard_at TIMESTAMP, failure TEXT, failure_details TEXT, quality TEXT, source_key TEXT STATIC,
+  recipe TEXT STATIC, priority INT STATIC, paused BOOLEAN STATIC, given_up TEXT STATIC, result TEXT, chunks INT, frames INT, began_at TIMESTAMP,
   PRIMARY KEY ((job_id), task));
 CREATE TABLE IF NOT EXISTS open_encode_jobs (shard INT, job_id UUID, PRIMARY KEY ((shard), job_id)) WITH gc_grace_seconds = 10800;
 -- What an overruling publishes, as JSON. Its files are kept as long as it is: 30 days.

@@ -37,5 +37,8 @@ CREATE TABLE IF NOT EXISTS recommenders (name TEXT PRIMARY KEY, fence BIGINT, ho
 CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id UUID, is_blackout BOOLEAN,
   territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY KEY ((video_id), id));
 
+-- What a title is encrypted with, by the name under which players ask for it.
+CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
+
 -- A row a node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);

@@ -189,12 +189,22 @@ encoding:
   ffmpeg: ""
   # The same for ffprobe.
   ffprobe: ""
-  # Encodes at a time. 0: this node takes none.
+  # The same for Shaka Packager, which encrypts.
+  packager: ""
+  # Chunks that this node works on at a time. 0: it takes none.
   workers: 1
-  # Threads of one ffmpeg. 0: as many as there are cores.
+  # Cores that all of them may keep busy together. 0: one for each worker.
   threads: 0
   # CPU time of one ffmpeg; after it the encode has failed.
   cpu_seconds: 14400
+  # Of jobs that are made here and name none: per_shot_optimal, per_title or fixed_ladder.
+  profile: per_shot_optimal
+  # The same for how hard the encoder works: veryfast, faster, medium or slow.
+  preset: medium
+  # About so many seconds of a title are a chunk: what a worker takes, and what its death costs.
+  chunk_s: 20
+  # Sound is brought to this loudness (EBU R 128), as far as its peaks allow.
+  loudness_lufs: -23
 
 # How published files are kept.
 media:

@@ -2,6 +2,7 @@
 // line, a test, the simulator). Durations and sizes carry their unit in their names; every limit of the node that an
 // operator may want to change stands here, and nowhere else.
 
+import Media
 import World
 
 /// One node's configuration. The defaults suit several nodes on a laptop.
@@ -130,12 +131,19 @@ public struct Configuration: Hashable, Sendable {
     public var ffmpegPath = ""
     /// Absolute path of ffprobe; empty as above.
     public var ffprobePath = ""
-    /// Encodes at a time; 0: this node takes no jobs.
+    /// The same of Shaka Packager.
+    public var packagerPath = ""
+    /// Tasks at a time; 0: this node takes no jobs.
     public var workers = 1
-    /// Threads that one ffmpeg may use; 0: as many as there are cores.
+    /// Tools at a time, each with one thread; 0: one for each worker.
     public var threads = 0
     /// CPU seconds that one ffmpeg may use.
     public var cpuSeconds = 4 * 3600
+    /// See `Recipe`.
+    public var profile = Recipe().profile.rawValue
+    public var preset = Recipe().preset.rawValue
+    public var chunkSeconds = Recipe().chunkSeconds
+    public var loudnessLUFS = Recipe().loudnessLUFS
 
     public init() {}
   }

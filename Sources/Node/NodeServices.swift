@@ -150,6 +150,10 @@ public final class NodeServices {
     let downloads = Downloads(store: parts.accounts, clock: parts.world.clock)
     let licensing = LicensingService(
       session: parts.session.acting(for: .service("licensing")), world: parts.world, country: parts.country)
+    func checkGoingOn(_ videoID: String) async throws {
+      try await licensing.checkGoingOn(videoID)
+      if let series = shelf.series(of: videoID) { try await licensing.checkGoingOn(series) }
+    }
     let accounts = AccountService(
       session: parts.session.acting(for: .service("accounts")), available: parts.availableSession,
       store: parts.accounts, streams: streams, downloads: downloads, world: parts.world,
@@ -157,8 +161,7 @@ public final class NodeServices {
       post: parts.mailer.map { Post(mailer: $0, site: parts.site, writes: parts.directory.isFirstLiveReplica) },
       logger: parts.log
     ) { stream in
-      try await licensing.checkGoingOn(stream.videoID)
-      if let series = shelf.series(of: stream.videoID) { try await licensing.checkGoingOn(series) }
+      try await checkGoingOn(stream.videoID)
       return parts.addresses.pass(for: stream.id, nowSeconds: parts.world.clock.wallSeconds)
     }
     let artwork = ArtworkService(
@@ -190,14 +193,30 @@ public final class NodeServices {
         takeStill: { try await artwork.take(still: $0, of: $1) }),
       catalog,
       artwork,
-      DeliveryService(
-        world: parts.world, store: files, addresses: parts.addresses, uploads: options.paths.uploads,
-        secrets: parts.secrets,
-        maxFileBytes: UInt64(clamping: options.maxUploadBytes), maxUploadsBytes: options.maxUploadsBytes),
+      delivery(parts, files, options, checkGoingOn: checkGoingOn),
     ]
     services += offers(parts, shelf, catalog, playback)
     accounts.services = { services }
     return services
+  }
+
+  /// - Parameter checkGoingOn: throws where a title is taken down, whose key is then given to nobody.
+  private static func delivery(
+    _ parts: ServiceParts, _ files: FileStore, _ options: EncodingOptions,
+    checkGoingOn: @escaping (_ videoID: String) async throws -> Void
+  ) -> DeliveryService {
+    let delivery = DeliveryService(
+      world: parts.world, store: files, addresses: parts.addresses, uploads: options.paths.uploads,
+      pieces: options.paths.pieces, secrets: parts.secrets, maxFileBytes: UInt64(clamping: options.maxUploadBytes),
+      maxUploadsBytes: options.maxUploadsBytes)
+    let keys = TitleKeys(
+      session: StrongSession(session: parts.session.acting(for: .service("delivery"))), entropy: parts.world.entropy)
+    delivery.findKey = { name in
+      guard let (videoID, key) = try await keys.key(named: name) else { return nil }
+      try await checkGoingOn(videoID)
+      return key
+    }
+    return delivery
   }
 
   /// The home page, and the services that feed it.

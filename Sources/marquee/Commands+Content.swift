@@ -11,6 +11,40 @@ extension Command {
   static let node = OptionRule(
     name: "--node", value: "ADDRESS", help: "the node, ADDRESS or ADDRESS:PORT (default: 127.0.0.1:8080)")
 
+  private static let priority = OptionRule(
+    name: "--priority", value: "N", help: "0 (the default) to 9: the higher job's chunks are taken first")
+  private static let recipeOptions = [
+    OptionRule(name: "--profile", value: "NAME", help: "per_shot_optimal; per_title or fixed_ladder to compare with"),
+    OptionRule(
+      name: "--preset", value: "NAME", help: "the encoder's effort: veryfast, faster, medium (the default), slow"),
+    OptionRule(name: "--codecs", value: "LIST", help: "a ladder for each of h264 (the default), hevc, av1"),
+    OptionRule(name: "--target-vmaf", value: "N", help: "the top rung's mean, 30 to 97 (default: 93)"),
+    OptionRule(name: "--floor-vmaf", value: "N", help: "the least of any of its shots (default: 5 less)"),
+    OptionRule(
+      name: "--protection", value: "SCHEME", help: "cenc, cbcs or none (default: as the title is, a new one clear)"),
+  ]
+
+  static var jobCommands: [Command] {
+    let states = [
+      ("pause", "paused", "gives out no more chunks of an encode job"),
+      ("resume", "running", "lets a paused job go on"),
+      ("cancel", "cancelled", "ends an encode job for good"),
+    ]
+    return states.map { word, state, summary in
+      Command(
+        words: ["job", word], summary: summary, positions: ["JOB"], options: [node, secretFile],
+        run: { try change($0, .put, "steering", .object(["state": .string(state)])) })
+    } + [
+      Command(
+        words: ["job", "priority"], summary: "gives an encode job another priority, 0 to 9", positions: ["JOB", "N"],
+        options: [node, secretFile],
+        run: {
+          let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
+          return try change($0, .put, "steering", .object(["priority": .integer(Int64(priority))]))
+        })
+    ]
+  }
+
   static var contentCommands: [Command] {
     [
       Command(
@@ -20,8 +54,8 @@ extension Command {
         options: [
           OptionRule(name: "--video-id", value: "ID", help: "the title's id", isRequired: true),
           OptionRule(name: "--title", value: "TEXT", help: "a new title's name (default: the clip's)"),
-          node, secretFile,
-        ],
+          priority,
+        ] + recipeOptions + [node, secretFile],
         run: { try EncodeCommand($0).run() }),
       Command(
         words: ["jobs"], summary: "lists the newest encode jobs, with their remarks, and why those that failed did",
@@ -38,7 +72,13 @@ extension Command {
           OptionRule(name: "--reason", value: "TEXT", help: "why it is good enough", isRequired: true), node,
           secretFile,
         ],
-        run: overrule),
+        run: { try change($0, .post, "overruling", .object(["reason": .string($0.text("--reason") ?? "")])) }),
+      Command(
+        words: ["report"], summary: "says what a title's encode has saved, and where its report is", positions: ["ID"],
+        options: [
+          OptionRule(name: "--output", value: "FILE", help: "keeps the report's page there"), node, secretFile,
+        ],
+        run: report),
       Command(
         words: ["titles"], summary: "lists the titles that can be played", options: [node, secretFile],
         run: { arguments in
@@ -46,18 +86,38 @@ extension Command {
           print(ContentText.titles(try RealLoop.run { try await client.titles(world: $0) }), terminator: "")
           return 0
         }),
-    ]
+    ] + jobCommands + [shotsCommand]
   }
 
-  private static func overrule(_ arguments: Arguments) throws -> Int32 {
+  private static func report(_ arguments: Arguments) throws -> Int32 {
+    let (client, id) = (try APIClient(arguments), arguments.words[0])
+    if let problem = VideoID.problem(with: id) { throw UsageFailure(message: "\(id): \(problem)") }
+    return try RealLoop.run { world in
+      let title = try await client.get("/api/v1/videos/\(id)/encoding", "the title", world: world)
+      guard let page = title["report"]?["page_url"]?.string else {
+        throw CommandFailure("\(id) was encoded by a release that wrote no reports; encode it again")
+      }
+      print(ContentText.ladder(title).joined(separator: "\n"))
+      guard let file = arguments.text("--output") else { return 0 }
+      let answer = try await world.fetch.send(FetchRequest(.get, page, maxBodyBytes: 64 << 20))
+      guard answer.isSuccess else { throw CommandFailure("its page was answered with \(answer.status)") }
+      try Files.write(String(decoding: answer.body, as: UTF8.self), to: Files.absolute(file), mode: 0o644)
+      print("its page is kept in \(file)")
+      return 0
+    }
+  }
+
+  /// Sends something to a part of a job, and shows the job.
+  private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON) throws
+    -> Int32
+  {
     guard let id = UUID(arguments.words[0]) else { throw UsageFailure(message: "JOB is an id that marquee jobs lists") }
     let client = try APIClient(arguments)
-    let body = JSON.object(["reason": .string(arguments.text("--reason") ?? "")])
     let job = try RealLoop.run { world in
       let request = FetchRequest(
-        .post, "http://\(client.node)/api/v1/encodes/\(id)/overruling",
+        method, "http://\(client.node)/api/v1/encodes/\(id)/\(part)",
         headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8))
-      return try await client.send(request, "the overruling", world: world)
+      return try await client.send(request, "it", world: world)
     }
     print(ContentText.jobs([job]), terminator: "")
     return 0
@@ -67,7 +127,45 @@ extension Command {
 /// The lists in text.
 enum ContentText {
   /// Whether no worker has anything left to do for a job.
-  static func isOver(_ job: JSON) -> Bool { ["published", "failed", "held"].contains(job["state"]?.string) }
+  static func isOver(_ job: JSON) -> Bool {
+    ["published", "failed", "held", "cancelled"].contains(job["state"]?.string)
+  }
+
+  /// What is not usual of a job, and its pace.
+  private static func details(_ job: JSON) -> String {
+    let (priority, profile) = (job["priority"]?.integer ?? 0, job["recipe"]?["profile"]?.string ?? "")
+    let words = [
+      profile == Recipe.Profile.perShot.rawValue ? "" : profile, job["recipe"]?["protection"]?.string ?? "",
+      priority > 0 ? "priority \(priority)" : "", pace(job),
+    ]
+    return words.filter { !$0.isEmpty }.joined(separator: ", ")
+  }
+
+  /// `1200 of 14315 frames, 21.5 a second, 10:09 left`, as far as that is known.
+  static func pace(_ job: JSON) -> String {
+    guard !isOver(job), let frames = job["frames"]?.integer, let done = job["frames_done"]?.integer else { return "" }
+    guard let rate = job["frames_per_second"]?.number, let left = job["seconds_left"]?.integer else {
+      return "\(done) of \(frames) frames"
+    }
+    return "\(done) of \(frames) frames, \(rate) a second, \(minutes(left)) left"
+  }
+
+  static func minutes(_ seconds: Int64) -> String { "\(seconds / 60):\("\(100 + seconds % 60)".dropFirst())" }
+
+  /// A title's rungs, what was saved, and where its report is.
+  static func ladder(_ title: JSON) -> [String] {
+    let rows = (title["variants"]?.array ?? []).map { variant in
+      func score(_ name: String) -> String? { variant["vmaf"]?[name]?.number.map { "\(($0 * 10).rounded() / 10)" } }
+      return [
+        variant["resolution"]?.string ?? "",
+        ["codec", "hdr"].compactMap { variant[$0]?.string }.joined(separator: " "),
+        "\(variant["bitrate"]?.integer ?? 0) kbit/s", score("mean").map { "VMAF \($0)" } ?? "",
+        score("worst_shot").map { "worst shot \($0)" } ?? "",
+      ]
+    }
+    let report = [title["report"]?["summary"]?.string, title["report"]?["page_url"]?.string.map { "report  \($0)" }]
+    return TextTable.lines(rows) + report.compactMap(\.self)
+  }
 
   /// A job's remarks, each behind its verdict, and who has overruled them.
   static func remarks(_ job: JSON) -> [String] {
@@ -88,7 +186,7 @@ enum ContentText {
           let state = job["state"]?.string ?? ""
           return [
             job["job_id"]?.string ?? "", isOver(job) ? state : "\(state) \(percent)%",
-            job["video_id"]?.string ?? "",
+            job["video_id"]?.string ?? "", details(job),
           ]
         }))
     {
@@ -102,10 +200,8 @@ enum ContentText {
   static func titles(_ titles: [JSON]) -> String {
     if titles.isEmpty { return "no titles; marquee encode makes one\n" }
     return titles.map { title in
-      let seconds = (title["duration_ms"]?.integer ?? 0) / 1000
-      let digits = "\(seconds % 60)"
       let name = "\(title["video_id"]?.string ?? "")  \(title["title"]?.string ?? "")"
-      return "\(name)  \(seconds / 60):\(digits.count < 2 ? "0" : "")\(digits)\n"
+      return "\(name)  \(minutes((title["duration_ms"]?.integer ?? 0) / 1000))\n"
         + (addresses(title).map { "  \($0)\n" }.joined())
     }.joined()
   }
@@ -115,7 +211,11 @@ enum ContentText {
     guard let hls = title["manifests"]?["hls"]?.string, let dash = title["manifests"]?["dash"]?.string,
       let path = hls.firstRange(of: MediaPath.published("").text)?.lowerBound
     else { return ["no node that holds it is up"] }
-    return ["page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])", "HLS   \(hls)", "DASH  \(dash)"]
+    var first = "page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])"
+    if let scheme = title["drm"]?["scheme"]?.string, let url = title["drm"]?["license_url"]?.string {
+      first = "encrypted (\(scheme)): a player needs the ClearKey licence server \(url)"
+    }
+    return [first, "HLS   \(hls)", "DASH  \(dash)"]
   }
 }
 
@@ -131,6 +231,8 @@ private struct EncodeCommand {
   private let stem: String
   private let videoID: String
   private let title: String
+  /// What the job's request has besides.
+  private let wishes: JSON
   private let client: APIClient
 
   init(_ arguments: Arguments) throws {
@@ -141,8 +243,33 @@ private struct EncodeCommand {
     stem = LibraryFile(String(path.split(separator: "/").last ?? ""), in: Files.folder(of: path)).stem
     title = arguments.text("--title") ?? stem
     if let problem = VideoID.problem(withTitle: title) { throw UsageFailure(message: "--title: \(problem)") }
+    wishes = try Self.wishes(arguments)
     client = try APIClient(arguments)
     guard try sourceKey != nil || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
+  }
+
+  /// They are checked here too: the node would refuse them only after the upload.
+  private static func wishes(_ arguments: Arguments) throws -> JSON {
+    func choices(_ name: String, _ known: [String], isList: Bool = false) throws -> JSON? {
+      guard let text = arguments.text(name) else { return nil }
+      let words = isList ? text.split(separator: ",").map(String.init) : [text]
+      guard !words.isEmpty, words.allSatisfy(known.contains) else {
+        throw UsageFailure(message: "\(name) wants \(known.joined(separator: ", ")); not \(text)")
+      }
+      return isList ? .array(words.map(JSON.string)) : .string(text)
+    }
+    func number(_ name: String, in range: ClosedRange<Int>) throws -> JSON? {
+      arguments.has(name) ? .integer(Int64(try arguments.integer(name, in: range, default: 0))) : nil
+    }
+    let target = try arguments.integer("--target-vmaf", in: Recipe.vmafRange, default: Recipe().targetVMAF)
+    return try .present([
+      "profile": choices("--profile", Recipe.Profile.allCases.map(\.rawValue)),
+      "preset": choices("--preset", Recipe.Preset.allCases.map(\.rawValue)),
+      "codecs": choices("--codecs", VideoCodec.allCases.map(\.rawValue), isList: true),
+      "protection": choices("--protection", Recipe.protections), "target_vmaf": .integer(Int64(target)),
+      "floor_vmaf": number("--floor-vmaf", in: Recipe.vmafRange.lowerBound...target),
+      "priority": number("--priority", in: JobRecord.priorities),
+    ])
   }
 
   func run() throws -> Int32 {
@@ -153,13 +280,16 @@ private struct EncodeCommand {
       do { _ = try await client.get("/api/v1/encodes", "encoding", world: world) } catch let failure as CommandFailure
         where failure.problem == "busy"
       {}
+      if (try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)) != nil {
+        status.say("\(videoID) is published already: this encode will take its place")
+      }
       let upload = sourceKey == nil ? world.entropy.uuid() : nil
       if let upload {
         try await sendSubtitles(world: world, status: status)
         try await self.upload(upload, world: world, status: status)
       }
       let job = try await start(upload, world: world)
-      status.say("job \(job)")
+      status.say("job \(job); it goes on if this command ends, until marquee job cancel")
       do {
         try await wait(for: job, world: world, status: status)
       } catch let failure as CommandFailure {
@@ -168,7 +298,7 @@ private struct EncodeCommand {
       }
       status.say("published as \(videoID)")
       let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
-      for address in ContentText.addresses(title) { status.say(address) }
+      for line in ContentText.ladder(title) + ContentText.addresses(title) { status.say(line) }
       return 0
     }
   }
@@ -216,7 +346,7 @@ private struct EncodeCommand {
     let body = JSON.present([
       "video_id": .string(videoID), "title": .string(title), "upload_id": upload.map { .string("\($0)") },
       "source_key": sourceKey.map(JSON.string),
-    ])
+    ]).adding(wishes.members ?? [])
     let request = FetchRequest(
       .post, "http://\(client.node)/api/v1/encodes",
       headers: client.headers(world, type: "application/json") + [
@@ -255,6 +385,7 @@ private struct EncodeCommand {
         "\(path) was not encoded: \(job["reason"]?.string ?? "no reason was given")",
         status: APIClient.finalStatus)
     }
+    if state == "cancelled" { throw CommandFailure("its job was cancelled", status: APIClient.finalStatus) }
     if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
     if state == "held" {
       throw CommandFailure(
@@ -262,7 +393,7 @@ private struct EncodeCommand {
           + "  marquee overrule \(job["job_id"]?.string ?? "") --reason TEXT", status: APIClient.finalStatus)
     }
     if state == "published" { return true }
-    status.show(state, percent: Int(job["progress_percent"]?.integer ?? 0))
+    status.show(state, percent: Int(job["progress_percent"]?.integer ?? 0), details: ContentText.pace(job))
     return false
   }
 }
@@ -270,16 +401,19 @@ private struct EncodeCommand {
 /// How far something is: one line drawn again on a terminal, a line for each tenth elsewhere.
 final class StatusLine {
   private static let stepPercent = 10
+  private static let barCells = 12
 
   private var shown = (text: "", percent: 0)
   private var isDrawn = false
 
-  func show(_ text: String, percent: Int) {
+  func show(_ text: String, percent: Int, details: String = "") {
     let isNew = text != shown.text
-    let line = percent > 0 ? "\(text): \(percent)%" : text
-    guard isNew || percent != shown.percent else { return }
+    let line = (percent > 0 ? "\(text): \(percent)%" : text) + (details.isEmpty ? "" : "  \(details)")
+    guard isNew || percent != shown.percent || !details.isEmpty else { return }
     if Console.isTerminal {
-      Console.out("\r\u{1B}[K  \(line)")
+      let bar = (0..<Self.barCells).map { $0 < percent * Self.barCells / 100 ? "█" : "░" }.joined()
+      // Without wrapping: a line that is too long for the terminal could not be drawn again.
+      Console.out("\r\u{1B}[K\u{1B}[?7l  \(bar) \(line)\u{1B}[?7h")
       isDrawn = true
     } else if isNew || percent >= shown.percent + Self.stepPercent {
       Console.out("  \(line)\n")

@@ -2,6 +2,7 @@
 // and the writer both go through this one table, so a file that `cluster up` writes, the topologies in
 // `Cluster/topologies` and what `serve` takes cannot drift apart.
 
+import Media
 import Node
 import World
 
@@ -330,14 +331,32 @@ extension ConfigurationKey {
         section: "encoding", name: "ffprobe", kind: .text(\.values.encoding.ffprobePath),
         comment: "The same for ffprobe."),
       ConfigurationKey(
+        section: "encoding", name: "packager", kind: .text(\.values.encoding.packagerPath),
+        comment: "The same for Shaka Packager, which encrypts."),
+      ConfigurationKey(
         section: "encoding", name: "workers", kind: .integer(\.values.encoding.workers, 0...256),
-        comment: "Encodes at a time. 0: this node takes none."),
+        comment: "Chunks that this node works on at a time. 0: it takes none."),
       ConfigurationKey(
         section: "encoding", name: "threads", kind: .integer(\.values.encoding.threads, 0...1024),
-        comment: "Threads of one ffmpeg. 0: as many as there are cores."),
+        comment: "Cores that all of them may keep busy together. 0: one for each worker."),
       ConfigurationKey(
         section: "encoding", name: "cpu_seconds", kind: .integer(\.values.encoding.cpuSeconds, 1...10_000_000),
         comment: "CPU time of one ffmpeg; after it the encode has failed."),
+      ConfigurationKey(
+        section: "encoding", name: "profile",
+        kind: .choice(\.values.encoding.profile, Recipe.Profile.allCases.map(\.rawValue)),
+        comment: "Of jobs that are made here and name none: per_shot_optimal, per_title or fixed_ladder."),
+      ConfigurationKey(
+        section: "encoding", name: "preset",
+        kind: .choice(\.values.encoding.preset, Recipe.Preset.allCases.map(\.rawValue)),
+        comment: "The same for how hard the encoder works: veryfast, faster, medium or slow."),
+      ConfigurationKey(
+        section: "encoding", name: "chunk_s", kind: .integer(\.values.encoding.chunkSeconds, Recipe.chunkRange),
+        comment: "About so many seconds of a title are a chunk: what a worker takes, and what its death costs."),
+      ConfigurationKey(
+        section: "encoding", name: "loudness_lufs",
+        kind: .integer(\.values.encoding.loudnessLUFS, Recipe.loudnessRange),
+        comment: "Sound is brought to this loudness (EBU R 128), as far as its peaks allow."),
     ]
   }
 }

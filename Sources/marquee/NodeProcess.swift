@@ -187,15 +187,17 @@ enum NodeProcess {
 
   private static func encodingOptions(_ configuration: Configuration) -> EncodingOptions {
     let encoding = configuration.encoding
-    let tools = MediaTools(
+    var tools = MediaTools(
       ffmpegPath: tool(encoding.ffmpegPath, "ffmpeg"), ffprobePath: tool(encoding.ffprobePath, "ffprobe"),
       maxEncodeCPUSeconds: encoding.cpuSeconds, launcher: ToolProcess.launcher, areConfined: Confinement.isPossible)
-    var settings = EncodeSettings()
-    if encoding.threads > 0 { settings.threads = encoding.threads }
+    tools.packagerPath = tool(encoding.packagerPath, "packager")
     var options = EncodingOptions(
-      workers: encoding.workers, tools: tools, settings: settings,
+      workers: encoding.workers, tools: tools,
       maxUploadBytes: Int64(clamping: configuration.limits.uploadBytes),
       maxUploadsBytes: Int64(clamping: configuration.limits.uploadsBytes))
+    if encoding.threads > 0 { options.threads = encoding.threads }
+    options.recipe = Recipe(.object(["profile": .string(encoding.profile), "preset": .string(encoding.preset)]))
+    (options.recipe.chunkSeconds, options.recipe.loudnessLUFS) = (encoding.chunkSeconds, encoding.loudnessLUFS)
     options.scrubInterval = .seconds(configuration.media.scrubSeconds)
     return options
   }
@@ -212,7 +214,7 @@ enum NodeProcess {
   }
 
   /// What the configuration names; else the one beside this binary, where `Tools/build` puts it; else the system's.
-  private static func tool(_ configured: String, _ name: String) -> String {
+  static func tool(_ configured: String, _ name: String) -> String {
     if !configured.isEmpty { return configured }
     let neighbour = "\(Files.folder(of: Files.link("/proc/self/exe") ?? "/"))/\(name)"
     return Files.exists(neighbour) ? neighbour : "/usr/bin/\(name)"

@@ -47,7 +47,8 @@ struct AnswerCheck {
       guard let target = document["components"]?["schemas"]?[String(name)] else { return "no schema \(name)" }
       return problem(with: value, target, at: pointer)
     }
-    guard let type = schema["type"]?.string, has(value, type) else {
+    let types = schema["type"]?.array ?? [schema["type"] ?? .null]
+    guard types.contains(where: { has(value, $0.string ?? "") }) else {
       return "\(pointer) is no \(schema["type"]?.text ?? "known type")"
     }
     if let texts = schema["enum"]?.array, !texts.contains(value) { return "\(pointer) is none of its texts" }
@@ -70,6 +71,7 @@ struct AnswerCheck {
     switch type {
     case "string": value.string != nil
     case "integer": value.integer != nil
+    case "number": value.number != nil
     case "boolean": value.bool != nil
     case "array": value.array != nil
     case "object": value.members != nil

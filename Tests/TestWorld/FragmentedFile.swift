@@ -58,18 +58,6 @@ public enum FragmentedFile {
     return moof(moof(0).count + 8) + box("mdat", bytes)
   }
 
-  /// A picture track with a key frame first in each segment; times are in ticks of `timescale` a second.
-  public static func picture(
-    width: Int, height: Int, timescale: Int, frameTicks: Int, segmentFrames: Int, frames: Int
-  ) -> [UInt8] {
-    var file = header(timescale: timescale, entry: avc1(width, height))
-    for start in stride(from: 0, to: frames, by: segmentFrames) {
-      let sizes = (start..<min(start + segmentFrames, frames)).map { $0 == start ? 900 : 100 + $0 % 7 }
-      file += pictureFragment(sizes, duration: frameTicks, at: start * frameTicks)
-    }
-    return file
-  }
-
   /// Key frame, then others.
   public static func pictureFragment(_ sizes: [Int], duration: Int, at time: Int) -> [UInt8] {
     let head = box("tfhd", be32(0x2_0038), be32(1), be32(duration), be32(0), be32(0x101_0000))

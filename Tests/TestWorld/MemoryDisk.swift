@@ -103,9 +103,7 @@ public final class MemoryDisk: Disk {
 
   public func replace(_ path: String, with bytes: [UInt8], completion: @escaping DiskCompletion<Void>) {
     answer(completion, path) {
-      let contents = self.put(path, bytes)
-      contents.syncedBytes = bytes.count
-      contents.isNamed = true
+      self.put(path, bytes, isSynced: true).isNamed = true
       return .success(())
     }
   }
@@ -114,11 +112,11 @@ public final class MemoryDisk: Disk {
     answer(completion, "") { .success(DiskSpace(freeBytes: self.freeBytes, totalBytes: 1 << 40)) }
   }
 
-  /// Writes a whole file at once, and syncs nothing.
+  /// Writes a whole file at once. Its name is not synced.
   @discardableResult
-  public func put(_ path: String, _ bytes: [UInt8]) -> Contents {
+  public func put(_ path: String, _ bytes: [UInt8], isSynced: Bool = false) -> Contents {
     let contents = Contents()
-    contents.bytes = bytes
+    (contents.bytes, contents.syncedBytes) = (bytes, isSynced ? bytes.count : 0)
     contents.modifiedMicroseconds = wallMicroseconds()
     files[path] = contents
     return contents

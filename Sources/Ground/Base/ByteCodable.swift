@@ -36,3 +36,36 @@ extension UUID: ByteCodable {
   public func encode(to writer: inout ByteWriter) { writer.uuid(self) }
   public init(from reader: inout ByteReader) throws(DecodeError) { self = try reader.uuid() }
 }
+
+extension ByteWriter {
+  /// Their count, then each.
+  public mutating func list<Item>(_ items: [Item], _ write: (inout ByteWriter, Item) -> Void) {
+    count(items.count)
+    for item in items { write(&self, item) }
+  }
+
+  public mutating func real(_ value: Double) { uint64(value.bitPattern) }
+}
+
+extension ByteReader {
+  /// What `ByteWriter.list` wrote, of items that take a byte at least.
+  @_lifetime(self: copy self)
+  public mutating func list<Item>(
+    _ read: (inout ByteReader) throws(DecodeError) -> Item
+  ) throws(DecodeError) -> [Item] {
+    var items: [Item] = []
+    for _ in 0..<(try count(max: remaining)) { items.append(try read(&self)) }
+    return items
+  }
+
+  /// A count that is small enough for sums of such not to overflow.
+  @_lifetime(self: copy self)
+  public mutating func number() throws(DecodeError) -> Int { try count(max: 1 << 48) }
+
+  @_lifetime(self: copy self)
+  public mutating func real(_ range: ClosedRange<Double>) throws(DecodeError) -> Double {
+    let value = Double(bitPattern: try uint64())
+    guard range.contains(value) else { throw .badValue("real number") }
+    return value
+  }
+}

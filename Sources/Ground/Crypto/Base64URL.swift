@@ -23,6 +23,14 @@ public enum Base64URL {
     return String(decoding: text, as: UTF8.self)
   }
 
+  /// The same in plain Base64 (section 4), as data URLs have it.
+  public static func padded(_ bytes: [UInt8]) -> String {
+    let text = encode(bytes).utf8.map {
+      $0 == alphabet[62] ? UInt8(ascii: "+") : $0 == alphabet[63] ? UInt8(ascii: "/") : $0
+    }
+    return String(decoding: text, as: UTF8.self) + String(repeating: "=", count: (4 - text.count % 4) % 4)
+  }
+
   /// The bytes that `text` spells, or nil where it is not the one spelling of any.
   public static func decode<Text: Collection>(_ text: Text) -> [UInt8]? where Text.Element == UInt8 {
     var bytes: [UInt8] = []

@@ -6,6 +6,7 @@
 import Base
 import CUV
 import Glibc
+import Synchronization
 import World
 
 /// Children of one loop.
@@ -75,7 +76,11 @@ public final class Children: Processes {
   /// A grandchild may hold the pipes open: they are given up this long after the child's end.
   static let outputGrace = Duration.seconds(1)
 
+  /// Microseconds of CPU of all this process's children that have ended and were told of.
+  private static let told = Atomic<Int>(0)
+
   private(set) var id: Int32 = 0
+  private(set) var cpuTime = Duration.zero
   private let loop: Loop
   private let line: (ProcessChannel, String) -> Void
   private let exited: (ProcessStatus) -> Void
@@ -182,7 +187,16 @@ public final class Children: Processes {
     _ = Glibc.kill(-id, number)
   }
 
+  /// libuv reaps a child, and keeps its usage from us. So where two end in one turn the first is charged with both.
+  private static func newCPUTime() -> Duration {
+    var usage = rusage()
+    unsafe getrusage(RUSAGE_CHILDREN.rawValue, &usage)
+    let all = [usage.ru_utime, usage.ru_stime].reduce(0) { $0 + $1.tv_sec * 1_000_000 + $1.tv_usec }
+    return .microseconds(max(0, all - told.exchange(all, ordering: .relaxed)))
+  }
+
   private func ended(code: Int64, signal: Int32) {
+    cpuTime = Self.newCPUTime()
     if isTimedOut {
       status = .timedOut
     } else if signal != 0 {

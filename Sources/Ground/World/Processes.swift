@@ -120,6 +120,8 @@ public protocol Processes: AnyObject {
 public protocol ChildProcess: AnyObject {
   /// Its process id, which is its group's too.
   var id: Int32 { get }
+  /// What it has used, once it has ended.
+  var cpuTime: Duration { get }
   /// Sends SIGTERM to its group, and SIGKILL when it still runs after `grace`.
   func terminate(grace: Duration)
   /// Sends SIGKILL to its group.

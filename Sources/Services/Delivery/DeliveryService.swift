@@ -21,23 +21,29 @@ public final class DeliveryService: Service {
   private let resumable: ResumableUploads
   private let spawner: Spawner
   private let maxFileBytes: UInt64
+  private let world: World
+  private let pieces: String
+  /// Answers a title's key by its name, or throws where it may not be had now.
+  public var findKey: (PublishedFile) async throws -> [UInt8]? = { _ in nil }
 
   /// - Parameters:
   ///   - store: the published files.
   ///   - addresses: by which players fetch them.
   ///   - uploads: the directory of clips to be encoded.
+  ///   - pieces: that of what the tasks of jobs make for one another.
   ///   - secrets: the cluster's.
   ///   - maxFileBytes: of a clip or a copy.
   ///   - maxUploadsBytes: of the clips that wait here for one who uploads.
   public init(
-    world: World, store: FileStore, addresses: MediaAddresses, uploads: String, secrets: SecretRing,
+    world: World, store: FileStore, addresses: MediaAddresses, uploads: String, pieces: String = "pieces",
+    secrets: SecretRing,
     maxFileBytes: UInt64,
     maxUploadsBytes: Int64
   ) {
     files = MediaFiles(store: store, addresses: addresses)
     (self.store, disk) = (store, world.disk)
     self.addresses = addresses
-    clock = world.clock
+    (self.world, self.pieces, clock) = (world, pieces, world.clock)
     copies = FileReceiver(world: world, directory: store.directory)
     self.uploads = Uploads(world: world, directory: uploads, maxBytesOfOne: maxUploadsBytes)
     resumable = ResumableUploads(
@@ -55,7 +61,7 @@ public final class DeliveryService: Service {
   }
 
   public var routes: [Route] {
-    uploadRoutes + resumable.routes + [mediaRoute, copyRoute, fetchRoute, PlayerPage.route]
+    uploadRoutes + resumable.routes + [mediaRoute, licenceRoute, copyRoute, fetchRoute, PlayerPage.route] + pieceRoutes
   }
 
   /// Published files, for players.
@@ -67,14 +73,82 @@ public final class DeliveryService: Service {
         + " beside it name. Ranges are served.",
       answers: [
         (200, "The file."), (206, "The ranges asked for."), (304, "The client has it."),
-        (403, "The address has ended, or was never given out."), (404, "No such file here."),
+        (403, "The address has ended, or was never given out; or it is the key of a title that is taken down."),
+        (404, "No such file here."),
         (412, "If-Match means another file."), (416, "The range is not there."),
         (503, "It is damaged here, and no good copy is within reach."),
       ],
       result: .binary
     ) { request in
-      try await self.files.serve(self.grant(request.parameters["path"] ?? ""), request.head)
+      let grant = try self.grant(request.parameters["path"] ?? "")
+      guard grant.file.hasSuffix(".\(PublishedFile.keyType)") else {
+        return try await self.files.serve(grant, request.head)
+      }
+      var response = WebResponse(200, contentType: "application/octet-stream", bytes: try await self.key(grant).key)
+      response.head.add("Cache-Control", "no-store")
+      return response
     }
+  }
+
+  /// Encrypted Media Extensions, section 9.1. The address is a playback's like any other, and ends with its stream.
+  private var licenceRoute: Route {
+    let key = ["kty", "kid", "k"].map { RouteField($0, .string) }
+    return Route(
+      .post, MediaPath.published("{path...}").text, access: .open, maxBodyBytes: 4096, importance: .playback,
+      operation: "clearKeyLicence",
+      summary: "A ClearKey licence, at a manifest's drm.license_url. A title has one key, whichever are asked for.",
+      body: .binary,
+      answers: [
+        (200, "The key."), (403, "The address has ended, or was never given out; or the title is taken down."),
+        (404, "It is not the address of a key."), (503, "Too few nodes are up."),
+      ], result: .json([RouteField("keys", .array(of: .object(key))), RouteField("type", .string)])
+    ) { request in
+      let (id, key) = try await self.key(self.grant(request.parameters["path"] ?? ""))
+      _ = try await request.body.collect(maxBytes: 4096)
+      let entry = JSON.object(["kty": "oct", "kid": .string(Base64URL.encode(id)), "k": .string(Base64URL.encode(key))])
+      return WebResponse(json: .object(["keys": .array([entry]), "type": "temporary"]))
+    }
+  }
+
+  private func key(_ grant: MediaAddresses.Grant) async throws -> (id: [UInt8], key: [UInt8]) {
+    guard let name = PublishedFile(name: grant.file), name.type == PublishedFile.keyType,
+      let key = try await findKey(name)
+    else { throw Problem.notFound() }
+    return (Encryption.keyID(name), key)
+  }
+
+  /// Between the nodes that work on one job.
+  private var pieceRoutes: [Route] {
+    let path = MediaPath.piece("{job_id:uuid}", "{file}").text
+    func place(_ request: WebRequest) throws(Problem) -> (directory: String, file: PublishedFile) {
+      guard let job = UUID(request.parameters["job_id"] ?? ""),
+        let file = PublishedFile(name: request.parameters["file"] ?? "")
+      else { throw .notFound() }
+      return ("\(pieces)/\(job)", file)
+    }
+    return [
+      Route(
+        .put, path, access: .node, maxBodyBytes: maxFileBytes, operation: "takePiece",
+        summary: "Takes a copy of what a task of an encode has made, whose name begins with its SHA-256.",
+        body: .binary,
+        answers: [
+          (201, "Kept."), (404, "No such name."), (422, "The name is not its digest."), (507, "Too little space."),
+        ],
+        result: .json(Self.fileFields)
+      ) { request in
+        let (directory, file) = try place(request)
+        let received = try await FileReceiver(world: self.world, directory: directory).receive(
+          file.name, body: request.body, announcedBytes: request.announcedBytes, expectedSHA256: file.sha256)
+        return WebResponse(201, json: received.json)
+      },
+      Route(
+        .get, path, access: .node, operation: "fetchPiece", summary: "The same, for the node that has a later task.",
+        answers: [(200, "The file."), (404, "No such file here.")], result: .binary
+      ) { request in
+        let (directory, file) = try place(request)
+        return WebResponse(whole: try await self.disk.open("\(directory)/\(file.name)", .read))
+      },
+    ]
   }
 
   private func grant(_ path: String) throws(Problem) -> MediaAddresses.Grant {

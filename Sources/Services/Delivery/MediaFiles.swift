@@ -59,6 +59,10 @@ final class MediaFiles {
     answer.add("Accept-Ranges", "bytes")
     answer.add("Cache-Control", "private, max-age=31536000, immutable")
     let contentType = Self.contentType(grant.file)
+    // A report shows what a clip and an editor have said: it may run nothing, and fetch nothing.
+    if grant.file.hasSuffix(".html") {
+      answer.add("Content-Security-Policy", "default-src 'none'; img-src data:; style-src 'unsafe-inline'; sandbox")
+    }
     switch Precondition(head, tag: tag) {
     case .holds: break
     case .failed: throw Problem.preconditionFailed
@@ -128,8 +132,10 @@ final class MediaFiles {
     }
     var text = try await store.text(file)
     if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
+    let hasBrowserKeys = head.target.text.hasSuffix("?" + Encryption.browserKeysQuery)
+    if hasBrowserKeys { text = Encryption.forBrowserKeys(text) }
     let addressed = addresses.addressed(text, for: grant.playback)
-    return (.bytes(Array(addressed.utf8)), "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0)")
+    return (.bytes(Array(addressed.utf8)), "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)")
   }
 
   /// The same on every holder, so that a player may go on at another node.
@@ -148,6 +154,7 @@ final class MediaFiles {
     case "vtt", "webvtt": "text/vtt; charset=utf-8"
     case "jpg", "jpeg": "image/jpeg"
     case "webp": "image/webp"
+    case "html": "text/html; charset=utf-8"
     case "json": "application/json"
     default: "application/octet-stream"
     }

@@ -1,6 +1,6 @@
-// Who works on what: the decisions of the node that looks after a shard of the open jobs, for one round, from
+// Who works on what: the decisions of the node that looks after the open jobs, for one round, from
 // what was read for it alone. Whatever it decides is written to the store and read again next round, so two
-// nodes that both think they look after a shard do no harm: an attempt too many, whose files have the same
+// nodes that both think they look after them do no harm: an attempt too many, whose files have the same
 // names.
 
 import Base
@@ -60,17 +60,17 @@ struct AssignCore: Core {
   /// Whether a worker could take more.
   var hasRoom: Bool { workers.contains { $0.running < $0.slots } }
 
-  /// Decides on open jobs, the oldest first.
+  /// Decides on open jobs, by priority and then the oldest first.
   /// - Parameter draw: draws attempt ids.
   mutating func look(at jobs: [JobRecord], draw: () -> UUID) -> [AssignDirective] {
     count(jobs)
     var directives: [AssignDirective] = []
-    for job in jobs.sorted(by: { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }) {
+    for job in jobs.sorted(by: { ($1.priority, $0.createdAt, $0.id) < ($0.priority, $1.createdAt, $1.id) }) {
       if job.isOver {
         directives.append(.close(job: job.id))
         continue
       }
-      for task in job.tasks where isFree(task) { directives += next(task, of: job, draw) }
+      for task in job.dueTasks where !job.isPaused && isFree(task) { directives += next(task, of: job, draw) }
     }
     assertInvariants()
     return directives
@@ -93,10 +93,13 @@ struct AssignCore: Core {
     guard let attempt = task.attempt else { return !task.state.isFinal }
     let silence = nowMilliseconds - attempt.heardAt
     switch task.state {
-    case .queued: return attempt.number >= Self.maxAttempts || silence >= Self.restMilliseconds * Int64(attempt.number)
+    case .queued:
+      let isHopeless = attempt.number >= Self.maxAttempts && task.failure?.code != .pieceAway
+      return isHopeless || silence >= Self.restMilliseconds * Int64(attempt.number)
     case .assigned: return silence >= Self.maxStartMilliseconds
-    case .probing, .encoding, .packaging, .copying: return silence >= Self.maxSilenceMilliseconds
-    case .done, .failed, .held: return false
+    case .probing, .analysing, .searching, .encoding, .packaging, .copying:
+      return silence >= Self.maxSilenceMilliseconds
+    case .done, .failed, .held, .paused, .cancelled: return false
     }
   }
 
@@ -111,7 +114,9 @@ struct AssignCore: Core {
       return isKnown ? [] : [.release(task.id, MediaFailure(.clipAway))]
     }
     let last = task.attempt
-    let number = (last?.number ?? 0) + (task.state == .assigned ? 0 : 1)
+    // Nor on a piece whose nodes are down, as long as any is.
+    let isWaiting = task.state == .queued && task.failure?.code == .pieceAway && live != members
+    let number = (last?.number ?? 0) + (task.state == .assigned || isWaiting ? 0 : 1)
     if let last, number > Self.maxAttempts {
       let failure = task.state == .queued ? task.failure : nil
       return [.withdraw(task.id, worker: last.worker), .fail(task.id, failure ?? MediaFailure(.workerDied))]

@@ -3,6 +3,7 @@
 import Base
 import Media
 import Query
+import Report
 import World
 
 extension Attempt {
@@ -11,7 +12,7 @@ extension Attempt {
   private static let retryPause = Duration.seconds(5)
 
   /// Those that were sent beside the clip, and those within it that these do not replace.
-  func publishSubtitles(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) -> [PublishedSubtitles] {
+  func publishSubtitles(_ plan: EncodePlan, _ input: String) async throws -> [PublishedSubtitles] {
     var published: [PublishedSubtitles] = []
     for track in try await retrying({ try await service.subtitles.tracks(of: job.videoID) }) {
       guard let text = try await retrying({ try await service.subtitles.webVTT(track, of: job.videoID) }) else {
@@ -35,10 +36,10 @@ extension Attempt {
   }
 
   /// - Returns: whether their files are written.
-  private func extractSubtitles(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) -> Bool {
+  private func extractSubtitles(_ plan: EncodePlan, _ input: String) async throws -> Bool {
     let command = plan.subtitlesCommand(service.tools, input: input, directory: try absolute(directory))
     do {
-      if let complaint = try await run(command, input, blaming: .unreadable) {
+      if let complaint = try await run(command, input, for: .packaging, blaming: .unreadable).complaint {
         remarks.append(Remark(.damaged, .look, "its subtitles may lack cues: \(complaint)"))
       }
       return true
@@ -49,54 +50,63 @@ extension Attempt {
     }
   }
 
-  /// A title plays without them, so hours of encoding are not given up where they fail.
-  /// - Returns: the sprite sheets, then their index; or nothing.
-  func publishThumbnails(_ plan: EncodePlan, _ title: PublishedTitle) async -> [PublishedFile] {
+  /// What is made of a title's frames.
+  struct Pictures {
+    /// The sprite sheets, then their index; or nothing.
     var files: [PublishedFile] = []
+    var filmstrip: Filmstrip?
+    /// JPEG.
+    var still: [UInt8]?
+  }
+
+  /// A title plays without them, so hours of encoding are not given up where they fail.
+  func publishThumbnails(_ plan: EncodePlan, _ title: PublishedTitle) async -> Pictures {
+    var made = Pictures()
     do {
       let path = try absolute(directory)
       let trickPlay = TrickPlay(title)
       var choice = StillChoice(trickPlay)
       let input = "\(path)/\(plan.videoFile(trickPlay.rung))"
-      try await run(trickPlay.sheetsCommand(service.tools, input: input, directory: path), input) {
+      try await run(trickPlay.sheetsCommand(service.tools, input: input, directory: path), input, for: .packaging) {
         choice.take(line: $0)
       }
-      var sheets: [PublishedFile] = []
-      for name in trickPlay.sheetFiles { sheets.append(try await publish(image(name), "jpg")) }
-      files = sheets + [try await publish(trickPlay.index(sheets: sheets.map(\.name)), "vtt")]
-      // What is held changes nothing that viewers see.
-      if Verdict(remarks) == .hold { return files }
-      try await handOverStill(choice, from: "\(path)/\(plan.videoFile(0))", in: path)
-    } catch {
-      service.logger.warning(
-        "a title lacks pictures of its own",
-        ["video": job.videoID, "which": files.isEmpty ? "thumbnails" : "artwork", "reason": "\(error)"])
-    }
-    return files
+      var (images, sheets): ([[UInt8]], [PublishedFile]) = ([], [])
+      for name in trickPlay.sheetFiles { images.append(try await image(name)) }
+      for image in images { sheets.append(try await publish(image, "jpg")) }
+      made.filmstrip = Filmstrip(trickPlay, sheets: images)
+      made.files = sheets + [try await publish(trickPlay.index(sheets: sheets.map(\.name)), "vtt")]
+      let top = "\(path)/\(plan.videoFile(0))"
+      guard let command = choice.command(service.tools, input: top, directory: path) else { return made }
+      try await run(command, top, for: .packaging)
+      made.still = try await image(StillChoice.file)
+    } catch { lacks(made.files.isEmpty ? "thumbnails" : "artwork", error) }
+    return made
   }
 
-  private func handOverStill(_ choice: StillChoice, from input: String, in path: String) async throws(MediaFailure) {
-    guard let command = choice.command(service.tools, input: input, directory: path) else { return }
-    try await run(command, input)
-    let still = try await image(StillChoice.file)
-    try await retrying { try await service.takeStill(still, job.videoID) }
+  /// Last of all: what is held, cancelled or outdated changes nothing that viewers see.
+  func handOver(still: [UInt8]?) async {
+    guard let still, Verdict(remarks) != .hold, (try? await service.store.isOutdated(job)) != true else { return }
+    do { try await retrying { try await service.takeStill(still, job.videoID) } } catch { lacks("artwork", error) }
+  }
+
+  private func lacks(_ which: String, _ error: any Error) {
+    service.logger.warning(
+      "a title lacks pictures of its own", ["video": job.videoID, "which": which, "reason": "\(error)"])
   }
 
   /// Nil where it is larger.
-  private func contents(of name: String, maxBytes: Int) async throws(MediaFailure) -> [UInt8]? {
-    try await disk { () throws(DiskFailure) in
-      try await self.world.disk.contents(of: "\(self.directory)/\(name)", maxBytes: maxBytes)
-    }
+  func contents(of name: String, maxBytes: Int) async throws -> [UInt8]? {
+    try await world.disk.contents(of: "\(directory)/\(name)", maxBytes: maxBytes)
   }
 
-  private func image(_ name: String) async throws(MediaFailure) -> [UInt8] {
+  private func image(_ name: String) async throws -> [UInt8] {
     let bytes = try await contents(of: name, maxBytes: Self.maxImageBytes)
     guard let bytes else { throw MediaFailure(.badOutput, "\(name) is too large") }
     return bytes
   }
 
   /// The encoding is done by now, and worth waiting a little for the store.
-  private func retrying<Value>(_ body: () async throws -> Value) async throws(MediaFailure) -> Value {
+  func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
     for _ in 1..<Self.maxTries {
       if let value = try? await body() { return value }
       try? await world.spawner.sleep(Self.retryPause)

@@ -1,14 +1,13 @@
-// One attempt at a task, on the worker: fetch the clip, look at it, encode it, package it, copy it, publish it.
+// One attempt at a task, on the worker. A job's tasks (`Stage`) hand on what they have made as pieces; a title of one
+// chunk is not worth that, and its first task does all.
 //
-// Everything stands in a directory of the attempt's own until it is whole; a published file's name is its
-// content's SHA-256, so an attempt that runs twice, or on two nodes, writes the same names. Only the last step
-// changes anything that anybody sees.
+// Everything stands in a directory of the attempt's own until it is whole; a piece's or a published file's name is its
+// content's SHA-256, and the same clip gives the same encodes, so an attempt that runs twice, or on two nodes, does no
+// harm. Only the last step changes anything that anybody sees.
 
 import Base
 import Crypto
 import Media
-import MediaStore
-import Query
 import World
 
 /// Where an attempt's node keeps its files, below the disk's root.
@@ -19,26 +18,42 @@ public struct EncodingPaths: Hashable, Sendable {
   public var media: String
   /// Work in progress, a directory an attempt; emptied at the start.
   public var work: String
+  /// What the tasks of a job have made, a directory a job.
+  public var pieces: String
 
-  public init(uploads: String = "uploads", media: String = "media", work: String = "work") {
-    self.uploads = uploads
-    self.media = media
-    self.work = work
+  public init(uploads: String = "uploads", media: String = "media", work: String = "work", pieces: String = "pieces") {
+    (self.uploads, self.media, self.work, self.pieces) = (uploads, media, work, pieces)
   }
+}
+
+/// What an attempt has come to.
+enum Outcome {
+  /// The piece that has its result; how many chunks there are, if it is the analysis; and tasks that are not needed.
+  case piece(PublishedFile, chunks: Int? = nil, sparing: [Int] = [])
+  case title(Publication)
 }
 
 /// An attempt under way. Loop-bound.
 final class Attempt {
-  /// Bytes read and hashed at once.
-  private static let pieceBytes = 256 << 10
-
   let job: JobRecord
   let assignment: Assignment
   let service: EncodingService
+  /// Milliseconds since the Unix epoch.
+  let beganAt: Int64
   private(set) var state = TaskState.probing
   private(set) var percent = 0
+  /// The title's, once they are known.
+  var frames: Int?
   /// What an editor is told of it.
   var remarks: [Remark] = []
+  /// What its own tools have used.
+  private(set) var cost = Cost()
+  /// The percents that the step in hand goes through.
+  private var share = 0...0
+  /// Whether other tasks do the other parts.
+  private var isPart: Bool
+  /// Pieces that are known to be here and whole.
+  private var pieces: Set<PublishedFile> = []
   private var child: (any ChildProcess)?
   private var isCancelled = false
   private var lacksRoom = false
@@ -52,9 +67,8 @@ final class Attempt {
   }
 
   init(_ job: JobRecord, _ assignment: Assignment, service: EncodingService) {
-    self.job = job
-    self.assignment = assignment
-    self.service = service
+    (self.job, self.assignment, self.service) = (job, assignment, service)
+    (beganAt, isPart) = (service.store.nowMilliseconds, assignment.task.number > 0)
   }
 
   /// Ends it as soon as may be: its tool is killed, nothing is published.
@@ -71,10 +85,12 @@ final class Attempt {
   }
 
   /// Runs it to its end, and removes what it left in work.
-  /// - Returns: the published title; nil if the attempt was cancelled.
-  func run() async throws(MediaFailure) -> Publication? {
-    let result: Result<Publication, MediaFailure>
-    do throws(MediaFailure) { result = .success(try await steps()) } catch { result = .failure(error) }
+  /// - Returns: nil if the attempt was cancelled.
+  func run() async throws(MediaFailure) -> Outcome? {
+    let result: Result<Outcome, MediaFailure>
+    do { result = .success(try await steps()) } catch {
+      result = .failure(error as? MediaFailure ?? MediaFailure(.diskFailed, "\(error)"))
+    }
     try? await world.disk.remove(directory)
     if case .failure = result, isCancelled { return nil }
     return try result.get()
@@ -86,97 +102,191 @@ final class Attempt {
     if lacksRoom { throw MediaFailure.noRoom }
   }
 
-  private func steps() async throws(MediaFailure) -> Publication {
-    try await disk { () throws(DiskFailure) in try await self.world.disk.makeDirectories(self.directory) }
-    try await step(.probing, 0)
-    let input = try await fetchInput()
-    let plan = try EncodePlan(try await survey(input, try await probe(input)), service.settings)
-    remarks = plan.remarks
-    try await step(.encoding, 1)
-    try await encode(plan, input)
-    try await step(.packaging, 90)
-    let (title, files) = try await package(plan, input)
-    try await inspect(plan)
-    let thumbnails = await publishThumbnails(plan, title)
-    try await step(.copying, 96)
-    try await keep(thumbnails + files)
-    let holders = try await service.copies.spread(thumbnails + files)
-    try await step(.copying, 99)
-    var publication = publication(plan, title, files, holders)
-    publication.trickPlayPath = thumbnails.last?.name
-    let length = publication.durationMilliseconds
-    publication.chapters = .array(plan.source.chapters.compactMap { $0.json(withinMilliseconds: length) })
-    publication.quality = .object([
-      "verdict": .string(Verdict(remarks).rawValue), "remarks": .array(remarks.map(\.json)),
-    ])
-    return publication
+  // MARK: the stages
+
+  private func steps() async throws -> Outcome {
+    try await world.disk.makeDirectories(directory)
+    switch job.stage(of: assignment.task.number) {
+    case .analysis: return try await begin()
+    case .probes(let chunk):
+      try await step(job.probing, 0...99)
+      let analysis = try await analysis()
+      return .piece(try await handOn(try await probe(analysis.chunks[chunk], analysis)))
+    case .plan:
+      try await step(.searching, 0...99)
+      let analysis = try await analysis()
+      let planned = try await plan(try await findings(of: (0..<job.chunks).map(Stage.probes)), analysis)
+      let settled = analysis.chunks.enumerated().filter { analysis.unsettled($1, planned).isEmpty }
+      return .piece(try await handOn(planned), sparing: settled.map { job.number(of: .finals($0.offset)) })
+    case .finals(let chunk):
+      try await step(.encoding, 0...99)
+      let analysis = try await analysis()
+      return .piece(try await handOn(try await settle(analysis.chunks[chunk], analysis, by: findings(of: [.plan]))))
+    case .assembly:
+      try await step(.packaging, 0...97)
+      // Nothing would tell sound that has rotted.
+      try await dropKeptCopy()
+      let all = try await findings(of: [.plan] + (0..<job.chunks).map(Stage.finals))
+      return .title(try await assemble(all, try await analysis()))
+    }
   }
 
-  /// Reads the files back, which gives them their checksums, and puts them into the bucket.
-  private func keep(_ files: [PublishedFile]) async throws(MediaFailure) {
-    do {
-      for file in files {
-        try await service.files.mend(file)
-        try await service.files.bucket?.put(file, from: service.files.path(file))
-      }
-    } catch { throw error as? MediaFailure ?? MediaFailure(.diskFailed, "\(error)") }
+  private func begin() async throws -> Outcome {
+    var analysis = try await analyse()
+    guard analysis.chunks.count == 1 else {
+      (isPart, analysis.cost) = (true, cost)
+      // The next task here need not fetch it again.
+      if !isClipHere { try await keep("\(directory)/\(Self.clipName)", named: Self.clipName) }
+      return .piece(try await handOn(analysis.encoded, with: []), chunks: analysis.chunks.count)
+    }
+    try await step(job.probing, Stage.probes(0).percents)
+    var findings = try await plan(try await probe(analysis.shots.indices, analysis), analysis)
+    try await step(.encoding, Stage.finals(0).percents)
+    findings += try await settle(analysis.shots.indices, analysis, by: findings)
+    try await step(.packaging, Stage.assembly.percents.clamped(to: 0...97))
+    return .title(try await assemble(findings, analysis))
   }
 
-  private func step(_ next: TaskState, _ percent: Int) async throws(MediaFailure) {
+  func step(_ next: TaskState, _ percents: ClosedRange<Int>) async throws(MediaFailure) {
     try goOn()
-    state = next
-    self.percent = percent
+    (state, share, percent) = (next, percents, percents.lowerBound)
     await service.beat(self)
     try goOn()
   }
 
-  func disk<T>(_ body: () async throws(DiskFailure) -> T) async throws(MediaFailure) -> T {
-    do throws(DiskFailure) { return try await body() } catch { throw MediaFailure(.diskFailed, "\(error)") }
+  /// - Parameter percent: of the step in hand.
+  func advance(to percent: Int) { self.percent = share.lowerBound + (share.count - 1) * percent / 100 }
+
+  // MARK: pieces
+
+  private var piecesDirectory: String { isPart ? service.pieces.directory(of: job.id) : directory }
+
+  /// Makes a file of the attempt's a piece.
+  func keep(_ path: String, as piece: PublishedFile) async throws {
+    try await keep(path, named: piece.name)
+    pieces.insert(piece)
+  }
+
+  private func keep(_ path: String, named name: String) async throws {
+    try await world.disk.makeDirectories(piecesDirectory)
+    try await world.disk.rename(path, to: "\(piecesDirectory)/\(name)")
+  }
+
+  /// Fetches it if need be.
+  func path(of piece: PublishedFile) async throws -> String {
+    if !pieces.contains(piece) { try await service.pieces.fetch(piece, of: job.id, through: "\(directory)/incoming") }
+    pieces.insert(piece)
+    return "\(piecesDirectory)/\(piece.name)"
+  }
+
+  private func handOn(_ findings: Findings) async throws -> PublishedFile {
+    var findings = findings
+    findings.cost += cost
+    return try await handOn(findings.encoded, with: findings.packs.filter(pieces.contains))
+  }
+
+  private func handOn(_ bytes: [UInt8], with packs: [PublishedFile]) async throws -> PublishedFile {
+    let piece = PublishedFile(sha256: Hex.encode(SHA256.digest(bytes)), type: "result")
+    try await world.disk.replace("\(directory)/result", with: bytes)
+    try await keep("\(directory)/result", as: piece)
+    try await service.pieces.spread(packs + [piece], of: job.id)
+    return piece
+  }
+
+  /// - Returns: nil where the stage was not needed.
+  private func result<Value: Sendable>(
+    of stage: Stage, _ decode: @escaping @Sendable (inout ByteReader) throws(DecodeError) -> Value
+  ) async throws -> Value? {
+    let task = job.tasks[job.number(of: stage)]
+    // Its end has reached whoever named this worker, and not the replica that was asked here.
+    guard task.state == .done else { throw MediaFailure(.pieceAway, "task \(task.id.number) is not known to be done") }
+    guard let piece = task.result else { return nil }
+    let bytes = try await world.disk.contents(of: try await path(of: piece), maxBytes: Pieces.maxReadBytes) ?? []
+    guard let value = try await beside({ try? bytes.withReader(decode) }) else {
+      throw MediaFailure(.badOutput, "what task \(task.id.number) has made cannot be read")
+    }
+    return value
+  }
+
+  private func analysis() async throws -> Analysis {
+    let found = try await result(of: .analysis) { [recipe = job.recipe] reader throws(DecodeError) in
+      try Analysis(from: &reader, recipe)
+    }
+    guard let found, found.chunks.count == job.chunks else {
+      throw MediaFailure(.badOutput, "the analysis has changed")
+    }
+    return found
+  }
+
+  private func findings(of stages: [Stage]) async throws -> Findings {
+    var all: Findings?
+    for stage in stages {
+      guard let more = try await result(of: stage, { reader throws(DecodeError) in try Findings(from: &reader) }) else {
+        continue
+      }
+      if all == nil { all = more } else { all? += more }
+    }
+    return all ?? Findings()
   }
 
   // MARK: the clip
 
+  private static let clipName = "clip"
+
   private var isClipHere: Bool { job.sourceKey == nil && job.uploadNode == service.localHostID }
 
-  /// Where it was uploaded, or a copy in the attempt's directory.
+  /// Where it was uploaded, or its copy.
   var clipPath: String {
-    isClipHere ? "\(service.paths.uploads)/\(job.uploadID)" : "\(directory)/input"
+    isClipHere ? "\(service.paths.uploads)/\(job.uploadID)" : "\(piecesDirectory)/\(Self.clipName)"
   }
 
-  func absolute(_ path: String) throws(MediaFailure) -> String {
-    do { return try world.disk.absolutePath(path) } catch { throw MediaFailure(.diskFailed, "\(error)") }
+  /// Whether the clip is read from a copy that stays here from task to task, and may have rotted since.
+  var hasKeptCopy: Bool { isPart && !isClipHere }
+
+  func dropKeptCopy() async throws { if hasKeptCopy { try await world.disk.remove(clipPath) } }
+
+  /// Fetches it if need be.
+  /// - Returns: its absolute path.
+  func clip() async throws -> String {
+    if !isClipHere, try await world.disk.status(clipPath) == nil {
+      let copy = "\(directory)/\(Self.clipName)"
+      try await service.copies.fetchClip(of: job, to: try absolute(copy))
+      if isPart { try await keep(copy, named: Self.clipName) }
+    }
+    guard try await world.disk.status(clipPath)?.isDirectory == false else { throw MediaFailure(.clipGone) }
+    return try absolute(clipPath)
   }
 
-  /// - Returns: the clip's absolute path.
-  private func fetchInput() async throws(MediaFailure) -> String {
-    let input = try absolute(clipPath)
-    if !isClipHere { try await service.copies.fetchClip(of: job, to: input) }
-    return input
-  }
+  func absolute(_ path: String) throws(DiskFailure) -> String { try world.disk.absolutePath(path) }
 
-  private func encode(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) {
-    let path = try absolute(directory)
-    var progress = EncodeProgress()
-    try await run(plan.command(service.tools, input: input, directory: path), input, blaming: .unsupported) { line in
-      if progress.take(line: line) { self.percent = 1 + progress.percent(of: plan.expectedFrames) * 88 / 100 }
+  // MARK: work beside the loop
+
+  func beside<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async throws -> Value {
+    while true {
+      if let value = try? await world.workers.run({ [work] in [work()] }).first { return value }
+      try await world.spawner.sleep(.milliseconds(100))
+      try goOn()
     }
   }
 
-  /// Runs a tool to a good end.
+  /// Runs a tool to a good end, as soon as the node has a thread for it.
   /// - Parameter code: what it means where the tool's input is at fault.
-  /// - Returns: the first thing that it has complained of.
+  /// - Returns: the first thing that it has complained of, and what it has cost.
   @discardableResult
   func run(
-    _ command: ProcessCommand, _ input: String, blaming code: MediaFailure.Code = .badOutput,
+    _ command: ProcessCommand, _ input: String, for part: Cost.Part, blaming code: MediaFailure.Code = .badOutput,
     output: @escaping (String) -> Void = { _ in }
-  ) async throws(MediaFailure) -> String? {
+  ) async throws(MediaFailure) -> (complaint: String?, cpuSeconds: Double) {
+    await service.threads.take()
+    defer { service.threads.giveBack() }
     try goOn()
-    var errors = ToolErrors(input: input)
+    var (errors, seconds) = (ToolErrors(input: input), 0.0)
     let result: Result<ProcessStatus, ProcessFailure> = await suspend { resume in
       do throws(ProcessFailure) {
         child = try world.processes.spawn(command) { channel, line in
           if channel == .output { output(line) } else { errors.take(line: line) }
         } exited: { status in
+          seconds = (self.child?.cpuTime ?? .zero) / .seconds(1)
           self.child = nil
           resume(.success(status))
         }
@@ -184,183 +294,27 @@ final class Attempt {
         resume(.failure(error))
       }
     }
+    cost.seconds[part, default: 0] += seconds
     try goOn()
     let status = try result.mapError { MediaFailure(.toolMissing, "\($0)") }.get()
     if let failure = errors.failure(status, blaming: code) { throw failure }
-    return errors.cause
+    return (errors.cause, seconds)
+  }
+}
+
+/// How many more tools a node may run now, over all its attempts. Loop-bound.
+final class ThreadBudget {
+  private var free: Int
+  private var waiting: [(()) -> Void] = []
+
+  init(threads: Int) { free = threads }
+
+  func take() async {
+    if free > 0 { free -= 1 } else { await suspend { waiting.append($0) } }
   }
 
-  // MARK: packaging
-
-  private func package(_ plan: EncodePlan, _ input: String) async throws(MediaFailure) -> (
-    PublishedTitle, [PublishedFile]
-  ) {
-    try await disk { () throws(DiskFailure) in try await self.world.disk.makeDirectories(self.service.paths.media) }
-    var files: [PublishedFile] = []
-    var videos: [PublishedVideo] = []
-    for (index, rung) in plan.rungs.enumerated() {
-      let name = plan.videoFile(index)
-      let file = try await scan(name)
-      let track = try checked(name) { () throws(MediaFailure) in
-        try file.packedVideo(plan, rung: rung)
-      }
-      let published = try await write(track.pieces, from: name)
-      files.append(published)
-      videos.append(PublishedVideo(name: published.name, rung: rung, track: track))
-    }
-    let picture = videos[0].track
-    let starts = picture.segments.map(\.startTicks) + [picture.durationTicks]
-    var audios: [PublishedAudio] = []
-    for (index, sound) in plan.audio.enumerated() {
-      let name = plan.audioFile(index)
-      let file = try await scan(name)
-      let track = try checked(name) { () throws(MediaFailure) in
-        try file.packedAudio(sound, starts: starts, timescale: picture.timescale)
-      }
-      let published = try await write(track.pieces, from: name)
-      files.append(published)
-      audios.append(PublishedAudio(name: published.name, plan: sound, track: track))
-    }
-    var title = PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
-    title.subtitles = try await publishSubtitles(plan, input)
-    files += title.subtitles.compactMap { PublishedFile(name: $0.name) }
-    files += try await manifests(title)
-    return (title, files)
-  }
-
-  /// Names the encoder's file that a failure is about.
-  private func checked<T>(_ name: String, _ body: () throws(MediaFailure) -> T) throws(MediaFailure) -> T {
-    do throws(MediaFailure) { return try body() } catch {
-      throw MediaFailure(error.code, "\(name): \(error.details)")
-    }
-  }
-
-  private func scan(_ name: String) async throws(MediaFailure) -> TrackFile {
-    let path = "\(directory)/\(name)"
-    let file = try await disk { () throws(DiskFailure) in try await self.world.disk.open(path, .read) }
-    defer { file.close() }
-    var scan = TrackScan(sizeBytes: file.sizeBytes)
-    while let wanted = scan.wanted {
-      let bytes = try await disk { () throws(DiskFailure) in
-        try await file.read(at: wanted.offset, count: Int(wanted.count))
-      }
-      try checked(name) { () throws(MediaFailure) in try scan.take(bytes) }
-    }
-    return try checked(name) { () throws(MediaFailure) in try scan.finish() }
-  }
-
-  /// Writes a track from its pieces, hashing as it goes, and gives it its content's name.
-  private func write(_ pieces: [PackPiece], from name: String) async throws(MediaFailure) -> PublishedFile {
-    let source = try await disk { () throws(DiskFailure) in
-      try await self.world.disk.open("\(self.directory)/\(name)", .read)
-    }
-    defer { source.close() }
-    let temporary = "\(directory)/\(name).packed"
-    let target = try await disk { () throws(DiskFailure) in try await self.world.disk.open(temporary, .create) }
-    defer { target.close() }
-    var hash = SHA256()
-    var buffer: [UInt8] = []
-    for piece in pieces {
-      switch piece {
-      case .bytes(let bytes): buffer += bytes
-      case .source(let range):
-        var at = range.offset
-        while at < range.end {
-          let count = Int(min(Int64(Self.pieceBytes), range.end - at))
-          let bytes = try await disk { () throws(DiskFailure) in try await source.read(at: at, count: count) }
-          guard bytes.count == count else { throw MediaFailure(.badOutput, "\(name) became shorter") }
-          buffer += bytes
-          at += Int64(count)
-          if buffer.count >= Self.pieceBytes { try await flush(&buffer, &hash, target) }
-        }
-      }
-      try goOn()
-    }
-    try await flush(&buffer, &hash, target)
-    try await disk { () throws(DiskFailure) in try await target.sync() }
-    let digest = Hex.encode(hash.finish())
-    let published = PublishedFile(sha256: digest, type: "mp4")
-    let path = "\(service.paths.media)/\(published.name)"
-    try await disk { () throws(DiskFailure) in try await self.world.disk.rename(temporary, to: path) }
-    return published
-  }
-
-  private func flush(
-    _ buffer: inout [UInt8], _ hash: inout SHA256, _ file: any DiskFile
-  ) async throws(MediaFailure) {
-    guard !buffer.isEmpty else { return }
-    let bytes = buffer
-    buffer.removeAll(keepingCapacity: true)
-    hash.update(bytes)
-    try await disk { () throws(DiskFailure) in try await file.append(bytes) }
-  }
-
-  /// The media playlists, then what names them. The last two are the MPD and the multivariant playlist.
-  private func manifests(_ title: PublishedTitle) async throws(MediaFailure) -> [PublishedFile] {
-    var files: [PublishedFile] = []
-    for video in title.videos {
-      files.append(try await publish(video.track.mediaPlaylist(name: video.name), "m3u8"))
-    }
-    for audio in title.audios {
-      files.append(try await publish(audio.track.mediaPlaylist(name: audio.name), "m3u8"))
-    }
-    let names = files.map(\.name)
-    for text in title.subtitles { files.append(try await publish(title.mediaPlaylist(of: text), "m3u8")) }
-    let playlist = title.multivariantPlaylist(
-      videoPlaylists: Array(names.prefix(title.videos.count)),
-      audioPlaylists: Array(names.dropFirst(title.videos.count)),
-      subtitlePlaylists: files.dropFirst(names.count).map(\.name))
-    files.append(try await publish(title.dashManifest, "mpd"))
-    files.append(try await publish(playlist, "m3u8"))
-    return files
-  }
-
-  func publish(_ text: String, _ type: String) async throws(MediaFailure) -> PublishedFile {
-    try await publish([UInt8](text.utf8), type)
-  }
-
-  func publish(_ bytes: [UInt8], _ type: String) async throws(MediaFailure) -> PublishedFile {
-    let digest = Hex.encode(SHA256.digest(bytes))
-    let file = PublishedFile(sha256: digest, type: type)
-    let path = "\(service.paths.media)/\(file.name)"
-    // Another attempt may write a file of the same name at the same time.
-    try await disk { () throws(DiskFailure) in
-      try await self.world.disk.replace("\(self.directory)/\(file.name)", with: bytes)
-      try await self.world.disk.rename("\(self.directory)/\(file.name)", to: path)
-    }
-    return file
-  }
-
-  private func publication(
-    _ plan: EncodePlan, _ title: PublishedTitle, _ files: [PublishedFile], _ holders: [String]
-  ) -> Publication {
-    let playlists = files.filter { $0.type == "m3u8" }.prefix(title.videos.count)
-    let segment = title.segmentMicroseconds / 1000
-    let variants = zip(title.videos, playlists).map { video, playlist in
-      JSON.object([
-        "bitrate": .integer((video.track.averageBitrate + 999) / 1000), "resolution": .string(video.rung.label),
-        "codec": "h264", "manifest_url": .string(MediaPath.published(playlist.name).text),
-        "segment_duration_ms": .integer(segment),
-        "width": .integer(Int64(video.rung.size.width)), "height": .integer(Int64(video.rung.size.height)),
-        "peak_bitrate": .integer((video.track.peakBitrate + 999) / 1000),
-      ])
-    }
-    let sounds = title.audios.map { audio in
-      JSON.present([
-        "language": .string(audio.plan.source.language), "format": .string(audio.plan.format.rawValue),
-        "codec": .string(audio.plan.isCopied ? "eac3" : "aac"), "kind": .string(audio.plan.source.kind.rawValue),
-        "label": audio.plan.source.label.map(JSON.string), "is_default": audio.plan.isDefault ? true : nil,
-        "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
-      ])
-    }
-    let subtitles = title.subtitles.map(\.track).map {
-      JSON.object(["language": .string($0.language), "format": "webvtt", "kind": .string($0.kind.rawValue)])
-    }
-    return Publication(
-      videoID: job.videoID, title: job.title, jobID: job.id, attemptID: assignment.attemptID,
-      dashPath: files[files.count - 2].name, hlsPath: files[files.count - 1].name, variants: .array(variants),
-      audioTracks: .array(sounds), subtitleTracks: .array(subtitles), segmentMilliseconds: segment,
-      durationMilliseconds: title.durationMicroseconds / 1000, holders: holders)
+  func giveBack() {
+    if waiting.isEmpty { free += 1 } else { waiting.removeFirst()(()) }
   }
 }
 

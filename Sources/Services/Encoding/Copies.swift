@@ -18,6 +18,9 @@ public protocol EncodingDirectory: MediaDirectory {
 
 /// Loop-bound.
 final class Copies {
+  /// A file here, and where another node takes it.
+  typealias Copy = (file: String, to: MediaPath)
+
   /// Rounds over the other nodes before an attempt gives up.
   private static let maxRounds = 6
   private static let pause = Duration.seconds(5)
@@ -78,9 +81,15 @@ final class Copies {
   /// rest.
   /// - Returns: the host ids of the nodes that have them all.
   func spread(_ files: [PublishedFile]) async throws(MediaFailure) -> [String] {
+    try await spread(files.map(published), onto: directory.replicationFactor)
+  }
+
+  /// The same for any files, and so many nodes, this one among them.
+  @discardableResult
+  func spread(_ files: [Copy], onto count: Int) async throws(MediaFailure) -> [String] {
     var (holders, rounds) = ([localHostID], 0)
-    while holders.count < min(directory.replicationFactor, directory.members().count) {
-      do throws(MediaFailure) { holders.append(try await add(files, besides: holders)) } catch {
+    while holders.count < min(count, directory.members().count) {
+      do throws(MediaFailure) { holders.append(try await add(copies: files, besides: holders)) } catch {
         if holders.count > 1 { break }
         rounds += 1
         if rounds == Self.maxRounds { throw error }
@@ -94,19 +103,21 @@ final class Copies {
   /// - Parameter holders: host ids of those that have them.
   /// - Returns: that node's host id.
   func add(_ files: [PublishedFile], besides holders: [String]) async throws(MediaFailure) -> String {
+    try await add(copies: files.map(published), besides: holders)
+  }
+
+  private func published(_ file: PublishedFile) -> Copy { ("\(paths.media)/\(file.name)", .copy(file.name)) }
+
+  private func add(copies: [Copy], besides holders: [String]) async throws(MediaFailure) -> String {
     try await give(besides: holders) { (address) throws(MediaFailure) in
-      for file in files {
-        try await put("\(paths.media)/\(file.name)", to: MediaPath.copy(file.name), at: address)
-      }
+      for copy in copies { try await put(copy.file, to: copy.to, at: address) }
     }
   }
 
   /// Puts a clip that is here onto a node that stays.
   /// - Returns: that node's host id.
   func add(upload: UUID) async throws(MediaFailure) -> String {
-    try await give(besides: [localHostID]) { (address) throws(MediaFailure) in
-      try await put("\(paths.uploads)/\(upload)", to: MediaPath.upload(upload.description), at: address)
-    }
+    try await add(copies: [("\(paths.uploads)/\(upload)", .upload("\(upload)"))], besides: [localHostID])
   }
 
   /// Has one other node take something: the first by lot that does.

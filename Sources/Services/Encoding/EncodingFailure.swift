@@ -9,6 +9,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case leaving
   /// There is no such job.
   case noJob
+  /// The job has come to this end.
+  case over(String)
   /// The job is not held.
   case notHeld
   /// A later job has published its title.

@@ -1,6 +1,7 @@
 // The encoding service over HTTP: a job is made of an upload, and looked at until it is published.
 
 import Base
+import Media
 import MediaStore
 import Titles
 import Web
@@ -16,6 +17,7 @@ extension EncodingFailure: ProblemConvertible {
     case .leaving:
       Problem(503, "leaving", "This node leaves the cluster", "Send the clip to another node, and make the job there.")
     case .noJob: Problem(404, "no-job", "No such job")
+    case .over(let state): Problem(409, "job-over", "The job is over", "It is \(state).")
     case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job in the state held can be overruled.")
     case .outdated:
       Problem(409, "outdated", "A later encode of this title is published", "Encode this clip again to replace it.")
@@ -35,7 +37,57 @@ extension JobRecord {
     RouteField("progress_percent", .integer), RouteField("attempt", .integer, "0: no worker has begun."),
     RouteField("worker", .string, isRequired: false, "The host id of the node that encodes."),
     RouteField("reason", .string, isRequired: false, "Why it failed or waits."), EncodeFields.quality,
+    RouteField("priority", .integer), RouteField("recipe", .object(Recipe.fields + Recipe.nodeFields)),
+    RouteField("chunks", .integer, isRequired: false, "Parts that nodes work on side by side."),
+    RouteField("frames", .integer, isRequired: false), RouteField("frames_done", .integer, isRequired: false),
+    RouteField("frames_per_second", .number, isRequired: false, "Over all nodes, since it began."),
+    RouteField("seconds_left", .integer, isRequired: false),
   ]
+
+  fileprivate static let priorityField = RouteField(
+    "priority", .integer, isRequired: false, "0, as it is by default, to 9: the higher job's chunks are taken first.")
+
+  fileprivate static func priority(_ body: RequestValue) throws(Problem) -> Int? {
+    guard let value = body.optional("priority") else { return nil }
+    return Int(try value.integer(in: Int64(priorities.lowerBound)...Int64(priorities.upperBound)))
+  }
+}
+
+extension Recipe {
+  /// What an editor may choose.
+  fileprivate static let fields = [
+    RouteField("profile", .oneOf(Profile.allCases.map(\.rawValue)), isRequired: false),
+    RouteField("preset", .oneOf(Preset.allCases.map(\.rawValue)), isRequired: false),
+    RouteField("codecs", .array(of: .oneOf(VideoCodec.allCases.map(\.rawValue))), isRequired: false, "A ladder each."),
+    RouteField("target_vmaf", .integer, isRequired: false, "The top rung's mean, 30 to 97."),
+    RouteField("floor_vmaf", .integer, isRequired: false, "Its worst shot's, up to the target; left out: 5 less."),
+    RouteField("protection", .oneOf(protections), isRequired: false, "Left out: as the title is published, else none."),
+  ]
+  fileprivate static let nodeFields = [RouteField("chunk_seconds", .integer), RouteField("loudness_lufs", .integer)]
+
+  /// This one with what a request says.
+  fileprivate func changed(by body: RequestValue) throws(Problem) -> Recipe {
+    func choice<Value: RawRepresentable<String> & CaseIterable>(_ value: RequestValue?) throws(Problem) -> Value? {
+      guard let value else { return nil }
+      return Value(rawValue: try value.oneOf(Value.allCases.map(\.rawValue)))
+    }
+    var recipe = self
+    recipe.profile = try choice(body.optional("profile")) ?? profile
+    recipe.preset = try choice(body.optional("preset")) ?? preset
+    if let value = body.optional("protection") {
+      recipe.protection = Protection(rawValue: try value.oneOf(Self.protections))
+    }
+    if let list = body.optional("codecs") {
+      let named: [VideoCodec?] = try list.items().map(choice)
+      recipe.codecs = VideoCodec.allCases.filter(named.contains)
+      if recipe.codecs.isEmpty { throw list.refused("At least one codec is needed.") }
+    }
+    let (least, most) = (Int64(Self.vmafRange.lowerBound), Int64(Self.vmafRange.upperBound))
+    let target = try body.optional("target_vmaf")?.integer(in: least...most) ?? Int64(targetVMAF)
+    let floor = try body.optional("floor_vmaf")?.integer(in: least...target) ?? max(least, target - 5)
+    (recipe.targetVMAF, recipe.floorVMAF) = (Int(target), Int(floor))
+    return recipe
+  }
 }
 
 extension EncodingService: Service {
@@ -56,7 +108,26 @@ extension EncodingService: Service {
       }
   }
 
-  public var routes: [Route] { jobRoutes + [overrulingRoute] + subtitles.routes }
+  public var routes: [Route] { jobRoutes + [steeringRoute, overrulingRoute] + subtitles.routes }
+
+  private var steeringRoute: Route {
+    let states = ["running", TaskState.paused.rawValue, TaskState.cancelled.rawValue]
+    return Route(
+      .put, "/api/v1/encodes/{job_id:uuid}/steering", access: .content, operation: "steerEncode",
+      summary: "Pauses a job when the chunks in hand are done, lets it go on, cancels it, or changes its priority.",
+      body: .json([RouteField("state", .oneOf(states), isRequired: false), JobRecord.priorityField]),
+      answers: [
+        (200, "The job."), (400, "The request is malformed."), (404, "No such job."), (409, "It is over."),
+        (503, "Too few nodes are up."),
+      ], result: .json(JobRecord.fields)
+    ) { request in
+      guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
+      let state = try request.json.optional("state")?.oneOf(states)
+      let job = try await self.steer(
+        id, state: state.map { TaskState(rawValue: $0) ?? .queued }, priority: JobRecord.priority(request.json))
+      return WebResponse(json: job.json)
+    }
+  }
 
   private var overrulingRoute: Route {
     Route(
@@ -90,12 +161,14 @@ extension EncodingService: Service {
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
         summary: "Makes a job of a clip that was uploaded to this node, or stands in the bucket.",
-        body: .json([
-          RouteField("video_id", .string, "1 to 128 letters, digits, - _ and ."),
-          RouteField("upload_id", .string, format: "uuid", isRequired: false, "Needed without source_key."),
-          RouteField("source_key", .string, isRequired: false, "An object of the bucket: sources/NAME."),
-          RouteField("title", .string, isRequired: false, "The title's name, if the catalog has none for it."),
-        ]),
+        body: .json(
+          [
+            RouteField("video_id", .string, "1 to 128 letters, digits, - _ and ."),
+            RouteField("upload_id", .string, format: "uuid", isRequired: false, "Needed without source_key."),
+            RouteField("source_key", .string, isRequired: false, "An object of the bucket: sources/NAME."),
+            RouteField("title", .string, isRequired: false, "The title's name, if the catalog has none for it."),
+            JobRecord.priorityField,
+          ] + Recipe.fields),
         answers: [
           (202, "The job, as GET shows it."), (400, "The request is malformed. The upload is removed."),
           (404, "This node has no such upload."),
@@ -108,10 +181,14 @@ extension EncodingService: Service {
         let job = try await self.removingRefused(upload) {
           let videoID = try request.json["video_id"].text()
           if let problem = VideoID.problem(with: videoID) { throw Problem.badRequest(problem, pointer: "/video_id") }
+          var recipe = self.recipe
+          // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
+          recipe.protection = try await self.store.protection(of: videoID)
           return try await self.createJob(
             request.ids.time, videoID: videoID,
             title: request.json.optional("title")?.text(maxBytes: VideoID.maxTitleBytes),
-            uploadID: upload, sourceKey: key)
+            uploadID: upload, sourceKey: key, recipe: recipe.changed(by: request.json),
+            priority: JobRecord.priority(request.json) ?? 0)
         }
         var response = WebResponse(202, json: job.json)
         response.head.add("Location", "/api/v1/encodes/\(job.id)")

@@ -1,11 +1,11 @@
-// The encoding service of one node: takes jobs from clients, looks after its shards of the open jobs, and works on
+// The encoding service of one node: takes jobs from clients, may look after the open jobs, and works on
 // those it was given. Two rounds every second, a few single-partition reads each:
 //
-//   assigner: for each shard whose first live replica this node is, read a page of open jobs, name workers (AssignCore)
+//   assigner: on the first shard's first live replica, read a page of each shard's open jobs, name workers (AssignCore)
 //   worker:   say that this node encodes; read what it was given, start and stop attempts (WorkerCore)
 //
 // No node talks to another about jobs: the rows are the protocol. A node that dies leaves a heartbeat that ends by
-// its time to live; whoever is then the shard's first live replica names another worker.
+// its time to live; whoever is then the assigner names another worker.
 
 import Base
 import Media
@@ -19,7 +19,10 @@ public struct EncodingOptions: Sendable {
   /// Attempts at a time; 0: this node takes no jobs (it may still look after them).
   public var workers: Int
   public var tools: MediaTools
-  public var settings: EncodeSettings
+  /// Tools at a time, over all attempts; each has one thread.
+  public var threads: Int
+  /// What a job that is made here asks for where its editor says nothing.
+  public var recipe = Recipe()
   public var paths: EncodingPaths
   /// Bytes of the largest clip.
   public var maxUploadBytes: Int64
@@ -29,13 +32,12 @@ public struct EncodingOptions: Sendable {
   public var scrubInterval = Duration.seconds(86_400)
 
   public init(
-    workers: Int = 1, tools: MediaTools, settings: EncodeSettings = EncodeSettings(),
-    paths: EncodingPaths = EncodingPaths(),
+    workers: Int = 1, tools: MediaTools, paths: EncodingPaths = EncodingPaths(),
     maxUploadBytes: Int64 = 16 << 30, maxUploadsBytes: Int64 = 128 << 30
   ) {
     self.workers = max(0, workers)
     self.tools = tools
-    self.settings = settings
+    threads = max(1, workers)
     self.paths = paths
     self.maxUploadBytes = maxUploadBytes
     self.maxUploadsBytes = maxUploadsBytes
@@ -61,7 +63,10 @@ public final class EncodingService {
   let world: World
   let localHostID: String
   let tools: MediaTools
-  let settings: EncodeSettings
+  let recipe: Recipe
+  let threads: ThreadBudget
+  let pieces: Pieces
+  let keys: TitleKeys
   let paths: EncodingPaths
   let copies: Copies
   let store: JobStore
@@ -95,7 +100,8 @@ public final class EncodingService {
     self.logger = logger
     self.takeStill = takeStill
     tools = options.tools
-    settings = options.settings
+    (recipe, threads) = (options.recipe, ThreadBudget(threads: options.threads))
+    keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
     paths = options.paths
     store = JobStore(session: session, clock: world.clock)
     store.fewNodes = { directory.members().count < directory.replicationFactor ? directory.members().count : nil }
@@ -106,6 +112,7 @@ public final class EncodingService {
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
+    pieces = Pieces(world: world, others: files.others, copies: copies, store: store, root: options.paths.pieces)
     holdings = Holdings(
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: copies, files: files,
       store: store,
@@ -122,6 +129,7 @@ public final class EncodingService {
     task = world.spawner.spawn { await self.live() }
     chores = upkeep.chores(scrubbingEvery: scrubInterval)
     chores.append(Chore(every: Self.roundPause, world) { try await self.holdings.keep() })
+    chores.append(Chore(every: Self.failurePause, world) { try await self.pieces.sweep() })
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
@@ -163,7 +171,8 @@ public final class EncodingService {
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `store`.
   func createJob(
-    _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil, recipe: Recipe? = nil,
+    priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
     let status: DiskStatus?
     do { status = try await world.disk.status("\(paths.uploads)/\(uploadID)") } catch { status = nil }
@@ -172,7 +181,7 @@ public final class EncodingService {
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: localHostID,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      sourceKey: sourceKey)
+      sourceKey: sourceKey, recipe: recipe ?? self.recipe, priority: priority)
     do throws(QueryFailure) { try await store.insert(job) } catch { throw .store(error) }
     logger.info("an encode job was made", ["job": job.id.description])
     return job
@@ -199,7 +208,24 @@ public final class EncodingService {
     guard !publication.holders.isEmpty else { throw EncodingFailure.heldFilesGone }
     let word = JSON.object(["by": .string(editor), "reason": .string(reason), "at_ms": .integer(store.nowMilliseconds)])
     publication.quality = publication.quality.adding([JSON.Member("overruled", word)])
-    try await store.publish(publication, job.tasks[0].id)
+    try await store.publish(publication, job.lastTask.id)
+    return try await self.job(id)
+  }
+
+  /// Changes how a job that is not over goes on.
+  /// - Parameter state: `paused`, `cancelled`, or any other for one that is to run.
+  /// - Throws: `noJob`, `over`, and what the store does.
+  func steer(_ id: UUID, state: TaskState?, priority: Int?) async throws -> JobRecord {
+    let job = try await job(id)
+    if job.state == .cancelled, state == .cancelled { return job }
+    guard !job.isOver else { throw EncodingFailure.over(job.state.shownName) }
+    if let priority { try await store.steer(id, priority: priority) }
+    if state == .cancelled {
+      try await store.giveUp(id, as: .cancelled)
+      await removeClip(of: job)
+    } else if let state {
+      try await store.steer(id, isPaused: state == .paused)
+    }
     return try await self.job(id)
   }
 
@@ -211,15 +237,14 @@ public final class EncodingService {
   // MARK: naming workers
 
   private func assignerRound() async throws(QueryFailure) {
-    let mine = (0..<JobStore.shards).filter {
-      directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: $0))
-    }
+    // One node for all shards: priorities hold among what one node sees.
+    let isMine = directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: 0))
     var jobs: [JobRecord] = []
     var next: [Int: UUID] = [:]
-    for shard in mine {
+    for shard in 0...JobStore.urgentShard where isMine {
       let page = try await openJobs(shard)
       if page.count == JobStore.pageJobs { next[shard] = page.last }
-      for id in page {
+      for id in page where !jobs.contains(where: { $0.id == id }) {
         if let job = try await store.job(id) { jobs.append(job) }
       }
     }
@@ -306,7 +331,7 @@ public final class EncodingService {
       world.spawner.spawn { await self.beat(attempt) }
     }
     world.spawner.spawn {
-      let result: Result<Publication?, MediaFailure>
+      let result: Result<Outcome?, MediaFailure>
       do throws(MediaFailure) { result = .success(try await attempt.run()) } catch { result = .failure(error) }
       beats.stop()
       self.attempts[assignment.attemptID] = nil
@@ -329,7 +354,9 @@ public final class EncodingService {
       let directives = worker.job(job, of: assignment)
       for directive in directives { try await carryOut(directive) }
       guard directives.isEmpty, attempts[assignment.attemptID] != nil else { return }
-      try await store.progress(assignment.task, state: attempt.state, percent: attempt.percent)
+      try await store.progress(
+        assignment.task, state: attempt.state, percent: attempt.percent,
+        pace: attempt.frames.map { ($0, attempt.beganAt) })
     } catch {
       // Without a quorum the work goes on: it may be there again before the work is done.
       logger.debug("a heartbeat failed", ["task": assignment.task.description, "error": error.message])
@@ -337,7 +364,7 @@ public final class EncodingService {
   }
 
   /// Writes an attempt's end into the store, trying again for a while: the work is done.
-  private func settle(_ attempt: Attempt, _ result: Result<Publication?, MediaFailure>) async {
+  private func settle(_ attempt: Attempt, _ result: Result<Outcome?, MediaFailure>) async {
     for _ in 0..<12 {
       do throws(QueryFailure) {
         try await settleOnce(attempt, result)
@@ -352,17 +379,23 @@ public final class EncodingService {
   }
 
   private func settleOnce(
-    _ attempt: Attempt, _ result: Result<Publication?, MediaFailure>
+    _ attempt: Attempt, _ result: Result<Outcome?, MediaFailure>
   ) async throws(QueryFailure) {
     let job = attempt.job
     let task = attempt.assignment.task
     switch result {
     case .success(nil): break
-    case .success(let publication?) where publication.isHeld:
+    case .success(.piece(let piece, let chunks, let spared)):
+      let number = job.tasks[task.number].attempt?.number ?? 0
+      try await store.finish(task, attempt: number, with: piece, chunks: chunks, sparing: spared)
+    case .success(.title(let publication)) where publication.isHeld:
       try await store.hold(publication, task)
       logger.warning("an encode is held", ["job": job.id.description, "video": job.videoID])
       await removeClip(of: job)
-    case .success(let publication?):
+    case .success(.title(let publication)):
+      // Its last heartbeat may be a while ago. And jobs overtake one another: the later one's title stays.
+      if try await store.job(job.id)?.state == .cancelled { return }
+      if try await store.isOutdated(job) { return try await fail(task, MediaFailure(.outdated)) }
       try await store.publish(publication, task)
       logger.info("a title was published", ["job": job.id.description, "video": publication.dashPath])
       await removeClip(of: job)

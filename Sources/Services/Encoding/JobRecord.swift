@@ -2,7 +2,7 @@
 // rows say what is left to do.
 //
 // A job is a clip and its tasks; a task is what one worker does at a time; an attempt is one worker's try at a
-// task. Now a job has one task, the whole clip.
+// task. A job begins with one task, which says how many chunks there are, and with that which other tasks.
 
 import Base
 import Media
@@ -15,7 +15,11 @@ enum TaskState: String, Hashable, Sendable, CaseIterable {
   case assigned
   /// A worker reads the clip.
   case probing
-  /// ffmpeg runs.
+  /// Its shots are found.
+  case analysing
+  /// Shots are probed, or the plan is made.
+  case searching
+  /// Shots whose probes will not do are encoded again.
   case encoding
   /// The tracks are cut, indexed, hashed.
   case packaging
@@ -27,14 +31,37 @@ enum TaskState: String, Hashable, Sendable, CaseIterable {
   case failed
   /// It is encoded, and its verdict keeps it from being published.
   case held
+  /// A job's alone: no more tasks are given out, for now or for good.
+  case paused, cancelled
 
-  var isFinal: Bool { self == .done || self == .failed || self == .held }
+  var isFinal: Bool { self == .done || self == .failed || self == .held || self == .cancelled }
 
   /// To clients.
   var shownName: String { self == .done ? "published" : rawValue }
 
   /// Whether a worker has it, as far as the row says.
   var isTaken: Bool { self != .queued && !isFinal }
+}
+
+/// What a task is for. Those of one kind are worked on side by side, when all of the kinds before are done.
+enum Stage: Hashable, Sendable {
+  case analysis
+  /// With its chunk's number.
+  case probes(Int)
+  case plan
+  case finals(Int)
+  case assembly
+
+  /// About how far a job is when its tasks of this kind begin and end. No two kinds have the same.
+  var percents: ClosedRange<Int> {
+    switch self {
+    case .analysis: 0...6
+    case .probes: 6...76
+    case .plan: 76...77
+    case .finals: 77...95
+    case .assembly: 95...100
+    }
+  }
 }
 
 /// Names a task.
@@ -69,6 +96,11 @@ struct TaskRecord: Hashable, Sendable {
   var failure: MediaFailure?
   /// `Publication.quality` in text, once it is encoded.
   var quality: String?
+  /// The piece that it has made for later tasks.
+  var result: PublishedFile?
+  /// The first task has the title's frames, and when its last attempt began, in milliseconds since the Unix epoch.
+  var frames: Int?
+  var beganAt: Int64?
 
   /// `failure` for people.
   var reason: String? {
@@ -92,35 +124,111 @@ public struct JobRecord: Hashable, Sendable {
   var tasks: [TaskRecord]
   /// Where the clip stands in the bucket; then no node has it, and `uploadID` is the job's own.
   var sourceKey: String?
+  var recipe = Recipe()
+  /// The higher job's tasks are given out first.
+  var priority = 0
+  var isPaused = false
+  /// `failed` or `cancelled`. It stands beside the tasks, so that one which ends well after all does not undo it.
+  var givenUp: TaskState?
 
-  /// Whether nothing is left to do: a task has failed for good, or all are done.
-  var isOver: Bool { tasks.contains { $0.state == .failed } || tasks.allSatisfy(\.state.isFinal) }
+  public static let priorities = 0...9
 
-  /// The task that says how far the job is: the one that failed, else the first that is not done.
-  private var foremost: TaskRecord {
-    tasks.first { $0.state == .failed } ?? tasks.first { $0.state != .done } ?? tasks[tasks.count - 1]
+  /// 0: the first task is the only one, or the only one so far.
+  var chunks: Int { max(0, tasks.count - 3) / 2 }
+  static func tasks(ofChunks chunks: Int) -> Int { chunks == 0 ? 1 : 2 * chunks + 3 }
+
+  func stage(of number: Int) -> Stage {
+    if number == 0 { return .analysis }
+    if number <= chunks { return .probes(number - 1) }
+    if number == chunks + 1 { return .plan }
+    return number < tasks.count - 1 ? .finals(number - chunks - 2) : .assembly
   }
 
-  /// How far it is.
-  var state: TaskState { foremost.state }
+  func number(of stage: Stage) -> Int {
+    switch stage {
+    case .analysis: 0
+    case .probes(let chunk): 1 + chunk
+    case .plan: chunks + 1
+    case .finals(let chunk): chunks + 2 + chunk
+    case .assembly: tasks.count - 1
+    }
+  }
+
+  /// What it is doing while its shots are probed: the fixed ladder's probes are its encodes.
+  var probing: TaskState { recipe.profile == .fixed ? .encoding : .searching }
+
+  /// It publishes.
+  var lastTask: TaskRecord { tasks[tasks.count - 1] }
+
+  /// Whether nothing is left to do.
+  var isOver: Bool { state.isFinal }
+
+  /// Those that are not done, of the first kind that has any.
+  var dueTasks: [TaskRecord] {
+    let open = tasks.filter { $0.state != .done }
+    guard let first = open.first.map({ stage(of: $0.id.number).percents }) else { return [] }
+    return Array(open.prefix { stage(of: $0.id.number).percents == first })
+  }
+
+  /// The task that says how far the job is.
+  private var foremost: TaskRecord {
+    if lastTask.state == .done || lastTask.state == .held { return lastTask }
+    let failed = tasks.first { $0.state == .failed } ?? tasks.first { givenUp == .failed && $0.failure != nil }
+    let due = dueTasks
+    return failed ?? due.first(where: \.state.isTaken) ?? due.first ?? lastTask
+  }
+
+  /// How far it is. What was published all the same counts more than that somebody has given it up.
+  var state: TaskState {
+    let task = foremost
+    if task.state == .done && task == lastTask || task.state == .held { return task.state }
+    if let givenUp { return givenUp }
+    if task.state == .failed { return .failed }
+    if isPaused { return .paused }
+    guard chunks > 0, task.state == .queued || task.state == .assigned else { return task.state }
+    // Between two tasks it is not back in the queue.
+    let percents = stage(of: task.id.number).percents
+    return percents == Stage.assembly.percents
+      ? .packaging : percents == Stage.finals(0).percents ? .encoding : probing
+  }
+
+  /// 0 to 100.
+  private var progress: Double {
+    guard chunks > 0, lastTask.state != .done else { return Double(lastTask.progressPercent) }
+    return tasks.reduce(0) { sum, task in
+      let stage = stage(of: task.id.number)
+      let alike = [.analysis, .plan, .assembly].contains(stage) ? 1 : chunks
+      let done = task.state == .done ? 100 : task.progressPercent
+      return sum + Double((stage.percents.count - 1) * done) / Double(100 * alike)
+    }
+  }
 
   /// As the API shows it.
   public var json: JSON {
     let task = foremost
-    let percent = tasks.reduce(0) { $0 + $1.progressPercent } / tasks.count
-    var members = [
-      JSON.Member("job_id", .string(id.description)), JSON.Member("video_id", .string(videoID)),
-      JSON.Member("state", .string(task.state.shownName)),
-      JSON.Member("progress_percent", .integer(Int64(percent))),
-      JSON.Member("attempt", .integer(Int64(task.attempt?.number ?? 0))),
-      JSON.Member("upload_id", .string(uploadID.description)),
-    ]
-    if let title { members.insert(JSON.Member("title", .string(title)), at: 2) }
-    if let attempt = task.attempt { members.append(JSON.Member("worker", .string(attempt.worker))) }
-    if let reason = task.reason { members.append(JSON.Member("reason", .string(reason))) }
-    if let quality = try? task.quality.map({ try JSON(parsing: $0) }) {
-      members.append(JSON.Member("quality", quality))
-    }
-    return .object(members)
+    let reason = state == .cancelled ? nil : task.reason ?? (state == .failed ? task.failure?.description : nil)
+    return JSON.present([
+      "job_id": .string(id.description), "video_id": .string(videoID), "title": title.map(JSON.string),
+      "state": .string(state.shownName), "progress_percent": .integer(Int64(progress)),
+      "attempt": .integer(Int64(task.attempt?.number ?? 0)), "upload_id": .string(uploadID.description),
+      "priority": .integer(Int64(priority)), "recipe": recipe.json,
+      "chunks": chunks > 0 ? .integer(Int64(chunks)) : nil,
+      "worker": task.attempt.map { .string($0.worker) }, "reason": reason.map(JSON.string),
+      "quality": try? task.quality.map { try JSON(parsing: $0) },
+    ]).adding(pace.members ?? [])
+  }
+
+  /// As if each frame went through all stages before the next began; by the clocks of those who work on it.
+  private var pace: JSON {
+    guard let frames = tasks[0].frames else { return .object([]) }
+    let done = Double(frames) * progress / 100
+    let heardAt = tasks.compactMap(\.attempt?.heardAt).max() ?? 0
+    let seconds = (Double(heardAt) - Double(tasks[0].beganAt ?? heardAt)) / 1000
+    let rate = done >= 1 && seconds >= 1 && !isOver && !isPaused ? done / seconds : nil
+    return .present([
+      "frames": .integer(Int64(frames)), "frames_done": .integer(Int64(done)),
+      "frames_per_second": rate.map { .number(($0 * 10).rounded() / 10) },
+      "seconds_left": rate.map { .integer(Int64(min((Double(frames) - done) / $0, 1e9))) },
+    ])
   }
 }

@@ -32,6 +32,8 @@ struct PlacedTitle: Sendable {
 final class JobStore {
   /// Partitions that the open jobs are spread over.
   static let shards = 4
+  /// One more, where those with a priority are listed besides: they need not wait for their page's turn.
+  static let urgentShard = shards
   /// Open jobs a page.
   static let pageJobs = 64
   /// Published titles a page.
@@ -77,19 +79,22 @@ final class JobStore {
     for task in job.tasks {
       try await insert(
         "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
-          + " source_key) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          + " source_key, recipe, priority) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         [
           .uuid(job.id), .text(job.videoID), .text(job.title), .uuid(job.uploadID), .text(job.uploadNode),
           .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.sourceKey),
+          .text(job.recipe.json.text), .int(job.priority),
         ], at: job.createdAt)
     }
-    try await insert(
-      "INSERT INTO marquee.open_encode_jobs (shard, job_id) VALUES (?, ?)",
-      [.int(Self.shard(of: job.id)), .uuid(job.id)], at: job.createdAt)
+    for shard in [Self.shard(of: job.id)] + (job.priority > 0 ? [Self.urgentShard] : []) {
+      try await insert(Self.listJob, [.int(shard), .uuid(job.id)], at: job.createdAt)
+    }
     try await insert(
       "INSERT INTO marquee.encode_jobs_by_period (period, job_id) VALUES (?, ?)",
       [.int(Self.period(of: job.createdAt)), .uuid(job.id)], at: job.createdAt)
   }
+
+  private static let listJob = "INSERT INTO marquee.open_encode_jobs (shard, job_id) VALUES (?, ?)"
 
   /// One that is made again undoes nothing that has come of it since.
   private func insert(_ text: String, _ values: [CQLValue], at milliseconds: Int64) async throws(QueryFailure) {
@@ -124,10 +129,7 @@ final class JobStore {
     return all.flatMap { try? JobRecord(id, $0) }
   }
 
-  private static let selectJob =
-    "SELECT video_id, title, upload_id, upload_node, created_at, task, state, outcome, progress_percent, attempt,"
-    + " attempt_id, worker, heard_at, failure, failure_details, quality, source_key FROM marquee.encode_jobs"
-    + " WHERE job_id = ?"
+  private static let selectJob = "SELECT * FROM marquee.encode_jobs WHERE job_id = ?"
 
   /// A page of a shard's open jobs, the oldest first: their ids are time UUIDs.
   /// - Parameters:
@@ -166,8 +168,25 @@ final class JobStore {
 
   func close(_ job: UUID) async throws(QueryFailure) {
     _ = try await session.execute(
-      "DELETE FROM marquee.open_encode_jobs WHERE shard = ? AND job_id = ?",
-      [.int(Self.shard(of: job)), .uuid(job)])
+      "DELETE FROM marquee.open_encode_jobs WHERE shard IN (?, ?) AND job_id = ?",
+      [.int(Self.shard(of: job)), .int(Self.urgentShard), .uuid(job)])
+  }
+
+  func steer(_ job: UUID, isPaused: Bool) async throws(QueryFailure) {
+    try await set("paused", of: job, to: .boolean(isPaused))
+  }
+
+  func steer(_ job: UUID, priority: Int) async throws(QueryFailure) {
+    try await set("priority", of: job, to: .int(priority))
+    if priority > 0 { _ = try await session.execute(Self.listJob, [.int(Self.urgentShard), .uuid(job)]) }
+  }
+
+  func giveUp(_ job: UUID, as state: TaskState) async throws(QueryFailure) {
+    try await set("given_up", of: job, to: .text(state.rawValue))
+  }
+
+  private func set(_ column: String, of job: UUID, to value: CQLValue) async throws(QueryFailure) {
+    _ = try await session.execute("UPDATE marquee.encode_jobs SET \(column) = ? WHERE job_id = ?", [value, .uuid(job)])
   }
 
   // MARK: tasks
@@ -207,9 +226,31 @@ final class JobStore {
   }
 
   /// Says how far an attempt is, and that it lives.
-  func progress(_ task: TaskID, state: TaskState, percent: Int) async throws(QueryFailure) {
-    try await update(task, "state = ?, progress_percent = ?", [.text(state.rawValue), .int(percent)])
+  /// - Parameter pace: of the first task: the title's frames, and when it began.
+  func progress(
+    _ task: TaskID, state: TaskState, percent: Int, pace: (frames: Int, beganAt: Int64)? = nil
+  ) async throws(QueryFailure) {
+    try await update(
+      task, "state = ?, progress_percent = ?" + (pace == nil ? "" : ", frames = ?, began_at = ?"),
+      [.text(state.rawValue), .int(percent)] + (pace.map { [.int($0.frames), .timestamp($0.beganAt)] } ?? []))
   }
+
+  /// A task has made its piece. The attempt's number is the fence of its lease, and the write's timestamp: what a
+  /// worker writes whose task was given to another does not replace that one's, however late it comes.
+  /// - Parameter spared: tasks of the same job that have nothing to do.
+  func finish(
+    _ task: TaskID, attempt: Int, with piece: PublishedFile, chunks: Int?, sparing spared: [Int]
+  ) async throws(QueryFailure) {
+    let (done, fence) = (CQLValue.text(TaskState.done.rawValue), Int64(Self.doneRank + attempt))
+    let text = "UPDATE marquee.encode_jobs SET outcome = ?, result = ?, chunks = ? WHERE job_id = ? AND task = ?"
+    let nothing = spared.map { SimpleStatement(text, [done, .text(""), .int(0), .uuid(task.job), .int($0)]) }
+    _ = try await session.execute(nothing, timestampMicroseconds: Int64(Self.doneRank))
+    let own = SimpleStatement(text, [done, .text(piece.name), .int(chunks ?? 0), .uuid(task.job), .int(task.number)])
+    _ = try await session.execute([own], timestampMicroseconds: fence)
+  }
+
+  /// Above those of `failed` and `held`.
+  private static let doneRank = 3
 
   /// The attempt failed in a way that another may not, or nobody can work on it now: the task is free again.
   func release(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
@@ -224,6 +265,7 @@ final class JobStore {
     try await update(
       task, "failure = ?, failure_details = ?", [.text(failure.code.rawValue), .text(failure.details)])
     try await end(task, as: .failed, rank: 1)
+    try await giveUp(task.job, as: .failed)
   }
 
   /// Keeps an encode for an editor. Older than "done", as "failed" is: no second attempt undoes an overruling.
@@ -241,6 +283,13 @@ final class JobStore {
   func held(by job: JobRecord) async throws -> Publication? {
     try await session.execute("SELECT job_id, publication FROM marquee.held_encodes WHERE job_id = ?", [.uuid(job.id)])
       .first.flatMap(Publication.init)
+  }
+
+  /// How a title is encrypted as it is published now.
+  func protection(of videoID: String) async throws(QueryFailure) -> Recipe.Protection? {
+    let rows = try await session.execute("SELECT variants FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
+    let variants: String? = try rows.first?.optional("variants")
+    return (try? JSON(parsing: variants ?? ""))?[0]?["protection"]?.string.flatMap(Recipe.Protection.init)
   }
 
   /// Whether a later job has published the same title.
@@ -281,7 +330,7 @@ final class JobStore {
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
     let rows = try await read(
-      "SELECT video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at"
+      "SELECT video_id, dash_path, hls_path, trick_play_path, report, holders, MAXWRITETIME(holders) AS held_at"
         + " FROM marquee.encodes"
         + (last == nil ? "" : " WHERE token(video_id) > token(?)") + " LIMIT \(Self.pageTitles)",
       last.map { [.text($0)] } ?? [], isExact: isExact)
@@ -290,8 +339,10 @@ final class JobStore {
       let playlists: [String?] = [
         try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path"),
       ]
+      let report: String? = try row.optional("report")
       return PlacedTitle(
-        videoID: try row.required("video_id"), roots: playlists.compactMap { PublishedFile(name: $0 ?? "") },
+        videoID: try row.required("video_id"),
+        roots: Publication.roots(playlists, report: try? JSON(parsing: report ?? "")),
         holders: try row.optional("holders") ?? [], heldAt: try row.optional("held_at") ?? 0)
     }
   }
@@ -317,10 +368,9 @@ final class JobStore {
     ).first {
       last = try row.optional("job_id")
       guard let held = try Publication(row) else { continue }
-      let roots = [held.dashPath, held.hlsPath, held.trickPlayPath].compactMap { PublishedFile(name: $0 ?? "") }
       try await visit(
         PlacedTitle(
-          videoID: held.videoID, roots: roots, holders: held.holders, heldAt: try row.required("held_at"),
+          videoID: held.videoID, roots: held.roots, holders: held.holders, heldAt: try row.required("held_at"),
           waiting: (held, try row.optional("seconds") ?? 0)))
     }
   }
@@ -361,13 +411,13 @@ final class JobStore {
     _ = try await session.execute(
       "INSERT INTO marquee.encodes (video_id, job_id, attempt_id, encoding_profile, dash_path, hls_path, variants,"
         + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path,"
-        + " chapters, quality) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        + " chapters, quality, report) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       [
-        .text(title.videoID), .uuid(title.jobID), .uuid(title.attemptID), .text("fixed_ladder"), .text(title.dashPath),
+        .text(title.videoID), .uuid(title.jobID), .uuid(title.attemptID), .text(title.profile), .text(title.dashPath),
         .text(title.hlsPath), .text(title.variants.text), .text(title.audioTracks.text),
         .text(title.subtitleTracks.text), .int(title.segmentMilliseconds), .bigint(title.durationMilliseconds),
         .texts(set: title.holders), .timestamp(nowMilliseconds), .text(title.trickPlayPath), .text(title.chapters.text),
-        .text(title.quality.text),
+        .text(title.quality.text), .text(title.report.text),
       ])
     try await update(
       task, "outcome = ?, quality = ?, progress_percent = 100, failure = null, failure_details = null",
@@ -379,23 +429,34 @@ extension JobRecord {
   /// - Parameter rows: of its partition, all.
   fileprivate init(_ id: UUID, _ rows: Rows) throws(QueryFailure) {
     guard let row = rows.first else { throw .invalid("no job \(id)") }
+    // A task has a row once something is said of it.
+    let chunks: Int = try row.optional("chunks") ?? 0
+    var tasks = (0..<Self.tasks(ofChunks: min(max(0, chunks), 10_000))).map {
+      TaskRecord(id: TaskID(job: id, number: $0))
+    }
+    for row in rows {
+      guard let number: Int = try row.optional("task"), tasks.indices.contains(number) else { continue }
+      tasks[number] = try TaskRecord(row, id: tasks[number].id)
+    }
+    let recipe: String? = try row.optional("recipe")
     self.init(
       id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
-      createdAt: try row.required("created_at"),
-      tasks: try rows.map { row throws(QueryFailure) in try TaskRecord(row, job: id) },
-      sourceKey: try row.optional("source_key"))
+      createdAt: try row.required("created_at"), tasks: tasks, sourceKey: try row.optional("source_key"),
+      recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
+      priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
+      givenUp: try row.optional("given_up"))
   }
 }
 
 extension TaskRecord {
-  fileprivate init(_ row: ResultRow, job: UUID) throws(QueryFailure) {
-    let state: TaskState = try row.required("state")
+  fileprivate init(_ row: ResultRow, id: TaskID) throws(QueryFailure) {
+    let (state, result): (TaskState?, String?) = (try row.optional("state"), try row.optional("result"))
     self.init(
-      id: TaskID(job: job, number: try row.required("task")), state: try row.optional("outcome") ?? state,
-      attempt: try AttemptRecord(row),
-      progressPercent: try row.optional("progress_percent") ?? 0, failure: try MediaFailure(row),
-      quality: try row.optional("quality"))
+      id: id, state: try row.optional("outcome") ?? state ?? .queued, attempt: try AttemptRecord(row),
+      progressPercent: min(max(0, try row.optional("progress_percent") ?? 0), 100), failure: try MediaFailure(row),
+      quality: try row.optional("quality"), result: PublishedFile(name: result ?? ""),
+      frames: try row.optional("frames"), beganAt: try row.optional("began_at"))
   }
 }
 

@@ -3,6 +3,7 @@
 import Base
 import Media
 import Query
+import Report
 
 /// What becomes the `encodes` row.
 struct Publication: Sendable {
@@ -10,19 +11,29 @@ struct Publication: Sendable {
   var title: String?
   var jobID: UUID
   var attemptID: UUID
-  var dashPath: String
-  var hlsPath: String
-  var variants: JSON
-  var audioTracks: JSON
-  var subtitleTracks: JSON
+  var dashPath = ""
+  var hlsPath = ""
+  var variants = JSON.array([])
+  var audioTracks = JSON.array([])
+  var subtitleTracks = JSON.array([])
   var segmentMilliseconds: Int64
   var durationMilliseconds: Int64
-  var holders: [String]
+  var holders: [String] = []
   /// The index of its thumbnails.
   var trickPlayPath: String?
   var chapters = JSON.array([])
   /// `verdict`, `remarks`, and `overruled` once it is.
   var quality = JSON.object([])
+  var profile = Recipe.Profile.fixed.rawValue
+  /// `page` and `shots`, which are files, and `summary`.
+  var report = JSON.object([])
+
+  /// The files that name all others.
+  var roots: [PublishedFile] { Self.roots([dashPath, hlsPath, trickPlayPath], report: report) }
+
+  static func roots(_ names: [String?], report: JSON?) -> [PublishedFile] {
+    (names + [report?["page"]?.string, report?["shots"]?.string]).compactMap { PublishedFile(name: $0 ?? "") }
+  }
 
   var isHeld: Bool { quality["verdict"]?.string == Verdict.hold.rawValue }
 }
@@ -36,6 +47,7 @@ extension Publication {
       "audio": audioTracks, "subtitles": subtitleTracks, "segment_ms": .integer(segmentMilliseconds),
       "duration_ms": .integer(durationMilliseconds), "holders": .array(holders.map(JSON.string)),
       "trick_play": trickPlayPath.map(JSON.string), "chapters": chapters, "quality": quality,
+      "profile": .string(profile), "report": report,
     ])
   }
 
@@ -54,5 +66,46 @@ extension Publication {
       variants: variants, audioTracks: audio, subtitleTracks: subtitles, segmentMilliseconds: segment,
       durationMilliseconds: duration, holders: holders.compactMap(\.string), trickPlayPath: json["trick_play"]?.string,
       chapters: chapters, quality: quality)
+    (profile, report) = (json["profile"]?.string ?? profile, json["report"] ?? report)
+  }
+}
+
+extension Publication {
+  /// - Parameters:
+  ///   - manifests: the pictures' playlists first; last the MPD and the multivariant playlist.
+  ///   - documents: the report as JSON and as a page.
+  mutating func describe(
+    _ title: PublishedTitle, _ recipe: Recipe, manifests: [PublishedFile], report: Report, documents: [PublishedFile]
+  ) {
+    (dashPath, hlsPath) = (manifests[manifests.count - 2].name, manifests[manifests.count - 1].name)
+    profile = recipe.profile.rawValue
+    self.report = .object([
+      "shots": .string(documents[0].name), "page": .string(documents[1].name), "summary": .string(report.summary),
+    ])
+    variants = .array(
+      title.videos.enumerated().map { number, video in
+        JSON.present([
+          "bitrate": .integer((video.track.averageBitrate + 500) / 1000), "resolution": .string(video.rung.label),
+          "codec": .string(video.coding.codec.rawValue), "hdr": video.coding.hdr.map { .string($0.rawValue) },
+          "manifest_url": .string(MediaPath.published(manifests[number].name).text),
+          "segment_duration_ms": .integer(segmentMilliseconds), "width": .integer(Int64(video.rung.size.width)),
+          "height": .integer(Int64(video.rung.size.height)),
+          "peak_bitrate": .integer((video.track.peakBitrate + 999) / 1000), "vmaf": report.vmaf(ofRung: number),
+          "protection": recipe.protection.map { .string($0.rawValue) },
+        ])
+      })
+    audioTracks = .array(
+      title.audios.map { audio in
+        JSON.present([
+          "language": .string(audio.plan.source.language), "format": .string(audio.plan.format.rawValue),
+          "codec": .string(audio.plan.isCopied ? "eac3" : "aac"), "kind": .string(audio.plan.source.kind.rawValue),
+          "label": audio.plan.source.label.map(JSON.string), "is_default": audio.plan.isDefault ? true : nil,
+          "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
+        ])
+      })
+    subtitleTracks = .array(
+      title.subtitles.map(\.track).map {
+        .object(["language": .string($0.language), "format": "webvtt", "kind": .string($0.kind.rawValue)])
+      })
   }
 }

@@ -1,16 +1,16 @@
-// What a clip's pixels mean, and how they become what every rung is: BT.709 in limited range. It is done once, before
-// the rungs part, so that they cannot differ. All names are ffmpeg's, and only those listed here reach a command line.
+// What a clip's pixels mean, and how they become what every standard rung is: BT.709 in limited range. It is done once,
+// before the rungs part, so that they cannot differ. All names are ffmpeg's; only those here reach a command line.
 
 import Base
 
 struct Colour: Hashable, Sendable {
-  private static let pq = "smpte2084"
-  private static let hlg = "arib-std-b67"
+  static let pq = "smpte2084"
+  static let hlg = "arib-std-b67"
   private static let matrices = ["bt709", "bt470bg", "smpte170m", "smpte240m", "fcc", "bt2020nc"]
   /// Those of standard definition are so near to BT.709's that players show them as such.
   private static let widePrimaries = ["bt2020", "smpte431", "smpte432"]
   private static let scaling = "out_color_matrix=bt709:out_range=tv:flags=bicubic+accurate_rnd"
-  private static let target = "colorspace=bt709:color_primaries=bt709:color_trc=bt709:range=tv"
+  static let target = "colorspace=bt709:color_primaries=bt709:color_trc=bt709:range=tv"
 
   var matrix = "bt709"
   var primaries = "bt709"
@@ -22,13 +22,16 @@ struct Colour: Hashable, Sendable {
   var isBelieved = false
   /// Whether `scale` would not come upon the matrix by itself: where none is named it takes BT.601.
   var isMatrixGuessed = false
+  /// For x265: what the clip says of its mastering display and its brightest light, each behind a colon.
+  var masteringOptions = ""
 
   private var isHighDynamicRange: Bool { transfer != "bt709" }
+  var highRange: Coding.HighRange? { transfer == Self.pq ? .hdr10 : transfer == Self.hlg ? .hlg : nil }
 
   var remarks: [Remark] {
     guard isHighDynamicRange else { return [] }
     let name = (isDolbyVision ? "Dolby Vision, taken as " : "") + (transfer == Self.pq ? "HDR10" : "HLG")
-    return [Remark(.converted, .pass, "the picture is \(name), and was tone-mapped to SDR")]
+    return [Remark(.converted, .pass, "the picture is \(name), and was tone-mapped to SDR beside it")]
   }
 
   /// Say of each frame what it is.
@@ -85,5 +88,23 @@ extension Colour {
     let said = stream["color_space"]?.string ?? "unknown"
     isBelieved = [matrix, "unknown"].contains(said) && primaries == "bt709" && !isWide && !isRGB && !hasAlpha
     isMatrixGuessed = said != matrix && matrix == "bt709"
+  }
+
+  /// Where two say the same thing x265 takes the later.
+  mutating func take(sideData: [JSON]) { masteringOptions = sideData.compactMap(Self.masteringOption).joined() }
+
+  /// SMPTE ST 2086 counts chromaticities in 0.00002, and light in 0.0001 cd/m².
+  private static func masteringOption(_ data: JSON) -> String? {
+    if let content = VideoSource.int(data["max_content"]), let average = VideoSource.int(data["max_average"]) {
+      return ":max-cll=\(min(content, 65_535)),\(min(average, 65_535))"
+    }
+    guard data["max_luminance"] != nil, data["red_x"] != nil else { return nil }
+    func pair(_ first: String, _ second: String, per unit: Double) -> String {
+      let values = [first, second].map { data[$0]?.string.flatMap(Rational.init(parsing:))?.double ?? 0 }
+      return "(" + values.map { "\(Int(min($0 * unit, 1e9).rounded()))" }.joined(separator: ",") + ")"
+    }
+    let colours = [("G", "green"), ("B", "blue"), ("R", "red"), ("WP", "white_point")]
+    return ":master-display=" + colours.map { $0 + pair("\($1)_x", "\($1)_y", per: 50_000) }.joined()
+      + "L" + pair("max_luminance", "min_luminance", per: 10_000)
   }
 }

@@ -8,11 +8,14 @@ extension PublishedTitle {
     let buffer = "PT\(decimalSeconds(microseconds: segmentMicroseconds))S"
     var lines = [
       #"<?xml version="1.0" encoding="UTF-8"?>"#,
-      #"<MPD xmlns="urn:mpeg:dash:schema:mpd:2011" profiles="urn:mpeg:dash:profile:isoff-on-demand:2011" "#
+      #"<MPD xmlns="urn:mpeg:dash:schema:mpd:2011" xmlns:cenc="urn:mpeg:cenc:2013" "#
+        + #"profiles="urn:mpeg:dash:profile:isoff-on-demand:2011" "#
         + #"type="static" mediaPresentationDuration="\#(duration)" minBufferTime="\#(buffer)">"#,
       #"  <Period id="0" start="PT0S" duration="\#(duration)">"#,
     ]
-    lines += videoSet
+    // The first ladder has id 0, and the others stand behind all that are not pictures.
+    let others = audios.count + subtitles.count
+    for (number, ladder) in ladders.enumerated() { lines += videoSet(ladder, id: number == 0 ? 0 : others + number) }
     for (index, audio) in audios.enumerated() { lines += audioSet(audio, id: index + 1) }
     for (index, text) in subtitles.enumerated() { lines += textSet(text, id: audios.count + index + 1) }
     lines += ["  </Period>", "</MPD>", ""]
@@ -24,17 +27,25 @@ extension PublishedTitle {
   /// equal, now and then it would be stopped just before it has ended.
   var presentationMicroseconds: Int64 { (durationMicroseconds / 10_000 + 2) * 10_000 }
 
-  private var videoSet: [String] {
-    let largest = videos[0].rung.size
+  private func videoSet(_ ladder: [Int], id: Int) -> [String] {
+    let largest = videos[ladder[0]].rung.size
     let aspect =
       Rational(Int64(largest.width), Int64(largest.height)).map { "\($0.numerator):\($0.denominator)" } ?? "1:1"
     var lines = [
-      #"    <AdaptationSet id="0" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" "#
+      #"    <AdaptationSet id="\#(id)" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" "#
         + #"subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="\#(largest.width)" maxHeight="\#(largest.height)" "#
         + #"frameRate="\#(rate)" par="\#(aspect)">"#
     ]
-    for (index, video) in videos.enumerated() {
-      let size = video.rung.size
+    lines += encryption?.dashDescriptors ?? []
+    // A player that cannot show them leaves the set alone (ITU-T H.273 has the numbers).
+    if let hdr = videos[ladder[0]].coding.hdr {
+      let colours = [
+        ("ColourPrimaries", 9), ("MatrixCoefficients", 9), ("TransferCharacteristics", hdr == .hlg ? 18 : 16),
+      ]
+      lines += colours.map { #"      <EssentialProperty schemeIdUri="urn:mpeg:mpegB:cicp:\#($0)" value="\#($1)"/>"# }
+    }
+    for index in ladder {
+      let (video, size) = (videos[index], videos[index].rung.size)
       lines.append(
         #"      <Representation id="v\#(index)" bandwidth="\#(video.track.peakBitrate)" "#
           + #"codecs="\#(video.track.header.codec)" width="\#(size.width)" height="\#(size.height)" "#
@@ -53,7 +64,7 @@ extension PublishedTitle {
       #"    <AdaptationSet id="\#(id)" contentType="audio" mimeType="audio/mp4" lang="\#(source.language)" "#
         + #"subsegmentAlignment="true" subsegmentStartsWithSAP="1" startWithSAP="1" "#
         + #"selectionPriority="\#(audio.plan.isDefault ? 2 : 1)">"#,
-      source.label.map { "      <Label>\($0)</Label>" },
+      encryption?.dashDescriptors.joined(separator: "\n"), source.label.map { "      <Label>\($0)</Label>" },
       #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
     ].compactMap(\.self)
     let atmos =

@@ -1,40 +1,18 @@
-// Everything that is decided before the encoder runs, from the clip's description alone: sizes, rate,
-// segment length in frames, sound tracks. Pure, so the same clip gives the same plan on every node, and
+// Everything that is decided before the encoder runs, from the clip's description alone: codings, sizes,
+// rate, sound tracks. Pure, so the same clip gives the same plan on every node, and
 // one binary then gives the same bytes: a duplicate attempt makes files of the same names.
 
-/// How hard x264 works; the names are x264's.
-public enum EncoderPreset: String, Hashable, Sendable, CaseIterable {
-  case veryfast
-  case faster
-  case medium
-}
-
-/// What an operator may choose, within bounds.
-public struct EncodeSettings: Hashable, Sendable {
-  var preset: EncoderPreset
-  /// x264's constant rate factor under the rungs' caps: lower is better. 16 to 34.
-  public var constantRateFactor: Int
-  /// Threads of the top rung's encoder; the others have one each. 1 to 16.
-  public var threads: Int
-  /// A segment's length before it is rounded to whole frames. 1 to 10 s.
-  public var segmentSeconds: Int
-
-  /// Measured on a 720p film trailer: veryfast at 22 gives a mean VMAF of 94 for half a CPU second a second.
-  public init(
-    preset: EncoderPreset = .veryfast, constantRateFactor: Int = 22, threads: Int = 2, segmentSeconds: Int = 2
-  ) {
-    self.preset = preset
-    self.constantRateFactor = min(max(constantRateFactor, 16), 34)
-    self.threads = min(max(threads, 1), 16)
-    self.segmentSeconds = min(max(segmentSeconds, 1), 10)
-  }
+/// A picture track to make.
+public struct Rendition: Hashable, Sendable {
+  public var coding: Coding
+  public var rung: Rung
 }
 
 /// A sound track to make.
 public struct AudioPlan: Hashable, Sendable {
   public static let sampleRate = 48_000
   /// Samples a frame of AAC-LC.
-  public static let frameSamples = 1024
+  static let frameSamples = 1024
 
   /// The raw values are the API's names, and for AAC ffmpeg's of the layout.
   public enum Format: String, Sendable {
@@ -60,27 +38,28 @@ public struct EncodePlan: Sendable {
   public let timeline: Timeline
   /// What is known by now.
   public private(set) var remarks: [Remark]
-  public var settings: EncodeSettings
+  public let recipe: Recipe
+  /// Each has all rungs.
+  public let ladders: [Coding]
   public var rungs: [Rung]
   public var audio: [AudioPlan] = []
   /// Ticks a second and ticks a frame of every video track: whole, so that no frame's time is rounded.
   public var timescale: Int64
   public var frameTicks: Int64
-  /// A closed GOP, which is a segment: a whole number of frames near `segmentSeconds`.
-  public var segmentFrames: Int
 
   /// - Throws: what `Timeline` does.
-  public init(_ survey: Survey, _ settings: EncodeSettings = EncodeSettings()) throws(MediaFailure) {
+  public init(_ survey: Survey, _ recipe: Recipe = Recipe()) throws(MediaFailure) {
     source = survey.source
     timeline = try Timeline(survey)
     remarks = source.remarks + timeline.remarks
     let rate = timeline.rate
-    self.settings = settings
+    self.recipe = recipe
+    let high = source.video.colour.highRange.map { [Coding(codec: .hevc, hdr: $0)] }
+    ladders = recipe.codecs.map { Coding(codec: $0) } + (high ?? [])
     rungs = Ladder.rungs(for: source.video.displaySize, rate: rate)
     let scale: Int64 = rate.numerator >= 10_000 ? 1 : rate.numerator >= 1000 ? 10 : 1000
     timescale = rate.numerator * scale
     frameTicks = rate.denominator * scale
-    segmentFrames = max(1, Int((Double(settings.segmentSeconds) * rate.double).rounded()))
     for (sound, times) in zip(source.audio, timeline.tracks.dropFirst()) { add(sound, times) }
     let preferred =
       audio.firstIndex(where: \.source.isDefault) ?? audio.firstIndex { [.main, .original].contains($0.source.kind) }
@@ -105,6 +84,19 @@ public struct EncodePlan: Sendable {
   /// Frames the encoder will write a rung.
   public var expectedFrames: Int { timeline.frameCount }
 
+  /// Ladder by ladder, the largest first.
+  public var renditions: [Rendition] { ladders.flatMap { coding in rungs.map { Rendition(coding: coding, rung: $0) } } }
+
+  /// How long a shot is, which is a closed GOP and a segment. A shorter one is not worth a key frame; a longer one
+  /// would keep a player from starting, and from changing its rung.
+  public var shotFrames: ClosedRange<Int> {
+    let least = max(1, Int(timeline.rate.double.rounded()))
+    return least...(recipe.profile == .fixed ? 2 : 5) * least
+  }
+
+  /// By how many frames pictures are stamped late. Stills are not reordered: two of them would be seconds.
+  var reorderedFrames: Int { timeline.rate.double < FrameRate.lowestMoving || expectedFrames < 4 ? 0 : 2 }
+
   /// CPU seconds that one run over the clip may take.
   var budgetSeconds: Int { source.budgetSeconds(frames: max(expectedFrames, source.video.packetCount)) }
 
@@ -118,7 +110,7 @@ public struct EncodePlan: Sendable {
       + (ticks * Int64(AudioPlan.sampleRate) % timescale == 0 ? 0 : 1)
   }
 
-  /// Names of the files the encoder writes in its directory.
-  public func videoFile(_ rung: Int) -> String { "v\(rung).mp4" }
+  /// Names of the tracks' files in an attempt's directory.
+  public func videoFile(_ rendition: Int) -> String { "v\(rendition).mp4" }
   public func audioFile(_ track: Int) -> String { "a\(track).mp4" }
 }

@@ -14,6 +14,8 @@ struct SampleDefaults: Hashable, Sendable {
 struct Sample: Hashable, Sendable {
   var sizeBytes: UInt32
   var durationTicks: UInt32
+  /// How much later it is shown than it is decoded.
+  var compositionTicks: Int64 = 0
 }
 
 /// A fragment's contents.
@@ -30,8 +32,6 @@ struct Fragment: Hashable, Sendable {
   /// Whether the first sample is a key frame, and how many are.
   var startsWithSync: Bool
   var syncCount: Int
-  /// Smallest composition offset of the first sample's time: its presentation time is `decodeTime` plus this.
-  var firstCompositionOffset: Int64
   /// Bytes of sample data, and where they start, counted from the moof's first byte.
   var dataOffset: Int64
   var dataBytes: Int64
@@ -65,7 +65,6 @@ struct Fragment: Hashable, Sendable {
     durationTicks = 0
     startsWithSync = false
     syncCount = 0
-    firstCompositionOffset = 0
     dataOffset = 0
     dataBytes = 0
     var runs = 0
@@ -116,11 +115,10 @@ struct Fragment: Hashable, Sendable {
       if flags & 0x800 != 0 {
         offset = version == 0 ? Int64(try reader.uint32()) : Int64(try reader.int32())
       }
-      if index == 0 { firstCompositionOffset = offset }
       let isSync = own & Self.isNonSync == 0
       if index == 0 { startsWithSync = isSync }
       if isSync { syncCount += 1 }
-      samples.append(Sample(sizeBytes: size, durationTicks: duration))
+      samples.append(Sample(sizeBytes: size, durationTicks: duration, compositionTicks: offset))
       durationTicks += Int64(duration)
       dataBytes += Int64(size)
     }

@@ -1,32 +1,37 @@
-// Writes the two kinds of boxes that are ours: a fragment's head for recut sound, and the segment index
-// (ISO/IEC 14496-12, 8.8 and 8.16.3).
+// Writes the two kinds of boxes that are ours: a fragment's head for recut sound and joined shots, and the segment
+// index (ISO/IEC 14496-12, 8.8 and 8.16.3).
 
 import Base
 
 enum FragmentWriter {
   /// A moof with one run, and the header of the mdat behind it.
+  /// - Parameter isGroup: only the first sample is a key frame; of sound all are.
   /// - Precondition: there are samples, and `dataBytes` is their sizes' sum, below 2^31.
   static func head(
-    sequence: UInt32, trackID: UInt32, decodeTime: Int64, samples: [Sample], dataBytes: Int64
+    sequence: UInt32, trackID: UInt32, decodeTime: Int64, samples: [Sample], dataBytes: Int64, isGroup: Bool = false
   ) -> [UInt8] {
     precondition(!samples.isEmpty && dataBytes < 1 << 31, "\(samples.count) samples of \(dataBytes) bytes")
     let duration = samples[0].durationTicks
     let isEven = samples.allSatisfy { $0.durationTicks == duration }
-    // default-base-is-moof, default duration and flags: every AAC frame is a sync sample.
+    let isReordered = samples.contains { $0.compositionTicks != 0 }
+    let (keyFrame, otherFrame): (UInt32, UInt32) = (0x0200_0000, 0x0101_0000)
+    // default-base-is-moof, default duration and flags.
     let header = full("tfhd", flags: 0x2_0028) { writer in
       writer.uint32(trackID)
       writer.uint32(duration)
-      writer.uint32(0x0200_0000)
+      writer.uint32(isGroup ? otherFrame : keyFrame)
     }
     let time = full("tfdt", version: 1, flags: 0) { $0.uint64(decodeTime.magnitude) }
     // Data offset and sizes; durations only where the last frame is shorter.
-    let runFlags: UInt32 = isEven ? 0x201 : 0x301
+    let runFlags: UInt32 = 0x201 | (isEven ? 0 : 0x100) | (isGroup ? 0x4 : 0) | (isReordered ? 0x800 : 0)
     let run = full("trun", flags: runFlags) { writer in
       writer.uint32(UInt32(clamping: samples.count))
       writer.uint32(0)
+      if isGroup { writer.uint32(keyFrame) }
       for sample in samples {
         if !isEven { writer.uint32(sample.durationTicks) }
         writer.uint32(sample.sizeBytes)
+        if isReordered { writer.uint32(UInt32(clamping: sample.compositionTicks)) }
       }
     }
     let number = full("mfhd", flags: 0) { $0.uint32(sequence) }

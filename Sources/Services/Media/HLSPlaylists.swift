@@ -7,8 +7,10 @@ extension PublishedTitle {
   /// The multivariant playlist.
   /// - Parameters:
   ///   - videoPlaylists, audioPlaylists, subtitlePlaylists: the media playlists' names, in the tracks' order.
+  ///   - keyFramePlaylists: those of `keyFrameVideos`.
   public func multivariantPlaylist(
-    videoPlaylists: [String], audioPlaylists: [String], subtitlePlaylists: [String] = []
+    videoPlaylists: [String], audioPlaylists: [String], subtitlePlaylists: [String] = [],
+    keyFramePlaylists: [String] = []
   ) -> String {
     precondition(videoPlaylists.count == videos.count && audioPlaylists.count == audios.count, "a playlist a track")
     var lines = ["#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-INDEPENDENT-SEGMENTS", ""]
@@ -28,6 +30,14 @@ extension PublishedTitle {
         lines += [line + ",CLOSED-CAPTIONS=NONE", playlist]
       }
     }
+    for (video, playlist) in zip(keyFrameVideos, keyFramePlaylists) {
+      let rates = video.track.segments.map {
+        PackedTrack.bitrate($0.keyFrameBytes, $0.durationTicks, video.track.timescale)
+      }
+      lines.append(
+        "#EXT-X-I-FRAME-STREAM-INF:BANDWIDTH=\(rates.max() ?? 0),CODECS=\"\(video.track.header.codec)\","
+          + "RESOLUTION=\(video.rung.size)\(range(of: video)),URI=\"\(playlist)\"")
+    }
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -37,7 +47,11 @@ extension PublishedTitle {
     let codecs = ([video.track.header.codec] + Set(sounds.map(\.header.codec)).sorted()).joined(separator: ",")
     let milliRate = scaled(rate.numerator, by: 1000, over: rate.denominator)
     return "#EXT-X-STREAM-INF:BANDWIDTH=\(peak),AVERAGE-BANDWIDTH=\(average),CODECS=\"\(codecs)\","
-      + "RESOLUTION=\(video.rung.size),FRAME-RATE=\(decimal(milliRate, unit: 1000))"
+      + "RESOLUTION=\(video.rung.size),FRAME-RATE=\(decimal(milliRate, unit: 1000))" + range(of: video)
+  }
+
+  private func range(of video: PublishedVideo) -> String {
+    video.coding.hdr.map { ",VIDEO-RANGE=\($0 == .hlg ? "HLG" : "PQ")" } ?? ""
   }
 
   private func rendition(ofSound index: Int, in group: String, playlist: String) -> String {
@@ -78,8 +92,10 @@ extension AudioPlan {
 
 extension PackedTrack {
   /// The track's media playlist.
-  /// - Parameter name: its file, relative to the playlist.
-  public func mediaPlaylist(name: String) -> String {
+  /// - Parameters:
+  ///   - name: its file, relative to the playlist.
+  ///   - isOfKeyFrames: it names the first frame of each segment alone.
+  public func mediaPlaylist(name: String, encryption: Encryption? = nil, isOfKeyFrames: Bool = false) -> String {
     // Shaka Player moves each segment so that its decoding time is the playlist's: what the edit list skips of the
     // sound must count here, or the sound comes that much early.
     var segments = segments
@@ -89,14 +105,16 @@ extension PackedTrack {
     let target = max(1, (longest * 2 + timescale) / (timescale * 2))
     var lines = [
       "#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-TARGETDURATION:\(target)", "#EXT-X-MEDIA-SEQUENCE:0",
-      "#EXT-X-PLAYLIST-TYPE:VOD", "#EXT-X-INDEPENDENT-SEGMENTS",
+      "#EXT-X-PLAYLIST-TYPE:VOD", isOfKeyFrames ? "#EXT-X-I-FRAMES-ONLY" : "#EXT-X-INDEPENDENT-SEGMENTS",
       #"#EXT-X-MAP:URI="\#(name)",BYTERANGE="\#(initialisation.count)@\#(initialisation.offset)""#,
     ]
+    lines.insert(contentsOf: encryption?.hlsTags ?? [], at: lines.count - 1)
     for segment in segments {
       let microseconds = scaled(segment.durationTicks, by: 1_000_000, over: timescale)
       lines += [
         "#EXTINF:\(decimalSeconds(microseconds: microseconds)),",
-        "#EXT-X-BYTERANGE:\(segment.fragment.count)@\(segment.fragment.offset)", name,
+        "#EXT-X-BYTERANGE:\(isOfKeyFrames ? segment.keyFrameBytes : segment.fragment.count)@\(segment.fragment.offset)",
+        name,
       ]
     }
     return lines.joined(separator: "\n") + "\n#EXT-X-ENDLIST\n"

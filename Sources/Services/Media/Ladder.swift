@@ -1,4 +1,4 @@
-// The fixed ladder: which sizes a clip is offered in. A rung is a box (2160p = 3840x2160, ...) that the
+// The ladder: which sizes a clip is offered in. A rung is a box (2160p = 3840x2160, ...) that the
 // picture is fitted into whatever its shape, so a 1920x800 film is a 1080p title and a phone's portrait
 // clip keeps its shape. Never above the source: the top rung is the source's own size.
 
@@ -9,21 +9,19 @@ public struct Rung: Hashable, Sendable {
   public var label: String
   /// VBV cap, kilobits a second.
   public var maxBitrateKbps: Int
-
-  public init(size: PixelSize, label: String, maxBitrateKbps: Int) {
-    self.size = size
-    self.label = label
-    self.maxBitrateKbps = maxBitrateKbps
-  }
+  /// What the fixed ladder gives it, kilobits a second.
+  public var fixedKbps: Int
 }
 
 public enum Ladder {
-  /// The boxes' shorter sides, pixels.
-  static let boxes = [2160, 1080, 720, 360, 240]
+  /// The boxes' shorter sides, pixels. Without 480 no size would be right between VMAF 75 and 85.
+  static let boxes = [2160, 1080, 720, 480, 360, 240]
 
-  /// Caps by box at up to 30 frames a second, kbit/s. x264 at the default CRF stays below on most content.
-  private static let caps = [(240, 400), (360, 900), (480, 1600), (720, 3500), (1080, 6500), (1440, 10_000)]
-  private static let topCap = 18_000
+  /// By box at up to 30 frames a second, kbit/s: the cap, and the fixed ladder (Netflix's until 2015, and two above).
+  private static let rates = [
+    (240, 400, 375), (360, 900, 750), (480, 1600, 1050), (720, 3500, 3000), (1080, 6500, 5800), (1440, 10_000, 9000),
+  ]
+  private static let topRates = (2160, 18_000, 16_000)
 
   /// The rungs for a picture, largest first, at least one.
   public static func rungs(for source: PixelSize, rate: Rational) -> [Rung] {
@@ -62,8 +60,14 @@ public enum Ladder {
   }
 
   private static func rung(_ size: PixelSize, box: Int, _ rate: Rational) -> Rung {
-    let base = caps.first { box <= $0.0 }?.1 ?? topCap
-    let cap = rate.double > 33 ? base * 3 / 2 : base
-    return Rung(size: size, label: box == 2160 ? "4k" : "\(box)p", maxBitrateKbps: cap)
+    let (lines, cap, fixed) = rates.first { box <= $0.0 } ?? topRates
+    // A picture that does not fill its box has less, though not in proportion.
+    let share = min(1, Double(size.width * size.height * 9) / Double(lines * lines * 16) + 0.01)
+    let filled = max(32, Int(Double(fixed) * (share * share.squareRoot()).squareRoot()))
+    let halves = rate.double > 33 ? 3 : 2
+    return Rung(
+      size: size, label: box == 2160 ? "4k" : "\(box)p", maxBitrateKbps: cap * halves / 2,
+      fixedKbps: filled * halves / 2
+    )
   }
 }

@@ -40,11 +40,13 @@ public enum ManifestCut {
       if !isLeftOut { kept.append(line) }
       if line.contains("</Representation>") { isLeftOut = false }
     }
-    // The set of pictures says how large they are at most; the largest stands first.
-    guard let largest, let set = kept.firstIndex(where: { $0.contains(" maxWidth=\"") }) else { return kept }
-    for (name, value) in [(" maxWidth=\"", largest.width), (" maxHeight=\"", largest.height)] {
-      guard let before = number(behind: name, in: kept[set]) else { continue }
-      kept[set] = kept[set].replacing("\(name)\(before)\"", with: "\(name)\(value)\"")
+    // A set of pictures says how large they are at most; the largest stands first.
+    guard let largest else { return kept }
+    for set in kept.indices where kept[set].contains(" maxWidth=\"") {
+      for (name, value) in [(" maxWidth=\"", largest.width), (" maxHeight=\"", largest.height)] {
+        guard let before = number(behind: name, in: kept[set]) else { continue }
+        kept[set] = kept[set].replacing("\(name)\(before)\"", with: "\(name)\(value)\"")
+      }
     }
     return kept
   }

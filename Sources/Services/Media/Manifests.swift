@@ -4,12 +4,13 @@
 public struct PublishedVideo: Sendable {
   /// File name, relative to the manifest.
   public var name: String
+  public var coding: Coding
   public var rung: Rung
   public var track: PackedTrack
 
-  public init(name: String, rung: Rung, track: PackedTrack) {
+  public init(name: String, _ rendition: Rendition, track: PackedTrack) {
     self.name = name
-    self.rung = rung
+    (coding, rung) = (rendition.coding, rendition.rung)
     self.track = track
   }
 }
@@ -30,10 +31,12 @@ public struct PublishedAudio: Sendable {
 /// A title's tracks; at least one video.
 public struct PublishedTitle: Sendable {
   public var rate: Rational
-  /// Largest first.
+  /// Ladder by ladder, the largest first.
   public var videos: [PublishedVideo]
   public var audios: [PublishedAudio]
   public var subtitles: [PublishedSubtitles] = []
+  /// Nil where it is clear.
+  public var encryption: Encryption?
 
   /// - Precondition: there is a video.
   public init(rate: Rational, videos: [PublishedVideo], audios: [PublishedAudio]) {
@@ -42,6 +45,16 @@ public struct PublishedTitle: Sendable {
     self.videos = videos
     self.audios = audios
   }
+
+  /// The places in `videos` of each ladder.
+  var ladders: [[Int]] {
+    videos.indices.filter { $0 == 0 || videos[$0].coding != videos[$0 - 1].coding }.map { first in
+      videos.indices.filter { videos[$0].coding == videos[first].coding }
+    }
+  }
+
+  /// The smallest of each ladder: its key frames are what a player shows while it winds.
+  public var keyFrameVideos: [PublishedVideo] { ladders.compactMap(\.last).map { videos[$0] } }
 
   /// The picture's length.
   public var durationMicroseconds: Int64 {

@@ -43,6 +43,8 @@ public struct MediaPath: Hashable, Sendable {
   public static func published(_ file: String) -> MediaPath { MediaPath("/media/\(file)") }
   /// Where a node takes a copy of a published file from another, and gives one.
   public static func copy(_ file: String) -> MediaPath { MediaPath("/api/v1/media/\(file)") }
+  /// What a task of a job has made for later ones.
+  public static func piece(_ job: String, _ file: String) -> MediaPath { MediaPath("/api/v1/pieces/\(job)/\(file)") }
   /// A clip to be encoded.
   public static func upload(_ id: String) -> MediaPath { MediaPath("/api/v1/uploads/\(id)") }
 

@@ -14,10 +14,14 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case noVideo = "no_video"
     /// It has something that cannot be encoded here, or is over a limit.
     case unsupported
+    /// A later job has published its title.
+    case outdated
     /// Its node has no such upload any more.
     case clipGone = "clip_gone"
     /// The node that has it does not answer; the work waits for it.
     case clipAway = "clip_away"
+    /// What an earlier task has made is on no node that answers.
+    case pieceAway = "piece_away"
     /// It did not come over from the node that has it.
     case fetchFailed = "fetch_failed"
     /// A tool is not there, or could not be started.
@@ -37,11 +41,12 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// Nothing was heard of the worker any more.
     case workerDied = "worker_died"
 
-    /// Whether every other try would meet the same: the clip itself is at fault.
+    /// Whether every other try would meet the same.
     public var isFinal: Bool {
       switch self {
-      case .unreadable, .noVideo, .unsupported, .clipGone: true
-      case .clipAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed, .workerDied,
+      case .unreadable, .noVideo, .unsupported, .outdated, .clipGone: true
+      case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
+        .workerDied,
         .bucketFailed, .storeFailed:
         false
       }
@@ -52,8 +57,10 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .unreadable: "the clip cannot be read"
       case .noVideo: "the clip has no video stream"
       case .unsupported: "the clip is not supported"
+      case .outdated: "a later encode of this title is published, and stays"
       case .clipGone: "the uploaded clip is gone"
       case .clipAway: "the node that has the clip is down"
+      case .pieceAway: "no node that is up has what an earlier task has made"
       case .fetchFailed: "fetching the clip"
       case .toolMissing: "the encoder cannot be started"
       case .encoderFailed: "the encoder failed"

@@ -5,7 +5,8 @@
 // objects to copy and to cache, and all players and ffmpeg read it (DASH on-demand profile, HLS
 // EXT-X-BYTERANGE).
 //
-// Pictures keep the encoder's fragments to the byte. Sound is cut anew: an AAC frame lasts 21.3 ms, so a
+// Shots keep their frames to the byte, each behind a head that says where in the title it stands.
+// Sound is cut anew: an AAC frame lasts 21.3 ms, so a
 // muxer that cuts after two seconds drifts from the picture by 5 ms a segment; here each sound segment
 // starts with the frame that plays when the picture's segment starts.
 //
@@ -17,13 +18,13 @@ import Base
 /// A piece of a published file.
 public enum PackPiece: Hashable, Sendable {
   case bytes([UInt8])
-  /// A range of the encoder's file.
-  case source(FileRange)
+  /// A range of one of the encoder's files, by its place among them.
+  case source(FileRange, file: Int = 0)
 
   var count: Int64 {
     switch self {
     case .bytes(let bytes): Int64(bytes.count)
-    case .source(let range): range.count
+    case .source(let range, _): range.count
     }
   }
 }
@@ -37,6 +38,8 @@ public struct Segment: Hashable, Sendable {
   /// When it is shown, ticks of the track.
   public var startTicks: Int64
   public var durationTicks: Int64
+  /// Bytes of `fragment` up to the end of its first frame.
+  var keyFrameBytes: Int64 = 0
 
   /// Its fragment alone, as HLS names it. A styp is not needed there, and ranges that do not touch keep ffmpeg 9.0
   /// from joining them into one request, in which it loses its place after the first segment.
@@ -65,15 +68,15 @@ public struct PackedTrack: Sendable {
     Self.bitrate(segments.reduce(0) { $0 + $1.range.count }, durationTicks, timescale)
   }
 
-  /// Bits a second of the heaviest segment (one shorter than half the first says nothing of the rate), and never
+  /// Bits a second of the heaviest segment (one shorter than half a second says nothing of the rate), and never
   /// less than the average.
   public var peakBitrate: Int64 {
-    let least = (segments.first?.durationTicks ?? 0) / 2
+    let least = timescale / 2
     return segments.filter { $0.durationTicks >= least }
       .map { Self.bitrate($0.range.count, $0.durationTicks, timescale) }.reduce(averageBitrate, max)
   }
 
-  private static func bitrate(_ bytes: Int64, _ ticks: Int64, _ timescale: Int64) -> Int64 {
+  static func bitrate(_ bytes: Int64, _ ticks: Int64, _ timescale: Int64) -> Int64 {
     ticks > 0 ? scaled(bytes * 8, by: timescale, over: ticks) : 0
   }
 }
@@ -82,41 +85,67 @@ extension TrackFile {
   /// Bytes a sidx reference can count.
   private static let maxSegmentBytes = Int64(0x7FFF_FFFF)
 
-  /// The picture's file: the encoder's fragments as they are, each held against the plan.
-  /// - Throws: `badOutput` where a fragment is not as planned.
-  public func packedVideo(_ plan: EncodePlan, rung: Rung) throws(MediaFailure) -> PackedTrack {
-    guard case .video(let size) = header.kind, size == rung.size else {
-      throw MediaFailure(.badOutput, "not a video of \(rung.size)")
+  /// Holds a shot against the plan.
+  /// - Returns: the bytes of its segment.
+  /// - Throws: `badOutput` where it is not one closed GOP of so many frames.
+  @discardableResult
+  public func check(_ plan: EncodePlan, rung: Rung, frames: Int) throws(MediaFailure) -> Int64 {
+    guard case .video(let size) = header.kind, size == rung.size, Int64(header.timescale) == plan.timescale else {
+      throw MediaFailure(.badOutput, "not a video of \(rung.size) with \(plan.timescale) ticks a second")
     }
-    guard Int64(header.timescale) == plan.timescale else {
-      throw MediaFailure(.badOutput, "timescale \(header.timescale)")
+    let contents = fragments[0].contents
+    guard fragments.count == 1, sampleCount == frames, contents.startsWithSync, contents.syncCount == 1,
+      contents.dataBytes < Self.maxSegmentBytes
+    else {
+      throw MediaFailure(.badOutput, "\(sampleCount) frames in \(fragments.count) groups, where \(frames) were planned")
     }
-    guard sampleCount == plan.expectedFrames else {
-      throw MediaFailure(.badOutput, "\(sampleCount) frames where \(plan.expectedFrames) were planned")
-    }
-    for (number, fragment) in fragments.enumerated() {
-      let contents = fragment.contents
-      let isLast = number == fragments.count - 1
-      let count = isLast ? min(contents.samples.count, plan.segmentFrames) : plan.segmentFrames
-      guard contents.samples.count == count, contents.startsWithSync, contents.syncCount == 1,
-        contents.firstCompositionOffset == header.skippedTicks
-      else {
+    guard contents.samples.allSatisfy({ $0.durationTicks == plan.frameTicks && $0.compositionTicks >= 0 }),
+      contents.samples[0].compositionTicks == header.skippedTicks
+    else { throw MediaFailure(.badOutput, "its frames are not at their times") }
+    let head = FragmentWriter.head(
+      sequence: 1, trackID: header.trackID, decodeTime: 0, samples: contents.samples, dataBytes: contents.dataBytes,
+      isGroup: true)
+    return Int64(FragmentWriter.segmentType.count + head.count) + contents.dataBytes
+  }
+
+  /// The picture's file of shots that were checked, at least one. A piece's file is its shot's number.
+  /// - Throws: `badOutput` where they do not have one initialisation segment.
+  public static func joined(_ shots: [TrackFile]) throws(MediaFailure) -> PackedTrack {
+    var (cuts, time): ([Cut], Int64) = ([], 0)
+    for (number, shot) in shots.enumerated() {
+      guard shot.initialisation == shots[0].initialisation else {
         throw MediaFailure(
-          .badOutput, "segment \(number): \(contents.samples.count) frames, \(contents.syncCount) key frames")
+          .badOutput, "shot \(number) has other parameters than the first; do all nodes have one ffmpeg?")
       }
-      guard contents.durationTicks == Int64(count) * plan.frameTicks,
-        contents.decodeTime == Int64(number * plan.segmentFrames) * plan.frameTicks
-      else {
-        throw MediaFailure(
-          .badOutput, "segment \(number) is at \(contents.decodeTime), \(contents.durationTicks) ticks long")
-      }
-    }
-    return try assembled(
-      fragments.map { fragment in
+      let (contents, data) = (shot.fragments[0].contents, shot.fragments[0].data)
+      let head = FragmentWriter.head(
+        sequence: UInt32(clamping: number + 1), trackID: shot.header.trackID, decodeTime: time,
+        samples: contents.samples, dataBytes: data.count, isGroup: true)
+      cuts.append(
         Cut(
-          media: [.source(fragment.range)], startTicks: fragment.contents.decodeTime,
-          durationTicks: fragment.contents.durationTicks)
-      }, frameCount: sampleCount)
+          media: [.bytes(head), .source(data, file: number)], startTicks: time, durationTicks: contents.durationTicks,
+          keyFrameBytes: Int64(head.count) + Int64(contents.samples[0].sizeBytes)))
+      time += contents.durationTicks
+    }
+    return try shots[0].assembled(cuts, frameCount: shots.reduce(0) { $0 + $1.sampleCount })
+  }
+
+  /// The file of what was made by encrypting a track: its fragments as they are.
+  /// - Throws: `badOutput` where it has other frames.
+  public func packed(asEncrypted clear: PackedTrack) throws(MediaFailure) -> PackedTrack {
+    guard sampleCount == clear.frameCount, header.timescale == clear.header.timescale else {
+      throw MediaFailure(.badOutput, "\(sampleCount) frames are encrypted, of \(clear.frameCount)")
+    }
+    // A picture's edit moves when frames are shown, and a sound's cuts its beginning off.
+    let skipped: Int64 = if case .audio = header.kind { header.skippedTicks } else { 0 }
+    let cuts = fragments.map { fragment in
+      let (contents, start) = (fragment.contents, max(0, fragment.contents.decodeTime - skipped))
+      return Cut(
+        media: [.source(fragment.range)], startTicks: start,
+        durationTicks: max(1, contents.decodeTime + contents.durationTicks - skipped - start),
+        keyFrameBytes: contents.dataOffset + Int64(contents.samples[0].sizeBytes))
+    }
+    return try assembled(cuts, frameCount: sampleCount)
   }
 
   /// The sound's file: fragments cut where the picture's segments start, and ended where the picture ends.
@@ -148,7 +177,7 @@ extension TrackFile {
       let start = max(0, run[run.startIndex].time - header.skippedTicks)
       let end = run[run.endIndex - 1].time + run[run.endIndex - 1].duration - header.skippedTicks
       segments.append(
-        Cut(media: [.bytes(head)] + data.map(PackPiece.source), startTicks: start, durationTicks: end - start))
+        Cut(media: [.bytes(head)] + data.map { .source($0) }, startTicks: start, durationTicks: end - start))
     }
     guard !segments.isEmpty, segments.allSatisfy({ $0.durationTicks > 0 }) else {
       throw MediaFailure(.badOutput, "no sound")
@@ -213,6 +242,7 @@ extension TrackFile {
     var media: [PackPiece]
     var startTicks: Int64
     var durationTicks: Int64
+    var keyFrameBytes: Int64 = 0
   }
 
   /// Puts a styp before each segment, and the initialisation segment and the index in front of all.
@@ -225,7 +255,7 @@ extension TrackFile {
       segments.append(
         Segment(
           range: FileRange(offset: offset, count: count), typeBytes: Int64(styp.count), startTicks: cut.startTicks,
-          durationTicks: cut.durationTicks))
+          durationTicks: cut.durationTicks, keyFrameBytes: cut.keyFrameBytes))
       offset += count
     }
     guard segments.count <= 65_535, segments.allSatisfy({ $0.range.count <= Self.maxSegmentBytes }) else {

@@ -8,6 +8,8 @@ public struct MediaTools: Hashable, Sendable {
   /// Absolute paths, from the configuration only.
   public var ffmpegPath: String
   public var ffprobePath: String
+  /// Shaka Packager's; only titles that are encrypted need it.
+  public var packagerPath = ""
   /// Seconds of CPU for one encode.
   public var maxEncodeCPUSeconds: Int
   /// Wall time of one encode; nothing else that a tool does may take longer.
@@ -27,7 +29,7 @@ public struct MediaTools: Hashable, Sendable {
   public init(
     ffmpegPath: String, ffprobePath: String, maxEncodeCPUSeconds: Int = 86_400,
     maxEncodeTime: Duration = .seconds(86_400),
-    maxFileBytes: Int = 256 << 30, maxAddressSpaceBytes: Int = 16 << 30, nice: Int = 5, launcher: [String] = [],
+    maxFileBytes: Int = 256 << 30, maxAddressSpaceBytes: Int = 16 << 30, nice: Int = 10, launcher: [String] = [],
     areConfined: Bool = false
   ) {
     self.ffmpegPath = ffmpegPath
@@ -74,7 +76,7 @@ public struct MediaTools: Hashable, Sendable {
   ) -> ProcessCommand {
     ProcessCommand(
       arguments: launcher + (launcher.isEmpty ? [] : [clip, directory ?? ""]) + arguments,
-      environment: ["LC_ALL": "C", "AV_LOG_FORCE_NOCOLOR": "1"], inherited: [],
+      environment: ["LC_ALL": "C", "AV_LOG_FORCE_NOCOLOR": "1", "SVT_LOG": "1"], inherited: [],
       workingDirectory: directory,
       limits: ProcessLimits(
         cpuSeconds: min(cpuSeconds, maxEncodeCPUSeconds), addressSpaceBytes: maxAddressSpaceBytes,
@@ -91,7 +93,10 @@ public enum Probe {
     + "stream=index,codec_type,codec_name,profile,width,height,sample_aspect_ratio,pix_fmt,field_order,color_space,"
     + "color_primaries,color_transfer,color_range,r_frame_rate,avg_frame_rate,duration,nb_read_packets,channels,"
     + "sample_rate,has_b_frames,nb_frames,time_base:stream_tags=language,title,name,DURATION:stream_disposition:"
-    + "stream_side_data=rotation,dv_profile,dv_bl_signal_compatibility_id"
+    + "stream_side_data=rotation,dv_profile,dv_bl_signal_compatibility_id," + light
+  private static let light =
+    "max_content,max_average,max_luminance,min_luminance,red_x,red_y,green_x,green_y,blue_x,blue_y,white_point_x,"
+    + "white_point_y"
 
   /// Its streams and how many packets each has, as JSON.
   public static func streams(_ tools: MediaTools, input: String, sizeBytes: Int64) -> ProcessCommand {
@@ -99,6 +104,16 @@ public enum Probe {
       [tools.ffprobePath, "-v", "error", "-count_packets", "-show_entries", entries, "-of", "json"]
         + tools.input(input),
       clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: sizeBytes))
+  }
+
+  /// What the first frames say of the display that they were mastered on, where the container may not; nil unless the
+  /// picture is HDR10.
+  public static func mastering(_ tools: MediaTools, input: String, of source: SourceInfo) -> ProcessCommand? {
+    guard source.video.colour.highRange == .hdr10 else { return nil }
+    let words = ["-select_streams", "\(source.video.index)", "-read_intervals", "%+#8", "-of", "json"]
+    return tools.command(
+      [tools.ffprobePath, "-v", "error", "-show_entries", "frame_side_data=" + light] + words + tools.input(input),
+      clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: 0))
   }
 
   /// CPU seconds within which a slow machine has read a clip.

@@ -4,6 +4,8 @@
 public struct PublishedFile: Hashable, Sendable {
   /// Subtitles end in this, and the index of thumbnails in `vtt`.
   public static let subtitlesType = "webvtt"
+  /// Stands for a title's key, which is no file.
+  public static let keyType = "key"
   private static let digits = 64
 
   /// 64 hexadecimal digits.
@@ -51,5 +53,6 @@ public struct PublishedFile: Hashable, Sendable {
   /// The files that a playlist or manifest names, each once for each time.
   public static func named(in text: String) -> [PublishedFile] {
     text.split { !$0.isLetter && !$0.isNumber && $0 != "." }.compactMap { PublishedFile(name: $0) }
+      .filter { $0.type != keyType }
   }
 }

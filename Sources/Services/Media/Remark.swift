@@ -22,6 +22,7 @@ public struct Remark: Hashable, Sendable {
     case leftOut = "left_out"
     case cutShort = "cut_short"
     case lostFrames = "lost_frames"
+    case belowTarget = "below_target"
     case converted, mended, damaged, drift, black, frozen, silent, loudness
   }
 

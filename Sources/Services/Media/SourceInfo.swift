@@ -52,6 +52,8 @@ public struct SourceInfo: Hashable, Sendable {
   /// More streams than these are left out without a remark each.
   private static let maxRemarks = 64
 
+  /// ffprobe's, of which all the rest is made.
+  let answer: String
   /// A transport or program stream: it begins anywhere, and knows no length.
   let isBroadcast: Bool
   /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
@@ -59,11 +61,13 @@ public struct SourceInfo: Hashable, Sendable {
   let sizeBytes: Int64
   /// The container's word for it; the frames decide.
   let durationMicroseconds: Int64?
-  public let video: VideoSource
+  public private(set) var video: VideoSource
   public private(set) var audio: [AudioSource] = []
   public private(set) var subtitles: [SubtitleSource] = []
   public let chapters: [Chapter]
   private(set) var remarks: [Remark]
+  /// The streams' numbers of those that `leaveOut` was given.
+  private(set) var muteSounds: [Int] = []
 }
 
 extension SourceInfo {
@@ -79,8 +83,10 @@ extension SourceInfo {
     guard let streams = document["streams"]?.array, let format = document["format"] else {
       throw MediaFailure(.unreadable, "ffprobe found no streams")
     }
+    answer = text
     let picture = try Self.film(among: streams)
     video = try VideoSource(ffprobe: picture)
+    video.colour.take(sideData: [picture, document["frames"]?[0]].flatMap { $0?["side_data_list"]?.array ?? [] })
     remarks = video.colour.remarks
     isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
     lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
@@ -98,9 +104,18 @@ extension SourceInfo {
     }
   }
 
+  /// The same with ffprobe's answer to `Probe.mastering`.
+  public func adding(mastering text: String) throws(MediaFailure) -> SourceInfo {
+    guard let first = (try? JSON(parsing: text))?["frames"]?[0], let known = try? JSON(parsing: answer) else {
+      return self
+    }
+    return try SourceInfo(ffprobe: known.adding([JSON.Member("frames", .array([first]))]).text)
+  }
+
   /// Goes on without a sound track that the encoder cannot read.
   public mutating func leaveOut(_ sound: AudioSource) {
     audio.removeAll { $0 == sound }
+    muteSounds.append(sound.index)
     remarks.append(
       Remark(.leftOut, .look, "audio stream \(sound.index) (\(sound.codec)) was left out: nothing here decodes it"))
   }

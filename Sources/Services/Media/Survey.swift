@@ -1,6 +1,7 @@
 // The clip is decoded once before it is encoded, for nothing but the times of its frames. Counts of packets and what
 // a container claims lose time wherever frames do not decode or timestamps jump; what the decoder gives does not.
 
+import Base
 import World
 
 /// The run that lists the frames, and what it has printed.
@@ -83,14 +84,53 @@ public struct Survey: Sendable {
   }
 }
 
+/// So that other nodes come to the same plan without decoding the clip.
+extension Survey: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    writer.lengthPrefixed(source.answer)
+    writer.list(source.muteSounds) { $0.count($1) }
+    for track in tracks { track.encode(to: &writer) }
+    for (time, before) in zip(frameTimes, [0] + frameTimes) { writer.signedVarint(time - before) }
+    writer.count(Int(lastFrameMicroseconds))
+    writer.count(repeatedFields)
+    writer.list(complaint.map { [$0] } ?? []) { $0.lengthPrefixed($1) }
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    let answer = try reader.lengthPrefixedString()
+    guard var source = try? SourceInfo(ffprobe: answer) else { throw .badValue("ffprobe's answer") }
+    for index in try reader.list({ reader throws(DecodeError) in try reader.number() }) {
+      if let sound = source.audio.first(where: { $0.index == index }) { source.leaveOut(sound) }
+    }
+    self.init(source)
+    for index in tracks.indices { tracks[index] = try TrackTimes(from: &reader, isPicture: index == 0) }
+    for _ in 0..<tracks[0].units {
+      let time = try (frameTimes.last ?? 0) &+ reader.signedVarint()
+      guard time.magnitude < 1 << 48 else { throw .badValue("a frame's time") }
+      frameTimes.append(time)
+    }
+    lastFrameMicroseconds = Int64(try reader.number())
+    repeatedFields = try reader.number()
+    complaint = try reader.list { reader throws(DecodeError) in try reader.lengthPrefixedString() }.first
+  }
+}
+
 extension SourceInfo {
   /// ffmpeg goes on however much does not decode, which is counted instead. It leaves a broadcast's clock to
   /// `Timeline`: by itself it may mend one jump twice, for the picture and for the sound. That clock is set two days
   /// ahead, since times before its wrap are negative, and sound at such times is lost.
-  /// - Parameter clip: the words that open it.
-  func inputs(_ clip: [String]) -> [String] {
+  /// - Parameters:
+  ///   - clip: the words that open it.
+  ///   - time: of the survey, in microseconds, before which no frame is needed; the frames keep their times.
+  func inputs(_ clip: [String], from time: Int64? = nil) -> [String] {
     let pixels = ["-max_pixels", "\(Self.maxSidePixels * Self.maxSidePixels)"]
-    let input = pixels + (isBroadcast ? ["-copyts", "-itsoffset", "200000"] : []) + clip
+    let ahead: Int64 = isBroadcast ? 200_000 : 0
+    var clock = isBroadcast ? ["-copyts", "-itsoffset", "\(ahead)"] : []
+    if let time {
+      clock += isBroadcast ? ["-noaccurate_seek", "-seek_timestamp", "1"] : ["-copyts", "-start_at_zero"]
+      clock += ["-ss", "\(time - ahead * 1_000_000)us"]
+    }
+    let input = pixels + clock + clip
     return ["-max_error_rate", "1"] + input
       + (audio.contains(where: isReadApart) ? ["-fflags", "+nofillin"] + input : [])
   }

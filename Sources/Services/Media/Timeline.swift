@@ -30,13 +30,18 @@ public struct Timeline: Sendable {
 
   var length: Int64 { scaled(Int64(frameCount) * rate.denominator, by: 1_000_000, over: rate.numerator) }
   private let longestPause: Int64
+  /// The picture's, as the clip has them.
+  private let frameTimes: [Int64]
+  /// How far before a frame decoding begins. A broadcast has no index: a key frame may be seconds away.
+  private let runUp: Int64
 
   /// - Throws: `unreadable` without a frame or where times cannot be mended, `unsupported` where it is too long.
   public init(_ survey: Survey) throws(MediaFailure) {
     guard !survey.frameTimes.isEmpty else {
       throw MediaFailure(.unreadable, survey.complaint ?? "no frame of it can be decoded")
     }
-    tracks = survey.tracks
+    (tracks, frameTimes) = (survey.tracks, survey.frameTimes)
+    runUp = survey.source.isBroadcast ? 10_000_000 : 250_000
     longestPause = tracks.count > 1 || survey.source.isBroadcast ? Self.maxVoid : Self.maxSilentVoid
     try mend()
     let late = min(tracks[0].start, Int64(survey.source.lateFrames) * survey.lastFrameMicroseconds)
@@ -77,6 +82,24 @@ public struct Timeline: Sendable {
       throw MediaFailure(.unsupported, "it lasts \(secondsText(end - origin)); a title may last 12 hours")
     }
     frameCount = max(1, Int((Double(end - origin) * rate.double / 1e6).rounded()))
+  }
+
+  /// A frame of the clip: its number, and its time there.
+  public struct Seek: Sendable {
+    var frame: Int
+    var time: Int64
+  }
+
+  /// Where decoding may begin for a frame of the title; nil: at the start. Pulldown is undone in cycles that count from
+  /// there.
+  public func seek(to frame: Int) -> Seek? {
+    let wanted = origin + scaled(Int64(frame) * rate.denominator, by: 1_000_000, over: rate.numerator) - runUp
+    guard !isTelecined,
+      let later = tracks[0].mending(frameTimes).firstIndex(where: { $0 > wanted }) ?? frameTimes.indices.last,
+      later > 2
+    else { return nil }
+    // A little before it: a container rounds its times.
+    return Seek(frame: later - 2, time: frameTimes[later - 2] - 1000)
   }
 
   // MARK: Mending

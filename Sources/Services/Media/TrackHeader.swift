@@ -1,5 +1,5 @@
 // The moov of a one-track fragmented file: what a player must know before the first fragment, and what a
-// manifest says of it (RFC 6381 codec strings from avcC and esds).
+// manifest says of it (RFC 6381 codec strings from avcC, hvcC, av1C and esds).
 
 import Base
 
@@ -109,9 +109,8 @@ public struct TrackHeader: Hashable, Sendable {
     var type = BoxType("stsd")
     guard !walker.isAtEnd else { throw .truncated }
     let entry = try walker.next(&type)
-    if type == BoxType("avc1") { return try videoEntry(entry) }
-    if type == BoxType("mp4a") { return try audioEntry(entry) }
-    if type == BoxType("ec-3") { return try dolbyEntry(entry) }
+    if ["avc1", "hvc1", "av01", "encv"].map(BoxType.init).contains(type) { return try videoEntry(entry) }
+    if ["mp4a", "ec-3", "enca"].map(BoxType.init).contains(type) { return try audioEntry(entry) }
     throw .badValue("sample entry")
   }
 
@@ -120,16 +119,37 @@ public struct TrackHeader: Hashable, Sendable {
     try reader.skip(24)
     let size = PixelSize(Int(try reader.uint16()), Int(try reader.uint16()))
     try reader.skip(50)
-    guard
-      let codec = try withBox(
-        reader.rest(), [BoxType("avcC")],
-        { span throws(DecodeError) in
-          var reader = ByteReader(span)
-          try reader.skip(1)
-          return "avc1." + Hex.encode(try reader.bytes(3))
-        })
-    else { throw .badValue("avcC") }
-    return (.video(size), codec)
+    let boxes = reader.rest()
+    if let codec = try withBox(boxes, [BoxType("avcC")], avcName) { return (.video(size), codec) }
+    if let codec = try withBox(boxes, [BoxType("hvcC")], hevcName) { return (.video(size), codec) }
+    if let codec = try withBox(boxes, [BoxType("av1C")], av1Name) { return (.video(size), codec) }
+    throw .badValue("decoder configuration")
+  }
+
+  private static func avcName(_ span: RawSpan) throws(DecodeError) -> String {
+    var reader = ByteReader(span)
+    try reader.skip(1)
+    return "avc1." + Hex.encode(try reader.bytes(3))
+  }
+
+  /// ISO/IEC 14496-15, E.3: profile, compatibility flags from the last to the first, tier and level, constraints.
+  private static func hevcName(_ span: RawSpan) throws(DecodeError) -> String {
+    var reader = ByteReader(span)
+    try reader.skip(1)
+    let (profile, flags) = (try reader.uint8(), try reader.uint32())
+    let reversed = (0..<32).reduce(UInt32(0)) { $0 << 1 | flags >> $1 & 1 }
+    let constraints = try reader.bytes(6).reversed().drop { $0 == 0 }.reversed().map { "." + Hex.encode([$0]) }
+    return "hvc1.\(profile & 0x1F).\(String(reversed, radix: 16)).\(profile & 0x20 == 0 ? "L" : "H")"
+      + "\(try reader.uint8())" + constraints.joined()
+  }
+
+  /// AV1 Codec ISO Media File Format Binding, section 5: profile, level and tier, bit depth.
+  private static func av1Name(_ span: RawSpan) throws(DecodeError) -> String {
+    var reader = ByteReader(span)
+    try reader.skip(1)
+    let (first, second) = (try reader.uint8(), try reader.uint8())
+    let level = String(100 + Int(first & 0x1F)).dropFirst()
+    return "av01.\(first >> 5).\(level)\(second & 0x80 == 0 ? "M" : "H").\(second & 0x40 == 0 ? "08" : "10")"
   }
 
   /// The entry's own channel count is 2 whatever the sound is (older muxers), so it is the codec's that counts.
@@ -137,17 +157,14 @@ public struct TrackHeader: Hashable, Sendable {
     var reader = ByteReader(entry)
     try reader.skip(24)
     let rate = Int(try reader.uint32() >> 16)
+    // Dolby's count means nothing (ETSI TS 102 366, F.5.2).
+    if try withBox(reader.rest(), [BoxType("dec3")], { _ in true }) != nil {
+      return (.audio(channels: 2, sampleRate: rate), "ec-3")
+    }
     guard let (channels, codec) = try withBox(reader.rest(), [BoxType("esds")], audioConfig) else {
       throw .badValue("esds")
     }
     return (.audio(channels: channels, sampleRate: rate), codec)
-  }
-
-  /// Its channel count means nothing (ETSI TS 102 366, F.5.2).
-  private static func dolbyEntry(_ entry: RawSpan) throws(DecodeError) -> (TrackKind, String) {
-    var reader = ByteReader(entry)
-    try reader.skip(24)
-    return (.audio(channels: 2, sampleRate: Int(try reader.uint32() >> 16)), "ec-3")
   }
 
   /// esds: ES descriptor (3) > decoder config (4) > AudioSpecificConfig (5): five bits of object type, four of

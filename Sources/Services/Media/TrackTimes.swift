@@ -1,6 +1,8 @@
 // When one track's frames are, as runs of frames that follow one another, and how far each run is moved to mend that.
 // All times are microseconds.
 
+import Base
+
 struct TrackTimes: Sendable {
   struct Run: Sendable {
     /// How many frames, or samples of sound, come before it.
@@ -75,9 +77,12 @@ struct TrackTimes: Sendable {
   }
 
   /// For `setpts` and `asetpts`: the mended time, counted from `origin`.
-  func expression(origin: Int64) -> String {
+  /// - Parameter first: the frame with which decoding begins, if it is not the clip's first.
+  func expression(origin: Int64, from first: Int? = nil) -> String {
     // In groups, since ffmpeg takes no sum of a hundred terms.
-    let terms = steps.enumerated().map { ($0 % 16 == 0 ? ")+(" : "+") + "gte(N,\($1.first))*(\($1.by))" }
+    let terms = steps.enumerated().map {
+      ($0 % 16 == 0 ? ")+(" : "+") + "gte(N,\($1.first - Int64(first ?? 0)))*(\($1.by))"
+    }
     return "'PTS+round(((\(-origin)\(terms.joined())))/1000000/TB)'"
   }
 
@@ -86,5 +91,28 @@ struct TrackTimes: Sendable {
     zip(runs, runs.dropFirst().map(\.first) + [units]).flatMap { run, end in
       times[Int(run.first)..<Int(end)].map { $0 + run.shift }
     }
+  }
+}
+
+extension TrackTimes {
+  /// Before anything is mended.
+  func encode(to writer: inout ByteWriter) {
+    writer.count(Int(units))
+    writer.list(runs) { writer, run in
+      for value in [run.first, run.start, run.last, run.end] { writer.signedVarint(value) }
+    }
+  }
+
+  init(from reader: inout ByteReader, isPicture: Bool) throws(DecodeError) {
+    self.isPicture = isPicture
+    units = Int64(try reader.number())
+    runs = try reader.list { reader throws(DecodeError) in
+      var values: [Int64] = []
+      for _ in 0..<4 { values.append(try reader.signedVarint()) }
+      guard values.allSatisfy({ $0.magnitude < 1 << 56 }), values[1] <= values[3] else { throw .badValue("a run") }
+      return Run(first: values[0], start: values[1], last: values[2], end: values[3])
+    }
+    let firsts = runs.map(\.first) + [units]
+    guard firsts[0] == 0, firsts == firsts.sorted() else { throw .badValue("the order of runs") }
   }
 }

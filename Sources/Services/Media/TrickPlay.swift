@@ -14,15 +14,18 @@ public struct TrickPlay: Sendable {
 
   /// The number of the rung that they are made of.
   public let rung: Int
-  let size: PixelSize
+  public let size: PixelSize
   /// Segments from one to the next.
-  private let step: Int
+  public let step: Int
   /// When each is shown.
   let startMicroseconds: [Int64]
   private let endMicroseconds: Int64
 
   public init(_ title: PublishedTitle) {
-    rung = title.videos.lastIndex { max($0.rung.size.width, $0.rung.size.height) >= Self.maxPixels } ?? 0
+    rung =
+      title.ladders[0].last {
+        max(title.videos[$0].rung.size.width, title.videos[$0].rung.size.height) >= Self.maxPixels
+      } ?? 0
     let (source, track) = (title.videos[rung].rung.size, title.videos[rung].track)
     let longer = max(source.width, source.height, Self.maxPixels)
     // Even, since JPEG has one colour for two pixels.
@@ -35,8 +38,8 @@ public struct TrickPlay: Sendable {
     endMicroseconds = title.durationMicroseconds
   }
 
-  private var columns: Int { min(Self.maxColumns, startMicroseconds.count) }
-  private var rows: Int { min(Self.maxColumns, (startMicroseconds.count - 1) / columns + 1) }
+  public var columns: Int { min(Self.maxColumns, startMicroseconds.count) }
+  public var rows: Int { min(Self.maxColumns, (startMicroseconds.count - 1) / columns + 1) }
 
   public var sheetFiles: [String] {
     (0...(startMicroseconds.count - 1) / (columns * rows)).map { "sheet\($0 + 1).jpg" }

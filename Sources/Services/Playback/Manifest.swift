@@ -33,13 +33,14 @@ struct Manifest: Equatable, Sendable {
   /// The WebVTT index of its thumbnails, where it has any.
   var trickPlayURL: String?
   var chapters: [JSON] = []
+  /// A clear title has no licence to fetch.
+  var drm: JSON?
 
   var json: JSON {
     JSON.object([
       "video_id": .string(videoID), "playback_session_id": .string(sessionID.description),
       "manifests": .object(["dash": .string(dashURL), "hls": .string(hlsURL)]),
-      // A clear title has no licence to fetch.
-      "drm": .null,
+      "drm": drm ?? .null,
       "bookmarks": .object(["resume_position_ms": .integer(feature.resumeMilliseconds)]),
       "trick_play": .object(trickPlayURL.map { [JSON.Member("webvtt", .string($0))] } ?? []),
       "available_tracks": .object([

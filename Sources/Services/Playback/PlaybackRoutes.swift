@@ -128,6 +128,11 @@ extension Manifest {
   fileprivate static let manifests = RouteField.Kind.object([
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
   ])
+  fileprivate static let drm = RouteField.Kind.object([
+    RouteField("type", .oneOf(["clearkey"])), RouteField("scheme", .oneOf(["cenc", "cbcs"])),
+    RouteField("license_url", .string, format: "uri", "An address of media: it takes each new media_pass."),
+    RouteField("hls_eme", .string, format: "uri", "For players that leave keys to the browser, as hls.js does."),
+  ])
   fileprivate static let trackFields = [
     RouteField("language", .string), RouteField("format", .string),
     RouteField(
@@ -141,7 +146,7 @@ extension Manifest {
     RouteField("video_id", .string),
     RouteField("playback_session_id", .string, format: "uuid", "For the position reports of this playback."),
     RouteField("manifests", manifests),
-    RouteField("drm", .null, "Titles are clear: there is no licence to fetch."), bookmarksField,
+    RouteField("drm", .nullable(drm), "Null where the title is clear."), bookmarksField,
     RouteField(
       "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
       "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."),
@@ -179,7 +184,18 @@ extension PlaybackService {
           RouteField("manifest_url", .string, format: "uri", "Its HLS playlist."),
           RouteField("segment_duration_ms", .integer), RouteField("width", .integer), RouteField("height", .integer),
           RouteField("peak_bitrate", .integer, "Kilobits a second."),
+          RouteField("protection", .string, isRequired: false),
+          RouteField(
+            "vmaf", .object(["mean", "harmonic", "worst_shot"].map { RouteField($0, .number) }), isRequired: false,
+            "The fixed ladder is not measured."),
         ]))),
+    RouteField("drm", Manifest.drm, isRequired: false),
+    RouteField(
+      "report",
+      .object([
+        RouteField("summary", .string), RouteField("page_url", .string, format: "uri", "One HTML file."),
+        RouteField("shots_url", .string, format: "uri", "JSON: each shot's bitrate, VMAF, bytes and CPU seconds."),
+      ]), isRequired: false),
     RouteField(
       "audio_tracks",
       .array(

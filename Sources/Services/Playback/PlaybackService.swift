@@ -146,7 +146,7 @@ public final class PlaybackService {
       try await checkLicence(LicenceQuestion(videoID: id, plan: plan, country: country, address: clientAddress))
     }
     let origin = try liveOrigin(try encode.required("holders"), reached)
-    let video = Self.videoTracks(try encode.optional("variants"), plan)
+    let variants = try Self.json("variants", of: encode)?.array ?? []
     // The published manifests name all pictures: they are cut to the plan.
     let maxLines = plan == .premium ? nil : plan.maxLines
     let place = try await takePlace(plan, feature.playedID)
@@ -157,12 +157,23 @@ public final class PlaybackService {
     }
     let manifest = Manifest(
       videoID: request.videoID, sessionID: sessionID, dashURL: url(dash), hlsURL: url(hls),
-      feature: feature, video: video,
+      feature: feature, video: Self.videoTracks(variants, plan),
       audio: Self.tracks(try encode.optional("audio_tracks")),
       subtitles: Self.tracks(try encode.optional("subtitle_tracks")),
       trickPlayURL: try encode.optional("trick_play_path").map(url),
-      chapters: try Self.json("chapters", of: encode)?.array ?? [])
+      chapters: try Self.json("chapters", of: encode)?.array ?? [],
+      drm: Self.drm(variants, of: feature.playedID, hls: hls, url: url))
     return (manifest, place)
+  }
+
+  /// Nil for a clear title.
+  private static func drm(_ variants: [JSON], of videoID: String, hls: String, url: (String) -> String) -> JSON? {
+    variants.first?["protection"].map { scheme in
+      .object([
+        "type": "clearkey", "license_url": .string(url(Encryption.keyName(of: videoID).name)), "scheme": scheme,
+        "hls_eme": .string(url(hls) + "?" + Encryption.browserKeysQuery),
+      ])
+    }
   }
 
   /// This node where it holds the title, else another live holder: drawn by lot, so that none gets all.
@@ -175,8 +186,7 @@ public final class PlaybackService {
   }
 
   /// The published variants that the plan includes, the best first.
-  static func videoTracks(_ text: String?, _ plan: Plan) -> [Manifest.VideoTrack] {
-    guard let text, let items = (try? JSON(parsing: text))?.array else { return [] }
+  static func videoTracks(_ items: [JSON], _ plan: Plan) -> [Manifest.VideoTrack] {
     let tracks = items.compactMap { item -> Manifest.VideoTrack? in
       guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
         let lines = Plan.lines(resolution), lines <= plan.maxLines
@@ -232,7 +242,7 @@ public final class PlaybackService {
   func encoding(_ videoID: String, reached: Arrival) async throws -> JSON {
     let rows = try await session.execute(
       "SELECT encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality,"
-        + " holders FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
+        + " report, holders FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
     guard let encode = rows.first else { throw PlaybackFailure.noTitle }
     let origin = try liveOrigin(try encode.required("holders"), reached)
     func list(_ column: String) throws(QueryFailure) -> [JSON] { try Self.json(column, of: encode)?.array ?? [] }
@@ -243,6 +253,9 @@ public final class PlaybackService {
       "variants": .array(try list("variants").map { preview.addressed($0, at: origin) }),
       "audio_tracks": .array(try list("audio_tracks")), "subtitle_tracks": .array(try list("subtitle_tracks")),
       "chapters": try Self.json("chapters", of: encode), "quality": try Self.json("quality", of: encode),
+      "drm": Self.drm(try list("variants"), of: videoID, hls: try encode.required("hls_path")) {
+        preview.address($0, at: origin)
+      }, "report": preview.report(try Self.json("report", of: encode), at: origin),
     ])
   }
 
@@ -267,8 +280,18 @@ private struct Preview {
       for: playback, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: Self.lifetimeSeconds)
   }
 
-  private func url(_ file: String, at origin: String) -> JSON {
-    .string(origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text)
+  func address(_ file: String, at origin: String) -> String {
+    origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
+  }
+
+  private func url(_ file: String, at origin: String) -> JSON { .string(address(file, at: origin)) }
+
+  /// Nil for a title of an older release.
+  func report(_ stored: JSON?, at origin: String) -> JSON? {
+    guard let page = stored?["page"]?.string, let shots = stored?["shots"]?.string else { return nil }
+    return .present([
+      "summary": stored?["summary"], "page_url": url(page, at: origin), "shots_url": url(shots, at: origin),
+    ])
   }
 
   func manifests(of encode: ResultRow, at origin: String) throws(QueryFailure) -> JSON {

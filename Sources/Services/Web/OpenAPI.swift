@@ -131,7 +131,10 @@ extension RouteTable {
     case .string: return [JSON.Member("type", "string")] + (isRequest ? [JSON.Member("minLength", 1)] : [])
     case .integer: return [JSON.Member("type", "integer")]
     case .boolean: return [JSON.Member("type", "boolean")]
-    case .null: return [JSON.Member("type", "null")]
+    case .number: return [JSON.Member("type", "number")]
+    case .nullable(let kind):
+      let members = schema(kind, isRequest: isRequest)
+      return [JSON.Member("type", .array([members[0].value, "null"]))] + members.dropFirst()
     case .oneOf(let texts):
       return [JSON.Member("type", "string"), JSON.Member("enum", .array(texts.map(JSON.string)))]
     case .array(let item):

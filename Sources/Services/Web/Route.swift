@@ -41,14 +41,14 @@ public enum RouteListener: Equatable, Sendable {
 /// A member of a JSON object, as the OpenAPI document shows it; others are refused in requests and not sent in answers.
 public struct RouteField: Sendable {
   public indirect enum Kind: Sendable {
-    case string, integer, boolean
+    case string, integer, number, boolean
     /// One of these texts.
     case oneOf([String])
     /// Without fields it may have any.
     case object([RouteField])
     case array(of: Kind)
-    /// Nothing yet.
-    case null
+    /// Or null.
+    case nullable(Kind)
   }
   public var name: String
   public var kind: Kind

@@ -199,7 +199,7 @@ private struct Bed {
 
   @Test(arguments: [
     ("a.mpd", "application/dash+xml"), ("a.m3u8", "application/vnd.apple.mpegurl"), ("a.mp4", "video/mp4"),
-    ("a.vtt", "text/vtt; charset=utf-8"), ("a", "application/octet-stream"), ("a.html", "application/octet-stream"),
+    ("a.vtt", "text/vtt; charset=utf-8"), ("a", "application/octet-stream"), ("a.svg", "application/octet-stream"),
   ])
   func types(path: String, type: String) { #expect(MediaFiles.contentType(path) == type) }
 }

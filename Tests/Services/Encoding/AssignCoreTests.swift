@@ -24,6 +24,15 @@ private func job(_ number: UInt64, upload: String = "u", _ tasks: TaskRecord...)
     createdAt: Int64(number), tasks: tasks.isEmpty ? [record(task(number))] : tasks)
 }
 
+/// A job of two chunks, with so many tasks done.
+private func chunked(done: Int) -> JobRecord {
+  var job = job(1)
+  job.tasks = (0..<JobRecord.tasks(ofChunks: 2)).map {
+    $0 < done ? record(task(1, $0), .done, attempt: 1) : record(task(1, $0))
+  }
+  return job
+}
+
 private func workers(_ all: (String, Int)..., slots: Int = 2) -> [WorkerRecord] {
   all.map { WorkerRecord(id: $0.0, slots: slots, running: $0.1) }
 }
@@ -71,12 +80,27 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
   }
 
   @Test func aJobsTasksAreWorkedOnSideBySide() {
-    let parts = job(1, record(task(1, 0), .done, attempt: 1), record(task(1, 1)), record(task(1, 2)))
-    #expect(
-      round([parts], workers(("a", 0), ("b", 0))) == [assign(task(1, 1), "a"), assign(task(1, 2), "b", id: 502)])
+    for (done, due) in [(1, [1, 2]), (2, [2]), (3, [3]), (4, [4, 5]), (6, [6])] {
+      let expected = zip(due, zip(["a", "b"], 501...)).map { assign(task(1, $0), $1.0, id: $1.1) }
+      #expect(round([chunked(done: done)], workers(("a", 0), ("b", 0))) == expected)
+    }
     // One that failed is the end of all.
     let broken = job(1, record(task(1, 0), .failed, attempt: 1), record(task(1, 1)))
     #expect(round([broken], workers(("a", 0))) == [.close(job: id(1))])
+  }
+
+  @Test func aHigherPriorityComesFirstAndAPausedJobNot() {
+    var (urgent, paused, cancelled) = (job(3), job(1), job(4))
+    (urgent.priority, paused.isPaused, cancelled.givenUp) = (1, true, .cancelled)
+    #expect(round([paused, job(2), urgent], workers(("a", 1))) == [assign(task(3), "a")])
+    #expect(round([paused, cancelled], workers(("a", 0))) == [.close(job: id(4))])
+  }
+
+  @Test func aPieceIsWaitedForWhileANodeIsDown() {
+    let away = MediaFailure(.pieceAway)
+    let waiting = job(1, record(task(1), attempt: AssignCore.maxAttempts, silence: now, failure: away))
+    #expect(round([waiting], workers(("a", 0)), live: ["u", "a"]) == [assign(task(1), "a", attempt: 4)])
+    #expect(round([waiting], workers(("a", 0))).last == .fail(task(1), away))
   }
 
   @Test func aLivingAttemptIsLeftAlone() {
@@ -230,8 +254,11 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
   @Test func aJobIsPublishedWhenAllItsTasksAreDone() {
     let done = record(task(1, 0), .done, attempt: 1)
     #expect(job(1, done).json["state"]?.string == "published" && job(1, done).isOver)
-    let half = job(1, done, record(task(1, 1), .encoding, attempt: 1))
-    #expect(half.json["state"]?.string == "encoding" && !half.isOver)
+    var half = chunked(done: 2)
+    (half.tasks[0].frames, half.tasks[0].beganAt) = (1000, now - 41_000)
+    #expect(half.json["state"] == "searching" && half.json["progress_percent"] == 41 && !half.isOver)
+    #expect(half.json["frames_per_second"] == .number(10) && half.json["seconds_left"] == 59)
+    #expect(chunked(done: 7).json["state"] == "published" && !chunked(done: 6).isOver)
   }
 
   @Test func shardsAreWithinBoundsAndKeysAreInts() {

@@ -30,7 +30,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     // Whatever happens, nothing stays in work.
     defer { #expect(bed.seams.removed.contains("work/\(attempt.assignment.attemptID)")) }
     do {
-      #expect(try bed.run { try await attempt.run() } == nil)
+      #expect(try bed.run { try await attempt.run() == nil })
       return nil
     } catch let failure as MediaFailure {
       return failure
@@ -63,8 +63,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     #expect(try failure(bed, attempt) == MediaFailure(.encoderFailed, "No space left on device"))
     #expect(bed.seams.commands.map { $0.arguments[0] } == ["/t/ffprobe", "/t/ffmpeg", "/t/ffmpeg"])
     #expect(bed.seams.commands[2].workingDirectory == "/bed/work/\(attempt.assignment.attemptID)")
-    // The first of three frames is a third of what the encoder's share of the work is.
-    #expect(attempt.state == .encoding && attempt.percent == 1 + 33 * 88 / 100)
+    #expect(attempt.state == .analysing && attempt.frames == 3)
   }
 
   @Test func anEncoderWithoutOutputIsNoTitle() throws {

@@ -69,6 +69,7 @@ final class BedSeams: Disk, Processes, Fetch {
 
   private final class BedChild: ChildProcess {
     let id: Int32 = 1
+    let cpuTime = Duration.zero
     let ended: () -> Void
     init(ended: @escaping () -> Void) { self.ended = ended }
     func terminate(grace: Duration) { ended() }

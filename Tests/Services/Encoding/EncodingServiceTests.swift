@@ -13,7 +13,7 @@ import World
   /// Tools that read the clip and then end as `encoder` says; nil: the encoder runs for ever.
   private func tools(_ encoder: ProcessStatus?) -> (ProcessCommand, Int) -> Answer {
     { command, _ in
-      if command.arguments.contains("libx264") { return (["frame=1"], ["Too many open files"], encoder) }
+      if command.arguments.contains("rawvideo") { return (["frame=1"], ["Too many open files"], encoder) }
       if command.arguments.contains("framecrc") { return (surveyAnswer, [], .exited(code: 0)) }
       return (probeAnswer.split(separator: "\n").map(String.init), [], .exited(code: 0))
     }
@@ -61,7 +61,7 @@ import World
     let last = try task(bed, id)
     #expect(
       last.state == .failed && last.reason == "4 attempts failed; the last: the encoder failed: Too many open files")
-    #expect(bed.seams.commands.count { $0.arguments.contains("libx264") } == AssignCore.maxAttempts)
+    #expect(bed.seams.commands.count { $0.arguments.contains("rawvideo") } == AssignCore.maxAttempts)
     #expect(openJobs(bed) == 0 && bed.seams.files.count == 1)
   }
 
@@ -75,7 +75,7 @@ import World
     b.service.start()
     a.pass(10, with: b)
     let task = try task(a, id)
-    #expect(task.state == .encoding && task.attempt?.worker == "a" && task.progressPercent > 0)
+    #expect(task.state == .analysing && task.attempt?.worker == "a" && task.progressPercent > 0)
     return (a, b, id)
   }
 
@@ -83,7 +83,7 @@ import World
     let (_, b, id) = try pair()
     b.pass(30)
     let task = try task(b, id)
-    #expect(task.state == .encoding && task.attempt?.worker == "b" && task.attempt?.number == 2)
+    #expect(task.state == .analysing && task.attempt?.worker == "b" && task.attempt?.number == 2)
     #expect(b.service.runningAttempts == 1)
   }
 
@@ -93,7 +93,7 @@ import World
     #expect(a.service.runningAttempts == 1 && b.service.runningAttempts == 1)
     a.pass(30, with: b)
     let task = try task(b, id)
-    #expect(task.state == .encoding && task.attempt?.worker == "b" && task.attempt?.number == 2)
+    #expect(task.state == .analysing && task.attempt?.worker == "b" && task.attempt?.number == 2)
     #expect(a.service.runningAttempts == 0 && a.seams.killed == 1 && b.seams.killed == 0)
   }
 
@@ -124,7 +124,7 @@ import World
     #expect(pages.map(\.count) == [JobStore.pageJobs, JobStore.pageJobs, 1, 0] && pages.flatMap(\.self) == ids)
     bed.service.start()
     bed.pass(6)
-    #expect(try task(bed, ids[ids.count - 1]).state == .encoding)
+    #expect(try task(bed, ids[ids.count - 1]).state == .analysing)
     #expect(try task(bed, ids[0]).reason == "the node that has the clip is down")
   }
 
@@ -158,6 +158,48 @@ import World
 
   @Test(arguments: ids) func anIDIsWhatAURLAndAFileNameBear(_ row: (id: String, isGood: Bool)) {
     #expect((VideoID.problem(with: row.id) == nil) == row.isGood)
+  }
+
+  @Test func aLateAttemptIsFencedOffAndWhatWasGivenUpStaysSo() throws {
+    let bed = Bed()
+    bed.seams.files = ["uploads/\(UUID(high: 9, low: 9))"]
+    let (store, id) = (bed.service.store, bed.newID)
+    _ = try bed.run {
+      try await bed.service.createJob(id, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 9))
+    }
+    func finish(_ number: Int, attempt: Int, sparing: [Int] = []) throws -> JobRecord {
+      let piece = PublishedFile(sha256: String(repeating: "\(attempt)", count: 64), type: "result")
+      try bed.run {
+        try await store.finish(
+          TaskID(job: id, number: number), attempt: attempt, with: piece, chunks: number == 0 ? 2 : nil,
+          sparing: sparing)
+      }
+      return try bed.run { try await bed.service.job(id) }
+    }
+    _ = try finish(0, attempt: 2)
+    let job = try finish(0, attempt: 1)
+    #expect(job.tasks[0].result?.sha256.first == "2" && job.dueTasks.map(\.id.number) == [1, 2])
+    _ = try (finish(1, attempt: 1), finish(2, attempt: 1))
+    #expect(try finish(3, attempt: 1, sparing: [4]).dueTasks.map(\.id.number) == [5])
+    try bed.run { try await store.fail(TaskID(job: id, number: 5), MediaFailure(.workerDied)) }
+    let late = try finish(5, attempt: 4)
+    #expect(late.isOver && late.json["state"] == "failed" && late.json["reason"] == "its worker died")
+  }
+
+  @Test func aNodeRunsNoMoreToolsThanItHasThreads() {
+    let (bed, budget) = (Bed(), ThreadBudget(threads: 2))
+    var running = 0
+    for _ in 0..<4 {
+      bed.world.spawner.spawn {
+        await budget.take()
+        running += 1
+      }
+    }
+    bed.pass(1)
+    #expect(running == 2)
+    budget.giveBack()
+    bed.pass(1)
+    #expect(running == 3)
   }
 
   @Test func whatComesLateUndoesNoEnd() throws {

@@ -3,11 +3,10 @@ import TestWorld
 @testable import Media
 
 extension FragmentedFile {
-  /// A picture track as a plan wants it.
+  /// A shot as a plan wants it.
   static func video(_ plan: EncodePlan, _ rung: Rung, frames: Int) -> [UInt8] {
-    picture(
-      width: rung.size.width, height: rung.size.height, timescale: Int(plan.timescale),
-      frameTicks: Int(plan.frameTicks), segmentFrames: plan.segmentFrames, frames: frames)
+    header(timescale: Int(plan.timescale), entry: avc1(rung.size.width, rung.size.height))
+      + pictureFragment((0..<frames).map { $0 == 0 ? 900 : 100 + $0 % 7 }, duration: Int(plan.frameTicks), at: 0)
   }
 
   static func scan(_ file: [UInt8]) throws(MediaFailure) -> TrackFile {
@@ -19,11 +18,11 @@ extension FragmentedFile {
   }
 
   /// The published file.
-  static func carryOut(_ track: PackedTrack, _ source: [UInt8]) -> [UInt8] {
+  static func carryOut(_ track: PackedTrack, _ sources: [[UInt8]]) -> [UInt8] {
     track.pieces.flatMap { piece -> [UInt8] in
       switch piece {
       case .bytes(let bytes): bytes
-      case .source(let range): Array(source[Int(range.offset)..<Int(range.end)])
+      case .source(let range, let file): Array(sources[file][Int(range.offset)..<Int(range.end)])
       }
     }
   }

@@ -8,31 +8,36 @@ import Testing
   }
 
   @Test func standardSizes() {
-    #expect(sizes(3840, 2160) == ["3840x2160 4k", "1920x1080 1080p", "1280x720 720p", "640x360 360p", "426x240 240p"])
-    #expect(sizes(1920, 1080) == ["1920x1080 1080p", "1280x720 720p", "640x360 360p", "426x240 240p"])
-    #expect(sizes(1280, 720) == ["1280x720 720p", "640x360 360p", "426x240 240p"])
+    #expect(
+      sizes(3840, 2160) == [
+        "3840x2160 4k", "1920x1080 1080p", "1280x720 720p", "854x480 480p", "640x360 360p", "426x240 240p",
+      ])
+    #expect(sizes(1920, 1080) == ["1920x1080 1080p", "1280x720 720p", "854x480 480p", "640x360 360p", "426x240 240p"])
+    #expect(sizes(1280, 720) == ["1280x720 720p", "854x480 480p", "640x360 360p", "426x240 240p"])
     #expect(sizes(640, 360) == ["640x360 360p", "426x240 240p"])
     #expect(sizes(426, 240) == ["426x240 240p"])
   }
 
   @Test func sizesBetweenTwoBoxesKeepTheirOwnOnTop() {
     #expect(
-      sizes(2560, 1440) == ["2560x1440 1440p", "1920x1080 1080p", "1280x720 720p", "640x360 360p", "426x240 240p"])
+      sizes(2560, 1440) == [
+        "2560x1440 1440p", "1920x1080 1080p", "1280x720 720p", "854x480 480p", "640x360 360p", "426x240 240p",
+      ])
     #expect(sizes(854, 480) == ["854x480 480p", "640x360 360p", "426x240 240p"])
     #expect(sizes(176, 144) == ["176x144 144p"])
   }
 
   @Test func aboveTheLargestBoxIsBroughtIntoIt() {
     #expect(sizes(7680, 4320).first == "3840x2160 4k")
-    #expect(sizes(7680, 4320).count == 5)
+    #expect(sizes(7680, 4320).count == 6)
   }
 
   @Test func otherShapesKeepTheirs() {
-    #expect(sizes(1920, 800) == ["1920x800 1080p", "1280x534 720p", "640x266 360p", "426x178 240p"])
+    #expect(sizes(1920, 800) == ["1920x800 1080p", "1280x534 720p", "854x356 480p", "640x266 360p", "426x178 240p"])
     #expect(sizes(640, 272) == ["640x272 360p", "426x182 240p"])
-    #expect(sizes(768, 576) == ["768x576 576p", "480x360 360p", "320x240 240p"])
+    #expect(sizes(768, 576) == ["768x576 576p", "640x480 480p", "480x360 360p", "320x240 240p"])
     // A phone held upright; 1088 is 1080 in whole macroblocks.
-    #expect(sizes(1088, 1920) == ["1088x1920 1080p", "720x1270 720p", "360x636 360p", "240x424 240p"])
+    #expect(sizes(1088, 1920) == ["1088x1920 1080p", "720x1270 720p", "480x848 480p", "360x636 360p", "240x424 240p"])
     #expect(sizes(272, 640) == ["272x640 360p", "182x426 240p"])
   }
 
@@ -53,7 +58,7 @@ import Testing
   @Test func capsFallWithTheRungsAndRiseWithTheRate() {
     let slow = Ladder.rungs(for: PixelSize(3840, 2160), rate: Rational(30)).map(\.maxBitrateKbps)
     let fast = Ladder.rungs(for: PixelSize(3840, 2160), rate: Rational(60)).map(\.maxBitrateKbps)
-    #expect(slow == [18_000, 6500, 3500, 900, 400])
+    #expect(slow == [18_000, 6500, 3500, 1600, 900, 400])
     #expect(fast == slow.map { $0 * 3 / 2 })
   }
 }

@@ -8,10 +8,9 @@ import Testing
   private func title(channels: [Int] = [2]) throws -> PublishedTitle {
     let plan = try EncodePlan(clip(frames: 60, channels: channels))
     var videos: [PublishedVideo] = []
-    for (index, rung) in plan.rungs.prefix(2).enumerated() {
-      let file = try FragmentedFile.scan(FragmentedFile.video(plan, rung, frames: 60))
-      let track = try file.packedVideo(plan, rung: rung)
-      videos.append(PublishedVideo(name: "video\(index).mp4", rung: rung, track: track))
+    for (index, rendition) in [plan.renditions[0], plan.renditions[2]].enumerated() {
+      let shots = try [48, 12].map { try FragmentedFile.scan(FragmentedFile.video(plan, rendition.rung, frames: $0)) }
+      videos.append(PublishedVideo(name: "video\(index).mp4", rendition, track: try TrackFile.joined(shots)))
     }
     var audios: [PublishedAudio] = []
     for (index, sound) in plan.audio.enumerated() {
@@ -81,19 +80,20 @@ import Testing
     let title = try title()
     let expected = """
       <?xml version="1.0" encoding="UTF-8"?>
-      <MPD xmlns="urn:mpeg:dash:schema:mpd:2011" profiles="urn:mpeg:dash:profile:isoff-on-demand:2011" \
+      <MPD xmlns="urn:mpeg:dash:schema:mpd:2011" xmlns:cenc="urn:mpeg:cenc:2013" \
+      profiles="urn:mpeg:dash:profile:isoff-on-demand:2011" \
       type="static" mediaPresentationDuration="PT2.520000S" minBufferTime="PT2.000000S">
         <Period id="0" start="PT0S" duration="PT2.520000S">
           <AdaptationSet id="0" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" \
       subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="1280" maxHeight="720" frameRate="24" par="16:9">
-            <Representation id="v0" bandwidth="26496" codecs="avc1.64001f" width="1280" height="720" \
+            <Representation id="v0" bandwidth="35376" codecs="avc1.64001f" width="1280" height="720" \
       frameRate="24" sar="1:1">
               <BaseURL>video0.mp4</BaseURL>
               <SegmentBase indexRange="447-510" timescale="24000">
                 <Initialization range="0-446"/>
               </SegmentBase>
             </Representation>
-            <Representation id="v1" bandwidth="26496" codecs="avc1.64001f" width="640" height="360" \
+            <Representation id="v1" bandwidth="35376" codecs="avc1.64001f" width="640" height="360" \
       frameRate="24" sar="1:1">
               <BaseURL>video1.mp4</BaseURL>
               <SegmentBase indexRange="447-510" timescale="24000">
@@ -104,7 +104,7 @@ import Testing
           <AdaptationSet id="1" contentType="audio" mimeType="audio/mp4" lang="en" subsegmentAlignment="true" \
       subsegmentStartsWithSAP="1" startWithSAP="1" selectionPriority="2">
             <Role schemeIdUri="urn:mpeg:dash:role:2011" value="main"/>
-            <Representation id="a0" bandwidth="80195" codecs="mp4a.40.2" audioSamplingRate="48000">
+            <Representation id="a0" bandwidth="80730" codecs="mp4a.40.2" audioSamplingRate="48000">
               <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" \
       value="2"/>
               <BaseURL>audio0.mp4</BaseURL>
@@ -133,10 +133,10 @@ import Testing
       URI="a0.m3u8"
       #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en (5.1)",LANGUAGE="en",DEFAULT=NO,AUTOSELECT=YES,CHANNELS="6",\
       URI="a1.m3u8"
-      #EXT-X-STREAM-INF:BANDWIDTH=106691,AVERAGE-BANDWIDTH=106691,CODECS="avc1.64001f,mp4a.40.2",\
+      #EXT-X-STREAM-INF:BANDWIDTH=116106,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
       RESOLUTION=1280x720,FRAME-RATE=24.000,AUDIO="audio",CLOSED-CAPTIONS=NONE
       v0.m3u8
-      #EXT-X-STREAM-INF:BANDWIDTH=106691,AVERAGE-BANDWIDTH=106691,CODECS="avc1.64001f,mp4a.40.2",\
+      #EXT-X-STREAM-INF:BANDWIDTH=116106,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
       RESOLUTION=640x360,FRAME-RATE=24.000,AUDIO="audio",CLOSED-CAPTIONS=NONE
       v1.m3u8
 
@@ -166,6 +166,31 @@ import Testing
     for text in [mpd, master, whole, "", "#EXTM3U", "<Representation width=\"9999999999999999999\" height=\"\""] {
       #expect(ManifestCut.cut(text, maxLines: 720) == text)
     }
+  }
+
+  @Test func eachLadderIsASetOfItsOwn() throws {
+    var title = try title()
+    title.videos += title.videos
+    for index in [2, 3] { title.videos[index].coding = Coding(codec: .hevc, hdr: .hdr10) }
+    let mpd = ManifestCut.cut(title.dashManifest, maxLines: 480)
+    #expect(mpd.ranges(of: #"maxWidth="640""#).count == 2 && mpd.contains(#"TransferCharacteristics" value="16""#))
+    #expect(mpd.contains(#"<AdaptationSet id="2" contentType="video""#))
+    let hls = title.multivariantPlaylist(
+      videoPlaylists: ["a", "b", "c", "d"], audioPlaylists: ["e"], keyFramePlaylists: ["f", "g"])
+    #expect(hls.ranges(of: "VIDEO-RANGE=PQ").count == 3 && hls.contains(#"RESOLUTION=640x360,URI="f""#))
+    let (track, first) = (title.videos[1].track, title.videos[1].track.segments[0])
+    // A head with 48 frames' sizes, and the key frame.
+    #expect(first.keyFrameBytes == 300 + 900)
+    #expect(track.mediaPlaylist(name: "v", isOfKeyFrames: true).contains("RANGE:1200@\(first.fragment.offset)\n"))
+  }
+
+  @Test func aKeyHasAnAddressAndIsNoFile() throws {
+    let encryption = Encryption(.cbcs, videoID: "film", key: Array(repeating: 7, count: 16))
+    let playlist = try title().videos[0].track.mediaPlaylist(name: "video0.mp4", encryption: encryption)
+    #expect(playlist.contains(Encryption.keyName(of: "film").name) && PublishedFile.named(in: playlist).isEmpty)
+    #expect(!playlist.contains("0707") && !playlist.contains("BwcH"))
+    let forBrowsers = Encryption.forBrowserKeys(playlist)
+    #expect(forBrowsers.contains("org.w3.clearkey") && !forBrowsers.contains("identity"))
   }
 
   @Test func theMediaPlaylist() throws {

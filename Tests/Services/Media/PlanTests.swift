@@ -1,3 +1,4 @@
+import TestWorld
 import Testing
 
 @testable import Media
@@ -53,7 +54,9 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     ]
     for (rate, timescale, ticks, frames) in cases {
       let plan = try EncodePlan(clip(rate: rate, channels: []))
-      #expect(plan.timescale == timescale && plan.frameTicks == ticks && plan.segmentFrames == frames, "\(rate)")
+      #expect(
+        plan.timescale == timescale && plan.frameTicks == ticks && plan.shotFrames.lowerBound == (frames + 1) / 2,
+        "\(rate)")
       // A frame's time is whole: timescale over ticks is the rate.
       #expect(Rational(plan.timescale, plan.frameTicks) == rate)
     }
@@ -74,14 +77,62 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     #expect(late.audio.last?.format == .surround && late.remarks.map(\.code) == [.leftOut])
   }
 
-  @Test func settingsStayWithinBounds() {
-    let wild = EncodeSettings(constantRateFactor: -5, threads: 4000, segmentSeconds: 0)
-    #expect(wild.constantRateFactor == 16 && wild.threads == 16 && wild.segmentSeconds == 1)
+  @Test func aRecipeStaysWithinBounds() {
+    #expect(
+      Recipe(.object(["target_vmaf": 400, "codecs": .array(["vp8"]), "chunk_seconds": 0, "preset": 3])) == Recipe())
+    var recipe = Recipe()
+    (recipe.codecs, recipe.protection, recipe.floorVMAF, recipe.profile) = ([.hevc, .av1], .cbcs, 70, .perTitle)
+    #expect(Recipe(recipe.json) == recipe)
+  }
+
+  @Test func anHDRClipHasALadderBesideTheOthers() throws {
+    let light = #"{"max_content":1000,"max_average":400}"#
+    let display =
+      #"{"red_x":"34000/50000","red_y":"16000/50000","green_x":"13250/50000","green_y":"34500/50000","#
+      + #""blue_x":"7500/50000","blue_y":"3000/50000","white_point_x":"15635/50000","white_point_y":"16450/50000","#
+      + #""min_luminance":"50/10000","max_luminance":"1000/1"}"#
+    let clip = try source(picture: #","color_transfer":"smpte2084","side_data_list":[\#(display),\#(light)]"#)
+    let plan = try EncodePlan(survey(clip, frames: [0, 40]))
+    #expect(plan.ladders == [Coding(), Coding(codec: .hevc, hdr: .hdr10)] && plan.scratchBytes == 1280 * 720 * 9 / 2)
+    let words = plan.encoderOptions(plan.renditions[4], factor: 20).joined()
+    #expect(words.contains("G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(10000000,50):max-cll=1000,400"))
+  }
+
+  @Test func aSurveyGoesToOtherNodes() throws {
+    var source = try source([sound(), sound(channels: 6)])
+    source.leaveOut(source.audio[0])
+    let made = survey(source, frames: [0, 40, 80, 90_000, 90_040], sounds: [0..<3, 90_000..<90_002])
+    #expect(codingProblem(of: made, rounds: 300) == nil)
+    let read = try made.encoded.withReader { reader in try Survey(from: &reader) }
+    let plans = try [made, read].map { try EncodePlan($0) }
+    #expect(plans[0].remarks == plans[1].remarks && plans[0].audio == plans[1].audio)
+    #expect(plans[0].expectedFrames == plans[1].expectedFrames)
+  }
+
+  @Test func decodingBeginsALittleBeforeAFrame() throws {
+    let timeline = try EncodePlan(clip()).timeline
+    #expect(timeline.seek(to: 0) == nil && timeline.seek(to: 48)?.frame == 41)
+  }
+
+  @Test(arguments: [(-30.0, 0.1, 7.0, false), (-10, 1, -13, false), (-30, 0.5, 4, true), (-70, 0, 0, false)])
+  func loudnessIsReachedWherePeaksAllow(lufs: Double, peak: Double, gain: Double, isRemarked: Bool) throws {
+    var loudness = Loudness()
+    for line in ["lavfi.r128.I=\(lufs)", "lavfi.r128.true_peak=\(peak)", "lavfi.r128.I=nan"] {
+      loudness.take(line: line)
+    }
+    let found = loudness.gain(toLUFS: -23, for: try EncodePlan(clip()).audio[0])
+    #expect(found.decibels == gain && (found.remark != nil) == isRemarked)
+  }
+
+  @Test func scoresAreReadByTheirColumn() throws {
+    let scores = try Scores(csv: "Frame,vmaf,adm\n0,99,1\n3,49,1\n6,nan,1\n9\n")
+    #expect(scores.mean == 74 && abs(scores.harmonic - 65.67) < 0.01 && scores.firstPercentile == 49)
+    #expect(throws: MediaFailure.self) { try Scores(csv: "Frame,adm\n0,1\n") }
   }
 
   @Test func theCommandIsAnArgumentListWithLimits() throws {
     let plan = try EncodePlan(clip())
-    let command = plan.command(tools, input: "/data/up load;rm", directory: "/data/work/1")
+    let command = plan.analysisCommand(tools, input: "/data/up load;rm", directory: "/data/work/1", thumbnail: "null")
     let arguments = command.arguments
     #expect(arguments[0] == "/opt/ffmpeg")
     #expect(arguments.contains("-nostdin"))
@@ -89,8 +140,6 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     let input = try #require(arguments.firstIndex(of: "-i"))
     #expect(try #require(arguments.firstIndex(of: "-protocol_whitelist")) < input)
     #expect(try #require(arguments.firstIndex(of: "-format_whitelist")) < input)
-    #expect(arguments.filter { $0 == "expr:eq(mod(n,48),0)" }.count == 3)
-    #expect(arguments.filter { $0.hasSuffix(".mp4") } == ["v0.mp4", "v1.mp4", "v2.mp4", "a0.mp4"])
     #expect(command.workingDirectory == "/data/work/1")
     #expect(command.inherited.isEmpty)
     #expect(command.limits.cpuSeconds != nil && command.limits.fileSizeBytes != nil && command.limits.wallTime != nil)

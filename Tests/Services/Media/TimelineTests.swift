@@ -56,7 +56,9 @@ import Testing
         survey.take(line: "0, \(Survey.pictureMark - Int64(random.below(3))), \(numbers[0]), \(numbers[1])")
       }
       guard let plan = try? EncodePlan(survey) else { continue }
-      _ = plan.command(MediaTools(ffmpegPath: "", ffprobePath: ""), input: "", directory: "")
+      let (tools, seek) = (MediaTools(ffmpegPath: "", ffprobePath: ""), plan.timeline.seek(to: plan.expectedFrames - 1))
+      _ = plan.framesCommand(tools, input: "", directory: "", frames: 0..<1, seek: seek, thumbnail: "")
+      _ = plan.soundCommand(tools, input: "", directory: "", gains: [0])
       #expect(plan.expectedFrames <= 12 * 3600 * 120)
     }
   }

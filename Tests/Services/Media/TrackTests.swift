@@ -16,8 +16,21 @@ import Testing
     #expect(file.header.codec == "avc1.64001f")
     #expect(file.header.timescale == 24_000)
     #expect(file.sampleCount == 100 && file.durationTicks == 100_000)
-    #expect(file.fragments.map(\.contents.samples.count) == [48, 48, 4])
+    #expect(file.fragments.map(\.contents.samples.count) == [100])
     #expect(file.fragments.allSatisfy { $0.contents.startsWithSync && $0.contents.syncCount == 1 })
+  }
+
+  @Test(
+    arguments: [
+      ("hvcC", [1, 1, 0x60, 0, 0, 0, 0x90, 0, 0, 0, 0, 0, 93], "hvc1.1.6.L93.90"),
+      ("hvcC", [1, 0x22, 0x20, 0, 0, 0, 0xB0, 0, 0, 0, 0, 0, 153], "hvc1.2.4.H153.b0"),
+      ("av1C", [0x81, 0x05, 0x0C, 0], "av01.0.05M.08"), ("av1C", [0x81, 0x0C, 0x4C, 0], "av01.0.12M.10"),
+    ] as [(String, [UInt8], String)])
+  func namesOtherCodecs(box: String, configuration: [UInt8], name: String) throws {
+    let entry = FragmentedFile.box("encv", FragmentedFile.zeros(78), FragmentedFile.box(box, configuration))
+    let file =
+      FragmentedFile.header(timescale: 1, entry: entry) + FragmentedFile.pictureFragment([1], duration: 1, at: 0)
+    #expect(try FragmentedFile.scan(file).header.codec == name)
   }
 
   @Test func readsASoundTrack() throws {
@@ -30,9 +43,16 @@ import Testing
 
   @Test func packsThePictureWithAnIndexInFront() throws {
     let plan = try plan()
-    let source = FragmentedFile.video(plan, plan.rungs[0], frames: 100)
-    let track = try FragmentedFile.scan(source).packedVideo(plan, rung: plan.rungs[0])
-    let packed = FragmentedFile.carryOut(track, source)
+    let shots = [48, 48, 4].map { FragmentedFile.video(plan, plan.rungs[0], frames: $0) }
+    let track = try TrackFile.joined(shots.map { try FragmentedFile.scan($0) })
+    let packed = FragmentedFile.carryOut(track, shots)
+    let media = Array(packed[Int(track.index.end)...]).split(styp: FragmentWriter.segmentType)
+    let again = try FragmentedFile.scan(Array(packed.prefix(Int(track.initialisation.end))) + media).fragments
+    #expect(
+      try again.map(\.contents.samples) == shots.map { try FragmentedFile.scan($0).fragments[0].contents.samples })
+    #expect(again.allSatisfy { $0.contents.startsWithSync && $0.contents.syncCount == 1 })
+    let other = try FragmentedFile.scan(FragmentedFile.video(plan, plan.rungs[1], frames: 48))
+    #expect(throws: MediaFailure.self) { try TrackFile.joined([FragmentedFile.scan(shots[0]), other]) }
     #expect(Int64(packed.count) == track.sizeBytes)
     #expect(track.segments.map(\.startTicks) == [0, 48_000, 96_000])
     #expect(track.segments.map(\.durationTicks) == [48_000, 48_000, 4000])
@@ -52,19 +72,20 @@ import Testing
     let plan = try plan()
     let rung = plan.rungs[0]
     let good = try FragmentedFile.scan(FragmentedFile.video(plan, rung, frames: 100))
-    #expect(throws: MediaFailure.self) { try good.packedVideo(plan, rung: plan.rungs[1]) }
-    #expect(throws: MediaFailure.self) { try good.packedVideo(self.plan(frames: 99), rung: rung) }
+    #expect(try good.check(plan, rung: rung, frames: 100) > 0)
+    #expect(throws: MediaFailure.self) { try good.check(plan, rung: plan.rungs[1], frames: 100) }
+    #expect(throws: MediaFailure.self) { try good.check(plan, rung: rung, frames: 99) }
     let head = FragmentedFile.header(timescale: 24_000, entry: FragmentedFile.avc1(1280, 720))
     let sizes = [Int](repeating: 50, count: 48)
     let wrong: [String: [UInt8]] = [
-      "a short segment in the middle": FragmentedFile.pictureFragment(Array(sizes.prefix(40)), duration: 1000, at: 0)
-        + FragmentedFile.pictureFragment(sizes, duration: 1000, at: 40_000),
+      "a second key frame": FragmentedFile.pictureFragment(Array(sizes.prefix(40)), duration: 1000, at: 0)
+        + FragmentedFile.pictureFragment(Array(sizes.prefix(8)), duration: 1000, at: 40_000),
       "another frame duration": FragmentedFile.pictureFragment(sizes, duration: 999, at: 0),
       "no key frame first": FragmentedFile.fragment(sizes, duration: 1000, at: 0, isSync: false),
     ]
     for (what, fragments) in wrong {
       #expect(throws: MediaFailure.self, "\(what)") {
-        try FragmentedFile.scan(head + fragments).packedVideo(plan, rung: rung)
+        try FragmentedFile.scan(head + fragments).check(plan, rung: rung, frames: 48)
       }
     }
   }
@@ -85,7 +106,7 @@ import Testing
     let end = track.segments[2].startTicks + track.segments[2].durationTicks
     #expect(end >= 200_000 && end - 200_000 < 1024)
     // What was written can be read again, sample for sample.
-    let packed = FragmentedFile.carryOut(track, source)
+    let packed = FragmentedFile.carryOut(track, [source])
     let media = Array(packed[Int(track.index.end)...]).split(styp: FragmentWriter.segmentType)
     let again = try FragmentedFile.scan(Array(packed.prefix(Int(track.initialisation.end))) + media)
     let before = try FragmentedFile.scan(source).fragments.flatMap(\.contents.samples)
@@ -110,7 +131,8 @@ import Testing
     do throws(MediaFailure) {
       let track = try FragmentedFile.scan(file)
       guard let plan = try? EncodePlan(clip()) else { return }
-      _ = try track.packedVideo(plan, rung: plan.rungs[0])
+      try track.check(plan, rung: plan.rungs[0], frames: track.sampleCount)
+      _ = try TrackFile.joined([track, track])
     } catch {
       #expect(error.code == .badOutput && !error.details.isEmpty)
     }

@@ -1,0 +1,68 @@
+// What people are told of the search.
+
+import Base
+import Hull
+import Media
+import Report
+
+extension Analysis {
+  /// VMAF: by so much a shot may miss the floor, and a title its target, without a word.
+  private static let slack = (floor: 0.5, target: 2.0)
+
+  /// - Parameter chosen: by rendition and shot.
+  func remarks(on chosen: [[Take]]) -> [Remark] {
+    guard plan.recipe.profile != .fixed else { return [] }
+    return plan.ladders.indices.flatMap { ladder in
+      let takes = chosen[ladder * plan.rungs.count]
+      let name = "\(plan.rungs[0].label) in \(plan.ladders[ladder].codec.rawValue)"
+      return [missedTarget(takes), missedFloor(takes)].compactMap {
+        $0.map { Remark(.belowTarget, .pass, "\(name) \($0)") }
+      }
+    }
+  }
+
+  private func missedTarget(_ takes: [Take]) -> String? {
+    let mean =
+      takes.reduce(0) { $0 + $1.point.vmaf * Double(shots[$1.place.shot].frames.count) }
+      / Double(plan.expectedFrames)
+    let target = plan.recipe.targetVMAF
+    return mean < Double(target) - Self.slack.target ? "has a mean VMAF of \(Int(mean)), not \(target)" : nil
+  }
+
+  private func missedFloor(_ takes: [Take]) -> String? {
+    let short = takes.filter { $0.point.vmaf < Double(plan.recipe.floorVMAF) - Self.slack.floor }
+    guard plan.recipe.profile == .perShot, let worst = short.min(by: { $0.point.vmaf < $1.point.vmaf }) else {
+      return nil
+    }
+    let second = Int(Double(shots[worst.place.shot].frames.lowerBound) / plan.timeline.rate.double)
+    return
+      "has \(short.count) of \(shots.count) shots below VMAF \(plan.recipe.floorVMAF); the worst, from \(second) s on,"
+      + " has \(Int(worst.point.vmaf)) with \(Int(worst.point.kbps)) of at most \(plan.rungs[0].maxBitrateKbps) kbit/s"
+  }
+
+  func report(_ chosen: [[Take]], _ findings: Findings, of job: JobRecord, cost: Cost, remarks: [Remark]) -> Report {
+    var report = Report(videoID: job.videoID, title: job.title, recipe: plan.recipe, rate: plan.timeline.rate.double)
+    report.shots = shots.map { Report.Shot(frames: $0.frames, spatial: $0.spatial, temporal: $0.temporal) }
+    report.rungs = chosen.map { rung($0, findings) }
+    report.cost = Cost.Part.allCases.map { ($0.rawValue, cost.seconds[$0, default: 0]) }
+    (report.remarks, report.activePicture) = (remarks, activePicture)
+    return report
+  }
+
+  private func rung(_ takes: [Take], _ findings: Findings) -> Report.Rung {
+    let (rendition, (ladder, number)) = (plan.renditions[takes[0].place.rendition], ladderAndRung(takes[0].place))
+    let (search, subjects) = (search(ladder), shots.indices.map { subject($0, ladder: ladder, findings) })
+    let encodes = zip(takes, subjects).map { take, subject in
+      let quality = findings.planned[take.place].map { planned in
+        Report.Quality(
+          factor: rendition.coding.codec.ownFactor(take.point.factor), scores: take.scores, planned: planned.vmaf,
+          atFixedRate: search.vmaf(of: subject, rung: number, atKbps: Double(rendition.rung.fixedKbps)))
+      }
+      let all = findings.takes[take.place, default: []].map { $0.cpuSeconds + $0.scoringSeconds }
+      return Report.Encode(
+        bytes: take.bytes, cpuSeconds: take.cpuSeconds, probes: all, quality: quality)
+    }
+    let curve = findings.planned.isEmpty ? [] : search.titleCurve(subjects, rung: number, around: takes.map(\.point))
+    return Report.Rung(rendition, encodes: encodes, curve: curve.map { ($0.kbps, $0.vmaf) })
+  }
+}

@@ -1,0 +1,112 @@
+// What a job's first task finds out, and all the others go by: the clip's frames, its shots, and who takes which.
+
+import Base
+import Media
+import Shots
+
+struct Analysis: Sendable {
+  /// A job's rows are read whole, each second.
+  private static let maxChunks = 400
+
+  let survey: Survey
+  let plan: EncodePlan
+  /// At least one.
+  let shots: [Shot]
+  /// By shot, of its thumbnails: whoever decodes it again knows by this that it has the same frames.
+  let digests: [UInt64]
+  let activePicture: PixelSize?
+  var cost = Cost()
+
+  func seconds(_ shot: Int) -> Double { Double(shots[shot].frames.count) / plan.timeline.rate.double }
+  func frames(of shots: Range<Int>) -> Range<Int> {
+    self.shots[shots.lowerBound].frames.lowerBound..<self.shots[shots.upperBound - 1].frames.upperBound
+  }
+
+  /// The shots of each chunk: about equally many frames.
+  var chunks: [Range<Int>] {
+    let wanted = Double(plan.expectedFrames) / plan.timeline.rate.double / Double(plan.recipe.chunkSeconds)
+    let count = min(max(1, Int(wanted.rounded())), Self.maxChunks)
+    func chunk(_ shot: Int) -> Int {
+      (shots[shot].frames.lowerBound + shots[shot].frames.count / 2) * count / plan.expectedFrames
+    }
+    let firsts = shots.indices.filter { $0 == 0 || chunk($0) != chunk($0 - 1) }
+    return zip(firsts, firsts.dropFirst() + [shots.count]).map { $0..<$1 }
+  }
+
+  /// Runs of neighbours among some shots, each with at most so many bytes of frames, or a single shot.
+  func stretches(of wanted: [Int], maxBytes: Int) -> [Range<Int>] {
+    var found: [Range<Int>] = []
+    for shot in wanted {
+      if let last = found.last, last.upperBound == shot,
+        frames(of: last.lowerBound..<shot + 1).count * plan.scratchBytes <= maxBytes
+      {
+        found[found.count - 1] = last.lowerBound..<shot + 1
+      } else {
+        found.append(shot..<shot + 1)
+      }
+    }
+    return found
+  }
+}
+
+extension Analysis {
+  var encoded: [UInt8] {
+    var writer = ByteWriter()
+    survey.encode(to: &writer)
+    writer.list(Array(zip(shots, digests))) { writer, entry in
+      writer.count(entry.0.frames.count)
+      writer.real(entry.0.spatial)
+      writer.real(entry.0.temporal)
+      writer.flag(entry.0.continues)
+      writer.uint64(entry.1)
+    }
+    writer.count(activePicture?.width ?? 0)
+    writer.count(activePicture?.height ?? 0)
+    cost.encode(to: &writer)
+    return writer.take()
+  }
+
+  init(from reader: inout ByteReader, _ recipe: Recipe) throws(DecodeError) {
+    survey = try Survey(from: &reader)
+    guard let plan = try? EncodePlan(survey, recipe) else { throw .badValue("survey") }
+    self.plan = plan
+    var (shots, digests, end): ([Shot], [UInt64], Int) = ([], [], 0)
+    for _ in 0..<(try reader.count(max: reader.remaining)) {
+      let frames = try end..<end + max(1, reader.count(max: plan.expectedFrames))
+      shots.append(
+        try Shot(
+          frames: frames, spatial: reader.real(0...255), temporal: reader.real(0...255), continues: reader.flag()))
+      digests.append(try reader.uint64())
+      end = frames.upperBound
+    }
+    guard end == plan.expectedFrames else { throw .badValue("shots") }
+    (self.shots, self.digests) = (shots, digests)
+    let size = PixelSize(try reader.number(), try reader.number())
+    activePicture = size.width > 0 ? size : nil
+    cost = try Cost(from: &reader)
+  }
+}
+
+/// What a title's thumbnails show, taken piece by piece.
+struct Thumbnails: Sendable {
+  var detector: ShotDetector?
+  /// By frame.
+  private(set) var digests: [UInt64] = []
+
+  init(detector: ShotDetector? = nil) { self.detector = detector }
+
+  /// - Parameter bytes: of whole thumbnails.
+  mutating func take(_ bytes: [UInt8]) {
+    detector?.take(bytes)
+    for start in stride(from: 0, to: bytes.count, by: ShotDetector.frameBytes) {
+      digests.append(Self.mixed(bytes[start...].prefix(ShotDetector.frameBytes)))
+    }
+  }
+
+  func digest(of frames: Range<Int>) -> UInt64 { Self.mixed(digests[frames.clamped(to: digests.indices)]) }
+
+  /// FNV-1a: it is to notice an accident, not an enemy.
+  private static func mixed(_ values: ArraySlice<some BinaryInteger>) -> UInt64 {
+    values.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64(truncatingIfNeeded: $1)) &* 0x100_0000_01B3 }
+  }
+}

@@ -1,0 +1,193 @@
+// What the search has come to so far: each encode of a shot that was made, where its bytes are, and what is planned.
+// Each task hands its own on as a piece.
+
+import Base
+import Hull
+import Media
+
+/// CPU seconds of a job's tools, by what they did.
+struct Cost: Equatable, Sendable {
+  /// The raw values are the report's names.
+  enum Part: String, CaseIterable { case analysis, decoding, encoding, scoring, packaging }
+
+  var seconds: [Part: Double] = [:]
+
+  static func += (sum: inout Cost, more: Cost) { sum.seconds.merge(more.seconds, uniquingKeysWith: +) }
+}
+
+/// One shot in one rendition, both by their numbers.
+struct Place: Hashable, Sendable {
+  var shot: Int
+  var rendition: Int
+}
+
+/// An encode of a shot.
+struct Take: Equatable, Sendable {
+  var place: Place
+  /// The fixed ladder's has only a bitrate.
+  var point: Point
+  var scores: Scores
+  /// Its segment's size.
+  var bytes: Int64
+  /// What its encoder has used, and what VMAF has.
+  var cpuSeconds: Double
+  var scoringSeconds: Double
+  /// The encoder's file: in which of `Findings.packs`, and where there.
+  var pack = 0
+  var range: FileRange
+}
+
+struct Findings: Equatable, Sendable {
+  /// Pieces that hold encoders' files, one behind the other.
+  var packs: [PublishedFile] = []
+  private(set) var takes: [Place: [Take]] = [:]
+  /// Empty until all shots are probed.
+  var planned: [Place: Point] = [:]
+  var cost = Cost()
+
+  mutating func add(_ take: Take) { takes[take.place, default: []].append(take) }
+
+  static func += (sum: inout Findings, more: Findings) {
+    for var take in more.takes.values.joined() {
+      take.pack += sum.packs.count
+      sum.add(take)
+    }
+    sum.packs += more.packs
+    sum.cost += more.cost
+  }
+}
+
+// MARK: As the search sees them
+
+extension Analysis {
+  /// - Parameter ladder: its place in the plan's.
+  func search(_ ladder: Int) -> LadderSearch {
+    let recipe = plan.recipe
+    return LadderSearch(
+      sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
+      goal: Goal(
+        target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
+        factors: plan.ladders[ladder].codec.factors))
+  }
+
+  func place(_ shot: Int, ladder: Int, rung: Int) -> Place {
+    Place(shot: shot, rendition: ladder * plan.rungs.count + rung)
+  }
+
+  func places(of shot: Int) -> [Place] { plan.renditions.indices.map { Place(shot: shot, rendition: $0) } }
+  func ladderAndRung(_ place: Place) -> (Int, Int) {
+    place.rendition.quotientAndRemainder(dividingBy: plan.rungs.count)
+  }
+
+  func subject(_ shot: Int, ladder: Int, _ findings: Findings) -> LadderSearch.Subject {
+    LadderSearch.Subject(
+      seconds: seconds(shot), spatial: shots[shot].spatial, temporal: shots[shot].temporal,
+      continues: shots[shot].continues,
+      probes: plan.rungs.indices.map { findings.takes[place(shot, ladder: ladder, rung: $0)]?.map(\.point) ?? [] })
+  }
+
+  /// Whether each shot has a take in each rendition.
+  func isCovered(by findings: Findings) -> Bool {
+    shots.indices.allSatisfy { places(of: $0).allSatisfy { findings.takes[$0] != nil } }
+  }
+
+  /// What each place is to have; nothing for the fixed ladder.
+  /// - Parameter findings: they cover all.
+  func planned(_ findings: Findings) -> [Place: Point] {
+    var planned: [Place: Point] = [:]
+    for ladder in plan.ladders.indices where plan.recipe.profile != .fixed {
+      let rungs = search(ladder).plan(shots.indices.map { subject($0, ladder: ladder, findings) })
+      for (rung, points) in rungs.enumerated() {
+        for (shot, point) in points.enumerated() { planned[place(shot, ladder: ladder, rung: rung)] = point }
+      }
+    }
+    return planned
+  }
+
+  /// Nil when one of its takes will do.
+  func nextFactor(_ place: Place, _ findings: Findings) -> Double? {
+    guard let planned = findings.planned[place] else { return nil }
+    let (ladder, rung) = ladderAndRung(place)
+    return search(ladder).nextFactor(of: subject(place.shot, ladder: ladder, findings), rung: rung, planned: planned)
+  }
+
+  func unsettled(_ shots: Range<Int>, _ findings: Findings) -> [Int] {
+    shots.filter { places(of: $0).contains { nextFactor($0, findings) != nil } }
+  }
+
+  /// The takes that are published, by rendition and shot.
+  /// - Parameter findings: they cover all.
+  func chosen(_ findings: Findings) -> [[Take]] {
+    plan.renditions.indices.map { rendition in
+      shots.indices.compactMap { shot in
+        let place = Place(shot: shot, rendition: rendition)
+        guard let planned = findings.planned[place] else { return findings.takes[place]?.first }
+        let (ladder, rung) = ladderAndRung(place)
+        let point = search(ladder).choice(of: subject(shot, ladder: ladder, findings), rung: rung, planned: planned)
+        return findings.takes[place]?.first { $0.point == point }
+      }
+    }
+  }
+}
+
+// MARK: Bytes
+
+extension Cost: ByteCodable {
+  func encode(to writer: inout ByteWriter) { for part in Part.allCases { writer.real(seconds[part, default: 0]) } }
+
+  init(from reader: inout ByteReader) throws(DecodeError) {
+    for part in Part.allCases { seconds[part] = try reader.real(0...1e12) }
+  }
+}
+
+extension Findings: ByteCodable {
+  func encode(to writer: inout ByteWriter) {
+    func write(_ place: Place, _ point: Point, to writer: inout ByteWriter) {
+      for number in [place.shot, place.rendition] { writer.count(number) }
+      for value in [point.factor, point.kbps, point.vmaf] { writer.real(value) }
+    }
+    func ordered<Value>(_ all: [Place: Value]) -> [(key: Place, value: Value)] {
+      all.sorted { ($0.key.shot, $0.key.rendition) < ($1.key.shot, $1.key.rendition) }
+    }
+    writer.list(packs) { $0.lengthPrefixed($1.name) }
+    writer.list(ordered(takes).flatMap(\.value)) { writer, take in
+      write(take.place, take.point, to: &writer)
+      for value in [take.scores.harmonic, take.scores.firstPercentile, take.cpuSeconds, take.scoringSeconds] {
+        writer.real(value)
+      }
+      for number in [Int(take.bytes), take.pack, Int(take.range.offset), Int(take.range.count)] { writer.count(number) }
+    }
+    writer.list(ordered(planned)) { write($1.key, $1.value, to: &$0) }
+    cost.encode(to: &writer)
+  }
+
+  init(from reader: inout ByteReader) throws(DecodeError) {
+    func read(_ reader: inout ByteReader) throws(DecodeError) -> (Place, Point) {
+      try (
+        Place(shot: reader.number(), rendition: reader.number()),
+        Point(factor: reader.real(0...100), kbps: reader.real(1e-9...1e12), vmaf: reader.real(-1e6...100))
+      )
+    }
+    packs = try reader.list { reader throws(DecodeError) in
+      guard let file = PublishedFile(name: try reader.lengthPrefixedString()) else { throw .badValue("a pack's name") }
+      return file
+    }
+    for _ in 0..<(try reader.count(max: reader.remaining)) {
+      let (place, point) = try read(&reader)
+      let scores = try Scores(mean: point.vmaf, harmonic: reader.real(-1...101), firstPercentile: reader.real(0...100))
+      let seconds = try (encoding: reader.real(0...1e12), scoring: reader.real(0...1e12))
+      let (bytes, pack) = try (reader.number(), reader.count(max: packs.count - 1))
+      let range = try FileRange(offset: Int64(reader.number()), count: Int64(reader.number()))
+      add(
+        Take(
+          place: place, point: point, scores: scores, bytes: Int64(bytes), cpuSeconds: seconds.encoding,
+          scoringSeconds: seconds.scoring, pack: pack,
+          range: range))
+    }
+    for _ in 0..<(try reader.count(max: reader.remaining)) {
+      let (place, point) = try read(&reader)
+      planned[place] = point
+    }
+    cost = try Cost(from: &reader)
+  }
+}

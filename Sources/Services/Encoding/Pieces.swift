@@ -1,0 +1,114 @@
+// What the tasks of a job make for one another: files under their contents' names, in a directory of the job's on the
+// node that made them and on one more, so that a worker's death costs only what it had in hand. Who needs one asks
+// around. Each node removes a job's directory when the job is over.
+
+import Base
+import Crypto
+import Media
+import MediaStore
+import Query
+import World
+
+/// Loop-bound.
+final class Pieces {
+  /// The largest piece that is read into memory: twelve hours of shots, in four ladders.
+  static let maxReadBytes = 64 << 20
+  /// For so long the directory stays of a job that cannot be found.
+  private static let orphanMicroseconds: Int64 = 86_400_000_000
+
+  private let world: World
+  private let others: OtherNodes
+  private let copies: Copies
+  private let store: JobStore
+  private let root: String
+
+  init(world: World, others: OtherNodes, copies: Copies, store: JobStore, root: String) {
+    (self.world, self.others, self.copies, self.store, self.root) = (world, others, copies, store, root)
+  }
+
+  func directory(of job: UUID) -> String { "\(root)/\(job)" }
+
+  /// Puts pieces that are here onto one more node, if there is one.
+  func spread(_ files: [PublishedFile], of job: UUID) async throws(MediaFailure) {
+    try await copies.spread(files.map { ("\(directory(of: job))/\($0.name)", .piece("\(job)", $0.name)) }, onto: 2)
+  }
+
+  /// Sees that a piece is here and whole.
+  /// - Parameter scratch: a path where it may stand until that is known.
+  func fetch(_ file: PublishedFile, of job: UUID, through scratch: String) async throws {
+    let path = "\(directory(of: job))/\(file.name)"
+    if try await isWhole(file, at: path) { return }
+    let room = max(1, try await world.disk.space().spareBytes)
+    for node in others.live() {
+      try await world.disk.remove(scratch)
+      _ = try? await others.ask(
+        .get, .piece("\(job)", file.name), at: node.httpAddress,
+        sink: .file(absolutePath: try world.disk.absolutePath(scratch)), maxBytes: room)
+      guard try await isWhole(file, at: scratch) else { continue }
+      try await world.disk.makeDirectories(directory(of: job))
+      return try await world.disk.rename(scratch, to: path)
+    }
+    throw MediaFailure(.pieceAway, file.name)
+  }
+
+  private func isWhole(_ file: PublishedFile, at path: String) async throws -> Bool {
+    guard try await world.disk.status(path) != nil else { return false }
+    return try await Fingerprint(of: world.disk.open(path, .read), world).sha256 == file.sha256
+  }
+
+  func sweep() async throws {
+    for id in try await world.disk.list(root).compactMap({ UUID($0) }) {
+      let changed = try await world.disk.status(directory(of: id))?.modifiedMicroseconds ?? 0
+      let isOver = try await store.job(id)?.isOver ?? (changed < world.clock.wallMicroseconds - Self.orphanMicroseconds)
+      if isOver { try await world.disk.remove(directory(of: id)) }
+    }
+  }
+}
+
+/// A file that is written once from front to back, and named by what it then holds. Loop-bound.
+final class NamedWriter {
+  /// Bytes read and written at once.
+  private static let pieceBytes = 256 << 10
+
+  private let file: any DiskFile
+  private var hash = SHA256()
+  private var buffer: [UInt8] = []
+  private(set) var sizeBytes: Int64 = 0
+
+  init(_ path: String, on disk: any Disk) async throws(DiskFailure) {
+    try await disk.remove(path)
+    file = try await disk.open(path, .create)
+  }
+
+  func append(_ bytes: [UInt8]) async throws(DiskFailure) {
+    buffer += bytes
+    sizeBytes += Int64(bytes.count)
+    if buffer.count >= Self.pieceBytes { try await flush() }
+  }
+
+  func append(_ range: FileRange, of source: any DiskFile) async throws(DiskFailure) {
+    for offset in stride(from: range.offset, to: range.end, by: Self.pieceBytes) {
+      let count = min(Self.pieceBytes, Int(range.end - offset))
+      let bytes = try await source.read(at: offset, count: count)
+      guard bytes.count == count else { throw .tooShort(source.path) }
+      try await append(bytes)
+    }
+  }
+
+  private func flush() async throws(DiskFailure) {
+    let bytes = buffer
+    buffer = []
+    hash.update(bytes)
+    try await file.append(bytes)
+  }
+
+  /// It is on the disk then, at the path that it was given.
+  func finish(type: String) async throws(DiskFailure) -> PublishedFile {
+    try await flush()
+    try await file.sync()
+    file.close()
+    var whole = SHA256()
+    swap(&whole, &hash)
+    return PublishedFile(sha256: Hex.encode(whole.finish()), type: type)
+  }
+}

@@ -1,0 +1,33 @@
+// The keys that titles are encrypted with: one a title, made once, and kept when it is encoded anew, so that what
+// devices have kept goes on playing.
+
+import Base
+import Media
+import Query
+import World
+
+/// Loop-bound.
+public struct TitleKeys {
+  private let session: StrongSession
+  private let entropy: any Entropy
+
+  public init(session: StrongSession, entropy: any Entropy) { (self.session, self.entropy) = (session, entropy) }
+
+  /// Makes it where there is none.
+  func key(of videoID: String) async throws -> [UInt8] {
+    let name = Encryption.keyName(of: videoID)
+    _ = try await session.settle(
+      "INSERT INTO marquee_strong.title_keys (name, video_id, content_key) VALUES (?, ?, ?) IF NOT EXISTS",
+      [.text(name.name), .text(videoID), .blob(entropy.bytes(Encryption.keyBytes))])
+    guard let found = try await key(named: name) else { throw MediaFailure(.storeFailed, "its key is gone") }
+    return found.key
+  }
+
+  /// By a serial read; nil where no title has a key of this name.
+  public func key(named name: PublishedFile) async throws(QueryFailure) -> (videoID: String, key: [UInt8])? {
+    let rows = try await session.read(
+      "SELECT video_id, content_key FROM marquee_strong.title_keys WHERE name = ?", [.text(name.name)])
+    guard let row = rows.first else { return nil }
+    return (try row.required("video_id"), (try row.required("content_key") as Blob).bytes)
+  }
+}

@@ -1,0 +1,79 @@
+// Common Encryption (ISO/IEC 23001-7) of a title, and how manifests tell of it. Shaka Packager encrypts: what stays
+// clear of a frame takes a parser of each codec to know. Index and manifests are ours, as for a clear title.
+//
+// In a playlist the key has a name like a published file's, so it gets a playback's pass and permit as they do.
+
+import Base
+import Crypto
+import World
+
+public struct Encryption: Sendable {
+  public static let keyBytes = 16
+  /// The query with which playlists are served without `identity` keys. hls.js takes those of cbcs for its own to
+  /// decrypt, and cannot; Shaka Player and Safari take no other.
+  public static let browserKeysQuery = "keys=eme"
+  private static let identityFormat = #"KEYFORMAT="identity""#
+
+  let scheme: Recipe.Protection
+  private let name: PublishedFile
+  private let key: [UInt8]
+
+  public init(_ scheme: Recipe.Protection, videoID: String, key: [UInt8]) {
+    (self.scheme, name, self.key) = (scheme, Self.keyName(of: videoID), key)
+  }
+
+  public static func keyName(of videoID: String) -> PublishedFile {
+    PublishedFile(sha256: Hex.encode(SHA256.digest([UInt8]("key of \(videoID)".utf8))), type: PublishedFile.keyType)
+  }
+
+  /// The 16 bytes by which a track names its key.
+  public static func keyID(_ name: PublishedFile) -> [UInt8] {
+    Array(SHA256.digest([UInt8](name.name.utf8)).prefix(16))
+  }
+
+  /// The run that encrypts a track within a directory.
+  /// - Parameter digest: the clear track's. Its counter begins by that, so no two tracks share one, and each attempt
+  ///   writes the same bytes.
+  public func command(
+    _ tools: MediaTools, directory: String, _ track: PackedTrack, from input: String, digest: String, to output: String
+  ) -> ProcessCommand {
+    let vector = hmacSHA256(key: key, [UInt8](digest.utf8)).prefix(scheme == .cenc ? 8 : 16)
+    // Each key frame begins a segment; of sound every frame is one.
+    let seconds = if case .video = track.header.kind { "0.001" } else { "2" }
+    let arguments = [
+      tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_encryption", "--keys",
+      "key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key))", "--iv", Hex.encode(vector),
+      "--protection_scheme", scheme.rawValue, "--clear_lead", "0", "--segment_duration", seconds,
+      "--nogenerate_sidx_in_media_segments", "--use_fake_clock_for_muxer", "--single_threaded", "--quiet", "--temp_dir",
+      ".",
+    ]
+    return tools.command(
+      arguments, clip: directory, directory: directory, cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
+  }
+
+  /// dash.js asks a licence server only where DASH-IF's descriptor of ClearKey stands alone.
+  var dashDescriptors: [String] {
+    let digits = Array(Hex.encode(Self.keyID(name)))
+    let id = [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
+    return [
+      #"      <ContentProtection schemeIdUri="urn:mpeg:dash:mp4protection:2011" value="\#(scheme.rawValue)" "#
+        + #"cenc:default_KID="\#(id)"/>"#,
+      #"      <ContentProtection schemeIdUri="urn:uuid:e2719d58-a985-b3c9-781a-b030af78d30e" value="ClearKey1.0"/>"#,
+    ]
+  }
+
+  var hlsTags: [String] {
+    let tag = "#EXT-X-KEY:METHOD=\(scheme == .cenc ? "SAMPLE-AES-CTR" : "SAMPLE-AES")"
+    let id = Base64URL.padded(Self.keyID(name))
+    return [
+      #"\#(tag),URI="data:text/plain;base64,\#(id)",KEYFORMAT="org.w3.clearkey",KEYFORMATVERSIONS="1""#,
+      #"\#(tag),URI="\#(name.name)",\#(Self.identityFormat),KEYFORMATVERSIONS="1""#,
+    ]
+  }
+
+  /// A playlist as it is served for `browserKeysQuery`.
+  public static func forBrowserKeys(_ playlist: String) -> String {
+    playlist.split(separator: "\n", omittingEmptySubsequences: false).filter { !$0.contains(identityFormat) }
+      .joined(separator: "\n").replacing(".m3u8", with: ".m3u8?\(browserKeysQuery)")
+  }
+}

@@ -1,0 +1,66 @@
+// What is asked of an encode. A job keeps all of it, so that its parts agree whatever their nodes' configurations say.
+// The raw values are kept in rows and shown by the API.
+
+import Base
+
+public struct Recipe: Hashable, Sendable {
+  public enum Profile: String, CaseIterable, Sendable {
+    /// Each shot has the bits that it is worth.
+    case perShot = "per_shot_optimal"
+    /// A rung has one rate factor, found for this title.
+    case perTitle = "per_title"
+    /// A rung has the same bitrate for every title, and nothing is measured.
+    case fixed = "fixed_ladder"
+  }
+
+  /// How hard the encoder works; the names are x264's.
+  public enum Preset: String, CaseIterable, Sendable { case veryfast, faster, medium, slow }
+  /// The schemes of Common Encryption (ISO/IEC 23001-7).
+  public enum Protection: String, CaseIterable, Sendable { case cenc, cbcs }
+
+  /// What an editor may say of it.
+  public static let protections = Protection.allCases.map(\.rawValue) + ["none"]
+  public static let vmafRange = 30...97
+  public static let chunkRange = 1...3600
+  public static let loudnessRange = -40 ... -10
+
+  public var profile = Profile.perShot
+  public var preset = Preset.medium
+  /// Each has a ladder; at least one.
+  public var codecs = [VideoCodec.h264]
+  /// The top rung's mean, and the least of any of its shots.
+  public var targetVMAF = 93
+  public var floorVMAF = 88
+  public var protection: Protection?
+  /// About so much of the title is one worker's at a time.
+  public var chunkSeconds = 20
+  /// Integrated, by EBU R 128.
+  public var loudnessLUFS = -23
+
+  public init() {}
+
+  public var json: JSON {
+    .present([
+      "profile": .string(profile.rawValue), "preset": .string(preset.rawValue),
+      "codecs": .array(codecs.map { .string($0.rawValue) }), "target_vmaf": .integer(Int64(targetVMAF)),
+      "floor_vmaf": .integer(Int64(floorVMAF)), "protection": protection.map { .string($0.rawValue) },
+      "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
+    ])
+  }
+
+  /// What is missing, or out of bounds, is as it is by default.
+  public init(_ json: JSON) {
+    func take(_ key: String, _ range: ClosedRange<Int>, into value: inout Int) {
+      if let number = json[key]?.integer.map(Int.init), range.contains(number) { value = number }
+    }
+    profile = json["profile"]?.string.flatMap(Profile.init) ?? profile
+    preset = json["preset"]?.string.flatMap(Preset.init) ?? preset
+    protection = json["protection"]?.string.flatMap(Protection.init)
+    let named = VideoCodec.allCases.filter { json["codecs"]?.array?.contains(.string($0.rawValue)) == true }
+    if !named.isEmpty { codecs = named }
+    take("target_vmaf", Self.vmafRange, into: &targetVMAF)
+    take("floor_vmaf", Self.vmafRange, into: &floorVMAF)
+    take("chunk_seconds", Self.chunkRange, into: &chunkSeconds)
+    take("loudness_lufs", Self.loudnessRange, into: &loudnessLUFS)
+  }
+}

@@ -1,0 +1,69 @@
+// The three encoders, each told so that shots which are encoded apart can be joined: one closed GOP, and parameter sets
+// that do not depend on the rate factor. Each has one thread: with more, a capped encode differs from run to run.
+
+/// The raw values are the API's.
+public enum VideoCodec: String, CaseIterable, Sendable {
+  case h264, hevc, av1
+
+  /// The rate factors that it has, on x264's scale.
+  public var factors: ClosedRange<Double> { self == .av1 ? 13...35 : 14...42 }
+
+  /// The encoder's own number for one of them: about the same picture, and a step about as large.
+  public func ownFactor(_ factor: Double) -> Double {
+    switch self {
+    case .h264, .hevc: factor
+    case .av1: (40 + 2.5 * (factor - 26)).rounded()
+    }
+  }
+}
+
+/// What the rungs of a ladder have in common; a player stays within one.
+public struct Coding: Hashable, Sendable {
+  /// The raw values are the API's.
+  public enum HighRange: String, Sendable { case hdr10, hlg }
+
+  public var codec = VideoCodec.h264
+  /// Nil: 8 bits of BT.709. Else 10 bits of BT.2020.
+  public var hdr: HighRange?
+
+  var pixelFormat: String { hdr == nil ? "yuv420p" : "yuv420p10le" }
+
+  var tags: String {
+    guard let hdr else { return "setparams=" + Colour.target }
+    let transfer = hdr == .hdr10 ? Colour.pq : Colour.hlg
+    return "setparams=colorspace=bt2020nc:color_primaries=bt2020:color_trc=\(transfer):range=tv"
+  }
+}
+
+extension EncodePlan {
+  /// - Parameter factor: nil: the fixed ladder's bitrate.
+  func encoderOptions(_ rendition: Rendition, factor: Double?) -> [String] {
+    let (codec, cap) = (rendition.coding.codec, rendition.rung.maxBitrateKbps)
+    // SVT-AV1 cannot aim at a bitrate with a picture of less than a superblock.
+    let size = rendition.rung.size
+    let factor = factor ?? (codec == .av1 && min(size.width, size.height) < 64 ? 22 : nil)
+    let rate = factor.map { ["-crf", "\(codec.ownFactor($0))"] } ?? ["-b:v", "\(rendition.rung.fixedKbps)k"]
+    // Within one short pass only a constant bitrate comes near to what is asked.
+    let most = factor == nil ? rendition.rung.fixedKbps : cap
+    // It holds four frames at least: x265 starves where it does not.
+    let buffer = Int(Double(most) * max(factor == nil ? 1 : 2, 4 / timeline.rate.double))
+    let capped = ["-preset", recipe.preset.rawValue, "-maxrate", "\(most)k", "-bufsize", "\(buffer)k"] + rate
+    let reordering = reorderedFrames == 0 ? ":bframes=0" : ""
+    switch codec {
+    case .h264:
+      let parameters = "keyint=infinite:scenecut=0:stitchable=1:threads=1:cpu-independent=1" + reordering
+      // Its SEI says how it was called, in 700 bytes a shot.
+      return ["-c:v", "libx264", "-profile:v", "high", "-x264-params", parameters]
+        + ["-bsf:v", "filter_units=remove_types=6"] + capped
+    case .hevc:
+      let parameters =
+        "keyint=-1:scenecut=0:open-gop=0:info=0:pools=none:frame-threads=1:log-level=error" + reordering
+        + (rendition.coding.hdr == .hdr10 ? source.video.colour.masteringOptions : "")
+      return ["-c:v", "libx265", "-tag:v", "hvc1", "-x265-params", parameters] + capped
+    case .av1:
+      let presets: [Recipe.Preset: Int] = [.veryfast: 11, .faster: 10, .medium: 8, .slow: 6]
+      return ["-c:v", "libsvtav1", "-preset", "\(presets[recipe.preset] ?? 8)", "-g", "2000"]
+        + ["-svtav1-params", "lp=1:scd=0"] + rate + (factor == nil ? [] : ["-maxrate", "\(cap)k"])
+    }
+  }
+}

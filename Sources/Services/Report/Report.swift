@@ -1,0 +1,183 @@
+// What an encode has come to, shot by shot: as JSON for programs, and as a page for people (Report+Page.swift).
+
+import Base
+import Media
+
+public struct Report: Sendable {
+  public struct Shot: Sendable {
+    var frames: Range<Int>
+    var spatial: Double
+    var temporal: Double
+
+    public init(frames: Range<Int>, spatial: Double, temporal: Double) {
+      (self.frames, self.spatial, self.temporal) = (frames, spatial, temporal)
+    }
+  }
+
+  public struct Quality: Sendable {
+    /// The encoder's own.
+    var factor: Double
+    var scores: Scores
+    /// VMAF: what the plan had, and what the shot's curve expects of the fixed ladder's bitrate.
+    var planned: Double
+    var atFixedRate: Double
+
+    public init(factor: Double, scores: Scores, planned: Double, atFixedRate: Double) {
+      (self.factor, self.scores, self.planned, self.atFixedRate) = (factor, scores, planned, atFixedRate)
+    }
+  }
+
+  /// A shot as a rung has it.
+  public struct Encode: Sendable {
+    var bytes: Int64
+    var cpuSeconds: Double
+    /// The CPU seconds of each time that it was encoded and scored, this one too.
+    var probes: [Double]
+    /// Nil where nothing was measured.
+    var quality: Quality?
+
+    public init(bytes: Int64, cpuSeconds: Double, probes: [Double], quality: Quality?) {
+      (self.bytes, self.cpuSeconds, self.probes, self.quality) = (bytes, cpuSeconds, probes, quality)
+    }
+  }
+
+  public struct Rung: Sendable {
+    var rendition: Rendition
+    /// By shot.
+    var encodes: [Encode]
+    /// Its size's, over the whole title.
+    var curve: [(kbps: Double, vmaf: Double)]
+
+    public init(_ rendition: Rendition, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
+      (self.rendition, self.encodes, self.curve) = (rendition, encodes, curve)
+    }
+  }
+
+  let videoID: String
+  let title: String?
+  let recipe: Recipe
+  /// Frames a second.
+  let rate: Double
+  /// At least one each.
+  public var shots: [Shot] = []
+  public var rungs: [Rung] = []
+  /// CPU seconds of the tools, by what they did.
+  public var cost: [(part: String, seconds: Double)] = []
+  public var remarks: [Remark] = []
+  public var activePicture: PixelSize?
+  public var filmstrip: Filmstrip?
+
+  public init(videoID: String, title: String?, recipe: Recipe, rate: Double) {
+    (self.videoID, self.title, self.recipe, self.rate) = (videoID, title, recipe, rate)
+  }
+
+  // MARK: Figures
+
+  var frames: Int { shots.last?.frames.upperBound ?? 0 }
+  var seconds: Double { Double(frames) / rate }
+  var cpuSeconds: Double { cost.reduce(0) { $0 + $1.seconds } }
+  var finalSeconds: Double { rungs.flatMap(\.encodes).reduce(0) { $0 + $1.cpuSeconds } }
+
+  func kbps(_ rung: Rung) -> Double { Double(rung.encodes.reduce(0) { $0 + $1.bytes }) / 125 / seconds }
+  func kbps(_ rung: Rung, shot: Int) -> Double {
+    Double(rung.encodes[shot].bytes) / 125 / Double(shots[shot].frames.count) * rate
+  }
+  func probes(_ rung: Rung) -> Double { Double(rung.encodes.reduce(0) { $0 + $1.probes.count }) / Double(shots.count) }
+  func worstShot(_ rung: Rung) -> Double? { rung.encodes.compactMap(\.quality?.scores.mean).min() }
+
+  /// Over all frames; nil where nothing was measured.
+  func mean(_ rung: Rung, _ value: (Quality) -> Double) -> Double? {
+    guard rung.encodes.allSatisfy({ $0.quality != nil }) else { return nil }
+    return zip(rung.encodes, shots).reduce(0) { $0 + ($1.0.quality.map(value) ?? 0) * Double($1.1.frames.count) }
+      / Double(frames)
+  }
+
+  /// The share of the fixed ladder's bits that a rung does without; below 0 where it has more.
+  func saving(_ rung: Rung) -> Double { 1 - kbps(rung) / Double(rung.rendition.rung.fixedKbps) }
+
+  /// One sentence about the top rung.
+  public var summary: String {
+    let top = rungs[0]
+    let start =
+      "\(shots.count) shot\(shots.count == 1 ? "" : "s"); \(top.rendition.rung.label) has \(whole(kbps(top))) kbit/s"
+    guard let vmaf = mean(top, \.scores.mean), let fixed = mean(top, \.atFixedRate) else { return start }
+    return start + " at VMAF \(decimal(vmaf)), \(whole(abs(saving(top)) * 100))% \(saving(top) < 0 ? "more" : "less")"
+      + " than the fixed ladder's \(whole(Double(top.rendition.rung.fixedKbps)))"
+      + " (which would have about VMAF \(whole(fixed)))"
+  }
+
+  // MARK: JSON
+
+  /// `mean`, `harmonic`, `worst_shot`; nil where nothing was measured.
+  public func vmaf(ofRung number: Int) -> JSON? {
+    let rung = rungs[number]
+    guard let mean = mean(rung, \.scores.mean), let inverse = self.mean(rung, { 1 / (max(0, $0.scores.harmonic) + 1) }),
+      let worst = worstShot(rung)
+    else { return nil }
+    return .object(["mean": rounded(mean), "harmonic": rounded(1 / inverse - 1), "worst_shot": rounded(worst)])
+  }
+
+  public var json: JSON {
+    let spent = cost.map { JSON.Member($0.part, rounded($0.seconds)) }
+    return .present([
+      "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(ShotCommands.model),
+      "frames": .integer(Int64(frames)), "frame_rate": .number(rate),
+      "active_picture": activePicture.map { .string("\($0)") },
+      "cpu_seconds": JSON.object(["all": rounded(cpuSeconds), "finals": rounded(finalSeconds)]).adding(spent),
+      "shots": .array(
+        shots.map {
+          .object([
+            "first_frame": .integer(Int64($0.frames.lowerBound)), "frames": .integer(Int64($0.frames.count)),
+            "spatial": rounded($0.spatial), "temporal": rounded($0.temporal),
+          ])
+        }), "variants": .array(rungs.indices.map(json)),
+    ])
+  }
+
+  private func json(ofRung number: Int) -> JSON {
+    let (rung, rendition) = (rungs[number], rungs[number].rendition)
+    let encodes = rung.encodes.enumerated().map { shot, encode in
+      JSON.present([
+        "bitrate": rounded(kbps(rung, shot: shot)), "bytes": .integer(encode.bytes),
+        "cpu_seconds": rounded(encode.cpuSeconds), "probes": .integer(Int64(encode.probes.count)),
+        "search_cpu_seconds": rounded(encode.probes.reduce(0, +)),
+        "crf": encode.quality.map { .number($0.factor) },
+        "vmaf": encode.quality.map {
+          .object([
+            "mean": rounded($0.scores.mean), "harmonic": rounded($0.scores.harmonic),
+            "first_percentile": rounded($0.scores.firstPercentile), "planned": rounded($0.planned),
+          ])
+        },
+      ])
+    }
+    return .present([
+      "resolution": .string(rendition.rung.label), "codec": .string(rendition.coding.codec.rawValue),
+      "hdr": rendition.coding.hdr.map { .string($0.rawValue) }, "bitrate": rounded(kbps(rung)),
+      "max_bitrate": .integer(Int64(rendition.rung.maxBitrateKbps)), "vmaf": vmaf(ofRung: number),
+      "shots": .array(encodes),
+    ])
+  }
+
+  private func rounded(_ value: Double) -> JSON { .number((value * 100).rounded() / 100) }
+}
+
+/// `12,345`.
+func whole(_ value: Double) -> String {
+  let digits = Array("\(Int(min(max(0, value.isNaN ? 0 : value), 1e15).rounded()))")
+  return String(digits.indices.flatMap { $0 > 0 && (digits.count - $0) % 3 == 0 ? [",", digits[$0]] : [digits[$0]] })
+}
+
+/// `93.1`.
+func decimal(_ value: Double) -> String { "\((value * 10).rounded() / 10)" }
+
+/// `1:05`, or `1:02:03`.
+func clock(_ seconds: Double) -> String {
+  let all = Int(seconds)
+  func two(_ number: Int) -> Substring { "\(100 + number % 60)".dropFirst() }
+  return (all < 3600 ? "\(all / 60)" : "\(all / 3600):\(two(all / 60))") + ":\(two(all))"
+}
+
+func escaped(_ text: String) -> String {
+  let names: [Unicode.Scalar: String] = ["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;"]
+  return text.unicodeScalars.map { names[$0] ?? String($0) }.joined()
+}

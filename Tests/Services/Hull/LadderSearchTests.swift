@@ -1,0 +1,117 @@
+// The search against shots whose curves are known, and not quite of the shape that it assumes.
+
+import Base
+import Glibc
+import Testing
+
+@testable import Hull
+
+private struct TrueShot {
+  /// At the top size and factor 26.
+  var kbps: Double
+  var loss: Double
+  /// What each halving of the height takes.
+  var blur: Double
+  var growth = 0.13
+  var fall = 0.11
+
+  func encode(_ factor: Double, rung: Int) -> Point {
+    let reduction = Double(Run.sizes[0].height) / Double(Run.sizes[rung].height)
+    let vmaf = 98.5 - blur * log2(reduction) - loss * reduction * exp(growth * pow(reduction, -0.3) * (factor - 26))
+    return Point(factor: factor, kbps: kbps * pow(reduction, -1.3) * exp(-fall * (factor - 26)), vmaf: max(0, vmaf))
+  }
+}
+
+/// A whole search, as a job does it.
+private struct Run {
+  static let sizes = [(720, 3500), (480, 1600), (240, 400)].map { LadderSearch.Size(height: $0, capKbps: $1) }
+
+  var subjects: [LadderSearch.Subject] = []
+  /// By rung and shot.
+  var planned: [[Point]]
+  var chosen: [[Point]] = []
+
+  init(_ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true) {
+    let search = LadderSearch(
+      sizes: Self.sizes, goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42))
+    for shot in shots {
+      var subject = LadderSearch.Subject(
+        seconds: 2, spatial: 10, temporal: shot.kbps / 1000, continues: false, probes: Self.sizes.map { _ in [] })
+      for rung in Self.sizes.indices {
+        subject.probes[rung] = [shot.encode(search.firstFactor(of: subject, rung: rung, after: subjects), rung: rung)]
+      }
+      subjects.append(subject)
+    }
+    planned = search.plan(subjects)
+    for (rung, points) in planned.enumerated() {
+      for (number, point) in points.enumerated() {
+        while let factor = search.nextFactor(of: subjects[number], rung: rung, planned: point) {
+          subjects[number].probes[rung].append(shots[number].encode(factor, rung: rung))
+        }
+      }
+      chosen.append(zip(subjects, points).map { search.choice(of: $0, rung: rung, planned: $1) })
+    }
+  }
+
+  func mean(_ value: KeyPath<Point, Double>, rung: Int = 0) -> Double {
+    chosen[rung].reduce(0) { $0 + $1[keyPath: value] } / Double(subjects.count)
+  }
+}
+
+private func film(seed: UInt64, shots: Int = 8) -> [TrueShot] {
+  var random = SeededGenerator(seed: seed)
+  func draw(_ low: Double, _ high: Double) -> Double { low + (high - low) * Double(random.below(1000)) / 1000 }
+  return (0..<shots).map { _ in
+    TrueShot(
+      kbps: 200 * exp(draw(0, 2.3)), loss: draw(3, 8), blur: draw(4, 14), growth: draw(0.12, 0.17),
+      fall: draw(0.08, 0.14))
+  }
+}
+
+@Suite struct LadderSearchTests {
+  private let grain = TrueShot(kbps: 9000, loss: 16, blur: 10, growth: 0.07, fall: 0.2)
+
+  @Test(arguments: 1...6 as ClosedRange<UInt64>) func theTargetIsMetWithFewProbes(seed: UInt64) {
+    let run = Run(film(seed: seed))
+    #expect(abs(run.mean(\.vmaf) - 93) < 0.7 && run.chosen[0].allSatisfy { $0.vmaf >= 88 })
+    #expect(zip(run.chosen.joined(), run.planned.joined()).allSatisfy { abs($0.vmaf - $1.vmaf) <= 1 })
+    #expect(run.subjects.flatMap(\.probes).joined().count <= 8 * 3 * 7 / 4)
+    for rung in [1, 2] {
+      #expect((0.2...0.7).contains(run.mean(\.kbps, rung: rung) / run.mean(\.kbps, rung: rung - 1)))
+      #expect(run.chosen[rung].allSatisfy { $0.kbps <= Run.sizes[rung].capKbps })
+    }
+  }
+
+  @Test func equalSlopesCostLessThanEqualQualityOrOneFactor() {
+    let shots = film(seed: 7) + [TrueShot(kbps: 2400, loss: 5, blur: 9)]
+    let (sloped, flat, even) = (Run(shots, floor: 30), Run(shots, isPerShot: false), Run(shots, floor: 93))
+    #expect(Set(flat.chosen[0].map(\.factor)).count == 1 && even.chosen[0].allSatisfy { $0.vmaf >= 93 })
+    // A point of VMAF is about 15% here.
+    func bits(_ run: Run) -> Double { run.mean(\.kbps) * exp(0.15 * (93 - run.mean(\.vmaf))) }
+    #expect(bits(sloped) < 0.97 * bits(flat) && bits(sloped) < 0.97 * bits(even))
+  }
+
+  @Test func theCapComesBeforeTheFloor() throws {
+    let worst = try #require(Run(film(seed: 8, shots: 4) + [grain]).chosen[0].last)
+    #expect((3000...3500).contains(worst.kbps) && worst.vmaf < 88)
+  }
+
+  @Test func aTargetOutOfReachIsNotChasedWithAllBits() {
+    let run = Run(
+      film(seed: 9, shots: 4).map { TrueShot(kbps: $0.kbps, loss: 5, blur: 9) } + [grain, grain], target: 97)
+    #expect(run.chosen[0].prefix(4).allSatisfy { $0.factor > 14 })
+  }
+
+  @Test func aPictureThatCostsNothingIsNotFussedOver() {
+    let run = Run([TrueShot(kbps: 3, loss: 0, blur: 0, fall: 0.01)])
+    #expect(run.subjects[0].probes.allSatisfy { $0.count <= 2 })
+  }
+
+  @Test func aCurveGoesThroughItsProbes() {
+    let probes = [22, 25.5, 31].map { grain.encode($0, rung: 0) }
+    let curve = Curve(probes)
+    #expect(probes.allSatisfy { curve.at($0.factor) == $0 })
+    #expect(abs(curve.at(28).vmaf - grain.encode(28, rung: 0).vmaf) < 0.5)
+    #expect(abs(curve.at(28).kbps / grain.encode(28, rung: 0).kbps - 1) < 0.01)
+  }
+}

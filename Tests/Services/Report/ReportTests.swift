@@ -1,0 +1,53 @@
+import Base
+import Testing
+
+@testable import Media
+@testable import Report
+
+@Suite struct ReportTests {
+  /// One second at 2,000 kbit/s and VMAF 88, then three at 400 and 96.
+  private func report(title: String? = nil, isMeasured: Bool = true) -> Report {
+    var report = Report(videoID: "film", title: title, recipe: Recipe(), rate: 25)
+    report.shots = [0..<25, 25..<100].map { Report.Shot(frames: $0, spatial: 1, temporal: 1) }
+    let encodes = [(250_000, 88.0), (150_000, 96)].map { bytes, vmaf in
+      let scores = Scores(mean: vmaf, harmonic: vmaf, firstPercentile: vmaf - 3)
+      let quality = Report.Quality(factor: 26, scores: scores, planned: vmaf, atFixedRate: 98)
+      return Report.Encode(bytes: Int64(bytes), cpuSeconds: 1, probes: [1.5, 1.5], quality: isMeasured ? quality : nil)
+    }
+    let rendition = Rendition(coding: Coding(), rung: Ladder.rungs(for: PixelSize(1280, 720), rate: Rational(25))[0])
+    report.rungs = [Report.Rung(rendition, encodes: encodes, curve: isMeasured ? [(400, 85), (1600, 97)] : [])]
+    report.cost = [("encoding", 4), ("scoring", 2)]
+    return report
+  }
+
+  @Test func figuresGoByFrames() {
+    #expect(
+      report().summary
+        == "2 shots; 720p has 800 kbit/s at VMAF 94.0, 73% less than the fixed ladder's 3,000"
+        + " (which would have about VMAF 98)"
+    )
+    let json = report().json
+    #expect(json["variants"]?[0]?["vmaf"]?.text == #"{"mean":94.0,"harmonic":93.87,"worst_shot":88.0}"#)
+    #expect(
+      json["variants"]?[0]?["shots"]?[0]?["bitrate"] == .number(2000) && json["cpu_seconds"]?["finals"] == .number(2))
+  }
+
+  @Test func whatWasNotMeasuredIsNotSaid() {
+    let fixed = report(isMeasured: false)
+    #expect(fixed.summary == "2 shots; 720p has 800 kbit/s" && fixed.vmaf(ofRung: 0) == nil)
+    #expect(fixed.html.ranges(of: "<svg").count == 1 && report().html.ranges(of: "<svg").count == 3)
+  }
+
+  @Test func whatPeopleHaveWrittenIsText() {
+    var hostile = report(title: "</title><script>\u{301}\"&")
+    hostile.remarks = [Remark(.damaged, .look, "<img src=x>")]
+    #expect(!hostile.html.contains("<script") && !hostile.html.contains("<img") && hostile.html.contains("&lt;img"))
+  }
+
+  @Test func axesEndAtRoundNumbers() {
+    #expect(Chart.Axis.linear("", over: [0, 3120]).ticks.map(\.label) == ["0", "1,000", "2,000", "3,000", "4,000"])
+    #expect(Chart.Axis.linear("", over: [97, 97]).range == 97...98)
+    #expect(Chart.Axis.logarithmic("", over: [0.2, 0.3]).share(0.2) == 0)
+    #expect(Chart.Axis.time(3700).ticks.last?.label == "1:00:00")
+  }
+}
