@@ -11,7 +11,7 @@ PROFILE = "c7a5b0a4-6a39-4f5e-9f0b-0b8c5a9d7e02"
 
 def encode(cluster, clip, video_id, seconds=240):
     done = subprocess.run(
-        [str(MARQUEE), "encode", str(clip), "--title", video_id, "--video-id", video_id, "--node", address(1),
+        [str(MARQUEE), "encode", str(clip), "--title", video_id, "--video-id", video_id, "--preset", "veryfast", "--node", address(1),
          "--secret-file", str(cluster.directory / "token-secret")],
         stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=seconds,
     )
@@ -91,10 +91,10 @@ def test_clips_of_every_shape_become_titles(directory):
         for video_id, clip in clips.items():
             status, said = encode(cluster, clip, video_id)
             expect(status == 0, f"{video_id}: exit {status}: {said}")
-            job = re.search("^  job (\\S+)$", said, re.MULTILINE)
+            job = re.search("^  job (\\S+);", said, re.MULTILINE)
             page = re.search("^  page  (\\S+)#(/media/\\S+)$", said, re.MULTILINE)
             # The others may be done between two looks.
-            expect(job and page and ("encoding: " in said or video_id != "silent"), f"{video_id}: {said}")
+            expect(job and page and ("searching: " in said or video_id != "silent"), f"{video_id}: {said}")
             for url in (page[1], f"http://{address(1)}:8080{page[2]}"):
                 expect(request("GET", url)[0] == 200, f"{url} cannot be opened")
             jobs.insert(0, f"{job[1]}  published  {video_id}")

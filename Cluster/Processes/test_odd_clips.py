@@ -11,7 +11,7 @@ QUICK = ["-preset", "ultrafast", "-pix_fmt", "yuv420p"]
 MOVING = "testsrc2=s=352x240:r=24000/1001:d=4,hue=s=0,drawbox=t=fill:c=white:enable='not(mod(n,24))'"
 LONG = "testsrc2=s=160x90:r=24:d=16,hue=s=0"
 # Chunks so short that these clips are decoded from seeks, too.
-CHUNKS = "encoding: {workers: 4, chunk_s: 2, preset: faster}\n"
+CHUNKS = "encoding: {workers: 4, chunk_s: 2}\n"
 GREEN = {(0.5, 0.5): (0x20, 0xC0, 0x40)}
 CUES = "1\n00:00:01,000 --> 00:00:02,000\nGrüß Gott\n"
 CHAPTERS = ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=1\ntitle=Intro\n[CHAPTER]\nTIMEBASE=1/1\nSTART=1\nEND=9\ntitle=<b>\n"

@@ -9,7 +9,7 @@ from cluster import TOOLS, address, expect, request, wait_until
 from test_bad_clips import USER, load_schema, manifest
 from titles import Title, ffmpeg
 
-CHUNKS = "encoding: {chunk_s: 2, preset: faster}\n"
+CHUNKS = "encoding: {chunk_s: 2}\n"
 NODES = (1, 2, 3)
 BIKES = TOOLS / "clips" / "bikes.mp4"
 BIKES_CUTS = [0, 30, 76, 137, 187]
@@ -70,7 +70,7 @@ def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
 
 def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
     def workers(node):
-        return f"encoding: {{chunk_s: 5, profile: fixed_ladder, preset: veryfast, workers: {node - 1}}}\n"
+        return f"encoding: {{chunk_s: 5, profile: fixed_ladder, workers: {node - 1}}}\n"
 
     clip = directory / "clip.mp4"
     ffmpeg("-i", BIKES, "-s", "320x136", "-preset", "ultrafast", clip)
@@ -87,7 +87,7 @@ def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
 
 
 def test_an_editor_steers_jobs(directory):
-    with harness.running_cluster(directory, configuration="encoding: {chunk_s: 5, profile: fixed_ladder, preset: veryfast}\n") as cluster:
+    with harness.running_cluster(directory, configuration="encoding: {chunk_s: 5, profile: fixed_ladder}\n") as cluster:
         load_schema()
 
         def steer(*words):
@@ -112,7 +112,7 @@ def test_an_editor_steers_jobs(directory):
 def test_three_codecs_clear_and_encrypted(directory):
     clip = directory / "clip.mp4"
     ffmpeg("-i", BIKES, "-f", "lavfi", "-i", "sine=r=48000,volume=-15dB", "-t", 3, "-s", "320x136", "-preset", "ultrafast", clip)
-    with harness.running_cluster(directory, configuration="encoding: {workers: 3, threads: 2, preset: veryfast, loudness_lufs: -20}\n") as cluster:
+    with harness.running_cluster(directory, configuration="encoding: {workers: 3, threads: 2, loudness_lufs: -20}\n") as cluster:
         load_schema()
         clear, *locked = [Title(cluster, clip, scheme or "clear", codecs=["h264", "hevc", "av1"], protection=scheme) for scheme in (None, "cenc", "cbcs")]
         ffmpeg("-f", "lavfi", "-i", "testsrc2=s=96x64:r=0.5:d=14", directory / "slides.mp4")

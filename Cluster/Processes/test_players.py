@@ -152,7 +152,7 @@ def report_of(url, script=""):
 
 
 def test_three_web_players_play_a_title_to_its_end(directory):
-    configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\nencoding: {{profile: fixed_ladder, preset: veryfast}}\n"
+    configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\nencoding: {{profile: fixed_ladder}}\n"
     with harness.running_cluster(directory, 3, lambda node: configuration) as cluster, pages() as base:
         test_bad_clips.load_schema()
         code, _, body = request("PUT", f"http://{address(1)}:8080/api/v1/videos/bunny/subtitles/en", library.SUBRIP.format(CUE).encode(),
@@ -207,7 +207,7 @@ def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(direct
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, pages() as base:
         test_bad_clips.load_schema()
         wanted = []
-        for title in [Title(cluster, clip, scheme or "clear", protection=scheme, preset="veryfast") for scheme in (None, "cenc", "cbcs")]:
+        for title in [Title(cluster, clip, scheme or "clear", protection=scheme) for scheme in (None, "cenc", "cbcs")]:
             told = title.has("audio_tracks", "language", ["en", "de"]).encoding()
             for player, kind in PLAYERS:
                 source, licence = told["manifests"][kind], ""

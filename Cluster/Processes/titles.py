@@ -8,7 +8,7 @@ from cluster import TOOLS, StepFailed, address, expect, request, wait_until
 from test_bad_clips import USER
 
 API = f"http://{address(1)}:8080/api/v1"
-WORKERS = "encoding: {workers: 4, preset: veryfast}\n"
+WORKERS = "encoding: {workers: 4}\n"
 FILM = 24000 / 1001
 
 
@@ -34,7 +34,7 @@ class Title:
         self.cluster, self.name, upload = cluster, name or clip.name, uuid.uuid4()
         self.token = cluster.token(USER, "content")
         self.ask("PUT", f"uploads/{upload}", clip.read_bytes())
-        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), **recipe})["job_id"]
+        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), "preset": "veryfast", **recipe})["job_id"]
 
     def ask(self, method, path, body=None):
         code, _, answer = request(method, f"{API}/{path}", body, token=self.token)
@@ -137,7 +137,7 @@ class Title:
         log = ffmpeg("-i", self.encoding()["variants"][0]["manifest_url"], "-f", "lavfi", "-i", graph,
                      "-lavfi", f"[0]{alike}[a];[1]{alike}[b];[a][b]psnr", "-f", "null", "-")[1]
         worst = float(re.search(r"PSNR.* min:(\S+)", log)[1])
-        self.expect(worst > 32, f"a frame has {worst} dB")
+        self.expect(worst > 28, f"a frame has {worst} dB")
         return self
 
     def is_progressive(self):

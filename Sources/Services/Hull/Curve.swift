@@ -29,14 +29,20 @@ struct Curve {
   /// At least one.
   let probes: [Point]
   private let growth: Double
+  private var fall = usualFall
   /// For each probe, the VMAF that endless bits would add.
   private let losses: [Double]
 
   /// At the source's size. Few shots come above 98, however many bits they get.
-  init(_ probes: [Point]) {
+  /// - Parameter smaller: a probe at the next size. What scaling takes away, a higher factor takes too: grain, which
+  ///   halves the bits at the next size, does so in three steps rather than in seven.
+  init(_ probes: [Point], smaller: (probe: Point, reduction: Double)? = nil) {
     self.probes = probes
     growth = Self.topGrowth
     losses = probes.map { max(98 - $0.vmaf, 0.6 * (100 - $0.vmaf), 0.3) }
+    guard let (probe, reduction) = smaller else { return }
+    let ratio = log(probes[0].kbps / probe.kbps) + Self.usualFall * (probes[0].factor - probe.factor)
+    fall = min(max(0.1 * ratio / log(reduction) - 0.037, 0.07), 0.25)
   }
 
   /// At a smaller size, where a probe cannot tell what scaling has taken from what coding has: the top's curve does.
@@ -56,7 +62,7 @@ struct Curve {
   func at(_ factor: Double) -> Point {
     let nearest = probes.indices.min { abs(probes[$0].factor - factor) < abs(probes[$1].factor - factor) } ?? 0
     let near = probes[nearest]
-    var (loss, fall) = (losses[nearest], Self.usualFall)
+    var (loss, fall) = (losses[nearest], self.fall)
     if let (other, trust) = partner(of: near, for: factor) {
       let steps = other.factor - near.factor
       loss += trust * (max(0.01, (near.vmaf - other.vmaf) / (exp(growth * steps) - 1)) - loss)

@@ -51,7 +51,7 @@ public struct LadderSearch: Sendable {
   /// Encodes of one shot and rung.
   private static let maxProbes = 6
   /// What a rung may have of the bits of the one above, so that players have steps that are worth taking.
-  private static let shares = [0.6, 0.54, 0.48, 0.42, 0.36, 0.3]
+  private static let shares = [0.6, 0.54, 0.48, 0.42, 0.36]
 
   private let sizes: [Size]
   private let goal: Goal
@@ -60,9 +60,12 @@ public struct LadderSearch: Sendable {
   public init(sizes: [Size], goal: Goal) { (self.sizes, self.goal) = (sizes, goal) }
 
   private func curve(_ shot: Subject, _ rung: Int) -> Curve {
-    let top = Curve(shot.probes[0])
-    guard rung > 0 else { return top }
-    return Curve(shot.probes[rung], below: top, reduction: Double(sizes[0].height) / Double(sizes[rung].height))
+    func reduction(_ rung: Int) -> Double { Double(sizes[0].height) / Double(sizes[rung].height) }
+    // Sizes that are nearly the same tell nothing.
+    let next = sizes.indices.first { reduction($0) >= 1.3 }
+    let top = Curve(
+      shot.probes[0], smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } })
+    return rung == 0 ? top : Curve(shot.probes[rung], below: top, reduction: reduction(rung))
   }
 
   private func floor(_ rung: Int) -> Double { rung == 0 ? goal.floor : -.infinity }

@@ -18,7 +18,8 @@ private struct TrueShot {
   func encode(_ factor: Double, rung: Int) -> Point {
     let reduction = Double(Run.sizes[0].height) / Double(Run.sizes[rung].height)
     let vmaf = 98.5 - blur * log2(reduction) - loss * reduction * exp(growth * pow(reduction, -0.3) * (factor - 26))
-    return Point(factor: factor, kbps: kbps * pow(reduction, -1.3) * exp(-fall * (factor - 26)), vmaf: max(0, vmaf))
+    return Point(
+      factor: factor, kbps: kbps * pow(reduction, -10 * fall - 0.3) * exp(-fall * (factor - 26)), vmaf: max(0, vmaf))
   }
 }
 
@@ -97,14 +98,20 @@ private func film(seed: UInt64, shots: Int = 8) -> [TrueShot] {
   }
 
   @Test func aTargetOutOfReachIsNotChasedWithAllBits() {
-    let run = Run(
-      film(seed: 9, shots: 4).map { TrueShot(kbps: $0.kbps, loss: 5, blur: 9) } + [grain, grain], target: 97)
-    #expect(run.chosen[0].prefix(4).allSatisfy { $0.factor > 14 })
+    let curve = Curve([TrueShot(kbps: 600, loss: 5, blur: 9).encode(20, rung: 0)])
+    let goal = Goal(target: 99, floor: 0, isPerShot: true, factors: 14...42)
+    let search = RungSearch([curve], seconds: [2], capKbps: 3500, floor: 0, goal: goal)
+    #expect((15...19).contains(search.trajectory(at: search.price(reaching: 99, of: \.vmaf))[0].factor))
   }
 
   @Test func aPictureThatCostsNothingIsNotFussedOver() {
     let run = Run([TrueShot(kbps: 3, loss: 0, blur: 0, fall: 0.01)])
     #expect(run.subjects[0].probes.allSatisfy { $0.count <= 2 })
+  }
+
+  @Test func theNextSizeTellsHowFastGrainGoes() {
+    let curve = Curve([grain.encode(25, rung: 0)], smaller: (grain.encode(26, rung: 1), 1.5))
+    #expect(abs(curve.at(22).kbps / grain.encode(22, rung: 0).kbps - 1) < 0.1)
   }
 
   @Test func aCurveGoesThroughItsProbes() {
