@@ -190,8 +190,8 @@ def track(variant):
 
 
 class Bench:
-    def __init__(self, directory):
-        self.directory, self.missed, self.ladders = directory, [], {}
+    def __init__(self, directory, film_preset):
+        self.directory, self.film_preset, self.missed, self.ladders = directory, film_preset, [], {}
         self.peers = Path(os.environ.get("MARQUEE_PEERS", ""))
 
     def bar(self, what, value, most, unit=""):
@@ -252,7 +252,7 @@ class Bench:
     def film(self):
         with running(self.directory, 3) as cluster, ThreadPoolExecutor(1) as pool:
             began = time.monotonic()
-            result = pool.submit(published, cluster, begin(cluster, TOOLS / "clips" / "bbb.mp4", "bunny", title="Big Buck Bunny"))
+            result = pool.submit(published, cluster, begin(cluster, TOOLS / "clips" / "bbb.mp4", "bunny", title="Big Buck Bunny", preset=self.film_preset))
             samples = []
             while not result.done():
                 folders = cluster.directory.glob("node-*/data/media/work")
@@ -334,9 +334,10 @@ def main():
     parser.add_argument("--peers", action="store_true", help="the parts that need other people's software, too")
     parser.add_argument("--only", nargs="+", choices=PARTS + PEERS_PARTS)
     parser.add_argument("--keep", help="a folder for titles, reports and the opponents' scores, which a later run takes from there")
+    parser.add_argument("--film-preset", default="medium", help="the whole film takes half an hour on two cores; veryfast less")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="marquee-bench-") as directory:
-        bench = Bench(Path(arguments.keep or directory).resolve())
+        bench = Bench(Path(arguments.keep or directory).resolve(), arguments.film_preset)
         bench.directory.mkdir(exist_ok=True)
         for part in arguments.only or PARTS + PEERS_PARTS * arguments.peers:
             bench.title(part) if part in DESIGNS else getattr(bench, part)()

@@ -5,6 +5,7 @@ import Base
 import Crypto
 import Media
 import MediaStore
+import Report
 import World
 
 extension Attempt {
@@ -35,12 +36,7 @@ extension Attempt {
     (title.encryption, title.subtitles) = (encryption, try await publishSubtitles(plan, try await clip()))
     var publication = publication(plan, title)
     let manifests = try await manifests(title)
-    var spent = findings.cost
-    spent += analysis.cost
-    spent += cost
-    var report = analysis.report(chosen, findings, of: job, cost: spent, remarks: remarks)
-    report.filmstrip = pictured.filmstrip
-    let documents = [try await publish(report.json.text, "json"), try await publish(report.html, "html")]
+    let (report, documents) = try await publishReport(chosen, findings, analysis, filmstrip: pictured.filmstrip)
     publication.describe(title, plan.recipe, manifests: manifests, report: report, documents: documents)
     publication.trickPlayPath = pictured.files.last?.name
     let texts = title.subtitles.compactMap { PublishedFile(name: $0.name) }
@@ -166,6 +162,21 @@ extension Attempt {
       keyFramePlaylists: publish(
         title.keyFrameVideos.map { $0.track.mediaPlaylist(name: $0.name, encryption: key, isOfKeyFrames: true) }))
     return try await files + [self.publish(title.dashManifest, "mpd"), self.publish(playlist, "m3u8")]
+  }
+
+  /// - Returns: with it its JSON and its page.
+  private func publishReport(
+    _ chosen: [[Take]], _ findings: Findings, _ analysis: Analysis, filmstrip: Filmstrip?
+  ) async throws -> (Report, [PublishedFile]) {
+    var spent = findings.cost
+    spent += analysis.cost
+    spent += cost
+    let (report, json, page) = try await beside { [job, spent, remarks] in
+      var report = analysis.report(chosen, findings, of: job, cost: spent, remarks: remarks)
+      report.filmstrip = filmstrip
+      return (report, report.json.text, report.html)
+    }
+    return try await (report, [publish(json, "json"), publish(page, "html")])
   }
 
   func publish(_ text: String, _ type: String) async throws -> PublishedFile {

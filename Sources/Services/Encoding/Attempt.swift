@@ -116,8 +116,10 @@ final class Attempt {
       try await step(.searching, 0...99)
       let analysis = try await analysis()
       let planned = try await plan(try await findings(of: (0..<job.chunks).map(Stage.probes)), analysis)
-      let settled = analysis.chunks.enumerated().filter { analysis.unsettled($1, planned).isEmpty }
-      return .piece(try await handOn(planned), sparing: settled.map { job.number(of: .finals($0.offset)) })
+      let settled = try await beside {
+        analysis.chunks.enumerated().filter { analysis.unsettled($1, planned).isEmpty }.map(\.offset)
+      }
+      return .piece(try await handOn(planned), sparing: settled.map { job.number(of: .finals($0)) })
     case .finals(let chunk):
       try await step(.encoding, 0...99)
       let analysis = try await analysis()
@@ -219,14 +221,11 @@ final class Attempt {
   }
 
   private func findings(of stages: [Stage]) async throws -> Findings {
-    var all: Findings?
+    var all = Findings()
     for stage in stages {
-      guard let more = try await result(of: stage, { reader throws(DecodeError) in try Findings(from: &reader) }) else {
-        continue
-      }
-      if all == nil { all = more } else { all? += more }
+      all += try await result(of: stage) { reader throws(DecodeError) in try Findings(from: &reader) } ?? Findings()
     }
-    return all ?? Findings()
+    return all
   }
 
   // MARK: the clip
@@ -263,8 +262,8 @@ final class Attempt {
 
   func beside<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async throws -> Value {
     while true {
-      if let value = try? await world.workers.run({ [work] in [work()] }).first { return value }
-      try await world.spawner.sleep(.milliseconds(100))
+      // Their queue is full for moments only.
+      do { return try await world.workers.run(work) } catch { try await world.spawner.sleep(.milliseconds(100)) }
       try goOn()
     }
   }

@@ -53,6 +53,7 @@ struct Findings: Equatable, Sendable {
       sum.add(take)
     }
     sum.packs += more.packs
+    sum.planned.merge(more.planned) { first, _ in first }
     sum.cost += more.cost
   }
 }

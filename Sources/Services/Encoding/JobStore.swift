@@ -329,17 +329,24 @@ final class JobStore {
   /// A page of all published titles.
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
-    let rows = try await read(
-      "SELECT video_id, dash_path, hls_path, trick_play_path, report, holders, MAXWRITETIME(holders) AS held_at"
-        + " FROM marquee.encodes"
-        + (last == nil ? "" : " WHERE token(video_id) > token(?)") + " LIMIT \(Self.pageTitles)",
-      last.map { [.text($0)] } ?? [], isExact: isExact)
+    func page(_ more: String) async throws(QueryFailure) -> Rows {
+      try await read(
+        "SELECT video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at\(more)"
+          + " FROM marquee.encodes" + (last == nil ? "" : " WHERE token(video_id) > token(?)")
+          + " LIMIT \(Self.pageTitles)", last.map { [.text($0)] } ?? [], isExact: isExact)
+    }
+    // The table of an older release has no reports, and its titles have to move all the same.
+    let rows: Rows
+    do { rows = try await page(", report") } catch {
+      guard case .invalid = error, !isExact else { throw error }
+      rows = try await page("")
+    }
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
       let playlists: [String?] = [
         try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path"),
       ]
-      let report: String? = try row.optional("report")
+      let report: String? = try? row.optional("report")
       return PlacedTitle(
         videoID: try row.required("video_id"),
         roots: Publication.roots(playlists, report: try? JSON(parsing: report ?? "")),

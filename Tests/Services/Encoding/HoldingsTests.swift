@@ -61,7 +61,8 @@ extension MemoryDisk {
   /// Paths that others were sent, by node.
   private var sent: Set<String> { Set(bed.seams.requests.filter { $0.method == .put }.map(\.url)) }
 
-  @Test func aNodeThatLeavesGivesItsTitlesToOthersFirst() throws {
+  @Test(arguments: [false, true]) func aNodeThatLeavesGivesItsTitlesToOthersFirst(isTableOld: Bool) throws {
+    if isTableOld { #expect(bed.store.error("ALTER TABLE marquee.encodes DROP report") == "") }
     try publish(["a", "b"])
     bed.service.start()
     bed.pass(2)
