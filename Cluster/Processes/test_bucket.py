@@ -77,7 +77,9 @@ def test_a_bucket_has_whole_files_or_none(directory):
             wire.doomed = b"PUT /films/media/"
             status, said = encode(cluster, "s3:sources/a film (1).mp4", "film")
             media = folder(cluster, 1) / "media"
-            expect(status == 0 and not wire.doomed and objects() == {file.name for file in media.glob("[0-9a-f]*")}, said)
+            # The attempt that was cut has left a report of its own, with other CPU seconds.
+            others = sorted(Path(name).suffix for name in objects() ^ {file.name for file in media.glob("[0-9a-f]*")})
+            expect(status == 0 and not wire.doomed and others in ([], [".html"], [".json"], [".html", ".json"]), f"{others}: {said}")
             for key, words in (("sources/none", "the bucket has no"), ("sources/../media/a", "below sources/")):
                 expect(words in encode(cluster, f"s3:{key}", "other")[1], f"{key} is not refused")
             media.rename(directory / "lost")

@@ -76,7 +76,7 @@ def check_subtitles(played):
 def check_thumbnails(played, clip):
     index = played["trick_play"]["webvtt"]
     cues = re.findall(r"(\S+) --> \S+\n(\S+)#xywh=(\d+),(\d+),(\d+),(\d+)", fetch(index).decode())
-    expect(len(cues) == 4, f"seven seconds have the thumbnails {cues}")
+    expect(len(cues) == 3, f"three shots have the thumbnails {cues}")
     for start, sheet, x, y, width, height in cues:
         _, shown = grey(fetch(urljoin(index, sheet)), f"crop={width}:{height}:{x}:{y}")
         frame = ffmpeg("-ss", start, "-i", clip, "-frames:v", 1, "-s", f"{width}x{height}", "-pix_fmt", "gray", "-f", "rawvideo", "-")
