@@ -85,7 +85,7 @@ def test_what_comes_out_is_what_went_in(directory):
             "wide.mp4": lambda t: t.is_refused("16000x16"),
             "list.mp4": lambda t: t.is_refused("(concat) is not accepted"),
             "playlist.mp4": lambda t: t.is_refused("cannot be read"),
-        })
+        }, target_vmaf=97, preset="medium")
         expect("decoded from its start" in cluster.log_tail(1, 10_000), "a seek into a stream without key frames was believed")
         answer = manifest(cluster, "tracks.mkv")[2]
         expect(b'"markers":[{"kind":"intro","from_ms":0,"to_ms":1000}]' in answer, answer)

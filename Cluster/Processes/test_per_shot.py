@@ -82,7 +82,8 @@ def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
             for at in range(2000, copy.stat().st_size - 20_000, 5000):
                 file.seek(at)
                 file.write(bytes(50))
-        title.is_like(f"movie={clip}")
+        # The fixed ladder gives it 31 dB, and the rotten copy 9.
+        title.is_like(f"movie={clip}", decibels=28)
         expect("fetched anew" in cluster.log_tail(2, 1000), "the copy was not used")
 
 

@@ -48,7 +48,7 @@ class Title:
         return self.ask("GET", f"encodes/{self.id}")
 
     def figures(self):
-        """Of each shot in each rung."""
+        """The figures of each shot in each rung."""
         return json.loads(request("GET", self.encoding()["report"]["shots_url"])[2])
 
     def ended(self, state, attempts=(1,)):
@@ -131,13 +131,13 @@ class Title:
         self.expect(found == values, found)
         return self
 
-    def is_like(self, graph):
+    def is_like(self, graph, decibels=35):
         """Frame by frame, by the PSNR of the worst."""
         alike = "settb=1/24,setpts=N,extractplanes=y"
         log = ffmpeg("-i", self.encoding()["variants"][0]["manifest_url"], "-f", "lavfi", "-i", graph,
                      "-lavfi", f"[0]{alike}[a];[1]{alike}[b];[a][b]psnr", "-f", "null", "-")[1]
         worst = float(re.search(r"PSNR.* min:(\S+)", log)[1])
-        self.expect(worst > 28, f"a frame has {worst} dB")
+        self.expect(worst > decibels, f"a frame has {worst} dB")
         return self
 
     def is_progressive(self):
@@ -147,9 +147,9 @@ class Title:
         return self
 
 
-def check(cluster, folder, cases):
+def check(cluster, folder, cases, **recipe):
     """- Parameter cases: by the clips' names, what must hold of each one's `Title`."""
-    titles = [Title(cluster, folder / name) for name in cases]
+    titles = [Title(cluster, folder / name, **recipe) for name in cases]
     wrong = []
     for title in titles:
         try:

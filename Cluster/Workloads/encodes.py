@@ -60,7 +60,7 @@ def both(work, items):
 
 
 def between(points, at):
-    """Of (x, y) pairs, along the line between the two next to it."""
+    """The y at some x, on the line between the two (x, y) pairs next to it."""
     points = sorted(points)
     (x0, y0), (x1, y1) = next((pair for pair in zip(points, points[1:]) if pair[1][0] >= at), points[-2:])
     return y0 + (y1 - y0) * (at - x0) / (x1 - x0)

@@ -198,7 +198,7 @@ encoding:
   threads: 0
   # CPU time of one ffmpeg; after it the encode has failed.
   cpu_seconds: 14400
-  # Of jobs that are made here and name none: per_shot_optimal, per_title or fixed_ladder.
+  # The profile of jobs made here that name none: per_shot_optimal, per_title or fixed_ladder.
   profile: per_shot_optimal
   # The same for how hard the encoder works: veryfast, faster, medium or slow.
   preset: medium

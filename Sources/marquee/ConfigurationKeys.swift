@@ -345,7 +345,7 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "encoding", name: "profile",
         kind: .choice(\.values.encoding.profile, Recipe.Profile.allCases.map(\.rawValue)),
-        comment: "Of jobs that are made here and name none: per_shot_optimal, per_title or fixed_ladder."),
+        comment: "The profile of jobs made here that name none: per_shot_optimal, per_title or fixed_ladder."),
       ConfigurationKey(
         section: "encoding", name: "preset",
         kind: .choice(\.values.encoding.preset, Recipe.Preset.allCases.map(\.rawValue)),
