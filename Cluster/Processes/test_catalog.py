@@ -40,6 +40,7 @@ def test_a_catalogue_is_imported_while_nodes_die(directory):
         took = time.monotonic() - began
         wait_until(lambda: all(count(node, device, profile) == TITLES for node in (1, 2, 3)), 90, "each node finds all of them")
         print(f"        {TITLES} titles in {took:.1f} s while two nodes died; {time.monotonic() - began - took:.1f} s later all are found", flush=True)
+        rebuilds(cluster, device, profile)
         # An old edit is no title, and a new one is found at once.
         cluster.marquee("title", "edit", "film-7", "--title", "Zanzibar", "--node", address(3), "--secret-file", cluster.directory / "token-secret")
         wait_until(lambda: all(titles(node, device, profile, "q=zanzibar") == ["Zanzibar"] for node in (1, 2, 3)), 10, "the new name is found")
@@ -49,6 +50,22 @@ def test_a_catalogue_is_imported_while_nodes_die(directory):
             lambda: (answer := search(3, device, profile, "q=zanzibar"))[0] == 200 and answer, 30, "the last node answers")
         expect(headers["Consistency"].startswith("one"), f"it says that it is {headers['Consistency']}")
         expect(json.loads(body)["titles"][0]["title"] == "Zanzibar", f"it finds {body}")
+
+
+def rebuilds(cluster, device, profile):
+    """No index is on disk, so a node that is killed has lost all of it."""
+    def answers(node):
+        queries = ["q=storm+river", "q=harbuor&facets=true", "q=win", "q=%22letter+garden%22", "q=island&genre=Crime"]
+        return [search(node, device, profile, query)[::2] for query in queries]
+
+    before = answers(3)
+    expect({status for status, _ in before} == {200}, before)
+    cluster.kill(3)
+    cluster.start(3)
+    expect(answers(1) == before, "another node finds something else meanwhile")
+    wait_until(lambda: cluster.metrics(3)["marquee_search_titles"] > 0, 60, "it says that it finds titles")
+    after = answers(3)
+    expect(after == before, f"then it answers {after[0]}")
 
 
 def search(node, device, profile, query):

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import random
+import shutil
 import sys
 import tempfile
 import time
@@ -193,9 +194,9 @@ class Bench:
         self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
 
     def dead(self):
-        def answers():
+        def answers(node=1):
             bodies = {}
-            Load([(1, words) for _, words in asked], 300, bodies.__setitem__)
+            Load([(node, words) for _, words in asked], 300, bodies.__setitem__)
             return bodies
 
         asked = self.searches(500)
@@ -208,6 +209,19 @@ class Bench:
         self.measure("manifest, a node dead", self.manifests(1500), 100, max_p99_ms=15)
         self.cluster.start(3)
         self.nodes = [1, 2, 3]
+        for lost in ("its index", "its disk"):
+            self.cluster.kill(3)
+            began = time.monotonic()
+            if lost == "its disk":
+                shutil.rmtree(self.cluster.directory / "node-3" / "data")
+            with ThreadPoolExecutor(1) as pool:
+                starting = pool.submit(self.cluster.start if lost == "its index" else self.cluster.replace, 3)
+                expect(answers(2) == before, f"searches find something else while a node has lost {lost}")
+                starting.result()
+            wait_until(lambda: self.found(3) == len(self.films), 300, "the index is rebuilt")
+            took = time.monotonic() - began
+            expect(answers(3) == before, f"searches find something else on a node that had lost {lost}")
+            print(f"a node that had lost {lost} answers {len(before)} searches as before after {took:.0f} s", flush=True)
 
     def plays(self):
         """A million in five countries where nothing was played before; what is not answered is sent again."""

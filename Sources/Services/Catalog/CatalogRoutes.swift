@@ -45,7 +45,9 @@ extension CatalogService: Service {
 
   public var gauges: [ServiceGauge] {
     [
-      ServiceGauge("search_titles", "Titles that this node's search knows.", index.search.index.count),
+      ServiceGauge(
+        "search_titles", "Titles that this node's search finds: none until it has read them all.",
+        shelf.isWhole ? index.search.index.count : 0),
       ServiceGauge(
         "search_lag_seconds", "Since it has last caught up with the store.",
         Int((world.clock.now - index.caughtUpAt).wholeMilliseconds / 1000)),
