@@ -53,6 +53,7 @@ let rooms: [Room] =
       Room(name: "TestWorld", imports: ["Base", "World"], path: "Tests/TestWorld", tests: nil),
       Room(name: "Crypto", imports: ["Base", "COpenSSL"]),
       Room(name: "Codec", imports: ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
+      Room(name: "XML", imports: ["CExpat"]),
       Room(name: "Loop", imports: ["Base", "World", "CUV", "CCurl", "COpenSSL"]),
     ])
   + floor(
@@ -108,6 +109,7 @@ let rooms: [Room] =
         path: "Tests/TestWeb", tests: nil),
       Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
+      Room(name: "KeyServer", imports: ["World", "Crypto", "XML", "Media"]),
       Room(name: "Hull", tests: ["Base"]),
       Room(name: "Report", imports: ["Base", "Crypto", "Media"]),
       Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
@@ -124,10 +126,11 @@ let rooms: [Room] =
         name: "Encoding",
         imports: [
           "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
+          "KeyServer",
         ],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
-        name: "Delivery", imports: ["Base", "World", "Media", "MediaStore", "Web", "Crypto", "HTTP"],
+        name: "Delivery", imports: ["Base", "World", "Media", "MediaStore", "KeyServer", "Web", "Crypto", "HTTP"],
         tests: ["TestWeb", "TestWorld"]),
       Room(
         name: "Artwork", imports: ["Base", "Crypto", "HTTP", "Query", "Media", "Web"],
@@ -167,7 +170,7 @@ let rooms: [Room] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
@@ -194,7 +197,7 @@ let rooms: [Room] =
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots",
-  "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
+  "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.

@@ -29,8 +29,8 @@ def load_schema():
     cqlsh(1, "-e", f"INSERT INTO marquee.profiles (user_id, profile_id, name) VALUES ({USER}, {PROFILE}, 'a')")
 
 
-def manifest(cluster, video_id):
-    body = {"video_id": video_id, "profile_id": PROFILE, "device": {"type": "web", "esn": "a", "drm_capabilities": []}}
+def manifest(cluster, video_id, drm_capabilities=()):
+    body = {"video_id": video_id, "profile_id": PROFILE, "device": {"type": "web", "esn": "a", "drm_capabilities": drm_capabilities}}
     return request("POST", f"http://{address(1)}:8080/api/v1/playback/manifest", body, token=cluster.token(USER))
 
 

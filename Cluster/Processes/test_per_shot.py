@@ -5,6 +5,7 @@ import re
 import urllib.parse
 
 import harness
+import key_server
 from cluster import TOOLS, address, expect, request, wait_until
 from test_bad_clips import USER, load_schema, manifest
 from titles import Title, ffmpeg
@@ -23,7 +24,7 @@ def tracks(title):
 
 def frames(source, *options):
     """Each decoded frame's checksum; the decoder must not complain."""
-    printed, log = ffmpeg("-v", "error", *options, "-i", source, "-f", "framemd5", "-")
+    printed, log = ffmpeg("-v", "error", *options, "-i", source, "-noautoscale", "-f", "framemd5", "-")
     expect(not log, log)
     return [line.rpartition(",")[2] for line in printed.decode().splitlines() if line[0] != "#"]
 
@@ -57,9 +58,12 @@ def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
         expect(names[0] == names[1] and extra <= len(kills), f"{extra} attempts more, and the files {names}")
         wait_until(lambda: not list(cluster.directory.glob("node-*/data/media/pieces/*")), 30, "the pieces are removed")
         print(f"        {len(kills)} kills cost {extra} attempts besides {attempts}; the same {len(names[0])} files", flush=True)
-        # Each segment decodes by itself to what it is within the whole.
-        url = calm.encoding()["variants"][0]["manifest_url"]
-        whole = request("GET", tracks(calm)[0])[2]
+        # Each segment decodes by itself to what it is within the whole, also where the size changes.
+        thrifty = Title(cluster, BIKES, "thrifty", target_vmaf=75)
+        sizes = [shot["size"] for shot in thrifty.figures()["variants"][0]["shots"]]
+        expect(sizes[0] == "640x272" and len(set(sizes)) == 2, sizes)
+        url = thrifty.encoding()["variants"][0]["manifest_url"]
+        whole = request("GET", tracks(thrifty)[0])[2]
         start, *segments = [whole[int(at):][:int(count)] for count, at in re.findall(r'BYTERANGE[=:]"?(\d+)@(\d+)', request("GET", url)[2].decode())]
         alone = []
         for segment in segments:
@@ -147,3 +151,34 @@ def test_three_codecs_clear_and_encrypted(directory):
         code, _, answer = request("POST", f"http://{address(1)}:8080/api/v1/encodes",
                                   {"video_id": "a", "upload_id": USER, "target_vmaf": 80, "floor_vmaf": 90}, token=clear.token)
         expect(code == 400 and b"/floor_vmaf" in answer, answer)
+
+
+def test_a_key_server_keeps_the_key_and_gives_the_licences(directory):
+    clip = directory / "clip.mp4"
+    ffmpeg("-i", BIKES, "-t", 2, "-s", "320x136", "-preset", "ultrafast", clip)
+    with key_server.running(directory) as server, harness.running_cluster(directory, configuration=server.configuration) as cluster:
+        load_schema()
+        clear, locked = Title(cluster, clip, "clear"), Title(cluster, clip, "locked", protection="cbcs")
+        track = request("GET", tracks(locked)[0])[2]
+        (key_id, key), = server.keys.items()
+        (directory / "track.mp4").write_bytes(track)
+        expect(frames(directory / "track.mp4", "-decryption_key", key.hex()) == frames(tracks(clear)[0]), "it decrypts to other frames")
+        dash = request("GET", locked.encoding()["manifests"]["dash"])[2]
+        boxes = [key_server.box(system, key_id) for system in (key_server.WIDEVINE, key_server.PLAYREADY)]
+        expect(all(box in track and base64.b64encode(box) in dash for box in boxes) and b"ClearKey" not in dash, dash)
+        playlist = request("GET", locked.encoding()["variants"][0]["manifest_url"])[2]
+        expect(b"skd://" in playlist and b"identity" not in playlist and key_server.VECTOR in track, playlist)
+
+        def drm(*capabilities):
+            code, _, answer = manifest(cluster, "locked", drm_capabilities=capabilities)
+            return json.loads(answer)["drm"] if code == 200 else code
+
+        expect([drm("widevine_l1")["type"], drm("clearkey", "playready_sl3000")["type"], drm("clearkey")] == ["widevine", "playready", 403], "another system")
+        url, apple = drm("widevine_l3")["license_url"], drm("fairplay")
+        expect(request("POST", url, b"please")[2] == f"/widevine locked {key_id} please".encode(), "no licence")
+        expect(request("GET", apple["certificate_url"])[2] == b"certificate", "no certificate")
+        expect([request("POST", *words)[0] for words in ((url, b"refuse"), (url, b"fail"), (url.partition("?")[0], b"{}"))] == [403, 503, 400], "a refusal is not told")
+        cluster.marquee("licence", "take-down", "locked", "--why", "a test", "--node", address(1), "--secret-file", cluster.directory / "token-secret")
+        expect(request("POST", url, b"please")[0] == 403, "a title that is taken down gets a licence")
+        kept = [file for file in cluster.directory.rglob("*") if file.is_file() and key in file.read_bytes()]
+        expect(not kept, f"the key stands in {kept}")

@@ -207,7 +207,8 @@ def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(direct
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, pages() as base:
         test_bad_clips.load_schema()
         wanted = []
-        for title in [Title(cluster, clip, scheme or "clear", protection=scheme) for scheme in (None, "cenc", "cbcs")]:
+        for title in [Title(cluster, clip, scheme or "clear", protection=scheme, target_vmaf=75) for scheme in (None, "cenc", "cbcs")]:
+            expect(len({shot["size"] for shot in title.figures()["variants"][0]["shots"]}) == 2, "the top rung keeps its size")
             told = title.has("audio_tracks", "language", ["en", "de"]).encoding()
             for player, kind in PLAYERS:
                 source, licence = told["manifests"][kind], ""
@@ -222,7 +223,7 @@ def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(direct
         seen, errors = one["seen"], [error["message"] for error in one["seen"]["errors"] if "bufferAppendNoProgress" not in error["message"]]
         holds = one["state"] == "ended" and not errors and CUE in one["cues"] and seen["seeks"] >= 2
         # Which changes reach the screen depends on where the seeks land.
-        holds = holds and len(seen["requested"]) >= 5 and len(seen["renditions"]) == 2
+        holds = holds and len(seen["requested"]) >= 5 and {"640x272", "426x182"} <= {one["size"] for one in seen["renditions"]}
         if not holds or len(seen["buffered"]) != 1 or abs(one["ends"][0] - one["ends"][1]) > 1 / 25:
             wrong.append((one["name"], one["state"], errors, set(one["cues"]), one.get("ends"), seen["seeks"], len(seen["requested"]), seen["renditions"], seen["buffered"]))
     expect(not wrong, "\n".join(map(str, wrong)))

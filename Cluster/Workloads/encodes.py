@@ -35,7 +35,7 @@ TAGS = "setparams=range=tv:color_primaries=bt709:color_trc=bt709:colorspace=bt70
 Design = namedtuple("Design", "height rate frames shots most_cpu")
 DESIGNS = {
     "720p": Design(720, 24, 48, [
-        *[("bbb", frame / 24, "null") for frame in (100, 1200, 1830, 2720, 3760, 5620, 6850, 9750)], ("bikes", 3.2, "null"),
+        *[("bbb", frame / 24, "null") for frame in (100, 1200, 1830, 2720, 3760, 5620, 6850, 9735)], ("bikes", 3.2, "null"),
         ("bbb", 11400 / 24, "null"), ("street", 4, "null"), ("screen", 20, "null"), ("carphone_pristine", 1, "null"),
     ], (2.2, 2.8)),
     "1080p": Design(1080, 30, 40, [
@@ -138,7 +138,7 @@ class Title:
     def score(self, source, lengths=None):
         log = self.directory / f"{uuid.uuid4()}.csv"
         same = f"settb=1,setpts=N,{TAGS},scale={self.size}:flags=bicubic,format=yuv420p"
-        ffmpeg("-i", source, "-i", self.clip, "-lavfi", f"[0:v]{same}[a];[1:v]{same}[b];[a][b]libvmaf=log_fmt=csv:log_path={log}", "-f", "null", "-")
+        ffmpeg("-reinit_filter", 0, "-i", source, "-i", self.clip, "-lavfi", f"[0:v]{same}[a];[1:v]{same}[b];[a][b]libvmaf=log_fmt=csv:log_path={log}", "-f", "null", "-")
         frames = [float(row["vmaf"]) for row in csv.DictReader(log.open())]
         sizes = [int(line.split(",")[4]) for line in ffmpeg("-i", source, "-c", "copy", "-f", "framecrc", "-").decode().splitlines() if line[0] != "#"]
         expect(len(frames) == len(sizes) == sum(self.lengths), f"{source} has {len(sizes)} frames")
@@ -212,7 +212,9 @@ class Bench:
         singles = both(title.single, (18, 22, 26, 30, 34, 39))
         heights = [height for height in FIXED if height <= title.design.height]
         fixed = both(title.fixed, heights)
-        best = title.ours(1, target_vmaf=95)[0] + ours
+        # As the opponent is swept, and like it without a floor.
+        swept = [title.ours(1, target_vmaf=target, floor_vmaf=30)[0][0] for target in (95, 88, 79, 69)] + ours[:1]
+        best = swept[:1] + ours
         for variant, score in zip(figures["variants"], ours):
             print(f"  {variant['resolution']:>6} {score.kbps:6.0f} kbit/s  VMAF {score.vmaf:.1f}, worst shot {min(score.shots):.1f}"
                   f"  {score.kbps / bits_at(singles, score.vmaf) - 1:+.0%} against one CRF")
@@ -221,8 +223,10 @@ class Bench:
             print(f"  fixed {height}p {score.kbps:6.0f} kbit/s  VMAF {score.vmaf:.1f}  {saved}")
         rate, where = bd_rate(best, fixed)
         self.bar(f"{name}, BD-rate against the fixed ladder, {where}", rate, -20, "%")
-        rate, where = bd_rate(best, singles, 70, 95)
+        print("  top rungs for other targets: " + ", ".join(f"{one.kbps:.0f} at {one.vmaf:.1f} ({one.kbps / bits_at(singles, one.vmaf) - 1:+.0%})" for one in swept))
+        rate, where = bd_rate(swept, singles, 70, 95)
         self.bar(f"{name}, BD-rate against one CRF, {where}", rate, -12, "%")
+        print(f"  the same of the one ladder, whose lower rungs may not be large: {bd_rate(best, singles, 70, 95)[0]:.1f}%")
         floored = title.ours(1, target_vmaf=88, floor_vmaf=88)[0][0]
         rival = bits_at(singles, min(floored.shots), by=lambda score: min(score.shots))
         self.bar(f"{name}, bits with a floor of 88 (worst shot {min(floored.shots):.1f}) against the one CRF that has it", 100 * (floored.kbps / rival - 1), -18, "%")

@@ -217,6 +217,18 @@ media:
   # One line: ACCESS_KEY:SECRET_KEY.
   s3_credentials_file: ""
 
+# Widevine, PlayReady and FairPlay in ClearKey's place. The same on every node.
+drm:
+  # Gives titles their keys, by CPIX (SPEKE 2.0). Empty: ClearKey.
+  key_server_url: ""
+  # One line: the Authorization header for all of these servers.
+  credentials_file: ""
+  # Licence servers. Each has to give no other key than the request's X-Key-Id.
+  widevine_url: ""
+  playready_url: ""
+  fairplay_url: ""
+  fairplay_certificate_url: ""
+
 # Letters to customers: who forgets a password gets another by one. The same on every node.
 mail:
   # smtp://HOST:PORT or smtps://HOST:PORT; file:FOLDER, an absolute path, to develop with. Empty: none

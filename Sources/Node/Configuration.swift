@@ -161,6 +161,17 @@ public struct Configuration: Hashable, Sendable {
     public init() {}
   }
 
+  /// Somebody else's servers for Widevine, PlayReady and FairPlay; what is empty is not there.
+  public struct DRM: Hashable, Sendable {
+    public var keyServerURL = ""
+    /// Absolute once it is read.
+    public var credentialsFile = ""
+    public var widevineURL = ""
+    public var playReadyURL = ""
+    public var fairPlayURL = ""
+    public var certificateURL = ""
+  }
+
   /// Nodes of another cluster are refused.
   public var clusterName: String
   public var datacenter = "datacenter1"
@@ -182,6 +193,7 @@ public struct Configuration: Hashable, Sendable {
   public var clusterSecret: [UInt8] = []
   public var authorization = Authorization.allowAll
   public var media = Media()
+  public var drm = DRM()
   public var mail = Mail()
   /// A database of countries by address; empty: the system's, where it has one.
   public var countryDatabase = ""

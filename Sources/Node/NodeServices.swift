@@ -13,6 +13,7 @@ import Encoding
 import Events
 import HTTPServer
 import Home
+import KeyServer
 import Licensing
 import Lists
 import Media
@@ -115,6 +116,7 @@ struct ServiceParts {
   var site = ""
   var log: Logger
   var bucket: Bucket?
+  var keyServer: KeyServer?
 
   /// - Parameter folder: below the disk's root.
   fileprivate func files(in folder: String) -> FileStore {
@@ -189,7 +191,7 @@ public final class NodeServices {
       EncodingService(
         session: parts.session.acting(for: .service("encoding")), world: parts.world, directory: parts.directory,
         localHostID: parts.localHostID,
-        files: files, options: options, logger: parts.log,
+        files: files, options: options, keyServer: parts.keyServer, logger: parts.log,
         takeStill: { try await artwork.take(still: $0, of: $1) }),
       catalog,
       artwork,
@@ -211,10 +213,10 @@ public final class NodeServices {
       maxUploadsBytes: options.maxUploadsBytes)
     let keys = TitleKeys(
       session: StrongSession(session: parts.session.acting(for: .service("delivery"))), entropy: parts.world.entropy)
-    delivery.findKey = { name in
+    delivery.licences = Licences(server: parts.keyServer) { name in
       guard let (videoID, key) = try await keys.key(named: name) else { return nil }
       try await checkGoingOn(videoID)
-      return key
+      return (videoID, key)
     }
     return delivery
   }
@@ -250,10 +252,12 @@ public final class NodeServices {
   ///   - country: in which one an address is (ISO 3166); nil where nobody knows.
   ///   - mailer: nil: no letters are written.
   ///   - bucket: nil: media stand on the nodes alone.
+  ///   - keyServer: nil: protected titles have ClearKey.
   ///   - process: what the system says of this process, asked for the metrics.
   public init(
     node: Node, encoding options: EncodingOptions, country: @escaping (_ address: String) -> String? = { _ in nil },
-    mailer: (any Mailer)? = nil, bucket: Bucket? = nil, process: @escaping () -> ProcessFigures? = { nil }
+    mailer: (any Mailer)? = nil, bucket: Bucket? = nil, keyServer: KeyServer? = nil,
+    process: @escaping () -> ProcessFigures? = { nil }
   ) {
     self.node = node
     let world = node.world
@@ -268,7 +272,8 @@ public final class NodeServices {
       world: world, directory: ServiceDirectory(metadata: node.metadata),
       localHostID: node.metadata.snapshot.localHostID.description,
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
-      country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log, bucket: bucket)
+      country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log, bucket: bucket,
+      keyServer: keyServer)
     parts.secrets = secrets
     parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)

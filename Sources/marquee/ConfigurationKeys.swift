@@ -97,6 +97,8 @@ extension ConfigurationKey {
       ConfigurationSection(name: "encoding", comment: "How this node encodes."),
       ConfigurationSection(name: "media", comment: "How published files are kept."),
       ConfigurationSection(
+        name: "drm", comment: "Widevine, PlayReady and FairPlay in ClearKey's place. The same on every node."),
+      ConfigurationSection(
         name: "mail",
         comment: "Letters to customers: who forgets a password gets another by one. The same on every node."),
     ]
@@ -107,7 +109,8 @@ extension ConfigurationKey {
 
   /// In the order of the file.
   static var all: [ConfigurationKey] {
-    top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + media + mail
+    top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + media
+      + drm + mail
   }
 
   private static var top: [ConfigurationKey] {
@@ -300,6 +303,24 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "media", name: "s3_credentials_file", kind: .text(\.values.media.credentialsFile),
         comment: "One line: ACCESS_KEY:SECRET_KEY."),
+    ]
+  }
+
+  private static var drm: [ConfigurationKey] {
+    [
+      ConfigurationKey(
+        section: "drm", name: "key_server_url", kind: .text(\.values.drm.keyServerURL),
+        comment: "Gives titles their keys, by CPIX (SPEKE 2.0). Empty: ClearKey."),
+      ConfigurationKey(
+        section: "drm", name: "credentials_file", kind: .text(\.values.drm.credentialsFile),
+        comment: "One line: the Authorization header for all of these servers."),
+      ConfigurationKey(
+        section: "drm", name: "widevine_url", kind: .text(\.values.drm.widevineURL),
+        comment: "Licence servers. Each has to give no other key than the request's X-Key-Id."),
+      ConfigurationKey(section: "drm", name: "playready_url", kind: .text(\.values.drm.playReadyURL), comment: ""),
+      ConfigurationKey(section: "drm", name: "fairplay_url", kind: .text(\.values.drm.fairPlayURL), comment: ""),
+      ConfigurationKey(
+        section: "drm", name: "fairplay_certificate_url", kind: .text(\.values.drm.certificateURL), comment: ""),
     ]
   }
 

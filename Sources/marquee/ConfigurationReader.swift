@@ -221,6 +221,8 @@ extension ConfigurationFile {
     if !values.countryDatabase.isEmpty { result.countryDatabase = absolute(values.countryDatabase, in: folder) }
     let bucketFile = values.media.credentialsFile
     if !bucketFile.isEmpty { result.media.credentialsFile = absolute(bucketFile, in: folder) }
+    let drmFile = values.drm.credentialsFile
+    if !drmFile.isEmpty { result.drm.credentialsFile = absolute(drmFile, in: folder) }
     let passwordFile = values.mail.passwordFile
     if !passwordFile.isEmpty { result.mail.passwordFile = absolute(passwordFile, in: folder) }
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }

@@ -5,6 +5,7 @@ import Base
 import Data
 import Encoding
 import Glibc
+import KeyServer
 import Licensing
 import Loop
 import Media
@@ -59,7 +60,7 @@ enum NodeProcess {
     let services = NodeServices(
       node: node, encoding: encodingOptions(configuration), country: { countries?.country(of: $0) },
       mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
-      process: { process.figures })
+      keyServer: try keyServer(configuration.drm, loop: loop), process: { process.figures })
     do {
       try services.start()
       try node.start()
@@ -129,10 +130,7 @@ enum NodeProcess {
     }
     var settings = MailSettings(url: mail.url, sender: mail.sender)
     settings.user = mail.user
-    if !mail.passwordFile.isEmpty {
-      try Files.checkSecret(mail.passwordFile)
-      settings.password = try Files.text(mail.passwordFile).split(separator: "\n").first.map(String.init) ?? ""
-    }
+    settings.password = try secretLine(mail.passwordFile)
     return CurlMailer(loop: loop, entropy: world.entropy, settings: settings)
   }
 
@@ -202,13 +200,33 @@ enum NodeProcess {
     return options
   }
 
+  private static func keyServer(_ drm: Configuration.DRM, loop: Loop) throws -> KeyServer? {
+    let servers = [DRMSystem.widevine: drm.widevineURL, .playready: drm.playReadyURL, .fairplay: drm.fairPlayURL]
+      .filter { !$0.value.isEmpty }
+    if drm.keyServerURL.isEmpty, servers.isEmpty { return nil }
+    let urls = [drm.keyServerURL] + servers.values + (servers[.fairplay] == nil ? [] : [drm.certificateURL])
+    guard !servers.isEmpty, urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
+      throw CommandFailure(
+        "drm wants https://... for key_server_url, for a licence server at least, and for FairPlay's certificate")
+    }
+    return KeyServer(
+      keysURL: drm.keyServerURL, authorization: try secretLine(drm.credentialsFile), licenceURLs: servers,
+      certificateURL: drm.certificateURL, fetch: CurlFetch(loop: loop, threads: 16))
+  }
+
+  /// The first one of a file that is nobody else's; empty where none is named.
+  private static func secretLine(_ path: String) throws -> String {
+    if path.isEmpty { return "" }
+    try Files.checkSecret(path)
+    return String(try Files.text(path).prefix { !$0.isNewline })
+  }
+
   private static func bucket(_ media: Configuration.Media, _ world: World) throws -> Bucket? {
     if media.bucketURL.isEmpty { return nil }
     guard ["http://", "https://"].contains(where: media.bucketURL.hasPrefix), !media.credentialsFile.isEmpty else {
       throw CommandFailure("media.s3_url wants https://HOST/BUCKET, and media.s3_credentials_file beside it")
     }
-    try Files.checkSecret(media.credentialsFile)
-    let line = String(try Files.text(media.credentialsFile).prefix { !$0.isNewline })
+    let line = try secretLine(media.credentialsFile)
     guard line.contains(":") else { throw CommandFailure("\(media.credentialsFile) wants ACCESS_KEY:SECRET_KEY") }
     return Bucket(world: world, url: media.bucketURL, signing: FetchSigning(region: media.region, credentials: line))
   }

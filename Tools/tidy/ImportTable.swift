@@ -53,6 +53,7 @@ let importTable: [RoomRule] =
       RoomRule("TestWorld", ["Base", "World"], folder: "Tests/TestWorld", needsTests: false),
       RoomRule("Crypto", ["Base", "COpenSSL"], system: ["Synchronization"]),
       RoomRule("Codec", ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
+      RoomRule("XML", ["CExpat"]),
       RoomRule("Loop", ["Base", "World", "CUV", "CCurl", "COpenSSL"], system: ["Glibc", "Synchronization"]),
     ])
   + floor(
@@ -93,6 +94,7 @@ let importTable: [RoomRule] =
         folder: "Tests/TestWeb", needsTests: false),
       RoomRule("Titles", ["Base", "World", "HTTP", "Query", "Web"]),
       RoomRule("Media", ["Base", "World", "Crypto"], system: ["Glibc"]),
+      RoomRule("KeyServer", ["World", "Crypto", "XML", "Media"]),
       RoomRule("Hull", [], system: ["Glibc"]),
       RoomRule("Report", ["Base", "Crypto", "Media"], system: ["Glibc"]),
       RoomRule("MediaStore", ["Base", "World", "Codec", "Crypto", "HTTP", "Media"]),
@@ -101,8 +103,11 @@ let importTable: [RoomRule] =
       RoomRule("Playback", ["Base", "World", "Query", "Media", "Titles", "Web"]),
       RoomRule(
         "Encoding",
-        ["Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report"]),
-      RoomRule("Delivery", ["Base", "World", "Media", "MediaStore", "Web", "Crypto", "HTTP"]),
+        [
+          "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
+          "KeyServer",
+        ]),
+      RoomRule("Delivery", ["Base", "World", "Media", "MediaStore", "KeyServer", "Web", "Crypto", "HTTP"]),
       RoomRule("Artwork", ["Base", "Crypto", "HTTP", "Query", "Media", "Web"]),
       RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
@@ -127,7 +132,7 @@ let importTable: [RoomRule] =
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
         "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer",
       ]),
     RoomRule("Sizing", ["Base"], folder: "Cluster/costs"),
     RoomRule("Checkers", folder: "Cluster/Checkers"),
@@ -146,7 +151,7 @@ let importTable: [RoomRule] =
       [
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots",
-        "Node", "Simulator", "Workloads", "CYAML", "CExpat", "Access", "Frames", "Migration", "Sizing",
+        "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -2,7 +2,7 @@
 //
 // Node-to-node media and the CLI make few and large requests; a thread each costs nothing beside them, and
 // files are read and written where blocking is allowed. Redirects, proxies, cookies, netrc and every
-// scheme but http (and https to a bucket) are off: a URL that came out of the store leads nowhere else.
+// scheme but http and https are off: a URL that came out of the store leads nowhere else.
 
 import Base
 import CCurl
@@ -11,10 +11,8 @@ import Synchronization
 import World
 
 /// An HTTP client on threads of its own.
-final class CurlFetch: Fetch {
-  /// Requests that run at once.
-  static let maxTransfers = 4
-  /// Requests that wait for one of those to end.
+public final class CurlFetch: Fetch {
+  /// Requests that wait for a thread.
   static let maxWaiting = 256
 
   private static let isStarted: Bool = ccurl_start() == 0
@@ -22,9 +20,10 @@ final class CurlFetch: Fetch {
   private let loop: Loop
   private let pool: ThreadPool
 
-  public init(loop: Loop) {
+  /// - Parameter threads: as many requests run at once.
+  public init(loop: Loop, threads: Int = 4) {
     self.loop = loop
-    pool = ThreadPool(threads: Self.maxTransfers, maxQueued: Self.maxWaiting)
+    pool = ThreadPool(threads: threads, maxQueued: Self.maxWaiting)
     let transfers = transfers
     loop.whenShutDown { [pool] in
       for transfer in transfers.all.values { transfer.cancel() }
@@ -121,8 +120,7 @@ private final class Transfer: FetchTransfer {
 
   func run() -> Result<FetchResponse, FetchFailure> {
     if shared.isCancelled.load(ordering: .relaxed) { return .failure(.cancelled) }
-    let schemes = request.signing == nil ? ["http://"] : ["http://", "https://"]
-    guard schemes.contains(where: request.url.hasPrefix),
+    guard ["http://", "https://"].contains(where: request.url.hasPrefix),
       !request.url.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F })
     else {
       return .failure(.badURL(request.url))

@@ -50,8 +50,8 @@ public struct FetchSigning: Hashable, Sendable {
 /// One request.
 public struct FetchRequest: Hashable, Sendable {
   public var method: FetchMethod
-  /// `http://127.0.0.1:8080/path?query`; already percent-encoded. Other schemes are refused, but https
-  /// where it is signed.
+  /// `http://127.0.0.1:8080/path?query`; already percent-encoded. Other schemes than that and https are
+  /// refused.
   public var url: String
   public var headers: [FetchHeader]
   public var body: FetchBody

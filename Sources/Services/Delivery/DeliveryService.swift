@@ -23,8 +23,8 @@ public final class DeliveryService: Service {
   private let maxFileBytes: UInt64
   private let world: World
   private let pieces: String
-  /// Answers a title's key by its name, or throws where it may not be had now.
-  public var findKey: (PublishedFile) async throws -> [UInt8]? = { _ in nil }
+  /// Nil: no title has a key.
+  public var licences: Licences?
 
   /// - Parameters:
   ///   - store: the published files.
@@ -84,37 +84,30 @@ public final class DeliveryService: Service {
       guard grant.file.hasSuffix(".\(PublishedFile.keyType)") else {
         return try await self.files.serve(grant, request.head)
       }
-      var response = WebResponse(200, contentType: "application/octet-stream", bytes: try await self.key(grant).key)
-      response.head.add("Cache-Control", "no-store")
-      return response
+      guard let licences = self.licences else { throw Problem.notFound() }
+      return try await licences.fetch(grant)
     }
   }
 
-  /// Encrypted Media Extensions, section 9.1. The address is a playback's like any other, and ends with its stream.
+  /// The address is a playback's like any other, and ends with its stream.
   private var licenceRoute: Route {
-    let key = ["kty", "kid", "k"].map { RouteField($0, .string) }
-    return Route(
-      .post, MediaPath.published("{path...}").text, access: .open, maxBodyBytes: 4096, importance: .playback,
-      operation: "clearKeyLicence",
-      summary: "A ClearKey licence, at a manifest's drm.license_url. A title has one key, whichever are asked for.",
-      body: .binary,
+    Route(
+      .post, MediaPath.published("{path...}").text, access: .open, maxBodyBytes: UInt64(Licences.maxChallengeBytes),
+      importance: .playback, operation: "drmLicence",
+      summary: "A licence, at a manifest's drm.license_url: ClearKey's JSON, or what the system's server answers.",
+      body: .binary, query: [RouteField("system", .oneOf(DRMSystem.allCases.map(\.rawValue)), isRequired: false)],
       answers: [
-        (200, "The key."), (403, "The address has ended, or was never given out; or the title is taken down."),
-        (404, "It is not the address of a key."), (503, "Too few nodes are up."),
-      ], result: .json([RouteField("keys", .array(of: .object(key))), RouteField("type", .string)])
+        (200, "The licence."), (400, "The title is not made for this system."),
+        (403, "The address has ended, or was never given out; the title is taken down; or the server refuses."),
+        (404, "It is not the address of a key."), (503, "Too few nodes are up, or the server is not."),
+      ], result: .binary
     ) { request in
-      let (id, key) = try await self.key(self.grant(request.parameters["path"] ?? ""))
-      _ = try await request.body.collect(maxBytes: 4096)
-      let entry = JSON.object(["kty": "oct", "kid": .string(Base64URL.encode(id)), "k": .string(Base64URL.encode(key))])
-      return WebResponse(json: .object(["keys": .array([entry]), "type": "temporary"]))
+      let grant = try self.grant(request.parameters["path"] ?? "")
+      guard let licences = self.licences else { throw Problem.notFound() }
+      let system = try request.query.optional("system")?.oneOf(DRMSystem.allCases.map(\.rawValue))
+      let challenge = try await request.body.collect(maxBytes: Licences.maxChallengeBytes)
+      return try await licences.answer(challenge, of: system.flatMap(DRMSystem.init), grant)
     }
-  }
-
-  private func key(_ grant: MediaAddresses.Grant) async throws -> (id: [UInt8], key: [UInt8]) {
-    guard let name = PublishedFile(name: grant.file), name.type == PublishedFile.keyType,
-      let key = try await findKey(name)
-    else { throw Problem.notFound() }
-    return (Encryption.keyID(name), key)
   }
 
   /// Between the nodes that work on one job.

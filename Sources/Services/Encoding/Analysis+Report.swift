@@ -43,24 +43,28 @@ extension Analysis {
   func report(_ chosen: [[Take]], _ findings: Findings, of job: JobRecord, cost: Cost, remarks: [Remark]) -> Report {
     var report = Report(videoID: job.videoID, title: job.title, recipe: plan.recipe, rate: plan.timeline.rate.double)
     report.shots = shots.map { Report.Shot(frames: $0.frames, spatial: $0.spatial, temporal: $0.temporal) }
-    report.rungs = chosen.map { rung($0, findings) }
+    report.rungs = chosen.indices.map { rung($0, of: chosen, findings) }
     report.cost = Cost.Part.allCases.map { ($0.rawValue, cost.seconds[$0, default: 0]) }
     (report.remarks, report.activePicture) = (remarks, activePicture)
     return report
   }
 
-  private func rung(_ takes: [Take], _ findings: Findings) -> Report.Rung {
-    let (rendition, (ladder, number)) = (plan.renditions[takes[0].place.rendition], ladderAndRung(takes[0].place))
+  private func rung(_ own: Int, of chosen: [[Take]], _ findings: Findings) -> Report.Rung {
+    let (takes, rendition) = (chosen[own], plan.renditions[own])
+    let (ladder, number) = ladderAndRung(Place(shot: 0, rendition: own))
     let (search, subjects) = (search(ladder), shots.indices.map { subject($0, ladder: ladder, findings) })
     let encodes = zip(takes, subjects).map { take, subject in
-      let quality = findings.planned[take.place].map { planned in
+      let place = Place(shot: take.place.shot, rendition: own)
+      let quality = findings.planned[place].map { planned in
         Report.Quality(
           factor: rendition.coding.codec.ownFactor(take.point.factor), scores: take.scores, planned: planned.vmaf,
           atFixedRate: search.vmaf(of: subject, rung: number, atKbps: Double(rendition.rung.fixedKbps)))
       }
-      let all = findings.takes[take.place, default: []].map { $0.cpuSeconds + $0.scoringSeconds }
+      let all = findings.takes[place, default: []].map { $0.cpuSeconds + $0.scoringSeconds }
+      let isShared = chosen[..<own].contains { $0[place.shot] == take }
       return Report.Encode(
-        bytes: take.bytes, cpuSeconds: take.cpuSeconds, probes: all, quality: quality)
+        size: plan.rungs[take.point.size].size, bytes: take.bytes, cpuSeconds: isShared ? 0 : take.cpuSeconds,
+        probes: all, quality: quality)
     }
     let curve = findings.planned.isEmpty ? [] : search.titleCurve(subjects, rung: number, around: takes.map(\.point))
     return Report.Rung(rendition, encodes: encodes, curve: curve.map { ($0.kbps, $0.vmaf) })

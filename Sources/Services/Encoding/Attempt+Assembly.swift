@@ -3,6 +3,7 @@
 
 import Base
 import Crypto
+import KeyServer
 import Media
 import MediaStore
 import Report
@@ -108,7 +109,13 @@ extension Attempt {
 
   private func encryption(_ recipe: Recipe) async throws -> Encryption? {
     guard let scheme = recipe.protection else { return nil }
-    let key = try await retrying { try await service.keys.key(of: job.videoID) }
+    guard !recipe.licensers.isEmpty else {
+      let key = try await retrying { try await service.keys.key(of: job.videoID) }
+      return Encryption(scheme, videoID: job.videoID, key: ContentKey(key))
+    }
+    guard let server = service.keyServer else { throw MediaFailure(.keyServerFailed, "\(KeyServer.Failure.unknown)") }
+    try await retrying { try await service.keys.noteLicensedKey(of: job.videoID) }
+    let key = try await server.key(of: job.videoID, scheme, for: recipe.licensers)
     return Encryption(scheme, videoID: job.videoID, key: key)
   }
 

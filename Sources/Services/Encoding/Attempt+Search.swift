@@ -16,12 +16,12 @@ extension Attempt {
   func probe(_ shots: Range<Int>, _ analysis: Analysis) async throws -> Findings {
     try await encode(Array(shots), analysis, after: Findings()) { place, findings in
       guard findings.takes[place] == nil else { return nil }
-      guard analysis.plan.recipe.profile != .fixed else { return 0 }
+      guard analysis.plan.recipe.profile != .fixed else { return (place, 0) }
       let (ladder, rung) = analysis.ladderAndRung(place)
       let known = (shots.lowerBound..<place.shot).suffix(Self.maxNeighbours)
       let subjects = (Array(known) + [place.shot]).map { analysis.subject($0, ladder: ladder, findings) }
       return try await self.beside { [search = analysis.search(ladder)] in
-        search.firstFactor(of: subjects[known.count], rung: rung, after: subjects.dropLast())
+        (place, search.firstFactor(of: subjects[known.count], rung: rung, after: subjects.dropLast()))
       }
     }
   }
@@ -35,12 +35,13 @@ extension Attempt {
 
   /// - Returns: the takes that it has added.
   func settle(_ shots: Range<Int>, _ analysis: Analysis, by planned: Findings) async throws -> Findings {
-    try await encode(analysis.unsettled(shots, planned), analysis, after: planned, factor: analysis.nextFactor)
+    try await encode(analysis.unsettled(shots, planned), analysis, after: planned, next: analysis.nextTake)
   }
 
-  /// Encodes each place of some shots for as long as it is given a factor.
+  /// Encodes for each place of some shots for as long as it wants a take: at its own size, or at another place's.
   private func encode(
-    _ shots: [Int], _ analysis: Analysis, after earlier: Findings, factor: (Place, Findings) async throws -> Double?
+    _ shots: [Int], _ analysis: Analysis, after earlier: Findings,
+    next: (Place, Findings) async throws -> (place: Place, factor: Double)?
   ) async throws -> Findings {
     guard !shots.isEmpty else { return Findings() }
     var (all, own) = (earlier, Findings())
@@ -52,7 +53,7 @@ extension Attempt {
       try await decode(stretch, analysis)
       for shot in stretch {
         for place in analysis.places(of: shot) {
-          while let factor = try await factor(place, all) {
+          while let (place, factor) = try await next(place, all) {
             let take = try await take(place, at: factor, analysis, from: stretch, into: pack)
             all.add(take)
             own.add(take)
@@ -128,7 +129,8 @@ extension Attempt {
     try await pack.append(whole, of: file)
     let kbps = Double(max(1, bytes)) / 125 / analysis.seconds(place.shot)
     return Take(
-      place: place, point: Point(factor: factor, kbps: kbps, vmaf: scores.mean), scores: scores, bytes: bytes,
+      place: place, point: Point(factor: factor, kbps: kbps, vmaf: scores.mean, size: analysis.ladderAndRung(place).1),
+      scores: scores, bytes: bytes,
       cpuSeconds: cpuSeconds, scoringSeconds: scoringSeconds, range: range)
   }
 

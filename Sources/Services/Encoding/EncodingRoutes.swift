@@ -63,7 +63,10 @@ extension Recipe {
     RouteField("floor_vmaf", .integer, isRequired: false, "Its worst shot's, up to the target; left out: 5 less."),
     RouteField("protection", .oneOf(protections), isRequired: false, "Left out: as the title is published, else none."),
   ]
-  fileprivate static let nodeFields = [RouteField("chunk_seconds", .integer), RouteField("loudness_lufs", .integer)]
+  fileprivate static let nodeFields = [
+    RouteField("chunk_seconds", .integer), RouteField("loudness_lufs", .integer),
+    RouteField("drm_systems", .array(of: .oneOf(DRMSystem.allCases.map(\.rawValue))), isRequired: false),
+  ]
 
   /// This one with what a request says.
   fileprivate func changed(by body: RequestValue) throws(Problem) -> Recipe {
@@ -86,6 +89,9 @@ extension Recipe {
     let target = try body.optional("target_vmaf")?.integer(in: least...most) ?? Int64(targetVMAF)
     let floor = try body.optional("floor_vmaf")?.integer(in: least...target) ?? max(least, target - 5)
     (recipe.targetVMAF, recipe.floorVMAF) = (Int(target), Int(floor))
+    if recipe.protection != nil, !drmSystems.isEmpty, recipe.licensers.isEmpty {
+      throw body["protection"].refused("FairPlay is all that this cluster has, and it takes cbcs alone.")
+    }
     return recipe
   }
 }

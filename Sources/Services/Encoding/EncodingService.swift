@@ -8,6 +8,7 @@
 // its time to live; whoever is then the assigner names another worker.
 
 import Base
+import KeyServer
 import Media
 import MediaStore
 import Query
@@ -67,6 +68,7 @@ public final class EncodingService {
   let threads: ThreadBudget
   let pieces: Pieces
   let keys: TitleKeys
+  let keyServer: KeyServer?
   let paths: EncodingPaths
   let copies: Copies
   let store: JobStore
@@ -92,7 +94,8 @@ public final class EncodingService {
 
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
-    options: EncodingOptions, logger: Logger = .silent, takeStill: @escaping TakeStill = { _, _ in }
+    options: EncodingOptions, keyServer: KeyServer? = nil, logger: Logger = .silent,
+    takeStill: @escaping TakeStill = { _, _ in }
   ) {
     self.world = world
     self.localHostID = localHostID
@@ -100,8 +103,11 @@ public final class EncodingService {
     self.logger = logger
     self.takeStill = takeStill
     tools = options.tools
-    (recipe, threads) = (options.recipe, ThreadBudget(threads: options.threads))
+    var recipe = options.recipe
+    recipe.drmSystems = keyServer?.systems ?? []
+    (self.recipe, threads) = (recipe, ThreadBudget(threads: options.threads))
     keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
+    self.keyServer = keyServer
     paths = options.paths
     store = JobStore(session: session, clock: world.clock)
     store.fewNodes = { directory.members().count < directory.replicationFactor ? directory.members().count : nil }

@@ -23,6 +23,7 @@ struct Place: Hashable, Sendable {
 
 /// An encode of a shot.
 struct Take: Equatable, Sendable {
+  /// Whose size it has; a rung above may be the one that publishes it.
   var place: Place
   /// The fixed ladder's has only a bitrate.
   var point: Point
@@ -68,7 +69,7 @@ extension Analysis {
       sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
       goal: Goal(
         target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
-        factors: plan.ladders[ladder].codec.factors))
+        factors: plan.ladders[ladder].codec.factors, mixesSizes: plan.mixesSizes(plan.ladders[ladder])))
   }
 
   func place(_ shot: Int, ladder: Int, rung: Int) -> Place {
@@ -105,15 +106,16 @@ extension Analysis {
     return planned
   }
 
-  /// Nil when one of its takes will do.
-  func nextFactor(_ place: Place, _ findings: Findings) -> Double? {
+  /// Nil when one of those that there are will do.
+  func nextTake(_ place: Place, _ findings: Findings) -> (place: Place, factor: Double)? {
     guard let planned = findings.planned[place] else { return nil }
     let (ladder, rung) = ladderAndRung(place)
     return search(ladder).nextFactor(of: subject(place.shot, ladder: ladder, findings), rung: rung, planned: planned)
+      .map { (self.place(place.shot, ladder: ladder, rung: planned.size), $0) }
   }
 
   func unsettled(_ shots: Range<Int>, _ findings: Findings) -> [Int] {
-    shots.filter { places(of: $0).contains { nextFactor($0, findings) != nil } }
+    shots.filter { places(of: $0).contains { nextTake($0, findings) != nil } }
   }
 
   /// The takes that are published, by rendition and shot.
@@ -125,7 +127,7 @@ extension Analysis {
         guard let planned = findings.planned[place] else { return findings.takes[place]?.first }
         let (ladder, rung) = ladderAndRung(place)
         let point = search(ladder).choice(of: subject(shot, ladder: ladder, findings), rung: rung, planned: planned)
-        return findings.takes[place]?.first { $0.point == point }
+        return findings.takes[self.place(shot, ladder: ladder, rung: point.size)]?.first { $0.point == point }
       }
     }
   }
@@ -144,7 +146,7 @@ extension Cost: ByteCodable {
 extension Findings: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     func write(_ place: Place, _ point: Point, to writer: inout ByteWriter) {
-      for number in [place.shot, place.rendition] { writer.count(number) }
+      for number in [place.shot, place.rendition, point.size] { writer.count(number) }
       for value in [point.factor, point.kbps, point.vmaf] { writer.real(value) }
     }
     func ordered<Value>(_ all: [Place: Value]) -> [(key: Place, value: Value)] {
@@ -164,9 +166,10 @@ extension Findings: ByteCodable {
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     func read(_ reader: inout ByteReader) throws(DecodeError) -> (Place, Point) {
-      try (
-        Place(shot: reader.number(), rendition: reader.number()),
-        Point(factor: reader.real(0...100), kbps: reader.real(1e-9...1e12), vmaf: reader.real(-1e6...100))
+      let (place, size) = try (Place(shot: reader.number(), rendition: reader.number()), reader.number())
+      return try (
+        place,
+        Point(factor: reader.real(0...100), kbps: reader.real(1e-9...1e12), vmaf: reader.real(-1e6...100), size: size)
       )
     }
     packs = try reader.list { reader throws(DecodeError) in

@@ -91,7 +91,7 @@ extension Publication {
           "segment_duration_ms": .integer(segmentMilliseconds), "width": .integer(Int64(video.rung.size.width)),
           "height": .integer(Int64(video.rung.size.height)),
           "peak_bitrate": .integer((video.track.peakBitrate + 999) / 1000), "vmaf": report.vmaf(ofRung: number),
-          "protection": recipe.protection.map { .string($0.rawValue) },
+          "protection": recipe.protection.map { .string($0.rawValue) }, "drm_systems": recipe.json["drm_systems"],
         ])
       })
     audioTracks = .array(

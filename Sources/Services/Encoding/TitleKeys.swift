@@ -1,5 +1,5 @@
 // The keys that titles are encrypted with: one a title, made once, and kept when it is encoded anew, so that what
-// devices have kept goes on playing.
+// devices have kept goes on playing. Of a key server's only the name is kept.
 
 import Base
 import Media
@@ -15,15 +15,23 @@ public struct TitleKeys {
 
   /// Makes it where there is none.
   func key(of videoID: String) async throws -> [UInt8] {
-    let name = Encryption.keyName(of: videoID)
-    _ = try await session.settle(
-      "INSERT INTO marquee_strong.title_keys (name, video_id, content_key) VALUES (?, ?, ?) IF NOT EXISTS",
-      [.text(name.name), .text(videoID), .blob(entropy.bytes(Encryption.keyBytes))])
-    guard let found = try await key(named: name) else { throw MediaFailure(.storeFailed, "its key is gone") }
-    return found.key
+    let name = Encryption.keyName(of: videoID, isLicensed: false)
+    try await keep(entropy.bytes(Encryption.keyBytes), as: name, of: videoID)
+    guard let key = try await key(named: name)?.key else { throw MediaFailure(.storeFailed, "its key is gone") }
+    return key
   }
 
-  /// By a serial read; nil where no title has a key of this name.
+  func noteLicensedKey(of videoID: String) async throws {
+    try await keep([], as: Encryption.keyName(of: videoID, isLicensed: true), of: videoID)
+  }
+
+  private func keep(_ key: [UInt8], as name: PublishedFile, of videoID: String) async throws {
+    _ = try await session.settle(
+      "INSERT INTO marquee_strong.title_keys (name, video_id, content_key) VALUES (?, ?, ?) IF NOT EXISTS",
+      [.text(name.name), .text(videoID), .blob(key)])
+  }
+
+  /// By a serial read; nil where no title has a key of this name. A key server's is empty.
   public func key(named name: PublishedFile) async throws(QueryFailure) -> (videoID: String, key: [UInt8])? {
     let rows = try await session.read(
       "SELECT video_id, content_key FROM marquee_strong.title_keys WHERE name = ?", [.text(name.name)])

@@ -1,8 +1,8 @@
 // What a shot costs and is worth at one size, as the encoder's rate factor changes: from as little as one probe.
 //
-// The bitrate falls, and what coding takes from the picture grows, by a fixed share for each step of the factor. Those
-// shares differ little from shot to shot, so one probe places the curve and a second corrects its slopes. The figures
-// are from ten shots at four sizes (x264 medium, VMAF 0.6.1), eight of them from Big Buck Bunny.
+// The bitrate falls, and what coding takes from the picture grows, by a fixed share for each step of the factor. A shot's
+// traits tell those shares to about a fifth, so one probe places the curve and a second corrects its slopes. The figures
+// are least squares over 23 shots at four sizes (x264 medium, VMAF 0.6.1), none of them in the benchmark's titles.
 
 import Glibc
 
@@ -14,47 +14,61 @@ public struct Point: Hashable, Sendable {
   public var kbps: Double
   /// The frames' mean.
   public var vmaf: Double
+  /// Its place among the ladder's sizes, the largest first.
+  public var size: Int
 
-  public init(factor: Double, kbps: Double, vmaf: Double) { (self.factor, self.kbps, self.vmaf) = (factor, kbps, vmaf) }
+  public init(factor: Double, kbps: Double, vmaf: Double, size: Int) {
+    (self.factor, self.kbps, self.vmaf, self.size) = (factor, kbps, vmaf, size)
+  }
+}
+
+/// What a shot's first probes tell of all its curves.
+struct Traits {
+  /// Where slopes are compared.
+  static let usualFactor = 27.0
+
+  /// Logarithms, each 0 for a usual shot: of what coding takes at the source's size, and of how much moves.
+  private let loss: Double
+  private let motion: Double
+  /// By how much the bitrate's logarithm falls in a step.
+  let fall: Double
+
+  /// - Parameters:
+  ///   - top: at the source's size.
+  ///   - smaller: at the next size. What scaling takes away, a higher factor takes too: grain, which halves the bits at
+  ///     the next size, does so in three steps rather than in seven.
+  init(top: Point, temporal: Double, smaller: (probe: Point, reduction: Double)?) {
+    loss = log(max(99 - top.vmaf, 0.5)) - 0.125 * (top.factor - Self.usualFactor) - 2
+    motion = log(temporal + 0.1)
+    let ratio = smaller.map {
+      (log(top.kbps / $0.probe.kbps) + 0.1 * (top.factor - $0.probe.factor)) * log(1.5) / log($0.reduction)
+    }
+    fall = min(max(0.104 * exp(0.8 * ((ratio ?? 0.6) - 0.6)), 0.07), 0.25)
+  }
+
+  /// VMAF that a step costs at the usual factor, and by how much its logarithm grows in a step.
+  /// - Parameter reduction: the source's height over this size's.
+  func slope(reduction: Double) -> (vmaf: Double, growth: Double) {
+    let smallness = min(log(reduction), 1.2)
+    let own = max(0.1, 0.52 - 0.45 * smallness) * loss + 0.15 * motion
+    return (exp(own + smallness * (1.22 - 0.47 * smallness)), 0.117 - 0.04 * smallness)
+  }
 }
 
 struct Curve {
-  /// By how much the bitrate's logarithm falls in a step.
-  static let usualFall = 0.1
-  /// By how much the loss's logarithm grows in a step, at the source's size.
-  private static let topGrowth = 0.145
-  /// Where the sizes' slopes are compared.
-  private static let usualFactor = 27.0
-
   /// At least one.
   let probes: [Point]
   private let growth: Double
-  private var fall = usualFall
+  private let fall: Double
   /// For each probe, the VMAF that endless bits would add.
   private let losses: [Double]
 
-  /// At the source's size. Few shots come above 98, however many bits they get.
-  /// - Parameter smaller: a probe at the next size. What scaling takes away, a higher factor takes too: grain, which
-  ///   halves the bits at the next size, does so in three steps rather than in seven.
-  init(_ probes: [Point], smaller: (probe: Point, reduction: Double)? = nil) {
-    self.probes = probes
-    growth = Self.topGrowth
-    losses = probes.map { max(98 - $0.vmaf, 0.6 * (100 - $0.vmaf), 0.3) }
-    guard let (probe, reduction) = smaller else { return }
-    let ratio = log(probes[0].kbps / probe.kbps) + Self.usualFall * (probes[0].factor - probe.factor)
-    fall = min(max(0.1 * ratio / log(reduction) - 0.037, 0.07), 0.25)
-  }
-
-  /// At a smaller size, where a probe cannot tell what scaling has taken from what coding has: the top's curve does.
-  /// - Parameter reduction: the top's height over this one's.
-  init(_ probes: [Point], below top: Curve, reduction: Double) {
-    self.probes = probes
-    let growth = Self.topGrowth * pow(reduction, -0.33)
-    let slope = (top.at(Self.usualFactor - 0.5).vmaf - top.at(Self.usualFactor + 0.5).vmaf) * pow(reduction, 0.85)
-    self.growth = growth
-    losses = probes.map { probe in
-      let percent = min(70, slope / growth * exp(growth * (probe.factor - Self.usualFactor)))
-      return max(0.3, min(percent * probe.vmaf / (100 - percent), 0.85 * (98 - probe.vmaf)))
+  /// - Parameter reduction: the source's height over this size's.
+  init(_ probes: [Point], of traits: Traits, reduction: Double) {
+    let slope = traits.slope(reduction: reduction)
+    (self.probes, growth, fall) = (probes, slope.growth, traits.fall * pow(reduction, 0.08))
+    losses = probes.map {
+      min(slope.vmaf / slope.growth * exp(slope.growth * ($0.factor - Traits.usualFactor)), 1.6 * (100 - $0.vmaf) + 0.3)
     }
   }
 
@@ -70,8 +84,9 @@ struct Curve {
     }
     let steps = factor - near.factor
     return Point(
-      factor: factor, kbps: near.kbps * exp(-fall * steps), vmaf: min(100, near.vmaf - loss * (exp(growth * steps) - 1))
-    )
+      factor: factor, kbps: near.kbps * exp(-fall * steps),
+      vmaf: min(100, near.vmaf - loss * (exp(growth * steps) - 1)),
+      size: near.size)
   }
 
   /// The probe on the factor's other side, else the next one: the closer that is, the more of its slope is noise.

@@ -1,8 +1,9 @@
 // The search for one ladder: where to probe a shot first, what each rung is to have of each shot once all are probed,
 // and when an encode is near enough to that. All of it is a function of the probes, so any node comes to the same.
 //
-// A rung keeps one size, since many devices cannot change it within a stream. The top one has the target; each other
-// stands where its size is on the title's convex hull, that is, clearly better than the size above at as many bits.
+// A rung's size is the most that its shots have: one that is soft, fast or grainy is better off smaller. So a probe belongs
+// to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the bits of
+// the one above.
 
 import Glibc
 
@@ -14,10 +15,15 @@ public struct Goal: Sendable {
   var isPerShot: Bool
   /// What the encoder takes; multiples of a quarter.
   var factors: ClosedRange<Double>
+  /// Whether a rung's shots may differ in size.
+  var mixesSizes: Bool
 
-  public init(target: Double, floor: Double, isPerShot: Bool, factors: ClosedRange<Double>) {
+  public init(target: Double, floor: Double, isPerShot: Bool, factors: ClosedRange<Double>, mixesSizes: Bool) {
     (self.target, self.floor, self.isPerShot, self.factors) = (target, isPerShot ? floor : 0, isPerShot, factors)
+    self.mixesSizes = mixesSizes
   }
+
+  var steps: [Double] { Array(stride(from: factors.lowerBound, through: factors.upperBound, by: RungSearch.step)) }
 }
 
 public struct LadderSearch: Sendable {
@@ -37,7 +43,7 @@ public struct LadderSearch: Sendable {
     var temporal: Double
     /// It goes on where the one before has ended, without a cut.
     var continues: Bool
-    /// By rung.
+    /// By size.
     public var probes: [[Point]]
 
     public init(seconds: Double, spatial: Double, temporal: Double, continues: Bool, probes: [[Point]]) {
@@ -48,10 +54,14 @@ public struct LadderSearch: Sendable {
 
   /// An encode that is so near to its plan is the final one; VMAF.
   private static let tolerance = 1.0
-  /// Encodes of one shot and rung.
+  /// Encodes of one shot and size.
   private static let maxProbes = 6
-  /// What a rung may have of the bits of the one above, so that players have steps that are worth taking.
-  private static let shares = [0.6, 0.54, 0.48, 0.42, 0.36]
+  /// From this target on the top rung keeps its size: there a smaller one gains least, and wastes the dearest probe.
+  private static let sharpTarget = 92.0
+  /// Beyond such factors a smaller size is better, so a probe would tell nothing of where its own is taken.
+  private static let usefulFactor = (top: 32.0, others: 29.0)
+  /// What a shot may cost of its plan's bits, unless the floor wants more: grain sets in all at once.
+  private static let maxOverrun = 1.5
 
   private let sizes: [Size]
   private let goal: Goal
@@ -63,17 +73,21 @@ public struct LadderSearch: Sendable {
     func reduction(_ rung: Int) -> Double { Double(sizes[0].height) / Double(sizes[rung].height) }
     // Sizes that are nearly the same tell nothing.
     let next = sizes.indices.first { reduction($0) >= 1.3 }
-    let top = Curve(
-      shot.probes[0], smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } })
-    return rung == 0 ? top : Curve(shot.probes[rung], below: top, reduction: reduction(rung))
+    let traits = Traits(
+      top: shot.probes[0][0], temporal: shot.temporal,
+      smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } })
+    return Curve(shot.probes[rung], of: traits, reduction: reduction(rung))
   }
 
   private func floor(_ rung: Int) -> Double { rung == 0 ? goal.floor : -.infinity }
 
-  private func search(_ shots: [Subject], _ rung: Int) -> RungSearch {
-    RungSearch(
-      shots.map { curve($0, rung) }, seconds: shots.map(\.seconds), capKbps: sizes[rung].capKbps, floor: floor(rung),
-      goal: goal)
+  /// The first shot has the rung's own size, which players and tools take for the title's.
+  private func search(_ shots: [Subject], _ rung: Int, mixingSizes: Bool = false) -> RungSearch {
+    let isMixed = mixingSizes && (rung > 0 || goal.target < Self.sharpTarget)
+    let curves = shots.enumerated().map { number, shot in
+      (rung..<(isMixed && number > 0 ? sizes.count : rung + 1)).map { curve(shot, $0) }
+    }
+    return RungSearch(curves, seconds: shots.map(\.seconds), caps: sizes.map(\.capKbps), floor: floor(rung), goal: goal)
   }
 
   // MARK: The first probe
@@ -83,22 +97,25 @@ public struct LadderSearch: Sendable {
   /// - Parameter known: those before it, probed at every rung.
   public func firstFactor(of shot: Subject, rung: Int, after known: [Subject]) -> Double {
     let weights = known.indices.map { known[$0].likeness(to: shot) * (shot.continues && $0 == known.count - 1 ? 8 : 1) }
-    let ideal = known.isEmpty ? [] : ideals(known).map { $0.search.trajectory(at: $0.price).map(\.factor) }
+    let ideal =
+      known.isEmpty ? [] : ideals(known, mixingSizes: false).map { $0.search.trajectory(at: $0.price).map(\.factor) }
     func corrected(_ usual: Double, by seen: (Int) -> Double) -> Double {
       let doubt = 0.5
       return known.indices.reduce(doubt * usual) { $0 + weights[$1] * seen($1) } / weights.reduce(doubt, +)
     }
     guard rung > 0 else {
       let usual = 26 + log(max(1, 98 - goal.target) / 5) / 0.145
-      return snapped(shot.lead + corrected(usual) { ideal[0][$0] - known[$0].lead })
+      return snapped(shot.lead + corrected(usual) { ideal[0][$0] - known[$0].lead }, useful: Self.usefulFactor.top)
     }
     let all = search(known + [shot], 0)
     let top = all.trajectory(at: all.price(reaching: goal.target, of: \.vmaf))[known.count].factor
-    return snapped(top + corrected(1 + Double(rung)) { ideal[rung][$0] - ideal[0][$0] })
+    return snapped(
+      top + corrected(1 + Double(rung)) { ideal[rung][$0] - ideal[0][$0] }, useful: Self.usefulFactor.others)
   }
 
-  private func snapped(_ factor: Double) -> Double {
-    min(max((factor / RungSearch.step).rounded() * RungSearch.step, goal.factors.lowerBound), goal.factors.upperBound)
+  private func snapped(_ factor: Double, useful: Double) -> Double {
+    let most = goal.mixesSizes ? useful : goal.factors.upperBound
+    return min(max((factor / RungSearch.step).rounded() * RungSearch.step, goal.factors.lowerBound), most)
   }
 
   // MARK: The plan
@@ -106,60 +123,57 @@ public struct LadderSearch: Sendable {
   /// - Parameter shots: at least one, each probed at every rung.
   /// - Returns: by rung, then by shot.
   public func plan(_ shots: [Subject]) -> [[Point]] {
-    ideals(shots).enumerated().map { rung, ideal in
+    ideals(shots, mixingSizes: goal.mixesSizes).enumerated().map { rung, ideal in
       ideal.search.keepingProbes(at: ideal.price, waste: rung == 0 ? 0.04 : 0.08, tolerance: rung == 0 ? 0.4 : 4)
     }
   }
 
-  private func ideals(_ shots: [Subject]) -> [(search: RungSearch, price: Double)] {
-    let top = search(shots, 0)
+  private func ideals(_ shots: [Subject], mixingSizes: Bool) -> [(search: RungSearch, price: Double)] {
+    let top = search(shots, 0, mixingSizes: mixingSizes)
     var rungs = [(search: top, price: top.price(reaching: goal.target, of: \.vmaf))]
     for rung in sizes.indices.dropFirst() {
-      let own = search(shots, rung)
-      rungs.append((own, price(of: own, below: rungs[rung - 1].search, at: rungs[rung - 1].price)))
+      let (own, above) = (search(shots, rung, mixingSizes: mixingSizes), rungs[rung - 1])
+      let kbps = above.search.mean(\.kbps, of: above.search.trajectory(at: above.price))
+      rungs.append((own, own.price(reaching: share(rung) * kbps, of: \.kbps)))
     }
     return rungs
   }
 
-  /// The most bits at which a size is as good as the one above is with a twentieth more; else where it comes nearest.
-  private func price(of own: RungSearch, below above: RungSearch, at abovePrice: Double) -> Double {
-    let upper = above.trajectory(at: abovePrice)
-    var best = (price: 0.0, lead: -Double.infinity)
-    for share in Self.shares where best.lead < 0 {
-      let price = own.price(reaching: share * above.mean(\.kbps, of: upper), of: \.kbps)
-      let lower = own.trajectory(at: price)
-      let steps = log(above.mean(\.kbps, of: upper) / own.mean(\.kbps, of: lower) / 1.05) / Curve.usualFall
-      let rival = zip(above.curves, upper).map { $0.at($1.factor + steps) }
-      let lead = own.mean(\.vmaf, of: lower) - above.mean(\.vmaf, of: rival)
-      if lead > best.lead { best = (price, lead) }
-    }
-    return best.price
+  /// Of the bits of the rung above: steps that are worth a player's taking, and about where the sizes' curves cross.
+  private func share(_ rung: Int) -> Double {
+    min(0.6, pow(Double(sizes[rung].height) / Double(sizes[rung - 1].height), 1.7))
   }
 
   // MARK: The final encode
 
-  /// At which factor a shot is to be encoded next; nil when one of its probes will do.
+  /// At which factor a shot is to be encoded next, in the planned size; nil when one of its probes will do.
   public func nextFactor(of shot: Subject, rung: Int, planned: Point) -> Double? {
-    let probes = shot.probes[rung]
+    let probes = shot.probes[planned.size]
     guard probes.contains(where: { $0.factor == planned.factor }) else { return planned.factor }
     let (chosen, limits) = (choice(of: shot, rung: rung, planned: planned), limits(shot, rung))
     let isNear = !goal.isPerShot || abs(chosen.vmaf - planned.vmaf) <= Self.tolerance
     // A picture that costs next to nothing may well be better than it has to be.
     let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[rung].capKbps / 100
-    if limits.hold(chosen) && (isNear || isFree) || probes.count >= Self.maxProbes { return nil }
-    let curve = curve(shot, rung)
-    let factors = stride(from: goal.factors.lowerBound, through: goal.factors.upperBound, by: RungSearch.step)
-    let next = nearest(limits.allowed(factors.map(curve.at), of: curve), to: planned)
+    let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + Self.tolerance && overruns($0, planned) }
+    if limits.hold(chosen) && (isNear || isFree || isTooDear) || probes.count >= Self.maxProbes { return nil }
+    let next = nearest(limits.allowed(goal.steps.map(curve(shot, planned.size).at), measured: probes), to: planned)
     return probes.contains { $0.factor == next.factor } ? nil : next.factor
   }
 
   /// The probe that is published.
   public func choice(of shot: Subject, rung: Int, planned: Point) -> Point {
-    nearest(limits(shot, rung).allowed(shot.probes[rung], of: curve(shot, rung)), to: planned)
+    let probes = shot.probes[planned.size]
+    let allowed = limits(shot, rung).allowed(probes, measured: probes)
+    let thrifty = allowed.filter { !overruns($0, planned) }
+    return nearest(thrifty.isEmpty ? allowed : thrifty, to: planned)
+  }
+
+  private func overruns(_ point: Point, _ planned: Point) -> Bool {
+    goal.isPerShot && point.kbps > max(Self.maxOverrun * planned.kbps, sizes[planned.size].capKbps / 25)
   }
 
   private func limits(_ shot: Subject, _ rung: Int) -> Limits {
-    Limits(capKbps: sizes[rung].capKbps, seconds: shot.seconds, floor: floor(rung))
+    Limits(caps: sizes.map(\.capKbps), seconds: shot.seconds, floor: floor(rung))
   }
 
   /// By VMAF; the one at the planned factor, wherever that is near enough.
@@ -174,15 +188,15 @@ public struct LadderSearch: Sendable {
 
   // MARK: For people
 
-  /// A size's curve over the whole title, around what its rung has: each shot's factor is moved alike.
+  /// A rung's curve over the whole title, around what it has: each shot's factor is moved alike.
   /// - Parameter chosen: by shot.
   public func titleCurve(_ shots: [Subject], rung: Int, around chosen: [Point]) -> [Point] {
     let search = search(shots, rung)
     return stride(from: 7.0, through: -7, by: -1).map { steps in
-      let moved = zip(search.curves, chosen).map { $0.at($1.factor + steps) }
+      let moved = zip(shots, chosen).map { curve($0, $1.size).at($1.factor + steps) }
       return Point(
         factor: search.mean(\.factor, of: moved), kbps: search.mean(\.kbps, of: moved),
-        vmaf: max(0, search.mean(\.vmaf, of: moved)))
+        vmaf: max(0, search.mean(\.vmaf, of: moved)), size: rung)
     }
   }
 

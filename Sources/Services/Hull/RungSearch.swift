@@ -1,5 +1,5 @@
-// One rung over all shots. Bits go where they buy the most: each shot stands where its curve has the same slope
-// (Katsavounidis, "Dynamic optimizer", Netflix 2018), above a floor and below a cap.
+// One rung over all shots. Bits go where they buy the most: each shot stands where the convex hull of its sizes' curves
+// has the same slope (Katsavounidis, "Dynamic optimizer", Netflix 2018), above a floor and below a cap.
 //
 // That optimum is flat: a step and a half beside it costs a shot 3% of its bits. So a probe that is near stays, and is
 // the final encode.
@@ -15,23 +15,28 @@ struct RungSearch {
   /// A curve is believed so many steps of the factor from its probes.
   private static let reach = 9.0
 
-  let curves: [Curve]
+  /// By shot, one for each size that it may have.
+  let curves: [[Curve]]
   private let seconds: [Double]
+  private let limits: [Limits]
   private let capKbps: Double
-  private let floor: Double
   private let isPerShot: Bool
-  /// For each shot what it may be given, the best first.
+  /// For each shot what it may be given: size by size, the best first.
   private let options: [[Point]]
 
-  /// - Parameter floor: VMAF.
-  init(_ curves: [Curve], seconds: [Double], capKbps: Double, floor: Double, goal: Goal) {
-    (self.curves, self.seconds, self.capKbps, self.floor) = (curves, seconds, capKbps, floor)
-    isPerShot = goal.isPerShot
-    options = zip(curves, seconds).map { curve, seconds in
-      let factors = stride(from: goal.factors.lowerBound, through: goal.factors.upperBound, by: Self.step).filter {
-        factor in !goal.isPerShot || curve.probes.contains { abs($0.factor - factor) <= Self.reach }
+  /// - Parameters:
+  ///   - caps: kilobits a second, by size.
+  ///   - floor: VMAF.
+  init(_ curves: [[Curve]], seconds: [Double], caps: [Double], floor: Double, goal: Goal) {
+    (self.curves, self.seconds, isPerShot) = (curves, seconds, goal.isPerShot)
+    capKbps = caps[curves[0][0].probes[0].size]
+    limits = seconds.map { Limits(caps: caps, seconds: $0, floor: floor) }
+    options = zip(curves, limits).map { curves, limits in
+      let points = curves.flatMap { curve in
+        goal.steps.filter { step in !goal.isPerShot || curve.probes.contains { abs($0.factor - step) <= Self.reach } }
+          .map(curve.at)
       }
-      return Limits(capKbps: capKbps, seconds: seconds, floor: floor).allowed(factors.map(curve.at), of: curve)
+      return limits.allowed(points, measured: curves.flatMap(\.probes))
     }
   }
 
@@ -90,31 +95,31 @@ struct RungSearch {
   }
 
   private func probe(of shot: Int, near ideal: Point, slope: Double, wastingKbps: Double) -> Point? {
-    let limits = Limits(capKbps: capKbps, seconds: seconds[shot], floor: min(floor, ideal.vmaf - 0.5))
-    let best = curves[shot].probes.filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
+    var limits = limits[shot]
+    limits.floor = min(limits.floor, ideal.vmaf - 0.5)
+    let best = curves[shot].flatMap(\.probes).filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
     return best.flatMap { (ideal.worth(slope) - $0.worth(slope)) / slope <= wastingKbps ? $0 : nil }
   }
 }
 
 /// What one shot has to keep to. The cap comes first: players count on it.
 struct Limits {
-  private let maxKbps: Double
-  private let floor: Double
+  /// By size, kilobits a second.
+  let caps: [Double]
+  let seconds: Double
+  var floor: Double
 
   /// A shot of less than a second may have a second's bits: it has a key frame all the same.
-  init(capKbps: Double, seconds: Double, floor: Double) {
-    maxKbps = capKbps / min(1, seconds)
-    self.floor = floor
-  }
+  private func maxKbps(_ point: Point) -> Double { caps[point.size] / min(1, seconds) }
 
-  func hold(_ point: Point) -> Bool { point.kbps <= maxKbps && point.vmaf >= floor }
+  func hold(_ point: Point) -> Bool { point.kbps <= maxKbps(point) && point.vmaf >= floor }
 
   /// Those that keep to both, with some room where they are only expected to; else the best within the cap; else the
   /// smallest.
   /// - Parameter points: at least one.
-  func allowed(_ points: [Point], of curve: Curve) -> [Point] {
-    func isMeasured(_ point: Point) -> Bool { curve.probes.contains { $0.factor == point.factor } }
-    let within = points.filter { $0.kbps <= maxKbps * (isMeasured($0) ? 1 : 0.95) }
+  func allowed(_ points: [Point], measured: [Point]) -> [Point] {
+    func isMeasured(_ point: Point) -> Bool { measured.contains { ($0.factor, $0.size) == (point.factor, point.size) } }
+    let within = points.filter { $0.kbps <= maxKbps($0) * (isMeasured($0) ? 1 : 0.95) }
     let good = within.filter { $0.vmaf >= floor + (isMeasured($0) ? 0 : 0.15) }
     if !good.isEmpty { return good }
     return [within.max { $0.vmaf < $1.vmaf } ?? points.min { $0.kbps < $1.kbps } ?? points[0]]

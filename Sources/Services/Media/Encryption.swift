@@ -16,19 +16,27 @@ public struct Encryption: Sendable {
 
   let scheme: Recipe.Protection
   private let name: PublishedFile
-  private let key: [UInt8]
+  private let key: ContentKey
 
-  public init(_ scheme: Recipe.Protection, videoID: String, key: [UInt8]) {
-    (self.scheme, name, self.key) = (scheme, Self.keyName(of: videoID), key)
+  public init(_ scheme: Recipe.Protection, videoID: String, key: ContentKey) {
+    (self.scheme, name, self.key) = (scheme, Self.keyName(of: videoID, isLicensed: !key.signals.isEmpty), key)
   }
 
-  public static func keyName(of videoID: String) -> PublishedFile {
-    PublishedFile(sha256: Hex.encode(SHA256.digest([UInt8]("key of \(videoID)".utf8))), type: PublishedFile.keyType)
+  /// - Parameter isLicensed: it is a key server's, and so another than any that ClearKey has given away.
+  public static func keyName(of videoID: String, isLicensed: Bool) -> PublishedFile {
+    let words = (isLicensed ? "licensed " : "") + "key of \(videoID)"
+    return PublishedFile(sha256: Hex.encode(SHA256.digest([UInt8](words.utf8))), type: PublishedFile.keyType)
   }
 
   /// The 16 bytes by which a track names its key.
   public static func keyID(_ name: PublishedFile) -> [UInt8] {
     Array(SHA256.digest([UInt8](name.name.utf8)).prefix(16))
+  }
+
+  /// The same as manifests and key servers write it.
+  public static func keyUUID(_ name: PublishedFile) -> String {
+    let digits = Array(Hex.encode(keyID(name)))
+    return [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
   }
 
   /// The run that encrypts a track within a directory.
@@ -37,32 +45,38 @@ public struct Encryption: Sendable {
   public func command(
     _ tools: MediaTools, directory: String, _ track: PackedTrack, from input: String, digest: String, to output: String
   ) -> ProcessCommand {
-    let vector = hmacSHA256(key: key, [UInt8](digest.utf8)).prefix(scheme == .cenc ? 8 : 16)
+    let vector = key.vector ?? Array(hmacSHA256(key: key.bytes, [UInt8](digest.utf8)).prefix(scheme == .cenc ? 8 : 16))
+    let boxes = key.signals.flatMap(\.box)
     // Each key frame begins a segment; of sound every frame is one.
     let seconds = if case .video = track.header.kind { "0.001" } else { "2" }
     let arguments = [
       tools.packagerPath, "in=\(input),stream=0,output=\(output)", "--enable_raw_key_encryption", "--keys",
-      "key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key))", "--iv", Hex.encode(vector),
+      "key_id=\(Hex.encode(Self.keyID(name))):key=\(Hex.encode(key.bytes))", "--iv", Hex.encode(vector),
       "--protection_scheme", scheme.rawValue, "--clear_lead", "0", "--segment_duration", seconds,
       "--nogenerate_sidx_in_media_segments", "--use_fake_clock_for_muxer", "--single_threaded", "--quiet", "--temp_dir",
       ".",
     ]
     return tools.command(
-      arguments, clip: directory, directory: directory, cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
+      arguments + (boxes.isEmpty ? [] : ["--pssh", Hex.encode(boxes)]), clip: directory, directory: directory,
+      cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
   }
 
   /// dash.js asks a licence server only where DASH-IF's descriptor of ClearKey stands alone.
   var dashDescriptors: [String] {
-    let digits = Array(Hex.encode(Self.keyID(name)))
-    let id = [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
-    return [
+    let common =
       #"      <ContentProtection schemeIdUri="urn:mpeg:dash:mp4protection:2011" value="\#(scheme.rawValue)" "#
-        + #"cenc:default_KID="\#(id)"/>"#,
-      #"      <ContentProtection schemeIdUri="urn:uuid:e2719d58-a985-b3c9-781a-b030af78d30e" value="ClearKey1.0"/>"#,
-    ]
+      + #"cenc:default_KID="\#(Self.keyUUID(name))"/>"#
+    let clear =
+      #"      <ContentProtection schemeIdUri="urn:uuid:e2719d58-a985-b3c9-781a-b030af78d30e" value="ClearKey1.0"/>"#
+    let licensed = key.signals.filter { !$0.box.isEmpty }.map {
+      #"      <ContentProtection schemeIdUri="urn:uuid:\#($0.system.id)">"#
+        + "<cenc:pssh>\(Base64URL.padded($0.box))</cenc:pssh></ContentProtection>"
+    }
+    return [common] + (key.signals.isEmpty ? [clear] : licensed)
   }
 
   var hlsTags: [String] {
+    guard key.signals.isEmpty else { return key.signals.compactMap(\.hlsTag) }
     let tag = "#EXT-X-KEY:METHOD=\(scheme == .cenc ? "SAMPLE-AES-CTR" : "SAMPLE-AES")"
     let id = Base64URL.padded(Self.keyID(name))
     return [

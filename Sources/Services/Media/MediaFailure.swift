@@ -36,6 +36,8 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case copyFailed = "copy_failed"
     /// The S3 bucket did not give or take a file.
     case bucketFailed = "bucket_failed"
+    /// The key server did not give the title's key.
+    case keyServerFailed = "key_server_failed"
     /// The store did not give or take what belongs to the title.
     case storeFailed = "store_failed"
     /// Nothing was heard of the worker any more.
@@ -47,7 +49,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .unreadable, .noVideo, .unsupported, .outdated, .clipGone: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
-        .bucketFailed, .storeFailed:
+        .bucketFailed, .keyServerFailed, .storeFailed:
         false
       }
     }
@@ -68,6 +70,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .diskFailed: ""  // The disk's own words name the file.
       case .copyFailed: "no second node took the files"
       case .bucketFailed: "the bucket failed"
+      case .keyServerFailed: "the key server failed"
       case .storeFailed: "the store failed"
       case .workerDied: "its worker died"
       }

@@ -109,11 +109,13 @@ extension TrackFile {
   }
 
   /// The picture's file of shots that were checked, at least one. A piece's file is its shot's number.
-  /// - Throws: `badOutput` where they do not have one initialisation segment.
+  /// - Throws: `badOutput` where the first one's initialisation segment will not do for all.
   public static func joined(_ shots: [TrackFile]) throws(MediaFailure) -> PackedTrack {
     var (cuts, time): ([Cut], Int64) = ([], 0)
     for (number, shot) in shots.enumerated() {
-      guard shot.initialisation == shots[0].initialisation else {
+      let isSelfContained =
+        shot.header.codec.hasPrefix("avc3") && shot.header.skippedTicks == shots[0].header.skippedTicks
+      guard shot.initialisation == shots[0].initialisation || isSelfContained else {
         throw MediaFailure(
           .badOutput, "shot \(number) has other parameters than the first; do all nodes have one ffmpeg?")
       }

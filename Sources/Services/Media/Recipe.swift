@@ -32,6 +32,8 @@ public struct Recipe: Hashable, Sendable {
   public var targetVMAF = 93
   public var floorVMAF = 88
   public var protection: Protection?
+  /// Whose licences open it, where it is protected; none: ClearKey's.
+  public var drmSystems: [DRMSystem] = []
   /// About so much of the title is one worker's at a time.
   public var chunkSeconds = 20
   /// Integrated, by EBU R 128.
@@ -39,11 +41,15 @@ public struct Recipe: Hashable, Sendable {
 
   public init() {}
 
+  /// Those of `drmSystems` that play its scheme.
+  public var licensers: [DRMSystem] { drmSystems.filter { protection.map($0.plays) ?? false } }
+
   public var json: JSON {
     .present([
       "profile": .string(profile.rawValue), "preset": .string(preset.rawValue),
       "codecs": .array(codecs.map { .string($0.rawValue) }), "target_vmaf": .integer(Int64(targetVMAF)),
       "floor_vmaf": .integer(Int64(floorVMAF)), "protection": protection.map { .string($0.rawValue) },
+      "drm_systems": licensers.isEmpty ? nil : .array(licensers.map { .string($0.rawValue) }),
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
     ])
   }
@@ -56,6 +62,7 @@ public struct Recipe: Hashable, Sendable {
     profile = json["profile"]?.string.flatMap(Profile.init) ?? profile
     preset = json["preset"]?.string.flatMap(Preset.init) ?? preset
     protection = json["protection"]?.string.flatMap(Protection.init)
+    drmSystems = json["drm_systems"]?.array?.compactMap { $0.string.flatMap(DRMSystem.init) } ?? []
     let named = VideoCodec.allCases.filter { json["codecs"]?.array?.contains(.string($0.rawValue)) == true }
     if !named.isEmpty { codecs = named }
     take("target_vmaf", Self.vmafRange, into: &targetVMAF)

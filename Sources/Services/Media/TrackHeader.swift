@@ -109,27 +109,34 @@ public struct TrackHeader: Hashable, Sendable {
     var type = BoxType("stsd")
     guard !walker.isAtEnd else { throw .truncated }
     let entry = try walker.next(&type)
-    if ["avc1", "hvc1", "av01", "encv"].map(BoxType.init).contains(type) { return try videoEntry(entry) }
+    if ["avc1", "avc3", "hvc1", "av01", "encv"].map(BoxType.init).contains(type) { return try videoEntry(entry, type) }
     if ["mp4a", "ec-3", "enca"].map(BoxType.init).contains(type) { return try audioEntry(entry) }
     throw .badValue("sample entry")
   }
 
-  private static func videoEntry(_ entry: RawSpan) throws(DecodeError) -> (TrackKind, String) {
+  private static func videoEntry(_ entry: RawSpan, _ type: BoxType) throws(DecodeError) -> (TrackKind, String) {
     var reader = ByteReader(entry)
     try reader.skip(24)
     let size = PixelSize(Int(try reader.uint16()), Int(try reader.uint16()))
     try reader.skip(50)
     let boxes = reader.rest()
-    if let codec = try withBox(boxes, [BoxType("avcC")], avcName) { return (.video(size), codec) }
+    if let profile = try withBox(boxes, [BoxType("avcC")], avcProfile) {
+      // An encrypted track says what it has been.
+      let wasInBand = try withBox(boxes, [BoxType("sinf"), BoxType("frma")]) { span throws(DecodeError) in
+        var reader = ByteReader(span)
+        return try reader.bytes(4).elementsEqual("avc3".utf8)
+      }
+      return (.video(size), (wasInBand ?? (type == BoxType("avc3")) ? "avc3." : "avc1.") + profile)
+    }
     if let codec = try withBox(boxes, [BoxType("hvcC")], hevcName) { return (.video(size), codec) }
     if let codec = try withBox(boxes, [BoxType("av1C")], av1Name) { return (.video(size), codec) }
     throw .badValue("decoder configuration")
   }
 
-  private static func avcName(_ span: RawSpan) throws(DecodeError) -> String {
+  private static func avcProfile(_ span: RawSpan) throws(DecodeError) -> String {
     var reader = ByteReader(span)
     try reader.skip(1)
-    return "avc1." + Hex.encode(try reader.bytes(3))
+    return Hex.encode(try reader.bytes(3))
   }
 
   /// ISO/IEC 14496-15, E.3: profile, compatibility flags from the last to the first, tier and level, constraints.

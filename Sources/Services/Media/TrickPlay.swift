@@ -53,7 +53,8 @@ public struct TrickPlay: Sendable {
       + "\(MediaTools.jpegColours),tile=\(columns)x\(rows)"
     let output = ["-vf", filters, "-fps_mode", "passthrough", "-q:v", "5", "-threads", "1", "-bitexact", "sheet%d.jpg"]
     return tools.command(
-      tools.quietFFmpeg + ["-skip_frame", "nokey"] + tools.input(input) + output, clip: input, directory: directory,
+      tools.quietFFmpeg + ["-skip_frame", "nokey", "-reinit_filter", "0"] + tools.input(input) + output, clip: input,
+      directory: directory,
       cpuSeconds: 1800, wallTime: .seconds(3600))
   }
 

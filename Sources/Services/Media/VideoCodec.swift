@@ -36,6 +36,12 @@ public struct Coding: Hashable, Sendable {
 }
 
 extension EncodePlan {
+  /// Whether a rung's shots may differ in size; each then brings its parameter sets along (`avc3`). Apple's devices take
+  /// HEVC only without, and AV1 wants another sample entry for another size.
+  public func mixesSizes(_ coding: Coding) -> Bool {
+    coding.codec == .h264 && recipe.profile == .perShot && rungs.count > 1
+  }
+
   /// - Parameter factor: nil: the fixed ladder's bitrate.
   func encoderOptions(_ rendition: Rendition, factor: Double?) -> [String] {
     let (codec, cap) = (rendition.coding.codec, rendition.rung.maxBitrateKbps)
@@ -51,9 +57,12 @@ extension EncodePlan {
     let reordering = reorderedFrames == 0 ? ":bframes=0" : ""
     switch codec {
     case .h264:
-      let parameters = "keyint=infinite:scenecut=0:stitchable=1:threads=1:cpu-independent=1" + reordering
+      let isMixed = mixesSizes(rendition.coding)
+      let parameters =
+        "keyint=infinite:scenecut=0:stitchable=1:threads=1:cpu-independent=1" + reordering
+        + (isMixed ? ":repeat-headers=1" : "")
       // Its SEI says how it was called, in 700 bytes a shot.
-      return ["-c:v", "libx264", "-profile:v", "high", "-x264-params", parameters]
+      return ["-c:v", "libx264", "-profile:v", "high", "-tag:v", isMixed ? "avc3" : "avc1", "-x264-params", parameters]
         + ["-bsf:v", "filter_units=remove_types=6"] + capped
     case .hevc:
       let parameters =

@@ -14,6 +14,8 @@ enum PlaybackFailure: Error, Equatable, Sendable {
   case noEpisode
   /// The profile's maturity level does not admit the title.
   case notForProfile
+  /// The device has none of these, for which the title is encrypted.
+  case noCommonDRM([String])
   /// The title is published, and no node that holds it is up.
   case noLiveHolder
 }

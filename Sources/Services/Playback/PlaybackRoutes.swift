@@ -1,6 +1,7 @@
 // The playback service over HTTP.
 
 import Base
+import Media
 import Titles
 import Web
 
@@ -19,6 +20,10 @@ extension PlaybackFailure: ProblemConvertible {
     case .noTitle: Problem(404, "no-title", "No such title", "Nothing is published under this video_id.")
     case .notForProfile:
       Problem(403, "maturity", "Not for this profile", "The profile's maturity level does not admit the title.")
+    case .noCommonDRM(let systems):
+      Problem(
+        403, "drm", "This device gets no licence", "The title needs one of: \(systems.joined(separator: ", ")).",
+        pointer: "/device/drm_capabilities")
     case .noLiveHolder:
       Problem(503, "no-holder", "The title is out of reach", "No node that holds it is up.", retryAfterSeconds: 5)
     }
@@ -34,7 +39,7 @@ extension PlaybackService: Service {
         body: .json(ManifestRequest.fields),
         answers: [
           (200, "The title can be played."), (400, "The request is malformed."),
-          (403, "Not for this profile, this plan, this country or this time, or the device is not signed in any more."),
+          (403, "Not for this profile, plan, device, country or time; or the device is not signed in any more."),
           (404, "No such title, or no such profile of this account."),
           (409, "As many devices play as the plan has streams; they are listed."),
           (503, "The schema is not loaded, too few nodes are up, or none that holds the title."),
@@ -129,8 +134,10 @@ extension Manifest {
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
   ])
   fileprivate static let drm = RouteField.Kind.object([
-    RouteField("type", .oneOf(["clearkey"])), RouteField("scheme", .oneOf(["cenc", "cbcs"])),
+    RouteField("type", .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue))),
+    RouteField("scheme", .oneOf(["cenc", "cbcs"])),
     RouteField("license_url", .string, format: "uri", "An address of media: it takes each new media_pass."),
+    RouteField("certificate_url", .string, format: "uri", isRequired: false, "FairPlay's."),
     RouteField("hls_eme", .string, format: "uri", "For players that leave keys to the browser, as hls.js does."),
   ])
   fileprivate static let trackFields = [

@@ -149,6 +149,7 @@ public final class PlaybackService {
     let variants = try Self.json("variants", of: encode)?.array ?? []
     // The published manifests name all pictures: they are cut to the plan.
     let maxLines = plan == .premium ? nil : plan.maxLines
+    let drm = try DRM(variants, of: feature.playedID, for: request.device.drmCapabilities)
     let place = try await takePlace(plan, feature.playedID)
     let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
@@ -162,18 +163,8 @@ public final class PlaybackService {
       subtitles: Self.tracks(try encode.optional("subtitle_tracks")),
       trickPlayURL: try encode.optional("trick_play_path").map(url),
       chapters: try Self.json("chapters", of: encode)?.array ?? [],
-      drm: Self.drm(variants, of: feature.playedID, hls: hls, url: url))
+      drm: drm?.json(hls: hls, url: url))
     return (manifest, place)
-  }
-
-  /// Nil for a clear title.
-  private static func drm(_ variants: [JSON], of videoID: String, hls: String, url: (String) -> String) -> JSON? {
-    variants.first?["protection"].map { scheme in
-      .object([
-        "type": "clearkey", "license_url": .string(url(Encryption.keyName(of: videoID).name)), "scheme": scheme,
-        "hls_eme": .string(url(hls) + "?" + Encryption.browserKeysQuery),
-      ])
-    }
   }
 
   /// This node where it holds the title, else another live holder: drawn by lot, so that none gets all.
@@ -253,7 +244,7 @@ public final class PlaybackService {
       "variants": .array(try list("variants").map { preview.addressed($0, at: origin) }),
       "audio_tracks": .array(try list("audio_tracks")), "subtitle_tracks": .array(try list("subtitle_tracks")),
       "chapters": try Self.json("chapters", of: encode), "quality": try Self.json("quality", of: encode),
-      "drm": Self.drm(try list("variants"), of: videoID, hls: try encode.required("hls_path")) {
+      "drm": try DRM(list("variants"), of: videoID, for: [])?.json(hls: encode.required("hls_path")) {
         preview.address($0, at: origin)
       }, "report": preview.report(try Self.json("report", of: encode), at: origin),
     ])

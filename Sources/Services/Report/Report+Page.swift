@@ -75,13 +75,14 @@ extension Report {
     guard worstShot(ladder[0]) != nil else { return text }
     return text
       + "<h3>Quality, shot by shot</h3><p>\(fixed), estimated from each shot's curve.</p>\(qualityChart(ladder))"
-      + "<h3>The convex hull</h3><p>What each size gives for its bits, estimated from the probes; a dot is a rung, as"
+      + "<h3>The convex hull</h3><p>What each rung gives for its bits, estimated from the probes; a dot is a rung, as"
       + " measured.</p>\(hullChart(ladder))"
   }
 
   private func table(_ ladder: [Rung]) -> String {
     let heads = [
-      "rung", "size", "kbit/s", "fixed ladder", "heaviest shot", "cap", "VMAF", "worst shot", "tries a shot",
+      "rung", "size", "smaller shots", "kbit/s", "fixed ladder", "heaviest shot", "cap", "VMAF", "worst shot",
+      "tries a shot",
     ]
     let rows = ladder.enumerated().map { number, rung in
       let planned = rung.rendition.rung
@@ -91,7 +92,9 @@ extension Report {
       ]
       let scores = [mean(rung, \.scores.mean), worstShot(rung), probes(rung)].map { $0.map(decimal) ?? "–" }
       return "<tr><th><i class=r\(number)></i>\(planned.label)"
-        + (["\(planned.size)"] + rates.map(whole) + scores).map { "<td>\($0)" }.joined()
+        + (["\(planned.size)", "\(rung.encodes.count { $0.size != planned.size })"] + rates.map(whole) + scores).map {
+          "<td>\($0)"
+        }.joined()
     }
     return "<div class=wide><table><tr>\(heads.map { "<th>\($0)" }.joined())\(rows.joined())</table></div>"
   }
@@ -131,7 +134,7 @@ extension Report {
     for (number, rung) in ladder.enumerated() {
       chart.dot((kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.rendition.rung.label)
     }
-    return chart.svg("VMAF over bitrate for each size")
+    return chart.svg("VMAF over bitrate for each rung")
   }
 
   // MARK: Shots and cost

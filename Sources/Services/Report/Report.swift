@@ -29,15 +29,17 @@ public struct Report: Sendable {
 
   /// A shot as a rung has it.
   public struct Encode: Sendable {
+    var size: PixelSize
     var bytes: Int64
+    /// 0 where the rung above has the same encode.
     var cpuSeconds: Double
-    /// The CPU seconds of each time that it was encoded and scored, this one too.
+    /// The CPU seconds of each time that the shot was encoded and scored at the rung's size.
     var probes: [Double]
     /// Nil where nothing was measured.
     var quality: Quality?
 
-    public init(bytes: Int64, cpuSeconds: Double, probes: [Double], quality: Quality?) {
-      (self.bytes, self.cpuSeconds, self.probes, self.quality) = (bytes, cpuSeconds, probes, quality)
+    public init(size: PixelSize, bytes: Int64, cpuSeconds: Double, probes: [Double], quality: Quality?) {
+      (self.size, self.bytes, self.cpuSeconds, self.probes, self.quality) = (size, bytes, cpuSeconds, probes, quality)
     }
   }
 
@@ -45,7 +47,7 @@ public struct Report: Sendable {
     var rendition: Rendition
     /// By shot.
     var encodes: [Encode]
-    /// Its size's, over the whole title.
+    /// Over the whole title.
     var curve: [(kbps: Double, vmaf: Double)]
 
     public init(_ rendition: Rendition, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
@@ -138,7 +140,7 @@ public struct Report: Sendable {
     let (rung, rendition) = (rungs[number], rungs[number].rendition)
     let encodes = rung.encodes.enumerated().map { shot, encode in
       JSON.present([
-        "bitrate": rounded(kbps(rung, shot: shot)), "bytes": .integer(encode.bytes),
+        "bitrate": rounded(kbps(rung, shot: shot)), "bytes": .integer(encode.bytes), "size": .string("\(encode.size)"),
         "cpu_seconds": rounded(encode.cpuSeconds), "probes": .integer(Int64(encode.probes.count)),
         "search_cpu_seconds": rounded(encode.probes.reduce(0, +)),
         "crf": encode.quality.map { .number($0.factor) },

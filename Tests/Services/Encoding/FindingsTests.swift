@@ -10,7 +10,7 @@ import Testing
 @Suite struct FindingsTests {
   private func findings(shot: Int) -> Findings {
     var findings = Findings(packs: [PublishedFile(sha256: String(repeating: "\(shot)", count: 64), type: "pack")])
-    let (place, point) = (Place(shot: shot, rendition: 1), Point(factor: 26.25, kbps: 700, vmaf: 93))
+    let (place, point) = (Place(shot: shot, rendition: 1), Point(factor: 26.25, kbps: 700, vmaf: 93, size: 1))
     findings.add(
       Take(
         place: place, point: point, scores: Scores(mean: 93, harmonic: 92, firstPercentile: 80), bytes: 9,

@@ -19,7 +19,8 @@ private struct TrueShot {
     let reduction = Double(Run.sizes[0].height) / Double(Run.sizes[rung].height)
     let vmaf = 98.5 - blur * log2(reduction) - loss * reduction * exp(growth * pow(reduction, -0.3) * (factor - 26))
     return Point(
-      factor: factor, kbps: kbps * pow(reduction, -10 * fall - 0.3) * exp(-fall * (factor - 26)), vmaf: max(0, vmaf))
+      factor: factor, kbps: kbps * pow(reduction, -10 * fall - 0.3) * exp(-fall * (factor - 26)), vmaf: max(0, vmaf),
+      size: rung)
   }
 }
 
@@ -32,9 +33,10 @@ private struct Run {
   var planned: [[Point]]
   var chosen: [[Point]] = []
 
-  init(_ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true) {
+  init(_ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false) {
     let search = LadderSearch(
-      sizes: Self.sizes, goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42))
+      sizes: Self.sizes,
+      goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes))
     for shot in shots {
       var subject = LadderSearch.Subject(
         seconds: 2, spatial: 10, temporal: shot.kbps / 1000, continues: false, probes: Self.sizes.map { _ in [] })
@@ -47,7 +49,7 @@ private struct Run {
     for (rung, points) in planned.enumerated() {
       for (number, point) in points.enumerated() {
         while let factor = search.nextFactor(of: subjects[number], rung: rung, planned: point) {
-          subjects[number].probes[rung].append(shots[number].encode(factor, rung: rung))
+          subjects[number].probes[point.size].append(shots[number].encode(factor, rung: point.size))
         }
       }
       chosen.append(zip(subjects, points).map { search.choice(of: $0, rung: rung, planned: $1) })
@@ -67,6 +69,10 @@ private func film(seed: UInt64, shots: Int = 8) -> [TrueShot] {
       kbps: 200 * exp(draw(0, 2.3)), loss: draw(3, 8), blur: draw(4, 14), growth: draw(0.12, 0.17),
       fall: draw(0.08, 0.14))
   }
+}
+
+private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)? = nil) -> Curve {
+  Curve(probes, of: Traits(top: probes[0], temporal: 1, smaller: smaller), reduction: 1)
 }
 
 @Suite struct LadderSearchTests {
@@ -92,15 +98,36 @@ private func film(seed: UInt64, shots: Int = 8) -> [TrueShot] {
     #expect(bits(sloped) < 0.97 * bits(flat) && bits(sloped) < 0.97 * bits(even))
   }
 
+  @Test func aSoftShotIsBetterOffSmaller() {
+    let (soft, sharp) = (TrueShot(kbps: 1500, loss: 5, blur: 0), TrueShot(kbps: 400, loss: 4, blur: 30))
+    let shots = [soft, sharp, soft, sharp]
+    let (mixed, even) = (Run(shots, target: 85, floor: 30, mixesSizes: true), Run(shots, target: 85, floor: 30))
+    #expect(mixed.chosen[0].map { $0.size > 0 } == [false, false, true, false])
+    #expect(mixed.chosen.enumerated().allSatisfy { rung, shots in shots.allSatisfy { $0.size >= rung } })
+    func bits(_ run: Run) -> Double { run.mean(\.kbps) * exp(0.06 * (85 - run.mean(\.vmaf))) }
+    #expect(bits(mixed) < 0.97 * bits(even))
+    #expect(Run(shots, mixesSizes: true).chosen[0].allSatisfy { $0.size == 0 })
+  }
+
+  @Test func anEncodeThatCostsFarMoreThanPlannedIsNotTaken() {
+    let search = LadderSearch(
+      sizes: Run.sizes, goal: Goal(target: 93, floor: 30, isPerShot: true, factors: 14...42, mixesSizes: false))
+    let probes = [Point(factor: 26, kbps: 900, vmaf: 88, size: 0), Point(factor: 23, kbps: 3000, vmaf: 90, size: 0)]
+    let shot = LadderSearch.Subject(seconds: 2, spatial: 9, temporal: 1, continues: false, probes: [probes, [], []])
+    let planned = Point(factor: 23, kbps: 1200, vmaf: 91.5, size: 0)
+    #expect(search.nextFactor(of: shot, rung: 0, planned: planned) == nil)
+    #expect(search.choice(of: shot, rung: 0, planned: planned) == probes[0])
+  }
+
   @Test func theCapComesBeforeTheFloor() throws {
     let worst = try #require(Run(film(seed: 8, shots: 4) + [grain]).chosen[0].last)
     #expect((3000...3500).contains(worst.kbps) && worst.vmaf < 88)
   }
 
   @Test func aTargetOutOfReachIsNotChasedWithAllBits() {
-    let curve = Curve([TrueShot(kbps: 600, loss: 5, blur: 9).encode(20, rung: 0)])
-    let goal = Goal(target: 99, floor: 0, isPerShot: true, factors: 14...42)
-    let search = RungSearch([curve], seconds: [2], capKbps: 3500, floor: 0, goal: goal)
+    let curve = curve([TrueShot(kbps: 600, loss: 5, blur: 9).encode(20, rung: 0)])
+    let goal = Goal(target: 99, floor: 0, isPerShot: true, factors: 14...42, mixesSizes: false)
+    let search = RungSearch([[curve]], seconds: [2], caps: [3500], floor: 0, goal: goal)
     #expect((15...19).contains(search.trajectory(at: search.price(reaching: 99, of: \.vmaf))[0].factor))
   }
 
@@ -110,13 +137,13 @@ private func film(seed: UInt64, shots: Int = 8) -> [TrueShot] {
   }
 
   @Test func theNextSizeTellsHowFastGrainGoes() {
-    let curve = Curve([grain.encode(25, rung: 0)], smaller: (grain.encode(26, rung: 1), 1.5))
+    let curve = curve([grain.encode(25, rung: 0)], smaller: (grain.encode(26, rung: 1), 1.5))
     #expect(abs(curve.at(22).kbps / grain.encode(22, rung: 0).kbps - 1) < 0.1)
   }
 
   @Test func aCurveGoesThroughItsProbes() {
     let probes = [22, 25.5, 31].map { grain.encode($0, rung: 0) }
-    let curve = Curve(probes)
+    let curve = curve(probes)
     #expect(probes.allSatisfy { curve.at($0.factor) == $0 })
     #expect(abs(curve.at(28).vmaf - grain.encode(28, rung: 0).vmaf) < 0.5)
     #expect(abs(curve.at(28).kbps / grain.encode(28, rung: 0).kbps - 1) < 0.01)

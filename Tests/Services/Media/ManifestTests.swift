@@ -185,9 +185,11 @@ import Testing
   }
 
   @Test func aKeyHasAnAddressAndIsNoFile() throws {
-    let encryption = Encryption(.cbcs, videoID: "film", key: Array(repeating: 7, count: 16))
+    let encryption = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16)))
     let playlist = try title().videos[0].track.mediaPlaylist(name: "video0.mp4", encryption: encryption)
-    #expect(playlist.contains(Encryption.keyName(of: "film").name) && PublishedFile.named(in: playlist).isEmpty)
+    #expect(
+      playlist.contains(Encryption.keyName(of: "film", isLicensed: false).name)
+        && PublishedFile.named(in: playlist).isEmpty)
     #expect(!playlist.contains("0707") && !playlist.contains("BwcH"))
     let forBrowsers = Encryption.forBrowserKeys(playlist)
     #expect(forBrowsers.contains("org.w3.clearkey") && !forBrowsers.contains("identity"))

@@ -12,7 +12,9 @@ import Testing
     let encodes = [(250_000, 88.0), (150_000, 96)].map { bytes, vmaf in
       let scores = Scores(mean: vmaf, harmonic: vmaf, firstPercentile: vmaf - 3)
       let quality = Report.Quality(factor: 26, scores: scores, planned: vmaf, atFixedRate: 98)
-      return Report.Encode(bytes: Int64(bytes), cpuSeconds: 1, probes: [1.5, 1.5], quality: isMeasured ? quality : nil)
+      return Report.Encode(
+        size: PixelSize(1280, 720), bytes: Int64(bytes), cpuSeconds: 1, probes: [1.5, 1.5],
+        quality: isMeasured ? quality : nil)
     }
     let rendition = Rendition(coding: Coding(), rung: Ladder.rungs(for: PixelSize(1280, 720), rate: Rational(25))[0])
     report.rungs = [Report.Rung(rendition, encodes: encodes, curve: isMeasured ? [(400, 85), (1600, 97)] : [])]

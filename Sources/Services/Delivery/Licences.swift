@@ -1,0 +1,69 @@
+// What stands at the address of a title's key. ClearKey's is handed out; a key server's never is, and a device's
+// challenge goes on to the server of its system.
+
+import Base
+import Crypto
+import HTTP
+import KeyServer
+import Media
+import Web
+
+/// Loop-bound.
+public struct Licences {
+  /// Answers whose key has a name, or throws where it may not be had now. A key server's is empty.
+  public typealias FindKey = (PublishedFile) async throws -> (videoID: String, key: [UInt8])?
+
+  static let maxChallengeBytes = 32 << 10
+
+  private let server: KeyServer?
+  private let findKey: FindKey
+
+  public init(server: KeyServer?, findKey: @escaping FindKey) { (self.server, self.findKey) = (server, findKey) }
+
+  /// The key itself, as HLS has it; or FairPlay's certificate.
+  func fetch(_ grant: MediaAddresses.Grant) async throws -> WebResponse {
+    let key = try await find(grant).key
+    return key.isEmpty ? try await ask { try await $0.certificate() } : Self.bytes(key)
+  }
+
+  /// ClearKey's answer is that of Encrypted Media Extensions, section 9.1: the title's one key, whichever are asked for.
+  func answer(_ challenge: [UInt8], of system: DRMSystem?, _ grant: MediaAddresses.Grant) async throws -> WebResponse {
+    let (name, videoID, key) = try await find(grant)
+    guard key.isEmpty == (system != nil) else { throw Self.otherSystem }
+    if let system {
+      return try await ask {
+        try await $0.licence(system, for: challenge, videoID: videoID, playback: grant.playback.description)
+      }
+    }
+    let id = Base64URL.encode(Encryption.keyID(name))
+    let entry = JSON.object(["kty": "oct", "kid": .string(id), "k": .string(Base64URL.encode(key))])
+    return WebResponse(json: .object(["keys": .array([entry]), "type": "temporary"]))
+  }
+
+  private func find(_ grant: MediaAddresses.Grant) async throws -> (name: PublishedFile, videoID: String, key: [UInt8])
+  {
+    guard let name = PublishedFile(name: grant.file), name.type == PublishedFile.keyType,
+      let (videoID, key) = try await findKey(name)
+    else { throw Problem.notFound() }
+    return (name, videoID, key)
+  }
+
+  private func ask(_ question: (KeyServer) async throws -> [UInt8]) async throws -> WebResponse {
+    guard let server else { throw Self.otherSystem }
+    do { return Self.bytes(try await question(server)) } catch KeyServer.Failure.unknown {
+      throw Self.otherSystem
+    } catch KeyServer.Failure.refused(let status) {
+      throw Problem(403, "drm", "This device gets no licence", "The licence server has answered it with \(status).")
+    } catch {
+      throw Problem(503, "drm-server", "The licence server does not answer", "Try again.", retryAfterSeconds: 2)
+    }
+  }
+
+  private static let otherSystem = Problem.badRequest("Ask at the manifest's drm.license_url, as it stands there.")
+
+  private static func bytes(_ bytes: [UInt8]) -> WebResponse {
+    var response = WebResponse(200, contentType: "application/octet-stream", bytes: bytes)
+    response.head.add("Cache-Control", "no-store")
+    return response
+  }
+}

@@ -1,0 +1,33 @@
+// How a device gets at an encrypted title's key: by the first system that both have.
+
+import Base
+import Media
+
+struct DRM {
+  private let videoID: String
+  private let scheme: JSON
+  /// Nil: ClearKey.
+  private let system: DRMSystem?
+
+  /// Nil for a clear title.
+  /// - Parameter capabilities: such as `widevine_l1`. A device that names none is told of the title's first system.
+  /// - Throws: `noCommonDRM`.
+  init?(_ variants: [JSON], of videoID: String, for capabilities: [String]) throws(PlaybackFailure) {
+    guard let scheme = variants.first?["protection"] else { return nil }
+    let systems = variants.first?["drm_systems"]?.array?.compactMap { $0.string.flatMap(DRMSystem.init) } ?? []
+    (self.videoID, self.scheme) = (videoID, scheme)
+    system = systems.first { system in capabilities.isEmpty || capabilities.contains { $0.hasPrefix(system.rawValue) } }
+    guard systems.isEmpty || system != nil else { throw .noCommonDRM(systems.map(\.rawValue)) }
+  }
+
+  /// - Parameter url: makes the address of a published file.
+  func json(hls: String, url: (String) -> String) -> JSON {
+    let key = url(Encryption.keyName(of: videoID, isLicensed: system != nil).name)
+    return .present([
+      "type": .string(system?.rawValue ?? "clearkey"), "scheme": scheme,
+      "license_url": .string(key + (system.map { "?system=\($0.rawValue)" } ?? "")),
+      "certificate_url": system == .fairplay ? .string(key) : nil,
+      "hls_eme": .string(url(hls) + "?" + Encryption.browserKeysQuery),
+    ])
+  }
+}
