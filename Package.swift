@@ -140,6 +140,8 @@ let rooms: [Room] =
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Shots"),
+      Room(name: "ABR"),
+      Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"], tests: ["TestWeb", "TestWorld"]),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
         name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],
@@ -170,7 +172,7 @@ let rooms: [Room] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
     Room(name: "Checkers", path: "Cluster/Checkers"),
@@ -183,6 +185,7 @@ let rooms: [Room] =
         "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
+        "browser.py", "pages.py",
       ]),
     Room(
       name: "Simulator",
@@ -196,7 +199,7 @@ let rooms: [Room] =
 /// What the executable imports.
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
-  "Recommend", "Shots",
+  "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
 ]
 
@@ -213,6 +216,7 @@ let libraries: [Target] = [
     name: "CZstd", path: "Sources/Libraries/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
   .systemLibrary(
     name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
+  .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CZones", path: "Sources/Libraries/CZones"),
   .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(

@@ -18,10 +18,12 @@ import test_levels
 import test_made_up_requests
 import test_media_cases
 import test_migrate
+import test_pages
 import test_players
 import test_promtool
 
 MODULES = [
+    test_pages,
     test_players,
     test_levels,
     test_cassandra,

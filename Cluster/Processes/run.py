@@ -39,6 +39,7 @@ import test_roles
 import test_scenarios
 import test_schema_changes
 import test_security
+import test_site
 import test_staff
 import test_strangers
 import test_twin
@@ -75,6 +76,7 @@ MODULES = [
     test_durability,
     test_security,
     test_roles,
+    test_site,
     test_staff,
     test_hostile_peers,
     test_strangers,

@@ -213,7 +213,7 @@ class Bench:
         heights = [height for height in FIXED if height <= title.design.height]
         fixed = both(title.fixed, heights)
         # As the opponent is swept, and like it without a floor.
-        swept = [title.ours(1, target_vmaf=target, floor_vmaf=30)[0][0] for target in (95, 88, 79, 69)] + ours[:1]
+        swept = [title.ours(1, target_vmaf=target, floor_vmaf=30)[0][0] for target in (95, 91, 80, 69)] + ours[:1]
         best = swept[:1] + ours
         for variant, score in zip(figures["variants"], ours):
             print(f"  {variant['resolution']:>6} {score.kbps:6.0f} kbit/s  VMAF {score.vmaf:.1f}, worst shot {min(score.shots):.1f}"

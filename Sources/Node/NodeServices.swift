@@ -19,6 +19,7 @@ import Lists
 import Media
 import MediaStore
 import Metadata
+import Pages
 import Playback
 import Query
 import Ring
@@ -266,7 +267,7 @@ public final class NodeServices {
     var parts = ServiceParts(
       session: node.session,
       availableSession: AvailableSession(
-        session: node.session, clock: world.clock, wholeUntil: { absences.wholeUntil }),
+        session: node.session, clock: world.clock, wholeUntil: { absences.wholeUntil }, isAlone: { absences.isAlone }),
       accounts: AccountStore(
         session: StrongSession(session: node.session.acting(for: .service("accounts"))), entropy: world.entropy),
       world: world, directory: ServiceDirectory(metadata: node.metadata),
@@ -278,7 +279,8 @@ public final class NodeServices {
     parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)
     let audit = AuditService(session: parts.availableSession, world: world, logger: node.log)
-    services = Self.services(parts, encoding: options) + [filters, audit]
+    let pages = PageService { [directory = parts.directory] in directory.members().map(\.httpAddress) }
+    services = Self.services(parts, encoding: options) + [filters, audit, pages]
     node.isOwing = { [services] in services.contains(where: \.isOwing) }
     let authorization = Authorization(bearerTokens: parts.bearerTokens, session: parts.availableSession) {
       try await parts.accounts.isSignedIn($0, $1)
@@ -292,7 +294,7 @@ public final class NodeServices {
     var forClients = Self.options(node, secrets)
     forClients.maxRequestsPerSecond = limits.httpRequestsPerSecond
     forClients.filters = filters
-    forClients.audit = audit
+    (forClients.audit, forClients.missing) = (audit, PageService.missing)
     var forOperators = Self.options(node, secrets)
     forOperators.audience = .operators(names: node.configuration.listen.adminNames)
     forOperators.audit = audit

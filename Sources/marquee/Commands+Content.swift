@@ -86,7 +86,7 @@ extension Command {
           print(ContentText.titles(try RealLoop.run { try await client.titles(world: $0) }), terminator: "")
           return 0
         }),
-    ] + jobCommands + [shotsCommand]
+    ] + jobCommands + [shotsCommand, abrCommand]
   }
 
   private static func report(_ arguments: Arguments) throws -> Int32 {

@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat",
+  "CExpat", "CSite",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -112,6 +112,8 @@ let importTable: [RoomRule] =
       RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
       RoomRule("Shots"),
+      RoomRule("ABR", [], system: ["Glibc"]),
+      RoomRule("Pages", ["Base", "CSite", "CZ", "HTTP", "Web"]),
       RoomRule("Recommend", ["Base", "Codec"], system: ["Glibc"]),
       RoomRule("Catalog", ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"]),
       RoomRule("Lists", ["Base", "World", "Query", "Titles", "Web"]),
@@ -132,7 +134,7 @@ let importTable: [RoomRule] =
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
         "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages",
       ]),
     RoomRule("Sizing", ["Base"], folder: "Cluster/costs"),
     RoomRule("Checkers", folder: "Cluster/Checkers"),
@@ -150,7 +152,7 @@ let importTable: [RoomRule] =
       "marquee",
       [
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
-        "Recommend", "Shots",
+        "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),

@@ -96,10 +96,18 @@ extension SignIn {
 
 extension AccountService: Service {
   static let noQuorum = (503, "Too few nodes are up to say so for sure.")
+  static let signInFields =
+    [RouteField("email", .string, format: "email"), RouteField("password", .string)] + Device.fields
+  static let signUpFields =
+    [
+      RouteField("email", .string, format: "email"), RouteField("password", .string, "At least 8 characters."),
+      RouteField("name", .string, isRequired: false, "The first profile's."),
+      RouteField("country", .string, isRequired: false, "Two letters (ISO 3166)."),
+    ] + Device.fields
 
   public var routes: [Route] {
     ways + letterRoutes + sessions + playing + profileRoutes + lockRoutes + downloadRoutes + personRoutes
-      + supportRoutes
+      + supportRoutes + cookieRoutes
   }
 
   public var gauges: [ServiceGauge] {
@@ -113,12 +121,7 @@ extension AccountService: Service {
       Route(
         .post, "/api/v1/accounts", access: .open, operation: "signUp",
         summary: "Makes an account with one profile, and signs the device in.",
-        body: .json(
-          [
-            RouteField("email", .string, format: "email"), RouteField("password", .string, "At least 8 characters."),
-            RouteField("name", .string, isRequired: false, "The first profile's."),
-            RouteField("country", .string, isRequired: false, "Two letters (ISO 3166)."),
-          ] + Device.fields),
+        body: .json(Self.signUpFields),
         answers: [
           (201, "The account is there, and the device signed in."), (400, "The request is malformed."),
           (409, "The address has an account."), Self.noQuorum,
@@ -129,7 +132,7 @@ extension AccountService: Service {
       },
       Route(
         .post, "/api/v1/sessions", access: .open, operation: "signIn", summary: "Signs a device in.",
-        body: .json([RouteField("email", .string, format: "email"), RouteField("password", .string)] + Device.fields),
+        body: .json(Self.signInFields),
         answers: [
           (201, "The device is signed in."), (400, "The request is malformed."),
           (403, "The address or the password is wrong."),

@@ -90,8 +90,29 @@ extension AccountService {
     return Person(userID: userID, profileIDs: shown + known.filter { !shown.contains($0) })
   }
 
+  private func summary(of userID: UUID) async throws -> JSON {
+    let row = try await available.acting(for: .user(userID)).execute(
+      "SELECT email, subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
+    ).first
+    let (email, country): (String?, String?) = (try row?.optional("email"), try row?.optional("country"))
+    let plan = Plan(stored: try row?.optional("subscription"))
+    return .present([
+      "email": email.map(JSON.string), "country": country.map(JSON.string), "plan": .string(plan.rawValue),
+      "max_streams": .integer(Int64(plan.maxStreams)), "max_lines": .integer(Int64(plan.maxLines)),
+    ])
+  }
+
   var personRoutes: [Route] {
     [
+      Route(
+        .get, "/api/v1/account", access: .account, operation: "ownAccount", summary: "The account's address and plan.",
+        answers: [(200, "The account."), Self.noQuorum],
+        result: .json([
+          RouteField("email", .string, isRequired: false), RouteField("country", .string, isRequired: false),
+          RouteField("plan", .oneOf(Plan.names)), RouteField("max_streams", .integer),
+          RouteField("max_lines", .integer, "The largest picture's."),
+        ])
+      ) { request in WebResponse(json: try await self.summary(of: request.account.userID)) },
       Route(
         .put, "/api/v1/account/country", access: .account, operation: "setCountry",
         summary: "Sets where the account's people live; titles are shown where that and their address allow it.",

@@ -6,7 +6,7 @@ import Crypto
 
 struct SessionTokens {
   static let accessSeconds: Int64 = 300
-  private static let refreshSeconds: Int64 = 90 * 86_400
+  static let refreshSeconds: Int64 = 90 * 86_400
   private static let refreshAudience = "marquee-refresh"
 
   struct Refresh: Equatable {

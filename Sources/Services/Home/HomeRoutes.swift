@@ -67,6 +67,16 @@ extension HomeService: Service {
         query: [Profile.field], answers: [(200, "Popular ones, unlike each other.")] + Profile.refusals,
         result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
       ) { request in try await self.firstPicks(request) },
+      Route(
+        .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, importance: .browsing,
+        operation: "similarTitles", summary: "What else those have watched who watched a title, or what is like it.",
+        query: [Profile.field], answers: [(200, "None for a title that the profile is not shown.")] + Profile.refusals,
+        result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
+      ) { request in
+        try await self.awaitShelf()
+        let maker = self.rowMaker(for: Visitor(viewer: try self.shelf.viewer(of: request)))
+        return try self.videos(maker.picks(like: request.parameters["video_id"] ?? ""), request)
+      },
     ] + experiments.routes
   }
 
@@ -109,9 +119,14 @@ extension HomeService: Service {
     let telling = recommender()?.recommender.firstPicks(Self.firstPicks) { shelf.number(of: $0).map(admits) ?? false }
     let popular = commonRows(viewer).rows.filter { $0.kind == .popular }.flatMap(\.picks).map { Int($0.number) }
     let picks = ((telling ?? []).compactMap(shelf.number) + popular).picks(Self.firstPicks, where: admits)
+    return try videos(picks, request)
+  }
+
+  private func videos(_ picks: [Row.Pick], _ request: WebRequest) throws -> WebResponse {
     var writer = ByteWriter()
     writer.append(utf8: "{")
-    shelf.write(videos: picks.map { (Int($0.number), []) }, in: try request.profile.language, to: &writer)
+    shelf.write(
+      videos: picks.prefix(Self.firstPicks).map { (Int($0.number), []) }, in: try request.profile.language, to: &writer)
     writer.close(with: [])
     return WebResponse(200, json: writer.take())
   }

@@ -132,14 +132,17 @@ public final class HomeService {
   /// Makes its rows where they are due.
   private func keep(_ visitor: inout Visitor, as profileID: UUID) {
     if !hasRows(visitor) {
-      visitor.personal = RowMaker(
-        taste: visitor.taste, language: visitor.language, shelf: shelf, admits: shelf.filter(for: visitor.viewer),
-        common: commonRows(visitor.viewer), recommender: recommender()?.recommender,
-        nowMilliseconds: world.clock.wallMilliseconds
-      ).make()
+      visitor.personal = rowMaker(for: visitor).make()
       visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
     }
     visitors.set(profileID, visitor, bytes: 512 + visitor.taste.byteCount + visitor.personal.byteCount)
+  }
+
+  func rowMaker(for visitor: Visitor) -> RowMaker {
+    RowMaker(
+      taste: visitor.taste, language: visitor.language, shelf: shelf, admits: shelf.filter(for: visitor.viewer),
+      common: commonRows(visitor.viewer), recommender: recommender()?.recommender,
+      nowMilliseconds: world.clock.wallMilliseconds)
   }
 
   private var shelfEpoch: Int { shelf.titlesEpoch + shelf.termsEpoch }

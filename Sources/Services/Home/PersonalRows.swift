@@ -69,6 +69,11 @@ struct RowMaker {
     return made
   }
 
+  /// For a title's own page.
+  func picks(like id: String) -> [Row.Pick] {
+    similar(to: [liked(id)].compactMap(\.self), not: numbers([id]))
+  }
+
   private func numbers(_ ids: [String]) -> Set<Int32> { Set(ids.compactMap(shelf.number).map(Int32.init)) }
 
   /// Nil for what the profile is not shown, which no reason may name, or has turned down.

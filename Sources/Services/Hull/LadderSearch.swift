@@ -52,8 +52,8 @@ public struct LadderSearch: Sendable {
     }
   }
 
-  /// An encode that is so near to its plan is the final one; VMAF.
-  private static let tolerance = 1.0
+  /// An encode that is so near to its plan is the final one; VMAF. Not all frames are scored, which may add as much as a third.
+  private static let tolerance = 0.7
   /// Encodes of one shot and size.
   private static let maxProbes = 6
   /// From this target on the top rung keeps its size: there a smaller one gains least, and wastes the dearest probe.

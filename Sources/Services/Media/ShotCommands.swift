@@ -54,12 +54,8 @@ public struct ShotCommands: Sendable {
         + ["-filter_complex", graph, "-f", "null", "-"])
   }
 
-  /// A dozen frames or more tell a shot's mean, and fewer will do below the top. An even step would meet the same kind
-  /// of frame each time.
-  private var scoredEach: Int {
-    let wanted = rendition.rung == plan.rungs[0] ? 12 : 6
-    return [9, 7, 5, 3].first { frames.count >= $0 * wanted } ?? 1
-  }
+  /// A dozen frames or more tell a shot's mean. An even step would meet the same kind of frame each time.
+  private var scoredEach: Int { [9, 7, 5, 3].first { frames.count >= $0 * 12 } ?? 1 }
 
   private var reference: [String] {
     let coding = rendition.coding

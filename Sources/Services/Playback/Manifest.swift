@@ -35,12 +35,14 @@ struct Manifest: Equatable, Sendable {
   var chapters: [JSON] = []
   /// A clear title has no licence to fetch.
   var drm: JSON?
+  /// The other nodes that are up and hold its files.
+  var otherOrigins: [String] = []
 
   var json: JSON {
     JSON.object([
       "video_id": .string(videoID), "playback_session_id": .string(sessionID.description),
       "manifests": .object(["dash": .string(dashURL), "hls": .string(hlsURL)]),
-      "drm": drm ?? .null,
+      "other_origins": .array(otherOrigins.map(JSON.string)), "drm": drm ?? .null,
       "bookmarks": .object(["resume_position_ms": .integer(feature.resumeMilliseconds)]),
       "trick_play": .object(trickPlayURL.map { [JSON.Member("webvtt", .string($0))] } ?? []),
       "available_tracks": .object([

@@ -105,7 +105,7 @@ extension PlaybackService: Service {
             "bookmarks": .object(["resume_position_ms": .integer(resumeMilliseconds)]),
           ]))
       },
-      decisionsRoute,
+      decisionsRoute, previewRoute,
     ] + downloadRoutes + historyRoutes
   }
 }
@@ -153,6 +153,7 @@ extension Manifest {
     RouteField("video_id", .string),
     RouteField("playback_session_id", .string, format: "uuid", "For the position reports of this playback."),
     RouteField("manifests", manifests),
+    RouteField("other_origins", .array(of: .string), "Each address of media is good at these, too."),
     RouteField("drm", .nullable(drm), "Null where the title is clear."), bookmarksField,
     RouteField(
       "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
@@ -214,11 +215,4 @@ extension PlaybackService {
     RouteField("subtitle_tracks", .array(of: .object(Manifest.trackFields))), EncodeFields.chapters,
     EncodeFields.quality,
   ]
-}
-
-extension WebRequest {
-  /// `host:port` as the client reached this node: by its own words, which name the node also behind another address.
-  var arrival: Arrival {
-    Arrival(address: head.host.isEmpty ? local.description : head.host, securePort: isSecure ? local.port : nil)
-  }
 }

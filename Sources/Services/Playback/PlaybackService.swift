@@ -45,7 +45,7 @@ public final class PlaybackService {
   let world: World
   private let directory: any MediaDirectory
   private let localHostID: String
-  private let addresses: MediaAddresses
+  let addresses: MediaAddresses
   private let checkLicence: CheckLicence
   private let beginStream: BeginStream
   let downloads: any DownloadKeeper
@@ -163,17 +163,23 @@ public final class PlaybackService {
       subtitles: Self.tracks(try encode.optional("subtitle_tracks")),
       trickPlayURL: try encode.optional("trick_play_path").map(url),
       chapters: try Self.json("chapters", of: encode)?.array ?? [],
-      drm: drm?.json(hls: hls, url: url))
+      drm: drm?.json(hls: hls, url: url),
+      otherOrigins: try origins(of: encode.required("holders"), reached).filter { $0 != origin })
     return (manifest, place)
   }
 
   /// This node where it holds the title, else another live holder: drawn by lot, so that none gets all.
-  private func liveOrigin(_ holders: [String], _ reached: Arrival) throws(PlaybackFailure) -> String {
+  func liveOrigin(_ holders: [String], _ reached: Arrival) throws(PlaybackFailure) -> String {
     if holders.contains(localHostID) { return reached.origin }
-    let live = holders.sorted().compactMap { directory.liveAddress(ofNode: $0) }
+    let live = origins(of: holders, reached)
     if live.isEmpty, hasBucket { return reached.origin }
     guard !live.isEmpty else { throw .noLiveHolder }
-    return reached.origin(ofNode: live[Int(world.entropy.below(UInt64(live.count)))])
+    return live[Int(world.entropy.below(UInt64(live.count)))]
+  }
+
+  /// Those of other nodes that are up.
+  private func origins(of holders: [String], _ reached: Arrival) -> [String] {
+    holders.sorted().filter { $0 != localHostID }.compactMap(directory.liveAddress).map(reached.origin)
   }
 
   /// The published variants that the plan includes, the best first.

@@ -1,5 +1,5 @@
 // What the scripts of web pages may ask and read (Fetch standard, section 3.3). Any origin may, except where operators
-// ask: nothing is granted by a cookie, and a token is the page's own to send.
+// ask: a token is the page's own to send, and the one cookie is good for our own pages alone.
 
 import HTTP
 

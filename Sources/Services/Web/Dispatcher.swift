@@ -63,6 +63,8 @@ public struct DispatcherOptions {
   public var filters: FilterService?
   /// Notes what is changed.
   public var audit: AuditService?
+  /// May answer a request for a path that no route has, in a problem document's place.
+  public var missing: (RequestHead) -> WebResponse? = { _ in nil }
 
   public init(audience: Audience = .everybody, maxRequestsPerSecond: Int? = nil, proxies: [String] = []) {
     self.audience = audience
@@ -120,7 +122,8 @@ public final class Dispatcher {
     if let problem = audience.problem(withHost: head.host) { return .answer(refused(problem, head)) }
     if head.method == .options { return .answer(counted("options", preflight(head), requestID(head))) }
     switch table.find(head.method, head.target.segments) {
-    case .nothing: return .answer(refused(.notFound(), head))
+    case .nothing:
+      return .answer(counted("none", completed(options.missing(head) ?? Problem.notFound().response), requestID(head)))
     case .methods(let methods):
       var problem = Problem(405, "method", "The method does not suit this path")
       problem.allow = Self.list(methods)

@@ -29,6 +29,7 @@ public final class AvailableSession {
   private let session: Session
   private let clock: any Clock
   private let wholeUntil: () -> Int64?
+  private let isAlone: () -> Bool
   private let timestamps: Timestamps
 
   /// One for all who act through one session, so that what is written in one tick has an order.
@@ -36,23 +37,30 @@ public final class AvailableSession {
     var last: Int64 = 0
   }
 
-  /// - Parameter wholeUntil: when all nodes last answered, seconds since 1970; nil: nobody can say.
-  public convenience init(session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil }) {
-    self.init(session, clock, wholeUntil, Timestamps())
+  /// - Parameters:
+  ///   - wholeUntil: when all nodes last answered, seconds since 1970; nil: nobody can say.
+  ///   - isAlone: whether this node is the whole cluster, whose one replica then knows all that a quorum would.
+  public convenience init(
+    session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil },
+    isAlone: @escaping () -> Bool = { false }
+  ) {
+    self.init(session, clock, wholeUntil, isAlone, Timestamps())
   }
 
   private init(
-    _ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ timestamps: Timestamps
+    _ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ isAlone: @escaping () -> Bool,
+    _ timestamps: Timestamps
   ) {
     self.session = session
     self.clock = clock
     self.wholeUntil = wholeUntil
+    self.isAlone = isAlone
     self.timestamps = timestamps
   }
 
   /// The same for somebody else, such as the viewer whose request is served.
   public func acting(for principal: Principal) -> AvailableSession {
-    AvailableSession(session.acting(for: principal), clock, wholeUntil, timestamps)
+    AvailableSession(session.acting(for: principal), clock, wholeUntil, isAlone, timestamps)
   }
 
   /// For what must never be wrong.
@@ -134,13 +142,13 @@ public final class AvailableSession {
     var first = options
     // The second try needs time, too.
     if let deadline = options.deadline { first.deadline = clock.now + (deadline - clock.now) / 2 }
-    session.execute(statement.text, statement.values, options: first) { [session, wholeUntil] result in
+    session.execute(statement.text, statement.values, options: first) { [session, wholeUntil, isAlone] result in
       guard case .failure(let failure) = result, failure.lacksReplicas else {
         options.context?.served(at: .quorum)
         return completion(result)
       }
       sometimes("a service asked one replica alone")
-      options.context?.served(at: .one(asOfSeconds: wholeUntil()))
+      options.context?.served(at: isAlone() ? .quorum : .one(asOfSeconds: wholeUntil()))
       var options = options
       options.consistency = .one
       session.execute(statement.text, statement.values, options: options, completion: completion)

@@ -1,0 +1,381 @@
+"""The viewer's pages in a real browser. Their pictures are kept in .build/screenshots, to be looked at."""
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import harness
+import library
+import viewers
+from browser import browser
+from cluster import ROOT, TOOLS, expect
+from pages import BUNNY, PASSWORD, SITE, TRAILER, plays, publish, served, sign_in, sign_up, video
+from titles import WORKERS, beeps, ffmpeg
+
+# The folder of the peers; set by the runner.
+PEERS = Path()
+SCREENSHOTS = ROOT / ".build" / "screenshots"
+SCREENS = [(390, 844), (1280, 800), (2560, 1440)]
+EPISODES = [f"rides-{number}" for number in range(1, 6)]
+RIDES = {
+    "video_id": "rides", "title": "Short Rides", "type": "series", "release_year": 2012, "genres": ["Documentary"], "maturity_rating": "TV-MA", "popularity": 900,
+    "synopsis": "A city, seen from the saddle: one street an episode.", "cast": ["Alex Wheeler", "Sam Spoke"],
+    "episodes": [{"season_number": 1 + at // 4, "episode_number": 1 + at % 4, "episode_id": name, "title": f"The {word} Street", "duration_ms": 10_000,
+                  "synopsis": "The lights change, and everybody is off at once."} for at, (name, word) in enumerate(zip(EPISODES, "First Second Third Fourth Fifth".split()))],
+    "markers": [{"kind": "intro", "from_ms": 0, "to_ms": 6000, "episode_id": "rides-1"}, {"kind": "credits", "from_ms": 7000, "to_ms": 10_000, "episode_id": "rides-1"}],
+}
+SCRIPT = '<img src=x onerror="window.owned=1"><script>window.owned=1</script>'
+HOSTILE = [
+    {"video_id": "markup", "title": SCRIPT, "synopsis": SCRIPT, "genres": [SCRIPT], "cast": [SCRIPT]},
+    {"video_id": "long", "title": "W" * 500, "synopsis": "W" * 4000, "genres": ["W" * 200], "cast": ["W" * 200], "maturity_rating": "W" * 32},
+    {"video_id": "turned", "title": "\u202eفيلم طويل 🎬👩‍👩‍👧‍👦 שלום", "synopsis": "قصة 🍿 " * 400, "cast": ["ليلى"]},
+]
+# Problems that only staff and programs are told.
+NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists experiment filters held-gone host idempotency-key image-damaged image-too-large
+internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
+offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows""".split())
+
+
+def rides(directory):
+    ffmpeg("-i", TOOLS / "clips" / "bikes.mp4", "-s", "320x136", "-r", 12, "-preset", "ultrafast", directory / "ride.mp4")
+    return directory / "ride.mp4"
+
+
+def has_no_faults(*devices):
+    for device in devices:
+        expect(not device.run("seen.faults"), device.run("seen.faults"))
+
+
+def test_an_evening_from_signing_up_to_the_last_episode(directory):
+    with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as laptop, browser(390, 844) as phone:
+        (directory / "cues.srt").write_text(library.SUBRIP.format("A <i>rabbit</i> wakes up."))
+        ffmpeg("-i", TRAILER, *beeps(55), "-i", directory / "cues.srt", *"-map 0:v -map 0:a -map 1 -map 2 -s 640x360 -r 12 -preset ultrafast".split(),
+               "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=ger", "-metadata:s:s", "language=eng", directory / "bunny.mkv")
+        ride = rides(directory)
+        publish(cluster, [BUNNY, RIDES, *viewers.films(viewers.OUR_FILMS)],
+                [("bunny", directory / "bunny.mkv", {"protection": "cenc"}), *[(name, ride, {}) for name in EPISODES]])
+        sign_up(laptop)
+        finds_and_lists(laptop)
+        steers_the_player(laptop)
+        goes_on_elsewhere(laptop, phone)
+        watches_a_series(laptop)
+        keeps_children_out(laptop)
+        leaves(laptop, phone)
+        has_no_faults(laptop, phone)
+
+
+def finds_and_lists(device):
+    device.click("link", "Search")
+    device.type("Search", "metropolsi", role="searchbox")
+    device.sees("1 title")
+    device.click("link", "Metropolis…")
+    device.click("button", "Add to My List")
+    device.find("button", "Remove from My List")
+    device.click("link", "My List")
+    device.find("button", "Remove Metropolis from My List")
+    # With a remote control.
+    device.click("link", "Films")
+    device.click("button", "Comedy…")
+    device.until("location.search.includes('genre=Comedy') && document.querySelector('.chip[aria-pressed=true]:focus')")
+    device.press("ArrowDown", "ArrowRight", "ArrowLeft")
+    expect(device.focus.startswith("Big Buck Bunny"), f"the arrows lead to {device.focus}")
+    device.until("document.querySelector('.peek .thumbnail')?.style.backgroundImage")
+    device.press("Enter")
+    device.find("heading", "Big Buck Bunny")
+
+
+def steers_the_player(device):
+    device.click("link", "Play")
+    plays(device)
+    device.click("button", "Audio and subtitles")
+    device.click("button", "German")
+    device.wait(lambda: len(device.all("button", "English")) == 2, "there are subtitles")
+    device.run("[...document.querySelectorAll('[aria-label=Subtitles] button')].at(-1).click()")
+    device.sees("A rabbit wakes up.")
+    device.press("Escape")
+    device.click("button", "Settings")
+    device.click("button", "240p")
+    device.click("button", "2×")
+    device.until(video("video.videoHeight == 240 && video.playbackRate == 2"))
+    device.press("Escape", "k")
+    device.click("slider", "Position")
+    device.until(video("video.paused && Math.abs(video.currentTime - 27.5) < 1 && !video.seeking"))
+    device.until("document.querySelector('.bubble .thumbnail').style.backgroundImage")
+    device.press("k")
+    plays(device, 28)
+    device.press("k")
+
+
+def goes_on_elsewhere(first, second):
+    paused_at = first.run(video("video.currentTime"))
+    second.open(f"{SITE}/title/bunny")
+    sign_in(second)
+    second.click("link", "Play")
+    second.sees("screens are all in use")
+    second.click("button", "Stop it and watch here")
+    plays(second)
+    resumed = second.run(video("video.played.start(0)"))
+    expect(abs(resumed - paused_at) < 0.5, f"it was paused at {paused_at} and goes on at {resumed}")
+    second.click("button", "Back")
+    first.sees("stopped from another device", 30)
+    first.click("link", "Back to Home")
+    first.find("heading", "Continue Watching")
+
+
+def watches_a_series(device):
+    def episode(number):
+        device.sees(f"S1:E{number}")
+        plays(device)
+
+    device.open(f"{SITE}/title/rides")
+    device.click("link", "1 The First Street…")
+    device.click("button", "Skip intro")
+    device.until(video("video.currentTime >= 6 && video.played.length == 2 || video.played.start(0) >= 6"))
+    device.click("button", "Play next…")
+    # Nobody does anything any more.
+    for number in (2, 3, 4):
+        episode(number)
+        device.run(video("(video.currentTime = 9)"))
+    device.click("button", "Keep watching")
+    device.sees("S2:E1")
+    plays(device)
+    device.press("Escape")
+    device.find("heading", "Episodes")
+
+
+def keeps_children_out(device):
+    device.open(f"{SITE}/profiles")
+    device.click("button", "Add profile")
+    device.type("Name", "Byron")
+    device.choose("May watch", "Titles for kids")
+    device.click("button", "Save")
+    device.find("button", "Byron")
+    device.click("link", "Manage profiles")
+    device.click("button", "Edit Ada")
+    device.click("button", "Set a PIN")
+    device.type("PIN", "1815")
+    device.type("Account password", PASSWORD)
+    device.click("button", "Save PIN")
+    device.click("link", "Done")
+    device.click("button", "Byron")
+    device.find("heading", "Big Buck Bunny")
+    expect("Short Rides" not in device.text and "Kids" in device.text, device.text)
+    for path, words in (("watch/rides", "isn’t for this profile"), ("account", "for grown-ups")):
+        device.open(f"{SITE}/{path}")
+        device.sees(words)
+    device.click("link", "Switch profile")
+    device.click("button", "Ada")
+    for pin, words in (("1852", "That PIN isn’t right."), ("1815", "Short Rides")):
+        device.type("PIN", pin)
+        device.press("Enter")
+        device.sees(words)
+
+
+def leaves(device, other):
+    device.open(f"{SITE}/history")
+    device.click("button", "Remove Short Rides from your history")
+    device.wait(lambda: "Short Rides" not in device.text and "Big Buck Bunny" in device.text, "it is gone from the history")
+    device.open(f"{SITE}/account")
+    device.choose("Language", "Deutsch")
+    device.type("Account password", PASSWORD)
+    device.press("Enter")
+    device.find("heading", "Konto")
+    device.run("URL.createObjectURL = blob => (blob.text().then(text => window.saved = text), 'about:blank'); HTMLAnchorElement.prototype.click = () => {}")
+    device.click("button", "Herunterladen")
+    expect(json.loads(device.until("window.saved"))["email"] == "ada@example.org", "her data are not hers")
+    device.click("button", "Konto löschen")
+    device.type("Passwort des Kontos", PASSWORD)
+    device.click("button", "Endgültig löschen")
+    device.find("heading", "Anmelden")
+    other.open(SITE)
+    other.find("heading", "Sign in")
+
+
+def test_a_film_goes_on_whichever_node_dies(directory):
+    def stat(name):
+        return int(device.wait(lambda: re.search(rf"{name}\s+127.0.0.(\d)", device.text), f"it says {name}")[1])
+
+    with harness.running_cluster(directory, 3) as cluster, browser() as device:
+        ffmpeg("-f", "lavfi", "-i", "testsrc2=s=160x90:r=6:d=180", *beeps(180), "-preset", "ultrafast", directory / "long.mp4")
+        publish(cluster, [BUNNY], [("bunny", directory / "long.mp4", {})])
+        sign_up(device)
+        device.click("link", "Play")
+        plays(device)
+        device.click("button", "Settings")
+        device.click("button", "Show")
+        device.click("button", "2×")
+        device.press("Escape")
+        killed = []
+        for node in (lambda: 1, lambda: stat("API at"), lambda: stat("Media from")):
+            device.until(video("video.buffered.end(0) > video.currentTime + 55"))
+            killed.append(node())
+            was = (stat("API at"), device.run(video("video.buffered.end(0)")))
+            expect(was[1] < 120, f"only {180 - was[1]} s are yet to fetch")
+            cluster.kill(killed[-1])
+            # A pause tells the service where it is.
+            device.press("k", "k")
+            device.until(video(f"video.buffered.end(0) > {was[1]} + 5"))
+            device.wait(lambda: killed[-1] not in (stat("API at"), stat("Media from")), "it has turned to others")
+            cluster.start(killed[-1])
+            cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
+        # What has come from the others is played.
+        device.run(video("(video.currentTime = video.buffered.end(0) - 4)"))
+        plays(device, device.run(video("video.buffered.end(0)")))
+        stalls = device.run("seen.stalls")
+        expect(all(stall.get("ms", 9999) <= 1000 for stall in stalls), stalls)
+        has_no_faults(device)
+        print(f"        nodes {killed} were killed in turn: {len(stalls)} stalls", flush=True)
+
+
+def look(device, name):
+    """At each size and in both lights: nothing sticks out, axe finds nothing serious, and nothing has moved."""
+    shift = device.run("seen.shift")
+    expect(shift < 0.02, f"{name}: its layout has shifted by {shift}")
+    device.run((TOOLS / "axe.js").read_text() + ";0")
+    for width, height in SCREENS:
+        device.resize(width, height)
+        for scheme in ("dark", "light"):
+            device.prefer(scheme)
+            device.screenshot(SCREENSHOTS / f"{name}-{width}-{scheme}.jpg")
+            if (width, scheme) in ((390, "dark"), (1280, "light")):
+                faults = device.run("""axe.run({resultTypes: ["violations"]}).then(({violations}) => violations
+                  .filter(one => ["serious", "critical"].includes(one.impact)).map(one => [one.id, one.nodes[0].html, one.nodes[0].failureSummary]))""")
+                expect(not faults, f"{name} at {width}, {scheme}: {faults}")
+    for width in (360, 3840):
+        device.resize(width, 800)
+        wide = device.run("""[...document.querySelectorAll("body :not(.track *, .chips *, .backdrop *, bdi, bdi *, svg *, small)")]
+          .find(one => one.getBoundingClientRect().right > innerWidth + 1)?.outerHTML.slice(0, 200)""")
+        expect(not wide, f"{name}: at {width} px this sticks out: {wide}")
+    expect(not device.run("window.owned"), f"{name} has run somebody's script")
+    has_no_faults(device)
+    device.resize(*SCREENS[1])
+
+
+def test_each_page_is_sound_and_nobodys_to_abuse(directory):
+    SCREENSHOTS.mkdir(parents=True, exist_ok=True)
+    with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as device:
+        ffmpeg("-ss", 8, "-i", TRAILER, "-t", 12, "-r", 12, "-preset", "ultrafast", "-crf", 16, directory / "bunny.mp4")
+        publish(cluster, [BUNNY, RIDES, *HOSTILE, *viewers.films(viewers.OUR_FILMS)], [("bunny", directory / "bunny.mp4", {}), ("rides-1", rides(directory), {})])
+
+        def visit(path, role, name, picture):
+            device.open(SITE + path)
+            device.find(role, name)
+            look(device, picture)
+
+        visit("/", "heading", "Sign in", "sign-in")
+        visit("/sign-up", "heading", "Create an account", "sign-up")
+        sign_up(device)
+        visit("/my-list", "heading", "Your list is empty", "empty")
+        device.open(f"{SITE}/title/bunny")
+        device.click("button", "I like this")
+        device.click("link", "Play")
+        plays(device, 2)
+        device.press("k")
+        device.run("seen.shift = 0")
+        look(device, "watch")
+        for name in ("rides", *(title["video_id"] for title in HOSTILE)):
+            device.open(f"{SITE}/title/{name}")
+            device.click("button", "Add to My List")
+            device.find("button", "Remove from My List")
+            look(device, f"title-{name}")
+        visit("/", "heading", "Continue Watching", "home")
+        visit("/browse", "button", "Ready to play", "browse")
+        for path, heading in (("my-list", "My List"), ("history", "History"), ("account", "Account"), ("profiles", "Who’s watching?")):
+            visit(f"/{path}", "heading", heading, path)
+        visit("/nowhere", "heading", "We couldn’t find that page.", "missing")
+        goes_offline(device)
+        words_for_each_problem(device)
+        decides_as_the_simulator(device, cluster, directory)
+        is_not_abused_by_another_site(device, directory)
+        shows_nothing_of_who_was_there(device)
+
+
+def goes_offline(device):
+    def connect(is_connected):
+        device.devtools("Network.emulateNetworkConditions", offline=not is_connected, latency=0, downloadThroughput=-1, uploadThroughput=-1)
+
+    device.open(SITE)
+    device.find("heading", "Home")
+    device.devtools("Network.enable")
+    connect(False)
+    device.click("link", "My List")
+    device.find("heading", "You’re offline…")
+    device.screenshot(SCREENSHOTS / "offline.jpg")
+    connect(True)
+    device.find("heading", "Your ratings")
+
+
+def module(name):
+    return f"import(document.querySelector('link[href$=\"/{name}.js\"]').href)"
+
+
+def words_for_each_problem(device):
+    source = "".join(file.read_text() for file in (ROOT / "Sources").rglob("*.swift"))
+    kinds = sorted(set(re.findall(r'(?:Problem\(\s*\w+,|refused\(|Problem\(\s*[\w.]+,)\s*"([a-z-]+)",', source)))
+    expect(len(kinds) > 80 and "territory" in kinds, kinds)
+    told = device.run(f"""Promise.all([{module("problems")}, {module("texts")}]).then(([{{explain, failure}}, {{speak}}]) => ["de", "en"].map(language => {{
+      speak(language)
+      return {json.dumps(kinds)}.map(kind => [explain({{kind}}), failure({{kind}}, () => {{}}).querySelector("a[href], button")?.textContent])
+    }}))""")
+    for kind, (german, _), (english, way) in zip(kinds, *told):
+        expect(english["isKnown"] != (kind in NOT_FOR_VIEWERS), f"the problem {kind} wants words in Sources/Site/frame/problems.js, or is not for viewers")
+        expect(way and english["text"][-1] in ".?" and german["text"] != english["text"], f"{kind}: {english}, {german}, {way}")
+
+
+def decides_as_the_simulator(device, cluster, directory):
+    subprocess.run(["tar", "--zstd", "-xf", PEERS.parent / "data" / "abr" / "traces.tar.zst"], cwd=directory, check=True)
+    for number, trace in enumerate(sorted((directory / "traces").iterdir())):
+        if number % 4:
+            trace.unlink()
+    cluster.marquee("abr", "simulate", directory / "traces", directory / "sizes", "--record", directory / "decisions.json")
+    decisions = json.loads((directory / "decisions.json").read_text())
+    chosen = device.run(f"{module('abr')}.then(({{choose}}) => {json.dumps(decisions)}.map(choose))")
+    expect(chosen == [one["rung"] for one in decisions] and len(set(chosen)) >= 5, "the script and the simulator choose other rungs")
+    print(f"        {len(chosen):,} decisions of the player's rule are the same in both languages", flush=True)
+
+
+def is_not_abused_by_another_site(device, directory):
+    """The other is on the same host, and so the same site: the browser sends the cookie along."""
+    (directory / "evil.html").write_text(f'<iframe src="{SITE}/account"></iframe>')
+    with served(directory) as other:
+        device.open(f"{other}/evil.html")
+        frame = device.devtools("Page.getFrameTree")["frameTree"].get("childFrames", [{"frame": {"url": ""}}])[0]["frame"]
+        expect(not frame["url"].startswith(SITE), f"it stands in a frame: {frame}")
+        thief = json.dumps(json.dumps({"email": "eve@example.org", "password": PASSWORD}))
+        answers = device.run(f"""Promise.all([["accounts", "POST", {thief}], ["refresh", "POST", "{{}}"], ["sessions", "DELETE"]].flatMap(([path, method, body]) =>
+          ["include", "omit"].map(credentials => fetch("{SITE}/api/v1/browser/" + path, {{method, body: body && new Blob([body]), credentials}})
+            .then(answer => answer.status, () => "unread"))))""")
+        expect(answers == ["unread", 403] * 3, answers)
+        device.open(f"{SITE}/account")
+        device.sees("ada@example.org")
+        expect(device.run("document.cookie + JSON.stringify(localStorage)").count("eyJ") == 0, "a script can read a token that was kept")
+        for target in (other, "//127.0.0.9", "/\\127.0.0.9", "/.//127.0.0.9", "javascript:owned=1", f"blob:{SITE}/x"):
+            device.open(f"{SITE}/profiles?next={target}")
+            device.click("button", "Ada")
+            device.until("location.pathname != '/profiles'")
+            expect(device.run("location.origin") == SITE and not device.run("window.owned"), f"{target} leads to {device.run('location.href')}")
+            has_no_faults(device)
+
+
+def shows_nothing_of_who_was_there(device):
+    """Every page of the list in app.js, to the next person at the same browser, who claims the first one's profile besides."""
+    def secrets():
+        return [word for word in ("ada@", "Ada", "% watched", "Remove from My List", "Take back", profile) if word in device.run("document.body.outerHTML")]
+
+    paths = re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "Site" / "app.js").read_text(), re.M)
+    device.open(SITE)
+    device.click("button", "Profile and account")
+    profile = device.run("localStorage.profile")
+    expect(len(paths) > 10 and secrets(), "nothing would be noticed")
+    device.click("button", "Sign out")
+    device.find("heading", "Sign in")
+    device.call("POST", "/back", {})
+    device.find("heading", "Sign in")
+    sign_up(device, "Eve")
+    own = device.run("localStorage.profile")
+    for path in paths:
+        for claimed in (profile, own):
+            device.run(f"localStorage.profile = {json.dumps(claimed)}")
+            device.open(SITE + path + "rides" * (len(path) > 1 and path.endswith("/")))
+            device.until("document.querySelector('main h1')")
+            expect(not secrets(), f"{path} shows {secrets()}")

@@ -1,0 +1,90 @@
+// How our own pages come in. Their refresh token stands in a cookie that no script reads, and that is sent to these routes
+// alone; all it gets is an access token. So no other route can be forged from another site: each wants that token in a header.
+
+import Base
+import Web
+
+extension AccountService {
+  private static let path = "/api/v1/browser"
+  private static let cookieName = "marquee_session"
+  private static let pageFields = SignedIn.fields.filter { $0.name != "refresh_token" }
+
+  var cookieRoutes: [Route] {
+    [
+      cookieRoute("accounts", "browserSignUp", like: "/api/v1/accounts", Self.signUpFields) { request in
+        try await self.signUp(SignUpRequest(request.json), request.ids, from: request.place)
+      },
+      cookieRoute("sessions", "browserSignIn", like: "/api/v1/sessions", Self.signInFields) { request in
+        try await self.signIn(SignInRequest(request.json), request.ids, from: request.place)
+      },
+      cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", []) { request in
+        try await self.refresh(request.sessionCookie)
+      },
+      Route(
+        .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
+        summary: "Signs the browser out whose cookie this is.",
+        answers: [(204, "It is signed out."), (403, "Another site asks."), Self.noQuorum]
+      ) { request in
+        try request.checkOrigin()
+        if let shown = self.tokens?.read(request.sessionCookie, nowSeconds: self.clock.wallSeconds) {
+          try await self.signOut(shown.sessionID, of: shown.userID)
+        }
+        var response = WebResponse(204)
+        response.head.add("Set-Cookie", Self.cookie("", seconds: 0, request))
+        return response
+      },
+    ]
+  }
+
+  private func cookieRoute(
+    _ name: String, _ operation: String, like other: String, _ fields: [RouteField],
+    _ enter: @escaping (WebRequest) async throws -> SignedIn
+  ) -> Route {
+    Route(
+      .post, "\(Self.path)/\(name)", access: .open, importance: fields.isEmpty ? .playback : .account,
+      operation: operation,
+      summary: "As POST \(other), for Marquee's own pages: the refresh token is a cookie.", body: .json(fields),
+      answers: [
+        (200, "The browser is signed in."), (400, "The request is malformed."),
+        (403, "Not let in, or another site asks."), (409, "The address has an account."), Self.noQuorum,
+      ], result: .json(Self.pageFields)
+    ) { request in
+      try request.checkOrigin()
+      let entered = try await enter(request)
+      var response = WebResponse(json: .object(entered.json.members?.filter { $0.key != "refresh_token" } ?? []))
+      response.head.add("Set-Cookie", Self.cookie(entered.refreshToken, seconds: SessionTokens.refreshSeconds, request))
+      return response
+    }
+  }
+
+  private static func cookie(_ value: String, seconds: Int64, _ request: WebRequest) -> String {
+    "\(cookieName)=\(value); Path=\(path); Max-Age=\(seconds); HttpOnly; SameSite=Strict"
+      + (request.isSecureContext ? "; Secure" : "")
+  }
+
+  fileprivate static func token(inCookies text: String) -> String? {
+    text.split(separator: ";").lazy.map { $0.drop(while: \.isWhitespace) }.first { $0.hasPrefix(cookieName + "=") }
+      .map { String($0.dropFirst(cookieName.count + 1)) }
+  }
+}
+
+extension WebRequest {
+  fileprivate var sessionCookie: String { head.value(of: "cookie").flatMap(AccountService.token) ?? "" }
+
+  /// Elsewhere a browser would drop a cookie that says `Secure`.
+  fileprivate var isSecureContext: Bool {
+    let name = String(head.host.prefix { $0 != ":" })
+    return head.value(of: "origin")?.hasPrefix("https://") == true || name == "localhost"
+      || InternetAddress.isLoopback(name)
+  }
+
+  /// SameSite does not keep out a site's other hosts and ports, nor who would sign a visitor into an account of his own.
+  fileprivate func checkOrigin() throws(Problem) {
+    let isOwn =
+      head.value(of: "sec-fetch-site").map { $0 == "same-origin" }
+      ?? ["http", "https"].contains { "\($0)://\(head.host)" == head.value(of: "origin") }
+    guard isOwn else {
+      throw Problem(403, "origin", "This is for Marquee's own pages", "Applications sign in at /api/v1/sessions.")
+    }
+  }
+}

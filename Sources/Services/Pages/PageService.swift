@@ -1,0 +1,78 @@
+// The viewer's pages. Each address is answered with the same document, which knows nobody; its scripts ask the API as any
+// application does. It names the other nodes, so that they have somebody to ask when this one dies.
+
+import Base
+import HTTP
+import Web
+
+/// Loop-bound.
+public final class PageService: Service {
+  /// As Sources/Site/app.js has them.
+  private static let pages = [
+    "/", "/sign-in", "/sign-up", "/forgotten", "/password", "/address", "/profiles", "/browse", "/title/{video_id}",
+    "/watch/{video_id}", "/my-list", "/history", "/account",
+  ]
+  /// So many stand in a header twice.
+  private static let maxNodes = 32
+
+  private let nodes: () -> [String]
+
+  /// - Parameter nodes: `host:port` of each member.
+  public init(nodes: @escaping () -> [String]) { self.nodes = nodes }
+
+  public var routes: [Route] {
+    Self.pages.map { path in
+      Route(
+        .get, path, access: .open,
+        operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
+        summary: "One of the viewer's pages.", answers: [(200, "The page.")], result: .binary
+      ) { request in Self.shell(200, origins: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin)) }
+    } + [assetRoute]
+  }
+
+  /// For a person who has come to an address that is nobody's.
+  public static func missing(_ head: RequestHead) -> WebResponse? {
+    head.method == .get && head.value(of: "accept")?.hasPrefix("text/html") == true ? shell(404, origins: []) : nil
+  }
+
+  private static func shell(_ status: Int, origins: [String]) -> WebResponse {
+    // An address comes from a peer.
+    let nodes = origins.filter { $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-:/".contains($0)) } }
+      .joined(separator: " ")
+    let text = SiteFiles.embedded.shell.replacing("{nodes}", with: nodes)
+    var response = WebResponse(status, contentType: "text/html; charset=utf-8", bytes: Array(text.utf8))
+    let policy = [
+      "default-src 'none'", "script-src 'self'", "style-src 'self'", "img-src 'self' \(nodes)", "media-src blob:",
+      "connect-src 'self' \(nodes)", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'",
+      "require-trusted-types-for 'script'", "trusted-types manifest",
+    ]
+    response.head.add("Content-Security-Policy", policy.joined(separator: "; "))
+    response.head.add("X-Frame-Options", "DENY")
+    response.head.add("Cross-Origin-Opener-Policy", "same-origin")
+    response.head.add("Referrer-Policy", "same-origin")
+    response.head.add("Cache-Control", "no-cache")
+    return response
+  }
+
+  /// They cost next to nothing, and a page that lacks one is no page: so they are refused last.
+  private var assetRoute: Route {
+    Route(
+      .get, "/assets/{version}/{path...}", access: .open, importance: .playback, operation: "pageAsset",
+      summary: "A file that a page names.", answers: [(200, "The file."), (404, "It is another release's.")],
+      result: .binary
+    ) { request in
+      let site = SiteFiles.embedded
+      guard request.parameters["version"] == site.version, let file = site.files[request.parameters["path"] ?? ""]
+      else {
+        throw Problem.notFound("Load the page again.")
+      }
+      let codings = request.head.value(of: "accept-encoding")?.filter { $0 != " " }.split(separator: ",") ?? []
+      let isPacked = codings.contains("gzip")
+      var response = WebResponse(200, contentType: file.contentType, bytes: isPacked ? file.gzipped : file.bytes)
+      if isPacked { response.head.add("Content-Encoding", "gzip") }
+      response.head.add("Vary", "Accept-Encoding")
+      response.head.add("Cache-Control", "public, max-age=31536000, immutable")
+      return response
+    }
+  }
+}

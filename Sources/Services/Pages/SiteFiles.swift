@@ -1,0 +1,68 @@
+// The pages' files as they are served: packed once, under a folder that is named after all their contents. So modules name
+// one another as they do in Sources/Site, and a browser keeps them for ever.
+
+import CSite
+import CZ
+import Web
+
+struct SiteFiles: Sendable {
+  struct File: Sendable {
+    var contentType: String
+    var bytes: [UInt8]
+    var gzipped: [UInt8]
+  }
+
+  static let embedded = SiteFiles(
+    (0..<csite_count()).map { place in
+      let file = unsafe csite_at(place)
+      return unsafe (String(cString: file.path), String(cString: file.text))
+    })
+
+  private static let types = ["js": "text/javascript", "css": "text/css", "svg": "image/svg+xml", "html": "text/html"]
+
+  let version: String
+  let files: [String: File]
+  /// With `{nodes}` still to be filled in.
+  let shell: String
+
+  init(_ texts: [(path: String, text: String)]) {
+    version = WebResponse.digest(texts.flatMap { Array(($0.path + $0.text).utf8) })
+    let assets = texts.filter { $0.path != "index.html" }
+    files = Dictionary(
+      uniqueKeysWithValues: assets.map { path, text in
+        let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
+        return (
+          path,
+          File(contentType: type + "; charset=utf-8", bytes: Array(text.utf8), gzipped: Self.gzip(Array(text.utf8)))
+        )
+      })
+    // All at once, and not one import after the other; and nothing more is needed of this node later.
+    let preloads = assets.filter { $0.path.hasSuffix(".js") }.map {
+      #"<link rel="modulepreload" href="{assets}/\#($0.path)">"#
+    }
+    shell = (texts.first { $0.path == "index.html" }?.text ?? "")
+      .replacing("{preloads}", with: preloads.joined(separator: "\n")).replacing("{assets}", with: "/assets/\(version)")
+  }
+
+  /// RFC 1952.
+  static func gzip(_ bytes: [UInt8]) -> [UInt8] {
+    var (input, output) = (bytes, [UInt8](repeating: 0, count: Int(compressBound(uLong(bytes.count))) + 32))
+    let count = unsafe input.withUnsafeMutableBufferPointer { input in
+      unsafe output.withUnsafeMutableBufferPointer { output in
+        unsafe withUnsafeTemporaryAllocation(of: z_stream.self, capacity: 1) { streams in
+          // zlib wants it to stay where it is.
+          guard let stream = streams.baseAddress else { return 0 }
+          unsafe stream.initialize(to: z_stream())
+          let size = Int32(unsafe MemoryLayout<z_stream>.size)
+          let status = unsafe deflateInit2_(stream, 9, Z_DEFLATED, 15 + 16, 8, Z_DEFAULT_STRATEGY, zlibVersion(), size)
+          defer { unsafe deflateEnd(stream) }
+          unsafe (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
+          unsafe (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, uInt(output.count))
+          precondition(unsafe status == Z_OK && deflate(stream, Z_FINISH) == Z_STREAM_END, "zlib lacks memory")
+          return Int(unsafe stream.pointee.total_out)
+        }
+      }
+    }
+    return Array(output[..<count])
+  }
+}

@@ -1,0 +1,41 @@
+// A title's thumbnails without a stream, for a page that shows them under the pointer. The address leads to nothing else.
+
+import Base
+import Media
+import Query
+import Titles
+import Web
+import World
+
+extension PlaybackService {
+  var previewRoute: Route {
+    Route(
+      .get, "/api/v1/titles/{video_id}/preview", access: .profile, lookup: .withAccount, importance: .browsing,
+      operation: "titlePreview", summary: "The thumbnails of a film, or of a series' first episode.",
+      query: [Profile.field], answers: [(200, "Their index.")] + Profile.refusals,
+      result: .json([RouteField("webvtt", .string, format: "uri", "As a manifest's trick_play.")])
+    ) { request in WebResponse(json: .object(["webvtt": .string(try await self.thumbnails(request))])) }
+  }
+
+  private func thumbnails(_ request: WebRequest) async throws -> String {
+    let (viewer, profile) = (try shelf.viewer(of: request), try request.profile)
+    guard let number = shelf.number(of: request.parameters["video_id"] ?? ""), shelf.filter(for: viewer)(number),
+      let title = shelf.slots[number].card?.title, title.firstEpisode.map({ admits($0, viewer) }) ?? true
+    else { throw Shelf.noTitle }
+    let encode = try await session.acting(for: .user(profile.userID)).execute(
+      "SELECT trick_play_path, holders FROM marquee.encodes WHERE video_id = ?",
+      [.text(title.firstEpisode?.id ?? title.id)]
+    ).first
+    guard let encode, let file: String = try encode.optional("trick_play_path") else { throw PlaybackFailure.noTitle }
+    let (playback, origin) = (request.ids.time, try liveOrigin(encode.required("holders"), request.arrival))
+    let pass = addresses.pass(for: playback, nowSeconds: world.clock.wallSeconds)
+    return origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
+  }
+
+  /// An episode of which editors have said anything stricter has none.
+  private func admits(_ episode: Title.Episode, _ viewer: Viewer) -> Bool {
+    guard let slot = shelf[episode.id] else { return true }
+    guard let own = slot.card?.title else { return slot.rights == nil }
+    return slot.rights == nil && own.state != .withdrawn && (own.rating == nil || own.suits(viewer))
+  }
+}

@@ -1,0 +1,51 @@
+// The API as pages ask it: with the session's token, at whichever node answers.
+import {pause} from "./dom.js"
+import {nodes, send} from "./net.js"
+import {notice} from "./notice.js"
+import {renew, renewSoon, session} from "./session.js"
+import {t} from "./texts.js"
+
+const MAX_TRIES = 4
+let place = 0
+
+export const apiNode = () => nodes[place]
+
+/** The answer's JSON; throws a `Problem`. What is sent may come twice, so what must not happen twice has a `key`. */
+export async function ask(method, path, body, {key} = {}) {
+  if (session.token) renewSoon()
+  for (let tries = 1, isRenewed = false; ; tries++) {
+    const [origin, token] = [apiNode(), session.token]
+    const headers = {...token && {Authorization: `Bearer ${token}`}, ...key && {"Idempotency-Key": key}}
+    try {
+      const {value, isStale} = await send(origin, method, path, {body, headers, seconds: 3 + 2 * tries})
+      if (isStale) notice(t("Some of this may be a little out of date. It will catch up by itself."), {isGentle: true})
+      return value
+    } catch (problem) {
+      if (problem.status === 401 && !isRenewed) {
+        isRenewed = true
+        if (token === session.token) await renew()
+      } else if (problem.isPassing && tries < MAX_TRIES && navigator.onLine) {
+        if (origin === apiNode()) place = (place + 1) % nodes.length
+        if (tries >= nodes.length) await pause(400)
+      } else {
+        throw problem
+      }
+    }
+  }
+}
+
+/** For the profile that is watching, with values in the query; those that are not there are left out. */
+export const askFor = (method, path, values) => ask(method, `${path}?${query({profile_id: session.profile.profile_id, ...values})}`)
+
+/** The same with a body. */
+export const tellFor = (method, path, values) => ask(method, path, {profile_id: session.profile.profile_id, ...values})
+
+export function query(values) {
+  return Object.entries(values).filter(([, value]) => value != null && value !== "")
+    .map(([name, value]) => `${name}=${encodeURIComponent(String(value).toWellFormed())}`).join("&")
+}
+
+/** A path whose values are escaped: path`/titles/${id}`. */
+export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent))
+
+export const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-")

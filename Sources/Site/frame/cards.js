@@ -1,0 +1,92 @@
+// Titles as pictures: alone, in rows that scroll, in grids that grow.
+import {apiNode, path} from "./api.js"
+import {fill, h, icon, iconButton, isCalm, said} from "./dom.js"
+import {peekAt} from "./peek.js"
+import {failure} from "./problems.js"
+import {t} from "./texts.js"
+
+/** The first of these kinds of artwork that the title has; it fades in over what stands in its place. */
+export function artwork(id, kinds, width, {isEager = false} = {}) {
+  const left = [...kinds, kinds.at(-1)]
+  const next = () => {
+    if (!left.length) return image.remove()
+    image.dataset.kind = left.shift()
+    image.src = apiNode() + path`/api/v1/titles/${id}/artwork/${image.dataset.kind}?width=${Math.ceil(width * devicePixelRatio)}`
+  }
+  const image = h("img", {alt: "", loading: isEager ? "eager" : "lazy", decoding: "async", onload: () => image.classList.add("loaded"), onerror: next})
+  next()
+  return image
+}
+
+export const watchPath = (id, episode) => path`/watch/${id}` + (episode ? path`?episode=${episode}` : "")
+
+/** `video` is a card of the API's. One with progress is wide, and plays at once. */
+export function card(video, {words = said(video.title), action} = {}) {
+  const isBegun = video.progress_percent !== undefined
+  const width = Math.max(160, innerWidth / 9)
+  const link = h("a", {href: isBegun && video.is_available ? watchPath(video.id) : path`/title/${video.id}`},
+    h("span.art", isBegun ? artwork(video.id, ["thumbnail", "poster"], 2 * width) : artwork(video.id, ["poster"], width),
+      video.rank && h("span.rank", {"aria-hidden": "true"}, video.rank),
+      isBegun && [h("span.disc", icon("play")), h("span.progress", {"--done": `${video.progress_percent}%`})]),
+    h("span.name", words),
+    h("span.facts", [video.episode, isBegun && t("{0}% watched", video.progress_percent), video.release_year,
+      !video.is_available && t("Coming soon")].filter(Boolean).join(" · ")))
+  if (video.is_available) peekAt(link, video)
+  const made = h(`li.card${isBegun ? ".wide" : ""}`, link, action?.(() => leave(made)))
+  return made
+}
+
+/** Takes an item out of its list, and leaves the focus nearby. */
+export function leave(item) {
+  const list = item.parentElement
+  ;((item.nextElementSibling ?? item.previousElementSibling)?.querySelector("a, button") ?? document.querySelector("h1"))?.focus()
+  item.remove()
+  if (!list.children.length) list.dispatchEvent(new Event("emptied", {bubbles: true}))
+}
+
+/**
+ * Fills a list with `page.items`, and with more as its end comes into view. `more(cursor)` gives the next `{items, cursor}`.
+ */
+export function grow(list, page, more) {
+  list.append(...page.items)
+  if (!page.cursor) return list
+  const fetchNext = async () => {
+    try {
+      grow(list, await more(page.cursor), more)
+    } catch (problem) {
+      const item = h("li.failed", failure(problem, () => {
+        item.remove()
+        fetchNext()
+      }))
+      list.append(item)
+    }
+  }
+  const watcher = new IntersectionObserver(entries => {
+    if (!entries.some(entry => entry.isIntersecting)) return
+    watcher.disconnect()
+    fetchNext()
+  }, {rootMargin: "600px", scrollMargin: "600px"})
+  if (page.items.length) watcher.observe(page.items.at(-1))
+  else fetchNext()
+  return list
+}
+
+export function row(heading, page, more) {
+  const track = grow(h("ul.track"), page, more)
+  const turn = (side, label, pages) => iconButton(side, label,
+    () => track.scrollBy({left: pages * track.clientWidth * 0.8, behavior: isCalm() ? "auto" : "smooth"}), {tabindex: -1})
+  const [earlier, later] = [turn("left", t("Scroll left"), -1), turn("right", t("Scroll right"), 1)]
+  const mind = () => {
+    earlier.hidden = track.scrollLeft < 8
+    later.hidden = track.scrollLeft + track.clientWidth > track.scrollWidth - 8
+  }
+  const made = h("section.row", {onpointerenter: mind, onemptied: () => made.remove()}, h("h2", heading), track, earlier, later)
+  track.addEventListener("scroll", mind, {passive: true})
+  return made
+}
+
+/** `empty` stands in its place while it has nothing. */
+export function listOr(empty, list, page, more) {
+  const made = h("div", {onemptied: () => fill(made, empty)})
+  return fill(made, page.items.length || page.cursor ? grow(list, page, more) : empty)
+}

@@ -1,0 +1,37 @@
+// One request to one node, and what can go wrong with it.
+
+/** This page's node first. */
+export const nodes = [...new Set([location.origin, ...document.querySelector("meta[name=nodes]").content.split(" ").filter(Boolean)])]
+
+/** A problem document (RFC 9457), or a failure of this side's under a name of its own. */
+export class Problem extends Error {
+  constructor(kind, members = {}) {
+    super(kind)
+    Object.assign(this, {status: 0}, members, {kind})
+  }
+
+  static async of(answer) {
+    const members = await answer.json().catch(() => ({}))
+    return new Problem(members.type?.split(":").pop() ?? "network", {...members, status: answer.status})
+  }
+
+  /** Whether another node, or another moment, may do better. */
+  get isPassing() { return this.kind === "network" || this.status >= 500 || this.kind === "rate" }
+}
+
+/** Gives `{value, isStale}`: the answer's JSON, and whether a single replica was left to ask. Throws a `Problem`. */
+export async function send(origin, method, path, {body, headers, seconds = 8} = {}) {
+  let answer, text
+  try {
+    answer = await fetch(`${origin}/api/v1${path}`, {
+      method, body: body && JSON.stringify(body), headers: {...headers, ...body && {"Content-Type": "application/json"}},
+      signal: AbortSignal.timeout(seconds * 1000), keepalive: method !== "GET",
+    })
+    if (answer.ok) text = await answer.text()
+  } catch {
+    throw new Problem("network")
+  }
+  if (!answer.ok) throw await Problem.of(answer)
+  const value = text ? JSON.parse(text) : {}
+  return {value, isStale: answer.headers.get("Consistency")?.startsWith("one") || value.is_partial === true}
+}

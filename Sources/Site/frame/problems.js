@@ -1,0 +1,88 @@
+// Each problem in a viewer's words, and the way on from it.
+import {h, icon} from "./dom.js"
+import {notice} from "./notice.js"
+import {date, t} from "./texts.js"
+
+const here = () => encodeURIComponent(location.pathname + location.search)
+const home = () => ({label: t("Back to Home"), href: "/"})
+const signIn = () => ({label: t("Sign in"), href: `/sign-in?next=${here()}`})
+const profiles = () => ({label: t("Choose a profile"), href: `/profiles?next=${here()}`})
+const account = () => ({label: t("Go to your account"), href: "/account"})
+const list = () => ({label: t("Go to My List"), href: "/my-list"})
+
+/** Kinds, their sentence, and where to go; without a place the way on is to try again. */
+const WORDS = [
+  ["network", () => navigator.onLine ? t("We can’t reach Marquee right now. Check your connection.") : t("You’re offline. We’ll go on as soon as you’re back.")],
+  ["busy rate unavailable catalog injected", () => t("A lot is going on at our end. Please try again in a moment.")],
+  ["blocked no-keyspace no-secret", () => t("This part of Marquee is closed for a little while. Please try again later.")],
+  ["no-holder damaged drm-server", () => t("We can’t get to this title just now. Please try again in a moment.")],
+  ["address address-ended", () => t("This has been paused for a while, and needs a fresh start.")],
+  ["token signed-out", () => t("You’ve been signed out on this device."), signIn],
+  ["origin", () => t("Open Marquee in a tab of its own, and sign in there."), signIn],
+  ["password", () => t("That email or password isn’t right.")],
+  ["adult", () => t("For this we need the account’s password.")],
+  ["password-pause", () => t("Too many wrong tries. Wait a minute, then try again.")],
+  ["email", () => t("There’s already an account with this email."), signIn],
+  ["code", () => t("This link has run out or was used already."), () => ({label: t("Send a new link"), href: "/forgotten"})],
+  ["no-post", () => t("We can’t send emails here. Ask whoever runs this Marquee for help."), signIn],
+  ["pin", () => t("This profile is locked with a PIN."), profiles],
+  ["wrong-pin", () => t("That PIN isn’t right.")],
+  ["no-profile no-pin", () => t("This profile was changed or removed."), profiles],
+  ["profiles", () => t("An account has one to five profiles."), profiles],
+  ["no-session", () => t("That device is already signed out."), account],
+  ["not-found", () => t("We couldn’t find that page."), home],
+  ["no-title no-episode no-artwork", () => t("This title isn’t available."), home],
+  ["no-row cursor", () => t("This list has changed since it was loaded.")],
+  ["maturity", () => t("This title isn’t for this profile."), home],
+  ["taken-down ended", () => t("This title is no longer on Marquee."), home],
+  ["blackout", ({until_ms}) => until_ms ? t("This title is back on {0}.", date(until_ms)) : t("This title is taking a break."), home],
+  ["not-yet", ({from_ms}) => from_ms ? t("This title arrives on {0}.", date(from_ms)) : t("This title is coming soon."), home],
+  ["territory", () => t("This title isn’t available where you are. Is your account’s country right?"), account],
+  ["plan", () => t("This title isn’t part of your plan."), account],
+  ["streams", () => t("Your plan’s screens are all in use.")],
+  ["stream-ended", () => t("Playback was stopped from another device or tab.")],
+  ["list-full marks-full", () => t("There’s no room for more. Remove a few titles first."), list],
+  ["downloads downloads-returned no-download", () => t("This can’t be downloaded right now."), home],
+  ["drm", () => t("This browser can’t get a licence for this title. Try another browser, or try again.")],
+  ["format", () => t("This browser can’t play this title. Try a newer one."), home],
+  ["decode", () => t("The picture broke up. We can pick up where you were.")],
+]
+const BY_KIND = new Map(WORDS.flatMap(([kinds, ...words]) => kinds.split(" ").map(kind => [kind, words])))
+
+function ofField(pointer) {
+  if (pointer === "/email") return t("Enter an email address, like name@example.com.")
+  if (pointer?.endsWith("password")) return t("Choose a password of at least 8 characters that isn’t your email.")
+  if (pointer === "/name") return t("Choose a shorter name.")
+  if (pointer === "/pin") return t("A PIN has four digits.")
+  if (pointer === "/q") return t("Try a shorter search.")
+}
+
+/** `{text, way}`; `isKnown` where the words are this kind's own. */
+export function explain(problem) {
+  if (problem.kind === undefined) console.error(problem)
+  if (problem.kind === "password" && problem.pointer) return {text: t("That password isn’t right."), isKnown: true}
+  const [words, way] = BY_KIND.get(problem.kind) ?? []
+  const text = words?.(problem) ?? (problem.kind === "request" && ofField(problem.pointer))
+  return {text: text || t("Something went wrong at our end. Please try again."), way: way?.(), isKnown: Boolean(words)}
+}
+
+/** A page, or a part of one, that has nothing to show, and says why. */
+export function state(picture, heading, ...more) {
+  return h(".state", icon(picture), h("h2", heading), more)
+}
+
+export function failure(problem, retry) {
+  const {text, way} = explain(problem)
+  const shown = state(problem.kind === "network" ? "cloud" : "film", text, h(".actions",
+    way ? h("a.button.primary", {href: way.href, autofocus: true}, way.label)
+      : h("button.button.primary", {onclick: retry, autofocus: true}, t("Try again")),
+    way?.href !== "/" && location.pathname !== "/" && h("a.button", {href: "/"}, t("Back to Home"))))
+  shown.role = "alert"
+  if (problem.kind === "network") addEventListener("online", () => shown.isConnected && retry(), {once: true})
+  return shown
+}
+
+/** For what a button does beside the page. */
+export const orSay = act => async event => {
+  try { await act(event) } catch (problem) { notice(explain(problem).text) }
+}

@@ -1,0 +1,46 @@
+// One title, large: the head of the home page and of its own.
+import {askFor, path, tellFor} from "../frame/api.js"
+import {artwork, watchPath} from "../frame/cards.js"
+import {h, icon, iconButton, relabel, said} from "../frame/dom.js"
+import {notice} from "../frame/notice.js"
+import {orSay} from "../frame/problems.js"
+import {length, t} from "../frame/texts.js"
+
+/** `title` is all that the API has of it; `level` is the heading's. */
+export function billboard(title, {level, eyebrow, actions}) {
+  const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number)).size
+  const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
+    : title.duration_ms && length(title.duration_ms)
+  return h("section.billboard",
+    h(".backdrop", artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})),
+    h(".cover.art", artwork(id, ["poster"], 400, {isEager: true})),
+    h(".words", eyebrow && h("p.eyebrow", eyebrow), h(level + (name.length > 28 ? ".long" : ""), said(name)),
+      h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
+        title.maturity_rating && h("span.rating", title.maturity_rating)),
+      title.synopsis && h("p.synopsis", {dir: "auto"}, title.synopsis),
+      h(".actions",
+        title.is_available ? h("a.button.primary", {href: watchPath(id)}, icon("play"), t("Play")) : h("span.button.still", t("Coming soon")),
+        actions)))
+}
+
+export function listButton(title) {
+  const draw = () => relabel(button, title.is_on_my_list ? "check" : "plus", title.is_on_my_list ? t("Remove from My List") : t("Add to My List"))
+  const button = h("button.round", {onclick: orSay(async () => {
+    const isOn = !title.is_on_my_list
+    await askFor(isOn ? "PUT" : "DELETE", path`/my-list/${title.video_id}`)
+    title.is_on_my_list = isOn
+    notice(isOn ? t("Added to My List") : t("Removed from My List"))
+    draw()
+  })})
+  return draw()
+}
+
+export function thumbButtons(title) {
+  const buttons = [["up", t("I like this")], ["down", t("Not for me")]].map(([thumb, label]) => iconButton(thumb, label, orSay(async () => {
+    const address = path`/ratings/${title.video_id}`, isBack = title.thumb === thumb
+    await (isBack ? askFor("DELETE", address) : tellFor("PUT", address, {thumb}))
+    title.thumb = isBack ? undefined : thumb
+    for (const button of buttons) button.ariaPressed = button.value === title.thumb
+  }), {value: thumb, "aria-pressed": String(title.thumb === thumb)}))
+  return buttons
+}

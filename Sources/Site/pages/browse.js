@@ -1,0 +1,80 @@
+// Browsing and searching are one page: words and filters stand in its address.
+import {askFor, query as queryOf} from "../frame/api.js"
+import {card, listOr} from "../frame/cards.js"
+import {fill, h, icon, said} from "../frame/dom.js"
+import {failure, state} from "../frame/problems.js"
+import {number, t} from "../frame/texts.js"
+
+const PAGE = 36, TYPING_MILLISECONDS = 80
+
+export async function browse({query, signal}) {
+  const wish = Object.fromEntries(["q", "type", "genre", "decade", "person", "available"].map(name => [name, query.get(name)]))
+  const results = h("div"), count = h("p.facts", {role: "status"})
+  let latest = 0, timer
+
+  async function change(changes = {}) {
+    Object.assign(wish, changes)
+    if (signal.aborted) return
+    history.replaceState(history.state, "", `/browse?${queryOf(wish)}`)
+    const turn = ++latest, asked = {...wish}
+    const found = await search(asked, {facets: true}).catch(problem => ({problem}))
+    if (turn !== latest) return
+    const focused = results.contains(document.activeElement) && document.activeElement.value
+    if (found.problem) return fill(results, failure(found.problem, () => change()))
+    count.textContent = found.facets.total === 1 ? t("1 title") : t("{0} titles", number(found.facets.total))
+    fill(results, filters(found.facets, asked, change), correction(found, set), grid(found, asked, () => set("", {all: true})))
+    ;[...results.querySelectorAll(".chip")].find(chip => chip.value === focused)?.focus()
+  }
+
+  function set(q, {all = false} = {}) {
+    input.value = q
+    input.focus()
+    change({...all && Object.fromEntries(Object.keys(wish).map(name => [name, null])), q})
+  }
+
+  const input = h("input", {
+    type: "search", value: wish.q, maxlength: 80, dir: "auto", placeholder: t("Titles, people, stories"), "aria-label": t("Search"),
+    autofocus: query.size === 0 || query.has("q"),
+    oninput() {
+      clearTimeout(timer)
+      timer = setTimeout(() => change({q: input.value.trimStart()}), TYPING_MILLISECONDS)
+    },
+  })
+  await change()
+  return h(".page", h("h1.unseen", t("Search")), h(".search", icon("search"), input, count), results)
+}
+
+function search({decade, ...wish}, more) {
+  return askFor("GET", "/titles", {...wish, from_year: decade, to_year: decade && Number(decade) + 9, limit: PAGE, ...more})
+}
+
+function filters(facets, wish, change) {
+  const chip = (name, value, words, count) => h("button.chip", {
+    value: `${name} ${value}`, "aria-pressed": String(wish[name] === value), onclick: () => change({[name]: wish[name] === value ? null : value}),
+  }, words, count && [" ", h("small", number(count))])
+  // What is chosen stays, to be taken back, also where nothing has it.
+  const chips = (name, counts, words) => (wish[name] ? [{name: wish[name]}] : counts).map(one => chip(name, one.name, words(one.name), one.count))
+  const decades = facets.decades.map(one => ({...one, name: String(parseInt(one.name))})).sort((a, b) => b.name - a.name)
+  return h(".filters", {role: "group", "aria-label": t("Filters")},
+    h(".chips", chips("person", [], said), chip("available", "true", t("Ready to play")),
+      chips("type", facets.types, type => type === "series" ? t("Series") : t("Films")), chips("decade", decades, year => t("{0}s", year))),
+    h(".chips", chips("genre", facets.genres.slice(0, 20), said)))
+}
+
+function correction({did_you_mean: meant}, set) {
+  return meant && h("p.correction", h("button.link", {onclick: () => set(meant)}, t("Did you mean “{0}”?", meant)))
+}
+
+function grid(found, wish, clear) {
+  const page = ({titles, next_cursor}) => ({items: titles.map(one => card({...one, id: one.video_id}, {words: marked(one)})), cursor: next_cursor})
+  const nothing = state("search", t("Nothing matches that"), h("p", t("Try other words, or fewer filters.")),
+    h("button.button", {onclick: clear}, t("Show everything")))
+  return listOr(nothing, h("ul.grid"), page(found), async cursor => page(await search(wish, {cursor})))
+}
+
+/** Highlights count bytes of UTF-8. */
+function marked({title, local_title, highlights}) {
+  if (local_title) return said(local_title)
+  const bytes = new TextEncoder().encode(title), text = (from, to) => new TextDecoder().decode(bytes.slice(from, to))
+  return said([text(0, highlights[0]?.start), highlights.map(({start, end}, at) => [h("mark", text(start, end)), text(end, highlights[at + 1]?.start)])])
+}

@@ -1,0 +1,71 @@
+// The ways in: signing in and up, and what letters lead to.
+import {ask, query as queryOf} from "../frame/api.js"
+import {fill, h} from "../frame/dom.js"
+import {field, form, newPasswordField, passwordField, select} from "../frame/forms.js"
+import {notice} from "../frame/notice.js"
+import {go, reload} from "../frame/router.js"
+import {signIn as enter, watchAs} from "../frame/session.js"
+import {LANGUAGES, language, speak, t} from "../frame/texts.js"
+
+const emailField = more => field(t("Email"), "email", {type: "email", autocomplete: "username", ...more})
+const keeping = (address, query) => `${address}?${queryOf({next: query.get("next")})}`
+
+function door(heading, ...content) {
+  const languages = select(t("Language"), "language", Object.entries(LANGUAGES), language, chosen => {
+    speak(chosen)
+    reload()
+  })
+  return h(".door",
+    h(".pitch", h("p.lights", t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Stop on one, go on on another."))),
+    h(".panel", h("h1", heading), content, languages))
+}
+
+/** An account with one open profile needs no choosing. */
+async function comeIn(way, fields, query) {
+  await enter(way, fields)
+  const {profiles} = await ask("GET", "/profiles")
+  watchAs(profiles.length === 1 && !profiles[0].is_locked ? profiles[0] : null)
+  go(query.get("next") ?? "/", {replace: true})
+}
+
+export function signIn({query}) {
+  return door(t("Sign in"),
+    form([emailField({autofocus: true}), passwordField(t("Password"))], t("Sign in"), fields => comeIn("sessions", fields, query)),
+    h("p", h("a", {href: "/forgotten"}, t("Forgot your password?"))),
+    h("p", t("New to Marquee?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))))
+}
+
+export function signUp({query}) {
+  const fields = [
+    field(t("Your name"), "name", {autocomplete: "given-name", maxlength: 32, autofocus: true}), emailField(),
+    newPasswordField(t("Password"), "password"), h("p.hint", t("At least 8 characters. A few words work well.")),
+  ]
+  return door(t("Create an account"),
+    form(fields, t("Start watching"), values => comeIn("accounts", values, query)),
+    h("p", t("Already a member?"), " ", h("a", {href: keeping("/sign-in", query)}, t("Sign in"))))
+}
+
+export function forgotten() {
+  const place = h("div", {role: "status"})
+  fill(place, form([h("p", t("We’ll email you a link to set a new one.")), emailField({autofocus: true})], t("Send the link"), async fields => {
+    await ask("POST", "/password/letters", fields)
+    fill(place, h("p", t("If {0} has an account, the link is on its way.", fields.email)))
+  }))
+  return door(t("Forgot your password?"), place, h("p", h("a", {href: "/sign-in"}, t("Sign in"))))
+}
+
+/** A letter's code stands behind the #, which no server is told. */
+export function newPassword() {
+  const code = location.hash.slice(1)
+  const fields = [!code && field(t("The code from your email"), "code"), newPasswordField(t("New password"), "new_password")]
+  return door(t("Set a new password"), form(fields, t("Save"), async values => {
+    await ask("PUT", "/password/forgotten", {code, ...values})
+    notice(t("Your password is changed."))
+    go("/sign-in", {replace: true})
+  }))
+}
+
+export async function confirmAddress() {
+  await ask("PUT", "/account/address", {code: location.hash.slice(1) || "none"})
+  return door(t("Your email is confirmed"), h("a.button.primary", {href: "/", autofocus: true}, t("Start watching")))
+}

@@ -1,0 +1,59 @@
+import {askFor, path} from "../frame/api.js"
+import {artwork, card, row, watchPath} from "../frame/cards.js"
+import {fill, h, icon, said} from "../frame/dom.js"
+import {choices, dialog} from "../frame/forms.js"
+import {orSay} from "../frame/problems.js"
+import {language, length, t} from "../frame/texts.js"
+import {billboard, listButton, thumbButtons} from "./billboard.js"
+
+export async function title({id}) {
+  const [found, similar] = await Promise.all([
+    askFor("GET", path`/titles/${id}`, {language}), askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})),
+  ])
+  const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
+  return [
+    billboard(found, {level: "h1", actions: [listButton(found), thumbButtons(found), why]}),
+    h(".rows", found.episodes?.length > 0 && episodes(found), about(found),
+      similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
+  ]
+}
+
+function episodes(series) {
+  const seasons = Map.groupBy(series.episodes, one => one.season_number), [first] = seasons.keys()
+  const item = one => h("li", h(one.is_available ? "a.episode" : ".episode", {href: one.is_available && watchPath(series.video_id, one.episode_id)},
+    h("span.count", one.episode_number),
+    h("span.art", artwork(series.video_id, ["thumbnail", "poster"], 320), one.is_available && h("span.disc", icon("play"))),
+    h("span.text", h("span.name", said(one.title)), one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis)),
+    h("span.facts", one.is_available ? one.duration_ms && length(one.duration_ms) : t("Coming soon"))))
+  const list = h("ol.episodes"), show = season => fill(list, seasons.get(season).map(item))
+  return h("section.part", h("h2", t("Episodes")),
+    seasons.size > 1 && choices(t("Season"), [...seasons.keys()].map(season => [season, t("Season {0}", season)]), first, show), show(first))
+}
+
+function about({cast = [], genres = [], synopsis = ""}) {
+  const links = (label, names, address) => names.length > 0 && h("div", h("dt", label),
+    h("dd", names.slice(0, 24).map(name => h("a.chip", {href: address(name)}, said(name)))))
+  // The billboard shows a few lines of it.
+  const story = synopsis.length > 200 && h("p.story", {dir: "auto"}, synopsis)
+  return (story || cast.length + genres.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
+    h("dl", links(t("Cast"), cast, name => path`/browse?person=${name}`), links(t("Genres"), genres, name => path`/browse?genre=${name}`))))
+}
+
+async function explain({video_id}) {
+  const {reasons} = await askFor("GET", path`/home/why/${video_id}`)
+  const sentences = await Promise.all(reasons.slice(0, 5).map(sentence))
+  dialog("sheet", t("Why is this here?"),
+    reasons.length ? [...new Set(sentences)].map(text => h("p", text)) : h("p", t("We didn’t pick this one for you. You found it yourself.")))
+}
+
+async function sentence({row, because_of}) {
+  if (because_of) {
+    const {title} = await askFor("GET", path`/titles/${because_of}`, {fields: "title", language})
+    return row === "from_your_list" ? t("Because “{0}” is on your list.", title) : t("Because you watched or liked “{0}”.", title)
+  }
+  return {
+    continue_watching: t("You haven’t finished it."), my_list: t("You put it on your list."), top_10: t("It’s among the most watched in your country."),
+    trending_now: t("It’s being watched more than usual."), new_releases: t("It’s among our newest titles."),
+    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on Marquee."),
+  }[row] ?? (row.startsWith("genre") ? t("It’s popular in its genre.") : t("It’s like what you’ve chosen before."))
+}

@@ -1,0 +1,124 @@
+// The screen. It is there at once, and a sitting fills it: from the manifest until the film ends, fails or is left.
+import {apiNode, askFor, path} from "../frame/api.js"
+import {watchPath} from "../frame/cards.js"
+import {fill, h, iconButton, said} from "../frame/dom.js"
+import {explain, failure, state} from "../frame/problems.js"
+import {back, go} from "../frame/router.js"
+import {language, t} from "../frame/texts.js"
+import {actions, controls, listenToKeys} from "../player/controls.js"
+import {Engine} from "../player/engine.js"
+import {statistics, usualSound, usualSubtitles} from "../player/menus.js"
+import {Playback} from "../player/playback.js"
+import {prompts} from "../player/prompts.js"
+import {Subtitles} from "../player/subtitles.js"
+import {Thumbnails} from "../player/thumbnails.js"
+import {stream} from "./account.js"
+
+const IDLE_MILLISECONDS = 3000
+
+export function watch({id, query, signal}) {
+  const screen = new Screen(id, query.get("episode") ?? undefined, signal)
+  screen.play()
+  return screen.element
+}
+
+class Screen {
+  heading = h("h1", "Marquee")
+  #stage = h(".stage")
+  #cover = h(".over")
+  #idle
+
+  constructor(id, episode, signal) {
+    Object.assign(this, {id, episode, signal})
+    this.element = h(".player.waits", this.#stage, h(".spinner", {role: "progressbar", "aria-label": t("Loading")}), this.#cover,
+      h(".top", iconButton("back", t("Back"), this.leave), this.heading))
+    for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, this.#wake, {signal})
+    addEventListener("keydown", ({key}) => key === "Escape" && !document.querySelector("dialog[open]") && this.leave(), {signal})
+    this.name = askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, () => id)
+    this.name.then(name => {
+      fill(this.heading, said(name))
+      if (!signal.aborted) document.title = `${name.slice(0, 80)} · Marquee`
+    })
+  }
+
+  leave = () => back(path`/title/${this.id}`)
+
+  #wake = () => {
+    this.element.classList.remove("idle")
+    clearTimeout(this.#idle)
+    this.#idle = setTimeout(() => {
+      if (document.querySelector("dialog[open], .bar :focus-visible, .top button:focus-visible")) return this.#wake()
+      this.element.classList.add("idle")
+      // The arrows are to seek again.
+      if (document.activeElement.closest(".bar")) this.heading.focus()
+    }, this.signal.aborted ? 1e9 : IDLE_MILLISECONDS)
+  }
+
+  cover = content => {
+    this.#stage.inert = Boolean(content)
+    this.element.classList.toggle("waits", !content)
+    fill(this.#cover, content).querySelector("[autofocus], button")?.focus()
+  }
+
+  /** From that second; else from where the profile has left it. */
+  async play(seconds) {
+    const sitting = new AbortController(), signal = AbortSignal.any([this.signal, sitting.signal]), began = performance.now()
+    const video = h("video", {playsinline: true})
+    let playback
+    const fail = problem => {
+      if (signal.aborted) return
+      const at = video.played.length ? video.currentTime : seconds
+      playback?.note("error", {error: problem.kind ?? "script"})
+      sitting.abort()
+      this.#explain(problem, () => this.play(at))
+    }
+    this.cover(null)
+    addEventListener("pagehide", () => sitting.abort(), {signal})
+    try {
+      playback = await Playback.begin(this.id, this.episode)
+      if (signal.aborted) return playback.end()
+      const {manifest} = playback, engine = new Engine(video, playback.link, signal, fail)
+      this.episode = manifest.episode?.episode_id
+      playback.follow(engine, began)
+      signal.addEventListener("abort", () => {
+        playback.end()
+        video.removeAttribute("src")
+        video.load()
+      })
+      fill(this.#stage, video)
+      await engine.load(manifest, seconds ?? manifest.bookmarks.resume_position_ms / 1000, usualSound)
+      // A browser that wants a click first gets the button.
+      video.play().catch(() => this.element.classList.remove("waits"))
+      await this.#furnish(engine, playback)
+    } catch (problem) {
+      fail(problem)
+    }
+  }
+
+  async #furnish(engine, playback) {
+    const {video, link, signal} = engine, {episode, next_episode, trick_play: {webvtt}} = playback.manifest
+    const next = next_episode && (() => go(watchPath(this.id, next_episode.episode_id), {replace: true}))
+    const thumbnails = link.text(webvtt, signal).then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
+    const subtitles = new Subtitles(engine), stats = statistics(engine), act = actions(engine)
+    subtitles.show(usualSubtitles(engine.tracks.subtitles)).catch(() => {})
+    const marks = {waiting: ["waits", true], canplay: ["waits", false], pause: ["paused", true], play: ["paused", false]}
+    for (const [type, mark] of Object.entries(marks)) video.addEventListener(type, () => this.element.classList.toggle(...mark), {signal})
+    this.element.classList.toggle("paused", video.paused)
+    video.addEventListener("click", event => event.pointerType === "touch" || act.toggle())
+    video.addEventListener("dblclick", act.fill)
+    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next}),
+      prompts(engine, playback, {next, cover: this.cover, leave: this.leave}))
+    this.#wake()
+    const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`
+    fill(this.heading, said(name), part && [" ", h("small", said(part))])
+    if (!signal.aborted) listenToKeys(engine, {name, episode: part, poster: apiNode() + path`/api/v1/titles/${this.id}/poster`, next})
+  }
+
+  async #explain(problem, retry) {
+    fill(this.#stage)
+    this.element.classList.add("paused")
+    if (problem.kind !== "streams") return this.cover(failure(problem, retry))
+    const others = await Promise.all(problem.streams.map(one => stream(one, retry, t("Stop it and watch here"))))
+    this.cover(state("inset", explain(problem).text, h("ul.lines", others), h("button.button", {onclick: retry}, t("Try again"))))
+  }
+}

@@ -1,0 +1,105 @@
+// One playback, as the service knows it: its place among the plan's streams, where it is, and how well it goes.
+import {ask, tellFor} from "../frame/api.js"
+import {every} from "../frame/dom.js"
+import {keySystems} from "./keys.js"
+import {Link} from "./link.js"
+
+const RENEW_SECONDS = 20, REPORT_SECONDS = 10, HEARTBEAT_SECONDS = 60, MAX_EVENTS = 100
+
+export class Playback {
+  #events = []
+  #sequence = 0
+  /** How far the node's clock is ahead of this device's, milliseconds. */
+  #skew = 0
+
+  static async begin(video_id, episode_id) {
+    const manifest = drm_capabilities => tellFor("POST", "/playback/manifest", {video_id, episode_id, device: {type: "web", drm_capabilities}})
+    return new Playback(await manifest(["clearkey"]).catch(async problem => {
+      if (problem.kind !== "drm") throw problem
+      return manifest(await keySystems())
+    }))
+  }
+
+  constructor(manifest) {
+    this.manifest = manifest
+    this.stream = `/streams/${manifest.playback_session_id}`
+    this.link = new Link(manifest, () => this.#renew())
+    // The id is a UUID of version 1, which tells the time.
+    const [low, middle, high] = manifest.playback_session_id.split("-")
+    this.#skew = Number(BigInt(`0x${high.slice(1)}${middle}${low}`) / 10_000n) - 12_219_292_800_000 - Date.now()
+  }
+
+  get #now() { return Date.now() + this.#skew }
+
+  /** Seconds from which on it counts as watched. */
+  creditsAt(seconds) {
+    const marker = this.manifest.markers?.find(one => one.kind === "credits")
+    return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
+  }
+
+  async #renew() { this.link.pass = (await ask("PUT", this.stream)).media_pass }
+
+  end() { ask("DELETE", this.stream).catch(() => {}) }
+
+  /** Until the signal ends it, which is before the element is emptied. `began` is when the viewer asked, by `performance.now()`. */
+  follow(engine, began) {
+    const {video, signal, fail} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
+    // What does not get through is no reason to stop a film; that the stream is ended is one.
+    every(RENEW_SECONDS * 1000, signal, () => this.#renew().catch(problem => [403, 409].includes(problem.status) && fail(problem)))
+    every(REPORT_SECONDS * 1000, signal, () => video.paused || this.#report(engine))
+    every(HEARTBEAT_SECONDS * 1000, signal, () => this.#tell())
+    on("pause", () => this.#report(engine))
+    on("playing", () => this.note("start", {duration_ms: Math.round(performance.now() - began)}), {once: true})
+    this.#watchQuality(engine, on)
+    signal.addEventListener("abort", () => {
+      this.#report(engine)
+      this.note("stop")
+      this.#tell()
+    })
+  }
+
+  #watchQuality(engine, on) {
+    const {video} = engine
+    let stalledAt, shown, before
+    this.played = {seconds: 0, kilobits: 0}
+    on("waiting", () => stalledAt = video.played.length && !video.seeking && performance.now())
+    on("playing", () => {
+      if (stalledAt) this.note("rebuffer", {duration_ms: Math.min(Math.round(performance.now() - stalledAt), 3_600_000)})
+      stalledAt = null
+    })
+    on("seeking", () => before = null)
+    on("timeupdate", () => {
+      const [now, seconds] = [engine.shown, Math.max(0, video.currentTime - (before ?? video.currentTime))]
+      before = video.currentTime
+      if (!now) return
+      if (shown && now !== shown) this.note("switch", {bitrate: Math.round(now.kbps)})
+      shown = now
+      this.played.seconds += seconds
+      this.played.kilobits += seconds * now.kbps
+    })
+  }
+
+  note(kind, more) {
+    if (this.#events.length < MAX_EVENTS) this.#events.push({sequence: this.#sequence++, kind, at_ms: this.#now, ...more})
+  }
+
+  get #names() { return {video_id: this.manifest.video_id, playback_session_id: this.manifest.playback_session_id} }
+
+  #report({video, seconds}) {
+    if (!video.played.length) return
+    tellFor("PUT", "/playback/position", {
+      ...this.#names, episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
+      completed: video.currentTime >= this.creditsAt(seconds), reported_at_ms: this.#now,
+    }).catch(() => {})
+  }
+
+  #tell() {
+    const {seconds, kilobits} = this.played
+    this.played = {seconds: 0, kilobits: 0}
+    if (seconds) this.note("heartbeat", {duration_ms: Math.round(seconds * 1000), bitrate: Math.round(kilobits / seconds)})
+    const events = this.#events.splice(0)
+    if (!events.length) return
+    tellFor("POST", "/playback/events", {...this.#names, device_type: "web", events})
+      .catch(problem => problem.isPassing && (this.#events = [...events, ...this.#events].slice(-MAX_EVENTS)))
+  }
+}

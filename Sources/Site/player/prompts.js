@@ -1,0 +1,55 @@
+// What a player offers by itself: to skip, to go on with the next episode, and whether anybody is still there.
+import {fill, h, icon, said} from "../frame/dom.js"
+import {t} from "../frame/texts.js"
+
+const COUNTDOWN_SECONDS = 10, MAX_UNATTENDED = 2
+/** Episodes that have begun by themselves since anybody last did anything. */
+let unattended = 0
+
+for (const type of ["keydown", "pointerdown"]) addEventListener(type, () => unattended = 0)
+
+/** `next` goes to the next episode, where there is one; `cover` lays something over the whole picture. */
+export function prompts(engine, playback, {next, cover, leave}) {
+  const {video, seconds} = engine, {markers = [], next_episode} = playback.manifest
+  const place = h(".prompt"), count = h("span.count"), creditsAt = playback.creditsAt(seconds)
+  let shown, countsFrom, wantsCredits = false, isOver = false
+
+  const skips = markers.filter(one => one.kind !== "credits").map(marker => ({marker, element: h("button.button", {
+    onclick: () => video.currentTime = Math.min(marker.to_ms / 1000, seconds),
+  }, marker.kind === "intro" ? t("Skip intro") : t("Skip recap"))}))
+  const upNext = next && h(".next", h("p.facts", next_episode.episode), h("p.name", said(next_episode.title)), h(".actions",
+    h("button.button.primary", {onclick: next}, icon("play"), t("Play next"), count),
+    h("button.button", {onclick() {
+      wantsCredits = true
+      mind()
+    }}, t("Watch credits"))))
+
+  function goOn() {
+    if (isOver) return
+    isOver = true
+    if (++unattended <= MAX_UNATTENDED) return next()
+    video.pause()
+    cover(h(".state", h("h2", t("Are you still watching?")), h(".actions",
+      h("button.button.primary", {onclick: next, autofocus: true}, t("Keep watching")), h("button.button", {onclick: leave}, t("I’m done")))))
+  }
+
+  /** The countdown goes by the film's clock, so a pause stops it. */
+  function mind() {
+    const now = video.currentTime, isNext = next && now >= creditsAt && !wantsCredits
+    const wanted = isNext ? upNext : skips.find(({marker}) => marker.from_ms <= now * 1000 && now * 1000 < marker.to_ms - 1000)?.element
+    if (wanted !== shown) {
+      const hadFocus = place.contains(document.activeElement) || !document.activeElement.matches("a, button, input")
+      fill(place, shown = wanted)
+      countsFrom = now
+      if (hadFocus) (place.querySelector("button") ?? document.querySelector("h1"))?.focus({focusVisible: false})
+    }
+    if (!isNext) return
+    const left = Math.min(countsFrom + COUNTDOWN_SECONDS, seconds) - now
+    count.textContent = Math.min(COUNTDOWN_SECONDS, Math.max(1, Math.ceil(left)))
+    if (left <= 0 && !video.paused) goOn()
+  }
+
+  video.addEventListener("timeupdate", mind, {signal: engine.signal})
+  video.addEventListener("ended", () => next ? goOn() : leave(), {signal: engine.signal})
+  return place
+}

@@ -1,0 +1,63 @@
+// A title's tracks, from its MPD (on-demand profile, as Marquee writes it) and each file's index (sidx).
+import {Problem} from "../frame/net.js"
+
+/** It is read as XML, and nothing of it comes into the page. */
+const xml = globalThis.trustedTypes?.createPolicy("manifest", {createHTML: text => text}) ?? {createHTML: text => text}
+export const Source = globalThis.MediaSource ?? globalThis.ManagedMediaSource
+
+/** `{rungs, sounds, subtitles, protection}` of what this browser plays; rungs are of one ladder, the lowest first. */
+export async function readTracks(text, url) {
+  const sets = [...new DOMParser().parseFromString(xml.createHTML(text), "application/xml").querySelectorAll("AdaptationSet")]
+  const of = kind => sets.filter(set => set.getAttribute("contentType") === kind)
+    .map(set => [...set.querySelectorAll("Representation")].map(one => track(set, one, url)))
+  const plays = one => Source?.isTypeSupported(one.type)
+  const ladders = of("video").map(ladder => ladder.filter(plays).reverse())
+    .filter(ladder => ladder.length && (!ladder[0].isHDR || matchMedia("(dynamic-range: high)").matches))
+  if (!ladders.length) throw new Problem("format")
+  const protections = [...sets[0].querySelectorAll("ContentProtection")]
+  return {
+    rungs: await thriftiest(ladders), sounds: of("audio").flat().filter(plays), subtitles: of("text").flat(),
+    protection: {
+      keyID: protections[0]?.getAttribute("cenc:default_KID"),
+      boxes: protections.map(one => atob(one.textContent)).join(""),
+    },
+  }
+}
+
+function track(set, one, url) {
+  const index = one.querySelector("SegmentBase")?.getAttribute("indexRange").split("-").map(Number)
+  return {
+    url: new URL(one.querySelector("BaseURL").textContent, url).href, index,
+    type: `${set.getAttribute("mimeType")}; codecs="${one.getAttribute("codecs")}"`,
+    width: Number(one.getAttribute("width")), height: Number(one.getAttribute("height")), peak: Number(one.getAttribute("bandwidth")),
+    isHDR: set.querySelector("EssentialProperty") !== null, isDefault: set.getAttribute("selectionPriority") === "2",
+    language: set.getAttribute("lang"), label: set.querySelector("Label")?.textContent, role: set.querySelector("Role")?.getAttribute("value"),
+    channels: Number(one.querySelector("AudioChannelConfiguration")?.getAttribute("value")),
+  }
+}
+
+/** Newer codecs stand later, and need fewer bits; they are taken where the device has hardware for them. */
+async function thriftiest(ladders) {
+  for (const ladder of ladders.slice(1).reverse()) {
+    const {type, width, height, peak} = ladder.at(-1)
+    const video = {contentType: type, width, height, bitrate: peak, framerate: 30}
+    const known = await navigator.mediaCapabilities?.decodingInfo({type: "media-source", video}).catch(() => null)
+    if (known?.powerEfficient) return ladder
+  }
+  return ladders[0]
+}
+
+/** Gives a track its `init`, its `segments` (`{start, seconds, range, bytes}`) and its mean `kbps`. */
+export async function readIndex(track, link, signal) {
+  if (track.segments) return
+  const bytes = await link.bytes(track.url, {range: [0, track.index[1]], signal})
+  const box = new DataView(bytes.buffer, track.index[0]), scale = box.getUint32(16), segments = []
+  let [ticks, offset] = [Number(box.getBigUint64(20)), track.index[1] + 1]
+  for (let at = 40; at < 40 + 12 * box.getUint16(38); at += 12) {
+    const [size, length] = [box.getUint32(at), box.getUint32(at + 4)]
+    segments.push({start: ticks / scale, seconds: length / scale, range: [offset, offset + size - 1], bytes: size})
+    ticks += length
+    offset += size
+  }
+  Object.assign(track, {init: bytes.slice(0, track.index[0]), segments, seconds: ticks / scale, kbps: (offset - bytes.length) / 125 / (ticks / scale)})
+}

@@ -1,0 +1,32 @@
+import Testing
+
+@testable import Pages
+
+@Suite struct SiteFilesTests {
+  private let texts = SiteFiles.embedded.files.mapValues { String(decoding: $0.bytes, as: UTF8.self) }
+
+  @Test func aChangeOfAnyFileIsAnotherAddress() {
+    let versions = ["1", "2"].map { SiteFiles([("index.html", "{preloads}"), ("a.js", $0)]) }
+    #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/a.js"))
+  }
+
+  @Test func allFilesTogetherAreSmall() {
+    #expect(SiteFiles.embedded.files.values.reduce(0) { $0 + $1.gzipped.count } < 250 << 10)
+  }
+
+  @Test func whatIsImportedIsThere() {
+    for (path, text) in texts {
+      for match in text.matches(of: /from "(\.\.?)\/(.*?)"/) {
+        let folder = match.1 == "." ? path.split(separator: "/").dropLast().map { $0 + "/" }.joined() : ""
+        #expect(texts[folder + match.2] != nil, "\(path) imports \(match.2)")
+      }
+    }
+  }
+
+  @Test func everyTextHasItsGermanWithTheSameValues() throws {
+    let used = Set(texts.values.flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) })
+    let table = try #require(texts["frame/german.js"]).matches(of: /"(.*)": "(.*)",/)
+    #expect(used.symmetricDifference(table.map(\.1)) == [] && used.count > 200)
+    for entry in table { #expect(entry.1.filter { $0 == "{" } == entry.2.filter { $0 == "{" }, "\(entry.1)") }
+  }
+}
