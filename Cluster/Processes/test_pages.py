@@ -3,6 +3,7 @@ import json
 import re
 import subprocess
 from pathlib import Path
+from urllib.parse import quote
 
 import harness
 import library
@@ -114,7 +115,7 @@ def goes_on_elsewhere(first, second):
     second.sees("screens are all in use")
     second.click("button", "Stop it and watch here")
     plays(second)
-    resumed = second.run(video("video.played.start(0)"))
+    resumed = second.run("seen.beganAt")
     expect(abs(resumed - paused_at) < 0.5, f"it was paused at {paused_at} and goes on at {resumed}")
     second.click("button", "Back")
     first.sees("stopped from another device", 30)
@@ -129,8 +130,9 @@ def watches_a_series(device):
 
     device.open(f"{SITE}/title/rides")
     device.click("link", "1 The First Street…")
+    device.run("addEventListener('seeking', ({target}) => window.sought = target.currentTime, true)")
     device.click("button", "Skip intro")
-    device.until(video("video.currentTime >= 6 && video.played.length == 2 || video.played.start(0) >= 6"))
+    device.until("window.sought == 6")
     device.click("button", "Play next…")
     # Nobody does anything any more.
     for number in (2, 3, 4):
@@ -350,7 +352,7 @@ def is_not_abused_by_another_site(device, directory):
         device.sees("ada@example.org")
         expect(device.run("document.cookie + JSON.stringify(localStorage)").count("eyJ") == 0, "a script can read a token that was kept")
         for target in (other, "//127.0.0.9", "/\\127.0.0.9", "/.//127.0.0.9", "javascript:owned=1", f"blob:{SITE}/x"):
-            device.open(f"{SITE}/profiles?next={target}")
+            device.open(f"{SITE}/profiles?next={quote(target, safe='')}")
             device.click("button", "Ada")
             device.until("location.pathname != '/profiles'")
             expect(device.run("location.origin") == SITE and not device.run("window.owned"), f"{target} leads to {device.run('location.href')}")

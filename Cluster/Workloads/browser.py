@@ -22,7 +22,7 @@ addEventListener("error", event => seen.faults.push(`${event.message} ${event.fi
 addEventListener("unhandledrejection", event => seen.faults.push(String(event.reason?.stack ?? event.reason)))
 console.error = error => seen.faults.push(String(error?.stack ?? error))
 addEventListener("click", event => seen.clicked = event.timeStamp, true)
-addEventListener("loadstart", ({target}) => target.requestVideoFrameCallback?.(now => seen.firstFrame = now - seen.clicked), true)
+addEventListener("loadstart", ({target}) => target.requestVideoFrameCallback?.((now, {mediaTime}) => Object.assign(seen, {firstFrame: now - seen.clicked, beganAt: mediaTime})), true)
 addEventListener("waiting", ({target}) => {
   if (target.seeking || !target.played.length) return
   const stall = {began: performance.now()}
@@ -44,6 +44,7 @@ def browser(width=1280, height=800, flags=()):
             made = Browser(f"http://127.0.0.1:{port}", [*FLAGS, *flags, f"--user-data-dir={folder}"])
             try:
                 made.resize(width, height)
+                made.devtools("Emulation.setFocusEmulationEnabled", enabled=True)
                 made.devtools("Page.addScriptToEvaluateOnNewDocument", source=WITNESS)
                 yield made
             finally:
@@ -109,7 +110,7 @@ class Browser:
             raise StepFailed(f"{failure}; {self.run('location.href')} says {self.text[:400]!r}; {self.run('window.seen?.faults')}") from None
 
     def until(self, script, seconds=20):
-        return self.wait(lambda: self.run(script), script, seconds)
+        return self.wait(lambda: self.run(f"(value => value instanceof Node || value)({script})"), script, seconds)
 
     def sees(self, words, seconds=20):
         self.wait(lambda: words in self.text, f"it shows {words!r}", seconds)

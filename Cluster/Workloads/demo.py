@@ -37,6 +37,8 @@ ROWS, RATE, CONNECTIONS = 30_000, 2_000, 4
 MIN_RUNGS = 3
 POSITION_MS = 23_456
 APPLICANTS = 60
+SITE = f"http://{address(1)}:8080"
+GUEST = {"email": "grace@example.org", "password": "a ship in port"}
 
 
 class Stopped(Exception):
@@ -84,6 +86,7 @@ class Demo:
         self.grow()
         self.lose_a_disk()
         self.size()
+        self.open_the_doors()
 
     # One step after another.
 
@@ -213,8 +216,11 @@ class Demo:
         said = self.cluster.marquee("report", VIDEO, "--output", page, "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
         expect("less than the fixed ladder" in said and page.read_text().count("<svg") == 3, f"its report says: {said}")
         self.say(f"encoded in {time.monotonic() - began:.0f} s; its report, with every shot, is {page}")
+        self.show(page.as_uri())
+
+    def show(self, url):
         if not self.is_check and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")):
-            webbrowser.open(page.as_uri())
+            webbrowser.open(url)
 
     def damage(self):
         self.step(
@@ -546,18 +552,43 @@ class Demo:
         self._show(report)
         expect("25M streams" in report and re.search(r"In all: \d+ nodes", report), "it tells no size")
 
+    def open_the_doors(self):
+        self.step("every node serves the viewer's pages", "The trailer gets its words and may be shown everywhere; a browser signs in for a cookie.")
+        options = ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
+        self.cluster.marquee(
+            "title", "edit", VIDEO, "--year", 2008, "--rating", "G", "--genres", "Animated,Comedy", "--popularity", 1000, "--synopsis",
+            "A large and gentle rabbit wakes to a fine morning. Three rodents spoil it, and he has a plan.", *options)
+        for window in re.findall("[0-9a-f-]{36}", self.cluster.marquee("licence", "show", VIDEO, *options[2:])):
+            self.cluster.marquee("licence", "remove", VIDEO, window, *options[2:])
+        for node in (1, 2, 3):
+            site = f"http://{address(node)}:8080"
+            files = re.findall('(?:href|src)="(/assets/.*?)"', request("GET", site + "/")[2].decode())
+            answers = [request("GET", site + file, headers={"Accept-Encoding": "gzip"}) for file in set(files)]
+            expect(len(answers) > 10 and all(status == 200 for status, _, _ in answers), f"node {node} lacks some of {files}")
+        self.say(f"{len(answers)} files, {sum(len(body) for _, _, body in answers) // 1024} KiB packed")
+        status, headers, text = request("POST", f"{site}/api/v1/browser/accounts", GUEST | {"name": "Grace"}, headers={"Origin": site})
+        expect(status == 200 and "HttpOnly" in headers["Set-Cookie"], f"a browser that signs up is answered {status}: {text}")
+        guest = json.loads(text)
+        body = {"video_id": VIDEO, "profile_id": self._api(1, "GET", "/profiles", device=guest)[1]["profiles"][0]["profile_id"], "device": {"type": "web"}}
+        status, manifest = self._api(1, "POST", "/playback/manifest", body, guest)
+        expect(status == 200, f"somebody new cannot play it: {manifest}")
+        self._api(1, "DELETE", f"/sessions/{guest['session_id']}", device=guest)
+        self.say(f"{GUEST['email']} has an account, and may play the trailer")
+
     def leave_up(self):
-        manifests = self._manifest(1)["manifests"]
+        self.show(SITE)
         binary = MARQUEE.relative_to(ROOT) if MARQUEE.is_relative_to(ROOT) else MARQUEE
         token_words = f"{binary} token --user {USER} --secret-file {self.cluster.directory}/token-secret"
         print(
             f"""
-All of it held. The cluster is still up:
+All of it held. Open this, and watch:
+
+    {SITE}      {GUEST['email']}, password “{GUEST['password']}”; or create an account
+
+The cluster stays up for more:
     CQL        127.0.0.1:9042, 127.0.0.2:9042, 127.0.0.3:9042
                .tools/venv/bin/cqlsh 127.0.0.1 -k marquee
                SELECT video_id, title, duration_ms FROM videos;
-    the film   {manifests['hls']}
-               {manifests['dash']}   (Chromium plays the first by itself; or: ffplay URL)
     the API    http://127.0.0.1:8080/api/v1/openapi.json
                a token: {token_words}
     metrics    http://127.0.0.1:10000/metrics

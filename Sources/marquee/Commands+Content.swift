@@ -213,7 +213,7 @@ enum ContentText {
     else { return ["no node that holds it is up"] }
     var first = "page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])"
     if let scheme = title["drm"]?["scheme"]?.string, let url = title["drm"]?["license_url"]?.string {
-      first = "encrypted (\(scheme)): a player needs the ClearKey licence server \(url)"
+      first = "encrypted (\(scheme)): a player needs the licence server \(url)"
     }
     return [first, "HLS   \(hls)", "DASH  \(dash)"]
   }

@@ -24,7 +24,7 @@ export async function ask(method, path, body, {key} = {}) {
       if (problem.status === 401 && !isRenewed) {
         isRenewed = true
         if (token === session.token) await renew()
-      } else if (problem.isPassing && tries < MAX_TRIES && navigator.onLine) {
+      } else if (problem.isPassing && tries < MAX_TRIES) {
         if (origin === apiNode()) place = (place + 1) % nodes.length
         if (tries >= nodes.length) await pause(400)
       } else {

@@ -29,8 +29,8 @@ export function card(video, {words = said(video.title), action} = {}) {
       video.rank && h("span.rank", {"aria-hidden": "true"}, video.rank),
       isBegun && [h("span.disc", icon("play")), h("span.progress", {"--done": `${video.progress_percent}%`})]),
     h("span.name", words),
-    h("span.facts", [video.episode, isBegun && t("{0}% watched", video.progress_percent), video.release_year,
-      !video.is_available && t("Coming soon")].filter(Boolean).join(" · ")))
+    h("span.facts", [video.episode, isBegun && t("{0}% watched", video.progress_percent),
+      video.is_available ? video.release_year : t("Coming soon")].filter(Boolean).join(" · ")))
   if (video.is_available) peekAt(link, video)
   const made = h(`li.card${isBegun ? ".wide" : ""}`, link, action?.(() => leave(made)))
   return made

@@ -1,5 +1,6 @@
 // Each problem in a viewer's words, and the way on from it.
-import {h, icon} from "./dom.js"
+import {apiNode} from "./api.js"
+import {h, icon, pause} from "./dom.js"
 import {notice} from "./notice.js"
 import {date, t} from "./texts.js"
 
@@ -78,8 +79,16 @@ export function failure(problem, retry) {
       : h("button.button.primary", {onclick: retry, autofocus: true}, t("Try again")),
     way?.href !== "/" && location.pathname !== "/" && h("a.button", {href: "/"}, t("Back to Home"))))
   shown.role = "alert"
-  if (problem.kind === "network") addEventListener("online", () => shown.isConnected && retry(), {once: true})
+  if (problem.kind === "network") whenBack(shown, retry)
   return shown
+}
+
+/** What a browser says of being online is not to be trusted. */
+async function whenBack(shown, retry) {
+  for (await pause(2000); shown.isConnected; await pause(2000)) {
+    const isUp = await fetch(`${apiNode()}/health`, {signal: AbortSignal.timeout(4000)}).then(answer => answer.ok, () => false)
+    if (isUp && shown.isConnected) return retry()
+  }
 }
 
 /** For what a button does beside the page. */

@@ -4,7 +4,6 @@ import {fill, h, kept} from "./dom.js"
 import {steerByArrows} from "./focus.js"
 import {drawHeader} from "./header.js"
 import {Problem} from "./net.js"
-import {notice} from "./notice.js"
 import {failure} from "./problems.js"
 import {renew, session, watchAs} from "./session.js"
 import {speak, t} from "./texts.js"
@@ -21,7 +20,6 @@ export function start(list) {
   history.scrollRestoration = "manual"
   addEventListener("popstate", reload)
   addEventListener("pageshow", event => event.persisted && location.reload())
-  addEventListener("offline", () => notice(t("You’re offline. We’ll go on as soon as you’re back.")))
   addEventListener("click", event => {
     const link = event.target.closest("a[href^='/']")
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return
