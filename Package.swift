@@ -141,7 +141,7 @@ let rooms: [Room] =
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Shots"),
       Room(name: "ABR"),
-      Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"], tests: ["TestWeb", "TestWorld"]),
+      Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
       Room(name: "Recommend", imports: ["Base", "Codec"]),
       Room(
         name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],

@@ -94,7 +94,9 @@ def steers_the_player(device):
     device.run("[...document.querySelectorAll('[aria-label=Subtitles] button')].at(-1).click()")
     device.sees("A rabbit wakes up.")
     device.press("Escape")
-    device.click("button", "Settings")
+    device.press("ArrowDown", "ArrowDown", "ArrowDown", "ArrowDown", *["ArrowRight"] * 5)
+    expect(device.focus == "Settings", f"the arrows lead to {device.focus}")
+    device.press("Enter")
     device.click("button", "240p")
     device.click("button", "2×")
     device.until(video("video.videoHeight == 240 && video.playbackRate == 2"))
@@ -111,16 +113,23 @@ def goes_on_elsewhere(first, second):
     paused_at = first.run(video("video.currentTime"))
     second.open(f"{SITE}/title/bunny")
     sign_in(second)
-    second.click("link", "Play")
+    second.click("link", "Resume")
     second.sees("screens are all in use")
     second.click("button", "Stop it and watch here")
     plays(second)
     resumed = second.run("seen.beganAt")
     expect(abs(resumed - paused_at) < 0.5, f"it was paused at {paused_at} and goes on at {resumed}")
+    second.press("l")
+    plays(second, paused_at + 10)
     second.click("button", "Back")
     first.sees("stopped from another device", 30)
+    # What it has said as it stopped is older than that.
     first.click("link", "Back to Home")
-    first.find("heading", "Continue Watching")
+    first.click("link", "Big Buck Bunny…")
+    plays(first)
+    expect(first.run("seen.beganAt") > paused_at + 9, f"it goes on at {first.run('seen.beganAt')}")
+    first.press("l", "l")
+    first.find("heading", "The End")
 
 
 def watches_a_series(device):
@@ -169,7 +178,6 @@ def keeps_children_out(device):
     device.click("button", "Ada")
     for pin, words in (("1852", "That PIN isn’t right."), ("1815", "Short Rides")):
         device.type("PIN", pin)
-        device.press("Enter")
         device.sees(words)
 
 

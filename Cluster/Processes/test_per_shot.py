@@ -178,6 +178,7 @@ def test_a_key_server_keeps_the_key_and_gives_the_licences(directory):
         expect(request("POST", url, b"please")[2] == f"/widevine locked {key_id} please".encode(), "no licence")
         expect(request("GET", apple["certificate_url"])[2] == b"certificate", "no certificate")
         expect([request("POST", *words)[0] for words in ((url, b"refuse"), (url, b"fail"), (url.partition("?")[0], b"{}"))] == [403, 503, 400], "a refusal is not told")
+        expect(429 in [request("POST", url, b"please")[0] for _ in range(60)], "one playback may have the server to itself")
         cluster.marquee("licence", "take-down", "locked", "--why", "a test", "--node", address(1), "--secret-file", cluster.directory / "token-secret")
         expect(request("POST", url, b"please")[0] == 403, "a title that is taken down gets a licence")
         kept = [file for file in cluster.directory.rglob("*") if file.is_file() and key in file.read_bytes()]

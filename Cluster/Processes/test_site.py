@@ -32,5 +32,7 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         for origin in ("http://127.0.0.1:8081", "null", ""):
             expect([ask("POST", "refresh", cookie, {}, origin)[0], ask("DELETE", "sessions", cookie, None, origin)[0]] == [403, 403], f"{origin} is let in")
         expect(request("GET", f"{SITE}/api/v1/profiles", headers={"Cookie": cookie})[0] == 401, "the cookie is good for more")
-        steps = [ask("POST", "refresh", cookie, {}), ask("DELETE", "sessions", cookie), ask("POST", "refresh", cookie, {})]
-        expect([status for status, _, _ in steps] == [200, 204, 403], steps)
+        # An older cookie stays good: the answer with the next may have been lost.
+        later = ask("POST", "refresh", cookie, {})[1]["Set-Cookie"].partition(";")[0]
+        steps = [ask("POST", "refresh", later, {}), ask("POST", "refresh", cookie, {}), ask("DELETE", "sessions", cookie), ask("POST", "refresh", cookie, {})]
+        expect([status for status, _, _ in steps] == [200, 200, 204, 403], steps)

@@ -214,7 +214,7 @@ public final class NodeServices {
       maxUploadsBytes: options.maxUploadsBytes)
     let keys = TitleKeys(
       session: StrongSession(session: parts.session.acting(for: .service("delivery"))), entropy: parts.world.entropy)
-    delivery.licences = Licences(server: parts.keyServer) { name in
+    delivery.licences = Licences(server: parts.keyServer, clock: parts.world.clock) { name in
       guard let (videoID, key) = try await keys.key(named: name) else { return nil }
       try await checkGoingOn(videoID)
       return (videoID, key)

@@ -1,8 +1,9 @@
-// The player's own rule; Sources/Site/player/abr.js is the same, operation by operation, and a test holds them together.
+// The player's own rule; Sources/Site/player/abr.js is the same, operation by operation, and a test holds them
+// together.
 //
-// It looks 16 seconds ahead at the segments' real sizes, since a rung's mean says little of one shot. A plan is a rung for
-// now and one for later. Each is played through under three skies, a usual, a poor and a bad one, and is worth its pictures,
-// less its changes and stalls, plus the buffer that it leaves. The best plan's first rung is fetched.
+// It looks 16 seconds ahead at the segments' real sizes, since a rung's mean says little of one shot. A plan is a rung
+// for now and one for later. Each is played through under three skies, a usual, a poor and a bad one, and is worth its
+// pictures, less its changes and stalls, plus the buffer that it leaves. The best plan's first rung is fetched.
 
 struct Outlook {
   private static let aheadSeconds = 16.0
@@ -32,8 +33,8 @@ struct Outlook {
     return best.rung
   }
 
-  /// In kilobits: a second of film is worth its rung's. A change costs four seconds of the difference, and a second of stall
-  /// four of the top rung.
+  /// In kilobits: a second of film is worth its rung's. A change costs four seconds of the difference, and a second of
+  /// stall four of the top rung.
   private func worth(_ first: Int, _ later: Int, kbps: Double) -> Double {
     var (worth, buffer, ahead, last) = (0.0, now.bufferSeconds, 0.0, now.last)
     for segment in now.segments {

@@ -1,14 +1,14 @@
-// A title is played over a recorded link, in no time. The model is that of Mao et al., SIGCOMM 2017, so that figures can be
-// held against published ones: a round trip of 80 ms a segment, 95% of the link's bytes payload, the first segment at the
-// second rung and its wait not counted.
+// A title is played over a recorded link, in no time. The model is that of Mao et al., SIGCOMM 2017, so that figures
+// can be held against published ones: a round trip of 80 ms a segment, 95% of the link's bytes payload, the first
+// segment at the second rung and its wait not counted.
 
 /// A link's throughput over time; it begins anew at its end.
 public struct Trace: Sendable {
   private var stretches: [(seconds: Double, bytesPerSecond: Double)] = []
   private var (place, into) = (0, 0.0)
 
-  /// Nil where it is not lines of seconds that rise and Mbit/s, each of which has held since the line before; or where less
-  /// than a kilobit a second gets through.
+  /// Nil where it is not lines of seconds that rise and Mbit/s, each of which has held since the line before; or where
+  /// less than a kilobit a second gets through.
   public init?(_ text: String) {
     let lines = text.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace).map { Double($0) }
@@ -32,7 +32,9 @@ public struct Trace: Sendable {
   private mutating func advance(by amount: Double, at rate: ((seconds: Double, bytesPerSecond: Double)) -> Double)
     -> Double
   {
-    var (left, taken) = (amount, 0.0)
+    let round = stretches.reduce(0) { $0 + $1.seconds * rate($1) }
+    let rounds = (amount / round).rounded(.down)
+    var (left, taken) = (max(0, amount - rounds * round), rounds * stretches.reduce(0) { $0 + $1.seconds })
     while true {
       let (seconds, rate) = (stretches[place].seconds - into, rate(stretches[place]))
       if seconds * rate > left {

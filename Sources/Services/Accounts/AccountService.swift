@@ -235,7 +235,9 @@ public final class AccountService {
 
   /// The next tokens for a device. One that comes again although the next was used is somebody else's by now: then the
   /// session ends for both.
-  func refresh(_ token: String) async throws -> SignedIn {
+  /// - Parameter isRotated: false: the token stays good, for a browser, which may lose an answer and come back next
+  ///   week.
+  func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
     guard let shown = tokens.read(token, nowSeconds: clock.wallSeconds) else { throw AccountFailure.signedOut }
     let now = nowMilliseconds
@@ -247,7 +249,7 @@ public final class AccountService {
       guard shown.turn == signIn.turn else {
         return (nil, AccountStore.remove(signIn, record, of: shown.userID))
       }
-      signIn.turn += 1
+      if isRotated { signIn.turn += 1 }
       signIn.usedMilliseconds = now
       return (signIn, [AccountStore.put(signIn, of: shown.userID)])
     }

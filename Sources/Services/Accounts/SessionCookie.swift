@@ -1,5 +1,6 @@
-// How our own pages come in. Their refresh token stands in a cookie that no script reads, and that is sent to these routes
-// alone; all it gets is an access token. So no other route can be forged from another site: each wants that token in a header.
+// How our own pages come in. Their refresh token stands in a cookie that no script reads, and that is sent to these
+// routes alone; all it gets is an access token. So no other route can be forged from another site: each wants that
+// token in a header.
 
 import Base
 import Web
@@ -18,7 +19,7 @@ extension AccountService {
         try await self.signIn(SignInRequest(request.json), request.ids, from: request.place)
       },
       cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", []) { request in
-        try await self.refresh(request.sessionCookie)
+        try await self.refresh(request.sessionCookie, isRotated: false)
       },
       Route(
         .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
@@ -78,7 +79,8 @@ extension WebRequest {
       || InternetAddress.isLoopback(name)
   }
 
-  /// SameSite does not keep out a site's other hosts and ports, nor who would sign a visitor into an account of his own.
+  /// SameSite does not keep out a site's other hosts and ports, nor who would sign a visitor into an account of his
+  /// own.
   fileprivate func checkOrigin() throws(Problem) {
     let isOwn =
       head.value(of: "sec-fetch-site").map { $0 == "same-origin" }

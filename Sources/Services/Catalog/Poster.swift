@@ -71,7 +71,7 @@ struct Poster {
       <rect width="400" height="600" fill="url(#s)"/>
       <g fill="\(palette.text)" font-family="Georgia,'Times New Roman',serif" font-weight="700" \
       font-size="\(Int(size))">\(letters.joined())</g>
-      <text x="\(Int(Self.margin))" y="\(Int(Self.height - Self.margin))" fill="\(palette.shape)" \
+      <text x="\(Int(Self.margin))" y="\(Int(Self.height - Self.margin))" fill="\(palette.text)" opacity=".7" \
       font-family="Helvetica,Arial,sans-serif" font-size="17" letter-spacing="2.4">\(facts.escaped)</text>
       </svg>
       """

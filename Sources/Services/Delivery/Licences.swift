@@ -7,9 +7,10 @@ import HTTP
 import KeyServer
 import Media
 import Web
+import World
 
 /// Loop-bound.
-public struct Licences {
+public final class Licences {
   /// Answers whose key has a name, or throws where it may not be had now. A key server's is empty.
   public typealias FindKey = (PublishedFile) async throws -> (videoID: String, key: [UInt8])?
 
@@ -17,21 +18,27 @@ public struct Licences {
 
   private let server: KeyServer?
   private let findKey: FindKey
+  private let clock: any Clock
+  /// By playback, so that no one of them takes the server from all others.
+  private var rates = RequestRates(perSecond: 1, burstSeconds: 10)
 
-  public init(server: KeyServer?, findKey: @escaping FindKey) { (self.server, self.findKey) = (server, findKey) }
+  public init(server: KeyServer?, clock: any Clock, findKey: @escaping FindKey) {
+    (self.server, self.clock, self.findKey) = (server, clock, findKey)
+  }
 
   /// The key itself, as HLS has it; or FairPlay's certificate.
   func fetch(_ grant: MediaAddresses.Grant) async throws -> WebResponse {
     let key = try await find(grant).key
-    return key.isEmpty ? try await ask { try await $0.certificate() } : Self.bytes(key)
+    return key.isEmpty ? try await ask(for: grant) { try await $0.certificate() } : Self.bytes(key)
   }
 
-  /// ClearKey's answer is that of Encrypted Media Extensions, section 9.1: the title's one key, whichever are asked for.
+  /// ClearKey's answer is that of Encrypted Media Extensions, section 9.1: the title's one key, whichever are asked
+  /// for.
   func answer(_ challenge: [UInt8], of system: DRMSystem?, _ grant: MediaAddresses.Grant) async throws -> WebResponse {
     let (name, videoID, key) = try await find(grant)
     guard key.isEmpty == (system != nil) else { throw Self.otherSystem }
     if let system {
-      return try await ask {
+      return try await ask(for: grant) {
         try await $0.licence(system, for: challenge, videoID: videoID, playback: grant.playback.description)
       }
     }
@@ -48,8 +55,13 @@ public struct Licences {
     return (name, videoID, key)
   }
 
-  private func ask(_ question: (KeyServer) async throws -> [UInt8]) async throws -> WebResponse {
+  private func ask(for grant: MediaAddresses.Grant, _ question: (KeyServer) async throws -> [UInt8]) async throws
+    -> WebResponse
+  {
     guard let server else { throw Self.otherSystem }
+    guard rates.take(grant.playback.description, now: clock.now) else {
+      throw Problem(429, "rate", "Too many requests", "A playback gets a licence a second.", retryAfterSeconds: 1)
+    }
     do { return Self.bytes(try await question(server)) } catch KeyServer.Failure.unknown {
       throw Self.otherSystem
     } catch KeyServer.Failure.refused(let status) {

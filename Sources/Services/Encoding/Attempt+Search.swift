@@ -35,7 +35,8 @@ extension Attempt {
 
   /// - Returns: the takes that it has added.
   func settle(_ shots: Range<Int>, _ analysis: Analysis, by planned: Findings) async throws -> Findings {
-    try await encode(analysis.unsettled(shots, planned), analysis, after: planned, next: analysis.nextTake)
+    guard analysis.isCovered(by: planned) else { throw MediaFailure(.badOutput, "a shot was not planned") }
+    return try await encode(analysis.unsettled(shots, planned), analysis, after: planned, next: analysis.nextTake)
   }
 
   /// Encodes for each place of some shots for as long as it wants a take: at its own size, or at another place's.

@@ -88,9 +88,11 @@ extension Analysis {
       probes: plan.rungs.indices.map { findings.takes[place(shot, ladder: ladder, rung: $0)]?.map(\.point) ?? [] })
   }
 
-  /// Whether each shot has a take in each rendition.
+  /// Whether each shot has a take in each rendition, and all sizes are the ladder's.
   func isCovered(by findings: Findings) -> Bool {
     shots.indices.allSatisfy { places(of: $0).allSatisfy { findings.takes[$0] != nil } }
+      && findings.takes.allSatisfy { place, takes in takes.allSatisfy { $0.point.size == ladderAndRung(place).1 } }
+      && findings.planned.values.allSatisfy { plan.rungs.indices.contains($0.size) }
   }
 
   /// What each place is to have; nothing for the fixed ladder.

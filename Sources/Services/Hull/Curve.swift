@@ -1,8 +1,9 @@
 // What a shot costs and is worth at one size, as the encoder's rate factor changes: from as little as one probe.
 //
-// The bitrate falls, and what coding takes from the picture grows, by a fixed share for each step of the factor. A shot's
-// traits tell those shares to about a fifth, so one probe places the curve and a second corrects its slopes. The figures
-// are least squares over 23 shots at four sizes (x264 medium, VMAF 0.6.1), none of them in the benchmark's titles.
+// The bitrate falls, and what coding takes from the picture grows, by a fixed share for each step of the factor. A
+// shot's traits tell those shares to about a fifth, so one probe places the curve and a second corrects its slopes. The
+// figures are least squares over 23 shots at four sizes (x264 medium, VMAF 0.6.1), none of them in the benchmark's
+// titles.
 
 import Glibc
 

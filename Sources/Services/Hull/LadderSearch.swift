@@ -1,9 +1,9 @@
 // The search for one ladder: where to probe a shot first, what each rung is to have of each shot once all are probed,
 // and when an encode is near enough to that. All of it is a function of the probes, so any node comes to the same.
 //
-// A rung's size is the most that its shots have: one that is soft, fast or grainy is better off smaller. So a probe belongs
-// to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the bits of
-// the one above.
+// A rung's size is the most that its shots have: one that is soft, fast or grainy is better off smaller. So a probe
+// belongs to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the
+// bits of the one above.
 
 import Glibc
 
@@ -52,7 +52,8 @@ public struct LadderSearch: Sendable {
     }
   }
 
-  /// An encode that is so near to its plan is the final one; VMAF. Not all frames are scored, which may add as much as a third.
+  /// An encode that is so near to its plan is the final one; VMAF. Not all frames are scored, which may add as much as
+  /// a third.
   private static let tolerance = 0.7
   /// Encodes of one shot and size.
   private static let maxProbes = 6
@@ -60,7 +61,7 @@ public struct LadderSearch: Sendable {
   private static let sharpTarget = 92.0
   /// Beyond such factors a smaller size is better, so a probe would tell nothing of where its own is taken.
   private static let usefulFactor = (top: 32.0, others: 29.0)
-  /// What a shot may cost of its plan's bits, unless the floor wants more: grain sets in all at once.
+  /// What a shot may cost of its plan's bits, unless the floor wants more: at the source's size grain sets in at once.
   private static let maxOverrun = 1.5
 
   private let sizes: [Size]
@@ -139,7 +140,8 @@ public struct LadderSearch: Sendable {
     return rungs
   }
 
-  /// Of the bits of the rung above: steps that are worth a player's taking, and about where the sizes' curves cross.
+  /// What a rung has of the bits of the one above: steps that are worth a player's taking, and about where the sizes'
+  /// curves cross.
   private func share(_ rung: Int) -> Double {
     min(0.6, pow(Double(sizes[rung].height) / Double(sizes[rung - 1].height), 1.7))
   }
@@ -169,7 +171,7 @@ public struct LadderSearch: Sendable {
   }
 
   private func overruns(_ point: Point, _ planned: Point) -> Bool {
-    goal.isPerShot && point.kbps > max(Self.maxOverrun * planned.kbps, sizes[planned.size].capKbps / 25)
+    goal.isPerShot && planned.size == 0 && point.kbps > max(Self.maxOverrun * planned.kbps, sizes[0].capKbps / 25)
   }
 
   private func limits(_ shot: Subject, _ rung: Int) -> Limits {

@@ -36,8 +36,8 @@ public struct Coding: Hashable, Sendable {
 }
 
 extension EncodePlan {
-  /// Whether a rung's shots may differ in size; each then brings its parameter sets along (`avc3`). Apple's devices take
-  /// HEVC only without, and AV1 wants another sample entry for another size.
+  /// Whether a rung's shots may differ in size; each then brings its parameter sets along (`avc3`). Apple's devices
+  /// take HEVC only without, and AV1 wants another sample entry for another size.
   public func mixesSizes(_ coding: Coding) -> Bool {
     coding.codec == .h264 && recipe.profile == .perShot && rungs.count > 1
   }

@@ -1,5 +1,5 @@
-// The viewer's pages. Each address is answered with the same document, which knows nobody; its scripts ask the API as any
-// application does. It names the other nodes, so that they have somebody to ask when this one dies.
+// The viewer's pages. Each address is answered with the same document, which knows nobody; its scripts ask the API as
+// any application does. It names the other nodes, so that they have somebody to ask when this one dies.
 
 import Base
 import HTTP

@@ -1,5 +1,5 @@
-// The pages' files as they are served: packed once, under a folder that is named after all their contents. So modules name
-// one another as they do in Sources/Site, and a browser keeps them for ever.
+// The pages' files as they are served: packed once, under a folder that is named after all their contents. So modules
+// name one another as they do in Sources/Site, and a browser keeps them for ever.
 
 import CSite
 import CZ

@@ -86,7 +86,8 @@ extension PlaybackService {
   private func renewDownload(_ id: UUID, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
     let kept = try await downloads.find(id, of: account)
-    let device = ManifestRequest.Device(type: kept.device, esn: nil, drmCapabilities: [])
+    let device = ManifestRequest.Device(
+      type: kept.device, esn: nil, drmCapabilities: try request.json.optional("drm_capabilities")?.texts() ?? [])
     do { return try await download(ManifestRequest(videoID: kept.videoID, device: device), request) } catch {
       if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account) }
       throw error
@@ -114,7 +115,10 @@ extension PlaybackService {
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, operation: "renewDownload",
         summary: "Lets a device keep what it has for 30 days from now. One whose title was taken down ends.",
-        body: .json([RouteField("profile_id", .string, format: "uuid")]),
+        body: .json([
+          RouteField("profile_id", .string, format: "uuid"),
+          RouteField("drm_capabilities", .array(of: .string), isRequired: false, "As the device has named them first."),
+        ]),
         answers: [(200, "It goes on."), (400, "The request is malformed.")] + refusals,
         result: .json(DownloadAnswer.fields)
       ) { request in

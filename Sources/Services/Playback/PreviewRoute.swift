@@ -1,4 +1,5 @@
-// A title's thumbnails without a stream, for a page that shows them under the pointer. The address leads to nothing else.
+// A title's thumbnails without a stream, for a page that shows them under the pointer. The address leads to nothing
+// else.
 
 import Base
 import Media

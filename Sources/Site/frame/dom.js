@@ -38,7 +38,7 @@ const TEN = "M9 11l1.2-1v5.5M14.3 10c-2 0-2 5.5 0 5.5s2-5.5 0-5.5"
 const ICONS = {
   play: "M7 4.5v15l12.5-7.5z", pause: "M6.5 5h3v14h-3zM14.5 5h3v14h-3z", next: "M5 5.5v13l10-6.5zM19 5v14",
   back: "M20 12H4M10 6l-6 6 6 6", left: "M15 5l-7 7 7 7", right: "M9 5l7 7-7 7", close: "M6 6l12 12M18 6L6 18",
-  plus: "M12 5v14M5 12h14", check: "M5 12.5l4.5 4.5L19 7.5", up: THUMB, down: THUMB,
+  again: "M5.5 7.5A8.5 8.5 0 1 1 3.5 13M5 3.5V8h4.5", plus: "M12 5v14M5 12h14", check: "M5 12.5l4.5 4.5L19 7.5", up: THUMB, down: THUMB,
   search: circle(10.5, 10.5, 6.5) + "M15.5 15.5L20 20", info: circle(12, 12, 9) + "M12 11v5.5M12 7.5v.1",
   lock: "M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3", edit: "M4 20l1-4.5L16 4.5l3.5 3.5-11 11z",
   rewind: "M5.5 7.5A8.5 8.5 0 1 1 3.5 13M5 3.5V8h4.5" + TEN, forward: "M18.5 7.5A8.5 8.5 0 1 0 20.5 13M19 3.5V8h-4.5" + TEN,

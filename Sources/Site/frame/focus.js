@@ -2,7 +2,8 @@
 import {isCalm} from "./dom.js"
 
 const DIRECTIONS = {ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1]}
-const STOPS = "a[href], button, input, select, summary"
+/** A remote has its own keys for the volume, whose slider would keep the arrows. */
+const STOPS = "a[href], button, input:not(.volume), select"
 
 export function steerByArrows() {
   addEventListener("keydown", event => {

@@ -6,7 +6,8 @@ import {t} from "./texts.js"
 export const field = (label, name, more) => h("label.field", h("span", label), h("input", {name, required: true, dir: "auto", ...more}))
 export const passwordField = (label, more) => field(label, "password", {type: "password", autocomplete: "current-password", ...more})
 export const newPasswordField = (label, name) => field(label, name, {type: "password", autocomplete: "new-password", minlength: 8})
-export const pinField = more => field(t("PIN"), "pin", {type: "password", inputmode: "numeric", pattern: "[0-9]{4}", maxlength: 4, autocomplete: "off", class: "pin", ...more})
+export const pinField = more => field(t("PIN"), "pin", {type: "password", inputmode: "numeric", pattern: "[0-9]{4}", maxlength: 4, autocomplete: "off", class: "pin",
+  title: t("A PIN has four digits."), ...more})
 
 /** `options` are pairs of value and words. */
 export function select(label, name, options, chosen, onchange = () => {}) {
@@ -51,6 +52,7 @@ export function form(fields, label, submit, {isDanger = false} = {}) {
 
 /** It is open, and gone when it is closed: by Escape, its button, or a click beside it. */
 export function dialog(kind, heading, ...content) {
+  document.querySelector("dialog[open]")?.close()
   const title = h("h2", heading)
   const made = h(`dialog.${kind}`, {
     "aria-label": title.textContent, onclose: () => made.remove(), onmousedown: event => event.target === made && made.close(),

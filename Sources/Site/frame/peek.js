@@ -27,7 +27,7 @@ async function peek(link, video, signal) {
   const {webvtt} = await askFor("GET", path`/titles/${video.id}/preview`)
   const thumbnails = new Thumbnails(await (await fetch(webvtt, {signal})).text(), webvtt)
   const picture = h("span.thumbnail"), box = link.firstChild.getBoundingClientRect()
-  const width = Math.max(box.width * 1.1, box.height * 1.25)
+  const width = Math.max(box.width * 1.1, box.height * 1.55)
   const left = Math.min(Math.max(8, box.x + (box.width - width) / 2), document.body.clientWidth - width - 8)
   const made = h(".peek", {"aria-hidden": "true", "--left": `${left}px`, "--top": `${scrollY + box.y + box.height / 2}px`, "--width": `${width}px`},
     picture, h("span.name", said(video.title)))

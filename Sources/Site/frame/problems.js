@@ -25,7 +25,7 @@ const WORDS = [
   ["password-pause", () => t("Too many wrong tries. Wait a minute, then try again.")],
   ["email", () => t("There’s already an account with this email."), signIn],
   ["code", () => t("This link has run out or was used already."), () => ({label: t("Send a new link"), href: "/forgotten"})],
-  ["no-post", () => t("We can’t send emails here. Ask whoever runs this Marquee for help."), signIn],
+  ["no-post", () => t("We can’t send emails here. Ask whoever runs this Marquee for help.")],
   ["pin", () => t("This profile is locked with a PIN."), profiles],
   ["wrong-pin", () => t("That PIN isn’t right.")],
   ["no-profile no-pin", () => t("This profile was changed or removed."), profiles],

@@ -6,17 +6,27 @@ import {speak} from "./texts.js"
 export const session = {user: null, token: null, profile: null}
 /** Tells this browser's other tabs that somebody else is there now. */
 const tabs = new BroadcastChannel("session")
-let renewing, renewAt = 0
+let renewing, renewAt = 0, tokens = 0
 
-tabs.onmessage = () => location.reload()
+tabs.onmessage = ({data}) => (data !== "lock" || session.profile?.is_locked) && location.reload()
 
-export function takeToken(answer) {
+/** A device has one locked profile open at most; this token says which. */
+export function takeLock(answer) {
+  takeToken(answer)
+  tabs.postMessage("lock")
+}
+
+function takeToken(answer) {
+  tokens++
   session.token = answer.access_token
   renewAt = Date.now() + answer.expires_in * 800
 }
 
 async function enter(path, body) {
+  const before = tokens
   const {value} = await send(location.origin, "POST", `/browser/${path}`, {body, seconds: 15})
+  // It would open what was locked meanwhile.
+  if (path === "refresh" && tokens !== before) return
   if (value.user_id !== session.user) session.profile = null
   session.user = value.user_id
   takeToken(value)

@@ -26,6 +26,12 @@ export function nameOf(type, code) {
   try { return new Intl.DisplayNames(language, {type}).of(code) } catch { return code }
 }
 
+/** Genres are editors' words; the usual ones are known. */
+export const genre = name => new Map(Object.entries({
+  Adventure: t("Adventure"), Animated: t("Animated"), Biography: t("Biography"), Comedy: t("Comedy"), Crime: t("Crime"), Documentary: t("Documentary"),
+  Family: t("Family"), Historical: t("Historical"), Romance: t("Romance"), "Science Fiction": t("Science Fiction"), War: t("War"),
+})).get(name) ?? name
+
 export function length(milliseconds) {
   const minutes = Math.max(1, Math.round(milliseconds / 60_000))
   return minutes < 60 ? t("{0} min", minutes) : t("{0} h {1} min", Math.floor(minutes / 60), minutes % 60)

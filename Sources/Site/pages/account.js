@@ -86,7 +86,7 @@ async function changeLanguage(chosen) {
     watchAs({...session.profile, language: chosen})
     reload()
   }
-  if (is_locked) formDialog(t("Language"), passwordField(t("Account password")), t("Save"), save)
+  if (is_locked) formDialog(t("Language"), [h("p", t("This profile is locked with a PIN."), " ", t("For this we need the account’s password.")), passwordField(t("Account password"))], t("Save"), save)
   else await save()
 }
 

@@ -4,10 +4,20 @@ import {artwork, watchPath} from "../frame/cards.js"
 import {h, icon, iconButton, relabel, said} from "../frame/dom.js"
 import {notice} from "../frame/notice.js"
 import {orSay} from "../frame/problems.js"
-import {length, t} from "../frame/texts.js"
+import {genre, length, t} from "../frame/texts.js"
+
+/** The cards of what the profile has begun; none where they cannot be had. */
+export const begunTitles = () => askFor("GET", "/home/rows/continue_watching", {whole: true}).then(row => row.videos, () => [])
+
+function playButtons(id, begun) {
+  const play = words => h("a.button.primary", {href: watchPath(id)}, icon("play"), words)
+  if (!begun) return play(t("Play"))
+  return [play(begun.episode ? t("Resume {0}", begun.episode) : t("Resume")),
+    h("a.round", {href: `${watchPath(id)}?anew`, "aria-label": t("From the beginning"), title: t("From the beginning")}, icon("again"))]
+}
 
 /** `title` is all that the API has of it; `level` is the heading's. */
-export function billboard(title, {level, eyebrow, actions}) {
+export function billboard(title, {level, eyebrow, actions, begun}) {
   const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number)).size
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
@@ -15,11 +25,12 @@ export function billboard(title, {level, eyebrow, actions}) {
     h(".backdrop", artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})),
     h(".cover.art", artwork(id, ["poster"], 400, {isEager: true})),
     h(".words", eyebrow && h("p.eyebrow", eyebrow), h(level + (name.length > 28 ? ".long" : ""), said(name)),
-      h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
+      h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).map(genre).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
         title.maturity_rating && h("span.rating", title.maturity_rating)),
       title.synopsis && h("p.synopsis", {dir: "auto"}, title.synopsis),
+      begun && h("p.facts", h("span.progress", {"--done": `${begun.progress_percent}%`}), t("{0}% watched", begun.progress_percent)),
       h(".actions",
-        title.is_available ? h("a.button.primary", {href: watchPath(id)}, icon("play"), t("Play")) : h("span.button.still", t("Coming soon")),
+        title.is_available ? playButtons(id, begun) : h("span.button.still", t("Coming soon")),
         actions)))
 }
 

@@ -3,14 +3,14 @@ import {askFor, query as queryOf} from "../frame/api.js"
 import {card, listOr} from "../frame/cards.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {failure, state} from "../frame/problems.js"
-import {number, t} from "../frame/texts.js"
+import {genre, number, t} from "../frame/texts.js"
 
 const PAGE = 36, TYPING_MILLISECONDS = 80
 
 export async function browse({query, signal}) {
   const wish = Object.fromEntries(["q", "type", "genre", "decade", "person", "available"].map(name => [name, query.get(name)]))
   const results = h("div"), count = h("p.facts", {role: "status"})
-  let latest = 0, timer
+  let latest = 0, timer, genres
 
   async function change(changes = {}) {
     Object.assign(wish, changes)
@@ -18,18 +18,21 @@ export async function browse({query, signal}) {
     history.replaceState(history.state, "", `/browse?${queryOf(wish)}`)
     const turn = ++latest, asked = {...wish}
     const found = await search(asked, {facets: true}).catch(problem => ({problem}))
+    // Who types a genre's name means the genre.
+    const known = asked.q && await (genres ??= search({}, {facets: true, limit: 1}).then(all => all.facets.genres, () => []))
+    const named = known && known.find(({name}) => [name, genre(name)].some(one => one.toLowerCase() === asked.q.trim().toLowerCase()))?.name
     if (turn !== latest) return
     const focused = results.contains(document.activeElement) && document.activeElement.value
     if (found.problem) return fill(results, failure(found.problem, () => change()))
     count.textContent = found.facets.total === 1 ? t("1 title") : t("{0} titles", number(found.facets.total))
-    fill(results, filters(found.facets, asked, change), correction(found, set), grid(found, asked, () => set("", {all: true})))
+    fill(results, filters(found.facets, asked, change), correction(found, named, set), grid(found, asked, set))
     ;[...results.querySelectorAll(".chip")].find(chip => chip.value === focused)?.focus()
   }
 
-  function set(q, {all = false} = {}) {
-    input.value = q
+  function set(changes) {
+    input.value = changes.q ?? ""
     input.focus()
-    change({...all && Object.fromEntries(Object.keys(wish).map(name => [name, null])), q})
+    change(changes)
   }
 
   const input = h("input", {
@@ -58,16 +61,18 @@ function filters(facets, wish, change) {
   return h(".filters", {role: "group", "aria-label": t("Filters")},
     h(".chips", chips("person", [], said), chip("available", "true", t("Ready to play")),
       chips("type", facets.types, type => type === "series" ? t("Series") : t("Films")), chips("decade", decades, year => t("{0}s", year))),
-    h(".chips", chips("genre", facets.genres.slice(0, 20), said)))
+    h(".chips", chips("genre", facets.genres.slice(0, 20), name => said(genre(name)))))
 }
 
-function correction({did_you_mean: meant}, set) {
-  return meant && h("p.correction", h("button.link", {onclick: () => set(meant)}, t("Did you mean “{0}”?", meant)))
+function correction({did_you_mean: meant}, named, set) {
+  const link = (changes, words) => h("p.correction", h("button.link", {onclick: () => set(changes)}, words))
+  return named ? link({q: null, genre: named}, t("Show the genre {0}", genre(named))) : meant && link({q: meant}, t("Did you mean “{0}”?", meant))
 }
 
-function grid(found, wish, clear) {
+function grid(found, wish, set) {
+  const clear = () => set(Object.fromEntries(Object.keys(wish).map(name => [name, null])))
   const page = ({titles, next_cursor}) => ({items: titles.map(one => card({...one, id: one.video_id}, {words: marked(one)})), cursor: next_cursor})
-  const nothing = state("search", t("Nothing matches that"), h("p", t("Try other words, or fewer filters.")),
+  const nothing = state("search", wish.q ? t("Nothing matches that") : t("Nothing of this kind yet"), wish.q && h("p", t("Try other words, or fewer filters.")),
     h("button.button", {onclick: clear}, t("Show everything")))
   return listOr(nothing, h("ul.grid"), page(found), async cursor => page(await search(wish, {cursor})))
 }

@@ -2,7 +2,7 @@ import {askFor, path} from "../frame/api.js"
 import {card, row} from "../frame/cards.js"
 import {h, icon, iconButton, said} from "../frame/dom.js"
 import {orSay, state} from "../frame/problems.js"
-import {t} from "../frame/texts.js"
+import {genre, t} from "../frame/texts.js"
 import {billboard, listButton} from "./billboard.js"
 
 export async function home() {
@@ -20,7 +20,7 @@ async function feature(rows) {
   const {video, from} = playable.find(one => one.from.id !== "continue_watching") ?? playable[0] ?? all[0]
   const title = await askFor("GET", path`/titles/${video.id}`).catch(() => ({...video, video_id: video.id}))
   const more = h("a.button", {href: path`/title/${video.id}`}, icon("info"), t("More info"))
-  return billboard(title, {level: "h2", eyebrow: rowName(from), actions: [more, listButton(title)]})
+  return billboard(title, {level: "h2", eyebrow: rowName(from), begun: from.id === "continue_watching" && video, actions: [more, listButton(title)]})
 }
 
 function shelf(given) {
@@ -40,5 +40,5 @@ function rowName({id, title}) {
     continue_watching: t("Continue Watching"), top_10: t("Top 10 in Your Country"), for_you: t("Top Picks for You"), my_list: t("My List"),
     trending_now: t("Trending Now"), new_releases: t("New Releases"), from_your_list: t("More Like Your List"),
     leaving_soon: t("Leaving Soon"), popular: t("Popular on Marquee"),
-  }[id] ?? said(title)
+  }[id] ?? said(genre(title))
 }

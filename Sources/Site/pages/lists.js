@@ -26,18 +26,19 @@ export async function myList() {
 }
 
 export async function viewingHistory() {
-  const list = h("ul.lines")
-  const line = one => h("li", {"data-id": one.video_id},
+  const shown = new Set()
+  const line = one => h("li",
     h("span.art", artwork(one.video_id, ["poster"], 80)),
     h("span.text", h("a.name", {href: path`/title/${one.video_id}`}, said(one.title ?? one.video_id)),
       h("span.facts", [one.episode, date(one.at_ms), one.completed && t("Finished")].filter(Boolean).join(" · "))),
-    h("button.button", {"aria-label": t("Remove {0} from your history", one.title ?? one.video_id), onclick: orSay(async () => {
+    h("button.button", {"aria-label": t("Remove {0} from your history", one.title ?? one.video_id), onclick: orSay(async ({currentTarget}) => {
       await askFor("DELETE", path`/history/${one.video_id}`)
-      for (const item of [...list.children]) if (item.dataset.id === one.video_id) leave(item)
+      leave(currentTarget.parentElement)
     })}, t("Remove")))
   const page = async cursor => {
     const {viewings, next_cursor} = await askFor("GET", "/history", {cursor})
-    return {items: viewings.map(line), cursor: next_cursor}
+    // A title is forgotten as a whole, so it stands once.
+    return {items: viewings.filter(one => !shown.has(one.video_id) && shown.add(one.video_id)).map(line), cursor: next_cursor}
   }
-  return h(".page.narrow", h("h1", t("History")), listOr(state("film", t("Nothing watched yet"), find()), list, await page(), page))
+  return h(".page.narrow", h("h1", t("History")), listOr(state("film", t("Nothing watched yet"), find()), h("ul.lines"), await page(), page))
 }

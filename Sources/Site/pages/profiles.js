@@ -5,7 +5,7 @@ import {h, icon, said} from "../frame/dom.js"
 import {choices, field, formDialog, passwordField, pinField, select} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {go, reload} from "../frame/router.js"
-import {session, signOut, takeToken, watchAs} from "../frame/session.js"
+import {session, signOut, takeLock, watchAs} from "../frame/session.js"
 import {LANGUAGES, language, t} from "../frame/texts.js"
 
 const MAX_PROFILES = 5
@@ -31,14 +31,16 @@ async function choose(profile, all, next) {
     go(next)
   }
   if (profile.is_locked) {
-    return formDialog(t("Enter the PIN for {0}", profile.name), pinField({autofocus: true}), t("Unlock"), async fields => {
-      takeToken(await ask("POST", `/profiles/${profile.profile_id}/unlock`, fields))
+    const pin = pinField({autofocus: true, oninput: ({target}) => target.validity.valid && target.form.requestSubmit()})
+    const fields = [pin, h("p.hint", h("a", {href: "/profiles?manage"}, t("Forgot it? Set another with the account’s password.")))]
+    return formDialog(t("Enter the PIN for {0}", profile.name), fields, t("Unlock"), async values => {
+      takeLock(await ask("POST", `/profiles/${profile.profile_id}/unlock`, values))
       open()
     })
   }
   // Whoever has the device now is not to find a locked profile open.
   const locked = all.find(one => one.is_locked)
-  if (locked) takeToken(await ask("DELETE", `/profiles/${locked.profile_id}/unlock`))
+  if (locked) takeLock(await ask("DELETE", `/profiles/${locked.profile_id}/unlock`))
   open()
 }
 
@@ -56,7 +58,7 @@ function edit(known, all) {
     password,
     known && h(".actions",
       h("button.button", {type: "button", onclick: () => lock(known)}, icon("lock"), known.is_locked ? t("Change PIN") : t("Set a PIN")),
-      all.length > 1 && !known.is_locked && h("button.button", {type: "button", onclick: () => remove(known)}, t("Delete profile"))),
+      all.length > 1 && !known.is_locked && h("button.button", {type: "button", onclick: () => remove(known, all)}, t("Delete profile"))),
   ]
   formDialog(known ? t("Edit profile") : t("Add profile"), fields, t("Save"), async values => {
     const body = {...values, avatar_url, password: values.password || undefined}
@@ -73,7 +75,8 @@ function edit(known, all) {
 
 function lock(profile) {
   const fields = [
-    pinField({autofocus: true, required: !profile.is_locked}), profile.is_locked && h("p.hint", t("Leave it empty to remove the PIN.")),
+    pinField({autofocus: true, required: !profile.is_locked}),
+    h("p.hint", t("A PIN has four digits."), " ", profile.is_locked && t("Leave it empty to remove the PIN.")),
     passwordField(t("Account password")),
   ]
   formDialog(t("PIN for {0}", profile.name), fields, t("Save PIN"), async ({pin, password}) => {
@@ -82,8 +85,12 @@ function lock(profile) {
   })
 }
 
-function remove(profile) {
-  formDialog(t("Delete {0}?", profile.name), h("p", t("Its list, ratings and history go with it, for good.")), t("Delete for good"), async () => {
+/** Where there are children it takes the password, which is checked by taking away a PIN that the profile does not have. */
+function remove(profile, all) {
+  const isGuarded = all.some(one => one.is_locked || ["kids", "teen"].includes(one.maturity_level))
+  const fields = [h("p", t("Its list, ratings and history go with it, for good.")), isGuarded && passwordField(t("Account password"))]
+  formDialog(t("Delete {0}?", profile.name), fields, t("Delete for good"), async values => {
+    if (isGuarded) await ask("PUT", `/profiles/${profile.profile_id}/pin`, values)
     await ask("DELETE", `/profiles/${profile.profile_id}`)
     changed()
   }, {isDanger: true})

@@ -3,16 +3,16 @@ import {artwork, card, row, watchPath} from "../frame/cards.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
-import {language, length, t} from "../frame/texts.js"
-import {billboard, listButton, thumbButtons} from "./billboard.js"
+import {genre, language, length, t} from "../frame/texts.js"
+import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
 
 export async function title({id}) {
-  const [found, similar] = await Promise.all([
-    askFor("GET", path`/titles/${id}`, {language}), askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})),
+  const [found, similar, begun] = await Promise.all([
+    askFor("GET", path`/titles/${id}`, {language}), askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})), begunTitles(),
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
   return [
-    billboard(found, {level: "h1", actions: [listButton(found), thumbButtons(found), why]}),
+    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found), why]}),
     h(".rows", found.episodes?.length > 0 && episodes(found), about(found),
       similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
@@ -31,12 +31,12 @@ function episodes(series) {
 }
 
 function about({cast = [], genres = [], synopsis = ""}) {
-  const links = (label, names, address) => names.length > 0 && h("div", h("dt", label),
-    h("dd", names.slice(0, 24).map(name => h("a.chip", {href: address(name)}, said(name)))))
+  const links = (label, names, address, words = same => same) => names.length > 0 && h("div", h("dt", label),
+    h("dd", names.slice(0, 24).map(name => h("a.chip", {href: address(name)}, said(words(name))))))
   // The billboard shows a few lines of it.
   const story = synopsis.length > 200 && h("p.story", {dir: "auto"}, synopsis)
   return (story || cast.length + genres.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
-    h("dl", links(t("Cast"), cast, name => path`/browse?person=${name}`), links(t("Genres"), genres, name => path`/browse?genre=${name}`))))
+    h("dl", links(t("Cast"), cast, name => path`/browse?person=${name}`), links(t("Genres"), genres, name => path`/browse?genre=${name}`, genre))))
 }
 
 async function explain({video_id}) {

@@ -18,7 +18,9 @@ const IDLE_MILLISECONDS = 3000
 
 export function watch({id, query, signal}) {
   const screen = new Screen(id, query.get("episode") ?? undefined, signal)
-  screen.play()
+  // Only once: who loads the page again goes on where he is.
+  if (query.has("anew")) history.replaceState(history.state, "", location.pathname)
+  screen.play(query.has("anew") ? 0 : undefined)
   return screen.element
 }
 
@@ -27,6 +29,7 @@ class Screen {
   #stage = h(".stage")
   #cover = h(".over")
   #idle
+  #sitting
 
   constructor(id, episode, signal) {
     Object.assign(this, {id, episode, signal})
@@ -34,7 +37,7 @@ class Screen {
       h(".top", iconButton("back", t("Back"), this.leave), this.heading))
     for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, this.#wake, {signal})
     addEventListener("keydown", ({key}) => key === "Escape" && !document.querySelector("dialog[open]") && this.leave(), {signal})
-    this.name = askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, () => id)
+    this.name = askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, () => "Marquee")
     this.name.then(name => {
       fill(this.heading, said(name))
       if (!signal.aborted) document.title = `${name.slice(0, 80)} · Marquee`
@@ -57,12 +60,14 @@ class Screen {
   cover = content => {
     this.#stage.inert = Boolean(content)
     this.element.classList.toggle("waits", !content)
+    this.element.classList.toggle("paused", Boolean(content))
     fill(this.#cover, content).querySelector("[autofocus], button")?.focus()
   }
 
   /** From that second; else from where the profile has left it. */
   async play(seconds) {
-    const sitting = new AbortController(), signal = AbortSignal.any([this.signal, sitting.signal]), began = performance.now()
+    this.#sitting?.abort()
+    const sitting = this.#sitting = new AbortController(), signal = AbortSignal.any([this.signal, sitting.signal]), began = performance.now()
     const video = h("video", {playsinline: true})
     let playback
     const fail = problem => {
@@ -107,7 +112,7 @@ class Screen {
     video.addEventListener("click", event => event.pointerType === "touch" || act.toggle())
     video.addEventListener("dblclick", act.fill)
     this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next}),
-      prompts(engine, playback, {next, cover: this.cover, leave: this.leave}))
+      prompts(engine, playback, {next, cover: this.cover, leave: this.leave, again: () => this.play(0)}))
     this.#wake()
     const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`
     fill(this.heading, said(name), part && [" ", h("small", said(part))])
@@ -116,7 +121,6 @@ class Screen {
 
   async #explain(problem, retry) {
     fill(this.#stage)
-    this.element.classList.add("paused")
     if (problem.kind !== "streams") return this.cover(failure(problem, retry))
     const others = await Promise.all(problem.streams.map(one => stream(one, retry, t("Stop it and watch here"))))
     this.cover(state("inset", explain(problem).text, h("ul.lines", others), h("button.button", {onclick: retry}, t("Try again"))))

@@ -36,6 +36,8 @@ export function controls(engine, {subtitles, stats, thumbnails, next}) {
   document.addEventListener("fullscreenchange", draw, {signal: engine.signal})
   draw()
   return h(".bar", seekBar(engine, act, thumbnails), h(".buttons",
+    // A button that is clicked does not take the focus, so that Space goes on pausing.
+    {onmousedown: event => event.target.closest("button") && event.preventDefault()},
     toggle, iconButton("rewind", t("Back 10 seconds"), act.back), iconButton("forward", t("Forward 10 seconds"), act.forward), mute, volume,
     h("span.gap"), next && iconButton("next", t("Next episode"), next),
     iconButton("subtitles", t("Audio and subtitles"), () => languageMenu(engine, subtitles)),

@@ -85,10 +85,13 @@ export class Feed {
     if (Math.min(...this.held.keys()) < oldest - 4) await this.#remove(0, all[oldest].start - 0.001, number => number < oldest)
     // A browser that is short of memory throws out what it likes, and says nothing.
     const {buffered} = this.buffer, ranges = Array.from(buffered, (_, at) => [buffered.start(at), buffered.end(at)])
+    const count = this.held.size
     for (const number of this.held.keys()) {
       const middle = all[number].start + all[number].seconds / 2
       if (all[number].seconds > 0.5 && !ranges.some(([start, end]) => start <= middle && middle <= end)) this.held.delete(number)
     }
+    // Should it never keep one, that is not fetched as fast as the link allows.
+    if (this.held.size < count) await pause(250)
   }
 
   #remove(start, end, isGone) {

@@ -1,8 +1,9 @@
 // Fetches media: with the newest pass, from whichever node answers.
+import {pause} from "../frame/dom.js"
 import {Problem, nodes} from "../frame/net.js"
 
-/** A node that sends nothing for so long is left, and the next gets twice as long. */
-const SILENCE_MILLISECONDS = 2500, MAX_TRIES = 4
+/** A node that sends nothing for so long is left, and the next gets twice as long; a licence server four times. */
+const SILENCE_MILLISECONDS = 2500, MAX_TRIES = 5
 
 export class Link {
   /** `renew` gets a new pass; it is called where the last one has ended. */
@@ -27,7 +28,7 @@ export class Link {
     for (let tries = 0; ; tries++) {
       const origin = this.origins[0]
       try {
-        return await read(this.address(url), options, SILENCE_MILLISECONDS << tries)
+        return await read(this.address(url), options, SILENCE_MILLISECONDS << Math.min(tries + (options.body ? 2 : 0), 2))
       } catch (error) {
         options.signal.throwIfAborted()
         const problem = error instanceof Problem ? error : new Problem("network")
@@ -35,6 +36,7 @@ export class Link {
         if (problem.kind === "address-ended") await this.renew()
         else if (!problem.isPassing && problem.status !== 404) throw problem
         else if (origin === this.origins[0]) this.origins.push(this.origins.shift())
+        if (tries + 1 >= Math.min(this.origins.length, 3)) await pause(200 << tries, options.signal)
       }
     }
   }

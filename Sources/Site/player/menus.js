@@ -35,7 +35,7 @@ export function languageMenu(engine, subtitles) {
       kept.set("subtitles", track?.language ?? null)
       await subtitles.show(track)
     })),
-    offered.length > 0 && [
+    offered.length === 0 ? h("p.hint", t("This title has no subtitles.")) : [
       choices(t("Size"), [["small", t("Small")], ["medium", t("Medium")], ["large", t("Large")]], subtitles.style.size, size => subtitles.restyle({size})),
       choices(t("Style"), [["shadow", t("Shadow")], ["box", t("Box")], ["yellow", t("Yellow")]], subtitles.style.look, look => subtitles.restyle({look})),
     ]))

@@ -11,8 +11,18 @@ export class Playback {
   #sequence = 0
   /** How far the node's clock is ahead of this device's, milliseconds. */
   #skew = 0
+  /** Where it was last, and since when: a pause of hours must not undo what was watched elsewhere meanwhile. */
+  #place
 
-  static async begin(video_id, episode_id) {
+  static #latest
+
+  /** One after the other: a device has one stream, and a request that came late would take the newer one's. */
+  static begin(video_id, episode_id) {
+    const begin = () => Playback.#begin(video_id, episode_id)
+    return Playback.#latest = Promise.resolve(Playback.#latest).then(begin, begin)
+  }
+
+  static async #begin(video_id, episode_id) {
     const manifest = drm_capabilities => tellFor("POST", "/playback/manifest", {video_id, episode_id, device: {type: "web", drm_capabilities}})
     return new Playback(await manifest(["clearkey"]).catch(async problem => {
       if (problem.kind !== "drm") throw problem
@@ -49,6 +59,7 @@ export class Playback {
     every(REPORT_SECONDS * 1000, signal, () => video.paused || this.#report(engine))
     every(HEARTBEAT_SECONDS * 1000, signal, () => this.#tell())
     on("pause", () => this.#report(engine))
+    on("seeked", () => video.paused && this.#report(engine))
     on("playing", () => this.note("start", {duration_ms: Math.round(performance.now() - began)}), {once: true})
     this.#watchQuality(engine, on)
     signal.addEventListener("abort", () => {
@@ -87,9 +98,10 @@ export class Playback {
 
   #report({video, seconds}) {
     if (!video.played.length) return
+    if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.#now}
     tellFor("PUT", "/playback/position", {
       ...this.#names, episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
-      completed: video.currentTime >= this.creditsAt(seconds), reported_at_ms: this.#now,
+      completed: video.currentTime >= this.creditsAt(seconds), reported_at_ms: this.#place.since,
     }).catch(() => {})
   }
 

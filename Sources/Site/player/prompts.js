@@ -1,4 +1,5 @@
 // What a player offers by itself: to skip, to go on with the next episode, and whether anybody is still there.
+import {path} from "../frame/api.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {t} from "../frame/texts.js"
 
@@ -9,7 +10,7 @@ let unattended = 0
 for (const type of ["keydown", "pointerdown"]) addEventListener(type, () => unattended = 0)
 
 /** `next` goes to the next episode, where there is one; `cover` lays something over the whole picture. */
-export function prompts(engine, playback, {next, cover, leave}) {
+export function prompts(engine, playback, {next, cover, leave, again}) {
   const {video, seconds} = engine, {markers = [], next_episode} = playback.manifest
   const place = h(".prompt"), count = h("span.count"), creditsAt = playback.creditsAt(seconds)
   let shown, countsFrom, wantsCredits = false, isOver = false
@@ -23,6 +24,10 @@ export function prompts(engine, playback, {next, cover, leave}) {
       wantsCredits = true
       mind()
     }}, t("Watch credits"))))
+
+  const ending = () => h(".state", h("h2", t("The End")), h(".actions",
+    h("a.button.primary", {href: path`/title/${playback.manifest.video_id}`, autofocus: true}, t("Rate it, or find more like it")),
+    h("button.button", {onclick: again}, t("Watch again"))))
 
   function goOn() {
     if (isOver) return
@@ -50,6 +55,6 @@ export function prompts(engine, playback, {next, cover, leave}) {
   }
 
   video.addEventListener("timeupdate", mind, {signal: engine.signal})
-  video.addEventListener("ended", () => next ? goOn() : leave(), {signal: engine.signal})
+  video.addEventListener("ended", () => next ? goOn() : cover(ending()), {signal: engine.signal})
   return place
 }

@@ -18,7 +18,8 @@ import XML
     let text = """
       <c:CPIX xmlns:c="urn:dashif:org:cpix" xmlns:p="urn:ietf:params:xml:ns:keyprov:pskc"><c:ContentKeyList>
       <c:ContentKey kid="\(id ?? keyID.uppercased())" explicitIV="\(some(vector))"><c:Data><p:Secret>
-      <p:PlainValue>\n\(some(key))\n</p:PlainValue></p:Secret></c:Data></c:ContentKey></c:ContentKeyList><c:DRMSystemList>
+      <p:PlainValue>\n\(some(key))\n</p:PlainValue></p:Secret></c:Data></c:ContentKey></c:ContentKeyList>
+      <c:DRMSystemList>
       <c:DRMSystem kid="\(keyID)" systemId="\(DRMSystem.widevine.id)"><c:PSSH>\(Base64URL.padded(box))</c:PSSH>
       </c:DRMSystem><c:DRMSystem kid="\(keyID)" systemId="\(DRMSystem.fairplay.id)">
       <c:HLSSignalingData playlist="media">\(Base64URL.padded(Array(tag.utf8)))</c:HLSSignalingData>

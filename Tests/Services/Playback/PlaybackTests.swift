@@ -114,7 +114,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       manifest.json.text.unsigned
         == #"{"video_id":"v","playback_session_id":"\#(manifest.sessionID)","#
         + #""manifests":{"dash":"http://localhost:8080/media/a1/manifest.mpd","#
-        + #""hls":"http://localhost:8080/media/a1/master.m3u8"},"drm":null,"#
+        + #""hls":"http://localhost:8080/media/a1/master.m3u8"},"#
+        + #""other_origins":["http://10.0.0.1:8080"],"drm":null,"#
         + #""bookmarks":{"resume_position_ms":1823000},"trick_play":{},"available_tracks":{"video":["#
         + #"{"bitrate":9000,"resolution":"4k","hdr":"hdr10"},{"bitrate":5000,"resolution":"1080p"},"#
         + #"{"bitrate":3000,"resolution":"720p"},{"bitrate":800,"resolution":"360p"}],"#
