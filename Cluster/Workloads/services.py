@@ -26,7 +26,7 @@ VIEWERS, VIEWINGS, CIRCLES = 10_000, 70, 50
 ENCODED = 1000
 FILM_MS = 6_000_000
 COUNTRIES = ["US", "GB", "DE", "BR", "JP"]
-PARTS = ["frame", "search", "home", "dead", "playback", "plays"]
+PARTS = ["frame", "search", "home", "dead", "playback", "plays", "rebuilt"]
 
 
 class Bench:
@@ -193,22 +193,28 @@ class Bench:
         self.measure("position", reports[32 * VIEWERS:], VIEWERS / 10)
         self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
 
-    def dead(self):
-        def answers(node=1):
-            bodies = {}
-            Load([(node, words) for _, words in asked], 300, bodies.__setitem__)
-            return bodies
+    def answers(self, asked, node):
+        bodies = {}
+        Load([(node, words) for _, words in asked], 300, bodies.__setitem__)
+        return bodies
 
+    def dead(self):
         asked = self.searches(500)
-        before = answers()
+        before = self.answers(asked, 1)
         self.cluster.kill(3)
         self.nodes = [1, 2]
-        expect(answers() == before, "searches find something else with a node dead")
+        expect(self.answers(asked, 1) == before, "searches find something else with a node dead")
         self.measure("search, a node dead", self.searches(4500), 300, max_p99_ms=10)
         self.measure("home, a node dead", self.homes(4500), 300, max_p99_ms=15)
         self.measure("manifest, a node dead", self.manifests(1500), 100, max_p99_ms=15)
         self.cluster.start(3)
         self.nodes = [1, 2, 3]
+
+    def rebuilt(self):
+        """No index is on disk: a node that is killed has lost it, and one whose folder is gone also what it was made of."""
+        asked = self.searches(500)
+        before = self.answers(asked, 3)
+        expect(len(before) == len(asked), "some searches were refused")
         for lost in ("its index", "its disk"):
             self.cluster.kill(3)
             began = time.monotonic()
@@ -216,11 +222,11 @@ class Bench:
                 shutil.rmtree(self.cluster.directory / "node-3" / "data")
             with ThreadPoolExecutor(1) as pool:
                 starting = pool.submit(self.cluster.start if lost == "its index" else self.cluster.replace, 3)
-                expect(answers(2) == before, f"searches find something else while a node has lost {lost}")
+                expect(self.answers(asked, 2) == before, f"searches find something else while a node has lost {lost}")
                 starting.result()
             wait_until(lambda: self.found(3) == len(self.films), 300, "the index is rebuilt")
             took = time.monotonic() - began
-            expect(answers(3) == before, f"searches find something else on a node that had lost {lost}")
+            expect(self.answers(asked, 3) == before, f"searches find something else on a node that had lost {lost}")
             print(f"a node that had lost {lost} answers {len(before)} searches as before after {took:.0f} s", flush=True)
 
     def plays(self):

@@ -25,7 +25,7 @@ export async function browse({query, signal}) {
     const focused = results.contains(document.activeElement) && document.activeElement.value
     if (found.problem) return fill(results, failure(found.problem, () => change()))
     count.textContent = found.facets.total === 1 ? t("1 title") : t("{0} titles", number(found.facets.total))
-    fill(results, filters(found.facets, asked, change), correction(found, named, set), grid(found, asked, set))
+    fill(results, filters(found.facets, asked, change), correction(found, named, set), !(named && !found.titles.length) && grid(found, asked, set))
     ;[...results.querySelectorAll(".chip")].find(chip => chip.value === focused)?.focus()
   }
 
