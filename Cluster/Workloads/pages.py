@@ -4,6 +4,8 @@ import argparse
 import functools
 import http.server
 import json
+import socket
+import socketserver
 import statistics
 import subprocess
 import sys
@@ -12,7 +14,7 @@ import threading
 import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 import encodes
@@ -80,6 +82,25 @@ def plays(device, beyond=0):
     return device.until(video(f"!video.paused && video.readyState > 2 && video.currentTime > {beyond} + 0.1 && video.currentTime"), 30)
 
 
+class Relay(socketserver.BaseRequestHandler):
+    """Reads all that Toxiproxy sends, also after a player has hung up: else Toxiproxy 2.5 takes no change of that link any more."""
+
+    def handle(self):
+        def carry(source, sink):
+            with suppress(OSError):
+                while piece := source.recv(1 << 16):
+                    with suppress(OSError):
+                        sink.sendall(piece)
+            with suppress(OSError):
+                sink.shutdown(socket.SHUT_WR)
+
+        with socket.create_connection(("127.0.0.1", self.server.server_address[1] + 1000)) as onward:
+            for end in (onward, self.request):
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            threading.Thread(target=carry, args=(self.request, onward), daemon=True).start()
+            carry(onward, self.request)
+
+
 class Links:
     """Ways to node 1 through Toxiproxy."""
 
@@ -94,9 +115,11 @@ class Links:
         """Its port. The round trip's time is added on the way down."""
         self.count += 1
         port = 18080 + self.count
-        self.ask("", {"name": str(port), "listen": f"127.0.0.1:{port}", "upstream": f"{address(1)}:8080"})
+        self.ask("", {"name": str(port), "listen": f"127.0.0.1:{port + 1000}", "upstream": f"{address(1)}:8080"})
         self.ask(f"/{port}/toxics", {"name": "late", "type": "latency", "attributes": {"latency": milliseconds}})
         self.ask(f"/{port}/toxics", {"name": "narrow", "type": "bandwidth", "attributes": {"rate": kbps // 8}})
+        relay = http.server.ThreadingHTTPServer(("127.0.0.1", port), Relay)
+        threading.Thread(target=relay.serve_forever, daemon=True).start()
         return port
 
     def change(self, port, kbps):

@@ -38,7 +38,7 @@ struct Outlook {
   private func worth(_ first: Int, _ later: Int, kbps: Double) -> Double {
     var (worth, buffer, ahead, last) = (0.0, now.bufferSeconds, 0.0, now.last)
     for segment in now.segments {
-      if ahead >= Self.aheadSeconds { return worth + 0.3 * min(kbps, top) * min(buffer, 20) }
+      if ahead >= Self.aheadSeconds { return worth + 0.9 * min(kbps, top) * min(buffer, 40) }
       let rung = ahead < Self.firstSeconds ? first : later
       let seconds = segment.bytes[rung] / 125 / kbps
       let loss = abs(now.rates[rung] - now.rates[last]) + top * max(0, seconds - buffer)

@@ -27,7 +27,7 @@ function worthOf({rates, segments, buffer, last}, first, later, kbps) {
   const top = rates.at(-1)
   let worth = 0, ahead = 0
   for (const segment of segments) {
-    if (ahead >= AHEAD_SECONDS) return worth + 0.3 * Math.min(kbps, top) * Math.min(buffer, 20)
+    if (ahead >= AHEAD_SECONDS) return worth + 0.9 * Math.min(kbps, top) * Math.min(buffer, 40)
     const rung = ahead < FIRST_SECONDS ? first : later
     const seconds = segment.bytes[rung] / 125 / kbps
     const loss = Math.abs(rates[rung] - rates[last]) + top * Math.max(0, seconds - buffer)
