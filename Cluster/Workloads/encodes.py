@@ -225,8 +225,9 @@ class Bench:
         self.bar(f"{name}, BD-rate against the fixed ladder, {where}", rate, -20, "%")
         print("  top rungs for other targets: " + ", ".join(f"{one.kbps:.0f} at {one.vmaf:.1f} ({one.kbps / bits_at(singles, one.vmaf) - 1:+.0%})" for one in swept))
         rate, where = bd_rate(swept, singles, 70, 95)
-        self.bar(f"{name}, BD-rate against one CRF, {where}", rate, -12, "%")
-        print(f"  the same of the one ladder, whose lower rungs may not be large: {bd_rate(best, singles, 70, 95)[0]:.1f}%")
+        self.bar(f"{name}, BD-rate of these against one CRF, {where}", rate, -12, "%")
+        rate, where = bd_rate(best, singles, 70, 95)
+        self.bar(f"{name}, BD-rate of the one ladder against one CRF, {where}", rate, -12, "%")
         floored = title.ours(1, target_vmaf=88, floor_vmaf=88)[0][0]
         rival = bits_at(singles, min(floored.shots), by=lambda score: min(score.shots))
         self.bar(f"{name}, bits with a floor of 88 (worst shot {min(floored.shots):.1f}) against the one CRF that has it", 100 * (floored.kbps / rival - 1), -18, "%")

@@ -44,7 +44,9 @@ struct Traits {
     let ratio = smaller.map {
       (log(top.kbps / $0.probe.kbps) + 0.1 * (top.factor - $0.probe.factor)) * log(1.5) / log($0.reduction)
     }
-    fall = min(max(0.104 * exp(0.8 * ((ratio ?? 0.6) - 0.6)), 0.07), 0.25)
+    // The fit has few grainy shots, and gives them too little: beyond the usual ones it is made steeper.
+    let excess = (ratio ?? 0.6) - 0.6
+    fall = min(max(0.104 * exp(0.8 * excess + max(0, excess - 0.2)), 0.07), 0.25)
   }
 
   /// VMAF that a step costs at the usual factor, and by how much its logarithm grows in a step.

@@ -137,10 +137,8 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
   }
 
   @Test func theNextSizeTellsHowFastGrainGoes() {
-    let misses = [(grain.encode(26, rung: 1), 1.5), nil].map {
-      abs(curve([grain.encode(25, rung: 0)], smaller: $0).at(22).kbps / grain.encode(22, rung: 0).kbps - 1)
-    }
-    #expect(misses[0] < 0.15 && misses[1] > 0.24)
+    let curve = curve([grain.encode(25, rung: 0)], smaller: (grain.encode(26, rung: 1), 1.5))
+    #expect(abs(curve.at(22).kbps / grain.encode(22, rung: 0).kbps - 1) < 0.1)
   }
 
   @Test func aCurveGoesThroughItsProbes() {
