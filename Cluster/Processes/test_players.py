@@ -1,11 +1,8 @@
 """hls.js, Shaka Player and dash.js play a title of a running cluster to its end, in headless Chromium: also after a pause
 that outlasts the addresses of its media."""
-import functools
-import http.server
 import json
 import subprocess
 import sys
-import threading
 import uuid
 from contextlib import contextmanager
 from pathlib import Path
@@ -16,6 +13,7 @@ import library
 import test_bad_clips
 import test_odd_clips
 from cluster import ROOT, TOOLS, address, expect, request
+from pages import Files, served
 from titles import FILM, WORKERS, Title, beeps, ffmpeg, flashes
 
 # The folder of the peers; set by the runner.
@@ -109,7 +107,7 @@ const ask = async (method, url, body) => (await fetch(url, {method, body, header
 OWN_PAGES = {"all.html": ALL_PAGES, "upload.html": UPLOAD_PAGE}
 
 
-class Quiet(http.server.SimpleHTTPRequestHandler):
+class PlayerPages(Files):
     def do_GET(self):
         name = self.path.rpartition("/")[2]
         if name not in (*OWN_PAGES, "report.js"):
@@ -119,22 +117,12 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
         self.end_headers()
         self.wfile.write((OWN_PAGES.get(name) or (PEERS / "players" / name).read_text() + NOTE_ENDS + RESTLESS).encode())
 
-    def log_message(self, *_):
-        pass
-
 
 @contextmanager
 def pages():
     """The players' pages on another origin than the media: CORS must let them in."""
-    handler = functools.partial(Quiet, directory=str(PEERS))
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
-    thread = threading.Thread(target=server.serve_forever, daemon=True)
-    thread.start()
-    try:
-        yield f"http://127.0.0.1:{server.server_port}/players"
-    finally:
-        server.shutdown()
-        thread.join()
+    with served(PEERS, PlayerPages) as origin:
+        yield f"{origin}/players"
 
 
 def play(base, player, source, script):
