@@ -184,6 +184,11 @@ class Title:
             return both(lambda variant: self.score(track(variant), lengths), title["variants"][:rungs]), figures, cpu
 
 
+def offered(scores, figures):
+    """Those of the rungs that a viewer is given who may watch all sizes: a twin stands in place of the next."""
+    return [score for score, before in zip(scores, [{}] + figures["variants"]) if "in_place_of" not in before]
+
+
 def track(variant):
     playlist = request("GET", variant["manifest_url"])[2].decode()
     return urllib.parse.urljoin(variant["manifest_url"], re.search('EXT-X-MAP:URI="(.*?)"', playlist)[1])
@@ -214,9 +219,9 @@ class Bench:
         fixed = both(title.fixed, heights)
         # As the opponent is swept, and like it without a floor.
         swept = [title.ours(1, target_vmaf=target, floor_vmaf=30)[0][0] for target in (95, 91, 80, 69)] + ours[:1]
-        best = swept[:1] + ours
+        best = swept[:1] + offered(ours, figures)
         for variant, score in zip(figures["variants"], ours):
-            print(f"  {variant['resolution']:>6} {score.kbps:6.0f} kbit/s  VMAF {score.vmaf:.1f}, worst shot {min(score.shots):.1f}"
+            print(f"  {' for '.join(filter(None, (variant['resolution'], variant.get('in_place_of')))):>14} {score.kbps:6.0f} kbit/s  VMAF {score.vmaf:.1f}, worst shot {min(score.shots):.1f}"
                   f"  {score.kbps / bits_at(singles, score.vmaf) - 1:+.0%} against one CRF")
         for height, score in zip(heights, fixed):
             saved = f"{bits_at(best, score.vmaf) / score.kbps - 1:+.0%} with ours" if score.vmaf <= best[0].vmaf else "above ours"
@@ -228,6 +233,8 @@ class Bench:
         self.bar(f"{name}, BD-rate of these against one CRF, {where}", rate, -12, "%")
         rate, where = bd_rate(best, singles, 70, 95)
         self.bar(f"{name}, BD-rate of the one ladder against one CRF, {where}", rate, -12, "%")
+        bounded = [score for score, variant in zip(ours, figures["variants"]) if "in_place_of" not in variant]
+        print(f"  the same without twins: {bd_rate(swept[:1] + bounded, singles, 70, 95)[0]:+.1f}%")
         floored = title.ours(1, target_vmaf=88, floor_vmaf=88)[0][0]
         rival = bits_at(singles, min(floored.shots), by=lambda score: min(score.shots))
         self.bar(f"{name}, bits with a floor of 88 (worst shot {min(floored.shots):.1f}) against the one CRF that has it", 100 * (floored.kbps / rival - 1), -18, "%")
@@ -247,7 +254,8 @@ class Bench:
         self.bar(f"{name}, shots over 1.0 from the plan (farthest {max(gaps):.1f})", 100 * statistics.fmean(gap > 1 for gap in gaps), 5, "%")
 
     def codecs(self):
-        title, h264, _, cpu = self.ladder("720p")
+        title, h264, figures, cpu = self.ladder("720p")
+        h264 = offered(h264, figures)
         for codec in ("hevc", "av1"):
             ours, figures, own = title.ours(codecs=[codec])
             rate, where = bd_rate(ours, h264)

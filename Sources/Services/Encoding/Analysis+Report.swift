@@ -13,7 +13,7 @@ extension Analysis {
   func remarks(on chosen: [[Take]]) -> [Remark] {
     guard plan.recipe.profile != .fixed else { return [] }
     return plan.ladders.indices.flatMap { ladder in
-      let takes = chosen[ladder * plan.rungs.count]
+      let takes = chosen[place(0, ladder: ladder, rung: 0).rendition]
       let name = "\(plan.rungs[0].label) in \(plan.ladders[ladder].codec.rawValue)"
       return [missedTarget(takes), missedFloor(takes)].compactMap {
         $0.map { Remark(.belowTarget, .pass, "\(name) \($0)") }
@@ -60,7 +60,8 @@ extension Analysis {
           factor: rendition.coding.codec.ownFactor(take.point.factor), scores: take.scores, planned: planned.vmaf,
           atFixedRate: search.vmaf(of: subject, rung: number, atKbps: Double(rendition.rung.fixedKbps)))
       }
-      let all = findings.takes[place, default: []].map { $0.cpuSeconds + $0.scoringSeconds }
+      let made = places(of: place.shot).flatMap { findings.takes[$0] ?? [] }.filter { $0.madeFor == own }
+      let all = made.map { $0.cpuSeconds + $0.scoringSeconds }
       let isShared = chosen[..<own].contains { $0[place.shot] == take }
       return Report.Encode(
         size: plan.rungs[take.point.size].size, bytes: take.bytes, cpuSeconds: isShared ? 0 : take.cpuSeconds,

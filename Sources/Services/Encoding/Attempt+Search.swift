@@ -12,10 +12,10 @@ extension Attempt {
   /// The first probes learn from so many shots before them.
   private static let maxNeighbours = 12
 
-  /// - Returns: a take of each shot in each rendition.
+  /// - Returns: a take of each shot in each size.
   func probe(_ shots: Range<Int>, _ analysis: Analysis) async throws -> Findings {
     try await encode(Array(shots), analysis, after: Findings()) { place, findings in
-      guard findings.takes[place] == nil else { return nil }
+      guard findings.takes[place] == nil, !analysis.isTwin(place) else { return nil }
       guard analysis.plan.recipe.profile != .fixed else { return (place, 0) }
       let (ladder, rung) = analysis.ladderAndRung(place)
       let known = (shots.lowerBound..<place.shot).suffix(Self.maxNeighbours)
@@ -54,8 +54,9 @@ extension Attempt {
       try await decode(stretch, analysis)
       for shot in stretch {
         for place in analysis.places(of: shot) {
-          while let (place, factor) = try await next(place, all) {
-            let take = try await take(place, at: factor, analysis, from: stretch, into: pack)
+          while let (sized, factor) = try await next(place, all) {
+            var take = try await take(sized, at: factor, analysis, from: stretch, into: pack)
+            take.madeFor = place.rendition
             all.add(take)
             own.add(take)
           }
@@ -130,7 +131,8 @@ extension Attempt {
     try await pack.append(whole, of: file)
     let kbps = Double(max(1, bytes)) / 125 / analysis.seconds(place.shot)
     return Take(
-      place: place, point: Point(factor: factor, kbps: kbps, vmaf: scores.mean, size: analysis.ladderAndRung(place).1),
+      place: place, madeFor: place.rendition,
+      point: Point(factor: factor, kbps: kbps, vmaf: scores.mean, size: analysis.ladderAndRung(place).1),
       scores: scores, bytes: bytes,
       cpuSeconds: cpuSeconds, scoringSeconds: scoringSeconds, range: range)
   }

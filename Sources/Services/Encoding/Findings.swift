@@ -25,6 +25,8 @@ struct Place: Hashable, Sendable {
 struct Take: Equatable, Sendable {
   /// Whose size it has; a rung above may be the one that publishes it.
   var place: Place
+  /// The rendition that has asked for it.
+  var madeFor: Int
   /// The fixed ladder's has only a bitrate.
   var point: Point
   var scores: Scores
@@ -67,18 +69,31 @@ extension Analysis {
     let recipe = plan.recipe
     return LadderSearch(
       sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
+      twins: plan.twins(plan.ladders[ladder]),
       goal: Goal(
         target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
         factors: plan.ladders[ladder].codec.factors, mixesSizes: plan.mixesSizes(plan.ladders[ladder])))
   }
 
+  /// - Parameter rung: as the search counts, the twins last.
   func place(_ shot: Int, ladder: Int, rung: Int) -> Place {
-    Place(shot: shot, rendition: ladder * plan.rungs.count + rung)
+    Place(shot: shot, rendition: numbers.firstIndex { $0 == (ladder, rung) } ?? 0)
   }
 
-  func places(of shot: Int) -> [Place] { plan.renditions.indices.map { Place(shot: shot, rendition: $0) } }
+  func places(of shot: Int) -> [Place] { numbers.indices.map { Place(shot: shot, rendition: $0) } }
   func ladderAndRung(_ place: Place) -> (Int, Int) {
-    place.rendition.quotientAndRemainder(dividingBy: plan.rungs.count)
+    numbers.indices.contains(place.rendition) ? numbers[place.rendition] : (0, -1)
+  }
+  func isTwin(_ place: Place) -> Bool { ladderAndRung(place).1 >= plan.rungs.count }
+
+  /// By rendition.
+  private var numbers: [(ladder: Int, rung: Int)] {
+    plan.renditions.map { rendition in
+      let rung = plan.rungs.firstIndex(of: rendition.twinOf ?? rendition.rung) ?? 0
+      return (
+        plan.ladders.firstIndex(of: rendition.coding) ?? 0, rendition.twinOf == nil ? rung : plan.rungs.count + rung - 1
+      )
+    }
   }
 
   func subject(_ shot: Int, ladder: Int, _ findings: Findings) -> LadderSearch.Subject {
@@ -88,9 +103,9 @@ extension Analysis {
       probes: plan.rungs.indices.map { findings.takes[place(shot, ladder: ladder, rung: $0)]?.map(\.point) ?? [] })
   }
 
-  /// Whether each shot has a take in each rendition, and all sizes are the ladder's.
+  /// Whether each shot has a take of each size, and all sizes are the ladder's.
   func isCovered(by findings: Findings) -> Bool {
-    shots.indices.allSatisfy { places(of: $0).allSatisfy { findings.takes[$0] != nil } }
+    shots.indices.allSatisfy { places(of: $0).allSatisfy { isTwin($0) || findings.takes[$0] != nil } }
       && findings.takes.allSatisfy { place, takes in takes.allSatisfy { $0.point.size == ladderAndRung(place).1 } }
       && findings.planned.values.allSatisfy { plan.rungs.indices.contains($0.size) }
   }
@@ -160,7 +175,9 @@ extension Findings: ByteCodable {
       for value in [take.scores.harmonic, take.scores.firstPercentile, take.cpuSeconds, take.scoringSeconds] {
         writer.real(value)
       }
-      for number in [Int(take.bytes), take.pack, Int(take.range.offset), Int(take.range.count)] { writer.count(number) }
+      for number in [take.madeFor, Int(take.bytes), take.pack, Int(take.range.offset), Int(take.range.count)] {
+        writer.count(number)
+      }
     }
     writer.list(ordered(planned)) { write($1.key, $1.value, to: &$0) }
     cost.encode(to: &writer)
@@ -182,11 +199,12 @@ extension Findings: ByteCodable {
       let (place, point) = try read(&reader)
       let scores = try Scores(mean: point.vmaf, harmonic: reader.real(-1...101), firstPercentile: reader.real(0...100))
       let seconds = try (encoding: reader.real(0...1e12), scoring: reader.real(0...1e12))
-      let (bytes, pack) = try (reader.number(), reader.count(max: packs.count - 1))
+      let (madeFor, bytes, pack) = try (reader.number(), reader.number(), reader.count(max: packs.count - 1))
       let range = try FileRange(offset: Int64(reader.number()), count: Int64(reader.number()))
       add(
         Take(
-          place: place, point: point, scores: scores, bytes: Int64(bytes), cpuSeconds: seconds.encoding,
+          place: place, madeFor: madeFor, point: point, scores: scores, bytes: Int64(bytes),
+          cpuSeconds: seconds.encoding,
           scoringSeconds: seconds.scoring, pack: pack,
           range: range))
     }

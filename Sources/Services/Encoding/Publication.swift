@@ -90,6 +90,7 @@ extension Publication {
           "manifest_url": .string(MediaPath.published(manifests[number].name).text),
           "segment_duration_ms": .integer(segmentMilliseconds), "width": .integer(Int64(video.rung.size.width)),
           "height": .integer(Int64(video.rung.size.height)),
+          "in_place_of": video.twinOf.map { .string($0.label) },
           "peak_bitrate": .integer((video.track.peakBitrate + 999) / 1000), "vmaf": report.vmaf(ofRung: number),
           "protection": recipe.protection.map { .string($0.rawValue) }, "drm_systems": recipe.json["drm_systems"],
         ])

@@ -3,7 +3,8 @@
 //
 // A rung's size is the most that its shots have: one that is soft, fast or grainy is better off smaller. So a probe
 // belongs to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the
-// bits of the one above.
+// bits of the one above. What is sharp, as text is, wants the source's size even with few bits: so the first smaller
+// rungs may have twins, with the same bits and any size. Twins are numbered after the rungs, and have no probes.
 
 import Glibc
 
@@ -55,7 +56,7 @@ public struct LadderSearch: Sendable {
   /// An encode that is so near to its plan is the final one; VMAF. Not all frames are scored, which may add as much as
   /// a third.
   private static let tolerance = 0.7
-  /// Encodes of one shot and size.
+  /// Encodes of one shot and size, and one more for each twin.
   private static let maxProbes = 6
   /// From this target on the top rung keeps its size: there a smaller one gains least, and wastes the dearest probe.
   private static let sharpTarget = 92.0
@@ -65,10 +66,16 @@ public struct LadderSearch: Sendable {
   private static let maxOverrun = 1.5
 
   private let sizes: [Size]
+  private let twins: Int
   private let goal: Goal
 
-  /// - Parameter sizes: the largest first.
-  public init(sizes: [Size], goal: Goal) { (self.sizes, self.goal) = (sizes, goal) }
+  /// - Parameters:
+  ///   - sizes: the largest first.
+  ///   - twins: fewer than these.
+  public init(sizes: [Size], twins: Int = 0, goal: Goal) { (self.sizes, self.twins, self.goal) = (sizes, twins, goal) }
+
+  /// The size that a rung's shots have at most.
+  private func size(ofRung rung: Int) -> Int { rung < sizes.count ? rung : 0 }
 
   private func curve(_ shot: Subject, _ rung: Int) -> Curve {
     func reduction(_ rung: Int) -> Double { Double(sizes[0].height) / Double(sizes[rung].height) }
@@ -84,9 +91,9 @@ public struct LadderSearch: Sendable {
 
   /// The first shot has the rung's own size, which players and tools take for the title's.
   private func search(_ shots: [Subject], _ rung: Int, mixingSizes: Bool = false) -> RungSearch {
-    let isMixed = mixingSizes && (rung > 0 || goal.target < Self.sharpTarget)
+    let (own, isMixed) = (size(ofRung: rung), mixingSizes && (rung > 0 || goal.target < Self.sharpTarget))
     let curves = shots.enumerated().map { number, shot in
-      (rung..<(isMixed && number > 0 ? sizes.count : rung + 1)).map { curve(shot, $0) }
+      (own..<(isMixed && number > 0 ? sizes.count : own + 1)).map { curve(shot, $0) }
     }
     return RungSearch(curves, seconds: shots.map(\.seconds), caps: sizes.map(\.capKbps), floor: floor(rung), goal: goal)
   }
@@ -122,11 +129,18 @@ public struct LadderSearch: Sendable {
   // MARK: The plan
 
   /// - Parameter shots: at least one, each probed at every rung.
-  /// - Returns: by rung, then by shot.
+  /// - Returns: by rung, the twins last; then by shot.
   public func plan(_ shots: [Subject]) -> [[Point]] {
-    ideals(shots, mixingSizes: goal.mixesSizes).enumerated().map { rung, ideal in
+    let ideals = ideals(shots, mixingSizes: goal.mixesSizes)
+    var plan = ideals.enumerated().map { rung, ideal in
       ideal.search.keepingProbes(at: ideal.price, waste: rung == 0 ? 0.04 : 0.08, tolerance: rung == 0 ? 0.4 : 4)
     }
+    for (twin, ideal) in ideals.dropFirst().prefix(twins).enumerated() {
+      let own = search(shots, sizes.count + twin, mixingSizes: true)
+      let kbps = own.mean(\.kbps, of: ideal.search.trajectory(at: ideal.price))
+      plan.append(own.keepingProbes(at: own.price(reaching: kbps, of: \.kbps), or: plan, waste: 0.05, tolerance: 4))
+    }
+    return plan
   }
 
   private func ideals(_ shots: [Subject], mixingSizes: Bool) -> [(search: RungSearch, price: Double)] {
@@ -155,9 +169,9 @@ public struct LadderSearch: Sendable {
     let (chosen, limits) = (choice(of: shot, rung: rung, planned: planned), limits(shot, rung))
     let isNear = !goal.isPerShot || abs(chosen.vmaf - planned.vmaf) <= Self.tolerance
     // A picture that costs next to nothing may well be better than it has to be.
-    let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[rung].capKbps / 100
+    let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[size(ofRung: rung)].capKbps / 100
     let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + Self.tolerance && overruns($0, planned) }
-    if limits.hold(chosen) && (isNear || isFree || isTooDear) || probes.count >= Self.maxProbes { return nil }
+    if limits.hold(chosen) && (isNear || isFree || isTooDear) || probes.count >= Self.maxProbes + twins { return nil }
     let next = nearest(limits.allowed(goal.steps.map(curve(shot, planned.size).at), measured: probes), to: planned)
     return probes.contains { $0.factor == next.factor } ? nil : next.factor
   }
@@ -198,13 +212,13 @@ public struct LadderSearch: Sendable {
       let moved = zip(shots, chosen).map { curve($0, $1.size).at($1.factor + steps) }
       return Point(
         factor: search.mean(\.factor, of: moved), kbps: search.mean(\.kbps, of: moved),
-        vmaf: max(0, search.mean(\.vmaf, of: moved)), size: rung)
+        vmaf: max(0, search.mean(\.vmaf, of: moved)), size: size(ofRung: rung))
     }
   }
 
   /// What a shot is expected to be worth at a bitrate.
   public func vmaf(of shot: Subject, rung: Int, atKbps kbps: Double) -> Double {
-    let points = stride(from: 5.0, through: 51, by: 0.5).lazy.map(curve(shot, rung).at)
+    let points = stride(from: 5.0, through: 51, by: 0.5).lazy.map(curve(shot, size(ofRung: rung)).at)
     return max(0, points.first { $0.kbps <= kbps }?.vmaf ?? 0)
   }
 }

@@ -77,16 +77,19 @@ struct RungSearch {
 
   /// The trajectory of a price with as many probes in it as may be. The other shots make up for them.
   /// - Parameters:
+  ///   - others: other rungs' plans, whose encodes are made anyway.
   ///   - waste: the share of an average shot's bits that is not worth another encode.
   ///   - tolerance: by how much the mean VMAF may differ for it.
-  func keepingProbes(at price: Double, waste: Double, tolerance: Double) -> Trajectory {
+  func keepingProbes(at price: Double, or others: [Trajectory] = [], waste: Double, tolerance: Double) -> Trajectory {
     let ideal = trajectory(at: price)
     guard isPerShot else { return ideal }
     let (wanted, slope) = (mean(\.vmaf, of: ideal), exp(price))
     // Next to nothing is saved on a picture that costs next to nothing.
     let kbps = max(mean(\.kbps, of: ideal), capKbps / 25)
     for waste in [waste, waste / 2, waste / 5] {
-      let kept = ideal.indices.map { probe(of: $0, near: ideal[$0], slope: slope, wastingKbps: waste * kbps) }
+      let kept = ideal.indices.map { shot in
+        probe(of: shot, or: others.map { $0[shot] }, near: ideal[shot], slope: slope, wastingKbps: waste * kbps)
+      }
       func mixed(_ price: Double) -> Trajectory { zip(kept, trajectory(at: price)).map { $0 ?? $1 } }
       let near = highest(in: price - 0.3...price + 0.3) { mean(\.vmaf, of: mixed($0)) >= wanted }
       for found in [mixed(price), mixed(near)] where abs(mean(\.vmaf, of: found) - wanted) <= tolerance { return found }
@@ -94,10 +97,13 @@ struct RungSearch {
     return ideal
   }
 
-  private func probe(of shot: Int, near ideal: Point, slope: Double, wastingKbps: Double) -> Point? {
+  private func probe(of shot: Int, or planned: [Point], near ideal: Point, slope: Double, wastingKbps: Double) -> Point?
+  {
     var limits = limits[shot]
     limits.floor = min(limits.floor, ideal.vmaf - 0.5)
-    let best = curves[shot].flatMap(\.probes).filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
+    let sizes = curves[shot].map { $0.probes[0].size }
+    let made = curves[shot].flatMap(\.probes) + planned.filter { sizes.contains($0.size) }
+    let best = made.filter(limits.hold).max { $0.worth(slope) < $1.worth(slope) }
     return best.flatMap { (ideal.worth(slope) - $0.worth(slope)) / slope <= wastingKbps ? $0 : nil }
   }
 }

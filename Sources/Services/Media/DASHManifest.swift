@@ -50,6 +50,7 @@ extension PublishedTitle {
         #"      <Representation id="v\#(index)" bandwidth="\#(video.track.peakBitrate)" "#
           + #"codecs="\#(video.track.header.codec)" width="\#(size.width)" height="\#(size.height)" "#
           + #"frameRate="\#(rate)" sar="1:1">"#)
+      if video.twinOf != nil { lines.append("        <!-- \(ManifestCut.twinMark) -->") }
       lines += base(video.name, video.track)
       lines.append("      </Representation>")
     }

@@ -6,6 +6,8 @@
 public struct Rendition: Hashable, Sendable {
   public var coding: Coding
   public var rung: Rung
+  /// A twin has the top rung's size and the bits of this smaller one. Who may watch that size is given it instead.
+  public var twinOf: Rung?
 }
 
 /// A sound track to make.
@@ -84,8 +86,22 @@ public struct EncodePlan: Sendable {
   /// Frames the encoder will write a rung.
   public var expectedFrames: Int { timeline.frameCount }
 
-  /// Ladder by ladder, the largest first.
-  public var renditions: [Rendition] { ladders.flatMap { coding in rungs.map { Rendition(coding: coding, rung: $0) } } }
+  /// Ladder by ladder, the largest first; a twin stands right before the rung whose bits it has.
+  public var renditions: [Rendition] {
+    ladders.flatMap { coding in
+      rungs.enumerated().flatMap { number, rung in
+        let own = Rendition(coding: coding, rung: rung)
+        return number > 0 && number <= twins(coding)
+          ? [Rendition(coding: coding, rung: rungs[0], twinOf: rung), own] : [own]
+      }
+    }
+  }
+
+  /// How many of a ladder's rungs have a twin. A small picture has little to keep sharp, and a short title few shots.
+  public func twins(_ coding: Coding) -> Int {
+    let isWorthIt = Ladder.box(of: rungs[0].size) >= 720 && Double(expectedFrames) >= 10 * timeline.rate.double
+    return mixesSizes(coding) && isWorthIt ? 2 : 0
+  }
 
   /// How long a shot is, which is a closed GOP and a segment. A shorter one is not worth a key frame; a longer one
   /// would keep a player from starting, and from changing its rung.

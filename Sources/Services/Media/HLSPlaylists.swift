@@ -28,6 +28,7 @@ extension PublishedTitle {
         if !members.isEmpty { line += ",AUDIO=\"\(group)\"" }
         if !subtitlePlaylists.isEmpty { line += ",SUBTITLES=\"\(Self.subtitlesGroup)\"" }
         lines += [line + ",CLOSED-CAPTIONS=NONE", playlist]
+        if video.twinOf != nil { lines.append("# \(ManifestCut.twinMark)") }
       }
     }
     for (video, playlist) in zip(keyFrameVideos, keyFramePlaylists) {

@@ -26,7 +26,7 @@ public struct Inspection: Sendable {
   public func commands(_ tools: MediaTools, directory: String) -> [(command: ProcessCommand, input: String)] {
     let pictures = "blackdetect=d=0:pix_th=0.04:pic_th=0.999,freezedetect=d=2,metadata=print:file=-"
     let sounds = "ebur128=metadata=1,silencedetect=d=2,ametadata=print:file=-"
-    var looks = [(file: plan.videoFile(plan.rungs.count - 1), filters: pictures)]
+    var looks = [(file: plan.videoFile(plan.rungs.count + plan.twins(plan.ladders[0]) - 1), filters: pictures)]
     if let track = plan.audio.firstIndex(where: \.isDefault) { looks.append((plan.audioFile(track), sounds)) }
     return looks.map { look in
       let input = "\(directory)/\(look.file)"

@@ -1,7 +1,11 @@
 // Published manifests name every rung of a title. Who may not watch the largest is given the same files cut: pictures
-// that the plan does not include are left out. The rest stands as HLSPlaylists.swift and DASHManifest.swift wrote it.
+// that the plan does not include are left out, and so is a rung whose twin it includes. The rest stands as
+// HLSPlaylists.swift and DASHManifest.swift wrote it.
 
 public enum ManifestCut {
+  /// A comment that stands with a twin.
+  static let twinMark = "in place of the next"
+
   /// - Parameters:
   ///   - text: an MPD or a multivariant playlist; a media playlist has nothing to leave out.
   ///   - maxLines: of the largest picture that it is to name, as rungs are called (720 for `720p`).
@@ -11,16 +15,18 @@ public enum ManifestCut {
     return kept.joined(separator: "\n")
   }
 
-  /// A variant is two lines: what it is, and its playlist.
+  /// A variant is a line that says what it is, its playlist, and a twin's mark.
   private static func playlist(_ lines: [String], _ maxLines: Int) -> [String] {
-    var isLeftOut = false
+    var (isLeftOut, isReplaced) = (false, false)
     return lines.filter { line in
-      let isBehind = isLeftOut
-      isLeftOut = false
-      guard !isBehind, line.hasPrefix("#EXT-X-STREAM-INF:"), let width = number(behind: "RESOLUTION=", in: line),
+      if line == "# \(twinMark)" {
+        isReplaced = !isLeftOut
+        return false
+      }
+      guard line.hasPrefix("#EXT-X-STREAM-INF:"), let width = number(behind: "RESOLUTION=", in: line),
         let height = number(behind: "RESOLUTION=\(width)x", in: line)
-      else { return !isBehind }
-      isLeftOut = Ladder.box(of: PixelSize(width, height)) > maxLines
+      else { return !isLeftOut || line.isEmpty || line.hasPrefix("#") }
+      (isLeftOut, isReplaced) = (isReplaced || Ladder.box(of: PixelSize(width, height)) > maxLines, false)
       return !isLeftOut
     }
   }
@@ -28,13 +34,17 @@ public enum ManifestCut {
   private static func mpd(_ lines: [String], _ maxLines: Int) -> [String] {
     var kept: [String] = []
     var largest: PixelSize?
-    var isLeftOut = false
+    var (isLeftOut, isReplaced) = (false, false)
     for line in lines {
+      if line.contains("<!-- \(twinMark) -->") {
+        isReplaced = !isLeftOut
+        continue
+      }
       if line.contains("<Representation "), let width = number(behind: " width=\"", in: line),
         let height = number(behind: " height=\"", in: line)
       {
         let size = PixelSize(width, height)
-        isLeftOut = Ladder.box(of: size) > maxLines
+        (isLeftOut, isReplaced) = (isReplaced || Ladder.box(of: size) > maxLines, false)
         if !isLeftOut, largest == nil { largest = size }
       }
       if !isLeftOut { kept.append(line) }

@@ -6,11 +6,12 @@ public struct PublishedVideo: Sendable {
   public var name: String
   public var coding: Coding
   public var rung: Rung
+  public var twinOf: Rung?
   public var track: PackedTrack
 
   public init(name: String, _ rendition: Rendition, track: PackedTrack) {
     self.name = name
-    (coding, rung) = (rendition.coding, rendition.rung)
+    (coding, rung, twinOf) = (rendition.coding, rendition.rung, rendition.twinOf)
     self.track = track
   }
 }

@@ -192,6 +192,8 @@ extension PlaybackService {
           RouteField("manifest_url", .string, format: "uri", "Its HLS playlist."),
           RouteField("segment_duration_ms", .integer), RouteField("width", .integer), RouteField("height", .integer),
           RouteField("peak_bitrate", .integer, "Kilobits a second."),
+          RouteField(
+            "in_place_of", .string, isRequired: false, "Who may watch this is not given that, the next variant."),
           RouteField("protection", .string, isRequired: false),
           RouteField(
             "vmaf", .object(["mean", "harmonic", "worst_shot"].map { RouteField($0, .number) }), isRequired: false,

@@ -148,12 +148,11 @@ public final class PlaybackService {
     let origin = try liveOrigin(try encode.required("holders"), reached)
     let variants = try Self.json("variants", of: encode)?.array ?? []
     // The published manifests name all pictures: they are cut to the plan.
-    let maxLines = plan == .premium ? nil : plan.maxLines
     let drm = try DRM(variants, of: feature.playedID, for: request.device.drmCapabilities)
     let place = try await takePlace(plan, feature.playedID)
     let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
-      let grant = MediaAddresses.Grant(file: file, maxLines: maxLines, playback: sessionID)
+      let grant = MediaAddresses.Grant(file: file, maxLines: plan.maxLines, playback: sessionID)
       return origin + addresses.path(grant, pass: pass).text
     }
     let manifest = Manifest(
@@ -182,12 +181,16 @@ public final class PlaybackService {
     holders.sorted().filter { $0 != localHostID }.compactMap(directory.liveAddress).map(reached.origin)
   }
 
-  /// The published variants that the plan includes, the best first.
+  /// The published variants that the plan includes, the best first; without those whose twin it includes.
   static func videoTracks(_ items: [JSON], _ plan: Plan) -> [Manifest.VideoTrack] {
+    var isReplaced = false
     let tracks = items.compactMap { item -> Manifest.VideoTrack? in
+      let isBehindTwin = isReplaced
+      isReplaced = false
       guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
-        let lines = Plan.lines(resolution), lines <= plan.maxLines
+        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin
       else { return nil }
+      isReplaced = item["in_place_of"] != nil
       return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: item["hdr"]?.string)
     }
     return tracks.sorted { $0.bitrate > $1.bitrate }

@@ -87,11 +87,12 @@ extension Report {
     let rows = ladder.enumerated().map { number, rung in
       let planned = rung.rendition.rung
       let rates = [
-        kbps(rung), Double(planned.fixedKbps), shots.indices.map { kbps(rung, shot: $0) }.max() ?? 0,
+        kbps(rung), Double((rung.rendition.twinOf ?? planned).fixedKbps),
+        shots.indices.map { kbps(rung, shot: $0) }.max() ?? 0,
         Double(planned.maxBitrateKbps),
       ]
       let scores = [mean(rung, \.scores.mean), worstShot(rung), probes(rung)].map { $0.map(decimal) ?? "–" }
-      return "<tr><th><i class=r\(number)></i>\(planned.label)"
+      return "<tr><th><i class=r\(number)></i>\(rung.name)"
         + (["\(planned.size)", "\(rung.encodes.count { $0.size != planned.size })"] + rates.map(whole) + scores).map {
           "<td>\($0)"
         }.joined()
@@ -132,7 +133,7 @@ extension Report {
       x: .logarithmic("kbit/s", over: all.map(\.kbps)), y: .linear("VMAF", over: all.map(\.vmaf)), height: 360)
     for (number, rung) in ladder.enumerated() { chart.line(rung.curve.map { ($0.kbps, $0.vmaf) }, "r\(number)") }
     for (number, rung) in ladder.enumerated() {
-      chart.dot((kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.rendition.rung.label)
+      chart.dot((kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.name)
     }
     return chart.svg("VMAF over bitrate for each rung")
   }
@@ -194,7 +195,8 @@ extension Report {
     th:first-child{text-align:left;padding-left:0;color:var(--ink)}
     i{display:inline-block;width:10px;height:10px;border-radius:5px;margin-right:8px;background:var(--c)}
     .cost{margin-bottom:12px}.cost td:last-child{width:60%;text-align:left}
-    .r0{--c:#d9434e}.r1{--c:#e08a1e}.r2{--c:#2a9d6f}.r3{--c:#3b82d6}.r4{--c:#8e5bd0}.r5,.r6{--c:#7b8494}
+    .r0{--c:#d9434e}.r1{--c:#e08a1e}.r2{--c:#2a9d6f}.r3{--c:#3b82d6}.r4{--c:#8e5bd0}.r5{--c:#7b8494}
+    .r6{--c:#1ba3b0}.r7,.r8{--c:#b5649b}
     svg{width:100%;min-width:640px;display:block}
     text{font-size:12px;fill:var(--soft)}.name{fill:var(--ink)}.grid{stroke:var(--line)}
     polyline{fill:none;stroke:var(--c);stroke-width:1.75;stroke-linejoin:round}circle{fill:var(--c)}

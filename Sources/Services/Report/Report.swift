@@ -33,7 +33,7 @@ public struct Report: Sendable {
     var bytes: Int64
     /// 0 where the rung above has the same encode.
     var cpuSeconds: Double
-    /// The CPU seconds of each time that the shot was encoded and scored at the rung's size.
+    /// The CPU seconds of each time that the shot was encoded and scored for this rung.
     var probes: [Double]
     /// Nil where nothing was measured.
     var quality: Quality?
@@ -49,6 +49,8 @@ public struct Report: Sendable {
     var encodes: [Encode]
     /// Over the whole title.
     var curve: [(kbps: Double, vmaf: Double)]
+
+    var name: String { rendition.rung.label + (rendition.twinOf.map { " for \($0.label)" } ?? "") }
 
     public init(_ rendition: Rendition, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
       (self.rendition, self.encodes, self.curve) = (rendition, encodes, curve)
@@ -155,6 +157,7 @@ public struct Report: Sendable {
     return .present([
       "resolution": .string(rendition.rung.label), "codec": .string(rendition.coding.codec.rawValue),
       "hdr": rendition.coding.hdr.map { .string($0.rawValue) }, "bitrate": rounded(kbps(rung)),
+      "in_place_of": rendition.twinOf.map { .string($0.label) },
       "max_bitrate": .integer(Int64(rendition.rung.maxBitrateKbps)), "vmaf": vmaf(ofRung: number),
       "shots": .array(encodes),
     ])

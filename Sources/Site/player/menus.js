@@ -44,7 +44,9 @@ export function languageMenu(engine, subtitles) {
 export function settingsMenu(engine, stats) {
   const {video, tracks} = engine
   const lines = ({width, height}) => Math.round(Math.max(Math.min(width, height), Math.max(width, height) * 9 / 16) / 2) * 2
-  const rungs = tracks.rungs.map((rung, place) => [place, `${lines(rung)}p`]).reverse()
+  const isTwin = rung => tracks.rungs.some(other => other !== rung && lines(other) === lines(rung))
+  const rate = rung => isTwin(rung) ? ` · ${(rung.kbps / 1000).toLocaleString(document.documentElement.lang, {maximumSignificantDigits: 2})} Mbit/s` : ""
+  const rungs = tracks.rungs.map((rung, place) => [place, `${lines(rung)}p${rate(rung)}`]).reverse()
   dialog("menus", t("Settings"), h(".columns",
     choices(t("Speed"), SPEEDS.map(speed => [speed, speed === 1 ? t("Normal") : `${number(speed)}×`]), video.playbackRate, speed => video.playbackRate = speed),
     choices(t("Quality"), [[null, t("Automatic")], ...rungs], engine.fixed, rung => engine.fix(rung)),

@@ -13,7 +13,7 @@ import Testing
     let (place, point) = (Place(shot: shot, rendition: 1), Point(factor: 26.25, kbps: 700, vmaf: 93, size: 1))
     findings.add(
       Take(
-        place: place, point: point, scores: Scores(mean: 93, harmonic: 92, firstPercentile: 80), bytes: 9,
+        place: place, madeFor: 2, point: point, scores: Scores(mean: 93, harmonic: 92, firstPercentile: 80), bytes: 9,
         cpuSeconds: 1,
         scoringSeconds: 2, range: FileRange(offset: 4, count: 20)))
     (findings.planned[place], findings.cost.seconds[.scoring]) = (point, 2)

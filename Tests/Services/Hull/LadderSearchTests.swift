@@ -33,9 +33,12 @@ private struct Run {
   var planned: [[Point]]
   var chosen: [[Point]] = []
 
-  init(_ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false) {
+  init(
+    _ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false,
+    twins: Int = 0
+  ) {
     let search = LadderSearch(
-      sizes: Self.sizes,
+      sizes: Self.sizes, twins: twins,
       goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes))
     for shot in shots {
       var subject = LadderSearch.Subject(
@@ -107,6 +110,15 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
     func bits(_ run: Run) -> Double { run.mean(\.kbps) * exp(0.06 * (85 - run.mean(\.vmaf))) }
     #expect(bits(mixed) < 0.97 * bits(even))
     #expect(Run(shots, mixesSizes: true).chosen[0].allSatisfy { $0.size == 0 })
+  }
+
+  @Test func aTwinKeepsTextSharpWithItsRungsBits() {
+    let (text, soft) = (TrueShot(kbps: 200, loss: 2, blur: 30), TrueShot(kbps: 2000, loss: 6, blur: 1))
+    let run = Run([text, soft, text, soft], mixesSizes: true, twins: 1)
+    let (rung, twin) = (1, Run.sizes.count)
+    #expect(run.chosen[twin].map { $0.size == 0 } == [true, false, true, false])
+    #expect(abs(run.mean(\.kbps, rung: twin) / run.mean(\.kbps, rung: rung) - 1) < 0.2)
+    #expect(run.mean(\.vmaf, rung: twin) > run.mean(\.vmaf, rung: rung) + 4)
   }
 
   @Test func anEncodeThatCostsFarMoreThanPlannedIsNotTaken() {

@@ -21,6 +21,23 @@ import Testing
     return PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
   }
 
+  @Test(arguments: [(720, [0, 1, 3, 5]), (480, [2, 4, 5]), (360, [4, 5])])
+  func aTwinStandsInPlaceOfItsRung(maxLines: Int, kept: [Int]) throws {
+    let plan = try EncodePlan(clip(frames: 240, channels: []))
+    #expect(plan.renditions.map { $0.twinOf?.label } == [nil, "480p", nil, "360p", nil, nil])
+    let videos = try plan.renditions.enumerated().map { number, rendition in
+      let shot = try FragmentedFile.scan(FragmentedFile.video(plan, rendition.rung, frames: 48))
+      return PublishedVideo(name: "video\(number).mp4", rendition, track: try TrackFile.joined([shot]))
+    }
+    let title = PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: [])
+    let hls = title.multivariantPlaylist(videoPlaylists: videos.map(\.name), audioPlaylists: [], subtitlePlaylists: [])
+    for (text, mark) in [(hls, "#EXT-X-STREAM-INF"), (title.dashManifest, "</Representation>")] {
+      let cut = ManifestCut.cut(text, maxLines: maxLines)
+      #expect(
+        videos.indices.filter { cut.contains(videos[$0].name) } == kept && cut.ranges(of: mark).count == kept.count)
+    }
+  }
+
   @Test func subtitlesStandInBothManifests() throws {
     var title = try title(channels: [])
     title.subtitles = try ["ger.forced", "pt-BR.sdh"].map {

@@ -122,12 +122,12 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         + #""audio":[{"language":"en","format":"aac"}],"subtitles":[]}}"#)
   }
 
-  /// What the tracks are cut to, the playlists are cut to as well; a whole one is named as it is.
+  /// What the tracks are cut to, the playlists are cut to as well.
   @Test(arguments: [
     ("basic", ["720p", "360p"], 720), ("standard", ["1080p", "720p", "360p"], 1080),
-    ("premium", ["4k", "1080p", "720p", "360p"], nil),
+    ("premium", ["4k", "1080p", "720p", "360p"], 2160),
   ])
-  func thePlaylistsShowWhatThePlanIncludes(plan: String, resolutions: [String], maxLines: Int?) throws {
+  func thePlaylistsShowWhatThePlanIncludes(plan: String, resolutions: [String], maxLines: Int) throws {
     let setup = try Setup(on: "node-2")
     try setup.store.set("users", [("subscription", .text, .text(plan)), ("country", .text, "GB")])
     let manifest = try setup.manifest()
