@@ -138,6 +138,14 @@ let rooms: [Room] =
       Room(
         name: "Canary", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+      Room(name: "Ledger", imports: ["Base", "Data", "Web"], tests: ["ServicesSchema"]),
+      Room(
+        name: "Payments", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"], tests: ["TestWorld"]),
+      Room(name: "Receipts", imports: ["Base", "CHaru", "Ledger"]),
+      Room(
+        name: "Billing",
+        imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
+        tests: ["Access", "Checkers", "Data", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Shots"),
       Room(name: "ABR"),
@@ -161,7 +169,9 @@ let rooms: [Room] =
       Room(name: "HTTPServer", imports: ["Base", "World", "HTTP", "Web"], tests: ["Crypto", "TestWorld"]),
     ])
   + [
-    Room(name: "ServicesSchema", path: "Cluster/schema", tests: nil, embedded: ["marquee.cql", "strong.cql"]),
+    Room(
+      name: "ServicesSchema", path: "Cluster/schema", tests: nil,
+      embedded: ["marquee.cql", "strong.cql", "prices.json"]),
     Room(
       name: "TestCompany",
       imports: ["Base", "HTTP", "Query", "ServicesSchema", "Titles", "Web", "TestStore", "TestWeb", "TestWorld"],
@@ -172,10 +182,11 @@ let rooms: [Room] =
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
         "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing", "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages", "Billing",
+        "Payments",
       ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
     Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
-    Room(name: "Checkers", path: "Cluster/Checkers"),
+    Room(name: "Checkers", imports: ["Base"], path: "Cluster/Checkers"),
     Room(
       name: "Workloads",
       imports: ["Base", "World", "Crypto", "Data", "Ring", "Frames", "Client", "Checkers", "ServicesSchema"],
@@ -185,7 +196,7 @@ let rooms: [Room] =
         "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
-        "browser.py", "pages.py",
+        "browser.py", "pages.py", "billing.py",
       ]),
     Room(
       name: "Simulator",
@@ -201,6 +212,7 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -216,6 +228,7 @@ let libraries: [Target] = [
     name: "CZstd", path: "Sources/Libraries/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
   .systemLibrary(
     name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
+  .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CZones", path: "Sources/Libraries/CZones"),
   .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),

@@ -21,6 +21,7 @@ import test_migrate
 import test_pages
 import test_players
 import test_promtool
+import test_stripe
 
 MODULES = [
     test_pages,
@@ -35,6 +36,7 @@ MODULES = [
     test_gocql,
     test_latte,
     test_promtool,
+    test_stripe,
 ]
 
 if __name__ == "__main__":

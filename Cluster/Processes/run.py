@@ -11,6 +11,7 @@ import test_accounts
 import test_accounts_apart
 import test_bad_clients
 import test_bad_clips
+import test_billing
 import test_canary
 import test_catalog
 import test_clients
@@ -62,6 +63,7 @@ MODULES = [
     test_library,
     test_accounts_apart,
     test_licences,
+    test_billing,
     test_large_reads,
     test_clients,
     test_events,

@@ -5,8 +5,9 @@ import json
 import time
 import uuid
 
+import billing
 import harness
-from cluster import address, expect, load_schemas, request
+from cluster import address, expect, load_schemas, request, wait_until
 from test_accounts import PASSWORD, ask, sign_up
 from viewers import signed
 
@@ -29,6 +30,10 @@ class Victim:
         }
         status, _ = ask(1, "PUT", f"/profiles/{profile}/pin", {"pin": "1234", "password": PASSWORD}, self.token)
         expect(status == 204, f"locking her profile: {status}")
+        customer = billing.Customer(self.token)
+        customer.give_card()
+        customer.choose("basic")
+        wait_until(lambda: "serial" in self.state["billing"]["documents"][0], 30, "her invoice has its number")
 
     @property
     def state(self):
@@ -67,7 +72,7 @@ def routes(document, victim):
 
 
 def test_nobody_gets_at_what_is_another_accounts(directory):
-    with harness.running_cluster(directory) as cluster:
+    with harness.running_cluster(directory, configuration=billing.CONFIGURATION) as cluster:
         load_schemas()
         victim = Victim()
         status, thief = sign_up(1, "eve@example.org")

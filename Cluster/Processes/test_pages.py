@@ -5,11 +5,12 @@ import subprocess
 from pathlib import Path
 from urllib.parse import quote
 
+import billing
 import harness
 import library
 import viewers
 from browser import browser
-from cluster import ROOT, TOOLS, expect
+from cluster import ROOT, TOOLS, address, expect, request
 from pages import BUNNY, PASSWORD, SITE, TRAILER, plays, publish, served, sign_in, sign_up, video
 from titles import WORKERS, beeps, ffmpeg
 
@@ -34,7 +35,8 @@ HOSTILE = [
 # Problems that only staff and programs are told.
 NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists experiment filters held-gone host idempotency-key image-damaged image-too-large
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
-offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows""".split())
+offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
+adjustment four-eyes no-customer price-book signature signature-time""".split())
 
 
 def rides(directory):
@@ -298,6 +300,85 @@ def test_each_page_is_sound_and_nobodys_to_abuse(directory):
         decides_as_the_simulator(device, cluster, directory)
         is_not_abused_by_another_site(device, directory)
         shows_nothing_of_who_was_there(device)
+
+
+def test_from_signing_up_through_paying_to_playing(directory):
+    SCREENSHOTS.mkdir(parents=True, exist_ok=True)
+    with harness.running_cluster(directory, configuration=WORKERS + billing.CONFIGURATION) as cluster, browser() as device:
+        def operate(*words):
+            return cluster.marquee("billing", *words, "--node", address(1), "--secret-file", cluster.directory / "token-secret").strip()
+
+        publish(cluster, [BUNNY], [("bunny", rides(directory), {})])
+        operate("promotion", "HELLO", 50, 1)
+        sign_up(device, lands="Choose your plan")
+        device.choose("Country", "Germany")
+        device.find("link", "Choose the Standard plan")
+        look(device, "plans")
+        buys(device)
+        device.click("link", "Play")
+        plays(device)
+        device.open(f"{SITE}/membership")
+        device.click("link", "Choose the Premium plan")
+        device.click("button", "Pay €2.50")
+        device.click("button", "Yes, it is me")
+        device.click("button", "Redeem a gift")
+        device.type("Code", operate("gift", "5", "EUR"))
+        device.click("button", "Redeem")
+        device.sees("€5.00 of credit")
+        operate("skip", "ada@example.org", 31)
+        device.wait(lambda: device.open(f"{SITE}/membership") or device.find("heading", "Receipts") and device.all("button", "Pay now"), "it is past due")
+        look(device, "membership")
+        device.click("button", "Pay now")
+        device.click("button", "Yes, it is me")
+        pauses_and_cancels(device)
+        reads_a_receipt(device)
+
+
+def buys(device):
+    device.click("link", "Choose the Standard plan")
+    device.click("button", "Enter a code")
+    device.type("Code", "hello")
+    device.click("button", "Apply")
+    device.sees("€6.49")
+    device.click("button", "Add a card")
+    device.find("heading", "Choose a card")
+    device.screenshot(SCREENSHOTS / "provider.jpg")
+    device.click("button", "A card that is declined")
+    device.click("button", "Pay €6.49")
+    device.sees("nothing was charged")
+    look(device, "checkout")
+    device.click("button", "Change card")
+    device.click("button", "A card whose bank asks for a second factor")
+    for answer in ("No, it is not", "Yes, it is me"):
+        device.click("button", "Pay €6.49")
+        device.click("button", answer)
+    device.find("heading", "Home")
+
+
+def pauses_and_cancels(device):
+    for ask, confirm, words in (("Take a break", "Pause", "pauses on"), ("Cancel membership", "Yes, cancel", "ends on")):
+        device.click("button", ask)
+        device.click("button", confirm)
+        device.sees(words)
+        device.click("button", "Keep my membership")
+        device.sees("Your next payment is on")
+    device.click("button", "Cancel membership")
+    device.choose("When?", "Now; days left become credit")
+    device.click("button", "Yes, cancel")
+    device.find("heading", "Choose your plan")
+    device.open(f"{SITE}/watch/bunny")
+    device.click("link", "Choose a plan")
+    has_no_faults(device)
+
+
+def reads_a_receipt(device):
+    page, pdf = device.until("(links => links.length && links.slice(-2).map(one => one.href))([...document.querySelectorAll('a[target]')])")
+    (SCREENSHOTS / "receipt.pdf").write_bytes(request("GET", pdf)[2])
+    printed = subprocess.run(["pdftotext", SCREENSHOTS / "receipt.pdf", "-"], capture_output=True, text=True, check=True).stdout
+    device.open(page)
+    device.screenshot(SCREENSHOTS / "receipt.jpg")
+    for text in (printed, device.text):
+        expect(all(words in text for words in ("-000001", "ada@example.org", "50% off (HELLO)", "VAT 19%", "EUR 1.04", "EUR 6.49")), text)
 
 
 def goes_offline(device):

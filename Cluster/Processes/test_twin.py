@@ -90,13 +90,17 @@ class Breaker:
 
 
 def test_twin(directory):
-    with running_machines(directory, NODES) as (network, nodes):
+    hold_promises(directory, WORKLOADS, MINUTES)
+
+
+def hold_promises(directory, workloads, minutes, configuration=""):
+    with running_machines(directory, NODES, lambda _: configuration) as (network, nodes):
         for node in nodes:
             node.start()
         wait_until(lambda: all(node.sees(NODES) for node in nodes), 60, "the nodes see one another")
         output = Path(directory) / "twin.log"
         hosts = ",".join(f"{node.address}:9042" for node in nodes)
-        chosen = ["--workloads", WORKLOADS] if WORKLOADS else []
+        chosen = ["--workloads", workloads, "--secret-file", nodes[0].secret_file] if workloads else []
         with open(output, "wb") as log:
             twin = subprocess.Popen(
                 network.inside(MARQUEE, "twin", "--hosts", hosts, "--seed", SEED, *chosen), stdin=subprocess.DEVNULL, stdout=log,
@@ -111,7 +115,7 @@ def test_twin(directory):
         try:
             wait_until(lambda: still_well() or "started" in output.read_text(), 60, "the workloads start")
             breaker = Breaker(nodes, network, SEED)
-            breaker.run(60 * MINUTES, still_well)
+            breaker.run(60 * minutes, still_well)
             network.heal()
             wait_until(lambda: all(node.sees(NODES) for node in nodes), 90, "the nodes see one another after healing")
             wait_until(lambda: all(node.is_settled() for node in nodes), 90, "hints are handed over")

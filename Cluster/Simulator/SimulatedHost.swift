@@ -86,7 +86,9 @@ public final class SimulatedHost {
     do throws(NodeStartFailure) {
       let node = try Node(
         configuration: cluster.configuration(of: self), world: process.world, store: store, log: cluster.log)
-      let services = NodeServices(node: node, encoding: ScriptedTools.options)
+      let services = NodeServices(
+        node: node, encoding: ScriptedTools.options,
+        billing: cluster.swarm.workloads.contains("billing") ? node.testBilling : nil)
       node.onRemoved = { [unowned self] in onLeft() }
       try services.start()
       try node.start()

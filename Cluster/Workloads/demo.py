@@ -21,6 +21,7 @@ import uuid
 import webbrowser
 from pathlib import Path
 
+import billing
 import library
 import steady_inserts
 import viewers
@@ -79,6 +80,7 @@ class Demo:
         self.offer()
         self.move_a_library_in()
         self.take_down(play)
+        self.pay()
         self.forget_a_password()
         self.read_the_canary()
         self.drill()
@@ -310,6 +312,9 @@ class Demo:
         profile = self._api(3, "GET", "/profiles", device=phone)[1]["profiles"][0]["profile_id"]
 
         self.viewer = phone, profile
+        customer = billing.Customer(phone["access_token"], 2)
+        self.say(f"she gives the test provider the card {customer.give_card('lapsing')['card']['last_digits']}, and subscribes to basic")
+        customer.choose("basic")
 
         def play(node, device):
             body = {"video_id": VIDEO, "profile_id": profile, "device": {"type": "web"}}
@@ -455,6 +460,30 @@ class Demo:
         expect("staff:sam" in self.cluster.marquee("audit", *secret), "the audit trail does not name Sam")
         self.say("Sam of support signs in and sees why she was refused, but cannot take a title down; `marquee audit` names him")
 
+    def pay(self):
+        self.step(
+            "she upgrades, her renewal fails, she pays with another card; every cent is accounted for",
+            "Her calendar is moved on by `marquee billing skip`. The nodes renew, write to her and number invoices by themselves.",
+        )
+        email, options = "ada@example.org", ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
+        customer = billing.Customer(self._api(3, "POST", "/sessions", {"email": email, "password": "analytical engine"})[1]["access_token"], 3)
+        self.cluster.marquee("billing", "skip", email, 10, *options)
+        expect(customer.choose("premium")["plan"] == "premium", "she has no larger plan")
+        self.cluster.marquee("billing", "skip", email, 21, *options)
+        customer.waits_until("state", "past_due")
+        wait_until(lambda: any("did not go through" in file.read_text() for file in self.letters.glob("*.eml")), 30, "a letter tells her")
+        customer.give_card("good")
+        expect(customer.do("POST", "/payments", {})["state"] == "active", "she has not recovered")
+        self._show(self.cluster.marquee("billing", "show", email, *options))
+        newest, receipt = customer.do("GET", "/documents")["documents"][0], self.cluster.directory / "receipt.pdf"
+        receipt.write_bytes(request("GET", newest["pdf_url"])[2])
+        expect(newest["number"].encode() in receipt.read_bytes() and b"GBP 15.99" in request("GET", newest["html_url"])[2], "the receipt is another")
+        self.say(f"her receipt is {receipt}")
+        self.show(newest["html_url"])
+        report = billing.audit_at_rest(self.cluster)
+        self._show(report)
+        expect("3 documents, 4 payments" in report and "sums to GBP 0.00" in report, "the audit has found something else")
+
     def forget_a_password(self):
         self.step(
             "a password is forgotten, and a letter sets another one",
@@ -566,14 +595,17 @@ class Demo:
             answers = [request("GET", site + file, headers={"Accept-Encoding": "gzip"}) for file in set(files)]
             expect(len(answers) > 10 and all(status == 200 for status, _, _ in answers), f"node {node} lacks some of {files}")
         self.say(f"{len(answers)} files, {sum(len(body) for _, _, body in answers) // 1024} KiB packed")
-        status, headers, text = request("POST", f"{site}/api/v1/browser/accounts", GUEST | {"name": "Grace"}, headers={"Origin": site})
+        status, headers, text = request("POST", f"{site}/api/v1/browser/accounts", GUEST | {"name": "Grace", "country": "GB"}, headers={"Origin": site})
         expect(status == 200 and "HttpOnly" in headers["Set-Cookie"], f"a browser that signs up is answered {status}: {text}")
         guest = json.loads(text)
+        customer = billing.Customer(guest["access_token"])
+        customer.give_card()
+        customer.choose("standard")
         body = {"video_id": VIDEO, "profile_id": self._api(1, "GET", "/profiles", device=guest)[1]["profiles"][0]["profile_id"], "device": {"type": "web"}}
         status, manifest = self._api(1, "POST", "/playback/manifest", body, guest)
         expect(status == 200, f"somebody new cannot play it: {manifest}")
         self._api(1, "DELETE", f"/sessions/{guest['session_id']}", device=guest)
-        self.say(f"{GUEST['email']} has an account, and may play the trailer")
+        self.say(f"{GUEST['email']} has an account and a plan, and may play the trailer")
 
     def leave_up(self):
         self.show(SITE)
@@ -644,7 +676,7 @@ def main():
     directory = Path(arguments.directory or tempfile.mkdtemp(prefix="marquee-demo-"))
     letters = directory / "letters"
     letters.mkdir(parents=True, exist_ok=True)
-    cluster = Cluster(directory / "cluster", configuration=f"canary: true\nmail: {{url: 'file:{letters}', from: marquee@example.org}}\n")
+    cluster = Cluster(directory / "cluster", configuration=f"canary: true\nmail: {{url: 'file:{letters}', from: marquee@example.org}}\n{billing.CONFIGURATION}")
     demo = Demo(cluster, letters, arguments.check, arguments.catalog)
     status, is_failed = 1, True
     try:

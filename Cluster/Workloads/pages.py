@@ -58,13 +58,13 @@ def publish(cluster, titles, clips):
     wait_until(lambda: all(is_there(node) for node in range(1, cluster.nodes + 1)), 60, "every node offers them")
 
 
-def sign_up(device, name="Ada", site=SITE):
+def sign_up(device, name="Ada", site=SITE, lands="Home"):
     device.open(f"{site}/sign-up")
     device.type("Your name", name)
     device.type("Email", f"{name.lower()}@example.org")
     device.type("Password", PASSWORD)
     device.click("button", "Start watching")
-    device.find("heading", "Home")
+    device.find("heading", lands)
 
 
 def sign_in(device, name="Ada"):

@@ -5,6 +5,8 @@ public enum ServicesSchema {
   public static let keyspace = "marquee"
   /// Where people's addresses stand: once a row is deleted nothing of it is left in any file.
   public static let personalTables: Set<String> = ["users"]
+  /// A price book, in JSON: the test provider's.
+  public static var examplePrices: [UInt8] { PackageResources.prices_json }
 
   /// What makes the keyspaces and their tables, a statement each, in order; each names the keyspace.
   /// - Parameter replication: as `CREATE KEYSPACE` has it; in place of the files'.

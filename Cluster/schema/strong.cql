@@ -13,12 +13,12 @@ CREATE TABLE IF NOT EXISTS secrets (name TEXT PRIMARY KEY, secret TEXT);
 
 -- All that is decided about one account, in one order: version is new with each change, which names the one before.
 -- Rows of kind session are who is signed in: by turn the newest refresh token, by esn the device's serial number, by lock_id the
--- profile that it has opened (marquee.profile_locks). Those of kind stream are what plays, on a lease, those of kind download what
+-- profile that it has opened (marquee.profile_locks). Those of kind stream are what plays, on a lease and the plan that it began with, those of kind download what
 -- devices keep, both until held_until, those of kind returned what was given back and can be fetched until then; those of kind profile say which profiles there are. leaving is the address's digest, once
 -- the account is being erased.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN STATIC, leaving TEXT STATIC,
   kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP, used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP,
-  esn TEXT, lock_id UUID, profile_id UUID, PRIMARY KEY ((user_id), kind, id));
+  esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY KEY ((user_id), kind, id));
 
 -- Who works here, in one partition (team is 'all'): a scrypt hash, and roles of content, support and operator.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name));
@@ -42,3 +42,25 @@ CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, con
 
 -- A row a node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
+
+-- All of an account's billing, in one order: version grows with each change, which names the one before. Bodies are JSON. The row of
+-- kind account says where it stands, that of kind errands what others have been told; rows of the kinds adjustment, document
+-- (invoices and credit notes), payment, entry (the ledger) and event are counted from 1. No row names a person.
+CREATE TABLE IF NOT EXISTS billing (user_id UUID, version BIGINT STATIC, kind TEXT, n BIGINT, body TEXT, PRIMARY KEY ((user_id), kind, n));
+
+-- When an account is to be looked at, and the version that said so; written before that version, by a plain write. A row that is read
+-- again after its deletion is harmless. billing_shards has the lease of each shard.
+CREATE TABLE IF NOT EXISTS billing_due (shard INT, due_at TIMESTAMP, user_id UUID, version BIGINT, PRIMARY KEY ((shard), due_at, user_id, version))
+  WITH gc_grace_seconds = 10800;
+CREATE TABLE IF NOT EXISTS billing_shards (shard INT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP);
+
+-- Which document has which number in a seller's year (series, such as EU-2026); last is the highest.
+CREATE TABLE IF NOT EXISTS invoice_numbers (series TEXT, last BIGINT STATIC, user_id UUID, document BIGINT, serial BIGINT,
+  PRIMARY KEY ((series), user_id, document));
+
+-- The price book's versions, in one partition (book is 'all'); and promotions and gifts, by their codes' digests.
+CREATE TABLE IF NOT EXISTS price_books (book TEXT, from_day TEXT, body TEXT, PRIMARY KEY ((book), from_day));
+CREATE TABLE IF NOT EXISTS billing_codes (digest TEXT PRIMARY KEY, promotion TEXT, amount BIGINT, currency TEXT, redeemed_by UUID);
+
+-- What the test provider knows, as a real one would at its own end.
+CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));

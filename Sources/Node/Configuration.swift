@@ -172,6 +172,19 @@ public struct Configuration: Hashable, Sendable {
     public var certificateURL = ""
   }
 
+  /// How plans are paid for. Files are absolute once it is read.
+  public struct Billing: Hashable, Sendable {
+    public enum Provider: String, CaseIterable, Sendable { case none, test, stripe }
+
+    public var provider = Provider.none
+    public var url = "https://api.stripe.com"
+    public var keyFile = ""
+    public var webhookSecretFile = ""
+    /// With spaces between.
+    public var eventURLs = ""
+    public var eventSecretFile = ""
+  }
+
   /// Nodes of another cluster are refused.
   public var clusterName: String
   public var datacenter = "datacenter1"
@@ -195,6 +208,7 @@ public struct Configuration: Hashable, Sendable {
   public var media = Media()
   public var drm = DRM()
   public var mail = Mail()
+  public var billing = Billing()
   /// A database of countries by address; empty: the system's, where it has one.
   public var countryDatabase = ""
   /// Whether the node probes itself.

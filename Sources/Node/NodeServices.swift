@@ -4,6 +4,7 @@
 import Accounts
 import Artwork
 import Base
+import Billing
 import Canary
 import Catalog
 import Crypto
@@ -20,9 +21,11 @@ import Media
 import MediaStore
 import Metadata
 import Pages
+import Payments
 import Playback
 import Query
 import Ring
+import ServicesSchema
 import Titles
 import Training
 import Web
@@ -118,6 +121,8 @@ struct ServiceParts {
   var log: Logger
   var bucket: Bucket?
   var keyServer: KeyServer?
+  /// Nil: plans are not sold.
+  var billing: BillingOptions?
 
   /// - Parameter folder: below the disk's root.
   fileprivate func files(in folder: String) -> FileStore {
@@ -178,11 +183,13 @@ public final class NodeServices {
         try await licensing.check($0.videoID, plan: $0.plan, country: $0.country, address: $0.address)
       },
       beginStream: { question in
-        let stream = PlayingStream(
+        var stream = PlayingStream(
           id: question.id, sessionID: question.account.sessionID, device: question.device, videoID: question.videoID)
-        try await streams.begin(stream, of: question.account.userID, limit: question.limit)
+        stream.plan = question.plan
+        try await streams.begin(stream, of: question.account.userID, limit: question.plan.maxStreams)
       }, downloads: AccountDownloads(downloads: downloads), shelf: shelf, findTitle: catalog.title)
-    playback.hasBucket = parts.bucket != nil
+    (playback.hasBucket, playback.arePlansSold) = (parts.bucket != nil, parts.billing != nil)
+    accounts.arePlansSold = playback.arePlansSold
     let files = parts.files(in: options.paths.media)
     var services: [any Service] = [
       accounts,
@@ -198,7 +205,7 @@ public final class NodeServices {
       artwork,
       delivery(parts, files, options, checkGoingOn: checkGoingOn),
     ]
-    services += offers(parts, shelf, catalog, playback)
+    services += offers(parts, shelf, catalog, playback) + billing(parts)
     accounts.services = { services }
     return services
   }
@@ -220,6 +227,19 @@ public final class NodeServices {
       return (videoID, key)
     }
     return delivery
+  }
+
+  /// The test provider has pages of its own, and prices to try it with.
+  private static func billing(_ parts: ServiceParts) -> [any Service] {
+    guard var options = parts.billing else { return [] }
+    let test = options.provider as? TestProvider
+    (options.mailer, options.site) = (parts.mailer, parts.site)
+    options.examplePrices = test == nil ? nil : try? JSON(parsing: ServicesSchema.examplePrices)
+    let billing = BillingService(
+      session: parts.session.acting(for: .service("billing")), options: options, world: parts.world,
+      bearerTokens: parts.bearerTokens, holder: parts.localHostID, logger: parts.log,
+      isMine: parts.directory.isFirstLiveReplica)
+    return test.map { [billing, $0] } ?? [billing]
   }
 
   /// The home page, and the services that feed it.
@@ -254,10 +274,11 @@ public final class NodeServices {
   ///   - mailer: nil: no letters are written.
   ///   - bucket: nil: media stand on the nodes alone.
   ///   - keyServer: nil: protected titles have ClearKey.
+  ///   - billing: nil: plans are not sold.
   ///   - process: what the system says of this process, asked for the metrics.
   public init(
     node: Node, encoding options: EncodingOptions, country: @escaping (_ address: String) -> String? = { _ in nil },
-    mailer: (any Mailer)? = nil, bucket: Bucket? = nil, keyServer: KeyServer? = nil,
+    mailer: (any Mailer)? = nil, bucket: Bucket? = nil, keyServer: KeyServer? = nil, billing: BillingOptions? = nil,
     process: @escaping () -> ProcessFigures? = { nil }
   ) {
     self.node = node
@@ -274,7 +295,7 @@ public final class NodeServices {
       localHostID: node.metadata.snapshot.localHostID.description,
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
       country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log, bucket: bucket,
-      keyServer: keyServer)
+      keyServer: keyServer, billing: billing)
     parts.secrets = secrets
     parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)
@@ -430,6 +451,12 @@ public final class NodeServices {
 }
 
 extension Node {
+  /// Billing for which no money moves.
+  public var testBilling: BillingOptions {
+    BillingOptions(
+      provider: TestProvider(session: StrongSession(session: session.acting(for: .service("payments"))), world: world))
+  }
+
   var ringReport: RingReport {
     let local = metadata.snapshot.localHostID
     var report = RingReport(metadata, awaited: schemaOrderer.awaited) { [membership] host in

@@ -49,6 +49,9 @@ public struct SecurityReview: Equatable, Sendable {
     {
       add("certificates", (.open, "each client's passes for a node's", "set another ca in client_encryption_options"))
     }
+    if configuration.billing.provider == .test {
+      add("billing", (.look, "anybody gets any plan for a test card", "set billing.provider: stripe"))
+    }
     if configuration.encoding.workers > 0, !areToolsConfined {
       let remedy = "use a kernel with Landlock (Linux 5.13), or set encoding.workers: 0"
       add("ffmpeg", (.look, "a clip that takes it over can read the node's files", remedy))

@@ -5,6 +5,7 @@ import {browse} from "./pages/browse.js"
 import {confirmAddress, forgotten, newPassword, signIn, signUp} from "./pages/door.js"
 import {home} from "./pages/home.js"
 import {myList, viewingHistory} from "./pages/lists.js"
+import {membership} from "./pages/membership.js"
 import {profiles} from "./pages/profiles.js"
 import {title} from "./pages/title.js"
 import {watch} from "./pages/watch.js"
@@ -22,5 +23,6 @@ start({
   "/watch/": {show: watch, needs: "profile", isScreen: true},
   "/my-list": {show: myList, needs: "profile", skeleton: "grid"},
   "/history": {show: viewingHistory, needs: "profile", skeleton: "grid"},
+  "/membership": {show: membership, needs: "profile"},
   "/account": {show: account, needs: "profile", skeleton: "grid"},
 })

@@ -66,6 +66,8 @@ struct ClusterLayout {
   var directory: String
   /// Whether the nodes of a new cluster probe themselves; later ones do as the first does.
   var hasCanary = true
+  /// Likewise whether they sell plans, by the test provider.
+  var hasBilling = false
 
   func folder(_ node: Int) -> String { "\(directory)/node-\(node)" }
   func configuration(_ node: Int) -> String { "\(folder(node))/marquee.yaml" }
@@ -97,7 +99,8 @@ struct ClusterLayout {
       try Files.makeFolders(folder(node))
       guard !Files.exists(configuration(node)) else { continue }
       let text = Self.text(
-        node: node, of: datacenters, beside: peer, isProven: isProven, hasCanary: other?.values.hasCanary ?? hasCanary)
+        node: node, of: datacenters, beside: peer, isProven: isProven, hasCanary: other?.values.hasCanary ?? hasCanary,
+        hasBilling: other.map { $0.values.billing.provider == .test } ?? hasBilling)
       try Files.write(text, to: configuration(node))
     }
   }
@@ -106,10 +109,11 @@ struct ClusterLayout {
   /// - Parameter isProven: whether the cluster has a secret.
   static func text(
     node: Int, of datacenters: Datacenters, beside peer: Configuration? = nil, isProven: Bool = true,
-    hasCanary: Bool = true
+    hasCanary: Bool = true, hasBilling: Bool = false
   ) -> String {
     var file = file(node: node, of: datacenters)
     file.values.hasCanary = hasCanary
+    if hasBilling { file.values.billing.provider = .test }
     if !isProven { file.clusterSecretFile = "" }
     if let peer {
       file.values.datacenter = peer.datacenter

@@ -57,7 +57,8 @@ struct Command {
 
   static var all: [Command] {
     nodeCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands + accountCommands
-      + licenceCommands + filterCommands + contentCommands + catalogCommands + migrateCommands + searchCommands
+      + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
+      + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands
       + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + otherCommands

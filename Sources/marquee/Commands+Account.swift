@@ -26,7 +26,8 @@ extension Command {
       Command(
         words: ["account", "plan"], summary: "gives an account a plan: basic, standard or premium",
         positions: ["EMAIL", "PLAN"], options: [admin, secretFile],
-        notes: "What plays goes on as it began.",
+        notes:
+          "Nothing is charged. Where plans are sold it holds until a subscription of the account begins, changes or ends.",
         run: { arguments in
           let plan = JSON.object(["plan": .string(arguments.words[1])])
           _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))

@@ -18,6 +18,7 @@ extension Command {
           OptionRule(name: "--nodes", value: "N", help: "how many (default: those set up already, else 3)"),
           OptionRule(name: "--datacenters", value: "LIST", help: "instead: nodes by datacenter, such as dc1:3,dc2:3"),
           OptionRule(name: "--no-canary", help: "a new cluster's nodes do not probe themselves, as for a benchmark"),
+          OptionRule(name: "--billing", help: "a new cluster sells plans, by the test provider: no money moves"),
           directory,
         ],
         notes:
@@ -72,7 +73,8 @@ struct ClusterCommands {
   init(_ arguments: Arguments) {
     self.arguments = arguments
     layout = ClusterLayout(
-      directory: Files.absolute(arguments.text("--directory") ?? ".marquee"), hasCanary: !arguments.has("--no-canary"))
+      directory: Files.absolute(arguments.text("--directory") ?? ".marquee"), hasCanary: !arguments.has("--no-canary"),
+      hasBilling: arguments.has("--billing"))
   }
 
   /// At once, also where a pipe stands behind: starting and stopping take their time.

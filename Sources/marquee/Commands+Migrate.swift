@@ -51,26 +51,12 @@ private struct MigrateCommand {
     var options = MigrationOptions(
       source: try Command.endpoint(arguments, "--from"), target: try Command.endpoint(arguments, "--to"))
     options.keyspaces = (arguments.text("--keyspaces") ?? "").split(separator: ",").map(String.init)
-    options.credentials = try Self.credentials(arguments, "--user", "--password-file")
-    options.targetCredentials = try Self.credentials(arguments, "--to-user", "--to-password-file")
+    options.credentials = try arguments.credentials("--user", "--password-file")
+    options.targetCredentials = try arguments.credentials("--to-user", "--to-password-file")
     options.isOnlyCompared = arguments.has("--verify")
     self.options = options
     path = Files.absolute(arguments.text("--state") ?? ".marquee/migrate-\(options.source.host).json")
     state = try Self.state(path, options)
-  }
-
-  private static func credentials(
-    _ arguments: Arguments, _ user: String, _ file: String
-  ) throws -> PlainCredentials? {
-    guard let name = arguments.text(user) else {
-      if arguments.has(file) { throw UsageFailure(message: "\(file) wants \(user) beside it") }
-      return nil
-    }
-    guard let path = arguments.text(file) else { throw UsageFailure(message: "\(user) wants \(file) beside it") }
-    try Files.checkSecret(path)
-    let line = try Files.read(path).prefix { $0 != 0x0A && $0 != 0x0D }
-    guard !line.isEmpty else { throw CommandFailure("\(path) holds no password") }
-    return PlainCredentials(name: name, password: Array(line))
   }
 
   private static func state(_ path: String, _ options: MigrationOptions) throws -> MigrationState {
@@ -166,5 +152,20 @@ private final class MigrationLine {
 
   func finish() {
     if Console.isTerminal { Console.out("\r\u{1B}[K") }
+  }
+}
+
+extension Arguments {
+  /// For CQL, by the names of two options.
+  func credentials(_ user: String, _ file: String) throws -> PlainCredentials? {
+    guard let name = text(user) else {
+      if has(file) { throw UsageFailure(message: "\(file) wants \(user) beside it") }
+      return nil
+    }
+    guard let path = text(file) else { throw UsageFailure(message: "\(user) wants \(file) beside it") }
+    try Files.checkSecret(path)
+    let line = try Files.read(path).prefix { $0 != 0x0A && $0 != 0x0D }
+    guard !line.isEmpty else { throw CommandFailure("\(path) holds no password") }
+    return PlainCredentials(name: name, password: Array(line))
   }
 }

@@ -101,6 +101,7 @@ extension ConfigurationKey {
       ConfigurationSection(
         name: "mail",
         comment: "Letters to customers: who forgets a password gets another by one. The same on every node."),
+      ConfigurationSection(name: "billing", comment: "How plans are paid for. The same on every node."),
     ]
   }
 
@@ -110,7 +111,7 @@ extension ConfigurationKey {
   /// In the order of the file.
   static var all: [ConfigurationKey] {
     top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + media
-      + drm + mail
+      + drm + mail + billing
   }
 
   private static var top: [ConfigurationKey] {
@@ -324,6 +325,28 @@ extension ConfigurationKey {
     ]
   }
 
+  private static var billing: [ConfigurationKey] {
+    [
+      ConfigurationKey(
+        section: "billing", name: "provider",
+        kind: .choice(\.values.billing.providerName, Configuration.Billing.Provider.allCases.map(\.rawValue)),
+        comment:
+          "none: every account has a plan for nothing. test: plans are sold, and no money moves. stripe: it does."),
+      ConfigurationKey(section: "billing", name: "url", kind: .text(\.values.billing.url), comment: ""),
+      ConfigurationKey(
+        section: "billing", name: "key_file", kind: .text(\.values.billing.keyFile), comment: "Stripe's secret key."),
+      ConfigurationKey(
+        section: "billing", name: "webhook_secret_file", kind: .text(\.values.billing.webhookSecretFile),
+        comment: "The signing secret of Stripe's endpoint, which is to lead to /api/v1/billing/webhooks."),
+      ConfigurationKey(
+        section: "billing", name: "event_urls", kind: .text(\.values.billing.eventURLs),
+        comment: "The company's other systems, with spaces between: each is sent every event of every account."),
+      ConfigurationKey(
+        section: "billing", name: "event_secret_file", kind: .text(\.values.billing.eventSecretFile),
+        comment: "What these events are signed with."),
+    ]
+  }
+
   private static var mail: [ConfigurationKey] {
     [
       ConfigurationKey(
@@ -379,5 +402,12 @@ extension ConfigurationKey {
         kind: .integer(\.values.encoding.loudnessLUFS, Recipe.loudnessRange),
         comment: "Sound is brought to this loudness (EBU R 128), as far as its peaks allow."),
     ]
+  }
+}
+
+extension Configuration.Billing {
+  fileprivate var providerName: String {
+    get { provider.rawValue }
+    set { provider = Provider(rawValue: newValue) ?? provider }
   }
 }

@@ -219,12 +219,13 @@ extension ConfigurationFile {
     ]
     for (address, listener) in own where !address.isEmpty { result.listen[keyPath: listener].host = address }
     if !values.countryDatabase.isEmpty { result.countryDatabase = absolute(values.countryDatabase, in: folder) }
-    let bucketFile = values.media.credentialsFile
-    if !bucketFile.isEmpty { result.media.credentialsFile = absolute(bucketFile, in: folder) }
-    let drmFile = values.drm.credentialsFile
-    if !drmFile.isEmpty { result.drm.credentialsFile = absolute(drmFile, in: folder) }
-    let passwordFile = values.mail.passwordFile
-    if !passwordFile.isEmpty { result.mail.passwordFile = absolute(passwordFile, in: folder) }
+    let files: [WritableKeyPath<Configuration, String>] = [
+      \.media.credentialsFile, \.drm.credentialsFile, \.mail.passwordFile, \.billing.keyFile,
+      \.billing.webhookSecretFile, \.billing.eventSecretFile,
+    ]
+    for file in files where !values[keyPath: file].isEmpty {
+      result[keyPath: file] = absolute(values[keyPath: file], in: folder)
+    }
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }
     result.listen.adminNames = adminNames
     result.listen.httpProxies = httpProxies

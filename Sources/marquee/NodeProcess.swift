@@ -2,6 +2,7 @@
 
 import Access
 import Base
+import Billing
 import Data
 import Encoding
 import Glibc
@@ -11,6 +12,7 @@ import Loop
 import Media
 import MediaStore
 import Node
+import Payments
 import Storage
 import World
 
@@ -60,7 +62,8 @@ enum NodeProcess {
     let services = NodeServices(
       node: node, encoding: encodingOptions(configuration), country: { countries?.country(of: $0) },
       mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
-      keyServer: try keyServer(configuration.drm, loop: loop), process: { process.figures })
+      keyServer: try keyServer(configuration.drm, loop: loop),
+      billing: try billing(of: node, configuration.billing, loop: loop), process: { process.figures })
     do {
       try services.start()
       try node.start()
@@ -197,6 +200,32 @@ enum NodeProcess {
     options.recipe = Recipe(.object(["profile": .string(encoding.profile), "preset": .string(encoding.preset)]))
     (options.recipe.chunkSeconds, options.recipe.loudnessLUFS) = (encoding.chunkSeconds, encoding.loudnessLUFS)
     options.scrubInterval = .seconds(configuration.media.scrubSeconds)
+    return options
+  }
+
+  private static func billing(of node: Node, _ billing: Configuration.Billing, loop: Loop) throws -> BillingOptions? {
+    guard billing.provider != .none else { return nil }
+    func secret(_ file: String, _ name: String) throws -> String {
+      guard case let line = try secretLine(file), line.utf8.count >= 16 else {
+        throw CommandFailure("billing.\(name) wants a file with a secret of 16 characters or more")
+      }
+      return line
+    }
+    let urls = billing.eventURLs.split(separator: " ").map(String.init)
+    for url in urls + [billing.url] where !url.hasPrefix("http://") && !url.hasPrefix("https://") {
+      throw CommandFailure("billing wants addresses such as https://HOST/PATH, not \(url)")
+    }
+    var options = node.testBilling
+    if billing.provider == .stripe {
+      options.provider = Stripe(
+        url: billing.url, key: try secret(billing.keyFile, "key_file"),
+        webhookSecret: Array(try secret(billing.webhookSecretFile, "webhook_secret_file").utf8),
+        fetch: CurlFetch(loop: loop, threads: 32))
+    }
+    if !urls.isEmpty {
+      let key = Array(try secret(billing.eventSecretFile, "event_secret_file").utf8)
+      options.events = (urls, key, CurlFetch(loop: loop, threads: 16))
+    }
     return options
   }
 

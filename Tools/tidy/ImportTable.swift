@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CSite",
+  "CExpat", "CHaru", "CSite",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -110,6 +110,10 @@ let importTable: [RoomRule] =
       RoomRule("Delivery", ["Base", "World", "Media", "MediaStore", "KeyServer", "Web", "Crypto", "HTTP"]),
       RoomRule("Artwork", ["Base", "Crypto", "HTTP", "Query", "Media", "Web"]),
       RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
+      RoomRule("Ledger", ["Base", "Data", "Web"]),
+      RoomRule("Payments", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"]),
+      RoomRule("Receipts", ["Base", "CHaru", "Ledger"]),
+      RoomRule("Billing", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
       RoomRule("Shots"),
       RoomRule("ABR", [], system: ["Glibc"]),
@@ -134,10 +138,11 @@ let importTable: [RoomRule] =
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
         "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages",
+        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages", "Billing",
+        "Payments",
       ]),
     RoomRule("Sizing", ["Base"], folder: "Cluster/costs"),
-    RoomRule("Checkers", folder: "Cluster/Checkers"),
+    RoomRule("Checkers", ["Base"], folder: "Cluster/Checkers"),
     RoomRule(
       "Workloads", ["Base", "World", "Crypto", "Data", "Ring", "Frames", "Client", "Checkers", "ServicesSchema"],
       folder: "Cluster/Workloads"),
@@ -154,6 +159,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -74,6 +74,9 @@ static const csite_file files[] = {
   {"pages/lists.js", (const unsigned char[]){
 #embed "../../Site/pages/lists.js"
   , 0}},
+  {"pages/membership.js", (const unsigned char[]){
+#embed "../../Site/pages/membership.js"
+  , 0}},
   {"pages/profiles.js", (const unsigned char[]){
 #embed "../../Site/pages/profiles.js"
   , 0}},

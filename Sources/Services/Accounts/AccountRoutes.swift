@@ -56,6 +56,8 @@ extension StreamRefusal: ProblemConvertible {
         "The plan has no more streams. End one of these: DELETE /api/v1/streams/ and its stream_id.",
         members: [JSON.Member("streams", .array(streams.map(\.json)))])
     case .ended: Problem(409, "stream-ended", "This stream was ended", "Ask for the title's manifest again.")
+    case .planChanged:
+      Problem(409, "plan-changed", "The plan is a smaller one now", "Ask for the title's manifest again.")
     case .signedOut: AccountFailure.signedOut.problem
     }
   }
@@ -238,18 +240,22 @@ extension AccountService: Service {
         answers: [
           (200, "It goes on."), (400, "No stream's id."),
           (403, "The device is not signed in any more, or the title was taken down."),
-          (409, "It was ended, or another has its place."), Self.noQuorum,
+          (402, "The account has no plan any more."),
+          (409, "It was ended, another has its place, or the plan is smaller."), Self.noQuorum,
         ],
         result: .json([
           RouteField("held_until_ms", .integer, format: "int64"),
           RouteField("media_pass", .string, "In addresses from now on in the place of what stands behind /media/."),
+          RouteField("is_plan_larger", .boolean, isRequired: false, "A new manifest may have larger pictures."),
         ])
       ) { request in
         let account = try request.account
+        let plan = self.arePlansSold ? try await Payer(account.userID, self.strong, isSold: true).plan : nil
         let stream = try await self.streams.renew(
-          try request.id("stream_id"), of: account.userID, sessionID: account.sessionID)
+          try request.id("stream_id"), of: account.userID, sessionID: account.sessionID, on: plan)
         return WebResponse(
-          json: .object([
+          json: .present([
+            "is_plan_larger": plan?.rank ?? 0 > stream.plan?.rank ?? .max ? true : nil,
             "held_until_ms": .integer(stream.heldUntilMilliseconds),
             "media_pass": .string(try await self.mediaPass(stream)),
           ]))

@@ -95,10 +95,13 @@ extension AccountService {
       "SELECT email, subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
     ).first
     let (email, country): (String?, String?) = (try row?.optional("email"), try row?.optional("country"))
-    let plan = Plan(stored: try row?.optional("subscription"))
+    let stored: String? = try row?.optional("subscription")
+    let plan = stored == nil && arePlansSold ? nil : Plan(stored: stored)
     return .present([
-      "email": email.map(JSON.string), "country": country.map(JSON.string), "plan": .string(plan.rawValue),
-      "max_streams": .integer(Int64(plan.maxStreams)), "max_lines": .integer(Int64(plan.maxLines)),
+      "email": email.map(JSON.string), "country": country.map(JSON.string), "plan": plan.map { .string($0.rawValue) },
+      "max_streams": plan.map { .integer(Int64($0.maxStreams)) },
+      "max_lines": plan.map { .integer(Int64($0.maxLines)) },
+      "has_billing": arePlansSold ? true : nil,
     ])
   }
 
@@ -109,8 +112,10 @@ extension AccountService {
         answers: [(200, "The account."), Self.noQuorum],
         result: .json([
           RouteField("email", .string, isRequired: false), RouteField("country", .string, isRequired: false),
-          RouteField("plan", .oneOf(Plan.names)), RouteField("max_streams", .integer),
-          RouteField("max_lines", .integer, "The largest picture's."),
+          RouteField("plan", .oneOf(Plan.names), isRequired: false, "None until one is paid for."),
+          RouteField("max_streams", .integer, isRequired: false),
+          RouteField("max_lines", .integer, isRequired: false, "The largest picture's."),
+          RouteField("has_billing", .boolean, isRequired: false, "Plans are sold: /api/v1/billing."),
         ])
       ) { request in WebResponse(json: try await self.summary(of: request.account.userID)) },
       Route(

@@ -59,6 +59,8 @@ public final class AccountService {
   private var isDelivering = false
   let clock: any Clock
   let logger: Logger
+  /// Whether an account has a plan only by paying for it; otherwise a new one has the smallest.
+  public var arePlansSold = false
   /// All services of the node, which know things about people, too.
   public var services: () -> [any Service] = { [] }
   /// The next part of a stream's media addresses; throws where it may not go on.
@@ -136,8 +138,8 @@ public final class AccountService {
     let profileID = UUID(random: userID.low, userID.high)
     try await add(ProfileDetails(name: name), profileID, to: userID)
     _ = try await session.execute(
-      "INSERT INTO marquee.users (user_id, email, subscription, country, created_at) VALUES (?, ?, 'basic', ?, ?)",
-      [.uuid(userID), .text(email.text), .text(country), .timestamp(nowMilliseconds)])
+      "INSERT INTO marquee.users (user_id, email, subscription, country, created_at) VALUES (?, ?, ?, ?, ?)",
+      [.uuid(userID), .text(email.text), arePlansSold ? .unset : "basic", .text(country), .timestamp(nowMilliseconds)])
   }
 
   /// - Returns: whether the address is this account's now.

@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 /// A device that is signed in.
@@ -76,8 +77,7 @@ public final class AccountStore {
 
   private let session: StrongSession
   private let entropy: any Entropy
-  /// By account: who waits for the change that this node makes now. Else they would only stand in each other's way.
-  private var waiting: [UUID: [() -> Void]] = [:]
+  private let turns = Turns<UUID>()
 
   public init(session: StrongSession, entropy: any Entropy) {
     self.session = session
@@ -100,7 +100,7 @@ public final class AccountStore {
     // Named, so that a table of an older release is told from a fault.
     let rows = try await session.read(
       "SELECT version, password, is_confirmed, leaving, kind, id, session_id, device, esn, turn, created_at, used_at,"
-        + " lock_id, video_id, profile_id, held_until FROM \(Self.table) WHERE user_id = ?", [.uuid(userID)])
+        + " lock_id, video_id, profile_id, held_until, plan FROM \(Self.table) WHERE user_id = ?", [.uuid(userID)])
     for row in rows {
       record.version = try row.optional("version")
       record.password = try row.optional("password")
@@ -127,8 +127,8 @@ public final class AccountStore {
   func change<Answer>(
     _ userID: UUID, _ decide: (AccountRecord) throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
-    await waitForTurn(userID)
-    defer { endTurn(userID) }
+    await turns.wait(for: userID)
+    defer { turns.end(userID) }
     for _ in 0..<Self.maxTries {
       let record = try await read(userID)
       let (answer, statements) = try decide(record)
@@ -140,31 +140,6 @@ public final class AccountStore {
       sometimes("an account's change made again")
     }
     throw QueryFailure.request(.overloaded("too many change one account"))
-  }
-
-  private func waitForTurn(_ userID: UUID) async {
-    guard waiting[userID] != nil else {
-      waiting[userID] = []
-      return
-    }
-    await suspend { resume in
-      guard waiting[userID] == nil else {
-        waiting[userID]?.append { resume(()) }
-        return
-      }
-      // This may begin in a later turn of the loop, when nobody is left who would say that it goes on.
-      waiting[userID] = []
-      resume(())
-    }
-  }
-
-  private func endTurn(_ userID: UUID) {
-    guard let next = waiting[userID]?.first else {
-      waiting[userID] = nil
-      return
-    }
-    waiting[userID]?.removeFirst()
-    next()
   }
 }
 
@@ -201,11 +176,11 @@ extension AccountStore {
 
   static func put(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
-      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until)"
-        + " VALUES (?, 'stream', ?, ?, ?, ?, ?)",
+      "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan)"
+        + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(stream.id), .uuid(stream.sessionID), .text(stream.device), .text(stream.videoID),
-        .timestamp(stream.heldUntilMilliseconds),
+        .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.rawValue),
       ])
   }
 
@@ -270,6 +245,7 @@ extension PlayingStream {
       id: try row.required("id"), sessionID: try row.optional("session_id"), device: try row.optional("device") ?? "",
       videoID: try row.optional("video_id") ?? "")
     heldUntilMilliseconds = try row.required("held_until")
+    plan = try row.optional("plan").flatMap(Plan.init(rawValue:))
   }
 }
 

@@ -5,6 +5,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 /// What plays on a device.
@@ -16,6 +17,8 @@ public struct PlayingStream: Equatable, Sendable, OnDevice {
   /// Its name, by which the account's people know it.
   public var device: String
   public var videoID: String
+  /// The one that its manifest was cut to.
+  public var plan: Plan?
   /// Since 1970; whoever lets it begin says it.
   var heldUntilMilliseconds: Int64 = 0
 
@@ -33,6 +36,8 @@ public enum StreamRefusal: Error, Equatable, Sendable {
   case full([PlayingStream])
   /// It was ended, or its time has run out and another has its place.
   case ended
+  /// The account has a smaller plan by now.
+  case planChanged
   /// The session that asks was ended.
   case signedOut
 }
@@ -89,8 +94,9 @@ public final class Streams {
   }
 
   /// Keeps a stream for longer.
+  /// - Parameter plan: the account's now; nil where plans are not sold.
   /// - Throws: as `begin`.
-  func renew(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> PlayingStream {
+  func renew(_ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?) async throws -> PlayingStream {
     if let began = TimeUUIDs.milliseconds(of: id), began + Self.maxPlaybackMilliseconds < nowMilliseconds {
       throw StreamRefusal.ended
     }
@@ -101,6 +107,7 @@ public final class Streams {
       guard var stream = record.streams.first(where: { $0.id == id && $0.sessionID == sessionID }) else {
         throw StreamRefusal.ended
       }
+      if let plan, let began = stream.plan, plan.rank < began.rank { throw StreamRefusal.planChanged }
       if stream.heldUntilMilliseconds >= until { return (stream, []) }
       stream.heldUntilMilliseconds = until
       return (stream, [AccountStore.put(stream, of: userID)])

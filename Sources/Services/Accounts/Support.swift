@@ -44,7 +44,7 @@ extension AccountService {
       },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
-        summary: "Gives an account another plan; what plays goes on as it began.",
+        summary: "Gives an account a plan without payment, until billing next changes it.",
         body: .json([RouteField("plan", .oneOf(Plan.names))]),
         answers: [(204, "It has the plan."), (400, "No such plan."), Self.absent, Self.noQuorum]
       ) { request in

@@ -57,11 +57,12 @@ struct Poster {
       let fit =
         Self.width(of: line, size) > Self.width - 2 * Self.margin
         ? " textLength=\"\(Int(Self.width - 2 * Self.margin))\" lengthAdjust=\"spacingAndGlyphs\"" : ""
-      return "<text x=\"\(Int(Self.margin))\" y=\"\(Int(first + spacing * Double(row)))\"\(fit)>\(line.escaped)</text>"
+      return
+        "<text x=\"\(Int(Self.margin))\" y=\"\(Int(first + spacing * Double(row)))\"\(fit)>\(line.escapedForMarkup)</text>"
     }
     let facts = [year.map { "\($0)" }, genres.first?.uppercased()].compactMap(\.self).joined(separator: "   ")
     return """
-      <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 600" role="img" aria-label="\(title.escaped)">
+      <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 600" role="img" aria-label="\(title.escapedForMarkup)">
       <defs><linearGradient id="g" x2="0" y2="1"><stop stop-color="\(palette.top)"/>\
       <stop offset="1" stop-color="\(palette.bottom)"/></linearGradient>\
       <linearGradient id="s" x2="0" y2="1"><stop offset=".3" stop-color="\(palette.bottom)" stop-opacity="0"/>\
@@ -72,7 +73,7 @@ struct Poster {
       <g fill="\(palette.text)" font-family="Georgia,'Times New Roman',serif" font-weight="700" \
       font-size="\(Int(size))">\(letters.joined())</g>
       <text x="\(Int(Self.margin))" y="\(Int(Self.height - Self.margin))" fill="\(palette.text)" opacity=".7" \
-      font-family="Helvetica,Arial,sans-serif" font-size="17" letter-spacing="2.4">\(facts.escaped)</text>
+      font-family="Helvetica,Arial,sans-serif" font-size="17" letter-spacing="2.4">\(facts.escapedForMarkup)</text>
       </svg>
       """
   }
@@ -123,13 +124,5 @@ struct Poster {
       }
     }
     return lines
-  }
-}
-
-extension String {
-  /// As XML's text and attributes take it.
-  fileprivate var escaped: String {
-    replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;").replacing(
-      "\"", with: "&quot;")
   }
 }

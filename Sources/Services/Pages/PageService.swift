@@ -10,7 +10,7 @@ public final class PageService: Service {
   /// As Sources/Site/app.js has them.
   private static let pages = [
     "/", "/sign-in", "/sign-up", "/forgotten", "/password", "/address", "/profiles", "/browse", "/title/{video_id}",
-    "/watch/{video_id}", "/my-list", "/history", "/account",
+    "/watch/{video_id}", "/my-list", "/history", "/account", "/membership",
   ]
   /// So many stand in a header twice.
   private static let maxNodes = 32

@@ -20,8 +20,8 @@ public struct StreamQuestion: Equatable, Sendable {
   /// A device plays one thing at a time.
   public var device: String
   public var videoID: String
-  /// How many may play at once.
-  public var limit: Int
+  /// It says how many may play at once.
+  public var plan: Plan
 }
 
 /// Asks whether a title may be begun where its viewer is. Who keeps its rights, `Node` knows, too.
@@ -61,6 +61,8 @@ public final class PlaybackService {
   var chore: Chore?
   /// Whether a bucket has all files, so that this node can fetch what no living holder has.
   public var hasBucket = false
+  /// Whether an account that has no plan plays nothing.
+  public var arePlansSold = false
 
   /// - Parameter localHostID: this node's host id in text.
   public init(
@@ -96,7 +98,7 @@ public final class PlaybackService {
       try await self.beginStream(
         StreamQuestion(
           id: sessionID, account: account, device: request.device.esn ?? request.device.type, videoID: playedID,
-          limit: plan.maxStreams))
+          plan: plan))
     }.0
   }
 
@@ -130,11 +132,8 @@ public final class PlaybackService {
     guard let encode = encodes.first, let dash: String = try encode.optional("dash_path"),
       let hls: String = try encode.optional("hls_path")
     else { throw PlaybackFailure.noTitle }
-    let payer = try await session.strong.acting(for: .user(profile.userID)).read(
-      "SELECT subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(profile.userID)]
-    ).first
-    let plan = Plan(stored: try payer?.optional("subscription"))
-    let country: String? = try payer?.optional("country")
+    let payer = try await Payer(profile.userID, session.strong, isSold: arePlansSold)
+    let (plan, country) = (payer.plan, payer.country)
     let viewer = shelf.viewer(profile, plan: plan, country: country, address: clientAddress)
     guard feature.title.suits(viewer) else { throw PlaybackFailure.notForProfile }
     // What editors have said of an episode by itself can only be stricter.
@@ -147,11 +146,11 @@ public final class PlaybackService {
     }
     let origin = try liveOrigin(try encode.required("holders"), reached)
     let variants = try Self.json("variants", of: encode)?.array ?? []
-    // The published manifests name all pictures: they are cut to the plan.
     let drm = try DRM(variants, of: feature.playedID, for: request.device.drmCapabilities)
     let place = try await takePlace(plan, feature.playedID)
     let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
+      // The published manifests name all pictures: they are cut to the plan.
       let grant = MediaAddresses.Grant(file: file, maxLines: plan.maxLines, playback: sessionID)
       return origin + addresses.path(grant, pass: pass).text
     }

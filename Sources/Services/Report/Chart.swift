@@ -1,5 +1,6 @@
 // Lines over two axes, as SVG that the page's styles colour.
 
+import Base
 import Glibc
 
 struct Chart {
@@ -70,7 +71,8 @@ struct Chart {
   mutating func dot(_ spot: Spot, _ style: String, label: String) {
     let (x, y) = (across(spot.x), down(spot.y))
     marks += #"<circle class="\#(style)" cx="\#(x)" cy="\#(y)" r="5"/>"#
-    marks += #"<text class="name" x="\#(x)" y="\#(y)" dx="-8" dy="-9" text-anchor="end">\#(escaped(label))</text>"#
+    marks +=
+      #"<text class="name" x="\#(x)" y="\#(y)" dx="-8" dy="-9" text-anchor="end">\#(label.escapedForMarkup)</text>"#
   }
 
   /// - Parameter description: for who cannot see it.

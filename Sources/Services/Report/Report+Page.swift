@@ -1,5 +1,6 @@
 // The report as one HTML file that needs nothing else: no script, its pictures within it.
 
+import Base
 import Crypto
 import Media
 
@@ -14,7 +15,7 @@ public struct Filmstrip: Sendable {
 
 extension Report {
   public var html: String {
-    let name = escaped(title ?? videoID)
+    let name = (title ?? videoID).escapedForMarkup
     let ladders = rungs.indices.filter { $0 == 0 || rungs[$0].rendition.coding != rungs[$0 - 1].rendition.coding }
       .map { first in rungs.filter { $0.rendition.coding == rungs[first].rendition.coding } }
     let facts = [
@@ -27,7 +28,7 @@ extension Report {
       <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
       <title>\(name): how it was encoded</title>
       <style>\(Self.styles)</style>
-      <header><h1 dir="auto">\(name)</h1><p>\(escaped(facts.compactMap(\.self).joined(separator: " · ")))</p></header>
+      <header><h1 dir="auto">\(name)</h1><p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
       \(tiles)\(remarksList)\(ladders.map(section).joined())\(strip)\(costSection)
       </html>
 
@@ -60,7 +61,9 @@ extension Report {
 
   private var remarksList: String {
     guard !remarks.isEmpty else { return "" }
-    let items = remarks.map { "<li class=\($0.verdict.rawValue)><b>\($0.verdict.rawValue)</b> \(escaped($0.text))" }
+    let items = remarks.map {
+      "<li class=\($0.verdict.rawValue)><b>\($0.verdict.rawValue)</b> \($0.text.escapedForMarkup)"
+    }
     return "<h2>Remarks</h2><ul>\(items.joined())</ul>"
   }
 

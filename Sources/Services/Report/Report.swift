@@ -181,8 +181,3 @@ func clock(_ seconds: Double) -> String {
   func two(_ number: Int) -> Substring { "\(100 + number % 60)".dropFirst() }
   return (all < 3600 ? "\(all / 60)" : "\(all / 3600):\(two(all / 60))") + ":\(two(all))"
 }
-
-func escaped(_ text: String) -> String {
-  let names: [Unicode.Scalar: String] = ["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;"]
-  return text.unicodeScalars.map { names[$0] ?? String($0) }.joined()
-}

@@ -173,6 +173,14 @@ public struct WebResponse {
     head.add("Cache-Control", "no-store")
   }
 
+  /// A page by itself: it has its styles in it, runs no script and fetches nothing.
+  public init(page: String) {
+    self.init(200, contentType: "text/html; charset=utf-8", bytes: Array(page.utf8))
+    head.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
+    head.add("Referrer-Policy", "no-referrer")
+    head.add("Cache-Control", "no-store")
+  }
+
   /// JSON with an ETag of its content; 304 where the request's If-None-Match names that.
   public init(tagged bytes: [UInt8], for request: WebRequest) {
     let tag = "\"\(Self.digest(bytes))\""

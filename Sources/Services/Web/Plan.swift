@@ -1,5 +1,8 @@
 // What an account may have paid for, as data: each service that asks looks here.
 
+import Base
+import Query
+
 /// Plans, the smallest first.
 public enum Plan: String, CaseIterable, Sendable {
   case basic, standard, premium
@@ -8,6 +11,9 @@ public enum Plan: String, CaseIterable, Sendable {
 
   /// As the store has it; an account without one has the least that there is.
   public init(stored text: String?) { self = text.flatMap { Plan(rawValue: $0.lowercased()) } ?? .basic }
+
+  /// The smallest has 0.
+  public var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 
   /// Lines of the largest picture: HD ready, full HD, ultra HD.
   public var maxLines: Int {
@@ -34,5 +40,24 @@ public enum Plan: String, CaseIterable, Sendable {
     case .standard: 15
     case .premium: 50
     }
+  }
+}
+
+/// What an account is granted, by a serial read.
+public struct Payer {
+  public let plan: Plan
+  public let country: String?
+
+  /// - Parameter isSold: whether a customer without a plan has none; a node's canary is no customer.
+  /// - Throws: 402 then; what the store throws.
+  public init(_ userID: UUID, _ session: StrongSession, isSold: Bool) async throws {
+    let row = try await session.acting(for: .user(userID)).read(
+      "SELECT subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
+    ).first
+    let stored: String? = try row?.optional("subscription")
+    guard stored != nil || row == nil || !isSold else {
+      throw Problem(402, "no-plan", "The account has no plan", "PUT /api/v1/billing/subscription chooses one.")
+    }
+    (plan, country) = (Plan(stored: stored), try row?.optional("country"))
   }
 }

@@ -14,7 +14,7 @@ public struct RequestValue {
   public static let maxTextBytes = 256
   public static let maxItems = 32
 
-  let json: JSON
+  public let json: JSON
   /// The pointer to what holds it, and its name there: they are joined only where something is wrong.
   private let parent: String
   private let name: String?

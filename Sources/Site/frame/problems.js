@@ -9,6 +9,8 @@ const home = () => ({label: t("Back to Home"), href: "/"})
 const signIn = () => ({label: t("Sign in"), href: `/sign-in?next=${here()}`})
 const profiles = () => ({label: t("Choose a profile"), href: `/profiles?next=${here()}`})
 const account = () => ({label: t("Go to your account"), href: "/account"})
+const plans = () => ({label: t("Choose a plan"), href: `/membership?next=${here()}`})
+const membership = () => ({label: t("Plan and payment"), href: "/membership"})
 const list = () => ({label: t("Go to My List"), href: "/my-list"})
 
 /** Kinds, their sentence, and where to go; without a place the way on is to try again. */
@@ -40,6 +42,19 @@ const WORDS = [
   ["not-yet", ({from_ms}) => from_ms ? t("This title arrives on {0}.", date(from_ms)) : t("This title is coming soon."), home],
   ["territory", () => t("This title isn’t available where you are. Is your account’s country right?"), account],
   ["plan", () => t("This title isn’t part of your plan."), account],
+  ["no-plan", () => t("To watch, you need a plan."), plans],
+  ["plan-changed", () => t("Your plan has changed.")],
+  ["provider", () => t("Our payment provider isn’t answering. Please try again in a moment.")],
+  ["declined", () => t("Your card didn’t go through, and nothing was charged. Try another card.")],
+  ["no-card", () => t("Add a card first."), membership],
+  ["no-price", () => t("Marquee isn’t sold in your country yet."), account],
+  ["payment-pending", () => t("Another payment is still on its way."), membership],
+  ["past-due", () => t("Your last payment is still open."), membership],
+  ["not-subscribed price-changed", () => t("Something about your membership has just changed. Please look again."), membership],
+  ["orders", () => t("Too many payments were tried. Please try again tomorrow.")],
+  ["no-code", () => t("We don’t know that code, or it has run out.")],
+  ["code-used", () => t("That code was already used.")],
+  ["gift-currency", () => t("That gift is for another country.")],
   ["streams", () => t("Your plan’s screens are all in use.")],
   ["stream-ended", () => t("Playback was stopped from another device or tab.")],
   ["list-full marks-full", () => t("There’s no room for more. Remove a few titles first."), list],

@@ -8,26 +8,35 @@ import {paint, reload} from "../frame/router.js"
 import {session, signOut, watchAs} from "../frame/session.js"
 import {LANGUAGES, date, language, nameOf, t} from "../frame/texts.js"
 
-const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
-const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
-const button = (label, act, name) => h("button.button", {onclick: orSay(act), "aria-label": name}, label)
+export const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
+export const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
+export const button = (label, act, name) => h("button.button", {onclick: orSay(act), "aria-label": name}, label)
 
-export async function account() {
-  const heading = h("h1", t("Account"))
-  if (session.profile.maturity_level === "kids") {
-    return h(".page", heading, state("lock", t("This page is for grown-ups"), h("a.button.primary", {href: "/profiles"}, t("Switch profile"))))
-  }
-  const [own, {sessions}, {streams}] = await Promise.all(["/account", "/sessions", "/streams"].map(address => ask("GET", address)))
-  return h(".page.narrow", heading, membership(own),
-    part(t("Playing now"), streams.length ? h("ul.lines", await Promise.all(streams.map(one => stream(one, reload)))) : h("p.hint", t("Nothing is playing."))),
-    devices(sessions), preferences(own), privacy())
+/** What children see in a page's place. */
+export function forGrownUps(heading) {
+  return session.profile.maturity_level === "kids"
+    && h(".page", h("h1", heading), state("lock", t("This page is for grown-ups"), h("a.button.primary", {href: "/profiles"}, t("Switch profile"))))
 }
 
-function membership({email, plan, max_streams, max_lines}) {
+export async function account() {
+  const closed = forGrownUps(t("Account"))
+  if (closed) return closed
+  const [own, {sessions}, {streams}] = await Promise.all(["/account", "/sessions", "/streams"].map(address => ask("GET", address)))
+  return h(".page.narrow", h("h1", t("Account")), membership(own),
+    part(t("Playing now"), streams.length ? h("ul.lines", await Promise.all(streams.map(one => stream(one, reload)))) : h("p.hint", t("Nothing is playing."))),
+    devices(sessions), preferences(own), privacy(own.has_billing))
+}
+
+export const planName = plan => ({basic: t("Basic plan"), standard: t("Standard plan"), premium: t("Premium plan")})[plan]
+
+export function planWords({max_streams, max_lines}) {
   const picture = max_lines >= 2160 ? "4K" : `${max_lines}p`
+  return max_streams === 1 ? t("One screen at a time, up to {0}", picture) : t("{0} screens at a time, up to {1}", max_streams, picture)
+}
+
+function membership({email, plan, has_billing, ...limits}) {
   return part(t("Membership"), h("ul.lines",
-    line({basic: t("Basic plan"), standard: t("Standard plan"), premium: t("Premium plan")}[plan],
-      max_streams === 1 ? t("One screen at a time, up to {0}", picture) : t("{0} screens at a time, up to {1}", max_streams, picture)),
+    line(planName(plan) ?? t("No plan yet"), plan && planWords(limits), has_billing && h("a.button", {href: "/membership"}, plan ? t("Plan and payment") : t("Choose a plan"))),
     line(said(email), t("Email"), button(t("Change password"), changePassword))))
 }
 
@@ -90,9 +99,10 @@ async function changeLanguage(chosen) {
   else await save()
 }
 
-function privacy() {
+function privacy(hasBilling) {
   const erase = () => formDialog(t("Delete your account?"),
-    [h("p", t("All profiles, lists and history are erased, for good. This can’t be undone.")), passwordField(t("Account password"))],
+    [h("p", t("All profiles, lists and history are erased, for good. This can’t be undone.")),
+      hasBilling && h("p", t("Your membership ends at once, and any credit is lost.")), passwordField(t("Account password"))],
     t("Delete for good"), async values => {
       await ask("POST", "/account/erasure", values)
       await signOut()

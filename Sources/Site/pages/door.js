@@ -25,7 +25,8 @@ async function comeIn(way, fields, query) {
   await enter(way, fields)
   const {profiles} = await ask("GET", "/profiles")
   watchAs(profiles.length === 1 && !profiles[0].is_locked ? profiles[0] : null)
-  go(query.get("next") ?? "/", {replace: true})
+  const next = query.get("next") ?? "/", {has_billing, plan} = way === "accounts" ? await ask("GET", "/account") : {}
+  go(has_billing && !plan ? `/membership?${queryOf({next})}` : next, {replace: true})
 }
 
 export function signIn({query}) {

@@ -73,6 +73,8 @@ class Screen {
     const fail = problem => {
       if (signal.aborted) return
       const at = video.played.length ? video.currentTime : seconds
+      // Another plan has other pictures, and other limits.
+      if (problem.kind === "plan-changed") return this.play(at)
       playback?.note("error", {error: problem.kind ?? "script"})
       sitting.abort()
       this.#explain(problem, () => this.play(at))

@@ -1,6 +1,7 @@
 // One playback, as the service knows it: its place among the plan's streams, where it is, and how well it goes.
 import {ask, tellFor} from "../frame/api.js"
 import {every} from "../frame/dom.js"
+import {Problem} from "../frame/net.js"
 import {keySystems} from "./keys.js"
 import {Link} from "./link.js"
 
@@ -47,7 +48,11 @@ export class Playback {
     return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
   }
 
-  async #renew() { this.link.pass = (await ask("PUT", this.stream)).media_pass }
+  async #renew() {
+    const {media_pass, is_plan_larger} = await ask("PUT", this.stream)
+    this.link.pass = media_pass
+    if (is_plan_larger) throw new Problem("plan-changed", {status: 409})
+  }
 
   end() { ask("DELETE", this.stream).catch(() => {}) }
 
@@ -55,7 +60,7 @@ export class Playback {
   follow(engine, began) {
     const {video, signal, fail} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
     // What does not get through is no reason to stop a film; that the stream is ended is one.
-    every(RENEW_SECONDS * 1000, signal, () => this.#renew().catch(problem => [403, 409].includes(problem.status) && fail(problem)))
+    every(RENEW_SECONDS * 1000, signal, () => this.#renew().catch(problem => [402, 403, 409].includes(problem.status) && fail(problem)))
     every(REPORT_SECONDS * 1000, signal, () => video.paused || this.#report(engine))
     every(HEARTBEAT_SECONDS * 1000, signal, () => this.#tell())
     on("pause", () => this.#report(engine))

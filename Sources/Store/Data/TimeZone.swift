@@ -8,7 +8,7 @@ import Base
 import CZones
 
 /// What the clocks of a region have shown, and will by today's rules. Times are in seconds.
-struct TimeZone {
+public struct TimeZone {
   /// What a time of day in the database is counted by.
   fileprivate enum Clock {
     /// What people saw.
@@ -75,14 +75,14 @@ struct TimeZone {
   private let eras: [Era]
 
   /// Nil for a name that there is not; names are in the database's own letters.
-  init?(named name: String) {
+  public init?(named name: String) {
     guard let eras = ZoneDatabase.shared.eras(of: Self.abbreviations[name] ?? name) else { return nil }
     self.eras = eras
   }
 
   /// The moment at which a clock there shows a time, the first of two; a time that is left out in spring is as long
   /// after the change as it seems.
-  func moment(ofLocal local: Int64) -> Int64 {
+  public func moment(ofLocal local: Int64) -> Int64 {
     let before = offset(at: local - 86_400)
     for offset in [before, offset(at: local + 86_400)] where self.offset(at: local - offset) == offset {
       return local - offset
@@ -90,7 +90,8 @@ struct TimeZone {
     return local - before
   }
 
-  private func offset(at moment: Int64) -> Int64 {
+  /// How far its clocks are ahead of UTC at a moment.
+  public func offset(at moment: Int64) -> Int64 {
     guard let era = eras.first(where: { !$0.isOver(at: moment) }) else { return 0 }
     return era.standard + era.saving(at: moment)
   }

@@ -1,0 +1,255 @@
+// Carries out what an account's books wait for. Whatever goes outside its partition (a charge, a refund, a gift's claim,
+// an invoice's number, the plan in `marquee.users`, an event) is written down there first, can be done twice without
+// harm, and is done by whoever comes next: the request, a webhook, or the schedule (Schedule.swift).
+
+import Base
+import Crypto
+import Ledger
+import Payments
+import Query
+import Web
+import World
+
+public struct BillingOptions {
+  public var provider: any PaymentProvider
+  /// A price book that holds until one is published.
+  public var examplePrices: JSON?
+  /// The company's other systems, what they know events by, and how they are reached.
+  public var events: (urls: [String], secret: [UInt8], fetch: any Fetch)?
+  /// Nil: customers get no letters.
+  public var mailer: (any Mailer)?
+  /// Where letters lead.
+  public var site = ""
+
+  public init(provider: any PaymentProvider) { self.provider = provider }
+}
+
+/// Loop-bound.
+public final class BillingService {
+  /// A payment of which nothing is known for so long is looked for before it is asked for again, and one that waits for
+  /// its customer is given up.
+  private static let patienceMilliseconds: Int64 = 3_600_000
+  /// Of one account at once; the schedule goes on from there.
+  private static let maxSteps = 6
+
+  let store: BillingStore
+  let codes: Codes
+  let provider: any PaymentProvider
+  let bearerTokens: BearerTokens?
+  let world: World
+  let logger: Logger
+  private let numbers: InvoiceNumbers
+  private let subscribers: [Subscriber]
+  private(set) var schedule: Schedule?
+  /// By what the metrics call them.
+  var counts: [String: [String: Int]] = [:]
+
+  /// - Parameters:
+  ///   - holder: names this node.
+  ///   - isMine: whether this node is the one to look after a partition.
+  public init(
+    session: Session, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
+    logger: Logger = .silent, isMine: @escaping (_ partitionKey: [UInt8]) -> Bool
+  ) {
+    let (strong, clock) = (StrongSession(session: session), world.clock)
+    (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
+    (codes, numbers) = (Codes(session: strong), InvoiceNumbers(session: strong))
+    let systems = options.events.map { events in
+      events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
+    }
+    let customer = options.mailer.map { [Subscriber.customer($0, site: options.site, session: session, clock: clock)] }
+    subscribers = (systems ?? []) + (customer ?? [])
+    store = BillingStore(
+      session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices), clock: clock,
+      subscribers: subscribers.map(\.name))
+    schedule = Schedule(session: session, world: world, holder: holder, isMine: isMine) { [weak self] in
+      try await self?.look(at: $0, dueBy: $1) ?? []
+    }
+    (provider as? TestProvider)?.deliver = { [weak self] in _ = try await self?.take(webhook: $0, signature: $1) }
+  }
+
+  func count(_ metric: String, _ label: String) { counts[metric, default: [:]][label, default: 0] += 1 }
+
+  // MARK: Money
+
+  /// Does something to an account that is up to date, and what follows from it.
+  func act(on record: inout BillingRecord, _ action: (inout Books) throws -> Void) async throws {
+    let country = record.books.standing.country
+    try await settle(&record)
+    let hasChanged = try await store.change(&record) {
+      // Its first change may have to be made again, of what is stored.
+      $0.books.standing.country = $0.books.standing.country ?? country
+      try action(&$0.books)
+    }
+    if hasChanged { try await settle(&record) }
+    try await mirror(record)
+  }
+
+  /// Brings its money up to date, as far as the provider answers.
+  func settle(_ record: inout BillingRecord) async throws {
+    for _ in 0..<Self.maxSteps {
+      let hasMoved = try await store.change(&record) { $0.books.catchUp() }
+      do {
+        guard try await step(&record) || hasMoved else { return }
+      } catch let failure as ProviderFailure {
+        count("provider_failures", "")
+        return logger.warning(
+          "the payment provider has not answered", ["account": "\(record.id)", "why": "\(failure)"])
+      }
+    }
+  }
+
+  /// - Returns: whether something has changed.
+  private func step(_ record: inout BillingRecord) async throws -> Bool {
+    let books = record.books
+    if let digest = books.standing.claim {
+      let gift = try await codes.claim(digest, for: record.id)
+      return try await store.change(&record) { $0.books.take(gift: gift, claimedAs: digest) }
+    }
+    if let place = books.pending, let payment = books.payments.last {
+      let outcome = try await outcome(of: payment, Reference(record.id, payment: place), books.standing)
+      if try await store.change(&record, { $0.books.take(outcome, ofPayment: place) }) {
+        if outcome.state != .pending { count("payments", outcome.state.rawValue) }
+        return true
+      }
+    }
+    guard let (place, number) = books.pendingRefund, let payment = books.payments[place: place],
+      let refund = payment.refunds[place: number]
+    else { return false }
+    let reference = Reference(record.id, payment: place, refund: number)
+    let outcome = try await provider.refund(refund.amount, of: payment.providerID ?? "", reference)
+    return try await store.change(&record) { $0.books.take(outcome, ofRefund: number, of: place) }
+  }
+
+  private func outcome(of payment: Payment, _ reference: Reference, _ standing: Standing) async throws -> Outcome {
+    let isOld = payment.beganMilliseconds + Self.patienceMilliseconds < world.clock.wallMilliseconds
+    if let id = payment.providerID {
+      let isGivenUp = payment.actionURL != nil && (isOld || standing.isErased)
+      return isGivenUp ? try await provider.cancel(payment: id) : try await provider.payment(id)
+    }
+    // After an outage the provider may have forgotten the key, and would charge again.
+    if isOld, let found = try await provider.find(reference, customer: standing.customerID ?? "") { return found }
+    return try await provider.charge(payment, reference, customer: standing.customerID ?? "")
+  }
+
+  /// Takes the card that was given on the provider's page, if one was.
+  func takeCard(_ record: inout BillingRecord) async throws {
+    guard let setup = record.books.standing.setupID, let card = try await provider.card(ofSetup: setup) else { return }
+    try await store.change(&record) { $0.books.take(card, of: setup) }
+  }
+
+  // MARK: Telling others
+
+  /// Playback goes by `marquee.users`. The write has its change's time, so one that comes late undoes no later one.
+  func mirror(_ record: BillingRecord) async throws {
+    let standing = record.books.standing
+    guard record.errands.mirroredStamp < record.errands.planStamp, !standing.isErased else { return }
+    _ = try await store.session.execute(
+      "UPDATE marquee.users SET subscription = ? WHERE user_id = ?",
+      [.text(standing.plan?.rawValue), .uuid(record.id)],
+      options: SessionOptions(consistency: .quorum, timestampMicroseconds: record.errands.planStamp))
+  }
+
+  /// - Returns: by their places, the numbers of the documents that have none.
+  func serials(of record: BillingRecord) async throws -> [Int: Int64] {
+    var serials: [Int: Int64] = [:]
+    for (index, document) in record.books.documents.enumerated() where document.serial == nil {
+      serials[index] = try await numbers.serial(of: Int64(index) + 1, of: record.id, in: document.series)
+    }
+    return serials
+  }
+
+  /// - Returns: by subscriber, the last event that it has had.
+  private func tell(of record: BillingRecord) async throws -> [String: Int64] {
+    var told = record.errands.told
+    for subscriber in subscribers
+    where told[subscriber.name, default: 0] < record.books.standing.events && !subscriber.isAway {
+      for (number, event) in try await store.events(of: record.id, after: told[subscriber.name] ?? 0) {
+        do { try await subscriber.tell(event, number: number, of: record.id) } catch {
+          count("event_failures", "")
+          logger.warning(
+            "an event was not taken", ["by": subscriber.name, "account": "\(record.id)", "why": "\(error)"])
+          break
+        }
+        told[subscriber.name] = number
+      }
+    }
+    return told
+  }
+
+  /// The schedule's look at an account.
+  /// - Parameter rows: that have it due.
+  /// - Returns: those that are of no more use.
+  private func look(at id: UUID, dueBy rows: [Schedule.Row]) async throws -> [Schedule.Row] {
+    var record = try await store.read(id)
+    func isLeft(_ row: Schedule.Row) -> Bool {
+      // One of a version to come may belong to a change that is on its way; the look's own change puts an end to that.
+      row.version > record.version
+        || (row.milliseconds, row.version) == (record.errands.dueMilliseconds, record.errands.dueVersion)
+    }
+    guard rows.contains(where: isLeft) else { return rows }
+    do { try await runErrands(&record) } catch {
+      if Problem(error).status == 500 {
+        logger.error("an account's billing is stuck", ["account": "\(id)", "why": "\(error)"])
+      }
+      throw error
+    }
+    return rows.filter { !isLeft($0) }
+  }
+
+  private func runErrands(_ record: inout BillingRecord) async throws {
+    try await settle(&record)
+    try await mirror(record)
+    let (before, serials, told) = (record, try await serials(of: record), try await tell(of: record))
+    var isForgotten = false
+    if before.books.standing.isErased, before.books.pending == nil, let customer = before.books.standing.customerID {
+      isForgotten = (try? await provider.removeCustomer(customer)) != nil
+    }
+    try await store.change(&record) { record in
+      for (index, serial) in serials { record.books.documents[index].serial = serial }
+      // Unless a replay was asked for meanwhile.
+      if record.errands.told == before.errands.told { record.errands.told = told }
+      if isForgotten { record.books.standing.customerID = nil }
+      record.errands.mirroredStamp = max(record.errands.mirroredStamp, before.errands.planStamp)
+      record.isLookedAt = true
+    }
+  }
+}
+
+extension BillingService: Service {
+  public var routes: [Route] { customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes }
+
+  public func start() { schedule?.start() }
+  public func stop() { schedule?.stop() }
+
+  public var gauges: [ServiceGauge] {
+    func total(_ metric: String, _ help: String, by name: String? = nil, _ labels: [String] = [""]) -> [ServiceGauge] {
+      labels.map { label in
+        ServiceGauge("billing_\(metric)_total", help, counts[metric]?[label] ?? 0, label: name.map { ($0, label) })
+      }
+    }
+    let late = ServiceGauge(
+      "billing_late_seconds", "How long the account has waited that is due longest.", schedule?.lateSeconds ?? 0)
+    return total("payments", "Payments that this node has seen to their end.", by: "outcome", ["succeeded", "failed"])
+      + total(
+        "webhooks", "The provider's webhooks; a stray one is of a charge that no books have.", by: "outcome",
+        WebhookOutcome.allCases.map(\.rawValue))
+      + total("provider_failures", "Calls of the provider without an answer.")
+      + total("event_failures", "Events and letters that were not taken.") + [late]
+  }
+
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
+    let books = try await store.read(person.userID).books
+    let all = JSON.object([
+      "account": books.standing.json, "documents": books.documents.json, "payments": books.payments.json,
+    ])
+    return [JSON.Member("billing", all)]
+  }
+
+  /// It is written for who has never paid, too: a purchase may be on its way.
+  public func forget(account userID: UUID) async throws {
+    var record = try await store.read(userID)
+    try await store.change(&record) { $0.books.erase() }
+    try await settle(&record)
+  }
+}

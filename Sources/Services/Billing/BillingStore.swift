@@ -1,0 +1,197 @@
+// An account's billing as its partition has it. A change goes by what was read, and is made only if the version is still
+// that: this is the fence for everybody, customers, webhooks and whoever believes to hold the schedule's lease.
+//
+// No account is forgotten by the schedule: before a change that has it due sooner, that is written into `billing_due`.
+
+import Base
+import Ledger
+import Query
+import Web
+import World
+
+/// What others have to be told of an account, and when it is to be looked at.
+struct Errands: StoredObject {
+  /// When its plan has last changed, microseconds since 1970; and the last such time that `marquee.users` is known to have.
+  var planStamp: Int64 = 0, mirroredStamp: Int64 = 0
+  /// By subscriber, the last event that it has had.
+  var told: [String: Int64] = [:]
+  /// Looks in a row that have left something undone.
+  var stalls: Int64 = 0
+  /// Its row in `billing_due`.
+  var dueMilliseconds: Int64?
+  var dueVersion: Int64 = 0
+
+  mutating func list(_ member: inout Members) {
+    member("plan_stamp", &planStamp)
+    member("mirrored_stamp", &mirroredStamp)
+    member("told", &told)
+    member("stalls", &stalls)
+    member("due_ms", &dueMilliseconds)
+    member("due_version", &dueVersion)
+  }
+}
+
+struct BillingRecord {
+  let id: UUID
+  /// 0 where nothing is written yet.
+  fileprivate(set) var version: Int64 = 0
+  var books: Books
+  var errands = Errands()
+  /// Has the change written though it may change nothing, and the account put off until it is due next.
+  var isLookedAt = false
+}
+
+/// Loop-bound.
+final class BillingStore {
+  static let shards: UInt64 = 16
+  private static let table = "marquee_strong.billing"
+  /// Each one that fails is another's success.
+  private static let maxTries = 24
+  /// What a request leaves undone is taken up after so long; twice as long each time, up to 43 minutes.
+  private static let errandMilliseconds: Int64 = 5000
+  private static let maxDoublings: Int64 = 9
+  /// A day's renewals are spread over 20 of its hours.
+  private static let spreadMilliseconds: UInt64 = 20 * 3_600_000
+
+  let strong: StrongSession
+  let session: Session
+  let prices: Prices
+  private let clock: any Clock
+  /// Their names in `Errands.told`.
+  private let subscribers: [String]
+
+  init(session: Session, prices: Prices, clock: any Clock, subscribers: [String]) {
+    (self.session, self.prices, self.clock, self.subscribers) = (session, prices, clock, subscribers)
+    strong = StrongSession(session: session)
+  }
+
+  // MARK: Reading
+
+  /// All but its entries and events.
+  func read(_ id: UUID) async throws -> BillingRecord {
+    var record = BillingRecord(
+      id: id, books: Books(prices: try await prices.book(), nowMilliseconds: clock.wallMilliseconds))
+    let kinds = "('account', 'adjustment', 'document', 'errands', 'payment')"
+    for row in try await strong.read(
+      "SELECT version, kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN \(kinds)", [.uuid(id)])
+    {
+      // A long partition is read in portions. By the first one's version, what has changed meanwhile fails the fence.
+      if record.version == 0 { record.version = try row.required("version") }
+      switch try row.required("kind") as String {
+      case "account": record.books.standing = try row.body()
+      case "adjustment": record.books.adjustments.append(try row.body())
+      case "document": record.books.documents.append(try row.body())
+      case "errands": record.errands = try row.body()
+      default: record.books.payments.append(try row.body())
+      }
+    }
+    return record
+  }
+
+  /// The next hundred.
+  func events(of id: UUID, after number: Int64) async throws -> [(number: Int64, event: Event)] {
+    try await strong.read(
+      "SELECT n, body FROM \(Self.table) WHERE user_id = ? AND kind = 'event' AND n > ? LIMIT 100",
+      [.uuid(id), .int(number)]
+    ).map { (try $0.required("n"), try $0.body()) }
+  }
+
+  // MARK: Changing
+
+  /// Changes an account by what it is at that moment.
+  /// - Parameters:
+  ///   - record: as it was read; afterwards as it is.
+  ///   - decide: is asked again where others were faster, or nobody could say what became of it: so it must know its own
+  ///     change when it sees it.
+  /// - Returns: whether it has changed anything.
+  @discardableResult
+  func change(_ record: inout BillingRecord, _ decide: (inout BillingRecord) throws -> Void) async throws -> Bool {
+    for _ in 0..<Self.maxTries {
+      record.books.nowMilliseconds = clock.wallMilliseconds
+      var next = record
+      try decide(&next)
+      var rows = Self.rows(of: next, since: record)
+      guard !rows.isEmpty || next.errands != record.errands || next.isLookedAt else { return false }
+      next.version += 1
+      if next.books.standing.plan != record.books.standing.plan {
+        next.errands.planStamp = max(clock.wallMicroseconds, record.errands.planStamp + 1)
+      }
+      try await schedule(&next)
+      rows.append(Self.row(next.id, "errands", 0, next.errands))
+      let fence = SimpleStatement(
+        "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
+        [.int(next.version), .uuid(next.id), .int(record.version == 0 ? nil : record.version)])
+      if case .applied = try await strong.change([fence] + rows) {
+        (next.books.newEntries, next.books.newEvents, next.isLookedAt) = ([], [], false)
+        record = next
+        return true
+      }
+      sometimes("a billing change made again")
+      record = try await read(record.id)
+    }
+    throw QueryFailure.request(.overloaded("too many change one account's billing"))
+  }
+
+  private static func rows(of next: BillingRecord, since record: BillingRecord) -> [SimpleStatement] {
+    func changed<Row: StoredObject>(_ kind: String, _ rows: KeyPath<Books, [Row]>) -> [SimpleStatement] {
+      zip(Int64(1)..., next.books[keyPath: rows]).filter { $1 != record.books[keyPath: rows][place: $0] }
+        .map { row(next.id, kind, $0, $1) }
+    }
+    let (books, before) = (next.books, record.books.standing)
+    let standing = books.standing == before ? [] : [row(next.id, "account", 0, books.standing)]
+    let entries = zip((before.entries + 1)..., books.newEntries).map { row(next.id, "entry", $0, $1) }
+    let events = zip((before.events + 1)..., books.newEvents).map { row(next.id, "event", $0, $1) }
+    let lists = changed("adjustment", \.adjustments) + changed("document", \.documents) + changed("payment", \.payments)
+    return standing + lists + entries + events
+  }
+
+  private static func row(_ id: UUID, _ kind: String, _ number: Int64, _ body: some StoredObject) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO \(table) (user_id, kind, n, body) VALUES (?, ?, ?, ?)",
+      [.uuid(id), .text(kind), .int(number), .text(body.json.text)])
+  }
+
+  // MARK: When it is due
+
+  /// Whether somebody outside its partition has yet to hear or to answer.
+  func hasErrands(_ record: BillingRecord) -> Bool {
+    let (books, standing) = (record.books, record.books.standing)
+    return books.pending != nil || books.pendingRefund != nil || standing.claim != nil || standing.mustEnd != nil
+      || books.documents.contains { $0.serial == nil } || record.errands.mirroredStamp < record.errands.planStamp
+      || standing.isErased && standing.customerID != nil
+      || subscribers.contains { record.errands.told[$0, default: 0] < standing.events }
+  }
+
+  /// Only a look puts it off; any other change can but bring it forward.
+  private func schedule(_ record: inout BillingRecord) async throws {
+    let (now, isBusy) = (clock.wallMilliseconds, hasErrands(record))
+    record.errands.stalls = record.isLookedAt && isBusy ? min(record.errands.stalls + 1, Self.maxDoublings) : 0
+    // While a payment is pending its calendar waits.
+    let spread = record.books.standing.daysAhead > 0 ? 0 : Int64(record.id.low % Self.spreadMilliseconds)
+    let moments = [
+      isBusy ? now + Self.errandMilliseconds << record.errands.stalls : nil,
+      record.books.pending == nil ? record.books.nextMoment.map { max(now, $0 + spread) } : nil,
+    ]
+    let due = moments.compactMap(\.self).min()
+    guard record.isLookedAt || due ?? .max < record.errands.dueMilliseconds ?? .max else { return }
+    (record.errands.dueMilliseconds, record.errands.dueVersion) = (due, record.version)
+    guard let due else { return }
+    _ = try await session.execute(
+      "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?)",
+      [
+        .int(Int64((record.id.high ^ record.id.low) % Self.shards)), .timestamp(due), .uuid(record.id),
+        .int(record.version),
+      ],
+      consistency: .quorum)
+  }
+}
+
+extension ResultRow {
+  /// - Throws: where somebody has written something else there.
+  func body<Value: StoredObject>(_ column: String = "body") throws(QueryFailure) -> Value {
+    guard let json = try? JSON(parsing: required(column) as String), let value = Value(json) else {
+      throw .invalid("a row of billing holds no \(Value.self)")
+    }
+    return value
+  }
+}

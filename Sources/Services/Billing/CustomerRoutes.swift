@@ -1,0 +1,187 @@
+// What a customer does. Each answers with how the account stands then (Overview.swift).
+
+import Base
+import HTTP
+import Ledger
+import Payments
+import Query
+import Web
+
+extension BillingService {
+  static let noQuorum = (503, "Too few nodes are up, or the payment provider does not answer.")
+  private static let root = "/api/v1/billing"
+  private static let code = RouteField("code", .string, isRequired: false, "A promotion's.")
+  private static let returnPath = RouteField(
+    "return_path", .string, isRequired: false, "Where the provider's page leads back to; /membership if left out.")
+
+  var customerRoutes: [Route] {
+    [
+      Route(
+        .get, Self.root, access: .account, operation: "billing",
+        summary: "The account's subscription, and what each plan would cost.",
+        query: [Self.code],
+        answers: [
+          (200, "How it stands."), (400, "The request is malformed."), (404, "No such code."),
+          (409, "The code was used."), Self.noQuorum,
+        ],
+        result: .json(Overview.fields)
+      ) { request in
+        let promotion = try await self.promotion(request.query)
+        return WebResponse(json: try Overview(await self.own(request).books, promotion).json)
+      },
+      change(
+        .put, "/subscription", "choosePlan",
+        "Subscribes, or changes the plan: to a larger one at once, for the days that are left; to a smaller one at the period's end.",
+        [
+          RouteField("plan", .oneOf(Plan.names)), Self.code, Self.returnPath,
+          RouteField(
+            "expected_total", .integer, isRequired: false, "The offer's total; nothing is done if it is another by now."
+          ),
+        ], choose),
+      change(
+        .put, "/subscription/ending", "cancelSubscription",
+        "Cancels, or takes that back. Now: the days that are left become credit.",
+        [RouteField("when", .oneOf(["period_end", "now", "never"]))]
+      ) { request, record in
+        let when = try request.json["when"].oneOf(["period_end", "now", "never"])
+        try await self.act(on: &record) {
+          try when == "now" ? $0.endNow() : $0.setEnding(when != "never", pauseMonths: 0)
+        }
+      },
+      change(
+        .put, "/subscription/pause", "pauseSubscription",
+        "Pauses from the period's end on. Choosing a plan ends a pause.",
+        [RouteField("months", .integer, "1 to 3; 0 takes it back.")]
+      ) { request, record in
+        let months = try request.json["months"].integer(in: 0...3)
+        try await self.act(on: &record) { try $0.setEnding(false, pauseMonths: months) }
+      },
+      change(.post, "/payments", "payInvoice", "Pays the invoice that is past due.", [Self.returnPath]) {
+        request, record in
+        let url = try Self.returnURL(request)
+        try await self.act(on: &record) { try $0.pay(returnURL: url) }
+      },
+      change(
+        .delete, "/payments", "abandonPayment", "Gives up a payment that waits for a second factor.", nil, abandon),
+      change(
+        .post, "/refresh", "refreshBilling", "Asks the provider how things stand: for who comes back from its page.",
+        nil
+      ) { _, record in
+        try await self.act(on: &record) { _ in }
+      },
+      change(.post, "/gifts", "redeemGift", "Makes a gift's code credit.", [RouteField("code", .string)], redeem),
+      Route(
+        .post, Self.root + "/card-setups", access: .account, operation: "beginCardSetup",
+        summary: "The provider's page on which the customer gives a card.", body: .json([Self.returnPath]),
+        answers: [
+          (201, "Open it."), (400, "The request is malformed."), (403, "The account is deleted."),
+          (422, "Nothing is sold in its country."), Self.noQuorum,
+        ],
+        result: .json([RouteField("url", .string, format: "uri")]), handler: beginSetup),
+    ]
+  }
+
+  private func change(
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
+    _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
+  ) -> Route {
+    Route(
+      method, Self.root + path, access: .account, operation: operation, summary: summary,
+      body: body.map(RouteBody.json) ?? .none,
+      answers: [
+        (200, "It is done."), (202, "A payment is pending: open its action_url if it has one, and refresh."),
+        (400, "The request is malformed."), (402, "There is no card, or it did not pay."),
+        (403, "The account is deleted."),
+        (404, "No such code."), (409, "It does not suit how the account stands."),
+        (422, "Nothing is sold in its country."),
+        (429, "Too many payments have failed."), Self.noQuorum,
+      ], result: .json(Overview.fields)
+    ) { request in
+      var record = try await self.own(request)
+      let before = record.books.payments.count
+      try await self.takeCard(&record)
+      try await handle(request, &record)
+      if record.books.payments.count > before, let last = record.books.payments.last, last.state == .failed,
+        last.returnURL != nil
+      {
+        throw Problem(
+          402, "declined", "The card did not pay",
+          "Nothing was charged (\(last.failure ?? "declined")). Try another card.")
+      }
+      return WebResponse(record.books.pending == nil ? 200 : 202, json: try Overview(record.books, nil).json)
+    }
+  }
+
+  /// Until its first change it is where its account says.
+  private func own(_ request: WebRequest) async throws -> BillingRecord {
+    var record = try await store.read(request.account.userID)
+    guard !record.books.standing.isErased else { throw Problem(403, "signed-out", "The account is deleted") }
+    if record.books.standing.country == nil { record.books.standing.country = try await country(of: record.id) }
+    return record
+  }
+
+  private func country(of account: UUID) async throws -> String? {
+    try await store.strong.read("SELECT country FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?
+      .optional("country")
+  }
+
+  private func promotion(_ values: RequestValue) async throws -> Promotion? {
+    guard let code = try values.optional("code")?.text(maxBytes: 64) else { return nil }
+    return try await codes.promotion(code)
+  }
+
+  /// On this site, so that the provider's page leads nobody elsewhere.
+  private static func returnURL(_ request: WebRequest) throws(Problem) -> String {
+    let path = try request.json.optional("return_path")?.text(maxBytes: 512) ?? "/membership"
+    guard path.hasPrefix("/"), path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
+      throw request.json["return_path"].refused("A path is needed, such as /membership.")
+    }
+    return request.arrival.origin + path
+  }
+
+  private func choose(_ request: WebRequest, _ record: inout BillingRecord) async throws {
+    let plan = Plan(stored: try request.json["plan"].oneOf(Plan.names))
+    let expected = try request.json.optional("expected_total")?.integer(in: 0...Currency.maxAmount)
+    let (promotion, url) = (try await promotion(request.json), try Self.returnURL(request))
+    try await act(on: &record) { try $0.choose(plan, with: promotion, expectedTotal: expected, returnURL: url) }
+  }
+
+  private func abandon(_ request: WebRequest, _ record: inout BillingRecord) async throws {
+    guard let place = record.books.pending, let payment = record.books.payments.last, payment.actionURL != nil,
+      let id = payment.providerID
+    else { return }
+    let outcome = try await provider.cancel(payment: id)
+    try await act(on: &record) { $0.take(outcome, ofPayment: place) }
+  }
+
+  private func redeem(_ request: WebRequest, _ record: inout BillingRecord) async throws {
+    let digest = Codes.digest(of: try request.json["code"].text(maxBytes: 64))
+    guard let gift = try await codes.gift(digest) else { throw Problem.noCode }
+    guard [nil, record.id].contains(gift.owner), !record.books.hasRedeemed(digest) else { throw Problem.codeUsed }
+    try await act(on: &record) { books in
+      if !books.hasRedeemed(digest) { try books.claim(digest, in: gift.currency) }
+    }
+    guard record.books.hasRedeemed(digest) else { throw Problem.codeUsed }
+  }
+
+  /// An account without a subscription moves with its card to the country that it names now.
+  private func beginSetup(_ request: WebRequest) async throws -> WebResponse {
+    let url = try Self.returnURL(request)
+    var record = try await own(request)
+    let country = try await country(of: record.id)
+    var moved = record.books
+    moved.move(to: country)
+    let currency = try moved.requireMarket().currency.code
+    var customer = record.books.standing.customerID ?? ""
+    if customer.isEmpty { customer = try await provider.makeCustomer(for: record.id) }
+    let setup = try await provider.beginSetup(for: record.id, customer: customer, currency: currency, returnURL: url)
+    try await store.change(&record) {
+      // A card is its customer's, and another request may have made another one.
+      guard [nil, customer].contains($0.books.standing.customerID) else { throw Problem.busy("Ask again.") }
+      $0.books.move(to: country)
+      $0.books.standing.customerID = customer
+      if !$0.books.standing.isErased { $0.books.standing.setupID = setup.id }
+    }
+    return WebResponse(201, json: .object(["url": .string(setup.url)]))
+  }
+}

@@ -1,0 +1,46 @@
+// Numbers without gaps. One conditional batch counts a series on and notes which document has the new number, so a
+// document that is asked about twice has one, and whoever dies before its account hears of it loses none.
+
+import Base
+import Query
+import World
+
+/// Loop-bound.
+final class InvoiceNumbers {
+  private static let table = "marquee_strong.invoice_numbers"
+  private static let maxTries = 32
+
+  private let session: StrongSession
+  /// By series, its last number as far as this node knows.
+  private var last: [String: Int64] = [:]
+  private let turns = Turns<String>()
+
+  init(session: StrongSession) { self.session = session }
+
+  /// - Parameter document: its place within its account; it must have been written.
+  func serial(of document: Int64, of account: UUID, in series: String) async throws -> Int64 {
+    await turns.wait(for: series)
+    defer { turns.end(series) }
+    let key: [CQLValue] = [.text(series), .uuid(account), .int(document)]
+    for _ in 0..<Self.maxTries {
+      let next = last[series, default: 0] + 1
+      let outcome = try await session.change([
+        SimpleStatement(
+          "UPDATE \(Self.table) SET last = ? WHERE series = ? IF last = ?", [.int(next), key[0], .int(last[series])]),
+        SimpleStatement(
+          "UPDATE \(Self.table) SET serial = ? WHERE series = ? AND user_id = ? AND document = ? IF serial = null",
+          [.int(next)] + key),
+      ])
+      switch outcome {
+      case .applied:
+        last[series] = next
+        return next
+      case .refused(let row):
+        last[series] = try? row.optional("last")
+        if let serial: Int64 = try? row.optional("serial") { return serial }
+      case .unknown: continue
+      }
+    }
+    throw QueryFailure.request(.overloaded("too many want an invoice's number"))
+  }
+}

@@ -1,0 +1,77 @@
+// How an account stands, as its customer is told. Amounts are minor units: so many of them are `unit`.
+
+import Base
+import Ledger
+import Web
+
+struct Overview {
+  private static func optional(_ name: String, _ kind: RouteField.Kind, _ note: String = "") -> RouteField {
+    RouteField(name, kind, isRequired: false, note)
+  }
+
+  private static let offer = [
+    RouteField("plan", .oneOf(Plan.names)), RouteField("price", .integer, "A month's."),
+    RouteField("max_streams", .integer), RouteField("max_lines", .integer),
+    RouteField("total", .integer, "Of the invoice that choosing it would bring today, with tax."),
+    RouteField("to_pay", .integer, "What the card would pay of that."),
+    RouteField("renews_on", .string, format: "date"),
+    RouteField("is_trial", .boolean), RouteField("is_later", .boolean, "It would begin only with the next period."),
+  ]
+
+  static let fields = [
+    RouteField("state", .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue))),
+    optional("plan", .oneOf(Plan.names)), optional("next_plan", .oneOf(Plan.names)),
+    optional("next_day", .string, "When it renews, ends, pauses or goes on, or its payment is tried again."),
+    optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
+    optional("country", .string), RouteField("countries", .array(of: .string), "Where something is sold."),
+    optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
+    optional("credit", .integer), RouteField("offers", .array(of: .object(offer))),
+    optional(
+      "card",
+      .object([
+        RouteField("brand", .string), RouteField("last_digits", .string), RouteField("year", .integer),
+        RouteField("month", .integer),
+      ])),
+    optional(
+      "payment",
+      .object([
+        RouteField("state", .oneOf(["pending", "succeeded", "failed"])), optional("action_url", .string),
+        optional("failure", .string),
+      ]),
+      "The last one."),
+  ]
+
+  let json: JSON
+
+  /// - Throws: where the promotion is not for this account.
+  init(_ books: Books, _ promotion: Promotion?) throws {
+    let (standing, market) = (books.standing, books.market)
+    let subscription = standing.subscription.flatMap { $0.state == .cancelled ? nil : $0 }
+    let offers = try market.map { market in try Plan.allCases.map { try Self.offer($0, promotion, books, market) } }
+    let card = standing.card.map { JSON.object($0.json.members?.filter { $0.key != "id" } ?? []) }
+    let payment = books.payments.last.map {
+      JSON.present(["state": $0.state.json, "action_url": $0.actionURL?.json, "failure": $0.failure?.json])
+    }
+    json = .present([
+      "state": standing.subscription?.state.json ?? "none", "plan": subscription?.plan.json,
+      "next_plan": subscription?.nextPlan?.json, "next_day": subscription?.nextDay.json,
+      "is_ending": subscription?.isEnding.json, "pause_months": subscription?.pauseMonths.json,
+      "is_unpaid": subscription?.isUnpaid.json, "country": standing.country?.json,
+      "countries": books.prices.countries.json,
+      "currency": market?.currency.code.json, "unit": market?.currency.unit.json,
+      "is_tax_added": market.map { .bool(!$0.tax.isIncluded) },
+      "credit": market.map { standing.credit[$0.currency.code, default: 0].json }, "offers": .array(offers ?? []),
+      "card": card, "payment": payment,
+    ])
+  }
+
+  private static func offer(_ plan: Plan, _ promotion: Promotion?, _ books: Books, _ market: Market) throws -> JSON {
+    let order = try books.order(plan, with: promotion)
+    return .object([
+      "plan": plan.json, "price": market.price(of: plan).json, "max_streams": Int64(plan.maxStreams).json,
+      "max_lines": Int64(plan.maxLines).json, "total": .integer(order.invoice?.total ?? 0),
+      "to_pay": .integer(order.invoice.map(books.toCharge) ?? 0), "renews_on": order.subscription.nextDay.json,
+      "is_trial": .bool(order.subscription.state == .trial), "is_later": .bool(order.subscription.nextPlan == plan),
+    ])
+  }
+}

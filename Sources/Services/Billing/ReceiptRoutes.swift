@@ -1,0 +1,75 @@
+// An account's invoices and credit notes. Their addresses are signed, and good for a quarter of an hour: a browser opens
+// them without a token.
+
+import Base
+import Crypto
+import Ledger
+import Receipts
+import Web
+
+extension BillingService {
+  private static let audience = "marquee-receipt"
+  private static let pageCount = 24
+
+  var receiptRoutes: [Route] {
+    let document = [
+      RouteField("number", .string), RouteField("day", .string, format: "date"), RouteField("is_credit_note", .boolean),
+      RouteField("total", .integer), RouteField("currency", .string), RouteField("unit", .integer),
+      RouteField("html_url", .string, format: "uri"), RouteField("pdf_url", .string, format: "uri"),
+    ]
+    return [
+      Route(
+        .get, "/api/v1/billing/documents", access: .account, operation: "billingDocuments",
+        summary: "The account's invoices and credit notes, the newest first.", query: [Cursors.field],
+        answers: [(200, "A page of them."), (400, "The cursor is not of this list."), Self.noQuorum],
+        result: .json([RouteField("documents", .array(of: .object(document))), Cursors.nextField]), handler: documents),
+      Route(
+        .get, "/receipts/{code}/{format}", access: .open, operation: "receipt", summary: "A document, as html or pdf.",
+        answers: [(200, "The document."), (404, "The address is wrong, or has run out."), Self.noQuorum],
+        result: .binary,
+        handler: receipt),
+    ]
+  }
+
+  /// With all its documents' numbers, which the schedule may not have come to yet.
+  func numbered(_ id: UUID) async throws -> BillingRecord {
+    var record = try await store.read(id)
+    for (index, serial) in try await serials(of: record) { record.books.documents[index].serial = serial }
+    return record
+  }
+
+  private func documents(_ request: WebRequest) async throws -> WebResponse {
+    let (id, now) = (try request.account.userID, world.clock.wallSeconds)
+    let (all, cursors) = (try await numbered(id).books.documents, Cursors(of: "documents"))
+    let before = try cursors.offset(request.query)
+    let page = all.indices.prefix(before == 0 ? all.count : before).suffix(Self.pageCount)
+    let shown = page.reversed().map { index in
+      let claims = BearerClaims(
+        subject: "\(id)", audience: Self.audience, issuedAt: now, expiresAt: now + 900, id: "\(index + 1)")
+      let (document, url) = (all[index], "\(request.arrival.origin)/receipts/\(bearerTokens?.mint(claims) ?? "")")
+      return JSON.object([
+        "number": document.number.json, "day": document.day.json, "is_credit_note": .bool(document.corrects != nil),
+        "total": document.total.json, "currency": document.currency.json,
+        "unit": .integer(Currency(document.currency)?.unit ?? 1),
+        "html_url": .string(url + "/html"), "pdf_url": .string(url + "/pdf"),
+      ])
+    }
+    let next = cursors.next(page.lowerBound > 0 ? "\(page.lowerBound)" : nil)
+    return WebResponse(json: JSON.object(["documents": .array(shown)]).adding(next))
+  }
+
+  private func receipt(_ request: WebRequest) async throws -> WebResponse {
+    let (code, format) = (request.parameters["code"] ?? "", request.parameters["format"])
+    guard let claims = try? bearerTokens?.verify(code, audiences: [Self.audience], nowSeconds: world.clock.wallSeconds),
+      let id = UUID(claims.subject), let place = claims.id.flatMap({ Int64($0) }), format == "html" || format == "pdf",
+      let receipt = Receipt(
+        of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id))
+    else { throw Problem.notFound("Open it again from your account.") }
+    guard format == "pdf" else { return WebResponse(page: receipt.html) }
+    guard let bytes = receipt.pdf else { throw Problem.inside("No PDF could be made.") }
+    var response = WebResponse(200, contentType: "application/pdf", bytes: bytes)
+    response.head.add("Content-Disposition", "inline; filename=\"\(receipt.fileName).pdf\"")
+    response.head.add("Cache-Control", "no-store")
+    return response
+  }
+}

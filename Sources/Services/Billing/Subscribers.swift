@@ -1,0 +1,72 @@
+// Who hears of what happens to an account: each at least once, and in the account's order.
+
+import Base
+import Crypto
+import Ledger
+import Payments
+import Query
+import World
+
+/// Loop-bound.
+final class Subscriber {
+  /// One that is away is left alone so long, so that not every account waits for it.
+  private static let pause = Duration.seconds(4)
+
+  /// Under which accounts remember how far it has come.
+  let name: String
+  private let clock: any Clock
+  private let send: (_ account: UUID, _ number: Int64, Event) async throws -> Void
+  private var awayUntil = Instant(nanoseconds: 0)
+
+  private init(_ name: String, _ clock: any Clock, send: @escaping (UUID, Int64, Event) async throws -> Void) {
+    (self.name, self.clock, self.send) = (name, clock, send)
+  }
+
+  var isAway: Bool { clock.now < awayUntil }
+
+  func tell(_ event: Event, number: Int64, of account: UUID) async throws {
+    do { try await send(account, number, event) } catch let failure as FetchFailure {
+      awayUntil = clock.now + Self.pause
+      throw failure
+    }
+  }
+
+  /// One of the company's other systems; any status from 200 to 299 says that it has the event.
+  static func webhook(_ url: String, secret: [UInt8], fetch: any Fetch, clock: any Clock) -> Subscriber {
+    Subscriber(Hex.encode(SHA256.digest(Array(url.utf8)).prefix(6)), clock) { account, number, event in
+      let body = JSON.object(["account": .string("\(account)"), "sequence": .integer(number)]).adding(
+        event.json.members ?? []
+      ).utf8
+      let signature = WebhookSignature.header(for: body, secret: secret, atSeconds: clock.wallSeconds)
+      let headers = [FetchHeader("Content-Type", "application/json"), FetchHeader("Marquee-Signature", signature)]
+      let answer = try await fetch.send(
+        FetchRequest(.post, url, headers: headers, body: .bytes(body), maxBodyBytes: 64 << 10, timeout: .seconds(3)))
+      guard answer.isSuccess else { throw ProviderFailure("it answers \(answer.status)") }
+    }
+  }
+
+  private static let subjects = [
+    "invoice.paid": "Your receipt from Marquee", "invoice.past_due": "Your payment to Marquee did not go through",
+    "card.expiring": "Your card for Marquee expires soon", "subscription.paused": "Your Marquee subscription is paused",
+    "subscription.ended": "Your Marquee subscription has ended", "refund.succeeded": "Your refund from Marquee",
+  ]
+
+  /// The customer, by letters. News of last week is none, and an address that is refused keeps nobody busy for longer.
+  static func customer(_ mailer: any Mailer, site: String, session: Session, clock: any Clock) -> Subscriber {
+    Subscriber("mail", clock) { account, _, event in
+      guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000,
+        let address = try await session.email(of: account)
+      else { return }
+      let link = site.isEmpty ? "" : "\nYour plan, card and receipts: \(site)/membership\n"
+      let letter = Letter(recipient: address, subject: subject, text: "\(event.text)\n\(link)")
+      if let failure = await suspend({ mailer.send(letter, completion: $0) }) { throw failure }
+    }
+  }
+}
+
+extension Session {
+  /// Nil once the person is erased.
+  func email(of account: UUID) async throws(QueryFailure) -> String? {
+    try await execute("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?.optional("email")
+  }
+}

@@ -1,0 +1,183 @@
+// What staff do, on the operators' listener: support for one account, operators for prices and codes.
+
+import Base
+import Crypto
+import HTTP
+import Ledger
+import Payments
+import Query
+import Web
+
+extension BillingService {
+  private static let account = "/billing/accounts/{user_id:uuid}"
+  private static let malformed = (400, "The request is malformed.")
+  private static let unsuited = (409, "It does not suit how things stand.")
+  private static let sequence = RouteField(
+    "after", .integer, isRequired: false, "An event's sequence; left out: from the first.")
+
+  var supportRoutes: [Route] {
+    let kinds = Adjustment.Kind.allCases.map(\.rawValue)
+    let adjustment = [
+      RouteField("kind", .oneOf(kinds)), RouteField("reason", .string),
+      RouteField(
+        "amount", .integer, isRequired: false, "Minor units, or an extension's days; a refund without one is in full."),
+      RouteField("payment", .integer, isRequired: false, "The one to refund."),
+    ]
+    let routes = [
+      support(
+        .get, "", "customerBilling",
+        "An account's subscription, documents, payments and adjustments; each list counts from 1."
+      ) { _, record in
+        let books = try await self.numbered(record.id).books
+        let documents = books.documents.map { $0.json.adding([JSON.Member("number", $0.number.json)]) }
+        return .present([
+          "account": books.standing.json, "currency": books.market?.currency.code.json, "documents": .array(documents),
+          "payments": books.payments.json, "adjustments": books.adjustments.json,
+        ])
+      },
+      support(
+        .get, "/events", "customerBillingEvents", "What has happened to it, a hundred at a time.",
+        query: [Self.sequence]
+      ) { request, record in
+        let events = try await self.store.events(
+          of: record.id, after: request.query.optional("after")?.integer(in: 0 ... .max) ?? 0)
+        return .object(["events": .array(events.map { $1.json.adding([JSON.Member("sequence", .integer($0))]) })])
+      },
+      support(
+        .post, "/replays", "replayBillingEvents", "Sends its events to the company's other systems again.",
+        [Self.sequence]
+      ) { request, record in
+        let after = try request.json.optional("after")?.integer(in: 0 ... .max) ?? 0
+        try await self.store.change(&record) { record in
+          for (name, told) in record.errands.told where name != "mail" { record.errands.told[name] = min(told, after) }
+        }
+        return .object([])
+      },
+      support(
+        .post, "/adjustments", "adjustBilling",
+        "Refunds, credits or extends; above a limit it waits for a second person.", adjustment, handle: adjust),
+      support(
+        .put, "/adjustments/{number}", "reviewAdjustment", "Approves or rejects one that waits.",
+        [RouteField("is_approved", .boolean)]
+      ) { request, record in
+        let (place, isApproved) = (
+          Int64(request.parameters["number"] ?? "") ?? 0, try request.json["is_approved"].boolean()
+        )
+        try await self.act(on: &record) {
+          try $0.review(place, isApproved: isApproved, by: request.bearer?.subject ?? "")
+        }
+        return record.books.adjustments[place: place].json
+      },
+    ]
+    guard provider is TestProvider else { return routes }
+    let clock = support(
+      .put, "/clock", "moveTestClock", "Puts its calendar ahead, so that it renews now.",
+      [RouteField("days_ahead", .integer)]
+    ) { request, record in
+      let days = try request.json["days_ahead"].integer(in: 0...3650)
+      try await self.store.change(&record) { $0.books.standing.daysAhead = max(days, $0.books.standing.daysAhead) }
+      return .object(["today": record.books.today.json])
+    }
+    return routes + [clock]
+  }
+
+  private func support(
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]? = nil,
+    query: [RouteField] = [], handle: @escaping (WebRequest, inout BillingRecord) async throws -> JSON
+  ) -> Route {
+    Route(
+      method, Self.account + path, access: .support, listener: .admin, operation: operation, summary: summary,
+      body: body.map(RouteBody.json) ?? .none, query: query,
+      answers: [
+        (200, "As its rows have it."), Self.malformed, (403, "Its author cannot approve it."),
+        (404, "It has had no billing."),
+        Self.unsuited, (422, "Nothing is sold in its country."), Self.noQuorum,
+      ], result: .json([])
+    ) { request in
+      var record = try await self.store.read(request.parameter("user_id").uuid())
+      guard record.version > 0 else { throw Problem(404, "no-customer", "This account has had no billing") }
+      return WebResponse(json: try await handle(request, &record))
+    }
+  }
+
+  private func adjust(_ request: WebRequest, _ record: inout BillingRecord) async throws -> JSON {
+    var asked = Adjustment()
+    asked.kind =
+      Adjustment.Kind(rawValue: try request.json["kind"].oneOf(Adjustment.Kind.allCases.map(\.rawValue))) ?? .credit
+    (asked.id, asked.author) = ("\(request.ids.id())", request.bearer?.subject ?? "")
+    asked.reason = try request.json["reason"].text()
+    if asked.kind == .refund { asked.payment = try request.json["payment"].integer(in: 1...1_000_000) }
+    if let payment = asked.payment, request.json.optional("amount") == nil {
+      asked.amount = record.books.refundable(of: payment)
+    } else {
+      asked.amount = try request.json["amount"].integer(in: 1...(asked.kind == .extension_ ? 366 : Currency.maxAmount))
+    }
+    var place: Int64 = 0
+    try await act(on: &record) { place = try $0.adjust(asked) }
+    return record.books.adjustments[place: place].json.adding([JSON.Member("number", .integer(place))])
+  }
+
+  // MARK: Prices and codes
+
+  var priceRoutes: [Route] {
+    [
+      operate(.get, "/prices", "priceBook", "The price book's versions, the oldest first.", nil) { _ in
+        .object(["versions": .array(try await self.store.prices.versions())])
+      },
+      operate(
+        .post, "/prices", "publishPrices", "Adds a version, which holds from its day on.",
+        [
+          RouteField("from", .string, format: "date"), RouteField("sellers", .object([])),
+          RouteField("markets", .array(of: .object([]))),
+        ]
+      ) { request in
+        try await self.store.prices.publish(request.json)
+        return .object([])
+      },
+      operate(
+        .post, "/promotions", "addPromotion", "So many percent off the first months, once for each account.",
+        [
+          RouteField("code", .string), RouteField("percent", .integer), RouteField("months", .integer),
+          RouteField(
+            "until", .string, format: "date", isRequired: false, "The first day on which it is taken no more."),
+        ]
+      ) { request in
+        var promotion = Promotion()
+        promotion.code = try request.json["code"].identifier(maxBytes: 32).uppercased()
+        promotion.percent = try request.json["percent"].integer(in: 1...100)
+        (promotion.months, promotion.until) = try (
+          request.json["months"].integer(in: 1...36), request.json.optional("until")?.day()
+        )
+        try await self.codes.add(promotion)
+        return promotion.json
+      },
+      operate(
+        .post, "/gifts", "addGift", "A code that is worth an amount, once. It is told now, and not kept.",
+        [RouteField("amount", .integer, "Minor units."), RouteField("currency", .string)], addGift),
+    ]
+  }
+
+  private func operate(
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
+    _ handle: @escaping (WebRequest) async throws -> JSON
+  ) -> Route {
+    Route(
+      method, "/billing" + path, access: .operations, listener: .admin, operation: operation, summary: summary,
+      body: body.map(RouteBody.json) ?? .none,
+      answers: [(200, "It is so."), Self.malformed, Self.unsuited, Self.noQuorum], result: .json([])
+    ) { WebResponse(json: try await handle($0)) }
+  }
+
+  private func addGift(_ request: WebRequest) async throws -> JSON {
+    guard let (currency, most) = try await store.prices.book().largestCredit(in: request.json["currency"].text()) else {
+      throw request.json["currency"].refused("The price book has no price in this currency.")
+    }
+    let amount = try request.json["amount"].amount(in: currency, 1...most)
+    // 80 bits, in letters that nobody takes for others.
+    let letters = Array("23456789ABCDEFGHJKLMNPQRSTUVWXYZ")
+    let drawn = SHA256.digest(request.ids.id().bytes).prefix(16).map { letters[Int($0) % letters.count] }
+    let code = stride(from: 0, to: 16, by: 4).map { String(drawn[$0..<$0 + 4]) }.joined(separator: "-")
+    try await codes.add(gift: code, amount: amount, currency: currency.code)
+    return .object(["code": .string(code)])
+  }
+}

@@ -1,0 +1,82 @@
+// What the provider tells of itself.
+
+import Base
+import Ledger
+import Payments
+import Web
+
+/// The raw values are the answer's and the metric's words.
+enum WebhookOutcome: String, CaseIterable {
+  case applied, repeated, ignored, stray, refused, unknown
+}
+
+extension BillingService {
+  private static let maxWebhookBytes = 256 << 10
+  private static let unknown = Problem(404, "no-customer", "This is about nobody who is known here")
+
+  var webhookRoute: Route {
+    Route(
+      .post, "/api/v1/billing/webhooks", access: .open, maxBodyBytes: UInt64(Self.maxWebhookBytes),
+      operation: "paymentWebhook",
+      summary: "Takes an event of the payment provider, signed in Stripe-Signature.", body: .binary,
+      answers: [
+        (200, "It is taken; only where it is applied has anything been booked."),
+        (400, "Its signature is wrong, or old."),
+        (404, "It is about nobody who is known here."), (413, "It is too long."), Self.noQuorum,
+      ], result: .json([RouteField("outcome", .oneOf(WebhookOutcome.allCases.map(\.rawValue)))])
+    ) { request in
+      let body = try await request.body.collect(maxBytes: Self.maxWebhookBytes)
+      let outcome = try await self.take(webhook: body, signature: request.head.value(of: "stripe-signature"))
+      return WebResponse(json: .object(["outcome": .string(outcome.rawValue)]))
+    }
+  }
+
+  func take(webhook body: [UInt8], signature: String?) async throws -> WebhookOutcome {
+    do {
+      try WebhookSignature.check(
+        signature, of: body, secret: provider.webhookSecret, nowSeconds: world.clock.wallSeconds)
+      let outcome = try await take(Notice(body))
+      count("webhooks", outcome.rawValue)
+      return outcome
+    } catch let problem as Problem {
+      count("webhooks", (problem == Self.unknown ? WebhookOutcome.unknown : .refused).rawValue)
+      throw problem
+    }
+  }
+
+  private func take(_ notice: Notice) async throws -> WebhookOutcome {
+    switch notice {
+    case .other: return .ignored
+    case .account(let id): return try await refresh(id).outcome
+    case .paid(let id, let reference):
+      let (record, outcome) = try await refresh(reference.account)
+      let payment = record.books.payments[place: reference.payment]
+      if payment?.state == .pending || payment?.state == .succeeded && payment?.providerID == id { return outcome }
+      logger.error("a charge is in no books: refund it", ["account": "\(record.id)", "charge": id])
+      return .stray
+    case .dispute(let id):
+      let dispute = try await provider.dispute(id)
+      guard let reference = dispute.reference else { throw Self.unknown }
+      var record = try await refresh(reference.account).record
+      guard let payment = record.books.payments[place: reference.payment] else { throw Self.unknown }
+      guard payment.state != .pending else { throw ProviderFailure("its payment is not settled") }
+      guard payment.providerID == dispute.paymentID else { throw Self.unknown }
+      guard let state = dispute.state else { return .ignored }
+      let before = payment.dispute
+      try await act(on: &record) {
+        $0.take(state, ofPayment: reference.payment, amount: dispute.amount, fee: dispute.fee)
+      }
+      return record.books.payments[place: reference.payment]?.dispute == before ? .repeated : .applied
+    }
+  }
+
+  private func refresh(_ id: UUID?) async throws -> (record: BillingRecord, outcome: WebhookOutcome) {
+    guard let id, case var record = try await store.read(id), record.version > 0 else { throw Self.unknown }
+    let before = record.books.standing.events
+    try await takeCard(&record)
+    try await settle(&record)
+    guard record.books.standing.events > before else { return (record, .repeated) }
+    try await mirror(record)
+    return (record, .applied)
+  }
+}

@@ -1,0 +1,215 @@
+// Money comes and goes. At most one payment is pending, and only a pending payment or refund takes an outcome: so what
+// the provider says twice, or late, is booked once.
+
+import Web
+
+/// What the provider knows of a payment or a refund.
+public struct Outcome: Equatable, Sendable {
+  public var state: Payment.State
+  /// Nil where it has made nothing of it.
+  public var id: String?
+  public var actionURL: String?
+  public var failure: String?
+  /// What it has kept; it may settle in another currency.
+  public var fee: Fee?
+
+  public init(_ state: Payment.State, id: String?, failure: String? = nil) {
+    (self.state, self.id, self.failure) = (state, id, failure)
+  }
+}
+
+public struct Fee: Equatable, Sendable {
+  var amount: Int64
+  var currency: String
+
+  public init(_ amount: Int64, in currency: String) { (self.amount, self.currency) = (amount, currency) }
+}
+
+extension Payment {
+  /// Whether the bank has the money.
+  var isDisputed: Bool { dispute == .open || dispute == .lost }
+}
+
+extension Books {
+  /// Days from each failed try to the next; after the last the subscription is paused. They count from the try, so an
+  /// outage takes none of the grace.
+  private static let retryDays: [Int64] = [1, 2, 4]
+  /// Nobody tries stolen cards out here, and an account's rows stay few enough to be read at once.
+  private static let maxPaymentsADay = 12
+  private static let maxRows = 2000
+
+  /// The payment that is under way.
+  public var pending: Int64? { payments.last?.state == .pending ? Int64(payments.count) : nil }
+
+  func checkRoom() throws(Problem) {
+    let since = nowMilliseconds - 86_400_000
+    let lately = payments.count { $0.returnURL != nil && $0.state == .failed && $0.beganMilliseconds > since }
+    guard lately < Self.maxPaymentsADay, documents.count + payments.count < Self.maxRows else { throw .tooManyOrders }
+  }
+
+  /// What a card has to pay of an invoice, after credit.
+  public func toCharge(for invoice: Document) -> Int64 {
+    let rest = invoice.total - standing.credit[invoice.currency, default: 0]
+    return rest < Currency(invoice.currency)?.least ?? 1 ? 0 : rest
+  }
+
+  // MARK: Paying
+
+  /// The customer pays the invoice that is past due.
+  public mutating func pay(returnURL: String) throws(Problem) {
+    guard pending == nil, standing.subscription?.state == .pastDue else { return }
+    try checkRoom()
+    if let invoice = documents[place: standing.subscription?.firstDocument], toCharge(for: invoice) > 0,
+      standing.card == nil
+    {
+      throw .noCard
+    }
+    collect(returnURL: returnURL)
+  }
+
+  mutating func collect(returnURL: String?) {
+    guard let place = standing.subscription?.firstDocument, let invoice = documents[place: place] else { return }
+    if toCharge(for: invoice) == 0 { return markPaid(place) }
+    guard standing.card != nil else { return missed("The account has no card") }
+    charge(for: invoice, place: place, returnURL: returnURL)
+  }
+
+  mutating func charge(for invoice: Document, place: Int64?, returnURL: String?) {
+    var payment = Payment()
+    (payment.invoice, payment.currency, payment.amount) = (place, invoice.currency, toCharge(for: invoice))
+    (payment.fromCredit, payment.cardID) = (invoice.total - payment.amount, standing.card?.id ?? "")
+    (payment.returnURL, payment.beganMilliseconds) = (returnURL, nowMilliseconds)
+    payments.append(payment)
+  }
+
+  /// Books what has become of a payment.
+  public mutating func take(_ outcome: Outcome, ofPayment place: Int64) {
+    guard pending == place, var payment = payments[place: place] else { return }
+    (payment.state, payment.failure) = (outcome.state, outcome.failure)
+    (payment.providerID, payment.actionURL) = (outcome.id ?? payment.providerID, outcome.actionURL)
+    let order = standing.order
+    if outcome.state == .succeeded, let order, let invoice = order.invoice {
+      fulfil(order)
+      payment.invoice = issue(invoice)
+    }
+    payments[Int(place) - 1] = payment
+    guard outcome.state != .pending else { return }
+    standing.order = nil
+    if outcome.state == .succeeded, let invoice = payment.invoice {
+      markPaid(invoice, by: place)
+      if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
+      return
+    }
+    let why =
+      "The card did not pay \(Currency.text(payment.amount, in: payment.currency)) (\(outcome.failure ?? "declined"))"
+    if payment.returnURL == nil {
+      missed(why, payment: place)
+    } else {
+      tell("payment.failed", why + ".", payment: place)
+    }
+  }
+
+  /// - Parameter place: the payment's; nil where credit has paid all.
+  mutating func markPaid(_ invoice: Int64, by place: Int64? = nil) {
+    guard let document = documents[place: invoice] else { return }
+    let amount = payments[place: place]?.amount ?? 0
+    book(
+      place.map { "payment \($0)" } ?? "document \(invoice)", in: document.currency, (.provider, .receivables, amount),
+      (.credits, .receivables, document.total - amount))
+    if var subscription = standing.subscription, subscription.isUnpaid {
+      (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
+      standing.subscription = subscription
+    }
+    let text = "\(Currency.text(document.total, in: document.currency)) is paid: \(document.lines.first?.text ?? "")."
+    tell("invoice.paid", text, document: invoice, payment: place)
+  }
+
+  /// Dunning.
+  private mutating func missed(_ why: String, payment: Int64? = nil) {
+    guard var subscription = standing.subscription else { return }
+    subscription.failures += 1
+    if subscription.isEnding { standing.mustEnd = "It was cancelled." }
+    if let days = Self.retryDays[place: subscription.failures] {
+      (subscription.state, subscription.nextDay) = (.pastDue, today + days)
+      standing.subscription = subscription
+      return tell("invoice.past_due", "\(why). It is tried again on \(subscription.nextDay).", payment: payment)
+    }
+    (subscription.state, subscription.nextDay) = (.paused, today + Self.lapseDays)
+    standing.subscription = subscription
+    waiveUnpaid()
+    tell("subscription.paused", "\(why). The subscription is paused until a plan is chosen again.", payment: payment)
+  }
+
+  // MARK: Cards and gifts
+
+  /// Takes the card that was given on the provider's page, if that is still the last one that it was sent to.
+  public mutating func take(_ card: Card, of setupID: String) {
+    guard standing.setupID == setupID else { return }
+    (standing.card, standing.setupID, standing.isCardWarned) = (card, nil, false)
+    tell("card.changed", "The account has a new card.")
+  }
+
+  /// - Parameter digest: names the gift.
+  /// - Throws: where the account has had it, or could not spend it.
+  public mutating func claim(_ digest: String, in currency: String) throws(Problem) {
+    guard !standing.redeemed.contains(digest) else { throw .codeUsed }
+    guard [nil, digest].contains(standing.claim) else { throw .paymentPending }
+    guard try requireMarket().currency.code == currency else {
+      throw Problem(422, "gift-currency", "This gift is in another currency", "It is in \(currency).", pointer: "/code")
+    }
+    standing.claim = digest
+  }
+
+  /// - Parameter gift: nil where it is somebody else's.
+  public mutating func take(gift: (amount: Int64, currency: String)?, claimedAs digest: String) {
+    guard standing.claim == digest else { return }
+    standing.claim = nil
+    guard let gift else { return }
+    standing.redeemed.append(digest)
+    book("gift \(digest)", in: gift.currency, (.gifts, .credits, gift.amount))
+    tell("gift.redeemed", "A gift of \(Currency.text(gift.amount, in: gift.currency)) is credited.")
+  }
+
+  public func hasRedeemed(_ digest: String) -> Bool { standing.redeemed.contains(digest) }
+
+  // MARK: Refunds and disputes
+
+  /// The first one that is under way.
+  public var pendingRefund: (payment: Int64, refund: Int64)? {
+    payments.indices.lazy.compactMap { [payments] place in
+      payments[place].refunds.firstIndex { $0.state == .pending }.map { (Int64(place) + 1, Int64($0) + 1) }
+    }.first
+  }
+
+  /// What cannot go back to the card becomes credit: its credit note stands.
+  public mutating func take(_ outcome: Outcome, ofRefund number: Int64, of place: Int64) {
+    guard let payment = payments[place: place], var refund = payment.refunds[place: number], refund.state == .pending
+    else { return }
+    (refund.state, refund.providerID) = (outcome.state, outcome.id ?? refund.providerID)
+    payments[Int(place) - 1].refunds[Int(number) - 1] = refund
+    guard outcome.state != .pending else { return }
+    let (isBack, amount) = (outcome.state == .succeeded, Currency.text(refund.amount, in: payment.currency))
+    book("payment \(place)", in: payment.currency, (.receivables, isBack ? .provider : .credits, refund.amount))
+    let text = isBack ? "\(amount) goes back to the card." : "\(amount) cannot go back to the card, and is credited."
+    tell(isBack ? "refund.succeeded" : "refund.failed", text, payment: place)
+  }
+
+  /// A dispute only goes forward, so what is heard of it may come in any order.
+  public mutating func take(_ dispute: Payment.Dispute, ofPayment place: Int64, amount: Int64, fee: Fee?) {
+    guard var payment = payments[place: place], payment.state == .succeeded else { return }
+    let about = "payment \(place)"
+    if payment.dispute == nil {
+      (payment.dispute, payment.disputedAmount) = (.open, amount)
+      book(about, in: payment.currency, (.disputes, .provider, amount))
+      if let fee { book(about, in: fee.currency, (.fees, .provider, fee.amount)) }
+      tell("dispute.opened", "The bank has taken \(Currency.text(amount, in: payment.currency)) back.", payment: place)
+    }
+    if payment.dispute == .open, dispute != .open {
+      payment.dispute = dispute
+      if dispute == .won { book(about, in: payment.currency, (.provider, .disputes, payment.disputedAmount)) }
+      if dispute == .lost, standing.plan != nil { standing.mustEnd = "A payment was taken back." }
+      tell("dispute.\(dispute.rawValue)", "The dispute is \(dispute.rawValue).", payment: place)
+    }
+    payments[Int(place) - 1] = payment
+  }
+}

@@ -1,0 +1,88 @@
+// What support does: each with a reason and an author. Above a limit it waits for somebody else, and the limit is for
+// 30 days together, so that nothing slips under it in pieces.
+
+import Web
+
+extension Books {
+  private static let maxDaysAlone: Int64 = 14
+  private static let maxAdjustments = 500
+
+  /// Makes an adjustment, or has it wait.
+  /// - Parameter asked: with `id`, `kind`, `amount`, `reason`, `author`, and `payment` for a refund.
+  /// - Returns: its number.
+  /// - Throws: where it could not be made now.
+  public mutating func adjust(_ asked: Adjustment) throws(Problem) -> Int64 {
+    if let known = adjustments.firstIndex(where: { $0.id == asked.id }) { return Int64(known) + 1 }
+    guard adjustments.count < Self.maxAdjustments else { throw .cannotAdjust("The account has had too many.") }
+    let (market, isDays) = (try requireMarket(), asked.kind == .extension_)
+    var adjustment = asked
+    (adjustment.day, adjustment.currency) = (today, payments[place: asked.payment]?.currency ?? market.currency.code)
+    var after = self
+    try after.carryOut(adjustment)
+    let lately = adjustments.filter {
+      $0.state == .done && $0.reviewer == nil && ($0.kind == .extension_) == isDays && adjustment.day - $0.day < 30
+    }
+    if lately.reduce(asked.amount, { $0 + $1.amount }) <= (isDays ? Self.maxDaysAlone : market.approvalAbove),
+      adjustment.currency == market.currency.code
+    {
+      (self, adjustment.state) = (after, .done)
+    }
+    adjustments.append(adjustment)
+    return Int64(adjustments.count)
+  }
+
+  /// Approves or rejects one that waits.
+  public mutating func review(_ place: Int64, isApproved: Bool, by reviewer: String) throws(Problem) {
+    guard var adjustment = adjustments[place: place] else { throw .notFound("The account has no such adjustment.") }
+    let wanted: Adjustment.State = isApproved ? .done : .rejected
+    guard adjustment.state != wanted else { return }
+    guard adjustment.state == .waiting else { throw .cannotAdjust("It is \(adjustment.state.rawValue) already.") }
+    guard !isApproved || reviewer != adjustment.author else {
+      throw Problem(403, "four-eyes", "Somebody else has to approve it", "Its author is \(reviewer).")
+    }
+    (adjustment.state, adjustment.reviewer) = (wanted, reviewer)
+    if isApproved { try carryOut(adjustment) }
+    adjustments[Int(place) - 1] = adjustment
+  }
+
+  /// What can still go back to the card of a payment.
+  public func refundable(of place: Int64) -> Int64 {
+    guard let payment = payments[place: place], payment.state == .succeeded, !payment.isDisputed,
+      let invoice = payment.invoice
+    else { return 0 }
+    return min(payment.refunds.reduce(payment.amount) { $0 - $1.amount }, uncredited(of: invoice).total)
+  }
+
+  private mutating func carryOut(_ adjustment: Adjustment) throws(Problem) {
+    let amount = adjustment.amount
+    if adjustment.kind != .extension_, let step = Currency(adjustment.currency)?.step, amount % step != 0 {
+      throw .cannotAdjust("In \(adjustment.currency) an amount is a multiple of \(step).")
+    }
+    switch adjustment.kind {
+    case .refund:
+      guard let place = adjustment.payment, let invoice = payments[place: place]?.invoice else {
+        throw .cannotAdjust("The account has no such payment that was made.")
+      }
+      guard amount > 0, amount <= refundable(of: place) else {
+        throw .cannotAdjust("\(Currency.text(refundable(of: place), in: adjustment.currency)) of it can be refunded.")
+      }
+      var refund = Payment.Refund()
+      (refund.amount, refund.beganMilliseconds) = (amount, nowMilliseconds)
+      payments[Int(place) - 1].refunds.append(refund)
+      correct(invoice, by: amount, why: "Refund")
+    case .credit:
+      guard amount <= prices.largestCredit(in: adjustment.currency)?.1 ?? 0 else {
+        throw .cannotAdjust("That is more than two years of the largest plan cost.")
+      }
+      book("goodwill \(adjustment.id)", in: adjustment.currency, (.goodwill, .credits, amount))
+      tell("credit.granted", "\(Currency.text(amount, in: adjustment.currency)) is credited.")
+    case .extension_:
+      guard pending == nil else { throw .paymentPending }
+      guard let subscription = standing.subscription, [.trial, .active].contains(subscription.state) else {
+        throw .notSubscribed
+      }
+      standing.subscription?.move(to: subscription.nextDay + amount)
+      tell("subscription.extended", "The subscription has \(amount) more days, until \(subscription.nextDay + amount).")
+    }
+  }
+}

@@ -1,0 +1,219 @@
+// What an account's billing keeps. Documents, payments and adjustments are counted from 1 within their account.
+
+import Web
+
+/// An invoice, or a credit note that corrects one. It names no person, and once it has its number it never changes.
+public struct Document: StoredObject, Sendable {
+  public struct Line: StoredObject, Sendable {
+    public var text = ""
+    public var amount: Int64 = 0
+
+    public init() {}
+    init(_ text: String, _ amount: Int64) { (self.text, self.amount) = (text, amount) }
+    public mutating func list(_ member: inout Members) {
+      member("text", &text)
+      member("amount", &amount)
+    }
+  }
+
+  /// What an upgrade's amount is made of: so many days' share of what a month costs more.
+  struct Share: StoredObject, Sendable {
+    var of: Int64 = 0, days: Int64 = 0, inDays: Int64 = 0
+
+    mutating func list(_ member: inout Members) {
+      member("of", &of)
+      member("days", &days)
+      member("in_days", &inDays)
+    }
+  }
+
+  /// Its place in its seller's year; it gets one within seconds.
+  public var serial: Int64?
+  /// The invoice that a credit note is about.
+  public var corrects: Int64?
+  public var day = Day()
+  public var seller = Seller()
+  public var country = "", currency = ""
+  /// They sum to the total, or to the total without tax where prices are so.
+  public var lines: [Line] = []
+  public var taxRule = Tax()
+  public var tax: Int64 = 0, total: Int64 = 0
+  /// The days that it is for, and the one behind them.
+  var from = Day(), until = Day()
+  var share: Share?
+  public var why = ""
+
+  /// What is numbered without gaps.
+  public var series: String { "\(seller.id)-\(day.year)" }
+  /// `EU-2026-000042`.
+  public var number: String? {
+    serial.map { "\(series)-\(String(repeating: "0", count: max(0, 6 - "\($0)".count)))\($0)" }
+  }
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("serial", &serial)
+    member("corrects", &corrects)
+    member("day", &day)
+    member("seller", &seller)
+    member("country", &country)
+    member("currency", &currency)
+    member("lines", &lines)
+    member("tax_rule", &taxRule)
+    member("tax", &tax)
+    member("total", &total)
+    member("from", &from)
+    member("until", &until)
+    member("share", &share)
+    member("why", &why)
+  }
+}
+
+/// One try to have a card pay. It is written down before the provider hears of it.
+public struct Payment: StoredObject, Sendable {
+  public enum State: String, StoredValue, Sendable { case pending, succeeded, failed }
+  public enum Dispute: String, StoredValue, Sendable { case open, won, lost }
+
+  public struct Refund: StoredObject, Sendable {
+    public var state = State.pending
+    public var amount: Int64 = 0
+    public var beganMilliseconds: Int64 = 0
+    public var providerID: String?
+
+    public init() {}
+    public mutating func list(_ member: inout Members) {
+      member("state", &state)
+      member("amount", &amount)
+      member("began_ms", &beganMilliseconds)
+      member("provider_id", &providerID)
+    }
+  }
+
+  public var state = State.pending
+  public var currency = ""
+  /// What the card pays, and what the account's credit does.
+  public var amount: Int64 = 0, fromCredit: Int64 = 0
+  /// A purchase has one only once it is paid.
+  public var invoice: Int64?
+  public var cardID = ""
+  /// Where the customer comes back from the bank's page; nil: nobody is there.
+  public var returnURL: String?
+  public var beganMilliseconds: Int64 = 0
+  public var providerID: String?
+  /// The bank's page, while it waits for a second factor.
+  public var actionURL: String?
+  /// The provider's word for why it failed.
+  public var failure: String?
+  public var refunds: [Refund] = []
+  public var dispute: Dispute?
+  var disputedAmount: Int64 = 0
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("state", &state)
+    member("currency", &currency)
+    member("amount", &amount)
+    member("from_credit", &fromCredit)
+    member("invoice", &invoice)
+    member("card_id", &cardID)
+    member("return_url", &returnURL)
+    member("began_ms", &beganMilliseconds)
+    member("provider_id", &providerID)
+    member("action_url", &actionURL)
+    member("failure", &failure)
+    member("refunds", &refunds)
+    member("dispute", &dispute)
+    member("disputed_amount", &disputedAmount)
+  }
+}
+
+/// What support does for an account, or wants to.
+public struct Adjustment: StoredObject, Sendable {
+  public enum Kind: String, StoredValue, CaseIterable, Sendable {
+    case refund, credit
+    case extension_ = "extension"
+  }
+  public enum State: String, StoredValue, Sendable { case waiting, done, rejected }
+
+  /// The request's, so that it is made once.
+  public var id = ""
+  public var kind = Kind.credit
+  public var state = State.waiting
+  /// Minor units; days of an extension.
+  public var amount: Int64 = 0
+  /// The one that is refunded.
+  public var payment: Int64?
+  public var currency = ""
+  var day = Day()
+  public var reason = "", author = ""
+  public var reviewer: String?
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("id", &id)
+    member("kind", &kind)
+    member("state", &state)
+    member("amount", &amount)
+    member("payment", &payment)
+    member("currency", &currency)
+    member("day", &day)
+    member("reason", &reason)
+    member("author", &author)
+    member("reviewer", &reviewer)
+  }
+}
+
+/// What has happened: for support to read, for the company's other systems, and for letters.
+public struct Event: StoredObject, Sendable {
+  /// Such as `invoice.paid`.
+  public var type = ""
+  public var atMilliseconds: Int64 = 0
+  public var text = ""
+  /// What the account may watch after it.
+  public var plan: Plan?
+  var document: Int64?, payment: Int64?
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("type", &type)
+    member("at_ms", &atMilliseconds)
+    member("text", &text)
+    member("plan", &plan)
+    member("document", &document)
+    member("payment", &payment)
+  }
+}
+
+/// As far as anybody here knows one: its number is the provider's secret.
+public struct Card: StoredObject, Sendable {
+  public var id = "", brand = "", lastDigits = ""
+  public var year: Int64 = 0, month: Int64 = 0
+
+  /// The first day of its last month.
+  var lastMonth: Day { Day(year: min(max(1970, year), 9999), month: min(max(1, month), 12)) }
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("id", &id)
+    member("brand", &brand)
+    member("last_digits", &lastDigits)
+    member("year", &year)
+    member("month", &month)
+  }
+}
+
+/// So many percent off so many months, once for each account.
+public struct Promotion: StoredObject, Sendable {
+  public var code = ""
+  public var percent: Int64 = 0, months: Int64 = 0
+  /// The first day on which it is taken no more.
+  public var until: Day?
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("code", &code)
+    member("percent", &percent)
+    member("months", &months)
+    member("until", &until)
+  }
+}

@@ -1,0 +1,116 @@
+// Where an account stands now: one row, so that it cannot have two subscriptions.
+
+import Web
+
+public struct Subscription: StoredObject, Sendable {
+  public enum State: String, StoredValue, CaseIterable, Sendable {
+    case trial, active, paused, cancelled
+    /// Its invoice is not paid, and it goes on for some days of grace.
+    case pastDue = "past_due"
+  }
+
+  public var state = State.cancelled
+  public var plan = Plan.basic
+  /// A smaller one that it renews with.
+  public var nextPlan: Plan?
+  /// The day of the month on which it renews, where the month has it.
+  var anchor: Int64 = 1
+  /// The period that was billed, and the day behind it.
+  var from = Day(), until = Day()
+  /// When the next thing happens: it renews or ends, its payment is tried again, its pause is over.
+  public var nextDay = Day()
+  /// What a month of its plan has cost in this period.
+  var rate: Int64 = 0
+  /// `months` are those left, with this one.
+  var promotion: Promotion?
+  /// In place of renewing it ends, or pauses for so many months.
+  public var isEnding = false
+  public var pauseMonths: Int64 = 0
+  /// The first of this period's documents.
+  var firstDocument: Int64 = 1
+  /// Whether that is an invoice to be paid, or was one when it was paused.
+  public var isUnpaid = false
+  /// Tries of the schedule to have it paid that have failed.
+  var failures: Int64 = 0
+
+  /// Whether its people may watch.
+  public var isLive: Bool { [.trial, .active, .pastDue].contains(state) }
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("state", &state)
+    member("plan", &plan)
+    member("next_plan", &nextPlan)
+    member("anchor", &anchor)
+    member("from", &from)
+    member("until", &until)
+    member("next_day", &nextDay)
+    member("rate", &rate)
+    member("promotion", &promotion)
+    member("is_ending", &isEnding)
+    member("pause_months", &pauseMonths)
+    member("first_document", &firstDocument)
+    member("is_unpaid", &isUnpaid)
+    member("failures", &failures)
+  }
+}
+
+/// What comes to be if it is paid for. Until then nothing is issued, so a card that fails leaves no invoice behind.
+public struct Order: StoredObject, Sendable {
+  public var subscription = Subscription()
+  /// Nil where it costs nothing now.
+  public var invoice: Document?
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("subscription", &subscription)
+    member("invoice", &invoice)
+  }
+}
+
+public struct Standing: StoredObject, Sendable {
+  /// Whose prices and calendar it has.
+  public var country: String?
+  public var subscription: Subscription?
+  /// The pending payment's.
+  var order: Order?
+  /// By currency; below zero what was too little to charge, and goes with the next invoice.
+  public var credit: [String: Int64] = [:]
+  /// Promotions' codes and gifts' digests that it has had.
+  var redeemed: [String] = []
+  /// A gift that it is about to claim.
+  public var claim: String?
+  /// The provider's names for it, and for the page on which it was last asked for a card.
+  public var customerID: String?, setupID: String?
+  public var card: Card?
+  var isCardWarned = false
+  /// Why the subscription has to end as soon as no payment is pending.
+  public var mustEnd: String?
+  public var isErased = false
+  /// By so much its calendar is ahead, with the test provider.
+  public var daysAhead: Int64 = 0
+  /// How many it has.
+  public var entries: Int64 = 0, events: Int64 = 0
+
+  /// What its people may watch.
+  public var plan: Plan? { subscription?.isLive == true ? subscription?.plan : nil }
+
+  public init() {}
+  public mutating func list(_ member: inout Members) {
+    member("country", &country)
+    member("subscription", &subscription)
+    member("order", &order)
+    member("credit", &credit)
+    member("redeemed", &redeemed)
+    member("claim", &claim)
+    member("customer_id", &customerID)
+    member("setup_id", &setupID)
+    member("card", &card)
+    member("is_card_warned", &isCardWarned)
+    member("must_end", &mustEnd)
+    member("is_erased", &isErased)
+    member("days_ahead", &daysAhead)
+    member("entries", &entries)
+    member("events", &events)
+  }
+}

@@ -1,0 +1,70 @@
+// Who takes cards and moves money. A card is given on the provider's own page, so no node sees its number.
+
+import Base
+import Ledger
+import Web
+
+/// Nobody can say what the provider has done; it is asked again later.
+public struct ProviderFailure: Error, ProblemConvertible, CustomStringConvertible {
+  public var description: String
+
+  public init(_ description: String) { self.description = description }
+
+  public var problem: Problem {
+    Problem(503, "provider", "The payment provider does not answer", "Try again in a moment.", retryAfterSeconds: 5)
+  }
+}
+
+/// Names a payment, or a refund of it, the same each time that it is asked for.
+public struct Reference: Equatable, Sendable, CustomStringConvertible {
+  public var account: UUID
+  public var payment: Int64
+  var refund: Int64?
+
+  public init(_ account: UUID, payment: Int64, refund: Int64? = nil) {
+    (self.account, self.payment, self.refund) = (account, payment, refund)
+  }
+
+  init?(_ text: String?) {
+    let parts = (text ?? "").split(separator: "/")
+    guard parts.count >= 2, let account = UUID(parts[0]), let payment = Int64(parts[1]) else { return nil }
+    self.init(account, payment: payment, refund: parts.count > 2 ? Int64(parts[2]) : nil)
+  }
+
+  public var description: String { "\(account)/\(payment)" + (refund.map { "/\($0)" } ?? "") }
+}
+
+public struct Dispute: Sendable {
+  /// Nil where the payment is not one of ours.
+  public var reference: Reference?
+  public var paymentID: String
+  /// Nil while the bank only asks, and has taken nothing.
+  public var state: Payment.Dispute?
+  public var amount: Int64
+  public var fee: Fee?
+}
+
+/// Loop-bound. Every call may fail after it has done its work.
+public protocol PaymentProvider: AnyObject {
+  /// What it signs its webhooks with.
+  var webhookSecret: [UInt8] { get }
+  func makeCustomer(for account: UUID) async throws(ProviderFailure) -> String
+  /// With its cards; may be asked again.
+  func removeCustomer(_ id: String) async throws(ProviderFailure)
+  /// A page on which the customer gives a card.
+  func beginSetup(
+    for account: UUID, customer: String, currency: String, returnURL: String
+  ) async throws(ProviderFailure) -> (id: String, url: String)
+  /// Nil while none was given there.
+  func card(ofSetup id: String) async throws(ProviderFailure) -> Card?
+  /// Under one reference it charges once, for a day at least; after that `find` has to be asked first.
+  func charge(_ payment: Payment, _ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome
+  func payment(_ id: String) async throws(ProviderFailure) -> Outcome
+  /// Gives up a payment that waits for its customer; it may have been made just before.
+  func cancel(payment id: String) async throws(ProviderFailure) -> Outcome
+  /// Nil where nothing was charged under it.
+  func find(_ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome?
+  /// Under one reference it refunds once, ever.
+  func refund(_ amount: Int64, of paymentID: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome
+  func dispute(_ id: String) async throws(ProviderFailure) -> Dispute
+}

@@ -1,0 +1,165 @@
+// Plans, paying for them, and receipts. A card is given on the provider's page, which leads back to the same address:
+// whatever is under way stands in that, and nothing is charged by an address alone.
+import {ask, query as queryOf} from "../frame/api.js"
+import {h, icon, pause} from "../frame/dom.js"
+import {field, form, formDialog, select} from "../frame/forms.js"
+import {notice} from "../frame/notice.js"
+import {explain, orSay, state} from "../frame/problems.js"
+import {go, reload} from "../frame/router.js"
+import {date, language, nameOf, t} from "../frame/texts.js"
+import {button, forGrownUps, line, part, planName, planWords} from "./account.js"
+
+const address = values => `/membership?${queryOf(values)}`
+const day = text => date(`${text}T12:00`)
+const isLive = own => ["trial", "active", "past_due"].includes(own.state)
+
+function money(amount, {currency, unit}) {
+  const digits = Math.log10(unit)
+  return (amount / unit).toLocaleString(language, {style: "currency", currency, minimumFractionDigits: digits, maximumFractionDigits: digits})
+}
+
+export async function membership({query, signal}) {
+  const closed = forGrownUps(t("Membership"))
+  if (closed) return closed
+  const wish = Object.fromEntries(["plan", "code", "next"].map(name => [name, query.get(name)]))
+  let own = await ask("POST", "/billing/refresh").catch(problem => {
+    if (problem.kind !== "not-found") throw problem
+  })
+  // Plans are not sold here.
+  if (!own) return go("/account", {replace: true})
+  if (own.payment?.state === "pending") return page(t("Membership"), pending(own, signal))
+  // Back from the bank's page, or done waiting for it.
+  const hasFailed = query.has("paid") && own.payment?.state === "failed"
+  if (query.has("paid") && !hasFailed) return done(own, wish)
+  if (wish.code) own = await ask("GET", `/billing?${queryOf({code: wish.code})}`)
+  const failure = hasFailed && h("p.banner", {role: "alert"}, explain({kind: "declined"}).text)
+  const offer = own.offers.find(one => one.plan === wish.plan)
+  if (offer) return page(planName(offer.plan), failure, checkout(own, offer, wish))
+  const {documents, next_cursor} = await ask("GET", "/billing/documents")
+  return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.offers.length ? plans(own, wish) : countries(own),
+    own.currency && payment(own, wish), documents.length > 0 && receipts(documents, next_cursor), isLive(own) && leaving(own))
+}
+
+const page = (heading, ...content) => h(".page.narrow", h("h1", heading), content)
+
+function done(own, {next}) {
+  if (isLive(own)) notice(t("Thank you. You’re all set."))
+  go(next ?? "/membership", {replace: true})
+}
+
+/** What a change has answered: the bank may want a word first. */
+function follow(own, wish) {
+  if (own.payment?.state !== "pending") return done(own, wish)
+  if (own.payment.action_url) location.assign(own.payment.action_url)
+  else go(address({...wish, paid: 1}), {replace: true})
+}
+
+function pending({payment: {action_url}}, signal) {
+  if (action_url) {
+    return state("lock", t("Your bank wants to know that it’s you."), h(".actions", h("a.button.primary", {href: action_url}, t("Confirm with your bank")),
+      button(t("Give up this payment"), () => ask("DELETE", "/billing/payments").then(() => go("/membership", {replace: true})))))
+  }
+  pause(2500).then(() => signal.aborted || reload())
+  return state("again", t("We’re waiting for your bank. You won’t be charged twice."))
+}
+
+async function giveCard(wish) { location.assign((await ask("POST", "/billing/card-setups", {return_path: address(wish)})).url) }
+
+const change = (path, body) => ask("PUT", `/billing/subscription${path}`, body).then(reload)
+
+function standing(own) {
+  const when = own.next_day && day(own.next_day)
+  const banner = (words, ...actions) => h(".banner", {role: "status"}, h("p", words), actions)
+  if (own.state === "past_due") {
+    const pay = async () => follow(await ask("POST", "/billing/payments", {return_path: address({paid: 1})}), {})
+    return banner(t("Your last payment didn’t go through. You can keep watching; we’ll try again on {0}.", when),
+      button(t("Change card"), () => giveCard({})), own.card && h("button.button.primary", {onclick: orSay(pay)}, t("Pay now")))
+  }
+  if (own.state === "paused") {
+    return banner(own.is_unpaid ? t("Your membership is paused, because we couldn’t take your payment. Choose a plan to go on.") : t("Your membership is paused until {0}. Choose a plan to come back sooner.", when),
+      button(t("Cancel membership"), () => change("/ending", {when: "now"})))
+  }
+  if (own.is_ending || own.pause_months) {
+    return banner(own.is_ending ? t("Your membership ends on {0}.", when) : t("Your membership pauses on {0}.", when), button(t("Keep my membership"), () => change("/ending", {when: "never"})))
+  }
+  if (own.next_plan) return banner(t("On {0} you move to the {1}.", when, planName(own.next_plan)), button(t("Keep my plan"), () => change("", {plan: own.plan})))
+  return isLive(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}.", when))
+}
+
+function plans(own, wish) {
+  return [h("ul.plans", own.offers.map(offer => {
+    const isOwn = isLive(own) && offer.plan === own.plan
+    return h(`li.panel${isOwn ? ".own" : ""}`, h("h2", planName(offer.plan)),
+      h("p.price", money(offer.price, own), " ", h("span.facts", own.is_tax_added ? t("a month, plus tax") : t("a month"))),
+      h("p.facts", icon("check"), planWords(offer)),
+      isOwn ? h("span.button.still", t("Your plan"))
+        : h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
+  })), h("p.hint", t("Prices for {0}. Change or cancel at any time.", nameOf("region", own.country)))]
+}
+
+function countries({country, countries}) {
+  const options = countries.map(code => [code, nameOf("region", code)]).sort((a, b) => a[1].localeCompare(b[1], language))
+  return part(country ? t("Marquee isn’t sold in {0} yet.", nameOf("region", country)) : t("Where do you live?"),
+    select(t("Country"), "country", [["", "–"], ...options], "", orSay(chosen => ask("PUT", "/account/country", {country: chosen}).then(reload))))
+}
+
+const cardName = card => t("Card ending in {0}", card.last_digits)
+
+function checkout(own, offer, wish) {
+  const when = day(offer.renews_on), price = money(offer.price, own), isUpgrade = isLive(own) && !offer.is_later
+  const terms = offer.is_later ? t("You keep your plan until {0}, and pay {1} a month from then on.", when, price)
+    : offer.is_trial ? t("Free until {0}, then {1} a month. Cancel at any time.", when, price)
+    : isUpgrade ? t("It starts at once. Today you pay the difference until {0}, then {1} a month.", when, price)
+    : t("It renews on {0}, at {1} a month. Cancel at any time.", when, price)
+  const needsCard = !own.card && (offer.to_pay > 0 || offer.is_trial)
+  const sum = (name, amount, facts) => line(name, facts, h("strong", money(amount, own)))
+  const confirm = async () => follow(await ask("PUT", "/billing/subscription",
+    {plan: offer.plan, code: wish.code ?? undefined, expected_total: offer.total, return_path: address({...wish, paid: 1})}), wish)
+  const useCode = () => formDialog(t("Promo code"), [field(t("Code"), "code", {maxlength: 64})], t("Apply"), async ({code}) => {
+    await ask("GET", `/billing?${queryOf({code})}`)
+    go(address({...wish, code}), {replace: true})
+  })
+  return part(planWords(offer), h("ul.lines",
+    !isLive(own) && line(t("Promo code"), wish.code, button(wish.code ? t("Change") : t("Enter a code"), useCode)),
+    own.card && line(cardName(own.card), null, button(t("Change card"), () => giveCard(wish))),
+    offer.total > offer.to_pay && sum(t("From your credit"), offer.total - offer.to_pay),
+    sum(t("Due today"), offer.to_pay, t("Tax included"))),
+  h("p.hint", terms, own.is_tax_added && [" ", t("Tax is added to monthly prices.")]),
+  needsCard ? form([], t("Add a card"), () => giveCard(wish)) : form([], offer.to_pay ? t("Pay {0}", money(offer.to_pay, own)) : t("Confirm"), confirm),
+  h("p", h("a", {href: address({next: wish.next})}, t("See all plans"))))
+}
+
+function payment(own, wish) {
+  const redeem = () => formDialog(t("Redeem a gift"), [field(t("Code"), "code", {maxlength: 64})], t("Redeem"), async values => {
+    await ask("POST", "/billing/gifts", values)
+    notice(t("Your gift is now credit."))
+    reload()
+  })
+  return part(t("Payment"), h("ul.lines",
+    own.card && line(cardName(own.card), t("Good until {0}", `${own.card.month}/${own.card.year}`), button(t("Change card"), () => giveCard(wish))),
+    line(own.credit > 0 ? t("{0} of credit", money(own.credit, own)) : t("Gifts"), t("Credit is used before your card."), button(t("Redeem a gift"), redeem))))
+}
+
+function receipts(documents, cursor) {
+  const open = (href, words, number) => h("a.button", {href, target: "_blank", "aria-label": `${words} ${number}`}, words)
+  const rows = some => some.map(one => line(money(one.is_credit_note ? -one.total : one.total, one), `${day(one.day)} · ${one.number}`,
+    [open(one.html_url, t("View"), one.number), open(one.pdf_url, "PDF", one.number)]))
+  const list = h("ul.lines", rows(documents))
+  const older = cursor && h(".actions", button(t("Show older"), async () => {
+    const more = await ask("GET", `/billing/documents?${queryOf({cursor})}`)
+    list.append(...rows(more.documents))
+    if (!(cursor = more.next_cursor)) older.remove()
+  }))
+  return part(t("Receipts"), list, older)
+}
+
+function leaving(own) {
+  const when = day(own.next_day), isDue = own.state === "past_due"
+  const rest = () => formDialog(t("Take a break"), [h("p", t("You can watch until {0}. After that you pay nothing while you’re away.", when)),
+    select(t("For how long?"), "months", [1, 2, 3].map(months => [months, months === 1 ? t("One month") : t("{0} months", months)]))],
+  t("Pause"), ({months}) => change("/pause", {months: Number(months)}))
+  const ways = [!isDue && ["period_end", t("On {0}", when)], ["now", isDue ? t("Now") : t("Now; days left become credit")]].filter(Boolean)
+  const cancel = () => formDialog(t("Cancel your membership?"), [h("p", t("Your profiles, lists and history stay, in case you come back.")), select(t("When?"), "when", ways)],
+    t("Yes, cancel"), values => change("/ending", values), {isDanger: true})
+  return !own.is_ending && h(".actions", !isDue && !own.pause_months && button(t("Take a break"), rest), button(t("Cancel membership"), cancel))
+}

@@ -1,0 +1,177 @@
+// `marquee billing`: what support does about a customer's money.
+
+import Base
+import Ledger
+import World
+
+extension Command {
+  private static let reason = OptionRule(
+    name: "--reason", value: "TEXT", help: "for whoever asks later", isRequired: true)
+  private static let fourEyes =
+    "Above the price book's approval_above within 30 days (14 days of extension) it waits for somebody else: billing approve."
+
+  static var billingCommands: [Command] {
+    func command(
+      _ word: String, _ summary: String, _ positions: [String] = [], _ options: [OptionRule] = [], notes: String = "",
+      _ run: @escaping (Customer) throws -> String
+    ) -> Command {
+      Command(
+        words: ["billing", word], summary: summary, positions: ["EMAIL"] + positions,
+        options: options + [admin, secretFile], notes: notes
+      ) {
+        print(try run(Customer($0)))
+        return 0
+      }
+    }
+    let after = OptionRule(name: "--after", value: "N", help: "the last event that they have (default: none)")
+    return [
+      command(
+        "show", "an account's subscription, invoices and payments", notes: "A deleted account is named by its id."
+      ) { try $0.overview() },
+      command("why", "what has happened to an account's billing, and why each amount was charged") { try $0.history() },
+      command("refund", "gives a payment back, or a part of it", ["PAYMENT", "[AMOUNT]"], [reason], notes: fourEyes) {
+        try $0.adjust(.refund)
+      },
+      command("credit", "gives an account credit for its next invoices", ["AMOUNT"], [reason], notes: fourEyes) {
+        try $0.adjust(.credit)
+      },
+      command("extend", "gives a subscription more days", ["DAYS"], [reason], notes: fourEyes) {
+        try $0.adjust(.extension_)
+      },
+      command("approve", "lets somebody else's refund, credit or extension be made", ["ADJUSTMENT"]) {
+        try $0.review(isApproved: true)
+      },
+      command("reject", "refuses one that waits", ["ADJUSTMENT"]) { try $0.review(isApproved: false) },
+      command("replay", "sends an account's events to the company's other systems again", [], [after]) {
+        _ = try $0.ask(
+          .post, "/replays",
+          .object(["after": .integer(Int64(try $0.arguments.integer("--after", in: 0...Int.max, default: 0)))]))
+        return "they are sent again within seconds"
+      },
+      command("skip", "with the test provider: moves an account's calendar on", ["DAYS"]) { try $0.skip() },
+    ]
+  }
+}
+
+private struct Customer {
+  let arguments: Arguments
+  private let id: String
+
+  init(_ arguments: Arguments) throws {
+    self.arguments = arguments
+    let name = arguments.words[0]
+    let found =
+      UUID(name) != nil
+      ? nil : try Command.operate(.get, "/accounts/\(Command.inPath(name))", arguments, "the account", scope: "support")
+    id = found?["user_id"]?.string ?? name
+  }
+
+  func ask(_ method: FetchMethod, _ path: String, _ body: JSON? = nil) throws -> JSON {
+    try Command.billing(method, "/accounts/\(id)\(path)", arguments, body, scope: "support")
+  }
+
+  private func list<Row: StoredObject>(_ name: String, in all: JSON) -> [(place: Int, row: Row)] {
+    Array(zip(1..., all[name].flatMap { [Row]($0) } ?? []))
+  }
+
+  // MARK: Reading
+
+  func overview() throws -> String {
+    let all = try ask(.get, "")
+    let standing = all["account"].flatMap { Standing($0) } ?? Standing()
+    let documents: [(place: Int, row: Document)] = list("documents", in: all)
+    let issued = documents.map { _, one in
+      [
+        one.number ?? "", "\(one.day)", Currency.text(one.corrects == nil ? one.total : -one.total, in: one.currency),
+        one.lines.first?.text ?? "",
+      ]
+    }
+    let payments = list("payments", in: all).map { (place, one: Payment) in
+      let refunds = one.refunds.map { "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)" }
+      let remarks = [one.failure, one.dispute.map { "dispute \($0.rawValue)" }].compactMap(\.self) + refunds
+      let invoice = documents[place: one.invoice]?.row.number ?? ""
+      return [
+        "\(place)", Currency.text(one.amount, in: one.currency), one.state.rawValue, invoice,
+        remarks.joined(separator: ", "),
+      ]
+    }
+    let adjustments = list("adjustments", in: all).map { (place, one: Adjustment) in
+      ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
+    }
+    let tables = [
+      (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
+      (["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"], adjustments),
+    ]
+    let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
+    return ([summary(standing)] + parts).joined(separator: "\n\n")
+  }
+
+  private func summary(_ standing: Standing) -> String {
+    var words = ["\(id) in \(standing.country ?? "no country"): no subscription"]
+    if let one = standing.subscription, one.state != .cancelled {
+      let next =
+        one.state == .pastDue
+        ? "is tried again"
+        : one.isEnding || one.state == .paused && one.isUnpaid ? "ends" : one.pauseMonths > 0 ? "pauses" : "renews"
+      let smaller = one.nextPlan.map { " as \($0.rawValue)" } ?? ""
+      words = [
+        "\(id) in \(standing.country ?? ""): \(one.plan.rawValue), \(one.state.rawValue)",
+        "\(next) on \(one.nextDay)\(smaller)",
+      ]
+    }
+    words += standing.card.map { ["\($0.brand) card \($0.lastDigits)"] } ?? []
+    words += standing.credit.filter { $0.value != 0 }.map { "credit \(Currency.text($0.value, in: $0.key))" }.sorted()
+    return words.joined(separator: "; ")
+  }
+
+  private static func words(_ one: Adjustment) -> String {
+    let amount = one.kind == .extension_ ? "\(one.amount) days" : Currency.text(one.amount, in: one.currency)
+    return "\(one.kind.rawValue) of \(amount)" + (one.payment.map { " of payment \($0)" } ?? "")
+  }
+
+  func history() throws -> String {
+    var events: [Event] = []
+    while let more = try ask(.get, "/events?after=\(events.count)")["events"].flatMap({ [Event]($0) }), !more.isEmpty {
+      events += more
+    }
+    let rows = zip(1..., events).map { ["\($0)", "\(Day(atMilliseconds: $1.atMilliseconds))", $1.type, $1.text] }
+    return TextTable.lines(rows).joined(separator: "\n")
+  }
+
+  // MARK: Changing
+
+  func adjust(_ kind: Adjustment.Kind) throws -> String {
+    let all = try ask(.get, "")
+    let payment = kind == .refund ? try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) : nil
+    let currency = payment.flatMap { all["payments"]?[$0 - 1]?["currency"] } ?? all["currency"]
+    let amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
+      kind == .extension_
+        ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
+        : try Command.amount(text, in: currency?.string ?? "")
+    }
+    let body = JSON.present([
+      "kind": kind.json, "amount": amount?.json, "payment": payment.map { Int64($0).json },
+      "reason": arguments.text("--reason")?.json,
+    ])
+    let answer = try ask(.post, "/adjustments", body)
+    let (made, number) = (Adjustment(answer) ?? Adjustment(), answer["number"]?.integer ?? 0)
+    return "\(Self.words(made)): "
+      + (made.state == .waiting
+        ? "waits for somebody else's `marquee billing approve \(arguments.words[0]) \(number)`" : "done")
+  }
+
+  func review(isApproved: Bool) throws -> String {
+    let number = try arguments.integer(word: 1, called: "ADJUSTMENT", in: 1...1_000_000)
+    let made =
+      Adjustment(try ask(.put, "/adjustments/\(number)", .object(["is_approved": .bool(isApproved)]))) ?? Adjustment()
+    return "\(Self.words(made)): \(made.state.rawValue)"
+  }
+
+  func skip() throws -> String {
+    let days =
+      try Int64(arguments.integer(word: 1, called: "DAYS", in: 1...3650))
+      + (ask(.get, "")["account"]?["days_ahead"]?.integer ?? 0)
+    let today = try ask(.put, "/clock", .object(["days_ahead": .integer(days)]))["today"]?.string ?? ""
+    return "for \(arguments.words[0]) it is \(today); what is due happens within seconds"
+  }
+}

@@ -1,0 +1,159 @@
+import Base
+import Ledger
+import Payments
+import TestWeb
+import TestWorld
+import Testing
+import Web
+
+@testable import Billing
+
+@Suite struct ExactlyOnceTests {
+  private let bed: BillingBed
+
+  init() throws {
+    bed = try BillingBed()
+    try bed.add()
+  }
+
+  private var charges: Int { bed.bed.rows("SELECT id FROM marquee_strong.test_payments").count { $0.hasPrefix("pi_") } }
+
+  /// One is frozen with the lease in its hand; when that has run out another renews, and then the first goes on.
+  @Test(arguments: [
+    "INSERT INTO marquee_strong.billing_due", "BEGIN BATCH", "SELECT body", "IF NOT EXISTS", "invoice_numbers",
+  ])
+  func twoWhoBothHoldTheLeaseChargeOnce(frozenAt statement: String) throws {
+    try bed.choose("basic")
+    try bed.rest()
+    bed.loop.pass(.seconds(29 * 86_400))
+    let runner = ["SELECT body", "IF NOT EXISTS"].contains(statement) ? bed.providerRunner : bed.runner
+    _ = try bed.books()
+    runner.holds = statement
+    let first = bed.loop.world.start { await bed.service.schedule?.round() }
+    bed.loop.drain()
+    let wake = try #require(runner.held)
+    bed.loop.pass(.seconds(21))
+    let other = bed.otherNode()
+    try bed.loop.run { await other.schedule?.round() }
+    #expect(try charges == 2 && bed.books().documents.map(\.serial) == [1, 2])
+    wake()
+    bed.loop.drain()
+    #expect(first.result != nil && charges == 2)
+    #expect(try bed.check()["provider"] == 2 * (799 - 23))
+  }
+
+  @Test func aChargeWhoseNodeDiedIsFoundWhenItsKeyIsForgotten() throws {
+    bed.providerRunner.holds = "IF NOT EXISTS"
+    #expect(throws: NeverEnded.self) { try bed.choose("basic") }
+    bed.runner.holds = "BEGIN BATCH"
+    bed.providerRunner.held?()
+    bed.loop.pass(.seconds(3 * 86_400))
+    #expect(try charges == 1 && bed.books().pending == 1)
+    #expect(try bed.check()["provider"] == 776 && charges == 1 && bed.plan() == "basic")
+  }
+
+  @Test func aChangeThatWasOnItsWayWhenItsRowWasDeletedIsNotForgotten() throws {
+    bed.runner.holds = "BEGIN BATCH"
+    #expect(throws: NeverEnded.self) { try bed.choose("basic") }
+    bed.loop.pass(.seconds(6))
+    try bed.round()
+    bed.providerRunner.holds = "SELECT body"
+    bed.runner.held?()
+    bed.loop.drain()
+    #expect(try bed.check()["provider"] == 776 && bed.plan() == "basic")
+  }
+
+  @Test func aPurchaseCostsFewStatements() throws {
+    try bed.add(2)
+    try bed.choose("basic", as: 2)
+    try bed.rest()
+    bed.runner.reset()
+    try bed.choose("basic")
+    // Besides the frame's look at the session.
+    #expect(bed.runner.statements.count == 5)
+    bed.loop.pass(.seconds(6))
+    try bed.round()
+    let own = bed.runner.statements.filter { !$0.contains("billing_shards") && !$0.hasPrefix("SELECT due_at") }
+    #expect(try own.count == 11 && bed.audit().underWay == [])
+  }
+
+  private func webhook(_ type: String, _ object: String, secret: [UInt8]? = nil, age: Int64 = 0) throws -> String? {
+    let body = Array(#"{"type":"\#(type)","data":{"object":\#(object)}}"#.utf8)
+    let signature = WebhookSignature.header(
+      for: body, secret: secret ?? bed.provider.webhookSecret, atSeconds: bed.loop.clock.wallSeconds - age)
+    let head =
+      "POST /api/v1/billing/webhooks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nStripe-Signature: \(signature)"
+    let answer = try bed.site.ask(head, body: RequestBody(body))
+    return answer.problem ?? answer.json?["outcome"]?.string
+  }
+
+  @Test func webhooksAreNotBelievedButLookedInto() throws {
+    try bed.give("guarded")
+    let (url, id) = (try bed.choose("basic").json?["payment"]?["action_url"], BillingBed.id(1))
+    let object = #"{"id":"pi_\#(id)_1.0","metadata":{"reference":"\#(id)/1"}}"#
+    #expect(try webhook("payment_intent.succeeded", object) == "repeated" && bed.plan() == "null")
+    try bed.press("approve", at: url)
+    let answers = try [
+      webhook("payment_intent.succeeded", object, secret: [1]), webhook("payment_intent.succeeded", object, age: 301),
+      webhook("payment_intent.succeeded", object.replacing("\(id)", with: "\(BillingBed.id(9))")),
+      webhook("payment_intent.succeeded", object), webhook("payment_intent.succeeded", object),
+      webhook("payment_intent.payment_failed", object), webhook("customer.created", "{}"),
+      webhook("payment_intent.succeeded", object.replacing("_1.0", with: "_1.1")),
+    ]
+    #expect(
+      answers == ["signature", "signature-time", "no-customer", "applied", "repeated", "repeated", "ignored", "stray"])
+    #expect(
+      bed.service.counts["webhooks"] == [
+        "refused": 2, "unknown": 1, "applied": 1, "repeated": 3, "ignored": 1, "stray": 1,
+      ])
+    #expect(try bed.check()["provider"] == 776 && bed.plan() == "basic")
+  }
+
+  @Test(arguments: [("won", nil, "basic"), ("lost", 799, "null")])
+  func aDisputeIsBookedOnce(end: String, loss: Int64?, plan: String) throws {
+    try bed.choose("basic")
+    let id = "_\(BillingBed.id(1))_1.0"
+    for state in ["open", end] {
+      try bed.staff(.put, "/test-payments/pi\(id)/dispute", #"{"state":"\#(state)"}"#)
+      #expect(
+        try (0..<2).map { _ in try webhook("charge.dispute.created", #"{"id":"dp\#(id)"}"#) } == [
+          "applied", "repeated",
+        ])
+      #expect(try bed.adjust(#""kind":"refund","payment":1,"amount":1"#).status == (state == "won" ? 200 : 409))
+    }
+    #expect(try bed.check()["disputes"] == loss && bed.plan() == plan)
+  }
+
+  /// Each is a replacement in one row's body, or the row's deletion.
+  @Test(arguments: [
+    ("entry", 1, #""tax":-128"#, #""tax":-127"#), ("entry", 2, "671", "670"), ("entry", 3, "", ""),
+    ("entry", 4, "23", "22"),
+    ("document", 1, #""serial":1"#, #""serial":2"#), ("document", 1, "799", "798"), ("document", 2, "678", "679"),
+    ("payment", 1, "succeeded", "failed"), ("payment", 2, #""invoice":2"#, #""invoice":1"#),
+    ("account", 0, #""credit":{}"#, #""credit":{"EUR":1}"#),
+    ("event", 5, "subscription.changed", "subscription.started"),
+    ("errands", 0, "due_ms", "x"), ("numbers", 1, "", ""), ("provider", 1, "", ""),
+  ])
+  func theAuditFindsWhatIsAstray(kind: String, n: Int, old: String, new: String) throws {
+    try bed.choose("basic")
+    try bed.pass(days: 9)
+    try bed.choose("premium")
+    try bed.check()
+    let (id, table) = (BillingBed.id(1), "marquee_strong.billing")
+    let row = "WHERE user_id = \(id) AND kind = '\(kind)' AND n = \(n)"
+    let body = bed.bed.rows("SELECT body FROM \(table) \(row)").joined()
+    let damage =
+      switch kind {
+      case "numbers":
+        "DELETE FROM marquee_strong.invoice_numbers WHERE series = 'EU-2027' AND user_id = \(id) AND document = 1"
+      case "provider":
+        "INSERT INTO marquee_strong.test_payments (user_id, id, body) VALUES (\(id), 'x', '"
+          + #"{"id":"pi_x","state":"succeeded","reference":"\#(id)/1","amount":799}')"#
+      default:
+        old.isEmpty
+          ? "DELETE FROM \(table) \(row)" : "UPDATE \(table) SET body = '\(body.replacing(old, with: new))' \(row)"
+      }
+    bed.loop.pass(.seconds(1))
+    #expect(try bed.bed.error(damage) == "" && bed.audit().problems != [])
+  }
+}
