@@ -241,3 +241,17 @@ mail:
   password_file: ""
   # Where letters lead: SITE/password#CODE and SITE/address#CODE. Empty: they have codes alone.
   site: ""
+
+# How plans are paid for. The same on every node.
+billing:
+  # none: every account has a plan for nothing. test: plans are sold, and no money moves. stripe: it does.
+  provider: none
+  url: "https://api.stripe.com"
+  # Stripe's secret key.
+  key_file: ""
+  # The signing secret of Stripe's endpoint, which is to lead to /api/v1/billing/webhooks.
+  webhook_secret_file: ""
+  # The company's other systems, with spaces between: each is sent every event of every account.
+  event_urls: ""
+  # What these events are signed with.
+  event_secret_file: ""

@@ -123,6 +123,8 @@ struct ServiceParts {
   var keyServer: KeyServer?
   /// Nil: plans are not sold.
   var billing: BillingOptions?
+  /// Whether this node is the whole cluster.
+  var isAlone: () -> Bool = { false }
 
   /// - Parameter folder: below the disk's root.
   fileprivate func files(in folder: String) -> FileStore {
@@ -236,7 +238,8 @@ public final class NodeServices {
     (options.mailer, options.site) = (parts.mailer, parts.site)
     options.examplePrices = test == nil ? nil : try? JSON(parsing: ServicesSchema.examplePrices)
     let billing = BillingService(
-      session: parts.session.acting(for: .service("billing")), options: options, world: parts.world,
+      session: QuorumSession(session: parts.session.acting(for: .service("billing")), isAlone: parts.isAlone),
+      options: options, world: parts.world,
       bearerTokens: parts.bearerTokens, holder: parts.localHostID, logger: parts.log,
       isMine: parts.directory.isFirstLiveReplica)
     return test.map { [billing, $0] } ?? [billing]
@@ -296,7 +299,7 @@ public final class NodeServices {
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
       country: country, mailer: mailer, site: node.configuration.mail.site, log: node.log, bucket: bucket,
       keyServer: keyServer, billing: billing)
-    parts.secrets = secrets
+    (parts.secrets, parts.isAlone) = (secrets, { absences.isAlone })
     parts.follow(node)
     let filters = FilterService(session: parts.availableSession, world: world)
     let audit = AuditService(session: parts.availableSession, world: world, logger: node.log)

@@ -117,9 +117,13 @@ extension Command {
     return try RealLoop.run { world in
       let session = CQLSession(node, world: world, credentials: credentials)
       defer { session.close() }
+      let peers = try await session.rows(
+        "SELECT peer FROM system.peers", QueryParameters(consistency: Consistency.one.rawValue))
+      // A single node has no quorum of three copies, and needs none.
+      let plain: Consistency = peers.isEmpty ? .one : .quorum
       return try await body { statement, isSerial, take in
         var parameters = QueryParameters(
-          consistency: (isSerial ? Consistency.serial : .quorum).rawValue, pageSize: isSerial ? nil : 1000)
+          consistency: (isSerial ? .serial : plain).rawValue, pageSize: isSerial ? nil : 1000)
         repeat {
           guard case .rows(let page) = try await session.ask(.query(statement, parameters)) else { return }
           for row in page.rows { take(try JSON(parsing: (row.first ?? nil) ?? [])) }

@@ -48,10 +48,10 @@ public final class BillingService {
   ///   - holder: names this node.
   ///   - isMine: whether this node is the one to look after a partition.
   public init(
-    session: Session, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
+    session: QuorumSession, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
     logger: Logger = .silent, isMine: @escaping (_ partitionKey: [UInt8]) -> Bool
   ) {
-    let (strong, clock) = (StrongSession(session: session), world.clock)
+    let (strong, clock) = (session.strong, world.clock)
     (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
     (codes, numbers) = (Codes(session: strong), InvoiceNumbers(session: strong))
     let systems = options.events.map { events in
@@ -144,10 +144,10 @@ public final class BillingService {
   func mirror(_ record: BillingRecord) async throws {
     let standing = record.books.standing
     guard record.errands.mirroredStamp < record.errands.planStamp, !standing.isErased else { return }
-    _ = try await store.session.execute(
+    try await store.session.execute(
       "UPDATE marquee.users SET subscription = ? WHERE user_id = ?",
       [.text(standing.plan?.rawValue), .uuid(record.id)],
-      options: SessionOptions(consistency: .quorum, timestampMicroseconds: record.errands.planStamp))
+      options: SessionOptions(timestampMicroseconds: record.errands.planStamp))
   }
 
   /// - Returns: by their places, the numbers of the documents that have none.

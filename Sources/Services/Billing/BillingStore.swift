@@ -54,15 +54,15 @@ final class BillingStore {
   private static let spreadMilliseconds: UInt64 = 20 * 3_600_000
 
   let strong: StrongSession
-  let session: Session
+  let session: QuorumSession
   let prices: Prices
   private let clock: any Clock
   /// Their names in `Errands.told`.
   private let subscribers: [String]
 
-  init(session: Session, prices: Prices, clock: any Clock, subscribers: [String]) {
+  init(session: QuorumSession, prices: Prices, clock: any Clock, subscribers: [String]) {
     (self.session, self.prices, self.clock, self.subscribers) = (session, prices, clock, subscribers)
-    strong = StrongSession(session: session)
+    strong = session.strong
   }
 
   // MARK: Reading
@@ -176,13 +176,12 @@ final class BillingStore {
     guard record.isLookedAt || due ?? .max < record.errands.dueMilliseconds ?? .max else { return }
     (record.errands.dueMilliseconds, record.errands.dueVersion) = (due, record.version)
     guard let due else { return }
-    _ = try await session.execute(
+    try await session.execute(
       "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?)",
       [
         .int(Int64((record.id.high ^ record.id.low) % Self.shards)), .timestamp(due), .uuid(record.id),
         .int(record.version),
-      ],
-      consistency: .quorum)
+      ])
   }
 }
 

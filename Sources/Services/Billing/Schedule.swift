@@ -29,7 +29,7 @@ final class Schedule {
   /// Of one shard in a round, so that none waits for another's backlog.
   private static let maxPages = 16
 
-  private let session: Session
+  private let session: QuorumSession
   private let world: World
   private let holder: String
   private let isMine: ([UInt8]) -> Bool
@@ -40,12 +40,12 @@ final class Schedule {
 
   /// - Parameter look: does what is due of an account, and says which of its rows may go.
   init(
-    session: Session, world: World, holder: String, isMine: @escaping ([UInt8]) -> Bool,
+    session: QuorumSession, world: World, holder: String, isMine: @escaping ([UInt8]) -> Bool,
     look: @escaping (UUID, [Row]) async throws -> [Row]
   ) {
     (self.session, self.world, self.holder, self.isMine, self.look) = (session, world, holder, isMine, look)
     leases = Leases(
-      session: StrongSession(session: session), clock: world.clock, table: "marquee_strong.billing_shards", key: "shard"
+      session: session.strong, clock: world.clock, table: "marquee_strong.billing_shards", key: "shard"
     )
   }
 
@@ -66,7 +66,7 @@ final class Schedule {
     if world.clock.now >= shards[shard].floorUntil {
       (shards[shard].floorMilliseconds, shards[shard].floorUntil) = (0, world.clock.now + .seconds(60))
     }
-    var options = SessionOptions(consistency: .quorum, pageSize: Self.accountsAtOnce)
+    var options = SessionOptions(pageSize: Self.accountsAtOnce)
     let range: [CQLValue] = [.int(shard), .timestamp(shards[shard].floorMilliseconds), .timestamp(now)]
     for page in 0..<Self.maxPages {
       let rows = try await session.execute(
@@ -105,7 +105,7 @@ final class Schedule {
         for row in (try? await look(id, rows)) ?? [] {
           _ = try? await session.execute(
             "DELETE FROM \(Self.table) WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?",
-            [.int(shard), .timestamp(row.milliseconds), .uuid(id), .int(row.version)], consistency: .quorum)
+            [.int(shard), .timestamp(row.milliseconds), .uuid(id), .int(row.version)])
         }
       }
     }

@@ -52,7 +52,7 @@ final class Subscriber {
   ]
 
   /// The customer, by letters. News of last week is none, and an address that is refused keeps nobody busy for longer.
-  static func customer(_ mailer: any Mailer, site: String, session: Session, clock: any Clock) -> Subscriber {
+  static func customer(_ mailer: any Mailer, site: String, session: QuorumSession, clock: any Clock) -> Subscriber {
     Subscriber("mail", clock) { account, _, event in
       guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000,
         let address = try await session.email(of: account)
@@ -64,9 +64,10 @@ final class Subscriber {
   }
 }
 
-extension Session {
+extension QuorumSession {
   /// Nil once the person is erased.
   func email(of account: UUID) async throws(QueryFailure) -> String? {
-    try await execute("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?.optional("email")
+    try await strong.read("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?.optional(
+      "email")
   }
 }

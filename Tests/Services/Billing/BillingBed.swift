@@ -114,7 +114,8 @@ final class BillingBed {
     -> BillingService
   {
     let service = BillingService(
-      session: Session(runner: runner, principal: .anonymous), options: options, world: loop.world,
+      session: QuorumSession(session: Session(runner: runner, principal: .anonymous)), options: options,
+      world: loop.world,
       bearerTokens: BearerTokens(secret: Site.secret), holder: name
     ) { _ in true }
     // Tests send webhooks by themselves.
