@@ -145,7 +145,7 @@ let rooms: [Room] =
       Room(
         name: "Billing",
         imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
-        tests: ["Access", "Checkers", "Data", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+        tests: ["Access", "Checkers", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
       Room(name: "Shots"),
       Room(name: "ABR"),

@@ -1,8 +1,8 @@
 // Finds any cent astray in billing's tables. It shares no code with those who write them: it reads rows as any client
 // can, and works out by itself what the ledger has to say of each account's documents, payments and gifts.
 //
-// Billing may go on meanwhile. An account is read at one version; what it is held against is read before it where that is
-// written after it (numbers, claims), and behind it where that is written before (the provider's charges).
+// Billing may go on meanwhile. An account is read at one version; what it is held against is read before it where that
+// is written after it (numbers, claims), and behind it where that is written before (the provider's charges).
 
 import Base
 
@@ -11,7 +11,7 @@ public struct BooksAudit {
   public typealias Read = (_ statement: String, _ isSerial: Bool) async throws -> [JSON]
 
   public private(set) var problems: [String] = []
-  /// Of all entries, by currency and account.
+  /// What all entries come to, by currency and account.
   public private(set) var balances: [String: [String: Int64]] = [:]
   public private(set) var accounts = 0, documents = 0, payments = 0, entries = 0
   /// Payments that were held against the test provider's own record.

@@ -1,5 +1,5 @@
-// Customers buy, change, pause, cancel and redeem, support refunds, banks dispute and calendars move on, on all nodes at
-// once and with the test provider's worst cards. What is not answered is asked again. In the end the audit finds
+// Customers buy, change, pause, cancel and redeem, support refunds, banks dispute and calendars move on, on all nodes
+// at once and with the test provider's worst cards. What is not answered is asked again. In the end the audit finds
 // nothing astray and nothing under way, and every invoice that was ever shown is as it was.
 
 import Base

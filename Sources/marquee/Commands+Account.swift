@@ -27,7 +27,7 @@ extension Command {
         words: ["account", "plan"], summary: "gives an account a plan: basic, standard or premium",
         positions: ["EMAIL", "PLAN"], options: [admin, secretFile],
         notes:
-          "Nothing is charged. Where plans are sold it holds until a subscription of the account begins, changes or ends.",
+          "Nothing is charged. Where plans are sold it holds until the account's subscription changes.",
         run: { arguments in
           let plan = JSON.object(["plan": .string(arguments.words[1])])
           _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))

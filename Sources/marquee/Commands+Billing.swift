@@ -8,7 +8,7 @@ extension Command {
   private static let reason = OptionRule(
     name: "--reason", value: "TEXT", help: "for whoever asks later", isRequired: true)
   private static let fourEyes =
-    "Above the price book's approval_above within 30 days (14 days of extension) it waits for somebody else: billing approve."
+    "Above the price book's approval_above, or 14 days, within 30 days it waits for somebody else's approval."
 
   static var billingCommands: [Command] {
     func command(
@@ -36,7 +36,7 @@ extension Command {
         try $0.adjust(.credit)
       },
       command("extend", "gives a subscription more days", ["DAYS"], [reason], notes: fourEyes) {
-        try $0.adjust(.extension_)
+        try $0.adjust(.moreDays)
       },
       command("approve", "lets somebody else's refund, credit or extension be made", ["ADJUSTMENT"]) {
         try $0.review(isApproved: true)
@@ -125,7 +125,7 @@ private struct Customer {
   }
 
   private static func words(_ one: Adjustment) -> String {
-    let amount = one.kind == .extension_ ? "\(one.amount) days" : Currency.text(one.amount, in: one.currency)
+    let amount = one.kind == .moreDays ? "\(one.amount) days" : Currency.text(one.amount, in: one.currency)
     return "\(one.kind.rawValue) of \(amount)" + (one.payment.map { " of payment \($0)" } ?? "")
   }
 
@@ -145,7 +145,7 @@ private struct Customer {
     let payment = kind == .refund ? try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) : nil
     let currency = payment.flatMap { all["payments"]?[$0 - 1]?["currency"] } ?? all["currency"]
     let amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
-      kind == .extension_
+      kind == .moreDays
         ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
         : try Command.amount(text, in: currency?.string ?? "")
     }

@@ -72,7 +72,7 @@ extension Command {
         method, "/billing" + path, arguments, "it", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none)
     } catch let failure as CommandFailure where failure.problem == "not-found" && !path.contains("adjustments") {
       throw CommandFailure(
-        "this node sells no plans\(path.hasSuffix("/clock") ? " by the test provider" : ""): see billing.provider in its configuration"
+        "this node sells no plans\(path.hasSuffix("/clock") ? " by the test provider" : ""): see billing.provider"
       )
     }
   }

@@ -4,6 +4,7 @@
 let calledByTheLanguage: Set<String> = [
   "asUnownedSerialExecutor", "asUnownedTaskExecutor", "enqueue", "unownedExecutor",  // of executors and actors
   "Tidy",  // `@main`
+  "callAsFunction",
 ]
 
 /// Folders that are being rewritten now: their dead arrows, unused declarations and docstrings that say "Of ..." are

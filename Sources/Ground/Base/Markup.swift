@@ -1,3 +1,5 @@
+// Somebody else's words in a page or a drawing that a node writes.
+
 extension String {
   /// As text in HTML or XML, also between double quotes.
   public var escapedForMarkup: String {

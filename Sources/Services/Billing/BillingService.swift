@@ -1,6 +1,6 @@
-// Carries out what an account's books wait for. Whatever goes outside its partition (a charge, a refund, a gift's claim,
-// an invoice's number, the plan in `marquee.users`, an event) is written down there first, can be done twice without
-// harm, and is done by whoever comes next: the request, a webhook, or the schedule (Schedule.swift).
+// Carries out what an account's books wait for. Whatever goes outside its partition (a charge, a refund, a gift's
+// claim, an invoice's number, the plan in `marquee.users`, an event) is written down there first, can be done twice
+// without harm, and is done by whoever comes next: the request, a webhook, or the schedule (Schedule.swift).
 
 import Base
 import Crypto
@@ -29,7 +29,7 @@ public final class BillingService {
   /// A payment of which nothing is known for so long is looked for before it is asked for again, and one that waits for
   /// its customer is given up.
   private static let patienceMilliseconds: Int64 = 3_600_000
-  /// Of one account at once; the schedule goes on from there.
+  /// Steps of one account at once; the schedule goes on from there.
   private static let maxSteps = 6
 
   let store: BillingStore

@@ -1,5 +1,5 @@
-// An account's billing as its partition has it. A change goes by what was read, and is made only if the version is still
-// that: this is the fence for everybody, customers, webhooks and whoever believes to hold the schedule's lease.
+// An account's billing as its partition has it. A change goes by what was read, and is made only if the version is
+// still that: this is the fence for everybody, customers, webhooks and whoever believes to hold the schedule's lease.
 //
 // No account is forgotten by the schedule: before a change that has it due sooner, that is written into `billing_due`.
 
@@ -11,7 +11,8 @@ import World
 
 /// What others have to be told of an account, and when it is to be looked at.
 struct Errands: StoredObject {
-  /// When its plan has last changed, microseconds since 1970; and the last such time that `marquee.users` is known to have.
+  /// When its plan has last changed, microseconds since 1970; and the last such time that `marquee.users` is known to
+  /// have.
   var planStamp: Int64 = 0, mirroredStamp: Int64 = 0
   /// By subscriber, the last event that it has had.
   var told: [String: Int64] = [:]
@@ -101,8 +102,8 @@ final class BillingStore {
   /// Changes an account by what it is at that moment.
   /// - Parameters:
   ///   - record: as it was read; afterwards as it is.
-  ///   - decide: is asked again where others were faster, or nobody could say what became of it: so it must know its own
-  ///     change when it sees it.
+  /// - decide: is asked again where others were faster, or nobody could say what became of it: so it must know its own
+  /// change when it sees it.
   /// - Returns: whether it has changed anything.
   @discardableResult
   func change(_ record: inout BillingRecord, _ decide: (inout BillingRecord) throws -> Void) async throws -> Bool {

@@ -31,7 +31,7 @@ extension BillingService {
       },
       change(
         .put, "/subscription", "choosePlan",
-        "Subscribes, or changes the plan: to a larger one at once, for the days that are left; to a smaller one at the period's end.",
+        "Subscribes, or changes the plan: to a larger one at once, to a smaller one at the period's end.",
         [
           RouteField("plan", .oneOf(Plan.names)), Self.code, Self.returnPath,
           RouteField(

@@ -25,6 +25,7 @@ struct Overview {
     optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
     optional("country", .string), RouteField("countries", .array(of: .string), "Where something is sold."),
     optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
+    optional("promotion", .object([RouteField("percent", .integer), RouteField("months", .integer)]), "The query's."),
     optional("credit", .integer), RouteField("offers", .array(of: .object(offer))),
     optional(
       "card",
@@ -61,6 +62,7 @@ struct Overview {
       "currency": market?.currency.code.json, "unit": market?.currency.unit.json,
       "is_tax_added": market.map { .bool(!$0.tax.isIncluded) },
       "credit": market.map { standing.credit[$0.currency.code, default: 0].json }, "offers": .array(offers ?? []),
+      "promotion": promotion.map { .object(["percent": $0.percent.json, "months": $0.months.json]) },
       "card": card, "payment": payment,
     ])
   }

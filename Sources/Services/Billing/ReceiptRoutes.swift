@@ -1,5 +1,5 @@
-// An account's invoices and credit notes. Their addresses are signed, and good for a quarter of an hour: a browser opens
-// them without a token.
+// An account's invoices and credit notes. Their addresses are signed, and good for a quarter of an hour: a browser
+// opens them without a token.
 
 import Base
 import Crypto

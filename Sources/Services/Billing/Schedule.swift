@@ -1,5 +1,5 @@
-// Looks at the accounts that are due, the longest due first. A shard is its lease's holder's; that spares work, and no more
-// is asked of it: two who both believe to hold it meet at each account's version (BillingStore.swift).
+// Looks at the accounts that are due, the longest due first. A shard is its lease's holder's; that spares work, and no
+// more is asked of it: two who both believe to hold it meet at each account's version (BillingStore.swift).
 
 import Base
 import Query
@@ -8,7 +8,7 @@ import World
 
 /// Loop-bound.
 final class Schedule {
-  /// Of `billing_due`.
+  /// A row of `billing_due`.
   struct Row {
     var milliseconds: Int64
     var version: Int64
@@ -26,7 +26,7 @@ final class Schedule {
   private static let table = "marquee_strong.billing_due"
   private static let leaseTime = Duration.seconds(20)
   private static let accountsAtOnce = 16
-  /// Of one shard in a round, so that none waits for another's backlog.
+  /// Pages of one shard in a round, so that none waits for another's backlog.
   private static let maxPages = 16
 
   private let session: QuorumSession

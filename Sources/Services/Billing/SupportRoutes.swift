@@ -110,7 +110,7 @@ extension BillingService {
     if let payment = asked.payment, request.json.optional("amount") == nil {
       asked.amount = record.books.refundable(of: payment)
     } else {
-      asked.amount = try request.json["amount"].integer(in: 1...(asked.kind == .extension_ ? 366 : Currency.maxAmount))
+      asked.amount = try request.json["amount"].integer(in: 1...(asked.kind == .moreDays ? 366 : Currency.maxAmount))
     }
     var place: Int64 = 0
     try await act(on: &record) { place = try $0.adjust(asked) }

@@ -57,8 +57,8 @@ struct Poster {
       let fit =
         Self.width(of: line, size) > Self.width - 2 * Self.margin
         ? " textLength=\"\(Int(Self.width - 2 * Self.margin))\" lengthAdjust=\"spacingAndGlyphs\"" : ""
-      return
-        "<text x=\"\(Int(Self.margin))\" y=\"\(Int(first + spacing * Double(row)))\"\(fit)>\(line.escapedForMarkup)</text>"
+      let y = Int(first + spacing * Double(row))
+      return "<text x=\"\(Int(Self.margin))\" y=\"\(y)\"\(fit)>\(line.escapedForMarkup)</text>"
     }
     let facts = [year.map { "\($0)" }, genres.first?.uppercased()].compactMap(\.self).joined(separator: "   ")
     return """

@@ -14,13 +14,13 @@ extension Books {
   public mutating func adjust(_ asked: Adjustment) throws(Problem) -> Int64 {
     if let known = adjustments.firstIndex(where: { $0.id == asked.id }) { return Int64(known) + 1 }
     guard adjustments.count < Self.maxAdjustments else { throw .cannotAdjust("The account has had too many.") }
-    let (market, isDays) = (try requireMarket(), asked.kind == .extension_)
+    let (market, isDays) = (try requireMarket(), asked.kind == .moreDays)
     var adjustment = asked
     (adjustment.day, adjustment.currency) = (today, payments[place: asked.payment]?.currency ?? market.currency.code)
     var after = self
     try after.carryOut(adjustment)
     let lately = adjustments.filter {
-      $0.state == .done && $0.reviewer == nil && ($0.kind == .extension_) == isDays && adjustment.day - $0.day < 30
+      $0.state == .done && $0.reviewer == nil && ($0.kind == .moreDays) == isDays && adjustment.day - $0.day < 30
     }
     if lately.reduce(asked.amount, { $0 + $1.amount }) <= (isDays ? Self.maxDaysAlone : market.approvalAbove),
       adjustment.currency == market.currency.code
@@ -55,7 +55,7 @@ extension Books {
 
   private mutating func carryOut(_ adjustment: Adjustment) throws(Problem) {
     let amount = adjustment.amount
-    if adjustment.kind != .extension_, let step = Currency(adjustment.currency)?.step, amount % step != 0 {
+    if adjustment.kind != .moreDays, let step = Currency(adjustment.currency)?.step, amount % step != 0 {
       throw .cannotAdjust("In \(adjustment.currency) an amount is a multiple of \(step).")
     }
     switch adjustment.kind {
@@ -76,7 +76,7 @@ extension Books {
       }
       book("goodwill \(adjustment.id)", in: adjustment.currency, (.goodwill, .credits, amount))
       tell("credit.granted", "\(Currency.text(amount, in: adjustment.currency)) is credited.")
-    case .extension_:
+    case .moreDays:
       guard pending == nil else { throw .paymentPending }
       guard let subscription = standing.subscription, [.trial, .active].contains(subscription.state) else {
         throw .notSubscribed

@@ -41,7 +41,8 @@ public struct Entry: StoredObject, Sendable {
 
 /// What entries come to, by currency and account.
 public struct Statement {
-  private let (from, until): (Day, Day)
+  private let from: Day
+  private let until: Day
   /// Before the first day, and behind the last.
   public private(set) var balances: [String: [String: (opening: Int64, closing: Int64)]] = [:]
 
@@ -51,10 +52,10 @@ public struct Statement {
   public mutating func add(_ entry: Entry) {
     let opening = entry.postings(before: from)
     for (account, closing) in entry.postings(before: until) {
-      let known = balances[entry.currency]?[account] ?? (0, 0)
-      balances[entry.currency, default: [:]][account] = (
-        known.opening &+ opening[account, default: 0], known.closing &+ closing
-      )
+      var own = balances[entry.currency]?[account] ?? (opening: 0, closing: 0)
+      own.opening &+= opening[account, default: 0]
+      own.closing &+= closing
+      balances[entry.currency, default: [:]][account] = own
     }
   }
 }

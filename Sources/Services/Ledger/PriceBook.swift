@@ -1,5 +1,5 @@
-// What plans cost where. A version never changes, and holds from its day on: for who buys, and for who renews. A country
-// that a later version leaves out keeps its prices.
+// What plans cost where. A version never changes, and holds from its day on: for who buys, and for who renews. A
+// country that a later version leaves out keeps its prices.
 
 import Base
 import Data

@@ -131,7 +131,7 @@ public struct Payment: StoredObject, Sendable {
 public struct Adjustment: StoredObject, Sendable {
   public enum Kind: String, StoredValue, CaseIterable, Sendable {
     case refund, credit
-    case extension_ = "extension"
+    case moreDays = "extension"
   }
   public enum State: String, StoredValue, Sendable { case waiting, done, rejected }
 

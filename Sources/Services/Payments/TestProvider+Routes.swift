@@ -95,9 +95,12 @@ extension TestProvider: Service {
       body{margin:0;background:#eef1f6;color:#1b2333;font:16px/1.5 system-ui,sans-serif}
       main{max-width:26rem;margin:8vh auto;padding:2rem;background:#fff;border-radius:12px;box-shadow:0 4px 24px #0002}
       p{margin:0;color:#8a4b00;font-weight:600}h1{margin:.3rem 0 1.2rem;font-size:1.5rem}form{display:grid;gap:.6rem}
-      button{padding:.8rem 1rem;border:1px solid #c3cad8;border-radius:8px;background:#fff;color:inherit;font:inherit;text-align:left;cursor:pointer}
-      button:hover{border-color:#3552c9}.good,.approve{background:#3552c9;color:#fff;font-weight:600}.back{border:0;text-decoration:underline}
-      </style><main><p>Test provider: no money moves</p><h1>\(heading)</h1><form method=post>\(buttons.joined())</form></main>
+      button{padding:.8rem 1rem;border:1px solid #c3cad8;border-radius:8px;background:#fff;color:inherit;
+      font:inherit;text-align:left;cursor:pointer}
+      button:hover{border-color:#3552c9}.good,.approve{background:#3552c9;color:#fff;font-weight:600}
+      .back{border:0;text-decoration:underline}
+      </style><main><p>Test provider: no money moves</p><h1>\(heading)</h1>
+      <form method=post>\(buttons.joined())</form></main>
       """
     return WebResponse(page: page)
   }

@@ -1,6 +1,6 @@
 // A payment provider within the nodes, for which no money moves. It is as hard to deal with as a real one: its cards
-// decline, lose answers, answer late and want a second factor; it forgets idempotency keys after a day; and its webhooks
-// come twice and in any order. What it knows stands in a table of its own, which billing never reads.
+// decline, lose answers, answer late and want a second factor; it forgets idempotency keys after a day; and its
+// webhooks come twice and in any order. What it knows stands in a table of its own, which billing never reads.
 
 import Base
 import Crypto

@@ -69,7 +69,8 @@ public struct Receipt {
       td+td{padding-left:1rem;text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
       .total td{border-top:2px solid;font-weight:700}small{color:#666}
       </style><main><b>MARQUEE</b><h1>\(title) \(number.escapedForMarkup)</h1><p>\(lines(facts))</p>
-      <div><section><h2>From</h2><p>\(lines(seller))</section><section><h2>To</h2><p>\(lines(buyer))</section></div>
+      <div><section><h2>From</h2><p>\(lines(seller))</section>
+      <section><h2>To</h2><p>\(lines(buyer))</section></div>
       <table>\(table.joined())</table><small>\(lines(notes))</small></main>
       """
   }

@@ -28,7 +28,8 @@ extension Report {
       <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
       <title>\(name): how it was encoded</title>
       <style>\(Self.styles)</style>
-      <header><h1 dir="auto">\(name)</h1><p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
+      <header><h1 dir="auto">\(name)</h1>
+      <p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
       \(tiles)\(remarksList)\(ladders.map(section).joined())\(strip)\(costSection)
       </html>
 

@@ -373,6 +373,8 @@ export const GERMAN = {
   "{0} screens at a time, up to {1}": "{0} Bildschirme zur selben Zeit, bis {1}",
   "{0} seasons": "{0} Staffeln",
   "{0} titles": "{0} Titel",
+  "{0}% off the first month": "{0} % Rabatt im ersten Monat",
+  "{0}% off the first {1} months": "{0} % Rabatt in den ersten {1} Monaten",
   "{0}% watched": "{0} % gesehen",
   "{0}s": "{0}er",
 }

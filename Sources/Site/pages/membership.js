@@ -93,7 +93,7 @@ function plans(own, wish) {
       h("p.price", money(offer.price, own), " ", h("span.facts", own.is_tax_added ? t("a month, plus tax") : t("a month"))),
       h("p.facts", icon("check"), planWords(offer)),
       isOwn ? h("span.button.still", t("Your plan"))
-        : h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
+        : own.state !== "past_due" && h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
   })), h("p.hint", t("Prices for {0}. Change or cancel at any time.", nameOf("region", own.country)))]
 }
 
@@ -104,6 +104,8 @@ function countries({country, countries}) {
 }
 
 const cardName = card => t("Card ending in {0}", card.last_digits)
+
+const promised = ({percent, months}) => months === 1 ? t("{0}% off the first month", percent) : t("{0}% off the first {1} months", percent, months)
 
 function checkout(own, offer, wish) {
   const when = day(offer.renews_on), price = money(offer.price, own), isUpgrade = isLive(own) && !offer.is_later
@@ -120,7 +122,7 @@ function checkout(own, offer, wish) {
     go(address({...wish, code}), {replace: true})
   })
   return part(planWords(offer), h("ul.lines",
-    !isLive(own) && line(t("Promo code"), wish.code, button(wish.code ? t("Change") : t("Enter a code"), useCode)),
+    !isLive(own) && line(t("Promo code"), own.promotion && promised(own.promotion), button(wish.code ? t("Change") : t("Enter a code"), useCode)),
     own.card && line(cardName(own.card), null, button(t("Change card"), () => giveCard(wish))),
     offer.total > offer.to_pay && sum(t("From your credit"), offer.total - offer.to_pay),
     sum(t("Due today"), offer.to_pay, t("Tax included"))),

@@ -131,7 +131,8 @@ final class BillingBed {
   func add(_ person: Int = 1, country: String = "DE", card: String? = "good") throws {
     #expect(
       bed.error(
-        "INSERT INTO marquee.users (user_id, email, country) VALUES (\(Self.id(person)), 'p\(person)@example.org', '\(country)')"
+        "INSERT INTO marquee.users (user_id, email, country)"
+          + " VALUES (\(Self.id(person)), 'p\(person)@example.org', '\(country)')"
       ) == "")
     if let card { try give(card, as: person) }
   }

@@ -151,7 +151,8 @@ import Testing
   @Test func newPricesHoldFromTheirDayOn() throws {
     func publish(_ day: String, basic: Int = 899) throws -> SiteAnswer {
       let market =
-        #"{"countries":["DE"],"currency":"EUR","zone":"Europe/Berlin","seller":"DE","prices":{"basic":\#(basic),"standard":1399,"premium":1999}}"#
+        #"{"countries":["DE"],"currency":"EUR","zone":"Europe/Berlin","seller":"DE","#
+        + #""prices":{"basic":\#(basic),"standard":1399,"premium":1999}}"#
       return try bed.staff(
         .post, "/billing/prices",
         #"{"from":"\#(day)","sellers":{"DE":{"name":"a","address":"b","tax_id":"c"}},"markets":[\#(market)]}"#)

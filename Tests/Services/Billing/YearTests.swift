@@ -1,5 +1,5 @@
-// A year in virtual time, with a leap day and an outage of three days, against a model that knows nothing but the rules.
-// MARQUEE_YEAR_ACCOUNTS says of how many accounts.
+// A year in virtual time, with a leap day and an outage of three days, against a model that knows nothing but the
+// rules. MARQUEE_YEAR_ACCOUNTS says of how many accounts.
 
 import Base
 import Glibc
@@ -124,8 +124,6 @@ private struct Customer {
     #expect(audit.problems + audit.underWay == [])
     #expect(
       audit.balances.mapValues { $0.filter { $0.value != 0 } } == expected.mapValues { $0.filter { $0.value != 0 } })
-    print(
-      "a year of \(audit.accounts) accounts: \(audit.documents) documents, \(audit.confirmed) payments, \(audit.balances)"
-    )
+    print("a year of \(audit.accounts) accounts: \(audit.documents) documents, \(audit.confirmed) payments")
   }
 }

@@ -7,7 +7,8 @@ import Testing
 @Suite struct ReceiptTests {
   @Test func itShowsTheTaxAndTakesNoMarkup() throws {
     let json = """
-      {"day":"2027-01-31","seller":{"id":"US","name":"<b>Søren"},"currency":"USD","lines":[{"text":"Basic","amount":799}],
+      {"day":"2027-01-31","seller":{"id":"US","name":"<b>Søren"},"currency":"USD",
+       "lines":[{"text":"Basic","amount":799}],
        "tax_rule":{"name":"Sales tax","basis_points":725,"is_included":false},"tax":58,"total":857}
       """
     var books = Books(prices: PriceBook([]), nowMilliseconds: 0)
