@@ -64,7 +64,8 @@ public struct Receipt {
       @page{margin:20mm}body{margin:0;background:#fff;color:#1c1b1f;font:15px/1.55 system-ui,sans-serif}
       main{max-width:42rem;margin:3rem auto;padding:0 1.5rem}@media print{main{margin:0;padding:0;max-width:none}}
       b{color:#a8321f;letter-spacing:.18em}h1{margin:1.6rem 0 0;font-size:1.7rem}h2{margin:0;font-size:.8rem;color:#666}
-      p{margin:.2rem 0;overflow-wrap:anywhere}div{display:flex;flex-wrap:wrap;gap:1.5rem;margin:2.2rem 0}section{flex:1 1 16rem}
+      p{margin:.2rem 0;overflow-wrap:anywhere}div{display:flex;flex-wrap:wrap;gap:1.5rem;margin:2.2rem 0}
+      section{flex:1 1 16rem}
       table{width:100%;border-collapse:collapse;margin-bottom:2rem}td{padding:.55rem 0;border-top:1px solid #ddd}
       td+td{padding-left:1rem;text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}
       .total td{border-top:2px solid;font-weight:700}small{color:#666}
