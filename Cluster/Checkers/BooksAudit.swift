@@ -296,12 +296,12 @@ private struct AuditedAccount {
       until = invoice.text("until")
     }
     let own = isLive ? standing["subscription"]?["plan"]?.string : nil
-    let errands = rows["errands"]?.first ?? .null
-    if errands.number("plan_stamp") > 0, standing["is_erased"] != true, plan != own {
+    let tasks = rows["tasks"]?.first ?? .null
+    if tasks.number("plan_stamp") > 0, standing["is_erased"] != true, plan != own {
       underWay.append("it pays for \(own ?? "no plan"), and plays with \(plan ?? "none")")
     }
     let isOver = standing["subscription"]?["state"] ?? "cancelled" == "cancelled"
-    expect(isOver || errands["due_ms"] != nil, "the schedule will never look at it")
+    expect(isOver || tasks["due_ms"] != nil, "the schedule will never look at it")
   }
 }
 

@@ -44,11 +44,11 @@ CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, con
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
 
 -- All of an account's billing, in one order: version grows with each change, which names the one before. Bodies are JSON. The row of
--- kind account says where it stands, that of kind errands what others have been told; rows of the kinds adjustment, document
+-- kind account says where it stands, that of kind tasks what others have been told; rows of the kinds adjustment, document
 -- (invoices and credit notes), payment, entry (the ledger) and event are counted from 1. No row names a person.
 CREATE TABLE IF NOT EXISTS billing (user_id UUID, version BIGINT STATIC, kind TEXT, n BIGINT, body TEXT, PRIMARY KEY ((user_id), kind, n));
 
--- When an account is to be looked at, and the version that said so; written before that version, by a plain write. A row that is read
+-- When an account is to be looked at, and the version that said so; written before that version. A row that is read
 -- again after its deletion is harmless. billing_shards has the lease of each shard.
 CREATE TABLE IF NOT EXISTS billing_due (shard INT, due_at TIMESTAMP, user_id UUID, version BIGINT, PRIMARY KEY ((shard), due_at, user_id, version))
   WITH gc_grace_seconds = 10800;

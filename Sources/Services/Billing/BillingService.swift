@@ -143,11 +143,11 @@ public final class BillingService {
   /// Playback goes by `marquee.users`. The write has its change's time, so one that comes late undoes no later one.
   func mirror(_ record: BillingRecord) async throws {
     let standing = record.books.standing
-    guard record.errands.mirroredStamp < record.errands.planStamp, !standing.isErased else { return }
+    guard record.tasks.mirroredStamp < record.tasks.planStamp, !standing.isErased else { return }
     try await store.session.execute(
       "UPDATE marquee.users SET subscription = ? WHERE user_id = ?",
       [.text(standing.plan?.rawValue), .uuid(record.id)],
-      options: SessionOptions(timestampMicroseconds: record.errands.planStamp))
+      options: SessionOptions(timestampMicroseconds: record.tasks.planStamp))
   }
 
   /// - Returns: by their places, the numbers of the documents that have none.
@@ -161,7 +161,7 @@ public final class BillingService {
 
   /// - Returns: by subscriber, the last event that it has had.
   private func tell(of record: BillingRecord) async throws -> [String: Int64] {
-    var told = record.errands.told
+    var told = record.tasks.told
     for subscriber in subscribers
     where told[subscriber.name, default: 0] < record.books.standing.events && !subscriber.isAway {
       for (number, event) in try await store.events(of: record.id, after: told[subscriber.name] ?? 0) {
@@ -185,10 +185,10 @@ public final class BillingService {
     func isLeft(_ row: Schedule.Row) -> Bool {
       // One of a version to come may belong to a change that is on its way; the look's own change puts an end to that.
       row.version > record.version
-        || (row.milliseconds, row.version) == (record.errands.dueMilliseconds, record.errands.dueVersion)
+        || (row.milliseconds, row.version) == (record.tasks.dueMilliseconds, record.tasks.dueVersion)
     }
     guard rows.contains(where: isLeft) else { return rows }
-    do { try await runErrands(&record) } catch {
+    do { try await runTasks(&record) } catch {
       if Problem(error).status == 500 {
         logger.error("an account's billing is stuck", ["account": "\(id)", "why": "\(error)"])
       }
@@ -197,7 +197,7 @@ public final class BillingService {
     return rows.filter { !isLeft($0) }
   }
 
-  private func runErrands(_ record: inout BillingRecord) async throws {
+  private func runTasks(_ record: inout BillingRecord) async throws {
     try await settle(&record)
     try await mirror(record)
     let (before, serials, told) = (record, try await serials(of: record), try await tell(of: record))
@@ -208,9 +208,9 @@ public final class BillingService {
     try await store.change(&record) { record in
       for (index, serial) in serials { record.books.documents[index].serial = serial }
       // Unless a replay was asked for meanwhile.
-      if record.errands.told == before.errands.told { record.errands.told = told }
+      if record.tasks.told == before.tasks.told { record.tasks.told = told }
       if isForgotten { record.books.standing.customerID = nil }
-      record.errands.mirroredStamp = max(record.errands.mirroredStamp, before.errands.planStamp)
+      record.tasks.mirroredStamp = max(record.tasks.mirroredStamp, before.tasks.planStamp)
       record.isLookedAt = true
     }
   }

@@ -10,7 +10,9 @@ import Web
 import World
 
 /// What others have to be told of an account, and when it is to be looked at.
-struct Errands: StoredObject {
+struct Tasks: StoredObject {
+  /// The partition's, whose last row this is.
+  var version: Int64 = 0
   /// When its plan has last changed, microseconds since 1970; and the last such time that `marquee.users` is known to
   /// have.
   var planStamp: Int64 = 0, mirroredStamp: Int64 = 0
@@ -23,6 +25,7 @@ struct Errands: StoredObject {
   var dueVersion: Int64 = 0
 
   mutating func list(_ member: inout Members) {
+    member("version", &version)
     member("plan_stamp", &planStamp)
     member("mirrored_stamp", &mirroredStamp)
     member("told", &told)
@@ -37,7 +40,7 @@ struct BillingRecord {
   /// 0 where nothing is written yet.
   fileprivate(set) var version: Int64 = 0
   var books: Books
-  var errands = Errands()
+  var tasks = Tasks()
   /// Has the change written though it may change nothing, and the account put off until it is due next.
   var isLookedAt = false
 }
@@ -48,8 +51,9 @@ final class BillingStore {
   private static let table = "marquee_strong.billing"
   /// Each one that fails is another's success.
   private static let maxTries = 24
+  private static let crowded = QueryFailure.request(.overloaded("too many change one account's billing"))
   /// What a request leaves undone is taken up after so long; twice as long each time, up to 43 minutes.
-  private static let errandMilliseconds: Int64 = 5000
+  private static let taskMilliseconds: Int64 = 5000
   private static let maxDoublings: Int64 = 9
   /// A day's renewals are spread over 20 of its hours.
   private static let spreadMilliseconds: UInt64 = 20 * 3_600_000
@@ -58,7 +62,7 @@ final class BillingStore {
   let session: QuorumSession
   let prices: Prices
   private let clock: any Clock
-  /// Their names in `Errands.told`.
+  /// Their names in `Tasks.told`.
   private let subscribers: [String]
 
   init(session: QuorumSession, prices: Prices, clock: any Clock, subscribers: [String]) {
@@ -70,19 +74,27 @@ final class BillingStore {
 
   /// All but its entries and events.
   func read(_ id: UUID) async throws -> BillingRecord {
+    for _ in 0..<Self.maxTries {
+      // A long partition comes in portions: they are of one version if the first and the last are.
+      if case let record = try await readPortions(id), record.version == record.tasks.version { return record }
+      sometimes("billing read amid a change")
+    }
+    throw Self.crowded
+  }
+
+  private func readPortions(_ id: UUID) async throws -> BillingRecord {
     var record = BillingRecord(
       id: id, books: Books(prices: try await prices.book(), nowMilliseconds: clock.wallMilliseconds))
-    let kinds = "('account', 'adjustment', 'document', 'errands', 'payment')"
+    let kinds = "('account', 'adjustment', 'document', 'payment', 'tasks')"
     for row in try await strong.read(
       "SELECT version, kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN \(kinds)", [.uuid(id)])
     {
-      // A long partition is read in portions. By the first one's version, what has changed meanwhile fails the fence.
       if record.version == 0 { record.version = try row.required("version") }
       switch try row.required("kind") as String {
       case "account": record.books.standing = try row.body()
       case "adjustment": record.books.adjustments.append(try row.body())
       case "document": record.books.documents.append(try row.body())
-      case "errands": record.errands = try row.body()
+      case "tasks": record.tasks = try row.body()
       default: record.books.payments.append(try row.body())
       }
     }
@@ -112,13 +124,14 @@ final class BillingStore {
       var next = record
       try decide(&next)
       var rows = Self.rows(of: next, since: record)
-      guard !rows.isEmpty || next.errands != record.errands || next.isLookedAt else { return false }
+      guard !rows.isEmpty || next.tasks != record.tasks || next.isLookedAt else { return false }
       next.version += 1
+      next.tasks.version = next.version
       if next.books.standing.plan != record.books.standing.plan {
-        next.errands.planStamp = max(clock.wallMicroseconds, record.errands.planStamp + 1)
+        next.tasks.planStamp = max(clock.wallMicroseconds, record.tasks.planStamp + 1)
       }
       try await schedule(&next)
-      rows.append(Self.row(next.id, "errands", 0, next.errands))
+      rows.append(Self.row(next.id, "tasks", 0, next.tasks))
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.int(next.version), .uuid(next.id), .int(record.version == 0 ? nil : record.version)])
@@ -130,7 +143,7 @@ final class BillingStore {
       sometimes("a billing change made again")
       record = try await read(record.id)
     }
-    throw QueryFailure.request(.overloaded("too many change one account's billing"))
+    throw Self.crowded
   }
 
   private static func rows(of next: BillingRecord, since record: BillingRecord) -> [SimpleStatement] {
@@ -155,30 +168,31 @@ final class BillingStore {
   // MARK: When it is due
 
   /// Whether somebody outside its partition has yet to hear or to answer.
-  func hasErrands(_ record: BillingRecord) -> Bool {
+  func hasTasks(_ record: BillingRecord) -> Bool {
     let (books, standing) = (record.books, record.books.standing)
     return books.pending != nil || books.pendingRefund != nil || standing.claim != nil || standing.mustEnd != nil
-      || books.documents.contains { $0.serial == nil } || record.errands.mirroredStamp < record.errands.planStamp
+      || books.documents.contains { $0.serial == nil } || record.tasks.mirroredStamp < record.tasks.planStamp
       || standing.isErased && standing.customerID != nil
-      || subscribers.contains { record.errands.told[$0, default: 0] < standing.events }
+      || subscribers.contains { record.tasks.told[$0, default: 0] < standing.events }
   }
 
   /// Only a look puts it off; any other change can but bring it forward.
   private func schedule(_ record: inout BillingRecord) async throws {
-    let (now, isBusy) = (clock.wallMilliseconds, hasErrands(record))
-    record.errands.stalls = record.isLookedAt && isBusy ? min(record.errands.stalls + 1, Self.maxDoublings) : 0
+    let (now, isBusy) = (clock.wallMilliseconds, hasTasks(record))
+    record.tasks.stalls = record.isLookedAt && isBusy ? min(record.tasks.stalls + 1, Self.maxDoublings) : 0
     // While a payment is pending its calendar waits.
     let spread = record.books.standing.daysAhead > 0 ? 0 : Int64(record.id.low % Self.spreadMilliseconds)
     let moments = [
-      isBusy ? now + Self.errandMilliseconds << record.errands.stalls : nil,
+      isBusy ? now + Self.taskMilliseconds << record.tasks.stalls : nil,
       record.books.pending == nil ? record.books.nextMoment.map { max(now, $0 + spread) } : nil,
     ]
     let due = moments.compactMap(\.self).min()
-    guard record.isLookedAt || due ?? .max < record.errands.dueMilliseconds ?? .max else { return }
-    (record.errands.dueMilliseconds, record.errands.dueVersion) = (due, record.version)
+    guard record.isLookedAt || due ?? .max < record.tasks.dueMilliseconds ?? .max else { return }
+    (record.tasks.dueMilliseconds, record.tasks.dueVersion) = (due, record.version)
     guard let due else { return }
-    try await session.execute(
-      "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?)",
+    // What has a condition is on the disks before it is answered.
+    _ = try await strong.settle(
+      "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?) IF NOT EXISTS",
       [
         .int(Int64((record.id.high ^ record.id.low) % Self.shards)), .timestamp(due), .uuid(record.id),
         .int(record.version),

@@ -49,7 +49,7 @@ extension BillingService {
       ) { request, record in
         let after = try request.json.optional("after")?.integer(in: 0 ... .max) ?? 0
         try await self.store.change(&record) { record in
-          for (name, told) in record.errands.told where name != "mail" { record.errands.told[name] = min(told, after) }
+          for (name, told) in record.tasks.told where name != "mail" { record.tasks.told[name] = min(told, after) }
         }
         return .object([])
       },

@@ -132,7 +132,7 @@ import Web
     ("payment", 1, "succeeded", "failed"), ("payment", 2, #""invoice":2"#, #""invoice":1"#),
     ("account", 0, #""credit":{}"#, #""credit":{"EUR":1}"#),
     ("event", 5, "subscription.changed", "subscription.started"),
-    ("errands", 0, "due_ms", "x"), ("numbers", 1, "", ""), ("provider", 1, "", ""),
+    ("tasks", 0, "due_ms", "x"), ("numbers", 1, "", ""), ("provider", 1, "", ""),
   ])
   func theAuditFindsWhatIsAstray(kind: String, n: Int, old: String, new: String) throws {
     try bed.choose("basic")
