@@ -38,7 +38,10 @@ public struct BooksAudit {
       $0.text("user_id")
     }
     for id in Set(known + charged + numbers.keys + gifts.keys).sorted() {
-      var account = AuditedAccount(try await Self.rows(of: id, read))
+      guard var account = try await Self.account(id, read) else {
+        underWay.append("account \(id) changes faster than it is read")
+        continue
+      }
       let atProvider = try await read("SELECT JSON body FROM marquee_strong.test_payments WHERE user_id = \(id)", true)
         .map(\.body)
       let user = try await read("SELECT JSON subscription FROM marquee.users WHERE user_id = \(id)", true).first
@@ -57,14 +60,22 @@ public struct BooksAudit {
   }
 
   /// A long partition comes in portions, which are of one version if it is still the first one's afterwards.
-  private static func rows(of id: String, _ read: Read) async throws -> [JSON] {
+  /// - Returns: nil where it changes all the time.
+  private static func account(_ id: String, _ read: Read) async throws -> AuditedAccount? {
     let partition = "FROM marquee_strong.billing WHERE user_id = \(id)"
-    while true {
+    for _ in 0..<10 {
       let rows = try await read("SELECT JSON * \(partition)", true)
+      var account = AuditedAccount(rows)
+      if let due = account.tasks["due_ms"]?.integer {
+        let key = "shard = \(account.tasks.number("shard")) AND due_at = \(due) AND user_id = \(id)"
+        let found = try await read("SELECT JSON version FROM marquee_strong.billing_due WHERE \(key)", true)
+        account.isScheduled = found.contains { $0["version"] == account.tasks["due_version"] }
+      }
       if try await read("SELECT JSON version \(partition) LIMIT 1", true).first?["version"] == rows.first?["version"] {
-        return rows
+        return account
       }
     }
+    return nil
   }
 
   private mutating func take(numbers rows: [JSON]) {
@@ -100,11 +111,14 @@ private struct AuditedAccount {
   private(set) var problems: [String] = [], underWay: [String] = []
   private(set) var balances: [String: [String: Int64]] = [:]
   private(set) var confirmed = 0
+  /// Whether the schedule has the row that the account counts on.
+  var isScheduled = false
   private var rows: [String: [JSON]] = [:]
 
   var documents: [JSON] { rows["document"] ?? [] }
   var payments: [JSON] { rows["payment"] ?? [] }
   var entries: [JSON] { rows["entry"] ?? [] }
+  var tasks: JSON { rows["tasks"]?.first ?? .null }
   private var standing: JSON { rows["account"]?.first ?? .null }
   var creditedGifts: [String] {
     entries.map { $0.text("about") }.filter { $0.hasPrefix("gift ") }.map { $0.dropFirst(5).filter(\.isHexDigit) }
@@ -166,7 +180,7 @@ private struct AuditedAccount {
     for payment in paid {
       let taken = ["open", "lost"].contains(payment.text("dispute")) ? payment.number("disputed_amount") : 0
       add("provider", payment.number("amount") &- payment.refunded("succeeded") &- taken, payment)
-      add("disputes", taken, payment)
+      add("disputes", taken &- payment.number("reclaimed"), payment)
       add("receivables", 0 &- payment.refunded("pending"), payment)
     }
     if let subscription = standing["subscription"], subscription["is_unpaid"] == true,
@@ -209,7 +223,7 @@ private struct AuditedAccount {
       expect(total >= credited && tax >= 0, "more is credited than invoice \(place) has")
       let series = "\(document["seller"]?.text("id") ?? "")-\(document.text("day").prefix(4))"
       guard let serial = document["serial"]?.integer else {
-        underWay.append("document \(place) has no number yet")
+        underWay.append("document \(place) has not heard of its number yet")
         continue
       }
       let isKnown = numbers[place].map { $0 == (series, serial) } ?? (serial > last[series] ?? 0)
@@ -296,12 +310,11 @@ private struct AuditedAccount {
       until = invoice.text("until")
     }
     let own = isLive ? standing["subscription"]?["plan"]?.string : nil
-    let tasks = rows["tasks"]?.first ?? .null
-    if tasks.number("plan_stamp") > 0, standing["is_erased"] != true, plan != own {
+    if tasks.number("plan_stamp") > 0, plan != own {
       underWay.append("it pays for \(own ?? "no plan"), and plays with \(plan ?? "none")")
     }
     let isOver = standing["subscription"]?["state"] ?? "cancelled" == "cancelled"
-    expect(isOver || tasks["due_ms"] != nil, "the schedule will never look at it")
+    expect(isOver || isScheduled, "the schedule will never look at it")
   }
 }
 

@@ -36,7 +36,7 @@ HOSTILE = [
 NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists experiment filters held-gone host idempotency-key image-damaged image-too-large
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
 offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
-adjustment four-eyes no-customer price-book signature signature-time""".split())
+adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time""".split())
 
 
 def rides(directory):
@@ -326,9 +326,9 @@ def test_from_signing_up_through_paying_to_playing(directory):
         device.click("button", "Redeem")
         device.sees("€5.00 of credit")
         operate("skip", "ada@example.org", 31)
-        device.wait(lambda: device.open(f"{SITE}/membership") or device.find("heading", "Receipts") and device.all("button", "Pay now"), "it is past due")
+        device.wait(lambda: device.open(f"{SITE}/membership") or device.find("heading", "Invoices") and device.all("button", "Pay €12.99"), "it is past due")
         look(device, "membership")
-        device.click("button", "Pay now")
+        device.click("button", "Pay €12.99")
         device.click("button", "Yes, it is me")
         pauses_and_cancels(device)
         reads_a_receipt(device)

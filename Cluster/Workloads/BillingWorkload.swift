@@ -204,7 +204,7 @@ final class BillingWorkload: Workload {
     await client.converge(within: .seconds(1500)) {
       audit = try? await BooksAudit { statement, isSerial in
         let rows = await client.read(
-          statement, [], level: isSerial ? .serial : .quorum, pageSize: isSerial ? nil : 500, attempts: 5)?.rows
+          statement, [], level: isSerial ? .serial : .quorum, pageSize: 500, attempts: 5)?.rows
         guard let rows else { throw CancellationError() }
         return try rows.map { try JSON(parsing: text($0, 0) ?? "") }
       }

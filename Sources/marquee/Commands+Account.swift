@@ -27,7 +27,7 @@ extension Command {
         words: ["account", "plan"], summary: "gives an account a plan: basic, standard or premium",
         positions: ["EMAIL", "PLAN"], options: [admin, secretFile],
         notes:
-          "Nothing is charged. Where plans are sold it holds until the account's subscription changes.",
+          "What plays goes on as it began. Where plans are sold it is refused: see marquee billing.",
         run: { arguments in
           let plan = JSON.object(["plan": .string(arguments.words[1])])
           _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))
@@ -63,14 +63,17 @@ extension Command {
   }
 
   /// Asks a node's operators' listener.
+  /// - Parameter isOnce: it is asked until somebody can say what became of it, and done once.
   static func operate(
     _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ what: String, scope: String = "operations",
-    body: FetchBody = .none
+    body: FetchBody = .none, isOnce: Bool = false
   ) throws -> JSON {
     let client = try APIClient(arguments, scope: scope, port: 10_000)
     return try RealLoop.run { world in
-      let request = FetchRequest(method, "http://\(client.node)\(path)", headers: client.headers(world), body: body)
-      return try await client.send(request, what, world: world)
+      var request = FetchRequest(method, "http://\(client.node)\(path)", headers: client.headers(world), body: body)
+      guard isOnce else { return try await client.send(request, what, world: world) }
+      request.headers.append(FetchHeader("Idempotency-Key", "\(world.entropy.uuid())"))
+      return try await client.sendRetrying(request, what, world: world)
     }
   }
 

@@ -95,15 +95,20 @@ private struct Customer {
         remarks.joined(separator: ", "),
       ]
     }
-    let adjustments = list("adjustments", in: all).map { (place, one: Adjustment) in
-      ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
-    }
     let tables = [
       (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
-      (["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"], adjustments),
     ]
     let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
-    return ([summary(standing)] + parts).joined(separator: "\n\n")
+    return ([summary(standing)] + parts + adjustments(in: all)).joined(separator: "\n\n")
+  }
+
+  /// A table, if there are any.
+  private func adjustments(in all: JSON) -> [String] {
+    let rows = list("adjustments", in: all).map { (place, one: Adjustment) in
+      ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
+    }
+    let heads = ["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"]
+    return rows.isEmpty ? [] : [TextTable.lines([heads] + rows).joined(separator: "\n")]
   }
 
   private func summary(_ standing: Standing) -> String {
@@ -134,8 +139,9 @@ private struct Customer {
     while let more = try ask(.get, "/events?after=\(events.count)")["events"].flatMap({ [Event]($0) }), !more.isEmpty {
       events += more
     }
-    let rows = zip(1..., events).map { ["\($0)", "\(Day(atMilliseconds: $1.atMilliseconds))", $1.type, $1.text] }
-    return TextTable.lines(rows).joined(separator: "\n")
+    let rows = zip(1..., events).map { ["\($0)", "\($1.day)", $1.type, $1.text] }
+    return ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: try ask(.get, ""))).joined(
+      separator: "\n\n")
   }
 
   // MARK: Changing

@@ -69,7 +69,8 @@ extension Command {
   ) throws -> JSON {
     do {
       return try operate(
-        method, "/billing" + path, arguments, "it", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none)
+        method, "/billing" + path, arguments, "it", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none,
+        isOnce: method == .post)
     } catch let failure as CommandFailure where failure.problem == "not-found" && !path.contains("adjustments") {
       throw CommandFailure(
         "this node sells no plans\(path.hasSuffix("/clock") ? " by the test provider" : ""): see billing.provider"
@@ -123,7 +124,7 @@ extension Command {
       let plain: Consistency = peers.isEmpty ? .one : .quorum
       return try await body { statement, isSerial, take in
         var parameters = QueryParameters(
-          consistency: (isSerial ? .serial : plain).rawValue, pageSize: isSerial ? nil : 1000)
+          consistency: (isSerial ? .serial : plain).rawValue, pageSize: 1000)
         repeat {
           guard case .rows(let page) = try await session.ask(.query(statement, parameters)) else { return }
           for row in page.rows { take(try JSON(parsing: (row.first ?? nil) ?? [])) }

@@ -220,7 +220,7 @@ enum NodeProcess {
       options.provider = Stripe(
         url: billing.url, key: try secret(billing.keyFile, "key_file"),
         webhookSecret: Array(try secret(billing.webhookSecretFile, "webhook_secret_file").utf8),
-        fetch: CurlFetch(loop: loop, threads: 32))
+        fetch: CurlFetch(loop: loop, threads: 32), clock: node.world.clock)
     }
     if !urls.isEmpty {
       let key = Array(try secret(billing.eventSecretFile, "event_secret_file").utf8)

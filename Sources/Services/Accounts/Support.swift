@@ -44,12 +44,18 @@ extension AccountService {
       },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
-        summary: "Gives an account a plan without payment, until billing next changes it.",
+        summary: "Gives an account another plan, where plans are not sold.",
         body: .json([RouteField("plan", .oneOf(Plan.names))]),
-        answers: [(204, "It has the plan."), (400, "No such plan."), Self.absent, Self.noQuorum]
+        answers: [
+          (204, "It has the plan."), (400, "No such plan."), (409, "Plans are sold."), Self.absent, Self.noQuorum,
+        ]
       ) { request in
         let plan = try request.json["plan"].oneOf(Plan.names)
         let userID = try await self.customerID(request)
+        guard !self.arePlansSold else {
+          throw Problem(
+            409, "plans-are-sold", "Plans are sold here", "To give something: marquee billing credit, extend or gift.")
+        }
         let update = "UPDATE marquee.users SET subscription = ? WHERE user_id = ? IF EXISTS"
         guard try await self.strong.settle(update, [.text(plan), .uuid(userID)]) else { throw Self.noAccount }
         return WebResponse(204)

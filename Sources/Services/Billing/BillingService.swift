@@ -35,6 +35,8 @@ public final class BillingService {
   let store: BillingStore
   let codes: Codes
   let provider: any PaymentProvider
+  /// Whether other systems are sent its events.
+  let hasSystems: Bool
   let bearerTokens: BearerTokens?
   let world: World
   let logger: Logger
@@ -58,6 +60,7 @@ public final class BillingService {
       events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
     }
     let customer = options.mailer.map { [Subscriber.customer($0, site: options.site, session: session, clock: clock)] }
+    hasSystems = systems != nil
     subscribers = (systems ?? []) + (customer ?? [])
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices), clock: clock,
@@ -72,10 +75,13 @@ public final class BillingService {
 
   // MARK: Money
 
-  /// Does something to an account that is up to date, and what follows from it.
-  func act(on record: inout BillingRecord, _ action: (inout Books) throws -> Void) async throws {
+  /// Does something to an account, and what follows from it.
+  /// - Parameter isSettledFirst: false for who leaves: asking for that charges nobody.
+  func act(on record: inout BillingRecord, isSettledFirst: Bool = true, _ action: (inout Books) throws -> Void)
+    async throws
+  {
     let country = record.books.standing.country
-    try await settle(&record)
+    if isSettledFirst { try await settle(&record) }
     let hasChanged = try await store.change(&record) {
       // Its first change may have to be made again, of what is stored.
       $0.books.standing.country = $0.books.standing.country ?? country
@@ -128,7 +134,11 @@ public final class BillingService {
       return isGivenUp ? try await provider.cancel(payment: id) : try await provider.payment(id)
     }
     // After an outage the provider may have forgotten the key, and would charge again.
-    if isOld, let found = try await provider.find(reference, customer: standing.customerID ?? "") { return found }
+    if isOld || standing.isErased, let found = try await provider.find(reference, customer: standing.customerID ?? "") {
+      return found
+    }
+    // Who is gone is not charged; for a while a request may still be on its way.
+    if standing.isErased { return Outcome(isOld ? .failed : .pending, id: nil, failure: isOld ? "abandoned" : nil) }
     return try await provider.charge(payment, reference, customer: standing.customerID ?? "")
   }
 
@@ -143,10 +153,10 @@ public final class BillingService {
   /// Playback goes by `marquee.users`. The write has its change's time, so one that comes late undoes no later one.
   func mirror(_ record: BillingRecord) async throws {
     let standing = record.books.standing
-    guard record.tasks.mirroredStamp < record.tasks.planStamp, !standing.isErased else { return }
+    guard record.tasks.mirroredStamp < record.tasks.planStamp else { return }
     try await store.session.execute(
       "UPDATE marquee.users SET subscription = ? WHERE user_id = ?",
-      [.text(standing.plan?.rawValue), .uuid(record.id)],
+      [.text(standing.isErased ? nil : standing.plan?.rawValue), .uuid(record.id)],
       options: SessionOptions(timestampMicroseconds: record.tasks.planStamp))
   }
 
@@ -249,7 +259,6 @@ extension BillingService: Service {
   /// It is written for who has never paid, too: a purchase may be on its way.
   public func forget(account userID: UUID) async throws {
     var record = try await store.read(userID)
-    try await store.change(&record) { $0.books.erase() }
-    try await settle(&record)
+    try await act(on: &record, isSettledFirst: false) { $0.erase() }
   }
 }

@@ -22,7 +22,7 @@ struct Tasks: StoredObject {
   var stalls: Int64 = 0
   /// Its row in `billing_due`.
   var dueMilliseconds: Int64?
-  var dueVersion: Int64 = 0
+  var dueVersion: Int64 = 0, shard: Int64 = 0
 
   mutating func list(_ member: inout Members) {
     member("version", &version)
@@ -32,6 +32,7 @@ struct Tasks: StoredObject {
     member("stalls", &stalls)
     member("due_ms", &dueMilliseconds)
     member("due_version", &dueVersion)
+    member("shard", &shard)
   }
 }
 
@@ -97,6 +98,12 @@ final class BillingStore {
       case "tasks": record.tasks = try row.body()
       default: record.books.payments.append(try row.body())
       }
+    }
+    if record.books.standing.daysAhead == 0 {
+      record.books.delayMilliseconds = Int64(id.low % Self.spreadMilliseconds)
+    } else {
+      // For it the day of prices that were published a moment ago may have come.
+      record.books.prices = try await prices.book(isFresh: true)
     }
     return record
   }
@@ -181,20 +188,20 @@ final class BillingStore {
     let (now, isBusy) = (clock.wallMilliseconds, hasTasks(record))
     record.tasks.stalls = record.isLookedAt && isBusy ? min(record.tasks.stalls + 1, Self.maxDoublings) : 0
     // While a payment is pending its calendar waits.
-    let spread = record.books.standing.daysAhead > 0 ? 0 : Int64(record.id.low % Self.spreadMilliseconds)
     let moments = [
       isBusy ? now + Self.taskMilliseconds << record.tasks.stalls : nil,
-      record.books.pending == nil ? record.books.nextMoment.map { max(now, $0 + spread) } : nil,
+      record.books.pending == nil ? record.books.nextMoment.map { max(now, $0) } : nil,
     ]
     let due = moments.compactMap(\.self).min()
     guard record.isLookedAt || due ?? .max < record.tasks.dueMilliseconds ?? .max else { return }
     (record.tasks.dueMilliseconds, record.tasks.dueVersion) = (due, record.version)
+    record.tasks.shard = Int64((record.id.high ^ record.id.low) % Self.shards)
     guard let due else { return }
     // What has a condition is on the disks before it is answered.
     _ = try await strong.settle(
       "INSERT INTO marquee_strong.billing_due (shard, due_at, user_id, version) VALUES (?, ?, ?, ?) IF NOT EXISTS",
       [
-        .int(Int64((record.id.high ^ record.id.low) % Self.shards)), .timestamp(due), .uuid(record.id),
+        .int(record.tasks.shard), .timestamp(due), .uuid(record.id),
         .int(record.version),
       ])
   }

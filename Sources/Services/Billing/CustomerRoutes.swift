@@ -9,6 +9,8 @@ import Web
 
 extension BillingService {
   static let noQuorum = (503, "Too few nodes are up, or the payment provider does not answer.")
+  /// As how many wishes a page for a card counts.
+  private static let setupWeight: Int64 = 5
   private static let root = "/api/v1/billing"
   private static let code = RouteField("code", .string, isRequired: false, "A promotion's.")
   private static let returnPath = RouteField(
@@ -44,7 +46,7 @@ extension BillingService {
         [RouteField("when", .oneOf(["period_end", "now", "never"]))]
       ) { request, record in
         let when = try request.json["when"].oneOf(["period_end", "now", "never"])
-        try await self.act(on: &record) {
+        try await self.act(on: &record, isSettledFirst: when == "never") {
           try when == "now" ? $0.endNow() : $0.setEnding(when != "never", pauseMonths: 0)
         }
       },
@@ -75,7 +77,7 @@ extension BillingService {
         summary: "The provider's page on which the customer gives a card.", body: .json([Self.returnPath]),
         answers: [
           (201, "Open it."), (400, "The request is malformed."), (403, "The account is deleted."),
-          (422, "Nothing is sold in its country."), Self.noQuorum,
+          (422, "Nothing is sold in its country."), (429, "It has asked too often today."), Self.noQuorum,
         ],
         result: .json([RouteField("url", .string, format: "uri")]), handler: beginSetup),
     ]
@@ -94,12 +96,13 @@ extension BillingService {
         (403, "The account is deleted."),
         (404, "No such code."), (409, "It does not suit how the account stands."),
         (422, "Nothing is sold in its country."),
-        (429, "Too many payments have failed."), Self.noQuorum,
+        (429, "It has asked too often today."), Self.noQuorum,
       ], result: .json(Overview.fields)
     ) { request in
       var record = try await self.own(request)
       let before = record.books.payments.count
-      try await self.takeCard(&record)
+      // While the provider is away one can still cancel.
+      do { try await self.takeCard(&record) } catch is ProviderFailure { self.count("provider_failures", "") }
       try await handle(request, &record)
       if record.books.payments.count > before, let last = record.books.payments.last, last.state == .failed,
         last.returnURL != nil
@@ -168,8 +171,10 @@ extension BillingService {
   private func beginSetup(_ request: WebRequest) async throws -> WebResponse {
     let url = try Self.returnURL(request)
     var record = try await own(request)
+    try await takeCard(&record)
     let country = try await country(of: record.id)
     var moved = record.books
+    try moved.countWish(weight: Self.setupWeight)
     moved.move(to: country)
     let currency = try moved.requireMarket().currency.code
     var customer = record.books.standing.customerID ?? ""
@@ -179,6 +184,7 @@ extension BillingService {
       // A card is its customer's, and another request may have made another one.
       guard [nil, customer].contains($0.books.standing.customerID) else { throw Problem.busy("Ask again.") }
       $0.books.move(to: country)
+      try $0.books.countWish(weight: Self.setupWeight)
       $0.books.standing.customerID = customer
       if !$0.books.standing.isErased { $0.books.standing.setupID = setup.id }
     }

@@ -14,7 +14,7 @@ struct Overview {
     RouteField("max_streams", .integer), RouteField("max_lines", .integer),
     RouteField("total", .integer, "Of the invoice that choosing it would bring today, with tax."),
     RouteField("to_pay", .integer, "What the card would pay of that."),
-    RouteField("renews_on", .string, format: "date"),
+    RouteField("renews_on", .string, format: "date"), RouteField("next_total", .integer, "Of the invoice on that day."),
     RouteField("is_trial", .boolean), RouteField("is_later", .boolean, "It would begin only with the next period."),
   ]
 
@@ -22,6 +22,7 @@ struct Overview {
     RouteField("state", .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue))),
     optional("plan", .oneOf(Plan.names)), optional("next_plan", .oneOf(Plan.names)),
     optional("next_day", .string, "When it renews, ends, pauses or goes on, or its payment is tried again."),
+    optional("next_total", .integer, "Of the invoice that is past due, else of the next one."),
     optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
     optional("country", .string), RouteField("countries", .array(of: .string), "Where something is sold."),
     optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
@@ -48,7 +49,9 @@ struct Overview {
   init(_ books: Books, _ promotion: Promotion?) throws {
     let (standing, market) = (books.standing, books.market)
     let subscription = standing.subscription.flatMap { $0.state == .cancelled ? nil : $0 }
-    let offers = try market.map { market in try Plan.allCases.map { try Self.offer($0, promotion, books, market) } }
+    // Who is past due can choose none.
+    let plans = subscription?.state == .pastDue ? [] : Plan.allCases
+    let offers = try market.map { market in try plans.map { try Self.offer($0, promotion, books, market) } }
     let card = standing.card.map { JSON.object($0.json.members?.filter { $0.key != "id" } ?? []) }
     let payment = books.payments.last.map {
       JSON.present(["state": $0.state.json, "action_url": $0.actionURL?.json, "failure": $0.failure?.json])
@@ -56,6 +59,7 @@ struct Overview {
     json = .present([
       "state": standing.subscription?.state.json ?? "none", "plan": subscription?.plan.json,
       "next_plan": subscription?.nextPlan?.json, "next_day": subscription?.nextDay.json,
+      "next_total": subscription.map { books.nextTotal(of: $0).json },
       "is_ending": subscription?.isEnding.json, "pause_months": subscription?.pauseMonths.json,
       "is_unpaid": subscription?.isUnpaid.json, "country": standing.country?.json,
       "countries": books.prices.countries.json,
@@ -73,6 +77,7 @@ struct Overview {
       "plan": plan.json, "price": market.price(of: plan).json, "max_streams": Int64(plan.maxStreams).json,
       "max_lines": Int64(plan.maxLines).json, "total": .integer(order.invoice?.total ?? 0),
       "to_pay": .integer(order.invoice.map(books.toCharge) ?? 0), "renews_on": order.subscription.nextDay.json,
+      "next_total": books.nextTotal(of: order.subscription).json,
       "is_trial": .bool(order.subscription.state == .trial), "is_later": .bool(order.subscription.nextPlan == plan),
     ])
   }

@@ -30,8 +30,8 @@ final class Prices {
       + session.read(Self.select).map { try JSON(parsing: $0.required("body") as String) }
   }
 
-  func book() async throws -> PriceBook {
-    if let known, clock.now < known.until { return known.book }
+  func book(isFresh: Bool = false) async throws -> PriceBook {
+    if !isFresh, let known, clock.now < known.until { return known.book }
     let versions = try await versions().map { json in
       guard let version = try? PriceBook.Version(RequestValue(json)) else {
         throw Problem.inside("A price book is damaged.")

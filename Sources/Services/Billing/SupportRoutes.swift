@@ -48,6 +48,7 @@ extension BillingService {
         [Self.sequence]
       ) { request, record in
         let after = try request.json.optional("after")?.integer(in: 0 ... .max) ?? 0
+        guard self.hasSystems else { throw Problem(409, "no-systems", "Events go nowhere", "Set billing.event_urls.") }
         try await self.store.change(&record) { record in
           for (name, told) in record.tasks.told where name != "mail" { record.tasks.told[name] = min(told, after) }
         }
@@ -75,7 +76,10 @@ extension BillingService {
       [RouteField("days_ahead", .integer)]
     ) { request, record in
       let days = try request.json["days_ahead"].integer(in: 0...3650)
-      try await self.store.change(&record) { $0.books.standing.daysAhead = max(days, $0.books.standing.daysAhead) }
+      try await self.store.change(&record) {
+        $0.books.standing.daysAhead = max(days, $0.books.standing.daysAhead)
+        if days > 0 { $0.books.delayMilliseconds = 0 }
+      }
       return .object(["today": record.books.today.json])
     }
     return routes + [clock]
@@ -148,6 +152,9 @@ extension BillingService {
         (promotion.months, promotion.until) = try (
           request.json["months"].integer(in: 1...36), request.json.optional("until")?.day()
         )
+        if let until = promotion.until, until < Day(atMilliseconds: self.world.clock.wallMilliseconds) {
+          throw request.json["until"].refused("That day is past.")
+        }
         try await self.codes.add(promotion)
         return promotion.json
       },

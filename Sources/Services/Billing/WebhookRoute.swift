@@ -48,6 +48,7 @@ extension BillingService {
     switch notice {
     case .other: return .ignored
     case .account(let id): return try await refresh(id).outcome
+    case .refund(let reference): return try await take(refund: reference)
     case .paid(let id, let reference):
       let (record, outcome) = try await refresh(reference.account)
       let payment = record.books.payments[place: reference.payment]
@@ -56,7 +57,7 @@ extension BillingService {
       return .stray
     case .dispute(let id):
       let dispute = try await provider.dispute(id)
-      guard let reference = dispute.reference else { throw Self.unknown }
+      guard let reference = dispute.reference else { return .ignored }
       var record = try await refresh(reference.account).record
       guard let payment = record.books.payments[place: reference.payment] else { throw Self.unknown }
       guard payment.state != .pending else { throw ProviderFailure("its payment is not settled") }
@@ -70,8 +71,21 @@ extension BillingService {
     }
   }
 
-  private func refresh(_ id: UUID?) async throws -> (record: BillingRecord, outcome: WebhookOutcome) {
-    guard let id, case var record = try await store.read(id), record.version > 0 else { throw Self.unknown }
+  /// One that has succeeded may fail days later.
+  private func take(refund reference: Reference) async throws -> WebhookOutcome {
+    var (record, outcome) = try await refresh(reference.account)
+    guard let number = reference.refund, let payment = record.books.payments[place: reference.payment],
+      let refund = payment.refunds[place: number], refund.state == .succeeded
+    else { return outcome }
+    let now = try await provider.refund(refund.amount, of: payment.providerID ?? "", reference)
+    if try await store.change(&record, { $0.books.take(now, ofRefund: number, of: reference.payment) }) {
+      outcome = .applied
+    }
+    return outcome
+  }
+
+  private func refresh(_ id: UUID) async throws -> (record: BillingRecord, outcome: WebhookOutcome) {
+    guard case var record = try await store.read(id), record.version > 0 else { throw Self.unknown }
     let before = record.books.standing.events
     try await takeCard(&record)
     try await settle(&record)

@@ -59,6 +59,7 @@ extension Books {
   public mutating func pay(returnURL: String) throws(Problem) {
     guard pending == nil, standing.subscription?.state == .pastDue else { return }
     try checkRoom()
+    try countWish()
     if let invoice = documents[place: standing.subscription?.firstDocument], toCharge(for: invoice) > 0,
       standing.card == nil
     {
@@ -98,6 +99,7 @@ extension Books {
     if outcome.state == .succeeded, let invoice = payment.invoice {
       markPaid(invoice, by: place)
       if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
+      if standing.isErased { beginRefund(payment.amount, of: place, why: "Refund, since the account was deleted") }
       return
     }
     let why =
@@ -137,7 +139,10 @@ extension Books {
     (subscription.state, subscription.nextDay) = (.paused, today + Self.lapseDays)
     standing.subscription = subscription
     waiveUnpaid()
-    tell("subscription.paused", "\(why). The subscription is paused until a plan is chosen again.", payment: payment)
+    tell(
+      "subscription.paused",
+      "\(why). The subscription is paused, and ends on \(subscription.nextDay) unless a plan is chosen.",
+      payment: payment)
   }
 
   // MARK: Cards and gifts
@@ -181,17 +186,28 @@ extension Books {
     }.first
   }
 
-  /// What cannot go back to the card becomes credit: its credit note stands.
+  mutating func beginRefund(_ amount: Int64, of place: Int64, why: String) {
+    guard let invoice = payments[place: place]?.invoice else { return }
+    var refund = Payment.Refund()
+    refund.amount = amount
+    payments[Int(place) - 1].refunds.append(refund)
+    correct(invoice, by: amount, why: why)
+  }
+
+  /// What cannot go back to the card becomes credit: its credit note stands. A bank may send it back days later.
   public mutating func take(_ outcome: Outcome, ofRefund number: Int64, of place: Int64) {
-    guard let payment = payments[place: place], var refund = payment.refunds[place: number], refund.state == .pending
+    guard let payment = payments[place: place], var refund = payment.refunds[place: number],
+      refund.state == .pending || refund.state == .succeeded && outcome.state == .failed
     else { return }
+    let source: LedgerAccount = refund.state == .pending ? .receivables : .provider
     (refund.state, refund.providerID) = (outcome.state, outcome.id ?? refund.providerID)
     payments[Int(place) - 1].refunds[Int(number) - 1] = refund
     guard outcome.state != .pending else { return }
     let (isBack, amount) = (outcome.state == .succeeded, Currency.text(refund.amount, in: payment.currency))
-    book("payment \(place)", in: payment.currency, (.receivables, isBack ? .provider : .credits, refund.amount))
+    book("payment \(place)", in: payment.currency, (source, isBack ? .provider : .credits, refund.amount))
     let text = isBack ? "\(amount) goes back to the card." : "\(amount) cannot go back to the card, and is credited."
     tell(isBack ? "refund.succeeded" : "refund.failed", text, payment: place)
+    reclaimCredit(of: place)
   }
 
   /// A dispute only goes forward, so what is heard of it may come in any order.
@@ -207,9 +223,22 @@ extension Books {
     if payment.dispute == .open, dispute != .open {
       payment.dispute = dispute
       if dispute == .won { book(about, in: payment.currency, (.provider, .disputes, payment.disputedAmount)) }
-      if dispute == .lost, standing.plan != nil { standing.mustEnd = "A payment was taken back." }
+      let isThisPeriods = standing.plan != nil && payment.invoice ?? 0 >= standing.subscription?.firstDocument ?? 0
+      if dispute == .lost, isThisPeriods { standing.mustEnd = "Its payment was taken back." }
       tell("dispute.\(dispute.rawValue)", "The dispute is \(dispute.rawValue).", payment: place)
     }
     payments[Int(place) - 1] = payment
+    reclaimCredit(of: place)
+  }
+
+  /// Who has a payment back from the bank does not keep credit for it as well.
+  private mutating func reclaimCredit(of place: Int64) {
+    guard let payment = payments[place: place], payment.dispute == .lost, let invoice = payment.invoice else { return }
+    let noted = (documents[place: invoice]?.total ?? 0) - uncredited(of: invoice).total
+    let credited = payment.refunds.reduce(noted) { $1.state == .failed ? $0 : $0 - $1.amount }
+    let more = min(credited, payment.disputedAmount) - payment.reclaimed
+    guard more > 0 else { return }
+    payments[Int(place) - 1].reclaimed += more
+    book("payment \(place)", in: payment.currency, (.credits, .disputes, more))
   }
 }

@@ -18,7 +18,9 @@ extension Books {
     guard let current = standing.subscription, current.isLive else {
       if let promotion, standing.redeemed.contains(promotion.code) { throw .codeUsed }
       if let until = promotion?.until, until <= today { throw .noCode }
-      (order.subscription.plan, order.subscription.promotion) = (plan, promotion)
+      // Who comes back early from a pause keeps the months of a promotion that are left.
+      let left = standing.subscription.flatMap { $0.state == .paused ? $0.nextPromotion : nil }
+      (order.subscription.plan, order.subscription.promotion) = (plan, promotion ?? left)
       if standing.subscription == nil, market.trialDays > 0 {
         order.subscription.state = .trial
         order.subscription.move(to: today + market.trialDays)
@@ -31,6 +33,8 @@ extension Books {
     order.subscription = current
     order.subscription.nextPlan = current.state != .trial && plan.rank < current.plan.rank ? plan : nil
     if order.subscription.nextPlan == nil { order.subscription.plan = plan }
+    // Who chooses another plan wants to go on.
+    if plan != current.plan { (order.subscription.isEnding, order.subscription.pauseMonths) = (false, 0) }
     if current.state != .trial, plan.rank > current.plan.rank {
       // A period keeps the prices that it began with.
       order.invoice = upgrade(&order.subscription, prices.market(standing.country ?? "", on: current.from) ?? market)
@@ -50,6 +54,7 @@ extension Books {
     guard pending == nil else { throw .paymentPending }
     guard standing.subscription?.state != .pastDue else { throw .pastDue }
     if let expectedTotal, expectedTotal != order.invoice?.total ?? 0 { throw .priceChanged }
+    try countWish()
     guard let invoice = order.invoice else {
       guard standing.card != nil || standing.plan != nil else { throw .noCard }
       return fulfil(order)
@@ -68,7 +73,7 @@ extension Books {
     let (before, next) = (standing.plan, order.subscription)
     standing.subscription = next
     guard before != nil else {
-      standing.redeemed += [next.promotion?.code].compactMap(\.self)
+      if let code = next.promotion?.code, !standing.redeemed.contains(code) { standing.redeemed.append(code) }
       standing.subscription?.firstDocument = Int64(documents.count) + 1
       let how = next.state == .trial ? " as a trial" : ""
       return tell("subscription.started", "\(next.plan.title) has begun\(how), and renews on \(next.nextDay).")
@@ -93,7 +98,8 @@ extension Books {
     if let promotion = subscription.promotion {
       lines.append(Document.Line("\(promotion.percent)% off (\(promotion.code))", subscription.rate - price))
     }
-    return invoice(lines, market, from: from, until: until, why: why)
+    let discount = subscription.promotion.map { ", with \($0.percent)% off" } ?? ""
+    return invoice(lines, market, from: from, until: until, why: why + discount)
   }
 
   /// - Returns: nil where no paid day is left.
@@ -125,6 +131,7 @@ extension Books {
 
   /// Says what happens at the period's end in place of renewing; with neither it renews.
   public mutating func setEnding(_ isEnding: Bool, pauseMonths: Int64) throws(Problem) {
+    guard standing.order == nil else { throw .paymentPending }
     guard var subscription = standing.subscription, subscription.state != .cancelled else {
       if isEnding { return } else { throw .notSubscribed }
     }
@@ -133,7 +140,8 @@ extension Books {
     if isEnding, [.paused, .pastDue].contains(subscription.state) { return try endNow() }
     guard subscription.state != .pastDue else { throw .pastDue }
     guard subscription.isLive else { throw .notSubscribed }
-    guard standing.order == nil else { throw .paymentPending }
+    // Whatever it has asked for, it can cancel.
+    if !isEnding { try countWish() }
     (subscription.isEnding, subscription.pauseMonths) = (isEnding, pauseMonths)
     standing.subscription = subscription
     let verb = isEnding ? "ends" : pauseMonths > 0 ? "pauses" : "renews"
@@ -146,7 +154,8 @@ extension Books {
     guard let subscription = standing.subscription, subscription.state != .cancelled else { return }
     for place in subscription.state == .active ? Array(documents.indices.map { Int64($0) + 1 }) : [] {
       guard place >= subscription.firstDocument, let invoice = documents[place: place], invoice.corrects == nil,
-        let currency = Currency(invoice.currency), !payments.contains(where: { $0.invoice == place && $0.isDisputed })
+        let currency = Currency(invoice.currency),
+        !payments.contains(where: { $0.invoice == place && $0.dispute == .lost })
       else { continue }
       let days = invoice.until - invoice.from
       let unused = currency.share(of: uncredited(of: place).total, min(invoice.until - today - 1, days), in: days)
@@ -184,7 +193,7 @@ extension Books {
   /// Does the next thing that is due, if there is one. After an outage it is asked again and again.
   public mutating func catchUp() {
     guard pending == nil else { return }
-    let (why, today) = (standing.mustEnd, today)
+    let (why, today) = (standing.mustEnd, dueDay)
     standing.mustEnd = nil
     guard let subscription = standing.subscription, subscription.state != .cancelled else { return }
     if let why { return end(why) }
@@ -206,18 +215,27 @@ extension Books {
     renew(subscription)
   }
 
-  private mutating func renew(_ before: Subscription) {
+  /// The period after a subscription's own; nil where nothing is sold there.
+  private func renewal(of before: Subscription) -> (next: Subscription, invoice: Document)? {
     var next = before
     // Nobody pays for the days of an outage on which he could not watch.
-    if before.state == .paused, next.nextDay < today { next.move(to: today) }
-    guard let market = standing.country.flatMap({ prices.market($0, on: next.nextDay) }) else {
-      return end("It is not sold there any more.")
-    }
-    (next.plan, next.nextPlan) = (next.nextPlan ?? next.plan, nil)
-    if before.state != .trial { next.promotion?.months -= 1 }
-    if next.promotion?.months == 0 { next.promotion = nil }
+    if before.state == .paused, next.nextDay < dueDay { next.move(to: today) }
+    guard let market = standing.country.flatMap({ prices.market($0, on: next.nextDay) }) else { return nil }
+    (next.plan, next.nextPlan, next.promotion) = (next.nextPlan ?? next.plan, nil, before.nextPromotion)
     let invoice = nextPeriod(
       of: &next, market, why: before.state == .trial ? "The trial ended" : "The subscription renewed")
+    return (next, invoice)
+  }
+
+  /// What a subscription has to pay next, before credit: the invoice that is past due, else its renewal.
+  public func nextTotal(of subscription: Subscription) -> Int64 {
+    let invoice =
+      subscription.state == .pastDue ? documents[place: subscription.firstDocument] : renewal(of: subscription)?.invoice
+    return invoice?.total ?? 0
+  }
+
+  private mutating func renew(_ before: Subscription) {
+    guard case (var next, let invoice)? = renewal(of: before) else { return end("It is not sold there any more.") }
     (next.firstDocument, next.isUnpaid, next.failures) = (Int64(documents.count) + 1, true, 0)
     standing.subscription = next
     _ = issue(invoice)
@@ -226,6 +244,13 @@ extension Books {
 }
 
 extension Subscription {
+  /// What is left of it for the next period; a trial uses none.
+  fileprivate var nextPromotion: Promotion? {
+    var left = promotion
+    if state != .trial { left?.months -= 1 }
+    return left?.months == 0 ? nil : left
+  }
+
   /// It renews on that day, and on that day of each month from then on.
   mutating func move(to day: Day) { (nextDay, anchor) = (day, day.ofMonth) }
 }

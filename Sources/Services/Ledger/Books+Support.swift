@@ -35,7 +35,7 @@ extension Books {
   public mutating func review(_ place: Int64, isApproved: Bool, by reviewer: String) throws(Problem) {
     guard var adjustment = adjustments[place: place] else { throw .notFound("The account has no such adjustment.") }
     let wanted: Adjustment.State = isApproved ? .done : .rejected
-    guard adjustment.state != wanted else { return }
+    guard adjustment.state != wanted || adjustment.reviewer == nil else { return }
     guard adjustment.state == .waiting else { throw .cannotAdjust("It is \(adjustment.state.rawValue) already.") }
     guard !isApproved || reviewer != adjustment.author else {
       throw Problem(403, "four-eyes", "Somebody else has to approve it", "Its author is \(reviewer).")
@@ -60,16 +60,13 @@ extension Books {
     }
     switch adjustment.kind {
     case .refund:
-      guard let place = adjustment.payment, let invoice = payments[place: place]?.invoice else {
+      guard let place = adjustment.payment, payments[place: place]?.state == .succeeded else {
         throw .cannotAdjust("The account has no such payment that was made.")
       }
       guard amount > 0, amount <= refundable(of: place) else {
         throw .cannotAdjust("\(Currency.text(refundable(of: place), in: adjustment.currency)) of it can be refunded.")
       }
-      var refund = Payment.Refund()
-      (refund.amount, refund.beganMilliseconds) = (amount, nowMilliseconds)
-      payments[Int(place) - 1].refunds.append(refund)
-      correct(invoice, by: amount, why: "Refund")
+      beginRefund(amount, of: place, why: "Refund")
     case .credit:
       guard amount <= prices.largestCredit(in: adjustment.currency)?.1 ?? 0 else {
         throw .cannotAdjust("That is more than two years of the largest plan cost.")

@@ -17,6 +17,8 @@ public struct Books {
   public var prices: PriceBook
   /// Since 1970.
   public var nowMilliseconds: Int64
+  /// What is due on a day is done so long after its beginning.
+  public var delayMilliseconds: Int64 = 0
 
   public init(prices: PriceBook, nowMilliseconds: Int64) {
     (self.prices, self.nowMilliseconds) = (prices, nowMilliseconds)
@@ -31,10 +33,14 @@ public struct Books {
 
   public var today: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds, in: market?.zone) }
 
-  /// When the next day begins on which `catchUp` has something to do; milliseconds since 1970.
+  /// The last day whose things are due.
+  var dueDay: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds - delayMilliseconds, in: market?.zone) }
+
+  /// When `catchUp` has something to do next; milliseconds since 1970.
   public var nextMoment: Int64? {
     guard let subscription = standing.subscription, subscription.state != .cancelled else { return nil }
     return min(subscription.nextDay, cardWarning ?? subscription.nextDay).start(in: market?.zone) - aheadMilliseconds
+      + delayMilliseconds
   }
 
   /// Only while it has no subscription, and none on its way.
@@ -46,6 +52,14 @@ public struct Books {
   public func requireMarket() throws(Problem) -> Market {
     guard let market else { throw .noPrice(in: standing.country) }
     return market
+  }
+
+  /// Each wish leaves rows, and each page for a card lets somebody try stolen ones.
+  /// - Throws: where the account has had 60 today.
+  public mutating func countWish(weight: Int64 = 1) throws(Problem) {
+    if standing.wishDay != today { (standing.wishDay, standing.wishes) = (today, 0) }
+    standing.wishes += weight
+    guard standing.wishes <= 60 else { throw .tooManyOrders }
   }
 
   // MARK: Writing down
@@ -72,6 +86,7 @@ public struct Books {
     var event = Event()
     (event.type, event.text, event.document, event.payment) = (type, text, document, payment)
     (event.atMilliseconds, event.plan) = (nowMilliseconds + aheadMilliseconds, standing.plan)
+    event.day = today
     newEvents.append(event)
     standing.events += 1
   }

@@ -10,7 +10,7 @@ public struct Currency: Equatable, Sendable {
   let digits: Int
   /// What is paid is a multiple of it.
   let step: Int64
-  /// Cards are charged no less.
+  /// Cards are charged no less: about half a dollar, below which providers refuse.
   let least: Int64
 
   /// Nil for a code that is not known here.
@@ -20,9 +20,11 @@ public struct Currency: Equatable, Sendable {
   }
 
   private static let rules: [(codes: [Substring], digits: Int, step: Int64, least: Int64)] = [
-    ("AUD BRL CAD CHF EUR GBP INR NZD SGD USD", 2, 1, 50), ("AED DKK HKD ILS MYR NOK PLN RON SAR SEK", 2, 1, 400),
-    ("ARS COP CZK EGP MXN NGN PHP THB TRY ZAR", 2, 1, 1500), ("HUF IDR TWD", 2, 100, 17_500),
-    ("CLP JPY KRW VND", 0, 1, 50), ("BHD JOD KWD OMR TND", 3, 10, 200),
+    ("AUD CAD CHF EUR GBP NZD SGD USD", 2, 1, 50), ("AED BRL DKK HKD ILS MYR PLN RON SAR", 2, 1, 500),
+    ("CZK EGP INR MXN NOK PHP SEK THB TRY ZAR", 2, 1, 6000), ("HUF TWD", 2, 100, 25_000), ("ARS NGN", 2, 1, 100_000),
+    ("COP", 2, 1, 300_000), ("IDR", 2, 100, 1_000_000), ("JPY", 0, 1, 50), ("CLP KRW", 0, 1, 900),
+    ("VND", 0, 1, 15_000),
+    ("BHD JOD KWD OMR", 3, 10, 200),
   ].map { ($0.0.split(separator: " "), $0.1, $0.2, $0.3) }
 
   /// `amount · part / whole`, rounded down: what a customer pays for a part is never more than its share.

@@ -77,14 +77,12 @@ public struct Payment: StoredObject, Sendable {
   public struct Refund: StoredObject, Sendable {
     public var state = State.pending
     public var amount: Int64 = 0
-    public var beganMilliseconds: Int64 = 0
     public var providerID: String?
 
     public init() {}
     public mutating func list(_ member: inout Members) {
       member("state", &state)
       member("amount", &amount)
-      member("began_ms", &beganMilliseconds)
       member("provider_id", &providerID)
     }
   }
@@ -106,7 +104,8 @@ public struct Payment: StoredObject, Sendable {
   public var failure: String?
   public var refunds: [Refund] = []
   public var dispute: Dispute?
-  var disputedAmount: Int64 = 0
+  /// What the bank has taken back, and the credit that was taken from the customer for it.
+  var disputedAmount: Int64 = 0, reclaimed: Int64 = 0
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -124,6 +123,7 @@ public struct Payment: StoredObject, Sendable {
     member("refunds", &refunds)
     member("dispute", &dispute)
     member("disputed_amount", &disputedAmount)
+    member("reclaimed", &reclaimed)
   }
 }
 
@@ -168,6 +168,8 @@ public struct Event: StoredObject, Sendable {
   /// Such as `invoice.paid`.
   public var type = ""
   public var atMilliseconds: Int64 = 0
+  /// By the customer's calendar.
+  public var day = Day()
   public var text = ""
   /// What the account may watch after it.
   public var plan: Plan?
@@ -177,6 +179,7 @@ public struct Event: StoredObject, Sendable {
   public mutating func list(_ member: inout Members) {
     member("type", &type)
     member("at_ms", &atMilliseconds)
+    member("day", &day)
     member("text", &text)
     member("plan", &plan)
     member("document", &document)

@@ -18,7 +18,8 @@ extension Problem {
   static let notSubscribed = Problem(409, "not-subscribed", "There is no subscription that this could be done to")
   static let priceChanged = Problem(409, "price-changed", "It costs something else by now", "Look at the offer again.")
   static let tooManyOrders = Problem(
-    429, "orders", "Too many payments for one account", "Try again tomorrow, or ask support.", retryAfterSeconds: 3600)
+    429, "orders", "Too many payments or changes for one account", "Try again tomorrow, or ask support.",
+    retryAfterSeconds: 3600)
   public static let noCode = Problem(404, "no-code", "There is no such code, or not any more", pointer: "/code")
   public static let codeUsed = Problem(409, "code-used", "This code was redeemed already", pointer: "/code")
 

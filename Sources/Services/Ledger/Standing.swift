@@ -89,6 +89,9 @@ public struct Standing: StoredObject, Sendable {
   public var isErased = false
   /// By so much its calendar is ahead, with the test provider.
   public var daysAhead: Int64 = 0
+  /// How much it has asked for on the last day that it did.
+  var wishDay = Day()
+  var wishes: Int64 = 0
   /// How many it has.
   public var entries: Int64 = 0, events: Int64 = 0
 
@@ -110,6 +113,8 @@ public struct Standing: StoredObject, Sendable {
     member("must_end", &mustEnd)
     member("is_erased", &isErased)
     member("days_ahead", &daysAhead)
+    member("wish_day", &wishDay)
+    member("wishes", &wishes)
     member("entries", &entries)
     member("events", &events)
   }

@@ -19,7 +19,7 @@ public struct ProviderFailure: Error, ProblemConvertible, CustomStringConvertibl
 public struct Reference: Equatable, Sendable, CustomStringConvertible {
   public var account: UUID
   public var payment: Int64
-  var refund: Int64?
+  public var refund: Int64?
 
   public init(_ account: UUID, payment: Int64, refund: Int64? = nil) {
     (self.account, self.payment, self.refund) = (account, payment, refund)

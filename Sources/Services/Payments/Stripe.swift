@@ -16,11 +16,16 @@ public final class Stripe: PaymentProvider {
   private let url: String
   private let key: String
   private let fetch: any Fetch
+  private let clock: any Clock
+  /// Calls in a row without any answer. After a few it is left alone for a while, so that nobody waits behind it.
+  private var silences = 0
+  private var awayUntil = Instant(nanoseconds: 0)
 
   /// - Parameters:
   ///   - url: `https://api.stripe.com`.
   ///   - fetch: its own, so that no payment waits behind a file that is copied.
-  public init(url: String, key: String, webhookSecret: [UInt8], fetch: any Fetch) {
+  public init(url: String, key: String, webhookSecret: [UInt8], fetch: any Fetch, clock: any Clock) {
+    self.clock = clock
     (self.url, self.key, self.webhookSecret, self.fetch) = (url, key, webhookSecret, fetch)
   }
 
@@ -137,7 +142,14 @@ public final class Stripe: PaymentProvider {
       let fields = [("payment_intent", paymentID), ("amount", "\(amount)"), ("metadata[reference]", "\(reference)")]
       refund = try await ask(.post, "refunds", fields, once: "\(reference)", bearing: [400, 402])
     }
-    if let error = refund["error"] { return try Self.refusal(error, id: nil) }
+    switch refund["error"].map(Self.word) {
+    case nil: break
+    // By hand, at Stripe.
+    case "charge_already_refunded": return Outcome(.succeeded, id: nil)
+    case "charge_disputed": return Outcome(.failed, id: nil)
+    // Somebody has to look: the customer may have a part of it.
+    case let why?: throw ProviderFailure("it refuses a refund: \(why)")
+    }
     let states: [String: Payment.State] = ["succeeded": .succeeded, "failed": .failed, "canceled": .failed]
     return Outcome(states[try refund.text("status")] ?? .pending, id: try refund.text("id"))
   }
@@ -182,7 +194,12 @@ public final class Stripe: PaymentProvider {
       headers: headers + (idempotencyKey.map { [FetchHeader("Idempotency-Key", $0)] } ?? []),
       body: method == .post ? .bytes(Array(form.utf8)) : .none, maxBodyBytes: 2 << 20, timeout: .seconds(10))
     let answer: FetchResponse
-    do { answer = try await fetch.send(request) } catch { throw ProviderFailure("\(error)") }
+    guard clock.now >= awayUntil else { throw ProviderFailure("it has not answered lately") }
+    do { (answer, silences) = (try await fetch.send(request), 0) } catch {
+      silences += 1
+      if silences >= 5, error == .timedOut { awayUntil = clock.now + .seconds(30) }
+      throw ProviderFailure("\(error)")
+    }
     let json = try? JSON(parsing: answer.body)
     guard let json, answer.isSuccess || statuses.contains(answer.status) && json["error"] != nil else {
       // What it says of a wrong key has a part of the key in it.

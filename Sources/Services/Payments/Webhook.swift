@@ -37,11 +37,12 @@ public enum WebhookSignature {
 
 /// What a provider's webhook is about.
 public enum Notice: Equatable, Sendable {
-  /// Something of an account has changed; nil: of nobody that is known here.
-  case account(UUID?)
+  /// Something of an account has changed.
+  case account(UUID)
+  case refund(Reference)
   case paid(id: String, Reference)
   case dispute(id: String)
-  /// Nothing that billing cares for.
+  /// Nothing that billing has asked for, or cares for.
   case other
 
   /// - Throws: 400 where it is no event.
@@ -53,8 +54,12 @@ public enum Notice: Equatable, Sendable {
       self = .dispute(id: id)
     } else if type == "payment_intent.succeeded", let reference {
       self = .paid(id: id, reference)
-    } else if ["payment_intent.", "refund.", "checkout.session."].contains(where: type.hasPrefix) {
-      self = .account(reference?.account ?? object["metadata"]?["account"]?.string.flatMap { UUID($0) })
+    } else if type.hasPrefix("refund."), let reference {
+      self = .refund(reference)
+    } else if ["payment_intent.", "checkout.session."].contains(where: type.hasPrefix),
+      let account = reference?.account ?? object["metadata"]?["account"]?.string.flatMap({ UUID($0) })
+    {
+      self = .account(account)
     } else {
       self = .other
     }

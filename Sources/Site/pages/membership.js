@@ -36,7 +36,7 @@ export async function membership({query, signal}) {
   const offer = own.offers.find(one => one.plan === wish.plan)
   if (offer) return page(planName(offer.plan), failure, checkout(own, offer, wish))
   const {documents, next_cursor} = await ask("GET", "/billing/documents")
-  return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.offers.length ? plans(own, wish) : countries(own),
+  return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.currency ? own.offers.length > 0 && plans(own, wish) : countries(own),
     own.currency && payment(own, wish), documents.length > 0 && receipts(documents, next_cursor), isLive(own) && leaving(own))
 }
 
@@ -73,7 +73,7 @@ function standing(own) {
   if (own.state === "past_due") {
     const pay = async () => follow(await ask("POST", "/billing/payments", {return_path: address({paid: 1})}), {})
     return banner(t("Your last payment didn’t go through. You can keep watching; we’ll try again on {0}.", when),
-      button(t("Change card"), () => giveCard({})), own.card && h("button.button.primary", {onclick: orSay(pay)}, t("Pay now")))
+      button(t("Change card"), () => giveCard({})), own.card && h("button.button.primary", {onclick: orSay(pay)}, t("Pay {0}", money(own.next_total - Math.min(own.credit, own.next_total), own))))
   }
   if (own.state === "paused") {
     return banner(own.is_unpaid ? t("Your membership is paused, because we couldn’t take your payment. Choose a plan to go on.") : t("Your membership is paused until {0}. Choose a plan to come back sooner.", when),
@@ -83,7 +83,7 @@ function standing(own) {
     return banner(own.is_ending ? t("Your membership ends on {0}.", when) : t("Your membership pauses on {0}.", when), button(t("Keep my membership"), () => change("/ending", {when: "never"})))
   }
   if (own.next_plan) return banner(t("On {0} you move to the {1}.", when, planName(own.next_plan)), button(t("Keep my plan"), () => change("", {plan: own.plan})))
-  return isLive(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}.", when))
+  return isLive(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}: {1}.", when, money(own.next_total, own)))
 }
 
 function plans(own, wish) {
@@ -93,7 +93,7 @@ function plans(own, wish) {
       h("p.price", money(offer.price, own), " ", h("span.facts", own.is_tax_added ? t("a month, plus tax") : t("a month"))),
       h("p.facts", icon("check"), planWords(offer)),
       isOwn ? h("span.button.still", t("Your plan"))
-        : own.state !== "past_due" && h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
+        : h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
   })), h("p.hint", t("Prices for {0}. Change or cancel at any time.", nameOf("region", own.country)))]
 }
 
@@ -108,11 +108,11 @@ const cardName = card => t("Card ending in {0}", card.last_digits)
 const promised = ({percent, months}) => months === 1 ? t("{0}% off the first month", percent) : t("{0}% off the first {1} months", percent, months)
 
 function checkout(own, offer, wish) {
-  const when = day(offer.renews_on), price = money(offer.price, own), isUpgrade = isLive(own) && !offer.is_later
+  const when = day(offer.renews_on), price = money(offer.next_total, own), isUpgrade = isLive(own) && !offer.is_later
   const terms = offer.is_later ? t("You keep your plan until {0}, and pay {1} a month from then on.", when, price)
     : offer.is_trial ? t("Free until {0}, then {1} a month. Cancel at any time.", when, price)
     : isUpgrade ? t("It starts at once. Today you pay the difference until {0}, then {1} a month.", when, price)
-    : t("It renews on {0}, at {1} a month. Cancel at any time.", when, price)
+    : t("It renews each month, next on {0} for {1}. Cancel at any time.", when, price)
   const needsCard = !own.card && (offer.to_pay > 0 || offer.is_trial)
   const sum = (name, amount, facts) => line(name, facts, h("strong", money(amount, own)))
   const confirm = async () => follow(await ask("PUT", "/billing/subscription",
@@ -126,7 +126,7 @@ function checkout(own, offer, wish) {
     own.card && line(cardName(own.card), null, button(t("Change card"), () => giveCard(wish))),
     offer.total > offer.to_pay && sum(t("From your credit"), offer.total - offer.to_pay),
     sum(t("Due today"), offer.to_pay, t("Tax included"))),
-  h("p.hint", terms, own.is_tax_added && [" ", t("Tax is added to monthly prices.")]),
+  h("p.hint", terms),
   needsCard ? form([], t("Add a card"), () => giveCard(wish)) : form([], offer.to_pay ? t("Pay {0}", money(offer.to_pay, own)) : t("Confirm"), confirm),
   h("p", h("a", {href: address({next: wish.next})}, t("See all plans"))))
 }
@@ -152,7 +152,7 @@ function receipts(documents, cursor) {
     list.append(...rows(more.documents))
     if (!(cursor = more.next_cursor)) older.remove()
   }))
-  return part(t("Receipts"), list, older)
+  return part(t("Invoices"), list, older)
 }
 
 function leaving(own) {

@@ -63,6 +63,38 @@ import Web
     #expect(try bed.check()["provider"] == 776 && bed.plan() == "basic")
   }
 
+  /// Its node has died before the provider heard of it, or after.
+  @Test(arguments: [false, true]) func whoIsErasedAmidAPurchasePaysNothing(isCharged: Bool) throws {
+    bed.providerRunner.holds = "IF NOT EXISTS"
+    #expect(throws: NeverEnded.self) { try bed.choose("basic") }
+    bed.runner.holds = isCharged ? "BEGIN BATCH" : nil
+    if isCharged { bed.providerRunner.held?() }
+    bed.loop.drain()
+    try bed.loop.run { try await bed.service.forget(account: BillingBed.id(1)) }
+    try bed.pass(days: 1)
+    #expect(try bed.check() == (isCharged ? ["fees": 23, "provider": -23] : [:]) && bed.plan() == "null")
+  }
+
+  @Test func aLostDisputeTakesItsOwnPeriodAndItsOwnCredit() throws {
+    try bed.choose("premium")
+    try bed.ask(.put, "/subscription/ending", #"{"when":"now"}"#)
+    try bed.choose("basic")
+    try bed.staff(.put, "/test-payments/pi_\(BillingBed.id(1))_1.0/dispute", #"{"state":"lost"}"#)
+    #expect(try webhook("charge.dispute.closed", #"{"id":"dp_\#(BillingBed.id(1))_1.0"}"#) == "applied")
+    #expect(try bed.check()["credits"] == 799 && bed.plan() == "basic")
+  }
+
+  @Test func aRefundThatComesBackIsCredited() throws {
+    try bed.choose("basic")
+    try bed.adjust(#""kind":"refund","payment":1"#)
+    let (id, table) = (BillingBed.id(1), "marquee_strong.test_payments")
+    let row = "WHERE user_id = \(id) AND id = 're_\(id)_1.1'"
+    let body = bed.bed.rows("SELECT body FROM \(table) \(row)").joined().replacing("succeeded", with: "failed")
+    #expect(bed.bed.error("UPDATE \(table) SET body = '\(body)' \(row) IF EXISTS") == "")
+    let told = try (0..<2).map { _ in try webhook("refund.failed", #"{"metadata":{"reference":"\#(id)/1/1"}}"#) }
+    #expect(try told == ["applied", "repeated"] && bed.check()["credits"] == -799)
+  }
+
   @Test func aPurchaseCostsFewStatements() throws {
     try bed.add(2)
     try bed.choose("basic", as: 2)
@@ -132,7 +164,7 @@ import Web
     ("payment", 1, "succeeded", "failed"), ("payment", 2, #""invoice":2"#, #""invoice":1"#),
     ("account", 0, #""credit":{}"#, #""credit":{"EUR":1}"#),
     ("event", 5, "subscription.changed", "subscription.started"),
-    ("tasks", 0, "due_ms", "x"), ("numbers", 1, "", ""), ("provider", 1, "", ""),
+    ("tasks", 0, "due_ms", "x"), ("due", 0, "", ""), ("numbers", 1, "", ""), ("provider", 1, "", ""),
   ])
   func theAuditFindsWhatIsAstray(kind: String, n: Int, old: String, new: String) throws {
     try bed.choose("basic")
@@ -146,6 +178,7 @@ import Web
       switch kind {
       case "numbers":
         "DELETE FROM marquee_strong.invoice_numbers WHERE series = 'EU-2027' AND user_id = \(id) AND document = 1"
+      case "due": "TRUNCATE marquee_strong.billing_due"
       case "provider":
         "INSERT INTO marquee_strong.test_payments (user_id, id, body) VALUES (\(id), 'x', '"
           + #"{"id":"pi_x","state":"succeeded","reference":"\#(id)/1","amount":799}')"#

@@ -83,6 +83,44 @@ import Testing
     try bed.check()
   }
 
+  @Test func askingToCancelChargesNobody() throws {
+    try bed.add(country: "FR")
+    try bed.choose("basic")
+    bed.loop.pass(.seconds(15 * 86_400))
+    try bed.ask(.put, "/subscription/ending", #"{"when":"period_end"}"#)
+    #expect(try bed.check() == [:] && state() == "cancelled")
+  }
+
+  @Test func aCancellationIsNeitherDroppedNorKeptAgainstALaterChoice() throws {
+    try bed.add(card: "late")
+    try bed.choose("premium")
+    let cancel = { try bed.ask(.put, "/subscription/ending", #"{"when":"period_end"}"#) }
+    #expect(try cancel().problem == "payment-pending")
+    try bed.rest()
+    #expect(try cancel().json?["is_ending"] == true && bed.choose("basic").json?["is_ending"] == false)
+    for _ in 0..<60 { _ = try (bed.ask(.put, "/subscription/ending", #"{"when":"never"}"#), cancel()) }
+    #expect(try bed.books().standing.events < 130 && bed.ask(.post, "/card-setups", "{}").problem == "orders")
+    #expect(try bed.ask(.get, "").json?["is_ending"] == true)
+  }
+
+  @Test func whatIsSaidOfTheNextPaymentIsSo() throws {
+    try bed.staff(.post, "/billing/promotions", #"{"code":"TWO","percent":25,"months":2}"#)
+    try bed.add(country: "US")
+    #expect(try bed.ask(.get, "?code=two").json?["offers"]?[1]?["next_total"] == 1205)
+    try bed.choose("standard", #","code":"two""#)
+    try bed.ask(.put, "/subscription/pause", #"{"months":3}"#)
+    try bed.pass(days: 30)
+    #expect(
+      try bed.choose("standard").json?["next_total"] == 1608 && bed.books().documents.map(\.total) == [1205, 1205])
+  }
+
+  @Test func aCardIsNotLostToTheNextPageForOne() throws {
+    try bed.add(card: nil)
+    try bed.press("good", at: bed.ask(.post, "/card-setups", "{}").json?["url"])
+    try bed.ask(.post, "/card-setups", "{}")
+    #expect(try bed.choose("basic").status == 200)
+  }
+
   @Test func anUnpaidRenewalHasAWeekOfGraceAndFourTries() throws {
     try bed.add(card: "lapsing")
     try bed.choose("basic")
@@ -200,6 +238,8 @@ import Testing
     let receipt = { try bed.site.get(String(url.dropFirst("http://node:8080".count))).text }
     #expect(try receipt().contains("p1@example.org"))
     try bed.loop.run { try await bed.service.forget(account: BillingBed.id(1)) }
+    #expect(bed.plan() == "null")
+    bed.loop.pass(.seconds(1))
     #expect(bed.bed.error("DELETE FROM marquee.users WHERE user_id = \(BillingBed.id(1))") == "")
     #expect(try receipt().contains("EU-2027-000001") && !receipt().contains("@example"))
     try bed.pass(days: 40)

@@ -21,7 +21,7 @@ private struct Customer {
     Country(code: "JP", currency: "JPY", prices: [890, 1490, 1980], tax: -1000),
     Country(code: "KW", currency: "KWD", prices: [2490, 3990, 5490], tax: 0, step: 10),
   ]
-  private static let firsts = [0, 31, 60, 91, 121, 152, 182, 213, 244, 274, 305, 335, 366, 397, 425]
+  static let firsts = [0, 31, 60, 91, 121, 152, 182, 213, 244, 274, 305, 335, 366, 397, 425]
 
   var country: Country
   var begins: Int, plan: Int
@@ -31,7 +31,7 @@ private struct Customer {
   var wishes: [Int: Int] = [:]
 
   /// The first day of each period.
-  private var periods: [Int] {
+  var periods: [Int] {
     let start = begins + country.trial
     let month = Self.firsts.lastIndex { $0 <= start } ?? 0
     return (month..<Self.firsts.count - 1).map {
@@ -82,12 +82,17 @@ private struct Customer {
     var random = SeededGenerator(seed: 2028)
     return (0..<count).map { number in
       // Ends of months, and days whose renewal falls into the outage, come often.
-      let begins = number % 2 == 0 ? [28, 29, 30, 59, 90][random.below(5)] : random.below(170)
+      var begins = number % 2 == 0 ? [28, 29, 30, 59, 90][random.below(5)] : random.below(170)
+      // Nobody's year ends with a renewal on 1 January.
+      if Customer.firsts.contains(begins + Customer.countries[number % 5].trial) { begins += 1 }
       var one = Customer(
         country: Customer.countries[number % 5], begins: begins, plan: random.below(3), isLapsing: random.oneIn(10))
       for _ in 0..<(one.isLapsing ? 0 : random.below(4)) {
         let day = begins + 1 + random.below(365 - begins)
-        if !Self.outage.contains(day) { one.wishes[day] = random.oneIn(8) ? 3 : random.below(3) }
+        // On a renewal's day the hour would decide.
+        if !Self.outage.contains(day), !one.periods.contains(day) {
+          one.wishes[day] = random.oneIn(8) ? 3 : random.below(3)
+        }
       }
       // Who has cancelled asks for nothing more.
       let last = one.wishes.filter { $0.value == 3 }.keys.min() ?? .max
@@ -113,10 +118,8 @@ private struct Customer {
         #expect(answer.status == 200, "\(number) on day \(day): \(answer.text)")
       }
       if !Self.outage.contains(day) { try bed.round() }
-      if day < 365 { bed.loop.pass(.seconds(86_400)) }
+      bed.loop.pass(.seconds(86_400))
     }
-    // The last day's renewals are spread over hours that have not come yet.
-    for number in 1...all.count { try bed.ask(.post, "/refresh", as: number) }
     var expected: [String: [String: Int64]] = [:]
     for one in all { expected[one.country.currency, default: [:]].merge(one.balances, uniquingKeysWith: +) }
     try bed.rest()

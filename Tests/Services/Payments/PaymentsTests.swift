@@ -67,6 +67,17 @@ private final class Answering: Fetch, FetchTransfer {
 }
 
 @Suite struct StripeTests {
+  @Test func oneThatHangsIsLeftAloneForAWhile() {
+    let fetch = Answering()
+    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, clock: fetch.loop.clock)
+    let ask = { try? fetch.loop.run { try await stripe.makeCustomer(for: UUID(high: 1, low: 1)) } }
+    for _ in 0..<5 { _ = ask() }
+    fetch.answer = .success(FetchResponse(status: 200, headers: [], body: Array(#"{"id":"cus"}"#.utf8), bodyBytes: 0))
+    #expect(ask() == nil)
+    fetch.loop.pass(.seconds(30))
+    #expect(ask() == "cus")
+  }
+
   /// Nil: nobody knows, and it is asked again.
   @Test(arguments: [
     (
@@ -86,7 +97,7 @@ private final class Answering: Fetch, FetchTransfer {
     if status > 0 {
       fetch.answer = .success(FetchResponse(status: status, headers: [], body: Array(body.utf8), bodyBytes: 0))
     }
-    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch)
+    let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, clock: fetch.loop.clock)
     let outcome = try? fetch.loop.run {
       try await stripe.charge(Payment(), Reference(UUID(high: 1, low: 1), payment: 1), customer: "")
     }
