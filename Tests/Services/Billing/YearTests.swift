@@ -105,6 +105,8 @@ private struct Customer {
     let all = customers(getenv("MARQUEE_YEAR_ACCOUNTS").flatMap { Int(String(cString: $0)) } ?? 20)
     let bed = try BillingBed(on: "2028-01-01")
     for day in 0..<366 {
+      // First, since who cancels before a schedule that is late has come to him is not charged any more.
+      if !Self.outage.contains(day) { try bed.round() }
       // At noon by Greenwich it is that day in all these countries.
       for (number, one) in zip(1..., all) {
         if one.begins == day {
@@ -117,7 +119,6 @@ private struct Customer {
           : try bed.choose(["basic", "standard", "premium"][wish], as: number)
         #expect(answer.status == 200, "\(number) on day \(day): \(answer.text)")
       }
-      if !Self.outage.contains(day) { try bed.round() }
       bed.loop.pass(.seconds(86_400))
     }
     var expected: [String: [String: Int64]] = [:]
