@@ -157,7 +157,7 @@ enum ContentText {
     let rows = (title["variants"]?.array ?? []).map { variant in
       func score(_ name: String) -> String? { variant["vmaf"]?[name]?.number.map { "\(($0 * 10).rounded() / 10)" } }
       return [
-        variant["resolution"]?.string ?? "",
+        ["resolution", "in_place_of"].compactMap { variant[$0]?.string }.joined(separator: " for "),
         ["codec", "hdr"].compactMap { variant[$0]?.string }.joined(separator: " "),
         "\(variant["bitrate"]?.integer ?? 0) kbit/s", score("mean").map { "VMAF \($0)" } ?? "",
         score("worst_shot").map { "worst shot \($0)" } ?? "",

@@ -68,11 +68,12 @@ struct Chart {
     marks += #"<polyline class="\#(style)" points="\#(points)"/>"#
   }
 
-  mutating func dot(_ spot: Spot, _ style: String, label: String) {
+  mutating func dot(_ spot: Spot, _ style: String, label: String, isLabelBelow: Bool) {
     let (x, y) = (across(spot.x), down(spot.y))
+    let place = isLabelBelow ? #"dx="8" dy="17""# : #"dx="-8" dy="-9" text-anchor="end""#
     marks += #"<circle class="\#(style)" cx="\#(x)" cy="\#(y)" r="5"/>"#
     marks +=
-      #"<text class="name" x="\#(x)" y="\#(y)" dx="-8" dy="-9" text-anchor="end">\#(label.escapedForMarkup)</text>"#
+      #"<text class="name" x="\#(x)" y="\#(y)" \#(place)>\#(label.escapedForMarkup)</text>"#
   }
 
   /// - Parameter description: for who cannot see it.

@@ -137,7 +137,9 @@ extension Report {
       x: .logarithmic("kbit/s", over: all.map(\.kbps)), y: .linear("VMAF", over: all.map(\.vmaf)), height: 360)
     for (number, rung) in ladder.enumerated() { chart.line(rung.curve.map { ($0.kbps, $0.vmaf) }, "r\(number)") }
     for (number, rung) in ladder.enumerated() {
-      chart.dot((kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.name)
+      chart.dot(
+        (kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.name,
+        isLabelBelow: ladder.contains { $0.rendition.twinOf == rung.rendition.rung })
     }
     return chart.svg("VMAF over bitrate for each rung")
   }
