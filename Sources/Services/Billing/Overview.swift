@@ -12,9 +12,10 @@ struct Overview {
   private static let offer = [
     RouteField("plan", .oneOf(Plan.names)), RouteField("price", .integer, "A month's."),
     RouteField("max_streams", .integer), RouteField("max_lines", .integer),
-    RouteField("total", .integer, "Of the invoice that choosing it would bring today, with tax."),
+    RouteField("total", .integer, "What today's invoice for it would come to, with tax."),
     RouteField("to_pay", .integer, "What the card would pay of that."),
-    RouteField("renews_on", .string, format: "date"), RouteField("next_total", .integer, "Of the invoice on that day."),
+    RouteField("renews_on", .string, format: "date"),
+    RouteField("next_total", .integer, "What that day's invoice comes to."),
     RouteField("is_trial", .boolean), RouteField("is_later", .boolean, "It would begin only with the next period."),
   ]
 
@@ -22,7 +23,7 @@ struct Overview {
     RouteField("state", .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue))),
     optional("plan", .oneOf(Plan.names)), optional("next_plan", .oneOf(Plan.names)),
     optional("next_day", .string, "When it renews, ends, pauses or goes on, or its payment is tried again."),
-    optional("next_total", .integer, "Of the invoice that is past due, else of the next one."),
+    optional("next_total", .integer, "What the invoice past due comes to, else the next one."),
     optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
     optional("country", .string), RouteField("countries", .array(of: .string), "Where something is sold."),
     optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
