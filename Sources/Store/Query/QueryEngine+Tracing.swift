@@ -1,6 +1,7 @@
 // Tracing (tracing/Tracing.java, TraceKeyspace.java): a traced request takes notes on its way, and when it has ended
-// they are written to system_traces, as data like any other: replicated, at ANY, with a day to live. The client has its
-// answer by then; drivers ask for the session until its duration is there, which is why the events go before it.
+// they are written to system_traces, as data like any other: replicated, with a day to live. The client has its
+// answer by then; drivers ask for the session until its duration is there, which is why the events are on all replicas
+// before it.
 //
 // Whose a trace is stands in its id (`TraceOwner.swift`), and nobody else but administrators finds it.
 //
@@ -107,11 +108,19 @@ extension QueryEngine {
       Mutation(table: table.id, incarnation: table.incarnation, partition: Partition(key: key, entries: entries))
     }
     counters.traces += 1
-    data.write(
-      WriteRequest(keyspace: Schema.traces.name, mutations: mutations, consistency: .any, kind: .unloggedBatch)
-    ) { _ in
-      // A trace that cannot be kept is lost, as in Cassandra.
+    // A driver reads the events from any replica, once it has found the session at any.
+    keep(mutations.filter { $0.table == events.id }, at: .all) { [self] failure in
+      keep(mutations.filter { failure != nil || $0.table == sessions.id }, at: .any) { _ in
+        // A trace that cannot be kept is lost, as in Cassandra.
+      }
     }
+  }
+
+  private func keep(_ mutations: [Mutation], at level: Consistency, completion: @escaping (RequestFailure?) -> Void) {
+    guard !mutations.isEmpty else { return completion(nil) }
+    let request = WriteRequest(
+      keyspace: Schema.traces.name, mutations: mutations, consistency: level, kind: .unloggedBatch)
+    data.write(request, completion: completion)
   }
 
   /// What a statement brings to its trace.
