@@ -12,6 +12,7 @@
 //
 // A machine that loses power under `periodic` may lose what was applied within the sync interval before: one replica
 // less holds whatever was acknowledged or seen in that time, or was on its way. Under `group` nothing is subtracted.
+// Damaged files take what one replica alone had, and nothing else.
 //
 // Hints: once all is healed and handed over, every replica holds every write whose coordinator lived until it knew who
 // had missed it and could store hints. What is exempt is said by the events that exempt it.
@@ -101,6 +102,7 @@ public struct CellHistory {
   public let placement: ReplicaFactors
   private var cells: [CellKey: Cell] = [:]
   private var losses: [Loss] = []
+  private var lastDamaged = Int64.min
   private var hints: HintPromise
 
   public init(placement: ReplicaFactors, hints: HintPromise = HintPromise()) {
@@ -136,6 +138,7 @@ public struct CellHistory {
     for loss in losses where loss.time >= span.began && span.ended >= loss.time - loss.reach {
       strength = strength.losingOne(of: loss.datacenter)
     }
+    if strength.total == 1, span.began <= lastDamaged { strength = .none(of: placement) }
     cells[write.key, default: Cell()].evidence.append(
       Evidence(write: write, strength: strength, span: span, isAnswer: isAnswer))
   }
@@ -143,12 +146,22 @@ public struct CellHistory {
   /// - Parameter time: nanoseconds of the checker's clock.
   public mutating func suffered(_ damage: Damage, at time: Int64) {
     hints.suffered(damage, at: time)
+    if case .filesDamaged = damage { return loseSingleCopies(at: time) }
     guard case .powerLost(let datacenter, let reach) = damage else { return }
     losses.append(Loss(datacenter: datacenter, time: time, reach: reach))
     for key in keys {
       for index in (cells[key]?.evidence ?? []).indices {
         guard let evidence = cells[key]?.evidence[index], evidence.span.ended >= time - reach else { continue }
         cells[key]?.evidence[index].strength = evidence.strength.losingOne(of: datacenter)
+      }
+    }
+  }
+
+  private mutating func loseSingleCopies(at time: Int64) {
+    lastDamaged = time
+    for key in keys {
+      for (index, evidence) in (cells[key]?.evidence ?? []).enumerated() where evidence.strength.total == 1 {
+        cells[key]?.evidence[index].strength = .none(of: placement)
       }
     }
   }

@@ -9,6 +9,9 @@ public enum Damage: Equatable, Sendable {
   case powerLost(datacenter: Int, reach: Int64)
   /// Hints that a node kept or wanted to keep in this last time may be gone: its disk refused them, or forgot them.
   case hintsDoubted(node: Int, last: Int64)
+  /// A node's files are damaged. What it alone had may be gone; what another has, too, it gets back before it serves
+  /// it.
+  case filesDamaged(node: Int)
   /// Hints have a bound, or a window, that the run went beyond.
   case hintsBounded
 }
@@ -28,6 +31,7 @@ public struct HintPromise: Sendable {
     case .processEnded(let node, let slack): doubts.append((node, time - window - slack, time))
     // A hint that was handed over just before is lost as well, of however old a write.
     case .powerLost, .hintsBounded: doubts.append((nil, .min, time))
+    case .filesDamaged(let node): doubts.append((node, .min, time))
     case .hintsDoubted(let node, let last): doubts.append((node, time - last, time))
     }
   }

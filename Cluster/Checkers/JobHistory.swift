@@ -33,6 +33,7 @@ public struct JobHistory {
   public mutating func suffered(_ damage: Damage, at time: Int64) {
     hints.suffered(damage, at: time)
     if case .powerLost = damage { powerLostAt = time }
+    if case .filesDamaged = damage { powerLostAt = time }
   }
 
   /// What was found of a job after healing.

@@ -47,6 +47,10 @@ public struct Strength: Hashable, Sendable {
     Strength(perDatacenter: placement.factors, total: placement.total)
   }
 
+  static func none(of placement: ReplicaFactors) -> Strength {
+    Strength(perDatacenter: placement.factors.map { _ in 0 }, total: 0)
+  }
+
   /// In a datacenter lie at least those that the other datacenters have no room for.
   private func atLeast(_ datacenter: Int, _ placement: ReplicaFactors) -> Int {
     max(perDatacenter[datacenter], total - (placement.total - placement.factors[datacenter]))

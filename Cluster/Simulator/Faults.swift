@@ -78,6 +78,9 @@ final class Faults {
     switch kind {
     case .kill: kill(host)
     case .powerLoss: losePower(host)
+    case .lostPages: losePower(host, losesPages: true)
+    case .damagedFile: damageFile(host)
+    case .damagedTable: damageTable(host)
     case .dieWithinWrite: dieWithinWrite(host)
     case .dieWithinBatch: dieWithinBatch()
     case .pause: freeze(host)
@@ -107,7 +110,7 @@ final class Faults {
     if !host.isRunning { host.start() }
   }
 
-  private func kill(_ host: SimulatedHost) -> (() -> Void)? {
+  func kill(_ host: SimulatedHost) -> (() -> Void)? {
     guard host.isRunning else { return nil }
     host.resume()
     host.kill()
@@ -123,22 +126,23 @@ final class Faults {
 
   static let maxSyncNanoseconds: Int64 = 400_000_000
 
-  private func darken(_ host: SimulatedHost) {
-    let frozen = host.isPaused ? cluster.simulation.now : 0
-    host.losePower(tornTails: random.oneIn(3) ? nil : random.next() | 1)
+  private func darken(_ host: SimulatedHost, losesPages: Bool = false) {
+    host.losePower(tornTails: random.oneIn(3) && !losesPages ? nil : random.next() | 1, losesPages: losesPages)
     ended(host)
-    let reach = reach(host)
-    if reach > 0 || frozen > 0 {
-      if !cluster.swarm.isGroupDurable { runner.suffer(.powerLost(datacenter: host.datacenter, reach: reach)) }
-    }
-    // Hints are not synced before anybody is told of them, under either durability.
-    runner.suffer(.hintsDoubted(node: host.index, last: reach + 3_000_000_000))
+    unsyncedIsLost(host)
     sometimes("power lost")
   }
 
-  private func losePower(_ host: SimulatedHost) -> (() -> Void)? {
+  func unsyncedIsLost(_ host: SimulatedHost) {
+    let reach = reach(host)
+    if reach > 0 { runner.suffer(.powerLost(datacenter: host.datacenter, reach: reach)) }
+    // Hints are not synced before anybody is told of them, under either durability.
+    runner.suffer(.hintsDoubted(node: host.index, last: reach + 3_000_000_000))
+  }
+
+  private func losePower(_ host: SimulatedHost, losesPages: Bool = false) -> (() -> Void)? {
     guard host.isRunning else { return nil }
-    darken(host)
+    darken(host, losesPages: losesPages)
     return { [self] in restart(host) }
   }
 
@@ -192,7 +196,7 @@ final class Faults {
 
   private func jump(_ host: SimulatedHost) -> (() -> Void)? {
     guard runner.bearsClockJumps else { return nil }
-    let seconds = [2, 60, 1800][random.below(3)]
+    let seconds = [2, 60, 3600][random.below(3)]
     host.skewMicroseconds = Int64(random.below(2 * seconds * 1000) - seconds * 1000) * 1000
     sometimes("clock jumped")
     return {}

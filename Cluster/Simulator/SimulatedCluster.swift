@@ -46,6 +46,7 @@ public final class SimulatedCluster {
     var options = StoreOptions()
     options.database.writeBufferBytes = 64 << 10
     options.database.blockCacheBytes = 256 << 10
+    (options.scrubInterval, options.scrubPause) = (.milliseconds(200), .seconds(3))
     options.readCacheBytes = swarm.readCacheBytes
     options.durability = swarm.isGroupDurable ? .group : .periodic(.milliseconds(100))
     options.foldAtVersions = swarm.foldAtVersions
@@ -112,6 +113,8 @@ public final class SimulatedCluster {
       var words = "\(host.address) (\(snapshot.localHostID)) knows \(snapshot.members.count), epoch"
       words += " \(snapshot.schema.epoch), log of \(node.schemaOrderer.voters.sorted()),"
       words += " \(node.hints.count()) hints, \(node.batchlog.count) batches"
+      if node.store.hasGaps { words += ", gaps" }
+      if node.schemaOrderer.logStanding == .lost { words += ", no vote" }
       if let transition = snapshot.schema.dataHosts.transition {
         words += ", \(transition.step) since \(transition.latest), ready \(transition.ready.count)"
       }
@@ -124,6 +127,7 @@ public final class SimulatedCluster {
     hosts.allSatisfy { host in
       guard let node = host.node else { return false }
       let isMoving = node.metadata.snapshot.schema.dataHosts.transition != nil
+      guard !node.store.hasGaps, node.schemaOrderer.logStanding != .lost else { return false }
       return node.hints.count() == 0 && node.batchlog.count == 0 && node.coordinator.inFlight == 0 && !isMoving
     }
   }

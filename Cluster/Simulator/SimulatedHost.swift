@@ -26,6 +26,11 @@ public final class SimulatedHost {
   private(set) var startFailure: String?
   /// A disk that reports failures may keep a node from starting; else that is a bug.
   var hasDiskTrouble = false
+  /// Its files were harmed, and it may not have made up for that yet.
+  var isDamaged = false
+  /// Somebody salvages its files where it asks for that; before anything was done to them, asking is a bug.
+  var hasOperator = false
+  private(set) var filesAtStart: [String: [UInt8]] = [:]
   /// Its disk is new: its node takes the place of the one that it had.
   private(set) var replacesDead = false
   /// Its node has left the cluster.
@@ -61,6 +66,7 @@ public final class SimulatedHost {
     let process = SimulatedWorld(
       simulation: cluster.simulation, network: cluster.network, address: address, skewMicroseconds: skewMicroseconds,
       files: files)
+    if cluster.swarm.faults.contains(.damagedFile), starts % 2 == 1 { filesAtStart = disk.image }
     let disk = disk
     let simulation = cluster.simulation
     process.beforeTick = { disk.setNow(microseconds: UInt64(simulation.now / 1000)) }
@@ -72,10 +78,9 @@ public final class SimulatedHost {
     return false
   }
 
-  private func boot(_ process: SimulatedWorld) {
-    let store = Store(
-      home: .simulated(disk, directory: "/data"), options: cluster.storeOptions, timers: process.world.timers,
-      wake: {})
+  private func boot(_ process: SimulatedWorld, maySalvage: Bool = true) {
+    let home = StoreHome.simulated(disk, directory: "/data")
+    let store = Store(home: home, options: cluster.storeOptions, timers: process.world.timers, wake: {})
     store.onFatal = { [unowned self] _ in
       // As `marquee serve` does: what is on disk is unknown, so the process ends.
       let life = starts
@@ -89,14 +94,24 @@ public final class SimulatedHost {
       let services = NodeServices(
         node: node, encoding: ScriptedTools.options,
         billing: cluster.swarm.workloads.contains("billing") ? node.testBilling : nil)
+      node.onRefused = { [unowned self] in cluster.problems.append("\(address) is refused: \($0)") }
       node.onRemoved = { [unowned self] in onLeft() }
       try services.start()
       try node.start()
       self.node = node
       self.services = services
     } catch {
-      startFailure = "\(address) did not start: \(error)"
       store.kill()
+      guard case .storage(.needsSalvage) = error, hasOperator, maySalvage, var salvage = try? Salvage(home),
+        (try? salvage.run(acceptsLoss: false)) != nil
+      else {
+        startFailure = "\(address) did not start: \(error)"
+        return
+      }
+      cluster.log.info("a node is salvaged", ["node": address, "why": "\(salvage.damage)"])
+      if salvage.damage.contains(where: { $0.loss == .lastWrites }) { sometimes("log with a hole salvaged") }
+      if salvage.damage.contains(where: { $0.loss == .unknown }) { sometimes("manifest made anew") }
+      boot(process, maySalvage: false)
     }
   }
 
@@ -138,9 +153,10 @@ public final class SimulatedHost {
   }
 
   /// The machine loses power: what was not synced is gone, or torn.
-  func losePower(tornTails: UInt64?) {
+  func losePower(tornTails: UInt64?, losesPages: Bool = false) {
     end { $0.losePower() }
-    disk.losePower(tornTails: tornTails)
+    disk.losePower(tornTails: tornTails, losesPages: losesPages)
+    hasOperator = hasOperator || losesPages
     files.losePower()
   }
 

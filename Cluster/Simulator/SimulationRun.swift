@@ -163,7 +163,7 @@ public final class SimulationRun {
     }
     if losesDisk {
       // Two at once could be most of those who keep the metadata log.
-      guard !hasLostDisk else { return }
+      guard !hasLostDisk, !cluster.hosts.contains(where: \.isDamaged) else { return }
       hasLostDisk = true
       sometimes("disk lost")
       runner.suffer(.powerLost(datacenter: host.datacenter, reach: .max / 2))

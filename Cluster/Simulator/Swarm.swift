@@ -11,6 +11,9 @@ public enum FaultKind: String, CaseIterable, Sendable {
   case isolate, oneWayCut, flap, split, breakConnections, slowLink
   case pause, clockJump
   case diskFull, slowDisk, failedAppend, failedSync, failedRead
+  case lostPages, damagedFile, damagedTable
+
+  static let ofFiles: [FaultKind] = [.lostPages, .damagedFile, .damagedTable]
 }
 
 public struct Swarm: Sendable {
@@ -61,8 +64,9 @@ public struct Swarm: Sendable {
     if random.oneIn(6) { hintBytes = 2_000 }
     // Each fault in or out; a run without any is worth little.
     let share = 2 + random.below(4)
-    faults = FaultKind.allCases.filter { _ in random.oneIn(share) }
-    if faults.isEmpty { faults = [FaultKind.allCases[random.below(FaultKind.allCases.count)], .kill] }
+    let kinds = FaultKind.allCases.filter { !FaultKind.ofFiles.contains($0) }
+    faults = kinds.filter { _ in random.oneIn(share) }
+    if faults.isEmpty { faults = [kinds[random.below(kinds.count)], .kill] }
     maxFaults = [1, 1, 1, 2, 2, 3][random.below(6)]
     calmMilliseconds = [200, 1_000, 3_000][random.below(3)]
     levels = [.quorum, .quorum, .quorum, .any, .oneAndAll][random.below(5)]
@@ -89,6 +93,8 @@ public struct Swarm: Sendable {
     if workloads.isEmpty { workloads = WorkloadRunner.usualWorkloads }
     // Levels that name a number of replicas promise another thing with each factor.
     if levels != .any { respreads = [0, 0, 1, 3][random.below(4)] }
+    // Last, so that the seeds that once failed keep their other faults.
+    faults += FaultKind.ofFiles.filter { _ in random.oneIn(share) }
   }
 
   /// Whether who was away gets every hint there should be.

@@ -85,6 +85,8 @@ final class BatchWorkload: CellWorkload {
   /// One loss of power alone leaves a copy of each record and of each part elsewhere.
   func suffered(_ damage: Damage, at time: Int64) {
     history.suffered(damage, at: time)
+    // Where another node was away, it was a batch's only holder.
+    if case .filesDamaged = damage { batches.exemptUnacknowledged() }
     guard case .powerLost(_, let reach) = damage else { return }
     powerLosses += 1
     // Where another node was away, the disk that is gone as a whole was a batch's only holder.

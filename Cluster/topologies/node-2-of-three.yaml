@@ -182,6 +182,8 @@ recovery:
   batchlog_replay_throttle_kib: 1024
   # What conditional writes agreed on is forgotten for partitions that nobody has changed for so long.
   paxos_purge_grace_period_s: 86400
+  # A node whose clock is further from most others' refuses writes that bring no timestamp. 0: never.
+  max_clock_skew_ms: 2000
 
 # How this node encodes.
 encoding:

@@ -19,6 +19,8 @@ extension Configuration {
     public var maxBatchlogBytes = 64 << 20
     /// What replicas have agreed on about a partition is forgotten when nobody has changed it for so long.
     public var paxosPurgeGraceSeconds = 86_400
+    /// A node whose clock is further from most others' gives writes no timestamps; 0: it does all the same.
+    public var maxClockSkewMilliseconds = 2_000
 
     public init() {}
   }

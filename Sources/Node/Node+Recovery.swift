@@ -68,18 +68,18 @@ extension Node {
   }
 
   /// Whether a quorum lives that could decide about a partition.
-  func canDecide(_ place: PaxosPlace) -> Bool {
-    guard let keyspace = metadata.snapshot.schema.table(id: place.table)?.keyspace,
-      let electorate = coordinator.electorate(keyspace, place.key.token, .serial)
-    else { return false }
-    return electorate.canDecide
+  func canDecide(_ place: PaxosPlace) -> Bool { electorate(of: place)?.canDecide ?? false }
+
+  /// Nil where its table is gone.
+  func electorate(of place: PaxosPlace) -> Electorate? {
+    metadata.snapshot.schema.table(id: place.table).flatMap {
+      coordinator.electorate($0.keyspace, place.key.token, .serial)
+    }
   }
 
   /// The other replicas of a partition; nil while one is away, or another one comes.
   func others(_ place: PaxosPlace) -> [UUID]? {
-    guard let keyspace = metadata.snapshot.schema.table(id: place.table)?.keyspace,
-      let electorate = coordinator.electorate(keyspace, place.key.token, .serial), electorate.isSteady
-    else { return nil }
+    guard let electorate = electorate(of: place), electorate.isSteady else { return nil }
     return electorate.voters.map(\.hostID).filter { $0 != metadata.snapshot.localHostID }
   }
 
@@ -94,10 +94,11 @@ extension Node {
       table: place.table, incarnation: place.incarnation, scope: .partition(place.key), ranges: [], rowLimit: 1,
       nowInSeconds: world.clock.wallSeconds)
     coordinator.readSerially(ReadRequest(keyspace: keyspace, command: command, consistency: .serial)) { [self] result in
+      // The others have done it without this node, which had no word, and is not told.
+      if case .success = result, store.lacks(command) { serialReplica.forget(place) }
       // Where one of two replicas is gone for good, its place would never be taken.
       guard case .failure(.unavailable) = result else { return }
-      let electorate = coordinator.electorate(keyspace, place.key.token, .serial)
-      if electorate?.needs(local) ?? false { serialReplica.leaveOpen(place) }
+      if electorate(of: place)?.needs(local) ?? false { serialReplica.leaveOpen(place) }
     }
   }
 

@@ -45,12 +45,8 @@ extension Node {
 
   private var share: [Filling.Share] {
     log.info("this node fetches its share of the rows")
-    let snapshot = metadata.snapshot
-    return (snapshot.schema.tables + Schema.traces.tables.values).flatMap { table -> [Filling.Share] in
-      guard let map = metadata.replicaMap(keyspace: table.keyspace),
-        let local = map.members.firstIndex(where: { $0.hostID == snapshot.localHostID })
-      else { return [] }
-      return [false, true].map { isHeld in
+    return replicatedTables.flatMap { table, map, local in
+      [false, true].map { isHeld in
         Filling.Share(
           keyspace: table.keyspace, table: table.id, ranges: map.fetchedRanges(of: local, isHeld: isHeld),
           isHeld: isHeld)
@@ -58,13 +54,26 @@ extension Node {
     }
   }
 
+  /// Each with its replicas, and this node's place among their members.
+  var replicatedTables: [(table: Table, map: ReplicaMap, local: Int)] {
+    let snapshot = metadata.snapshot
+    let traces = Schema.traces.tables.values.sorted { $0.name < $1.name }
+    return (snapshot.schema.tables + traces).compactMap { table in
+      guard let map = metadata.replicaMap(keyspace: table.keyspace),
+        let local = map.members.firstIndex(where: { $0.hostID == snapshot.localHostID })
+      else { return nil }
+      return (table, map, local)
+    }
+  }
+
   /// What went to others with its range is deleted: were the range to come back, rows that were deleted meanwhile would
-  /// come back with it. Only while nothing moves, since who gains a range may be written to before all else.
+  /// come back with it. Only while nothing moves, since who gains a range may be written to before all else;
+  /// and not behind damage, which may have taken this node back to an older ring.
   func tidy() {
     let snapshot = metadata.snapshot
     let hosts = snapshot.schema.dataHosts
     let isWhole = hosts.ids.allSatisfy { snapshot.member($0) != nil }
-    guard hosts.transition == nil, isWhole, hosts.ids.contains(snapshot.localHostID) else {
+    guard hosts.transition == nil, isWhole, !store.hasGaps, hosts.ids.contains(snapshot.localHostID) else {
       return store.deleteStrays([])
     }
     store.deleteStrays(

@@ -37,9 +37,11 @@ public final class Node {
   let serialReplica: SerialReplica
   let stateSweep: StateSweep
   let serialCalls: SerialCalls
+  let identity: NodeIdentity
   let membership: Membership
   public let schemaOrderer: SchemaOrderer
   public let filling: Filling
+  var rebuilding: Rebuilding
   let cql: CQLListener
   private var secondTimer: RepeatingTimer?
   private var loadTimer: RepeatingTimer?
@@ -47,7 +49,7 @@ public final class Node {
   private var storageTrouble: StorageFailure?
   public private(set) var isServing = false
   /// The members that this node knew answer or do not.
-  private var isSettled = false
+  private(set) var isSettled = false
   /// Why the others refuse this node, as last logged.
   private var lastRefusal: String?
   /// What keeps this node from joining.
@@ -64,6 +66,8 @@ public final class Node {
   var isRetired = false
   /// The node has left the cluster, and is to stop.
   public var onRemoved: () -> Void = {}
+  /// It has found out, from other nodes, that it must not run.
+  public var onRefused: (NodeStartFailure) -> Void = { _ in }
 
   /// Opens the store and reads who this node is; listens to nobody yet.
   /// - Parameter authenticator: asked before a driver is served; nil serves everybody.
@@ -73,18 +77,12 @@ public final class Node {
     self.configuration = configuration
     self.world = world
     self.store = store
-    do throws(StorageFailure) { try store.open() } catch { throw .storage(error) }
-    let identity: NodeIdentity
-    do throws(IdentityFailure) {
-      identity = try NodeIdentity(
-        store: store, clusterName: configuration.clusterName, datacenter: configuration.datacenter,
-        rack: configuration.rack, tokenCount: configuration.tokenCount, world: world)
-    } catch { throw .identity(error) }
+    var log = log
+    log.context.append(("node", configuration.listen.address))
+    self.log = log
+    identity = try Self.open(store, configuration, world: world, log: log)
     let record = identity.record
     let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
-    var log = log
-    log.context.append(("node", local.address))
-    self.log = log
 
     let metadata = Metadata(
       snapshot: ClusterSnapshot(
@@ -115,9 +113,12 @@ public final class Node {
     coordinator = RequestCoordinator(
       topology: ClusterTopology(metadata: metadata), transport: replicaCalls, batchlog: replicaCalls,
       clock: world.clock, timers: world.timers, configuration: configuration.coordinator)
-    filling = Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
-      metadata.snapshot.schema.table(id: $0)
+    let makeFilling = { [coordinator, replica] in
+      Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
+        metadata.snapshot.schema.table(id: $0)
+      }
     }
+    (filling, rebuilding) = (makeFilling(), Rebuilding(filling: makeFilling()))
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: schemaOrderer,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.schema } : Authorizer(),
@@ -129,8 +130,40 @@ public final class Node {
     cql = CQLListener(
       engine: engine, world: world, configuration: configuration.cqlServer, authenticator: authenticator, logger: log)
     try Self.count(hints, batchlog, serialReplica, log)
+    mendRecords()
     tendStore()
     connectParts()
+    connectVitals()
+  }
+
+  private static func open(
+    _ store: Store, _ configuration: Configuration, world: World, log: Logger
+  ) throws(NodeStartFailure) -> NodeIdentity {
+    logDamage(of: store, to: log)
+    do throws(StorageFailure) { try store.open() } catch { throw .storage(error) }
+    do throws(IdentityFailure) {
+      return try NodeIdentity(
+        store: store, clusterName: configuration.clusterName, datacenter: configuration.datacenter,
+        rack: configuration.rack, tokenCount: configuration.tokenCount, world: world)
+    } catch { throw .identity(error) }
+  }
+
+  /// What goes by the nodes' clocks, and by damage.
+  private func connectVitals() {
+    let vitals = membership.vitals
+    vitals.local = { [unowned self] in Vitals(hasGaps: store.hasGaps, log: schemaOrderer.logStanding) }
+    schemaOrderer.vitals = { [unowned vitals] in vitals.vitals(of: $0) }
+    engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
+    coordinator.timestamps.judge = engine.timestamps.judge
+    serialReplica.isStranded = { [unowned self] in isStranded($0) }
+    store.onGaps = { [unowned self] in rebuild() }
+    logWhyRebuildingWaits()
+  }
+
+  /// How far this node's clock is ahead, where that is too far for it to give timestamps.
+  var refusedSkewMicroseconds: Int64? {
+    let bound = Int64(configuration.recovery.maxClockSkewMilliseconds) * 1_000
+    return bound == 0 ? nil : membership.vitals.ownSkewMicroseconds(beyond: bound)
   }
 
   private func connectParts() {
@@ -152,6 +185,9 @@ public final class Node {
     schemaOrderer.replacedNode = configuration.replacedNode
     schemaOrderer.onRefused = { [unowned self] in noteRefusal($0) }
     schemaOrderer.onRemoved = { [unowned self] in onRemoved() }
+    schemaOrderer.hadThisAddress = { [membership] in membership.hadThisAddress($0) }
+    schemaOrderer.onAddressTaken = { [unowned self] in onRefused(.identity(.addressTaken(by: $0))) }
+    cql.isUnsure = { [membership] in membership.isUnsure }
     membership.onOutdated = { [replicaCalls] in replicaCalls.outdated = $0 }
     replicaCalls.onUnknownTable = { [schemaOrderer] in schemaOrderer.pull(from: $0) }
     cql.turns.localReads = store.readWork
@@ -223,12 +259,14 @@ public final class Node {
     membership.start { [unowned self] in
       isSettled = true
       tidy()
+      rebuild()
       serve()
     }
     schemaOrderer.start()
     fill()
     secondTimer = world.timers.every(.seconds(1)) { [unowned self] in
       recover()
+      rebuild()
       logStorage()
       handOver()
     }
@@ -272,28 +310,41 @@ public final class Node {
   /// Why the node does not do all that it should.
   var trouble: NodeRoutes.Trouble? {
     if !isServing { return .notReady }
-    guard case .failed(let failure) = store.admission else { return nil }
-    return .takesNoWrites(why: failure.reason)
+    if case .failed(let failure) = store.admission { return .takesNoWrites(why: failure.reason) }
+    return refusedSkewMicroseconds.map { _ in .takesNoWrites(why: "its clock is too far from the other nodes'") }
   }
 
   /// What is under way when the node stops gets so long.
   static let drainTimeout = Duration.seconds(10)
 
-  /// Takes no new requests, tells the others, lets what is under way end, then closes the store.
+  /// Tells the other nodes and the drivers, takes no new requests, lets what is under way end, then closes the store.
   public func stop(completion: @escaping () -> Void) {
     schemaOrderer.stop()
     membership.stop()
     secondTimer?.stop()
     loadTimer?.stop()
-    drain { [self] in
-      peers.close()
-      do throws(StorageFailure) {
-        try store.close()
-      } catch {
-        log.error("the store did not close well", ["failure": "\(error)"])
+    filling.stop()
+    rebuilding.filling.stop()
+    (isServing, isSettled) = (false, false)
+    cql.takeLeave(as: metadata.snapshot.local) { [self] in
+      drain { [self] in
+        closeWhenIdle(by: world.clock.now + .milliseconds(configuration.timeouts.writeMilliseconds), completion)
       }
-      completion()
     }
+  }
+
+  /// Other nodes have passed conditional writes on to this one, and writes that were answered may need hints.
+  private func closeWhenIdle(by deadline: Instant, _ completion: @escaping () -> Void) {
+    guard coordinator.inFlight == 0 || world.clock.now >= deadline else {
+      world.timers.schedule(after: .milliseconds(10)) { [self] in closeWhenIdle(by: deadline, completion) }
+      return
+    }
+    peers.close()
+    identity.copy()
+    do throws(StorageFailure) { try store.close() } catch {
+      log.error("the store did not close well", ["failure": "\(error)"])
+    }
+    completion()
   }
 
   /// Takes no new requests, and lets what is under way end. A client that never reads its answers is not waited for.

@@ -132,6 +132,12 @@ struct NodeMetrics {
     lines.counter("storage_corruptions_total", "Corrupt data met.", store.corruptions)
     lines.counter(
       "storage_damaged_rows_total", "Rows that cannot be read and were set aside.", store.damagedRows)
+    lines.counter("storage_damaged_tables_total", "Table files that had damaged blocks.", store.damagedTables)
+    lines.counter("storage_torn_tail_bytes_total", "Bytes cut off logs that a crash had torn.", store.tornTailBytes)
+    lines.counter("storage_scrubbed_bytes_total", "Bytes of table files that were checked.", store.scrubbedBytes)
+    lines.gauge(
+      "storage_quarantined", "Whether rows are refused here since a file was damaged: worth an alert.",
+      node.store.hasGaps ? 1 : 0)
     lines.counter("leveldb_writes_total", "Calls of Write.", store.databaseWrites)
     lines.counter("leveldb_gets_total", "Calls of Get.", store.databaseGets)
     lines.counter("leveldb_seeks_total", "Iterators' seeks.", store.databaseSeeks)
@@ -184,10 +190,14 @@ struct NodeMetrics {
         "peer_up", labels: ["peer": member.address, "datacenter": member.datacenter],
         metadata.isAlive(member.hostID) ? "1" : "0")
     }
+    clocks(&lines)
     lines.gauge("schema_epoch", "The schema's epoch.", Int(metadata.snapshot.schema.epoch))
     lines.gauge(
       "metadata_log_leader", "Whether this node leads the log of members and tables.",
       node.schemaOrderer.isLeader ? 1 : 0)
+    lines.gauge(
+      "metadata_log_lost", "Whether that log was damaged here, and this node has no vote until it is taught it again.",
+      node.schemaOrderer.logStanding == .lost ? 1 : 0)
     lines.gauge("hints_waiting", "Hints on disk.", node.hints.count())
     lines.counter("hints_kept_total", "Hints kept.", node.hints.counters.kept)
     lines.counter("hints_handed_over_total", "Hints handed over.", node.hints.counters.handedOver)
@@ -213,6 +223,18 @@ struct NodeMetrics {
     lines.counter(
       "peer_forwards_served_total", "Writes of another datacenter passed on here.", node.replicaCalls.forwardsServed)
     lines.counter("peer_connections_lost_total", "Connections to peers lost.", peers.connectionsLost)
+  }
+
+  private func clocks(_ lines: inout MetricLines) {
+    lines.family(
+      "clock_skew_seconds", "gauge", "How far a member's clock is ahead of the median, as this node sees it.")
+    for member in node.metadata.snapshot.members {
+      guard let skew = node.membership.vitals.skewMicroseconds(of: member.hostID) else { continue }
+      lines.sample("clock_skew_seconds", labels: ["member": member.address], "\(Double(skew) / 1_000_000)")
+    }
+    lines.counter(
+      "clock_refused_writes_total", "Writes refused since this node's clock was too far from the others'.",
+      node.engine.counters.refusedForSkew)
   }
 
   private func services(_ lines: inout MetricLines) {

@@ -471,6 +471,11 @@ extension Node {
       report.movement = joinTrouble == nil ? "\(metadata.snapshot.local.address) asks to join" : nil
       report.waits = []
     }
+    for (index, line) in report.lines.enumerated() {
+      guard let host = UUID(line.hostID) else { continue }
+      report.lines[index].skewMilliseconds = membership.vitals.skewMicroseconds(of: host).map { $0 / 1_000 }
+      report.lines[index].isQuarantined = membership.vitals.vitals(of: host)?.hasGaps ?? false
+    }
     report.dataDirectory = configuration.dataDirectory
     report.seedTroubles = membership.seedTroubles.map { "\($0.seed): \($0.why)" }
     return report

@@ -29,6 +29,13 @@ public struct RingReport: Equatable, Sendable {
     /// Bytes of the node's store; nil where the node that was asked does not know.
     public var loadBytes: Int64?
     public var tokens: [Token]
+    /// How far its clock is ahead of the cluster's; nil where it has not told it lately.
+    public var skewMilliseconds: Int64?
+    /// It refuses rows that were damaged there.
+    public var isQuarantined = false
+
+    /// Whether its clock is worth a warning.
+    public var isSkewed: Bool { (skewMilliseconds ?? 0).magnitude > VitalsExchange.warnedMicroseconds / 1_000 }
 
     public init(
       address: String, hostID: String, datacenter: String, rack: String, isUp: Bool, loadBytes: Int64?, tokens: [Token]
@@ -111,6 +118,7 @@ public struct RingReport: Equatable, Sendable {
             "rack": .string(line.rack), "status": .string(line.isUp ? "up" : "down"),
             "state": .string(line.state.rawValue),
             "load_bytes": line.loadBytes.map(JSON.integer) ?? .null, "tokens": .array(line.tokens.map(JSON.integer)),
+            "clock_skew_ms": line.skewMilliseconds.map(JSON.integer) ?? .null, "quarantined": .bool(line.isQuarantined),
           ])
         }),
     ])
@@ -138,6 +146,8 @@ public struct RingReport: Equatable, Sendable {
           address: address, hostID: hostID, datacenter: datacenter, rack: rack, isUp: status == "up",
           loadBytes: node["load_bytes"]?.integer, tokens: tokens.compactMap(\.integer)))
       lines[lines.count - 1].state = node["state"]?.string.flatMap(State.init) ?? .normal
+      lines[lines.count - 1].skewMilliseconds = node["clock_skew_ms"]?.integer
+      lines[lines.count - 1].isQuarantined = node["quarantined"] == .bool(true)
     }
   }
 }

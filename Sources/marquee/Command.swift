@@ -56,7 +56,8 @@ struct Command {
   }
 
   static var all: [Command] {
-    nodeCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands + accountCommands
+    nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands
+      + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands

@@ -36,6 +36,10 @@ extension ConfigurationKey {
         section: "recovery", name: "paxos_purge_grace_period_s",
         kind: .integer(\.values.recovery.paxosPurgeGraceSeconds, 1...1 << 30),
         comment: "What conditional writes agreed on is forgotten for partitions that nobody has changed for so long."),
+      ConfigurationKey(
+        section: "recovery", name: "max_clock_skew_ms",
+        kind: .integer(\.values.recovery.maxClockSkewMilliseconds, 0...1 << 30),
+        comment: "A node whose clock is further from most others' refuses writes that bring no timestamp. 0: never."),
     ]
   }
 }

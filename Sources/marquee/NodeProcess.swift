@@ -72,16 +72,18 @@ enum NodeProcess {
       throw error
     }
     let stop = stopOnSignals(node, services, loop: loop, log: log)
+    let refuse = { (failure: NodeStartFailure) in
+      if status == 0 { log.error("cannot start", ["why": "\(failure)"]) }
+      status = 1
+      loop.stop()
+    }
+    node.onRefused = refuse
     var hasLeft = false
     node.onRemoved = {
       // Several may tell it so.
       guard !hasLeft else { return }
       hasLeft = true
-      guard node.isServing || node.isRetiring else {
-        log.error("cannot start", ["why": "\(NodeStartFailure.hasLeft)"])
-        status = 1
-        return loop.stop()
-      }
+      guard node.isServing || node.isRetiring else { return refuse(.hasLeft) }
       log.info("this node has left the cluster")
       stop()
     }

@@ -47,7 +47,23 @@ struct RingText {
       text += Self.table(rows) + "\n"
     }
     if !report.waits.isEmpty { text += report.waits.map { $0 + "\n" }.joined() + "\n" }
+    let warnings = report.lines.flatMap(Self.warnings)
+    if !warnings.isEmpty { text += warnings.map { TextTable.wrapped("Warning: ", $0) }.joined() + "\n" }
     return text
+  }
+
+  private static func warnings(_ line: RingReport.Line) -> [String] {
+    var warnings: [String] = []
+    if line.isSkewed, let skew = line.skewMilliseconds {
+      let seconds = "\(skew.magnitude / 1_000).\(skew.magnitude % 1_000 / 100) s"
+      warnings.append("the clock of \(line.address) is \(seconds) \(skew > 0 ? "ahead of" : "behind") the others'.")
+    }
+    if line.isQuarantined {
+      warnings.append(
+        "\(line.address) had a damaged file, and refuses its rows until other replicas have brought them. Its log says"
+          + " more.")
+    }
+    return warnings
   }
 
   /// What each node owns, and would own without those that leave.
@@ -99,7 +115,7 @@ struct RingText {
   private static func letter(_ state: RingReport.State) -> String { String(state.rawValue.prefix(1)).uppercased() }
   private static func word(_ state: RingReport.State) -> String { letter(state) + state.rawValue.dropFirst() }
 
-  private static func percent(_ share: Double?) -> String {
+  static func percent(_ share: Double?) -> String {
     guard let share else { return "?" }
     let tenths = Int((share * 10).rounded())
     return "\(tenths / 10).\(tenths % 10)%"

@@ -64,7 +64,8 @@ public final class TimeUUIDs {
   /// One for what is due so many seconds from now: it stands behind all that are made until then.
   public func next(after seconds: UInt32) -> UUID {
     let ticks = UInt64(max(0, clock.wallMicroseconds)) &* 10 &+ Self.gregorianOffset
-    last = max(ticks, last &+ 1)
+    // A clock that was set back is followed as timestamps follow it.
+    last = last > ticks &+ UInt64(Timestamps.maxLeadMicroseconds) * 10 ? ticks : max(ticks, last &+ 1)
     let time = last &+ UInt64(seconds) &* 10_000_000
     // One that is made then has the same time, but another node.
     return Self.make(time, low: low ^ UInt64(seconds))

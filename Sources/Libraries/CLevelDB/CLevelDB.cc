@@ -9,7 +9,8 @@
 #include <memory>
 #include <thread>
 
-#include "LogTail.h"
+#include "Inspection.h"
+#include "Scrubber.h"
 #include "ShimEnv.h"
 #include "SimulatedDisk.h"
 #include "leveldb/cache.h"
@@ -55,7 +56,8 @@ struct mq_db {
   std::string value;
   std::string property;
   int level0Files = 0;
-  uint64_t tornTailBytes = 0;
+  std::unique_ptr<marquee::Scrubber> scrubber;
+  std::unique_ptr<marquee::Inspection> inspection;
   mq_counters counters{};
   /// Rewrites a range of keys.
   std::thread compactor;
@@ -63,6 +65,35 @@ struct mq_db {
 
   void FinishCompacting() {
     if (compactor.joinable()) compactor.join();
+  }
+
+  leveldb::Options Options() {
+    leveldb::Options made;
+    made.env = env.get();
+    made.paranoid_checks = true;
+    made.info_log = &logger;
+    made.write_buffer_size = options.write_buffer_bytes;
+    made.block_cache = cache.get();
+    made.block_size = options.block_bytes;
+    made.max_open_files = options.max_open_files;
+    return made;
+  }
+
+  /// Files are looked at and mended only where nobody else is writing. LevelDB takes the same lock again.
+  Status Locked(const std::function<Status()>& body) {
+    env->OpenBegan();
+    leveldb::FileLock* lock = nullptr;
+    Status status = env->LockFile(directory + "/LOCK", &lock);
+    if (!status.ok()) return status;
+    status = body();
+    (void)env->UnlockFile(lock);
+    return status;
+  }
+
+  Status Inspect(const std::function<bool(uint64_t table)>& isRead) {
+    inspection = std::make_unique<marquee::Inspection>(env->directory());
+    int error = inspection->Run(isRead);
+    return error == 0 ? Status::OK() : env->Fail("read " + directory + "/" + inspection->lastFile, error);
   }
 
   /// Turns a status into a code, keeping its text.
@@ -77,11 +108,10 @@ struct mq_db {
       return mq_sync_failed;
     }
     message = status.ToString();
-    if (status.IsCorruption()) {
-      std::string table = env->DamagedTable();
-      if (!table.empty()) message += " in " + table;
-      return mq_corruption;
-    }
+    bool mayBeTable = env->sawFailedRead.exchange(false) || status.IsCorruption();
+    std::string table = mayBeTable && db != nullptr ? scrubber->Blame(db.get()) : "";
+    if (!table.empty()) message += " in " + table;
+    if (status.IsCorruption() || !table.empty()) return mq_corruption;
     if (env->sawLocked) return mq_locked;
     if (writing && env->sawDiskFull) return mq_disk_full;
     if (status.IsNotFound()) return db == nullptr ? mq_io_error : mq_not_found;
@@ -147,6 +177,9 @@ mq_db* mq_db_new(const char* directory, mq_disk* disk, mq_options options, mq_ev
       [event, context](int kind) {
         if (event != nullptr) event(context, kind);
       });
+  handle->scrubber = std::make_unique<marquee::Scrubber>(handle->env.get(), disk != nullptr, [event, context] {
+    if (event != nullptr) event(context, mq_event_damage);
+  });
   handle->cache.reset(leveldb::NewLRUCache(options.block_cache_bytes));
   return handle;
 }
@@ -157,43 +190,20 @@ void mq_db_free(mq_db* handle) {
   delete handle;
 }
 
-/// Logs first; of the manifests only the one CURRENT names is read, but an old one does no harm.
-static int32_t CutTails(mq_db* handle) {
-  marquee::Files* files = handle->env->files();
-  std::vector<std::string> names;
-  if (files->Children(handle->directory, &names) != 0) return mq_ok;
-  for (const auto& name : names) {
-    bool manifest = name.compare(0, 9, "MANIFEST-") == 0;
-    if (!manifest && !marquee::IsLogName(name)) continue;
-    std::string path = handle->directory + "/" + name;
-    int error = marquee::CutTornTail(files, path, &handle->tornTailBytes);
-    if (error != 0) return handle->Code(handle->env->Fail("read " + path, error));
-  }
-  return mq_ok;
-}
-
 int32_t mq_db_open(mq_db* handle) {
   if (handle->db != nullptr) return mq_ok;
-  handle->env->OpenBegan();
-  // The lock comes first: a tail is cut only where nobody else is writing. LevelDB takes the same lock again.
-  leveldb::FileLock* lock = nullptr;
-  std::string lockPath = handle->directory + "/LOCK";
   (void)handle->env->CreateDir(handle->directory);
-  Status locked = handle->env->LockFile(lockPath, &lock);
-  if (!locked.ok()) return handle->Code(locked);
-  int32_t cut = CutTails(handle);
-  (void)handle->env->UnlockFile(lock);
-  if (cut != mq_ok) return cut;
-
-  leveldb::Options options;
-  options.env = handle->env.get();
-  options.create_if_missing = true;
-  options.paranoid_checks = true;
-  options.info_log = &handle->logger;
-  options.write_buffer_size = handle->options.write_buffer_bytes;
-  options.block_cache = handle->cache.get();
-  options.block_size = handle->options.block_bytes;
-  options.max_open_files = handle->options.max_open_files;
+  leveldb::Options options = handle->Options();
+  Status looked = handle->Locked([&] {
+    Status status = handle->Inspect([](uint64_t) { return false; });
+    if (!status.ok()) return status;
+    for (const auto& damage : handle->inspection->found) {
+      if (damage.needsOperator) return Status::Corruption(damage.file, damage.what);
+    }
+    return handle->inspection->Mend(handle->env.get(), options);
+  });
+  if (!looked.ok()) return handle->Code(looked);
+  options.create_if_missing = handle->inspection->isNew;
   leveldb::DB* db = nullptr;
   Status status = leveldb::DB::Open(options, handle->directory, &db);
   handle->db.reset(db);
@@ -210,6 +220,7 @@ int32_t mq_db_close(mq_db* handle) {
   handle->Drain();
   int error = handle->env->StopSyncThread();
   handle->FinishCompacting();
+  handle->scrubber->Finish();
   handle->db.reset();
   return error == 0 ? static_cast<int32_t>(mq_ok) : handle->Code(handle->env->Fail("sync the log", error));
 }
@@ -299,7 +310,7 @@ mq_counters mq_db_counters(const mq_db* handle) {
   counters.slowdowns = handle->env->slowdowns;
   counters.table_reads = handle->env->tableReads;
   counters.table_read_bytes = handle->env->tableReadBytes;
-  counters.torn_tail_bytes = handle->tornTailBytes;
+  counters.scrubbed_bytes = handle->scrubber->checkedBytes;
   return counters;
 }
 
@@ -330,6 +341,69 @@ void mq_db_compact(mq_db* handle, const uint8_t* from, size_t fromCount, const u
 }
 
 bool mq_db_is_compacting(const mq_db* handle) { return handle->compacting; }
+
+bool mq_db_scrub(mq_db* handle) { return handle->db != nullptr && handle->scrubber->Step(handle->db.get()); }
+
+bool mq_db_has_damaged_table(const mq_db* handle) { return handle->scrubber->HasFound(); }
+
+int32_t mq_db_inspect(mq_db* handle, bool isThorough) {
+  if (handle->db != nullptr) return handle->Code(Status::InvalidArgument("the database is open"));
+  auto isRead = [&](uint64_t table) { return isThorough || handle->scrubber->IsDamaged(table); };
+  Status status = handle->Locked([&] { return handle->Inspect(isRead); });
+  handle->scrubber->Forget();
+  return status.ok() && handle->inspection->isNew ? static_cast<int32_t>(mq_not_found) : handle->Code(status);
+}
+
+size_t mq_db_damage_count(const mq_db* handle) {
+  return handle->inspection == nullptr ? 0 : handle->inspection->found.size();
+}
+
+mq_damage mq_db_damage(const mq_db* handle, size_t index) {
+  const marquee::Damage& damage = handle->inspection->found.at(index);
+  return {damage.file.c_str(), damage.what.c_str(),      damage.loss,           damage.offset,
+          damage.bytes,        ToBytes(damage.firstKey), ToBytes(damage.lastKey)};
+}
+
+int32_t mq_db_mend(mq_db* handle) {
+  if (handle->db != nullptr || handle->inspection == nullptr) {
+    return handle->Code(Status::InvalidArgument("nothing was inspected"));
+  }
+  Status status = handle->Locked([&] { return handle->inspection->Mend(handle->env.get(), handle->Options()); });
+  return handle->Code(status, true);
+}
+
+void mq_db_remove_damaged_files(mq_db* handle) {
+  std::vector<std::string> names;
+  (void)handle->env->files()->Children(handle->directory, &names);
+  for (const auto& name : names) {
+    size_t dot = name.rfind('.');
+    if (dot == std::string::npos || name.substr(dot) != marquee::kDamagedEnding) continue;
+    (void)handle->env->files()->Remove(handle->env->directory().PathOf(name));
+  }
+}
+
+uint64_t mq_db_newest_log(mq_db* handle) { return handle->env->newestLog; }
+
+int32_t mq_db_read_file(mq_db* handle, const char* name, mq_bytes* bytes) {
+  marquee::Directory directory = handle->env->directory();
+  int error = directory.Read(name, &handle->value);
+  if (error == ENOENT) return mq_not_found;
+  if (error != 0) return handle->Code(handle->env->Fail("read " + directory.PathOf(name), error));
+  if (!marquee::IsSealed(handle->value)) {
+    handle->message = directory.PathOf(name) + " is not what was written";
+    return mq_corruption;
+  }
+  *bytes = ToBytes(Slice(handle->value.data(), handle->value.size() - 4));
+  return mq_ok;
+}
+
+int32_t mq_db_write_file(mq_db* handle, const char* name, const uint8_t* bytes, size_t count, bool isSynced) {
+  marquee::Directory directory = handle->env->directory();
+  std::string sealed = ToSlice(bytes, count).ToString();
+  marquee::Seal(&sealed);
+  int error = handle->env->killed() ? EIO : directory.Replace(name, sealed, isSynced);
+  return handle->Code(error == 0 ? Status::OK() : handle->env->Fail("write " + directory.PathOf(name), error), true);
+}
 
 mq_batch* mq_batch_new(void) { return new mq_batch(); }
 void mq_batch_free(mq_batch* batch) { delete batch; }
@@ -429,18 +503,26 @@ void mq_db_kill(mq_db* handle) {
     handle->Drain();
     (void)handle->env->StopSyncThread();
     handle->FinishCompacting();
+    handle->scrubber->Finish();
     handle->db.reset();
   }
   if (handle->disk != nullptr) handle->disk->disk.Revive();
 }
 
-void mq_disk_lose_power(mq_disk* disk, uint64_t seed) { disk->disk.LosePower(seed); }
+void mq_disk_lose_power(mq_disk* disk, uint64_t seed, bool losesPages) { disk->disk.LosePower(seed, losesPages); }
 
 bool mq_disk_flip(mq_disk* disk, const char* path, uint64_t offset, uint8_t mask) {
   auto found = disk->disk.names.find(path);
   if (found == disk->disk.names.end() || offset >= found->second->bytes.size()) return false;
   char& byte = found->second->bytes[static_cast<size_t>(offset)];
   byte = static_cast<char>(byte ^ mask);
+  return true;
+}
+
+bool mq_disk_replace(mq_disk* disk, const char* path, const uint8_t* bytes, size_t count) {
+  auto found = disk->disk.names.find(path);
+  if (found == disk->disk.names.end()) return false;
+  *found->second = marquee::SimulatedFile{ToSlice(bytes, count).ToString(), count, ""};
   return true;
 }
 

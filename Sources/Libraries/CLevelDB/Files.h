@@ -18,13 +18,15 @@ class File {
   virtual ~File() = default;
   /// May have written a part when it fails.
   virtual int Append(const char* data, size_t count) = 0;
+  /// From its first byte on, which must be there; of a file that was opened to be updated.
+  virtual int Overwrite(const char* data, size_t count) = 0;
   virtual int Truncate(uint64_t bytes) = 0;
   virtual int Sync() = 0;
   /// Bytes read (fewer only at the end), or minus errno.
   virtual ssize_t ReadAt(uint64_t offset, char* into, size_t count) const = 0;
 };
 
-enum class Open { kRead, kCreate, kAppend };
+enum class Open { kRead, kCreate, kAppend, kUpdate };
 
 class Files {
  public:

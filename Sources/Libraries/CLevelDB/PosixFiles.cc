@@ -36,6 +36,11 @@ class PosixFile final : public File {
     return 0;
   }
 
+  int Overwrite(const char* data, size_t count) override {
+    ssize_t written = ::pwrite(descriptor_, data, count, 0);
+    return written == static_cast<ssize_t>(count) ? 0 : written < 0 ? errno : EIO;
+  }
+
   int Truncate(uint64_t bytes) override {
     return ::ftruncate(descriptor_, static_cast<off_t>(bytes)) == 0 ? 0 : errno;
   }
@@ -78,6 +83,7 @@ class PosixFileSystem final : public Files {
       case Open::kRead: flags |= O_RDONLY; break;
       case Open::kCreate: flags |= O_RDWR | O_CREAT | O_TRUNC | O_APPEND; break;
       case Open::kAppend: flags |= O_RDWR | O_CREAT | O_APPEND; break;
+      case Open::kUpdate: flags |= O_RDWR; break;
     }
     int descriptor = ::open(path.c_str(), flags, 0644);
     if (descriptor < 0) return errno;

@@ -7,9 +7,6 @@
 
 #include <algorithm>
 
-#include "LogTail.h"
-#include "SimulatedDisk.h"
-
 namespace marquee {
 
 using leveldb::Slice;
@@ -18,6 +15,9 @@ using leveldb::Status;
 namespace {
 
 constexpr size_t kFileBufferBytes = 64 << 10;
+
+/// Whether this thread does LevelDB's background work now.
+thread_local bool isCompacting = false;
 
 class Sequential final : public leveldb::SequentialFile {
  public:
@@ -50,24 +50,28 @@ class Sequential final : public leveldb::SequentialFile {
 class RandomAccess final : public leveldb::RandomAccessFile {
  public:
   RandomAccess(ShimEnv* env, std::string path, std::shared_ptr<File> file)
-      : env_(env), path_(std::make_shared<const std::string>(std::move(path))), file_(std::move(file)) {}
+      : env_(env), path_(std::move(path)), number_(TableNumber(path_)), file_(std::move(file)) {}
 
   Status Read(uint64_t offset, size_t count, Slice* result, char* scratch) const override {
     env_->tableReads += 1;
     env_->tableReadBytes += count;
+    env_->TableIsRead(number_);
     ssize_t got = file_->ReadAt(offset, scratch, count);
+    *result = Slice(scratch, got < 0 ? 0 : static_cast<size_t>(got));
     if (got < 0) {
-      *result = Slice(scratch, 0);
-      return env_->Fail("read " + *path_, static_cast<int>(-got));
+      env_->sawFailedRead = true;
+      return env_->Fail("read " + path_, static_cast<int>(-got));
     }
-    env_->TableWasRead(path_, offset, count);
-    *result = Slice(scratch, static_cast<size_t>(got));
+    if (count == kFooterBytes && (result->size() < count || !IsSoundFooter({scratch, count}, offset))) {
+      return Status::Corruption("bad footer");
+    }
     return Status::OK();
   }
 
  private:
   ShimEnv* const env_;
-  const std::shared_ptr<const std::string> path_;
+  const std::string path_;
+  const uint64_t number_;
   const std::shared_ptr<File> file_;
 };
 
@@ -115,6 +119,7 @@ class BufferedFile final : public leveldb::WritableFile {
 
   Status Append(const Slice& data) override {
     buffer_.append(data.data(), data.size());
+    bytes_ += data.size();
     return buffer_.size() >= kFileBufferBytes ? WriteOut() : Status::OK();
   }
 
@@ -126,6 +131,7 @@ class BufferedFile final : public leveldb::WritableFile {
     if (!status.ok()) return status;
     int error = env_->killed() ? EIO : env_->SyncNames();
     if (error == 0) error = file_->Sync();
+    if (error == 0 && ManifestNumber(path_) != 0) error = env_->ManifestSynced(ManifestNumber(path_), bytes_);
     return error == 0 ? Status::OK() : env_->Fail("sync " + path_, error);
   }
 
@@ -141,6 +147,7 @@ class BufferedFile final : public leveldb::WritableFile {
   const std::string path_;
   const std::shared_ptr<File> file_;
   std::string buffer_;
+  uint64_t bytes_ = 0;
 };
 
 class Lock final : public leveldb::FileLock {
@@ -161,6 +168,7 @@ ShimEnv::ShimEnv(Files* files, std::string directory, bool simulated, const uint
     : EnvWrapper(leveldb::Env::Default()),
       files_(files),
       directory_(std::move(directory)),
+      lastState_({files_, directory_}),
       simulated_(simulated),
       now_(now),
       event_(std::move(event)) {}
@@ -173,30 +181,29 @@ Status ShimEnv::Fail(const std::string& what, int error) {
   return error == ENOENT ? Status::NotFound(what, reason) : Status::IOError(what, reason);
 }
 
-void ShimEnv::TableWasRead(const std::shared_ptr<const std::string>& path, uint64_t offset, size_t count) {
+void ShimEnv::TableIsRead(uint64_t table) {
   std::lock_guard<std::mutex> guard(readsMutex_);
-  if (reads_.size() < kTableReads) reads_.resize(kTableReads);
-  reads_[nextRead_ % kTableReads] = {path, offset, count};
-  nextRead_ += 1;
-}
-
-std::string ShimEnv::DamagedTable() {
-  std::lock_guard<std::mutex> guard(readsMutex_);
-  for (size_t back = 1; back <= std::min(nextRead_, kTableReads); back += 1) {
-    const TableRead& read = reads_[(nextRead_ - back) % kTableReads];
-    std::shared_ptr<File> file;
-    if (files_->OpenFile(*read.path, Open::kRead, &file) != 0) continue;
-    uint64_t size = 0;
-    // A table's last bytes are its footer, which is no block and is read when it is opened.
-    if (files_->Size(*read.path, &size) != 0 || read.offset + read.count >= size) continue;
-    std::string bytes(read.count, '\0');
-    ssize_t got = file->ReadAt(read.offset, &bytes[0], bytes.size());
-    if (got != static_cast<ssize_t>(bytes.size()) || !IsGoodBlock(bytes)) return *read.path;
+  std::vector<uint64_t>& tables = tablesRead_[isCompacting ? 1 : 0];
+  auto known = std::find(tables.rbegin(), tables.rend(), table);
+  if (known != tables.rend()) {
+    std::rotate(tables.rbegin(), known, known + 1);
+    return;
   }
-  return "";
+  if (tables.size() == kTablesRead) tables.erase(tables.begin());
+  tables.push_back(table);
 }
 
-bool ShimEnv::IsMine(const std::string& path) const { return IsLogName(path); }
+std::vector<uint64_t> ShimEnv::TakeTablesRead() {
+  std::lock_guard<std::mutex> guard(readsMutex_);
+  std::vector<uint64_t> all;
+  for (size_t back = 0; back < kTablesRead; back += 1) {
+    for (const auto& tables : tablesRead_) {
+      if (back < tables.size()) all.push_back(tables[tables.size() - 1 - back]);
+    }
+  }
+  for (auto& tables : tablesRead_) tables.clear();
+  return all;
+}
 
 Status ShimEnv::NewSequentialFile(const std::string& path, leveldb::SequentialFile** result) {
   *result = nullptr;
@@ -211,6 +218,11 @@ Status ShimEnv::NewRandomAccessFile(const std::string& path, leveldb::RandomAcce
   *result = nullptr;
   std::shared_ptr<File> file;
   int error = files_->OpenFile(path, Open::kRead, &file);
+  if (error == ENOENT) {
+    // "Not found" would pass for the answer about a key.
+    TableIsRead(TableNumber(path));
+    return Status::Corruption("a table is not there");
+  }
   if (error != 0) return Fail("open " + path, error);
   *result = new RandomAccess(this, path, std::move(file));
   return Status::OK();
@@ -225,7 +237,7 @@ Status ShimEnv::NewWritableFile(const std::string& path, leveldb::WritableFile**
   levelsStale = true;
   std::lock_guard<std::mutex> guard(mutex_);
   namesChanged_ = true;
-  if (!IsMine(path)) {
+  if (LogNumber(path) == 0) {
     *result = new BufferedFile(this, path, std::move(file));
     return Status::OK();
   }
@@ -234,6 +246,7 @@ Status ShimEnv::NewWritableFile(const std::string& path, leveldb::WritableFile**
   log->file = std::move(file);
   logs_.push_back(log);
   liveLogs_.insert(path);
+  newestLog = LogNumber(path);
   memtableEstimate = 0;
   *result = new LogFile(this, std::move(log));
   return Status::OK();
@@ -256,7 +269,8 @@ Status ShimEnv::RemoveFile(const std::string& path) {
   if (killed_) return Fail("remove " + path, EIO);
   int error = files_->Remove(path);
   levelsStale = true;
-  if (IsMine(path)) {
+  if (LogNumber(path) != 0) {
+    lastState_.LogRemoved(LogNumber(path));
     {
       std::lock_guard<std::mutex> guard(mutex_);
       liveLogs_.erase(path);
@@ -292,8 +306,11 @@ Status ShimEnv::RenameFile(const std::string& from, const std::string& to) {
     std::lock_guard<std::mutex> guard(mutex_);
     namesChanged_ = true;
   }
-  // Only CURRENT is renamed, once an opening; LevelDB itself does not sync its directory.
+  if (to != directory().PathOf("CURRENT")) return Status::OK();
+  // Once an opening; LevelDB itself does not sync its directory.
   error = SyncNames();
+  // LevelDB would answer a failure by deleting the manifest that CURRENT names now. The old record stays true.
+  if (error == 0) (void)lastState_.ManifestNamed();
   return error == 0 ? Status::OK() : Fail("sync " + directory_, error);
 }
 
@@ -320,7 +337,13 @@ void ShimEnv::Schedule(void (*function)(void*), void* argument) {
   if (simulated_) {
     scheduled_.emplace_back(function, argument);
   } else {
-    EnvWrapper::Schedule(function, argument);
+    using Work = std::pair<void (*)(void*), void*>;
+    auto run = [](void* opaque) {
+      std::unique_ptr<Work> work(static_cast<Work*>(opaque));
+      isCompacting = true;
+      work->first(work->second);
+    };
+    EnvWrapper::Schedule(run, new Work(function, argument));
   }
 }
 
@@ -333,16 +356,17 @@ uint64_t ShimEnv::NowMicros() { return simulated_ ? *now_ : EnvWrapper::NowMicro
 
 void ShimEnv::RunScheduled() {
   if (running_) return;
-  running_ = true;
+  running_ = isCompacting = true;
   while (!scheduled_.empty()) {
     auto next = scheduled_.front();
     scheduled_.pop_front();
     next.first(next.second);
   }
-  running_ = false;
+  running_ = isCompacting = false;
 }
 
 void ShimEnv::OpenBegan() {
+  lastState_.Reset();
   std::lock_guard<std::mutex> guard(mutex_);
   appendError_ = 0;
   logs_.clear();
@@ -367,6 +391,7 @@ int ShimEnv::AppendLog(Log& log, const char* data, size_t count) {
     appendError_ = error;
     return error;
   }
+  if (log.appended == 0) log.head = NumberAt({data, count}, 0);
   log.appended += count;
   logBytes += count;
   return 0;
@@ -443,6 +468,8 @@ int ShimEnv::SyncAll() {
   struct Due {
     std::shared_ptr<Log> log;
     uint64_t bytes;
+    /// Without half a batch, which may be cut off again.
+    LastState::Log whole;
   };
   std::vector<Due> due;
   uint64_t target;
@@ -451,7 +478,8 @@ int ShimEnv::SyncAll() {
     target = written;
     for (auto& log : logs_) {
       // A removed log's data is in a table that was synced, under a manifest that was synced.
-      if (!log->removed && log->synced < log->appended) due.push_back({log, log->appended});
+      if (log->removed || log->synced >= log->appended) continue;
+      due.push_back({log, log->appended, {log->committed, log->head}});
     }
   }
   int error = SyncNames();
@@ -459,6 +487,7 @@ int ShimEnv::SyncAll() {
     if (error != 0) break;
     error = next.log->file->Sync();
     logSyncs += 1;
+    if (error == 0) lastState_.LogSynced(LogNumber(next.log->path), next.whole);
   }
   std::lock_guard<std::mutex> guard(mutex_);
   if (error != 0) {
@@ -505,7 +534,9 @@ int ShimEnv::StopSyncThread() {
     thread_.join();
   }
   if (killed_ || syncFailed) return 0;
-  return SyncAll();
+  int error = SyncAll();
+  if (error == 0) (void)lastState_.Sync();
+  return error;
 }
 
 }  // namespace marquee

@@ -18,7 +18,8 @@
 #include <set>
 #include <thread>
 
-#include "Files.h"
+#include "Formats.h"
+#include "LastState.h"
 #include "leveldb/env.h"
 
 namespace marquee {
@@ -31,6 +32,8 @@ struct Log {
   uint64_t appended = 0;
   uint64_t committed = 0;
   uint64_t synced = 0;
+  /// See `LastState::Log`.
+  uint64_t head = 0;
   bool closed = false;
   bool removed = false;
 };
@@ -78,9 +81,9 @@ class ShimEnv final : public leveldb::EnvWrapper {
   int SyncAll();
   void Kill() { killed_ = true; }
   leveldb::Status Fail(const std::string& what, int error);
-  /// The table whose block, among those that were read lately, is not what was written: LevelDB's own text does not name
-  /// it. Empty if none is found.
-  std::string DamagedTable();
+  /// The tables that were read lately, the newest of each thread first.
+  std::vector<uint64_t> TakeTablesRead();
+  Directory directory() const { return {files_, directory_}; }
   Files* files() const { return files_; }
 
   std::atomic<uint64_t> written{0};
@@ -90,8 +93,10 @@ class ShimEnv final : public leveldb::EnvWrapper {
   std::atomic<uint64_t> logSyncs{0};
   std::atomic<uint64_t> tableReads{0};
   std::atomic<uint64_t> tableReadBytes{0};
+  std::atomic<uint64_t> newestLog{0};
   std::atomic<bool> sawDiskFull{false};
   std::atomic<bool> sawLocked{false};
+  std::atomic<bool> sawFailedRead{false};
   std::atomic<bool> syncFailed{false};
   std::atomic<bool> levelsStale{true};
   /// An upper bound of the memtable's bytes.
@@ -99,7 +104,8 @@ class ShimEnv final : public leveldb::EnvWrapper {
   bool FlushPending();
 
   // For the file objects.
-  void TableWasRead(const std::shared_ptr<const std::string>& path, uint64_t offset, size_t count);
+  void TableIsRead(uint64_t table);
+  int ManifestSynced(uint64_t number, uint64_t bytes) { return lastState_.ManifestSynced(number, bytes); }
   int AppendLog(Log& log, const char* data, size_t count);
   int SyncLog(Log& log);
   void CloseLog(const std::shared_ptr<Log>& log);
@@ -108,11 +114,11 @@ class ShimEnv final : public leveldb::EnvWrapper {
   bool killed() const { return killed_; }
 
  private:
-  bool IsMine(const std::string& path) const;
   void SyncLoop();
 
   Files* const files_;
   const std::string directory_;
+  LastStateFile lastState_;
   const bool simulated_;
   const uint64_t* const now_;
   const std::function<void(int)> event_;
@@ -135,17 +141,11 @@ class ShimEnv final : public leveldb::EnvWrapper {
   /// Logs that exist: more than one means that a memtable waits for its flush.
   std::set<std::string> liveLogs_;
 
-  struct TableRead {
-    std::shared_ptr<const std::string> path;
-    uint64_t offset = 0;
-    size_t count = 0;
-  };
-  /// The last reads, the oldest overwritten first: enough for what one call of LevelDB's reads before it says that
-  /// something was wrong.
-  static constexpr size_t kTableReads = 256;
+  /// Enough for what one read or one compaction looks at before LevelDB says that something was wrong.
+  static constexpr size_t kTablesRead = 32;
   std::mutex readsMutex_;
-  std::vector<TableRead> reads_;
-  size_t nextRead_ = 0;
+  /// By readers and by compactions, which would push each other's out; the newest last.
+  std::vector<uint64_t> tablesRead_[2];
 };
 
 }  // namespace marquee

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "Formats.h"
+
 namespace marquee {
 namespace {
 
@@ -47,6 +49,13 @@ class SimulatedHandle final : public File {
     return 0;
   }
 
+  int Overwrite(const char* data, size_t count) override {
+    if (!disk_->Change()) return EIO;
+    if (file_->overwritten.empty()) file_->overwritten = file_->bytes.substr(0, count);
+    file_->bytes.replace(0, count, data, count);
+    return 0;
+  }
+
   int Truncate(uint64_t bytes) override {
     if (!disk_->Change()) return EIO;
     if (bytes < file_->bytes.size()) file_->bytes.resize(static_cast<size_t>(bytes));
@@ -61,6 +70,7 @@ class SimulatedHandle final : public File {
       return EIO;
     }
     file_->synced = file_->bytes.size();
+    file_->overwritten.clear();
     return 0;
   }
 
@@ -107,19 +117,19 @@ bool SimulatedDisk::Change(bool* last) {
 
 int SimulatedDisk::OpenFile(const std::string& path, Open how, std::shared_ptr<File>* file) {
   auto found = names.find(path);
-  if (how == Open::kRead) {
+  if (how == Open::kRead || how == Open::kUpdate) {
     if (down) return EIO;
     if (found == names.end()) return ENOENT;
-    *file = std::make_shared<SimulatedHandle>(this, found->second, IsLogName(path));
+    *file = std::make_shared<SimulatedHandle>(this, found->second, LogNumber(path) != 0);
     return 0;
   }
   if (!Change()) return EIO;
   if (how == Open::kCreate || found == names.end()) {
     auto fresh = std::make_shared<SimulatedFile>();
     names[path] = fresh;
-    *file = std::make_shared<SimulatedHandle>(this, fresh, IsLogName(path));
+    *file = std::make_shared<SimulatedHandle>(this, fresh, LogNumber(path) != 0);
   } else {
-    *file = std::make_shared<SimulatedHandle>(this, found->second, IsLogName(path));
+    *file = std::make_shared<SimulatedHandle>(this, found->second, LogNumber(path) != 0);
   }
   return 0;
 }
@@ -209,12 +219,16 @@ uint64_t SimulatedDisk::FreeBytes(const std::string&) {
   return used < capacity ? capacity - used : 0;
 }
 
-void SimulatedDisk::LosePower(uint64_t seed) {
+void SimulatedDisk::LosePower(uint64_t seed, bool losesPages) {
   uint64_t state = seed;
   names = durableNames;
   locks.clear();
   for (auto& entry : names) {
     SimulatedFile& file = *entry.second;
+    if (!file.overwritten.empty() && (seed == 0 || Mix(&state) % 2 == 0)) {
+      file.bytes.replace(0, file.overwritten.size(), file.overwritten);
+    }
+    file.overwritten.clear();
     size_t unsynced = file.bytes.size() - file.synced;
     if (unsynced == 0) continue;
     size_t survives = seed == 0 ? 0 : static_cast<size_t>(Mix(&state) % (unsynced + 1));
@@ -223,6 +237,11 @@ void SimulatedDisk::LosePower(uint64_t seed) {
     if (survives > 0 && Mix(&state) % 4 == 0) {
       size_t at = file.synced + survives - 1 - static_cast<size_t>(Mix(&state) % std::min<size_t>(survives, 8));
       file.bytes[at] = static_cast<char>(file.bytes[at] ^ 0x5A);
+    }
+    // Pages reach a disk in any order. These are small, as everything is in a simulation.
+    if (losesPages && survives > 0) {
+      size_t at = file.synced + static_cast<size_t>(Mix(&state) % survives);
+      std::fill_n(file.bytes.begin() + static_cast<std::ptrdiff_t>(at), std::min<size_t>(64, file.bytes.size() - at), 0);
     }
     file.synced = file.bytes.size();
   }

@@ -13,6 +13,8 @@ namespace marquee {
 struct SimulatedFile {
   std::string bytes;
   size_t synced = 0;
+  /// What its first bytes were before they were overwritten, until that is synced.
+  std::string overwritten;
 };
 
 class SimulatedDisk final : public Files {
@@ -30,7 +32,7 @@ class SimulatedDisk final : public Files {
   int Unlock(void* lock) override;
   uint64_t FreeBytes(const std::string& directory) override;
 
-  void LosePower(uint64_t seed);
+  void LosePower(uint64_t seed, bool losesPages);
   uint64_t UsedBytes() const;
   /// Counts a change; false when the machine is down. `last` says that this is the one it dies of.
   bool Change(bool* last = nullptr);
@@ -51,10 +53,5 @@ class SimulatedDisk final : public Files {
   uint32_t failingReads = 0;
   bool down = false;
 };
-
-/// Names end so for LevelDB's write-ahead logs.
-inline bool IsLogName(const std::string& path) {
-  return path.size() > 4 && path.compare(path.size() - 4, 4, ".log") == 0;
-}
 
 }  // namespace marquee

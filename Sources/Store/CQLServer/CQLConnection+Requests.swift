@@ -93,6 +93,10 @@ extension CQLConnection {
       listener.counters.ended()
       switch result {
       case .success(let result): answer(stream, result, skipsMetadata: skipsMetadata, metadataID: metadataID)
+      case .failure(.request(.unavailable)) where listener.isUnsure():
+        answer(
+          stream,
+          ErrorMessage(.overloaded, "This node has just started, and not heard from all others: ask one of them"))
       case .failure(let failure): answer(stream, ErrorMessage(failure))
       }
       answered()

@@ -41,6 +41,8 @@ public final class CQLListener {
   private var isDraining = false
   private var drained: (() -> Void)?
   private var sweepTimer: RepeatingTimer?
+  /// Whether this node may take living replicas for dead, since it has just started.
+  public var isUnsure: () -> Bool = { false }
 
   public init(
     engine: QueryEngine, world: World, configuration: CQLConfiguration = .init(),
@@ -199,6 +201,25 @@ public final class CQLListener {
   }
 
   // MARK: Stopping
+
+  /// Drivers that were told of the stop are served until they ask nothing for one of these, and for so many at most.
+  private static let leaveInterval = Duration.milliseconds(50)
+  private static let leaveIntervals = 20
+
+  /// Tells drivers that this node stops, and gives them a moment to turn to others.
+  public func takeLeave(as member: Member, completion: @escaping () -> Void) {
+    publish(.statusChange(.down, member))
+    let wasHeard = connections.values.contains { $0.isRegistered(.statusChange) }
+    waitForSilence(intervals: wasHeard ? Self.leaveIntervals : 1, completion)
+  }
+
+  private func waitForSilence(intervals: Int, _ completion: @escaping () -> Void) {
+    let began = world.clock.now
+    world.timers.schedule(after: Self.leaveInterval) { [self] in
+      let isAsked = connections.values.contains { $0.lastHeard > began }
+      isAsked && intervals > 1 ? waitForSilence(intervals: intervals - 1, completion) : completion()
+    }
+  }
 
   /// Takes no new connection and no new request, answers what is under way, then ends every connection.
   /// - Parameter completion: called when none is left; at once if there is none.

@@ -78,6 +78,8 @@ public final class RequestCoordinator {
   let batchlog: any BatchlogTransport
   /// Without one nothing is decided.
   public var serial: (any SerialTransport)?
+  /// Ballots become timestamps, so they do not go by a clock that is judged wrong.
+  public var timestamps = Timestamps()
   /// By partition, while something waits there.
   var serialLines: [PaxosPlace: SerialLine] = [:]
   var lastDecisions = BoundedCache<PaxosPlace, LastDecision>(capacity: 8192)

@@ -111,7 +111,7 @@ final class SerialLine {
     begin()
   }
 
-  private var microseconds: Int64 { coordinator.clock.wallMicroseconds }
+  private var microseconds: Int64 { coordinator.timestamps.agreed(at: coordinator.clock.wallMicroseconds) }
 
   // MARK: Rounds
 

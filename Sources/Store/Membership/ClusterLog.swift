@@ -1,5 +1,8 @@
 // The metadata log at one node: the shell around Raft's core, which writes what the core wants kept, carries its
 // messages and hands on what is decided. A node gets the log when it is made a voter, and keeps it from then on.
+//
+// A node whose records of it were damaged has forgotten what it voted for and what it said it had. It is taught the log
+// as a new voter is, and neither votes nor stands until it has all that its leader has.
 
 import Base
 import Metadata
@@ -34,6 +37,9 @@ final class ClusterLog {
   /// The core's sense of time.
   private static let tickInterval = Duration.milliseconds(100)
 
+  /// By then a leader that this node has helped to depose knows it, and one that it has voted for leads or does not.
+  private static let silence = Duration.seconds(3)
+
   private let store: Store
   private let metadata: Metadata
   private let world: World
@@ -48,6 +54,8 @@ final class ClusterLog {
   private var isWriting = false
   private var isPerforming = false
   private var timer: RepeatingTimer?
+  /// Since when, in this life, it has no vote.
+  private var lostSince: Instant?
   /// The state of a snapshot takes the place of what was applied.
   var onRestore: (_ state: [UInt8]) -> Void = { _ in }
   /// A command is decided; in order, each once.
@@ -68,10 +76,16 @@ final class ClusterLog {
   /// Whether all that the log has was handed on.
   var isSettled: Bool { core.map { applied == $0.log.lastIndex } ?? false }
 
+  /// Whether what it had was damaged, and it has not been taught all again.
+  var isLost: Bool { lostSince != nil }
+
   func start() {
+    // What cannot be read is damaged.
+    if (try? LogRecords.areLost(in: store)) ?? store.hasGaps { lostSince = world.clock.now }
     open()
     timer = world.timers.every(Self.tickInterval) { [unowned self] in
       if core == nil, records != nil { open() }
+      if isLost { return }
       step { $0.tick(now: world.clock.now, random: world.entropy.next(), into: &$1) }
     }
   }
@@ -109,7 +123,22 @@ final class ClusterLog {
   }
 
   /// Makes a log, which begins when most of these voters want it: those who have another do not.
-  func found(_ id: UUID, voters: Set<UUID>, state: [UInt8]) { create(id, .begun(voters: voters, state: state)) }
+  func found(_ id: UUID, voters: Set<UUID>, state: [UInt8]) {
+    regain()
+    create(id, .begun(voters: voters, state: state))
+  }
+
+  /// - Returns: whether its records were damaged.
+  func forgetIfDamaged() throws(StorageFailure) -> Bool {
+    guard LogRecords.areDamaged(in: store) else { return false }
+    (records, core, queue, lostSince) = (nil, nil, [], world.clock.now)
+    try LogRecords.lose(in: store)
+    sometimes("metadata log damaged")
+    return true
+  }
+
+  /// It has the log again, or had none.
+  func regain() { if isLost, (try? LogRecords.regain(in: store)) != nil { lostSince = nil } }
 
   /// False for a log that was lost with most of who kept it, as far as this node knows.
   private func goesOn(_ log: UUID) -> Bool { log == metadata.snapshot.schema.dataHosts.log ?? log }
@@ -149,6 +178,16 @@ final class ClusterLog {
   func compact(state: [UInt8]) { step { $0.compact(through: applied, state: state, into: &$1) } }
 
   private func received(_ message: Message, from host: UUID) {
+    if let lostSince {
+      guard world.clock.now >= lostSince + Self.silence, !LogRecords.areDamaged(in: store) else { return }
+      switch message.body.body {
+      case .append(let index, let term, let entries, _):
+        let hasAll = entries.isEmpty && (index, term) == (core?.log.lastIndex, core?.log.lastTerm)
+        if hasAll, message.log == records?.head.log, message.body.term == core?.term, !isWriting { regain() }
+      case .install: break
+      default: return
+      }
+    }
     if message.log != records?.head.log {
       guard takes(message) else { return }
       create(message.log, .unknown)

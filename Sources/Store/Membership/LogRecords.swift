@@ -5,6 +5,9 @@ import Raft
 import Storage
 
 struct LogRecords {
+  private static let prefix = Array("log/".utf8)
+  /// There while the node has no vote (`ClusterLog.isLost`).
+  private static let lostKey = Array("log/lost".utf8)
   private static let headKey = Array("log/head".utf8)
   private static let snapshotKey = Array("log/snapshot".utf8)
 
@@ -46,6 +49,17 @@ struct LogRecords {
     }
     return (LogRecords(store: store, head: head, firstIndex: start.index + 1), RaftLog(start, entries: entries))
   }
+
+  static func areDamaged(in store: Store) -> Bool { store.gaps.hasRecords(prefix: prefix) }
+
+  /// Deletes all, and notes that there were some.
+  static func lose(in store: Store) throws(StorageFailure) {
+    try store.deleteAllLocal(prefix: prefix)
+    try store.putLocal(lostKey, [])
+  }
+
+  static func areLost(in store: Store) throws(StorageFailure) -> Bool { try store.getLocal(lostKey) != nil }
+  static func regain(in store: Store) throws(StorageFailure) { try store.deleteLocal(lostKey) }
 
   private init(store: Store, head: LogHead, firstIndex: UInt64) {
     self.store = store

@@ -23,14 +23,18 @@ public final class Membership {
   private let world: World
   private let log: Logger
   private let gossip: Notice<NodeStates>
+  public let vitals: VitalsExchange
   /// Without this node.
   private let seeds: [Endpoint]
   private var complaintPause = minComplaintPause
   private var nextComplaint: Instant
   private var timer: RepeatingTimer?
-  /// Members of the last life that were neither heard nor found away yet.
+  /// Members that have neither answered nor were found away yet, since this node started.
   private var unjudged: Set<UUID> = []
+  /// Members of the last life that have not been heard in this one.
+  private var unheard: Set<UUID> = []
   private var settled: (() -> Void)?
+  private var started: Instant
   /// The epochs that nodes said hello with, which may be sooner than gossip.
   private var greetedEpochs: [UUID: UInt32] = [:]
   private var outdated: Set<UUID> = []
@@ -57,11 +61,13 @@ public final class Membership {
     self.log = log
     let member = metadata.snapshot.local
     self.seeds = seeds.filter { $0 != Endpoint(member.address, member.internodePort) }
-    nextComplaint = world.clock.now + Self.minComplaintPause
+    started = world.clock.now
+    nextComplaint = started + Self.minComplaintPause
     let local = NodeState(
       member: member, generation: identity.record.generation, schemaEpoch: metadata.snapshot.schema.epoch)
     core = GossipCore(local: local, seeds: seeds.map { ($0.host, $0.port) }, configuration: configuration)
     gossip = Notice(.gossip, peers)
+    vitals = VitalsExchange(metadata: metadata, peers: peers, world: world, log: log)
     for member in metadata.snapshot.members {
       core.restore(member, now: world.clock.now)
       peers.setEndpoint(Endpoint(member.address, member.internodePort), of: member.hostID)
@@ -94,17 +100,23 @@ public final class Membership {
   /// A member that cannot be heard nor refuses is waited for so long.
   private static let settleTimeout = Duration.seconds(5)
 
-  /// - Parameter settled: called once, when each member that the node remembers was heard or found away, and it has the
-  ///   newest schema of theirs: until then too few would seem alive, and tables would be missing. A new node
-  ///   waits until it hears of somebody.
+  /// - Parameter settled: called once, when each member that the node remembers has told its clock or was found away,
+  ///   and it has the newest schema of theirs: until then too few would seem alive, and tables would be missing. A new
+  ///   node waits until it hears of somebody.
   public func start(settled: @escaping () -> Void = {}) {
     self.settled = settled
+    started = world.clock.now
+    vitals.start()
     unjudged = Set(metadata.snapshot.members.map(\.hostID)).subtracting([metadata.snapshot.localHostID])
+    unheard = unjudged
     tick()
     timer = world.timers.every(.milliseconds(configuration.intervalMilliseconds)) { [unowned self] in tick() }
     settleIfJudged()
     if !isStranger { _ = world.timers.schedule(after: Self.settleTimeout) { [weak self] in self?.settle() } }
   }
+
+  /// Whether members that seem away may only be starting, or slow to answer a node that has just started.
+  public var isUnsure: Bool { !unheard.isEmpty && world.clock.now < started + Self.settleTimeout * 2 }
 
   private func judged(_ hostID: UUID) {
     if unjudged.remove(hostID) != nil { settleIfJudged() }
@@ -135,6 +147,7 @@ public final class Membership {
     core.setLocal(isLeaving: true)
     sendLocalToAll()
     settled = nil
+    vitals.stop()
     timer?.stop()
     timer = nil
   }
@@ -176,6 +189,23 @@ public final class Membership {
   public func loadBytes(of hostID: UUID) -> Int64? { state(of: hostID)?.loadBytes }
 
   private func state(of hostID: UUID) -> NodeState? { core.state(of: hostID) }
+
+  /// Whether another node, member or not, was last heard of at this one's address.
+  public func hadThisAddress(_ hostID: UUID) -> Bool {
+    hostID != core.local.member.hostID && state(of: hostID)?.member.hasAddress(of: core.local.member) ?? false
+  }
+
+  /// While there is no table a node whose disk is new has lost nothing, and what it was before is forgotten. Else it
+  /// would be given rows, too.
+  private func forgetGhosts() {
+    let snapshot = metadata.snapshot
+    guard snapshot.schema.dataHosts.ids.isEmpty else { return }
+    let living = snapshot.members.filter { metadata.isAlive($0.hostID) }
+    for ghost in snapshot.members where !metadata.isAlive(ghost.hostID) && living.contains(where: ghost.hasAddress) {
+      core.forget(ghost.hostID)
+      metadata.remove(ghost)
+    }
+  }
 
   /// Has the others know how much this node stores.
   public func tell(loadBytes: Int64) { core.setLocal(loadBytes: loadBytes) }
@@ -237,14 +267,16 @@ public final class Membership {
     case .memberAdded(let member), .memberChanged(let member):
       peers.setEndpoint(Endpoint(member.address, member.internodePort), of: member.hostID)
     case .alive(let member):
-      if settled != nil { settleIfJudged() }
+      if settled != nil { unjudged.insert(member.hostID) }
+      unheard.remove(member.hostID)
       peers.expect(member.hostID)
-      // Who has just started hears at once that this node is there.
+      // Who has just started hears at once that this node is there; and who answers has heard that.
       sendLocal(to: member)
-      judged(member.hostID)
+      vitals.ask(member.hostID) { [unowned self] in judged(member.hostID) }
     case .memberRemoved(let member):
       if hasLeft(member.hostID) { core.forget(member.hostID) }
       remember()
+      judged(member.hostID)
     case .dead: break
     }
   }
@@ -269,7 +301,7 @@ public final class Membership {
   private func step(_ event: (inout GossipCore, inout [GossipCore.Directive]) -> Void) {
     var directives: [GossipCore.Directive] = []
     event(&core, &directives)
-    var hasNewMembers = false
+    var (hasNewMembers, hasNewDead) = (false, false)
     for directive in directives {
       switch directive {
       case .send(let address, let port, let states): gossip.send(NodeStates(states), to: Endpoint(address, port))
@@ -285,12 +317,15 @@ public final class Membership {
       case .becameAlive(let hostID):
         takeIn(hostID)
         metadata.setAlive(hostID, true)
-      case .becameDead(let hostID): metadata.setAlive(hostID, false)
+      case .becameDead(let hostID):
+        metadata.setAlive(hostID, false)
+        hasNewDead = true
       case .schemaEpoch(let epoch, let hostID):
         if epoch > metadata.snapshot.schema.epoch, metadata.snapshot.member(hostID) != nil { onNewerSchema(hostID) }
       }
     }
     if hasNewMembers { remember() }
+    if hasNewMembers || hasNewDead { forgetGhosts() }
   }
 
   /// Who has spoken itself, or stands in the log: what others say makes nobody a member.

@@ -1,6 +1,7 @@
 // The record by which a node knows itself again after a restart: read at the start, written before what is in it is
 // announced. While the node runs it is written with the tick's batch, once for all that a tick has changed, and nothing
-// waits for the disk on the loop.
+// waits for the disk on the loop. A copy stands beside the database: with it a node whose files were damaged is still
+// the one that it was.
 
 import Base
 import Data
@@ -16,12 +17,22 @@ public enum IdentityFailure: Error, CustomStringConvertible {
   case moved(String)
   /// Other nodes have what it had.
   case hasLeft
+  /// Damage has taken its record, and the copy.
+  case lost
+  /// Its data directory is new, and this member had its address.
+  case addressTaken(by: UUID)
   case storage(StorageFailure)
 
   public var description: String {
     switch self {
     case .anotherCluster(let text), .moved(let text): text
     case .hasLeft: "this node has left its cluster; with an empty data directory it can join anew"
+    case .lost:
+      "damage has taken the record of who this node is: empty its data directory, and have a new node take its place"
+        + " (marquee serve --replace ADDRESS)"
+    case .addressTaken(let host):
+      "the data directory is new, and this address belongs to host \(host), which holds rows: start the node with that"
+        + " host's data directory, or have it take that host's place (marquee serve --replace \(host))"
     case .storage(let failure): failure.description
     }
   }
@@ -31,10 +42,13 @@ public enum IdentityFailure: Error, CustomStringConvertible {
 public final class NodeIdentity {
   private static let key = Array("node".utf8)
 
+  public static let copyName = "NODE"
+
   private let store: Store
   public private(set) var record: NodeRecord
   /// The pending batch gets the record.
   private var isChanged = false
+  private var isCopied = false
 
   /// Reads the record, or makes one with a new host id; either way a new generation is written and synced.
   /// - Parameters as the configuration has them: a node that has run before must find its own again, since they say
@@ -43,16 +57,14 @@ public final class NodeIdentity {
     store: Store, clusterName: String, datacenter: String, rack: String, tokenCount: Int, world: World
   ) throws(IdentityFailure) {
     self.store = store
-    do throws(StorageFailure) {
-      if let bytes = try store.getLocal(Self.key) {
-        record = try Self.decoded(bytes)
-      } else {
-        let hostID = world.entropy.uuid()
-        record = NodeRecord(
-          clusterName: clusterName, hostID: hostID, tokens: Member.tokens(for: hostID, count: tokenCount),
-          datacenter: datacenter, rack: rack, generation: 0, schema: .empty, members: [])
-      }
-    } catch { throw .storage(error) }
+    if let known = try Self.read(store) {
+      record = known
+    } else {
+      let hostID = world.entropy.uuid()
+      record = NodeRecord(
+        clusterName: clusterName, hostID: hostID, tokens: Member.tokens(for: hostID, count: tokenCount),
+        datacenter: datacenter, rack: rack, generation: 0, schema: .empty, members: [])
+    }
     guard record.clusterName == clusterName else {
       throw .anotherCluster("the data directory belongs to cluster \"\(record.clusterName)\", not \"\(clusterName)\"")
     }
@@ -68,7 +80,29 @@ public final class NodeIdentity {
     record.generation = max(record.generation + 1, world.clock.wallSeconds)
     do throws(StorageFailure) { try store.persistLocal(Self.key, record.encoded) } catch { throw .storage(error) }
     store.willCommit.append { [weak self] in self?.writeIfChanged() }
+    copy()
   }
+
+  /// Nil for a node that has never run.
+  private static func read(_ store: Store) throws(IdentityFailure) -> NodeRecord? {
+    let stored: NodeRecord?
+    do throws(StorageFailure) { stored = try store.getLocal(key).map(decoded) } catch { throw .storage(error) }
+    guard stored == nil || store.gaps.hasRecords(prefix: key) else { return stored }
+    let copy = store.keptBeside(copyName).flatMap { try? NodeRecord(decoding: $0) }
+    let newest = [stored, copy].compactMap(\.self).max {
+      ($0.generation, $0.schema.epoch, $0.members.count) < ($1.generation, $1.schema.epoch, $1.members.count)
+    }
+    // Somebody has deleted the database, and left the copy.
+    guard newest == nil ? !store.hasGaps : store.hasGaps else { throw .lost }
+    return newest
+  }
+
+  /// Brings the copy up to date; now and then. Where that fails, it is tried again next time.
+  public func copy() { isCopied = isCopied || (try? store.keepBeside(Self.copyName, record.encoded)) != nil }
+
+  /// The store may have lost it.
+  /// - Throws: why the store takes no writes.
+  public func rewrite() throws(StorageFailure) { try change { _ in } }
 
   private static func decoded(_ bytes: [UInt8]) throws(StorageFailure) -> NodeRecord {
     do throws(DecodeError) {
@@ -94,7 +128,7 @@ public final class NodeIdentity {
 
   private func change(_ body: (inout NodeRecord) -> Void) throws(StorageFailure) {
     try store.gather()
-    isChanged = true
+    (isChanged, isCopied) = (true, false)
     body(&record)
   }
 

@@ -1,9 +1,11 @@
 // Members that are lost for good, more of them than copies allow. The others go on with what they have; and where most
-// of who kept the metadata log are among the lost, with a new one, which everybody who hears of it prefers.
+// of who kept the metadata log are among the lost, with a new one, which everybody who hears of it prefers. So they
+// do, unasked, where damage has taken the log from most of who kept it.
 
 import Base
 import Data
 import Metadata
+import Storage
 
 extension SchemaOrderer {
   /// Has the others go on without members that do not come back. What only they had is lost.
@@ -35,13 +37,48 @@ extension SchemaOrderer {
       }
       return
     }
-    let id = world.entropy.uuid()
-    let state: SchemaState
-    do throws(SchemaConflict) { state = SchemaState(try schema.goingOn(inLog: id)) } catch {
-      return completion(.conflict(error))
-    }
-    log.warning("this node begins a new metadata log", ["lost": "\(lost.count)", "epoch": "\(schema.epoch)"])
-    clusterLog.found(id, voters: [metadata.snapshot.localHostID], state: state.encoded)
+    do throws(SchemaConflict) { try foundNext(lost: lost.count) } catch { return completion(.conflict(error)) }
     change(.abandon(lost.sorted()), completion: completion)
+  }
+
+  private func foundNext(lost: Int) throws(SchemaConflict) {
+    let (id, schema) = (world.entropy.uuid(), metadata.snapshot.schema)
+    let state = SchemaState(try schema.goingOn(inLog: id))
+    log.warning("this node begins a new metadata log", ["lost": "\(lost)", "epoch": "\(schema.epoch)"])
+    clusterLog.found(id, voters: [metadata.snapshot.localHostID], state: state.encoded)
+  }
+
+  // MARK: Damage
+
+  /// Long enough for an election, and for a leader to teach this node.
+  private static let watchTime = Duration.seconds(8)
+
+  /// For `Vitals`.
+  public var logStanding: Vitals.Log { clusterLog.isLost ? .lost : clusterLog.core?.leader == nil ? .unled : .led }
+
+  /// - Throws: why the store takes no writes.
+  public func forgetLogIfDamaged() throws(StorageFailure) {
+    guard try clusterLog.forgetIfDamaged() else { return }
+    (state, watched) = (nil, nil)
+    forgetWaiting()
+  }
+
+  /// Once a second, while this node has no vote. Where all members are there and none has a leader, one of those that
+  /// have lost the log begins the next; where there is a leader who does not teach this node, it was no voter.
+  func recoverLog() {
+    let snapshot = metadata.snapshot
+    let standings = snapshot.members.compactMap { member in vitals(member.hostID).map { (member.hostID, $0.log) } }
+    let isLed = standings.contains { $0.1 == .led }
+    guard standings.count == snapshot.members.count, isCurrent() else {
+      watched = nil
+      return
+    }
+    if watched?.isLed != isLed { watched = (world.clock.now, isLed) }
+    guard let watched, standings.count == 1 || world.clock.now >= watched.since + Self.watchTime else { return }
+    if isLed { return clusterLog.isHere ? () : clusterLog.regain() }
+    let lost = standings.filter { $0.1 == .lost }.map(\.0)
+    guard lost.min() == snapshot.localHostID else { return }
+    sometimes("metadata log begun anew")
+    try? foundNext(lost: lost.count)
   }
 }

@@ -45,7 +45,7 @@ public final class SchemaOrderer: SchemaChanger {
   private let pushSchema: Call<EncodedSchema, UInt32>
   private let orderSchema: Call<SchemaCommand, SchemaOutcome>
   /// What the log has led to here; nil while this node has no log.
-  private var state: SchemaState?
+  var state: SchemaState?
   /// Who asked this node for changes that are not decided yet.
   private var waiting: [UUID: [(SchemaOutcome) -> Void]] = [:]
   /// Changes that are made, and that not all who are alive know of.
@@ -77,6 +77,14 @@ public final class SchemaOrderer: SchemaChanger {
   public var replacedNode: String?
   /// It cannot join now; it asks again.
   public var onRefused: (SchemaOutcome) -> Void = { _ in }
+  /// Its data directory is new, and this host, which holds rows, had its address: it does not ask to join.
+  public var onAddressTaken: ((_ hostID: UUID) -> Void)?
+  /// Whether a node was last heard of at this one's address.
+  public var hadThisAddress: (_ hostID: UUID) -> Bool = { _ in false }
+  /// How a member is; nil where it has not said so lately.
+  public var vitals: (_ hostID: UUID) -> Vitals? = { _ in nil }
+  /// Since when all members have said so, and whether the log had a leader all the time or never (`recoverLog`).
+  var watched: (since: Instant, isLed: Bool)?
   /// It has left the cluster.
   public var onRemoved: () -> Void = {}
 
@@ -347,6 +355,8 @@ public final class SchemaOrderer: SchemaChanger {
 
   private func keepUp() {
     storeIfMissing()
+    identity.copy()
+    if clusterLog.isLost { return recoverLog() }
     if !clusterLog.isHere { return foundIfFirst() }
     if isLeader {
       chooseVoters()
@@ -356,7 +366,7 @@ public final class SchemaOrderer: SchemaChanger {
   }
 
   /// Whoever leads by now is asked again, by the same ids.
-  private func forgetWaiting() { for id in waiting.keys.sorted() { answer(id, .undecided) } }
+  func forgetWaiting() { for id in waiting.keys.sorted() { answer(id, .undecided) } }
 
   /// False where this node knows who keeps the log, and most of them are away.
   private var hasMajority: Bool {
@@ -377,8 +387,7 @@ public final class SchemaOrderer: SchemaChanger {
       guard let member = metadata.snapshot.member(host) else { return true }
       guard let away = awaySince[host] else { return false }
       // Another node has its address: its disk is gone.
-      let isReplaced = living.contains { $0.address == member.address && $0.internodePort == member.internodePort }
-      return isReplaced || now >= away + Self.lostAfter
+      return living.contains(where: member.hasAddress) || now >= away + Self.lostAfter
     }
     // Nobody stays a voter who leaves, and nobody is made one who is still joining or does not answer now.
     let staying = metadata.snapshot.members.filter {
@@ -447,7 +456,7 @@ public final class SchemaOrderer: SchemaChanger {
     let hasLeft = schema.dataHosts.left.contains(metadata.snapshot.localHostID)
     guard hasLeft || schema.dataHosts.admits(metadata.snapshot.localHostID) else {
       isLeftOut = !holdsRows
-      if isLeftOut { join() }
+      if isLeftOut, !meetsGhost(in: schema.dataHosts) { join() }
       return completion()
     }
     isLeftOut = hasLeft
@@ -459,6 +468,15 @@ public final class SchemaOrderer: SchemaChanger {
       completion()
     }
     do throws(StorageFailure) { try identity.persist(schema, synced: stored) } catch { stored(error) }
+  }
+
+  private func meetsGhost(in hosts: DataHosts) -> Bool {
+    let staying = hosts.ids.filter { hosts.transition?.leaving.contains($0) != true }
+    guard replacedNode == nil, let onAddressTaken, let ghost = staying.first(where: hadThisAddress) else {
+      return false
+    }
+    onAddressTaken(ghost)
+    return true
   }
 
   private func follow(_ schema: Schema) {

@@ -63,13 +63,21 @@ public final class Metadata {
     let member = snapshot.schema.dataHosts.placed(member)
     let known = snapshot.member(member.hostID)
     guard known != member, snapshot.schema.dataHosts.admits(member.hostID) else { return }
-    let others = snapshot.members.filter { $0.hostID != member.hostID }
+    setMembers(snapshot.members.filter { $0.hostID != member.hostID } + [member])
+    publish(known == nil ? .memberAdded(member) : .memberChanged(member))
+  }
+
+  /// Leaves out a dead member that the schema does not name.
+  public func remove(_ member: Member) {
+    setMembers(snapshot.members.filter { $0.hostID != member.hostID })
+    publish(.memberRemoved(member))
+  }
+
+  private func setMembers(_ members: [Member]) {
     snapshot = ClusterSnapshot(
-      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, schema: snapshot.schema,
-      members: others + [member])
+      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, schema: snapshot.schema, members: members)
     maps = [:]
     mapOf = [:]
-    publish(known == nil ? .memberAdded(member) : .memberChanged(member))
   }
 
   public func setAlive(_ hostID: UUID, _ isAlive: Bool) {

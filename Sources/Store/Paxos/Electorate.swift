@@ -47,6 +47,9 @@ public struct Electorate: Equatable, Sendable {
   /// Whether so many can agree.
   public var canDecide: Bool { canDecide { _ in false } }
 
+  /// Whether so many could agree without these, if all others lived.
+  public func couldDecide(without hosts: Set<UUID>) -> Bool { isEnough { !hosts.contains($0) } }
+
   /// - Parameter isOut: who will not agree.
   func canDecide(without isOut: (UUID) -> Bool) -> Bool { isEnough { asked.contains($0) && !isOut($0) } }
 

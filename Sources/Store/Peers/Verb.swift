@@ -58,6 +58,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case orderSchema = 24
   /// Among those who keep the metadata log.
   case log = 23
+  /// Asks for a node's clock, and how it is.
+  case vitals = 38
 
   /// The connection that it goes over.
   public var lane: Lane {

@@ -30,11 +30,11 @@ public final class AvailableSession {
   private let clock: any Clock
   private let wholeUntil: () -> Int64?
   private let isAlone: () -> Bool
-  private let timestamps: Timestamps
+  private let shared: Shared
 
   /// One for all who act through one session, so that what is written in one tick has an order.
-  private final class Timestamps {
-    var last: Int64 = 0
+  private final class Shared {
+    var timestamps = Timestamps()
   }
 
   /// - Parameters:
@@ -44,23 +44,23 @@ public final class AvailableSession {
     session: Session, clock: any Clock, wholeUntil: @escaping () -> Int64? = { nil },
     isAlone: @escaping () -> Bool = { false }
   ) {
-    self.init(session, clock, wholeUntil, isAlone, Timestamps())
+    self.init(session, clock, wholeUntil, isAlone, Shared())
   }
 
   private init(
     _ session: Session, _ clock: any Clock, _ wholeUntil: @escaping () -> Int64?, _ isAlone: @escaping () -> Bool,
-    _ timestamps: Timestamps
+    _ shared: Shared
   ) {
     self.session = session
     self.clock = clock
     self.wholeUntil = wholeUntil
     self.isAlone = isAlone
-    self.timestamps = timestamps
+    self.shared = shared
   }
 
   /// The same for somebody else, such as the viewer whose request is served.
   public func acting(for principal: Principal) -> AvailableSession {
-    AvailableSession(session.acting(for: principal), clock, wholeUntil, isAlone, timestamps)
+    AvailableSession(session.acting(for: principal), clock, wholeUntil, isAlone, shared)
   }
 
   /// For what must never be wrong.
@@ -130,10 +130,7 @@ public final class AvailableSession {
   }
 
   /// Microseconds since 1970, later than all that this session has written at.
-  public func nextTimestamp() -> Int64 {
-    timestamps.last = max(clock.wallMicroseconds, timestamps.last + 1)
-    return timestamps.last
-  }
+  public func nextTimestamp() -> Int64 { shared.timestamps.next(at: clock.wallMicroseconds) }
 
   private func run(
     _ statement: SimpleStatement, _ options: SessionOptions,

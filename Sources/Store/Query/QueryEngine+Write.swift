@@ -37,6 +37,7 @@ extension QueryEngine {
       throw .invalid("You must use conditional updates for serializable writes")
     }
     let context = try context(options, values, writes: true)
+    if !modification.hasTimestamp { try checkClock(options) }
     if modification.needsRead {
       return try runAfterRead(modification, options, context, timed(subject, options, completion))
     }
@@ -128,6 +129,7 @@ extension QueryEngine {
       let order = ConditionalOrder([.init(statement, values)], isBatch: true, options)
       return try run(batch.members.map { ($0, context) }, order, options, completion)
     }
+    if !batch.hasTimestamp, !batch.members.allSatisfy(\.hasTimestamp) { try checkClock(options) }
     let commands: [(table: Table, command: ReadCommand)]
     do throws(CQLFailure) { commands = try Self.reads(batch.members.map { ($0, context) }) } catch {
       throw QueryFailure(error)
@@ -194,6 +196,7 @@ extension QueryEngine {
         try checkConditional(kind, bound.map(\.0), hasTimestamp: false)
         return try run(bound, ConditionalOrder(sources, isBatch: true, options), options, completion)
       }
+      if !bound.allSatisfy(\.0.hasTimestamp) { try checkClock(options) }
       let commands: [(table: Table, command: ReadCommand)]
       do throws(CQLFailure) { commands = try Self.reads(bound) } catch { throw QueryFailure(error) }
       if commands.isEmpty { return try write(kind, bound, lists: nil, options, completion) }

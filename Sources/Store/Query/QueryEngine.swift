@@ -60,6 +60,8 @@ public final class QueryEngine {
     public var batches: UInt64 = 0
     var schemaChanges: UInt64 = 0
     public var traces: UInt64 = 0
+    /// Writes to which a wrong clock would have given the timestamp.
+    public var refusedForSkew: UInt64 = 0
     public var failures: UInt64 = 0
 
     /// One of so many takes notes, so that there are traces among the slowest.
@@ -102,7 +104,8 @@ public final class QueryEngine {
   /// By table: of conditional writes that were made.
   var appliedColumns = BoundedCache<UUID, ResultColumns>(capacity: 256)
   private var preparedBytes = 0
-  private var lastMicroseconds: Int64 = 0
+  /// Writes that would go by a clock that is judged wrong are refused.
+  public var timestamps = Timestamps()
 
   public init(
     metadata: Metadata, data: any DataPath, changer: any SchemaChanger, authorizer: Authorizer, clock: any Clock,
@@ -319,9 +322,18 @@ public final class QueryEngine {
 
   /// The wall clock's, but greater than every other this node has given: the loop's clock stands still within a tick,
   /// and what two statements of one tick do must have an order (the places of list elements, too).
-  func nextMicroseconds() -> Int64 {
-    lastMicroseconds = max(clock.wallMicroseconds, lastMicroseconds + 1)
-    return lastMicroseconds
+  func nextMicroseconds() -> Int64 { timestamps.next(at: clock.wallMicroseconds) }
+
+  /// For a write without USING TIMESTAMP, whose `context` was just made. Services bring timestamps, but of this clock.
+  func checkClock(_ options: QueryOptions) throws(QueryFailure) {
+    guard timestamps.skewMicroseconds != nil, options.defaultTimestampMicroseconds == nil || options.receiver == nil
+    else { return }
+    counters.refusedForSkew += 1
+    sometimes("write refused for its clock")
+    throw .request(
+      .overloaded(
+        "This node's clock is too far from the other nodes' to give a write its timestamp: ask another node, or send"
+          + " one with the write. marquee status shows the clocks"))
   }
 
   /// The driver's timestamp, if it sent one.

@@ -109,7 +109,8 @@ extension RaftCore {
       known.matched = max(known.matched, min(index, log.lastIndex))
       known.next = max(known.next, known.matched + 1)
     } else {
-      // An answer that was overtaken may name less than is known by now.
+      // Less than was known: its disk was damaged, or the answer was overtaken, which then costs a message.
+      known.matched = min(known.matched, index)
       known.next = max(known.matched + 1, min(known.next - 1, index + 1))
     }
     progress[voter] = known

@@ -73,7 +73,7 @@ public struct RaftLog: Equatable, Sendable {
   var isUnled: Bool { lastIndex == 1 }
 
   public var lastIndex: UInt64 { snapshot.index + UInt64(entries.count) }
-  var lastTerm: UInt64 { entries.last?.term ?? snapshot.term }
+  public var lastTerm: UInt64 { entries.last?.term ?? snapshot.term }
 
   /// Who votes now.
   public var voters: Set<UUID> {

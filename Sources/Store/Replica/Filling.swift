@@ -41,6 +41,8 @@ public final class Filling {
   private var run: Run?
   /// Fetched by the last run.
   public private(set) var partitions = 0
+  /// A page could not be read, and is asked for again.
+  public var onFailure: (Table, RequestFailure) -> Void = { _, _ in }
 
   private final class Run {
     let epoch: UInt32
@@ -105,7 +107,9 @@ public final class Filling {
     coordinator.read(request) { [self] result in
       switch result {
       case .success(let page): store(page, of: table, run)
-      case .failure: fetchLater(run)
+      case .failure(let failure):
+        onFailure(table, failure)
+        fetchLater(run)
       }
     }
   }

@@ -152,6 +152,9 @@ public final class HintStore {
     }
   }
 
+  /// Some of what was counted may be lost.
+  public func doubtCounts() { for host in hosts.keys { hosts[host]?.isUncertain = true } }
+
   /// Hints on disk for a host, or for all.
   public func count(for host: UUID? = nil) -> Int {
     host.map { hosts[$0]?.count ?? 0 } ?? hosts.values.reduce(0) { $0 + $1.count }

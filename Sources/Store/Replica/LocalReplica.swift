@@ -87,10 +87,15 @@ public final class LocalReplica {
   }
 
   /// What this node has; an outdated incarnation is refused, or who asks would show its own rows of it.
+  /// - Parameter isMerged: with what all other replicas have, so that it does no harm where rows are missing here.
   /// - Throws: `unknown` for a table of another schema, else `failed`.
-  public func read(_ command: ReadCommand) throws(PeerFailure) -> ReadResponse {
+  public func read(_ command: ReadCommand, isMerged: Bool = false) throws(PeerFailure) -> ReadResponse {
     try check(command.table, command.incarnation)
     do throws(StorageFailure) {
+      if !isMerged, store.lacks(command) {
+        sometimes("read in a gap refused")
+        throw .quarantined
+      }
       return try store.read(command)
     } catch { throw PeerFailure(error) }
   }

@@ -73,9 +73,9 @@ public final class ReplicaCalls {
     write.serve { [unowned self] in apply($0, $1, $2) }
     // What was missed is welcome from whoever has it.
     handOver.serve { [unowned self] mutation, _, answer in apply(mutation, localHostID, answer) }
-    for call in [read, fetch] { call.serve { [unowned self] in read($0, $1, $2) } }
-    for call in [readDigest, fetchDigest] {
-      call.serve { [unowned self] command, from, answer in read(command, from) { answer($0.map(\.digest)) } }
+    for (data, digest, lane) in [(read, readDigest, Lane.requests), (fetch, fetchDigest, .bulk)] {
+      data.serve { [unowned self] in read($0, $1, lane, $2) }
+      digest.serve { [unowned self] command, from, answer in read(command, from, lane) { answer($0.map(\.digest)) } }
     }
     forward.serve { [unowned self] forwarded, from, answer in
       forwardsServed += 1
@@ -99,24 +99,25 @@ public final class ReplicaCalls {
     }
   }
 
+  /// - Parameter lane: `bulk` where a node fetches ranges, from all their replicas.
   private func read(
-    _ command: ReadCommand, _ asker: UUID, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion
+    _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion
   ) {
     do throws(PeerFailure) {
       try check(asker)
     } catch { return answer(.failure(error)) }
-    guard let decisions, decisions.holdsReads else { return readNow(command, asker, answer) }
-    let isHeld = decisions.hold(command) { [self] isKnown in
+    guard let decisions, decisions.holdsReads else { return readNow(command, asker, lane, answer) }
+    let isHeld = decisions.hold(command, isFetch: lane == .bulk) { [self] isKnown in
       guard isKnown else { return answer(.failure(.failed("it is not known whether a conditional write stands"))) }
-      readNow(command, asker, answer)
+      readNow(command, asker, lane, answer)
     }
-    if !isHeld { readNow(command, asker, answer) }
+    if !isHeld { readNow(command, asker, lane, answer) }
   }
 
   private func readNow(
-    _ command: ReadCommand, _ asker: UUID, _ answer: Call<ReadCommand, ReadResponse>.Completion
+    _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: Call<ReadCommand, ReadResponse>.Completion
   ) {
-    do throws(PeerFailure) { answer(.success(try replica.read(command))) } catch {
+    do throws(PeerFailure) { answer(.success(try replica.read(command, isMerged: lane == .bulk))) } catch {
       answer(.failure(refused(error, asker)))
     }
   }
@@ -163,7 +164,7 @@ extension ReplicaCalls: ReplicaTransport {
         completion(.success(try ReadResponse(from: &reader)))
       }
     }
-    read(command, hostID) { [tickEnd] outcome in tickEnd.wait { completion(outcome) } }
+    read(command, hostID, lane) { [tickEnd] outcome in tickEnd.wait { completion(outcome) } }
   }
 
   public func readDigest(
@@ -178,7 +179,7 @@ extension ReplicaCalls: ReplicaTransport {
         completion(.success(try reader.uint64()))
       }
     }
-    read(command, hostID) { [tickEnd] outcome in tickEnd.wait { completion(outcome.map(\.digest)) } }
+    read(command, hostID, lane) { [tickEnd] outcome in tickEnd.wait { completion(outcome.map(\.digest)) } }
   }
 
   public func forward(

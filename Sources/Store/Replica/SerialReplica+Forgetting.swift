@@ -9,6 +9,24 @@ import World
 
 extension SerialReplica {
   private static let maxForgottenAtOnce = 10_000
+  /// With it begin the keys of all records and lists.
+  private static let prefix = Array("paxos/".utf8)
+
+  // MARK: Damage
+
+  /// Where some of what this node has said is lost, the rest cannot be trusted: a list that is gone makes a proposal
+  /// seem decided. So it begins as a new replica does, and has no word before its rows are compared with the others'.
+  /// - Throws: why the store takes no writes.
+  public func forgetIfDamaged() throws(StorageFailure) {
+    guard store.gaps.hasRecords(prefix: Self.prefix) else { return }
+    try store.changeGaps { $0.doubtAllRows() }
+    defer { startAnew() }
+    try store.deleteAllLocal(prefix: Self.prefix)
+    records.startAnew()
+    try records.promise(Ballot(microseconds: clock.wallMicroseconds, node: Ballot.none.node))
+    store.commit(mayWait: true)
+    sometimes("promises lost")
+  }
 
   // MARK: Tables that are gone
 

@@ -53,7 +53,7 @@ public final class SerialReplica {
     }
   }
 
-  private let store: Store
+  let store: Store
   private let replica: LocalReplica
   let clock: any Clock
   private let timers: any Timers
@@ -74,6 +74,8 @@ public final class SerialReplica {
   public var finish: (PaxosPlace) -> Void = { _ in }
   /// Whether a quorum lives, without which nothing is decided, and nobody can have been told of it.
   public var canDecide: (PaxosPlace) -> Bool = { _ in true }
+  /// Whether too few could decide even if all lived, as long as others have not fetched its rows.
+  public var isStranded: (PaxosPlace) -> Bool = { _ in false }
 
   /// - Parameter maxKnown: partitions whose state is kept in memory.
   public init(
@@ -150,6 +152,10 @@ public final class SerialReplica {
   ) {
     do throws(PeerFailure) {
       try check(request.proposal.ballot)
+      // It may have promised more than it knows.
+      if store.lacks(incarnation: request.place.incarnation, request.place.key.token) {
+        throw PeerFailure(.quarantined)
+      }
       if isOwn {
         try replica.check(request.place.table, request.place.incarnation)
       } else {
@@ -227,9 +233,11 @@ public final class SerialReplica {
   // MARK: Reads
 
   /// Has a read wait until what is accepted here of its rows now is decided and written, or cannot be.
-  /// - Parameter read: given false where it took too long, and nobody knows what there is to read.
+  /// - Parameters:
+  ///   - isFetch: who asks will take part in decisions by what it reads, so it is not let go while nodes are away.
+  ///   - read: given false where it took too long, and nobody knows what there is to read.
   /// - Returns: whether `read` is called later.
-  func hold(_ command: ReadCommand, _ read: @escaping (Bool) -> Void) -> Bool {
+  func hold(_ command: ReadCommand, isFetch: Bool = false, _ read: @escaping (Bool) -> Void) -> Bool {
     if !isLoaded { _ = try? load() }
     guard holdsReads else { return false }
     var awaited: [Entry] = []
@@ -242,13 +250,13 @@ public final class SerialReplica {
       awaited = all.values.filter { $0.place.table == command.table && range.contains($0.place.key.token) }
       awaited.sort { PartitionKey.precedes($0.place.key, $1.place.key) }
     }
-    awaited.removeAll { $0.writing == 0 && !canDecide($0.place) }
+    awaited.removeAll { $0.writing == 0 && (isFetch ? isStranded($0.place) : !canDecide($0.place)) }
     guard !awaited.isEmpty else { return false }
     var left = awaited.count
     var isKnown = true
     for entry in awaited {
-      entry.readers.append {
-        isKnown = isKnown && $0
+      entry.readers.append { [self] in
+        isKnown = isKnown && $0 && (!isFetch || canDecide(entry.place))
         left -= 1
         if left == 0 { read(isKnown) }
       }
@@ -392,7 +400,7 @@ public final class SerialReplica {
   }
 
   /// What could not be stored was never said: the disk has what was.
-  private func startAnew() {
+  func startAnew() {
     let all = open.merging(unwritten) { entry, _ in entry }.values
     let former = all.sorted { PartitionKey.precedes($0.place.key, $1.place.key) }
     known.removeAll()

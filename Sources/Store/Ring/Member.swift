@@ -66,3 +66,8 @@ extension Member {
     for _ in 0..<(try reader.count(max: Self.maxTokens)) { tokens.append(try reader.int64()) }
   }
 }
+
+extension Member {
+  /// Whether other nodes reach both at the same place.
+  public func hasAddress(of other: Member) -> Bool { address == other.address && internodePort == other.internodePort }
+}

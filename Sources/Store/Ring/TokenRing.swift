@@ -142,6 +142,19 @@ public final class ReplicaMap: Sendable {
   /// The ranges of which a member has no copy.
   public func foreignRanges(of member: Int) -> [TokenRange] { ranges { !replicas[$0].contains(member) } }
 
+  /// The ranges that a member is written to: as a replica beside others that are not lost, as the only one, and as one
+  /// that is none yet.
+  public func ranges(of member: Int) -> (shared: [TokenRange], sole: [TokenRange], gained: [TokenRange]) {
+    let hasOthers = { [self] (range: Int) in
+      replicas[range].contains { $0 != member && handover?.lost.contains($0) != true }
+    }
+    return (
+      ranges { replicas[$0].contains(member) && hasOthers($0) },
+      ranges { replicas[$0].contains(member) && !hasOthers($0) },
+      ranges { !replicas[$0].contains(member) && writers(of: tokens[$0]).contains { $0.member == member } }
+    )
+  }
+
   private func ranges(where isWanted: (Int) -> Bool) -> [TokenRange] {
     var ranges: [TokenRange] = []
     var first = Token.min

@@ -36,16 +36,18 @@ enum WritePressure: Int32 {
   private let handle: OpaquePointer
   private let batch: OpaquePointer
   private let target: EventTarget
-  /// Keeps the simulated disk alive as long as its database.
-  private let disk: SimulatedDisk?
+  private let directory: String
+  /// Nil for the machine's own; lives as long as its database.
+  let disk: SimulatedDisk?
 
   /// - Parameter wake: called from other threads when something was synced or pressure may have eased.
-  init(
-    directory: String, disk: SimulatedDisk?, options: DatabaseOptions, wake: @escaping @Sendable () -> Void
-  ) {
+  init(_ home: StoreHome, options: DatabaseOptions, wake: @escaping @Sendable () -> Void) {
+    switch home {
+    case .directory(let path): (directory, disk) = (path, nil)
+    case .simulated(let simulated, let path): (directory, disk) = (path, simulated)
+    }
     let target = EventTarget(wake: wake)
     self.target = target
-    self.disk = disk
     let settings = mq_options(
       write_buffer_bytes: options.writeBufferBytes, block_cache_bytes: options.blockCacheBytes,
       block_bytes: options.blockBytes, max_open_files: Int32(clamping: options.maxOpenFiles))
@@ -71,8 +73,10 @@ enum WritePressure: Int32 {
   // MARK: Life
 
   func open() throws(StorageFailure) {
-    try check(unsafe mq_db_open(handle))
-    if counters.torn_tail_bytes > 0 { sometimes("torn log tail cut") }
+    let code = unsafe mq_db_open(handle)
+    let refused = code == Int32(mq_corruption) ? damage.filter(\.needsSalvage) : []
+    guard let first = refused.first else { return try check(code) }
+    throw .needsSalvage("\(first)" + (refused.count > 1 ? " (and \(refused.count - 1) more)" : ""))
   }
   func close() throws(StorageFailure) { try check(unsafe mq_db_close(handle)) }
   /// As the process would end by SIGKILL; simulated disks only know the difference.
@@ -150,6 +154,62 @@ enum WritePressure: Int32 {
   }
   var isCompacting: Bool { unsafe mq_db_is_compacting(handle) }
 
+  // MARK: Damage
+
+  /// Has the next table checked, beside the loop.
+  /// - Returns: false where all have been; the next call begins anew.
+  func scrub() -> Bool { unsafe mq_db_scrub(handle) }
+  var hasDamagedTable: Bool { unsafe mq_db_has_damaged_table(handle) }
+  /// Greater than at any earlier opening.
+  var newestLog: UInt64 { unsafe mq_db_newest_log(handle) }
+
+  /// What the last opening or inspection has found.
+  var damage: [FileDamage] {
+    (0..<(unsafe mq_db_damage_count(handle))).map { index in
+      let found = unsafe mq_db_damage(handle, index)
+      let loss: FileDamage.Loss =
+        switch Int(unsafe found.loss) {
+        case Int(mq_loss_none): .nothing
+        case Int(mq_loss_unsynced): .lastWrites
+        case Int(mq_loss_keys): unsafe .keys(first: Self.copied(found.first_key), last: Self.copied(found.last_key))
+        default: .unknown
+        }
+      return unsafe FileDamage(
+        path: "\(directory)/\(String(cString: found.file))", what: String(cString: found.what), offset: found.offset,
+        bytes: found.bytes, loss: loss)
+    }
+  }
+
+  /// Looks at the files while it is closed; nil where there has never been a database.
+  /// - Parameter isThorough: all tables are read, not only those that were found damaged.
+  func inspect(isThorough: Bool) throws(StorageFailure) -> [FileDamage]? {
+    let code = unsafe mq_db_inspect(handle, isThorough)
+    if code == Int32(mq_not_found) { return nil }
+    try check(code)
+    return damage
+  }
+
+  /// Drops what the inspection has found.
+  func mend() throws(StorageFailure) { try check(unsafe mq_db_mend(handle)) }
+  func removeDamagedFiles() { unsafe mq_db_remove_damaged_files(handle) }
+
+  /// One beside LevelDB's; nil where there is none.
+  func readFile(_ name: String) throws(StorageFailure) -> [UInt8]? {
+    var bytes = unsafe mq_bytes()
+    let code = unsafe mq_db_read_file(handle, name, &bytes)
+    if code == Int32(mq_not_found) { return nil }
+    try check(code)
+    return unsafe Self.copied(bytes)
+  }
+
+  func writeFile(_ name: String, _ bytes: [UInt8], isSynced: Bool) throws(StorageFailure) {
+    try check(unsafe mq_db_write_file(handle, name, bytes, bytes.count, isSynced))
+  }
+
+  private static func copied(_ bytes: mq_bytes) -> [UInt8] {
+    unsafe [UInt8](UnsafeBufferPointer(start: bytes.data, count: bytes.count))
+  }
+
   // MARK: Reading
 
   func get(_ key: [UInt8]) throws(StorageFailure) -> [UInt8]? {
@@ -157,7 +217,7 @@ enum WritePressure: Int32 {
     let code = unsafe key.withUnsafeBufferPointer { unsafe mq_db_get(handle, nil, $0.baseAddress, $0.count, &value) }
     if code == Int32(mq_not_found) { return nil }
     try check(code)
-    return unsafe [UInt8](UnsafeBufferPointer(start: value.data, count: value.count))
+    return unsafe Self.copied(value)
   }
 
   func approximateBytes(from: [UInt8], to: [UInt8]) -> UInt64 {

@@ -40,7 +40,23 @@ import CLevelDB
 
   /// Takes away what was never synced. The store on it must have been killed.
   /// - Parameter tornTails: nil takes all of it; a seed (not 0) lets a part of each tail survive, some of it damaged.
-  public func losePower(tornTails: UInt64? = nil) { unsafe mq_disk_lose_power(handle, tornTails ?? 0) }
+  /// - Parameter losesPages: what survives has a hole.
+  public func losePower(tornTails: UInt64? = nil, losesPages: Bool = false) {
+    unsafe mq_disk_lose_power(handle, tornTails ?? 0, losesPages)
+  }
+
+  /// Gives a file other bytes.
+  @discardableResult
+  public func replace(_ path: String, with bytes: [UInt8]) -> Bool {
+    unsafe mq_disk_replace(handle, path, bytes, bytes.count)
+  }
+
+  /// The bytes of all files, by name.
+  public var image: [String: [UInt8]] {
+    var files: [String: [UInt8]] = [:]
+    forEachFile { name, bytes in files[name] = bytes.copied() }
+    return files
+  }
 
   @discardableResult
   public func flip(_ path: String, offset: Int, mask: UInt8) -> Bool {

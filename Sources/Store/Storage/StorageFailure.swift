@@ -4,6 +4,10 @@
 public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// A checksum, a structure or a stored value is wrong: not served; to be rebuilt from replicas.
   case corrupt(String)
+  /// A file is so damaged that the store is not opened before an operator has had it salvaged.
+  case needsSalvage(String)
+  /// Rows may be missing there, until other replicas have brought them.
+  case quarantined
   case io(String)
   /// No space left: writes fail, reads go on, and writing resumes by itself once there is space again.
   case diskFull(String)
@@ -20,16 +24,20 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// For who asked from afar: without the names of files, which stand in the log.
   public var reason: String {
     switch self {
-    case .corrupt: "damaged data"
+    case .corrupt, .needsSalvage: "damaged data"
     case .io: "disk failure"
     case .diskFull: "the disk is full"
-    case .locked, .syncFailed, .overloaded, .closed, .tooLarge: description
+    case .quarantined, .locked, .syncFailed, .overloaded, .closed, .tooLarge: description
     }
   }
 
   public var description: String {
     switch self {
     case .corrupt(let text): "corrupt data: \(text)"
+    case .needsSalvage(let text):
+      "\(text). With the node stopped, `marquee storage check --config FILE` says what can be kept, and"
+        + " `marquee storage salvage --config FILE` has it go on with that"
+    case .quarantined: "rows that were damaged here are not rebuilt"
     case .io(let text): "disk failure: \(text)"
     case .diskFull(let text): "the disk is full: \(text)"
     case .locked(let text): "the data directory is in use: \(text)"

@@ -48,12 +48,29 @@ extension Store {
   /// must know before it goes on (its host id, its tokens, a schema it acknowledged), not for requests.
   /// - Throws: `diskFull`, `io`, `syncFailed`, `closed`.
   public func persistLocal(_ key: [UInt8], _ value: [UInt8]) throws(StorageFailure) {
-    let ticket = try putLocal(key, value)
+    try putLocal(key, value)
+    try persist()
+  }
+
+  func persist() throws(StorageFailure) {
+    if isClosed { throw .closed }
     // It blocks for a sync anyway, and a record that was refused must not reach the disk later.
     commit(mayWait: true)
     if let broken { throw broken }
-    if ticket == pendingTicket { throw .overloaded }
     try database.syncNow()
+  }
+
+  /// Deletes all records whose key begins with `prefix`, and blocks until that is committed.
+  /// - Throws: `corrupt`, and as `persistLocal`.
+  public func deleteAllLocal(prefix: [UInt8]) throws(StorageFailure) {
+    var last: [UInt8]?
+    repeat {
+      commit(mayWait: true)
+      let page = try scanLocal(prefix: prefix, after: last, limit: 10_000)
+      for record in page { try deleteLocal(record.key) }
+      last = page.last?.key
+    } while last != nil
+    if let broken { throw broken }
   }
 
   /// Records whose key begins with `prefix`, in order, those behind `after` where it is given.

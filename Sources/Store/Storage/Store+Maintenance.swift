@@ -98,7 +98,7 @@ extension Store {
     }
   }
 
-  private func firstIncarnation(from incarnation: UInt32) throws(StorageFailure) -> UInt32? {
+  func firstIncarnation(from incarnation: UInt32) throws(StorageFailure) -> UInt32? {
     var start: [UInt8] = []
     StorageKey.appendIncarnation(incarnation, to: &start)
     var iterator = try database.iterator(fillCache: false)

@@ -57,6 +57,24 @@ extension Store {
     sequences.committedCeiling = sequences.next
   }
 
+  /// Writes them anew, where some may be lost or older ones back.
+  func mendMeta() throws(StorageFailure) {
+    guard gaps.hasKeys(prefix: [StorageKey.metaNamespace]) else { return }
+    // No log has seen 2^32 numbers given.
+    sequences.next = max(sequences.next, database.newestLog << 32)
+    sequences.ceiling = sequences.next
+    _ = takeSequence()
+    for incarnation in dropped.sorted() { database.put(MetaName.key(MetaName.drop, incarnation), []) }
+    var marked = heads.known
+    var next: UInt32? = 0
+    while let from = next, let found = try firstIncarnation(from: from) {
+      marked.insert(found)
+      next = found == .max ? nil : found + 1
+    }
+    heads = HeadMarks()
+    for incarnation in marked.sorted() { markHead(incarnation) }
+  }
+
   private static func number(_ bytes: [UInt8], bytes count: Int) throws(StorageFailure) -> UInt64 {
     guard bytes.count == count else { throw .corrupt("a record of storage's own has \(bytes.count) bytes") }
     return bytes.reduce(0) { $0 << 8 | UInt64($1) }

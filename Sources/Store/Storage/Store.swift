@@ -49,6 +49,11 @@ public struct StoreOptions: Sendable {
   public var maintenanceKeys = 1000
   var maintenanceInterval = Duration.seconds(1)
   var sweepPause = Duration.seconds(60)
+  /// The scrubber's pauses: between two tables, most of which have 2 MiB, and after all of them.
+  public var scrubInterval = Duration.milliseconds(400)
+  public var scrubPause = Duration.seconds(15)
+  /// Between attempts to mend a damaged table.
+  var quarantineInterval = Duration.seconds(5)
 
   public init() {}
 }
@@ -72,18 +77,25 @@ public final class Store {
   let database: Database
   let options: StoreOptions
   let timers: any Timers
-  private let isSimulated: Bool
-  private let simulatedDisk: SimulatedDisk?
 
   /// Called once for each ticket that `apply` and the like gave out: nil when what it stands for is stored (as the
   /// durability has it), else why it is not. Never called within `apply`.
   public var onSettled: ((_ ticket: UInt64, _ failure: StorageFailure?) -> Void)?
   /// A sync failed: the node has to stop.
   public var onFatal: ((StorageFailure) -> Void)?
-  /// Damage was met by a read, which failed, or by the background work.
   /// Looks up whose rows an incarnation has. The sweeper sets aside what is none of these.
   public var table: (_ incarnation: UInt32) -> Table? = { _ in nil }
+  /// Damage was met by a read, which failed, or by the background work.
   public var onCorruption: ((StorageFailure) -> Void)?
+  /// The store goes on without a part of a file.
+  public var onDamage: (FileDamage) -> Void = { _ in }
+  /// There are new `gaps`, while the store is open.
+  public var onGaps: () -> Void = {}
+  public internal(set) var gaps = Gaps() {
+    didSet { hasGaps = !gaps.isEmpty }
+  }
+  /// The same for who asks with each read.
+  public private(set) var hasGaps = false
 
   /// The ticket of what is pending.
   var pendingTicket: UInt64 = 1
@@ -102,6 +114,8 @@ public final class Store {
   private var syncTimer: TimerToken?
   private var reopenTimer: TimerToken?
   private var retryTimer: TimerToken?
+  var scrubTimer: TimerToken?
+  var quarantinePause: TimerToken?
   private var reportedFatal = false
 
   var sequences = SequenceBlocks()
@@ -130,26 +144,17 @@ public final class Store {
     self.options = options
     self.timers = timers
     cache = ReadCache(maxBytes: options.readCacheBytes)
-    switch home {
-    case .directory(let path):
-      isSimulated = false
-      simulatedDisk = nil
-      database = Database(directory: path, disk: nil, options: options.database, wake: wake)
-    case .simulated(let disk, let directory):
-      isSimulated = true
-      simulatedDisk = disk
-      database = Database(directory: directory, disk: disk, options: options.database, wake: wake)
-    }
+    database = Database(home, options: options.database, wake: wake)
   }
 
   // MARK: Life
 
-  /// - Throws: `locked` when another node has the directory, `corrupt`, `io`, `diskFull`.
+  /// - Throws: `locked` when another node has the directory, `needsSalvage`, `corrupt`, `io`, `diskFull`.
   public func open() throws(StorageFailure) {
     precondition(isClosed, "a store is opened once")
-    try database.open()
+    try openDatabase()
     do throws(StorageFailure) {
-      try loadMeta()
+      try load()
       isErasing = try hasErasures()
     } catch {
       try? database.close()
@@ -157,6 +162,7 @@ public final class Store {
     }
     isClosed = false
     startMaintenance()
+    scrub(after: options.scrubInterval)
   }
 
   /// Commits what is pending, syncs, and gives the directory back.
@@ -188,7 +194,9 @@ public final class Store {
   }
 
   private func stopTimers() {
-    for timer in [syncTimer, reopenTimer, retryTimer] { if let timer { timers.cancel(timer) } }
+    for timer in [syncTimer, reopenTimer, retryTimer, scrubTimer, quarantinePause] {
+      if let timer { timers.cancel(timer) }
+    }
     syncTimer = nil
     reopenTimer = nil
     retryTimer = nil
@@ -265,8 +273,10 @@ public final class Store {
   @discardableResult
   public func endTick() -> Bool {
     guard !isClosed else { return false }
+    let isDamaged = needsQuarantine
+    if isDamaged { quarantine() }
     let settled = settleSynced()
-    return commit() || settled
+    return commit() || settled || isDamaged
   }
 
   /// Commits the pending batch now; read-modify-write needs it before it lets go of its partition.
@@ -290,6 +300,11 @@ public final class Store {
     do throws(StorageFailure) {
       if database.pendingOperations > 0 { try database.write() }
     } catch {
+      // A compaction has met a damaged table, and LevelDB has not touched the batch: it waits until that is mended.
+      if case .corrupt = error, !mayWait, needsQuarantine {
+        retryLater()
+        return false
+      }
       writeFailed(error)
       return true
     }
@@ -365,7 +380,7 @@ public final class Store {
     for done in stored { done(failure) }
   }
 
-  private func writeFailed(_ failure: StorageFailure) {
+  func writeFailed(_ failure: StorageFailure) {
     broken = failure
     failPending(failure)
     if case .syncFailed = failure {
@@ -395,7 +410,7 @@ public final class Store {
     }
     do throws(StorageFailure) {
       try database.close()
-      try database.open()
+      try openDatabase()
       self.broken = nil
       counters.reopens += 1
       sometimes("store opened again")
@@ -420,8 +435,8 @@ public final class Store {
 
   func requestSync() {
     database.requestSync()
-    guard isSimulated else { return }
-    timers.schedule(after: simulatedDisk?.syncDelay ?? options.simulatedSyncDelay) { [weak self] in
+    guard let disk = database.disk else { return }
+    timers.schedule(after: disk.syncDelay ?? options.simulatedSyncDelay) { [weak self] in
       guard let self, !isClosed else { return }
       database.runSync()
       settleSynced()

@@ -18,6 +18,10 @@ public struct StoreCounters: Sendable {
   public var corruptions: UInt64 = 0
   /// Versions of rows that cannot be read, and were set aside.
   public var damagedRows: UInt64 = 0
+  /// Table files that had to be mended.
+  public var damagedTables: UInt64 = 0
+  /// Cut off logs and manifests that a crash left with half a record.
+  public var tornTailBytes: UInt64 = 0
   public var commits: UInt64 = 0
   public var committedBytes: UInt64 = 0
   /// Commits put off because LevelDB would have made the loop wait.
@@ -36,8 +40,8 @@ public struct StoreCounters: Sendable {
   public var slowdowns: UInt64 = 0
   public var tableReads: UInt64 = 0
   public var tableReadBytes: UInt64 = 0
-  /// Cut off logs that a crash left with half a record.
-  public var tornTailBytes: UInt64 = 0
+  /// Table files' bytes whose checksums were checked.
+  public var scrubbedBytes: UInt64 = 0
 
   public init() {}
 }
@@ -66,7 +70,7 @@ extension Store {
     all.slowdowns = shim.slowdowns
     all.tableReads = shim.table_reads
     all.tableReadBytes = shim.table_read_bytes
-    all.tornTailBytes = shim.torn_tail_bytes
+    all.scrubbedBytes = shim.scrubbed_bytes
     return all
   }
 

@@ -104,6 +104,16 @@ import Testing
     #expect(problem(late, .absent) == nil, "a replica that had answered lost it before the client heard")
   }
 
+  @Test func damagedFilesTakeWhatOneReplicaAloneHad() {
+    for (written, read, isOwed) in [
+      (Self.quorum, Self.quorum, true), (Self.all, Self.one, true), (Self.one, Self.all, false),
+    ] {
+      var history = history(new, at: written)
+      history.suffered(.filesDamaged(node: 0), at: 50)
+      #expect((problem(history, .absent, reading: read) != nil) == isOwed)
+    }
+  }
+
   @Test func onlyWritesWhoseCoordinatorLivedAreOwedToEveryReplica() {
     var history = history(old, new)
     #expect(history.owedToAll(key) == new)

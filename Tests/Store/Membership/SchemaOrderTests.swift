@@ -132,15 +132,12 @@ import World
       }
       bed.net.pass(seconds: 5)
     }
-    // What is written from the start on stands in the storage's newest log.
-    for node in bed.nodes { node.kill() }
-    try start(0..<3)
+    // Whole directories are put back, which no node can tell by its files.
+    let backups = bed.nodes[..<2].map(\.disk.image)
     #expect(bed.change(Self.table("t"), at: bed.nodes[0]) == .changed)
     for node in bed.nodes { node.kill() }
-    for node in bed.nodes[..<2] {
-      var logs: [String] = []
-      node.disk.forEachFile { name, _ in if name.hasSuffix(".log") { logs.append(name) } }
-      #expect(node.disk.remove(try #require(logs.max())))
+    for (node, backup) in zip(bed.nodes, backups) {
+      for (path, bytes) in backup { #expect(node.disk.replace(path, with: bytes)) }
     }
     try start(0..<2)
     #expect(bed.nodes[0].tables.isEmpty)

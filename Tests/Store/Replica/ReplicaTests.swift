@@ -42,6 +42,8 @@ final class ReplicaBench {
 
   private static func makeStore(_ disk: SimulatedDisk, _ durability: Durability, _ timers: TestTimers) -> Store {
     var options = StoreOptions()
+    // Reads that are made to fail are meant for the replica.
+    options.scrubInterval = .seconds(3_600)
     options.durability = durability
     return Store(home: .simulated(disk, directory: "/db"), options: options, timers: timers, wake: {})
   }

@@ -118,7 +118,7 @@ import Testing
     for number in 0..<10 { _ = try write(machine, number) }
     machine.store.kill()
     let log = try #require(machine.newestFile(".log"))
-    let length = try #require(machine.image[log]?.count)
+    let length = try #require(machine.disk.image[log]?.count)
     #expect(machine.disk.flip(log, offset: length - 3, mask: 0x10))
     try machine.restart()
     #expect(try found(machine) == Set(0..<9))
@@ -138,7 +138,7 @@ import Testing
     machine.disk.flip(log, offset: 40, mask: 1)
     var failure: StorageFailure?
     do { try machine.restart() } catch let error as StorageFailure { failure = error }
-    guard case .corrupt = failure else {
+    guard case .needsSalvage = failure else {
       Issue.record("opened a damaged log: \(String(describing: failure))")
       return
     }
@@ -258,7 +258,7 @@ import Testing
 
   @Test func theShimItselfRefusesToAppendBehindAFailure() throws {
     let disk = SimulatedDisk()
-    let database = Database(directory: "/data", disk: disk, options: DatabaseOptions(), wake: {})
+    let database = Database(.simulated(disk, directory: "/data"), options: DatabaseOptions(), wake: {})
     try database.open()
     disk.failAppends(1)
     database.put([1], [1])

@@ -130,7 +130,7 @@ import Testing
         if step % 100 == 0 { machine.timers.advance(.milliseconds(50)) }
       }
       try machine.store.close()
-      return machine.image
+      return machine.disk.image
     }
     let first = try run()
     let second = try run()

@@ -45,13 +45,6 @@ final class Machine {
 
   func failure(_ ticket: UInt64) -> StorageFailure? { settled[ticket] ?? nil }
 
-  /// The bytes of all files, by name.
-  var image: [String: [UInt8]] {
-    var files: [String: [UInt8]] = [:]
-    disk.forEachFile { name, bytes in files[name] = bytes.copied() }
-    return files
-  }
-
   func newestFile(_ ending: String) -> String? { disk.files.last { $0.hasSuffix(ending) } }
 }
 

@@ -46,6 +46,8 @@ enum {
   mq_event_eased = 2,
   /// A sync failed.
   mq_event_sync_failed = 3,
+  /// `mq_db_has_damaged_table` is true.
+  mq_event_damage = 4,
 };
 
 /// Whether a write would wait now.
@@ -55,6 +57,18 @@ enum {
   mq_pressure_slow = 1,
   /// The memtable is full and cannot be switched: `mq_db_write` would block without bound.
   mq_pressure_stop = 2,
+};
+
+/// What mending a damaged file takes away.
+enum {
+  /// Nothing that was synced.
+  mq_loss_none = 0,
+  /// The last writes, from one on that was not synced.
+  mq_loss_unsynced = 1,
+  /// What lies between two keys.
+  mq_loss_keys = 2,
+  /// Anything; and what was deleted or overwritten may be back.
+  mq_loss_unknown = 3,
 };
 
 typedef struct mq_disk mq_disk;
@@ -83,6 +97,20 @@ typedef struct mq_entry {
   mq_bytes value;
 } mq_entry;
 
+/// Something that is wrong with a file. Its pointers are valid until the next opening or inspection.
+typedef struct mq_damage {
+  /// Its name, and the rest of a sentence that begins with it.
+  const char *file;
+  const char *what;
+  int32_t loss;
+  /// Where it begins, and how much cannot be kept.
+  uint64_t offset;
+  uint64_t bytes;
+  /// Of `mq_loss_keys`; both may be lost themselves.
+  mq_bytes first_key;
+  mq_bytes last_key;
+} mq_damage;
+
 /// memcmp, then the shorter first: the order of keys.
 static inline int32_t mq_compare(const uint8_t *a, size_t a_count, const uint8_t *b, size_t b_count) {
   size_t shared = a_count < b_count ? a_count : b_count;
@@ -101,7 +129,7 @@ typedef struct mq_counters {
   uint64_t slowdowns;
   uint64_t table_reads;
   uint64_t table_read_bytes;
-  uint64_t torn_tail_bytes;
+  uint64_t scrubbed_bytes;
 } mq_counters;
 
 // A database. `disk` is NULL for the machine's own. The handle outlives open and close, so that a
@@ -110,7 +138,8 @@ typedef struct mq_counters {
 mq_db *mq_db_new(const char *directory, mq_disk *disk, mq_options options, mq_event_function event, void *context);
 void mq_db_free(mq_db *db);
 
-/// Locks the directory, cuts a torn tail off the logs, recovers, and starts the sync thread.
+/// Locks the directory, cuts torn ends off the logs, recovers, and starts the sync thread. A directory that has held a
+/// database never gets a new one. `mq_db_damage` has what was cut, or why it is `mq_corruption`.
 int32_t mq_db_open(mq_db *db);
 /// Closes in order: background work ends, logs are synced. No iterator or snapshot may be left.
 int32_t mq_db_close(mq_db *db);
@@ -149,6 +178,30 @@ int32_t mq_db_sync(mq_db *db);
 /// at a time; nothing where the database is not open, or its disk is simulated.
 void mq_db_compact(mq_db *db, const uint8_t *from, size_t from_count, const uint8_t *to, size_t to_count);
 bool mq_db_is_compacting(const mq_db *db);
+
+// Damage.
+
+/// Checks the next table's blocks, on a thread of its own. False: all have been checked, and the next call begins anew.
+bool mq_db_scrub(mq_db *db);
+/// Whether that, a read or a compaction has found a damaged table since the last inspection.
+bool mq_db_has_damaged_table(const mq_db *db);
+/// Looks at the files of a closed database, and changes none. It reads all tables if `is_thorough`, else those that
+/// were found damaged. `mq_not_found`: there has never been a database.
+int32_t mq_db_inspect(mq_db *db, bool is_thorough);
+size_t mq_db_damage_count(const mq_db *db);
+mq_damage mq_db_damage(const mq_db *db, size_t index);
+/// Mends what the inspection has found, at the cost that it has named. Behind `mq_loss_unknown` all keys have to be
+/// compacted before `mq_db_get` finds the newest value of each.
+int32_t mq_db_mend(mq_db *db);
+/// Deletes the copies that were kept of damaged files.
+void mq_db_remove_damaged_files(mq_db *db);
+/// Greater than at any earlier opening.
+uint64_t mq_db_newest_log(mq_db *db);
+
+/// A small file of the caller's beside LevelDB's, with a checksum; valid until the next get.
+int32_t mq_db_read_file(mq_db *db, const char *name, mq_bytes *bytes);
+/// Replaces it as a whole. Unless it `is_synced` a loss of power may leave it damaged.
+int32_t mq_db_write_file(mq_db *db, const char *name, const uint8_t *bytes, size_t count, bool is_synced);
 
 mq_batch *mq_batch_new(void);
 void mq_batch_free(mq_batch *batch);
@@ -197,10 +250,12 @@ uint64_t mq_disk_operations(const mq_disk *disk);
 void mq_db_kill(mq_db *db);
 /// The machine loses power (kill first): bytes never synced and names whose directory was never synced are
 /// gone. `seed` 0: all of them; else a part of each file's unsynced bytes survives, chosen by the seed, and
-/// the last of these may be garbage.
-void mq_disk_lose_power(mq_disk *disk, uint64_t seed);
+/// the last of these may be garbage. Where it `loses_pages`, some in their middle are zeros.
+void mq_disk_lose_power(mq_disk *disk, uint64_t seed, bool loses_pages);
 /// Damage. False when there is no such byte.
 bool mq_disk_flip(mq_disk *disk, const char *path, uint64_t offset, uint8_t mask);
+/// Gives a file other bytes, synced.
+bool mq_disk_replace(mq_disk *disk, const char *path, const uint8_t *bytes, size_t count);
 bool mq_disk_truncate(mq_disk *disk, const char *path, uint64_t bytes);
 bool mq_disk_remove(mq_disk *disk, const char *path);
 /// The files in order of their names, for hashing. Pointers are valid until the disk changes.

@@ -1,0 +1,150 @@
+// What a node does about the gaps that damage has left in its store: it refuses to read there, makes up for records of
+// its own, and reads the rows from all their replicas, which brings it what it lacks.
+
+import Base
+import Data
+import Membership
+import Metadata
+import Paxos
+import Query
+import Replica
+import Ring
+import Storage
+
+/// How far a node is with its gaps.
+struct Rebuilding {
+  let filling: Filling
+  /// Counts the times that it began.
+  var pass: UInt32 = 0
+  /// What the pass under way went by: where either changes it begins anew.
+  var basis: (gaps: Gaps, hosts: DataHosts)?
+  /// The gaps that nobody can fill, as last logged.
+  var beyondHelp: Gaps?
+}
+
+extension Node {
+  static func logDamage(of store: Store, to log: Logger) {
+    store.onDamage = { damage in
+      if damage.loss == .nothing {
+        log.warning("a file was not as the node left it", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
+      } else {
+        log.error("a table is damaged; its rows are quarantined", ["why": "\(damage)", "bytes": "\(damage.bytes)"])
+      }
+    }
+  }
+
+  func logWhyRebuildingWaits() {
+    var next = world.clock.now
+    rebuilding.filling.onFailure = { [log, clock = world.clock] table, failure in
+      guard clock.now >= next else { return }
+      next = clock.now + .seconds(60)
+      log.warning(
+        "rebuilding waits: it needs all replicas",
+        ["table": "\(table.keyspace).\(table.name)", "why": QueryFailure.request(failure).message])
+    }
+  }
+
+  /// Before any of them is read or written again.
+  func mendRecords() {
+    guard store.gaps.hasRecords else { return }
+    do throws(StorageFailure) {
+      try identity.rewrite()
+      hints.doubtCounts()
+      try serialReplica.forgetIfDamaged()
+      try schemaOrderer.forgetLogIfDamaged()
+      try store.changeGaps { $0.recordsAreMended() }
+      log.warning("records of this node's own were damaged: hints and batches that it kept for others may be lost")
+    } catch {
+      log.error("damaged records of this node's own cannot be replaced", ["why": "\(error)"])
+    }
+  }
+
+  /// Once a second, and when there is news.
+  func rebuild() {
+    mendRecords()
+    let hosts = metadata.snapshot.schema.dataHosts
+    guard store.hasGaps, !store.gaps.hasRecords, isSettled else { return }
+    if let basis = rebuilding.basis, basis == (store.gaps, hosts) { return }
+    let parts = gapsByTable
+    let shares = parts.flatMap(\.shares).filter { !$0.ranges.isEmpty }
+    guard !shares.isEmpty else { return closeGaps(parts) }
+    let tables = Set(shares.map(\.table)).count
+    log.warning("this node rebuilds rows from their other replicas, and serves none of them", ["tables": "\(tables)"])
+    let basis = (store.gaps, hosts)
+    rebuilding.basis = basis
+    rebuilding.pass += 1
+    rebuilding.filling.start(epoch: rebuilding.pass, shares) { [unowned self] in
+      rebuilding.basis = nil
+      guard basis == (store.gaps, metadata.snapshot.schema.dataHosts) else { return rebuild() }
+      if changeGaps({
+        for part in parts { $0.fill(incarnation: part.table.incarnation, part.shares.flatMap(\.ranges)) }
+      }) {
+        rebuild()
+      }
+    }
+  }
+
+  private struct TableGaps {
+    var table: Table
+    /// What others can bring.
+    var shares: [Filling.Share]
+    /// What no other node has.
+    var sole: [TokenRange]
+  }
+
+  private var gapsByTable: [TableGaps] {
+    replicatedTables.map { table, map, local in
+      let lacking = { [store] in store.gaps.tokens(incarnation: table.incarnation, within: $0) }
+      let ranges = map.ranges(of: local)
+      let shares = [(ranges.shared, true), (ranges.gained, false)].map {
+        Filling.Share(keyspace: table.keyspace, table: table.id, ranges: lacking($0.0), isHeld: $0.1)
+      }
+      return TableGaps(table: table, shares: shares, sole: lacking(ranges.sole))
+    }
+  }
+
+  /// What is left lies in no table or range of this node's, or nobody else has it. But this node may have forgotten
+  /// tables, and most others would know of them.
+  private func closeGaps(_ parts: [TableGaps]) {
+    rebuilding.basis = nil
+    rebuilding.filling.stop()
+    let members = metadata.snapshot.members
+    let isKnown = members.count { metadata.isAlive($0.hostID) } >= Consistency.majority(of: members.count)
+    guard isKnown, membership.isCurrent, rebuilding.beyondHelp != store.gaps,
+      changeGaps({ $0.close(except: parts.map { ($0.table.incarnation, $0.sole) }) })
+    else { return }
+    tidy()
+    guard store.hasGaps else {
+      sometimes("gaps closed")
+      return log.info("this node serves all its rows again")
+    }
+    rebuilding.beyondHelp = store.gaps
+    let names = gapsByTable.filter { !$0.sole.isEmpty }.map { "\($0.table.keyspace).\($0.table.name)" }.sorted()
+    log.error(
+      "damaged rows have no other replica; reads of them fail",
+      [
+        "tables": names.joined(separator: " "),
+        "advice": "restore a backup, or stop the node and run `marquee storage salvage --accept-loss --config FILE`",
+      ])
+  }
+
+  private func changeGaps(_ change: (inout Gaps) -> Void) -> Bool {
+    // Why the store takes no writes is logged by itself.
+    (try? store.changeGaps(change)) != nil
+  }
+
+  /// Whether too few replicas of a partition could decide about it while those with gaps have no word, and those that
+  /// are lost: then these cannot wait for a decision before they fetch it.
+  func isStranded(_ place: PaxosPlace) -> Bool {
+    guard let electorate = electorate(of: place) else { return true }
+    let transition = metadata.snapshot.schema.dataHosts.transition
+    let lost = transition?.isLost ?? false ? transition?.leaving ?? [] : []
+    let mute = electorate.voters.map(\.hostID).filter { membership.vitals.vitals(of: $0)?.hasGaps ?? false }
+    return !electorate.couldDecide(without: Set(lost + mute))
+  }
+}
+
+extension Salvage {
+  /// As the node knew it last; nil where that cannot be read.
+  public var schema: Schema? { keptBeside(NodeIdentity.copyName).flatMap { try? NodeRecord(decoding: $0) }?.schema }
+}

@@ -1,0 +1,143 @@
+// A table that is damaged costs the rows in its bad blocks and nothing else. As soon as a read, a compaction or the
+// scrubber meets it, the store writes down which keys these held (`Gaps`), puts empty blocks in their place and opens
+// the database again: so compaction goes on, and writes with it. What lies in a gap is for the node to refuse and to
+// have brought.
+
+import Base
+import Data
+
+extension Store {
+  /// Records of the node's own that are read once before it starts: it cannot say later that it was wrong about them.
+  private static let maxProbedRecords = 1_000_000
+
+  /// Whether rows may be missing within a command's reach.
+  public func lacks(_ command: ReadCommand) -> Bool {
+    guard hasGaps else { return false }
+    switch command.scope {
+    case .partition(let key): return lacks(incarnation: command.incarnation, key.token)
+    case .range(var range, let cursor):
+      range.first = min(max(range.first, cursor?.key.token ?? .min), range.last)
+      return !gaps.tokens(incarnation: command.incarnation, within: [range]).isEmpty
+    }
+  }
+
+  public func lacks(incarnation: UInt32, _ token: Token) -> Bool {
+    hasGaps && !gaps.tokens(incarnation: incarnation, within: [TokenRange(first: token, last: token)]).isEmpty
+  }
+
+  /// Has the gaps be others, when all that was written until now is on disk. It blocks for that.
+  /// - Throws: why nothing can be written; they are as before then.
+  public func changeGaps(_ change: (inout Gaps) -> Void) throws(StorageFailure) {
+    var next = gaps
+    change(&next)
+    guard next != gaps else { return }
+    try persist()
+    try database.write(next)
+    gaps = next
+    if !hasGaps { database.removeDamagedFiles() }
+  }
+
+  /// Keeps a small file beside the database, which damage of that does not take away. It does not wait for the disk, so
+  /// a loss of power may.
+  /// - Throws: `diskFull`, `io`.
+  public func keepBeside(_ name: String, _ bytes: [UInt8]) throws(StorageFailure) {
+    try database.writeFile(name, bytes, isSynced: false)
+  }
+
+  /// Nil where there is none that can be read.
+  public func keptBeside(_ name: String) -> [UInt8]? { try? database.readFile(name) }
+
+  // MARK: Opening
+
+  func openDatabase() throws(StorageFailure) {
+    try database.open()
+    let cuts = database.damage
+    for cut in cuts where cut.bytes > 0 { sometimes("torn log tail cut") }
+    counters.tornTailBytes += cuts.reduce(0) { $0 + $1.bytes }
+    for cut in cuts { onDamage(cut) }
+  }
+
+  /// Reads what a node starts with, and mends each table that fails it.
+  func load() throws(StorageFailure) {
+    gaps = try database.readGaps()
+    while true {
+      do throws(StorageFailure) {
+        try probeRecords()
+        try loadMeta()
+        return try mendMeta()
+      } catch {
+        guard database.hasDamagedTable, try mendTables() else { throw error }
+      }
+    }
+  }
+
+  private func probeRecords() throws(StorageFailure) {
+    var iterator = try database.iterator(fillCache: false)
+    try iterator.seek([])
+    var left = Self.maxProbedRecords
+    while left > 0, iterator.isValid, iterator.keyByte(0) == StorageKey.localNamespace {
+      left -= 1
+      try iterator.next()
+    }
+    try iterator.check()
+  }
+
+  // MARK: Quarantine
+
+  /// Whether a table is known to be damaged, and `quarantine` is next.
+  var needsQuarantine: Bool { database.hasDamagedTable && quarantinePause == nil && database.isOpen }
+
+  func quarantine() {
+    do throws(StorageFailure) {
+      // Opening needs room, and a database that stays closed serves nothing.
+      guard database.freeBytes >= options.reopenFreeBytes else { throw .diskFull("a damaged table waits for room") }
+      guard try mendTables() else { throw .corrupt("a table failed a read, and passes its check") }
+      try mendMeta()
+    } catch {
+      onCorruption?(error)
+      quarantinePause = timers.schedule(after: options.quarantineInterval) { [weak self] in
+        self?.quarantinePause = nil
+      }
+      if !database.isOpen { writeFailed(error) }
+    }
+    cache.removeAll()
+    // What was gathered before the loss is written before anybody makes up for it.
+    commit(mayWait: true)
+    if hasGaps { onGaps() }
+  }
+
+  /// The database is open behind it, unless it cannot be opened.
+  /// - Returns: whether one was damaged.
+  private func mendTables() throws(StorageFailure) -> Bool {
+    try database.close()
+    let outcome = Result { () throws(StorageFailure) in try mendClosed() }
+    try openDatabase()
+    return try outcome.get()
+  }
+
+  private func mendClosed() throws(StorageFailure) -> Bool {
+    let found = try database.inspect(isThorough: false) ?? []
+    let holes = found.filter { if case .keys = $0.loss { true } else { false } }
+    // For more than that an operator is asked, by the opening that fails.
+    guard !holes.isEmpty, found.allSatisfy({ $0.loss == .nothing || holes.contains($0) }) else { return false }
+    var next = gaps
+    for hole in holes { next.add(hole.loss) }
+    try database.write(next)
+    gaps = next
+    counters.damagedTables += UInt64(Set(holes.map(\.path)).count)
+    for hole in holes { onDamage(hole) }
+    try database.mend()
+    sometimes("damaged table mended")
+    return true
+  }
+
+  // MARK: Scrubbing
+
+  /// One table after the other, for ever.
+  func scrub(after delay: Duration) {
+    scrubTimer = timers.schedule(after: delay) { [weak self] in
+      guard let self, !isClosed else { return }
+      scrub(after: database.scrub() ? options.scrubInterval : options.scrubPause)
+    }
+  }
+}
