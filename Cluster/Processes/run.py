@@ -15,8 +15,10 @@ import test_billing
 import test_canary
 import test_catalog
 import test_clients
+import test_clocks
 import test_command_line
 import test_conditional
+import test_damage
 import test_datacenter_cut
 import test_datacenters
 import test_drill
@@ -36,6 +38,7 @@ import test_node
 import test_odd_clips
 import test_per_shot
 import test_replica_death
+import test_restarts
 import test_roles
 import test_scenarios
 import test_schema_changes
@@ -76,6 +79,9 @@ MODULES = [
     test_datacenters,
     test_datacenter_cut,
     test_durability,
+    test_damage,
+    test_restarts,
+    test_clocks,
     test_security,
     test_roles,
     test_site,

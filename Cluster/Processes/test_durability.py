@@ -1,10 +1,9 @@
 """What a node promises about what it acknowledged: kill -9 under load, a sync that is slow or fails, a full disk, a
-damaged file, a coordinator that dies in the middle of its batches, hints for a node that was away.
+coordinator that dies in the middle of its batches, hints for a node that was away.
 
 strace puts the faults in: it delays fdatasync, or lets one fail. Where it may not attach, those tests are skipped.
 """
 import os
-import re
 import shutil
 import signal
 import subprocess
@@ -12,35 +11,16 @@ import threading
 import time
 from contextlib import contextmanager
 
-from cassandra import ConsistencyLevel, ReadFailure, WriteFailure
-from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster as Driver, ExecutionProfile
-from cassandra.policies import ConstantReconnectionPolicy, FallthroughRetryPolicy, WhiteListRoundRobinPolicy
+from cassandra import ConsistencyLevel, WriteFailure
 from cassandra.query import BatchStatement, BatchType
 
 from cluster import MARQUEE, address, expect, request, wait_until
 from harness import Skipped, running_cluster
+from strict_load import KEYSPACE, make_table, session
 
 GROUP = "durability: group\n"
-KEYSPACE = "CREATE KEYSPACE IF NOT EXISTS t WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}"
 SYNC_DELAY_SECONDS = 1.0
 MAX_BATCH_KILLS = 20
-
-
-@contextmanager
-def session(node=1, consistency=ConsistencyLevel.ONE):
-    """A driver's session with one node that retries nothing."""
-    profile = ExecutionProfile(
-        load_balancing_policy=WhiteListRoundRobinPolicy([address(node)]), retry_policy=FallthroughRetryPolicy(),
-        request_timeout=20, consistency_level=consistency,
-    )
-    driver = Driver(
-        [address(node)], execution_profiles={EXEC_PROFILE_DEFAULT: profile}, connect_timeout=20,
-        reconnection_policy=ConstantReconnectionPolicy(0.2, max_attempts=None),
-    )
-    try:
-        yield driver.connect()
-    finally:
-        driver.shutdown()
 
 
 @contextmanager
@@ -64,11 +44,6 @@ def strace(pid, inject, output):
             tracer.wait(timeout=10)
         except subprocess.TimeoutExpired:
             tracer.kill()
-
-
-def make_table(opened, replication=1):
-    opened.execute(KEYSPACE % replication)
-    opened.execute("CREATE TABLE IF NOT EXISTS t.kv (k int PRIMARY KEY, v text)")
 
 
 class Writer:
@@ -245,39 +220,6 @@ def fill_and_make_room(opened, ballast):
     wait_until(writes_again, 30, "writes go on once there is room")
     keys = {row.k for row in opened.execute("SELECT k FROM t.blobs")}
     expect(set(acknowledged) <= keys and -1 in keys, "rows were lost while the disk was full")
-
-
-def test_a_damaged_table_is_a_read_failure_that_names_the_file(directory):
-    with running_cluster(directory) as nodes:
-        with session() as opened:
-            make_table(opened)
-            insert = opened.prepare("INSERT INTO t.kv (k, v) VALUES (?, ?)")
-            for future in [opened.execute_async(insert, (k, "v" * 500)) for k in range(2000)]:
-                future.result()
-        # Opening turns the log into a table.
-        nodes.stop(1)
-        nodes.start(1)
-        nodes.stop(1)
-        folder = nodes.directory / "node-1"
-        table = max((folder / "data").rglob("*.ldb"), key=lambda file: file.stat().st_size)
-        damaged = bytearray(table.read_bytes())
-        middle = len(damaged) // 2
-        damaged[middle] ^= 0x20
-        table.write_bytes(bytes(damaged))
-        nodes.start(1)
-        with session() as opened:
-            read = opened.prepare("SELECT v FROM t.kv WHERE k = ?")
-            whole, refused = 0, 0
-            for k in range(2000):
-                try:
-                    row = opened.execute(read, (k,)).one()
-                    expect(row is not None and row.v == "v" * 500, f"row {k} is {row} beside a damaged block")
-                    whole += 1
-                except ReadFailure:
-                    refused += 1
-            expect(0 < refused < 100, f"{refused} rows refused, {whole} served, one block damaged")
-        text = (folder / "node.log").read_text()
-        expect(re.search(r"stored data are damaged.*" + re.escape(table.name), text), text[-800:])
 
 
 def test_hints_are_packed_and_bring_a_node_up_to_date(directory):

@@ -46,6 +46,16 @@ def test_events_reach_the_drivers_of_every_node(directory):
             expect(len(driver.metadata.all_hosts()) == NODES, f"the driver sees {driver.metadata.all_hosts()}")
 
 
+def test_a_node_that_stops_says_so_itself(directory):
+    with harness.running_cluster(directory) as cluster, listener(1, 4) as (driver, _):
+        told = []
+        connection = driver.connection_factory(driver.metadata.all_hosts()[0].endpoint)
+        connection.register_watcher("STATUS_CHANGE", told.append)
+        cluster.stop(1)
+        wait_until(lambda: connection.is_closed, 30, "the connection ends")
+        expect(told == [{"change_type": "DOWN", "address": (address(1), 9042)}], f"before that its driver heard {told}")
+
+
 def is_up(driver, node):
     return driver.metadata.get_host(address(node), 9042).is_up
 

@@ -23,6 +23,7 @@ from pathlib import Path
 
 import billing
 import library
+import rebuilding
 import steady_inserts
 import viewers
 from cluster import MARQUEE, ROOT, SCHEMAS, TOOLS, Cluster, Progress, StepFailed, address, cqlsh, expect, load_schemas, request, wait_until
@@ -85,6 +86,7 @@ class Demo:
         self.read_the_canary()
         self.drill()
         self.resume_elsewhere()
+        self.damage_a_store()
         self.grow()
         self.lose_a_disk()
         self.size()
@@ -546,12 +548,34 @@ class Demo:
         expect(resumed == POSITION_MS, f"node 2 resumes at {resumed} ms, stored was {POSITION_MS} ms")
         self.say(f"node 2 resumes at {resumed} ms")
 
+    def damage_a_store(self):
+        self.step(
+            "a bit flips in one of node 3's tables, then in its manifest",
+            "A node rebuilds damaged rows from their replicas by itself; one that cannot tell what it lacks asks first.",
+        )
+        self.cluster.start(1)
+        self.cluster.stop(3)
+        self.cluster.start(3)
+        names, noticed, seconds = rebuilding.rebuilt(self.cluster, 3, rebuilding.flip_middle)
+        self.say(f"{names[0]}: noticed after {noticed:.1f} s, its rows rebuilt after {seconds:.1f} s")
+        self.cluster.stop(3)
+        folder = self.cluster.directory / "node-3"
+        manifest = next((folder / "data").glob("MANIFEST-*"))
+        rebuilding.flip(manifest, manifest.stat().st_size - 5)
+        refused = self.cluster.run("cluster", "start", 3, "--directory", self.cluster.directory)
+        expect(refused.returncode != 0 and manifest.name in refused.stderr, f"its start said: {refused.stderr}")
+        self.say("node 3 does not start on that manifest; marquee storage salvage says:")
+        self._show(self.cluster.marquee("storage", "salvage", "--config", folder / "marquee.yaml"))
+        self.cluster.start(3)
+        self.say(f"{self._read('ONE', [address(3)]):,} rows read back through {address(3)} at once, each as it was written")
+        wait_until(lambda: not self.cluster.metrics(3)[rebuilding.QUARANTINED], 120, "node 3 has compared all its rows")
+        self.say("it has compared all its rows with the other nodes', and serves them again")
+
     def grow(self):
         self.step(
             "a fourth node joins while clients write",
             "`cluster up --nodes 4`: it fetches its share of the rows from the others, and gets what is written meanwhile.",
         )
-        self.cluster.start(1)
         report = {}
         options = steady_inserts.options("insert", rows=ROWS // 2, rate=RATE, connections=CONNECTIONS)
         load = threading.Thread(target=lambda: report.update(steady_inserts.insert(options, lambda count: None)))
