@@ -49,6 +49,8 @@ import test_strangers
 import test_twin
 
 MODULES = [
+    # The longest first, so that no lane waits for it in the end.
+    test_twin,
     test_command_line,
     test_node,
     test_metrics,
@@ -88,7 +90,6 @@ MODULES = [
     test_staff,
     test_hostile_peers,
     test_strangers,
-    test_twin,
     test_drill,
 ]
 

@@ -34,10 +34,10 @@ KINDS = [
     ("log", "deleted", REFUSES, r"is not there, and MANIFEST-\d+ needs it", ALL_ROWS),
     ("log", "swapped", REFUSES, "is another log", ALL_ROWS),
     ("table", "flipped", SERVES, r"has a block that is not what was written, at byte \d+", "t.kv"),
-    ("table", "cut", REFUSES, r"has \d+ bytes, not \d+", "must bring"),
+    ("table", "cut", REFUSES, r"has \d+ bytes, not \d+", "until other replicas"),
     ("table", "zeroed", SERVES, r"has a block that is not what was written, at byte \d+", "t.kv"),
-    ("table", "deleted", REFUSES, "is not there", "must bring"),
-    ("table", "swapped", REFUSES, r"has \d+ bytes, not \d+", "must bring"),
+    ("table", "deleted", REFUSES, "is not there", "until other replicas"),
+    ("table", "swapped", REFUSES, r"has \d+ bytes, not \d+", "until other replicas"),
 ]
 
 
@@ -128,6 +128,7 @@ def suffer(cluster, rows, earlier, kind, how, does, says, lacks):
         expect(store.is_quarantined() == (kind != "CURRENT"), "the alert's metric is wrong")
         cluster.start(2)
         wait_until(lambda: not store.is_quarantined(), 60, "the rows are rebuilt")
+        expect(kind == "CURRENT" or "serves all its rows again" in store.log()[logged:], "the log does not say that it is over")
         expect_rows(opened, rows, "rebuilt")
     expect(not list(file.parent.glob("*.damaged")), "damaged files are left")
 
@@ -176,7 +177,7 @@ def test_damaged_rows_without_a_replica_fail_until_their_loss_is_accepted(direct
         table = store.file("table")
         rebuilding.flip_middle(table)
         wait_until(lambda: re.search(f"{table.name}(.|\n)*no other replica.*--accept-loss", store.log()), 60, "the scrubber finds it")
-        expect("damaged file" in cluster.marquee("status"), "status does not say so")
+        expect("--accept-loss" in cluster.marquee("status"), "status does not say what to do")
         with session() as opened:
             read, refused = opened.prepare("SELECT v FROM t.kv WHERE k = ?"), 0
             for k in rows:

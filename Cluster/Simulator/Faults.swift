@@ -78,7 +78,7 @@ final class Faults {
     switch kind {
     case .kill: kill(host)
     case .powerLoss: losePower(host)
-    case .lostPages: losePower(host, losesPages: true)
+    case .lostPages: losePages(host)
     case .damagedFile: damageFile(host)
     case .damagedTable: damageTable(host)
     case .dieWithinWrite: dieWithinWrite(host)
@@ -140,10 +140,27 @@ final class Faults {
     runner.suffer(.hintsDoubted(node: host.index, last: reach + 3_000_000_000))
   }
 
-  private func losePower(_ host: SimulatedHost, losesPages: Bool = false) -> (() -> Void)? {
+  private func losePower(_ host: SimulatedHost) -> (() -> Void)? {
     guard host.isRunning else { return nil }
-    darken(host, losesPages: losesPages)
+    darken(host)
     return { [self] in restart(host) }
+  }
+
+  /// Power is lost while the disk is behind, and has written pages out of their order.
+  private func losePages(_ host: SimulatedHost) -> (() -> Void)? {
+    guard host.isRunning, !host.hasDiskTrouble else { return nil }
+    host.hasDiskTrouble = true
+    host.disk.syncDelay = .nanoseconds(Self.maxSyncNanoseconds)
+    let life = host.starts
+    // Before any fault ends.
+    cluster.simulation.schedule(after: pause(250, 299)) { [self] in
+      if !isStopped, host.starts == life, host.isRunning { darken(host, losesPages: true) }
+    }
+    return { [self] in
+      host.disk.syncDelay = nil
+      diskIsWell(host, after: 0)
+      restart(host)
+    }
   }
 
   /// The machine dies within one of its next changes to the disk, that one half done.

@@ -103,7 +103,7 @@ public final class SimulatedHost {
     } catch {
       store.kill()
       guard case .storage(.needsSalvage) = error, hasOperator, maySalvage, var salvage = try? Salvage(home),
-        (try? salvage.run(acceptsLoss: false)) != nil
+        (try? salvage.run(acceptsLoss: true)) != nil
       else {
         startFailure = "\(address) did not start: \(error)"
         return

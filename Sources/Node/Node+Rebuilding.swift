@@ -13,11 +13,18 @@ import Storage
 
 /// How far a node is with its gaps.
 struct Rebuilding {
+  struct Basis: Equatable {
+    var gaps: Gaps
+    /// Damage within a gap leaves that as it is, and may take what was just fetched.
+    var damagedTables: UInt64
+    var hosts: DataHosts
+  }
+
   let filling: Filling
   /// Counts the times that it began.
   var pass: UInt32 = 0
-  /// What the pass under way went by: where either changes it begins anew.
-  var basis: (gaps: Gaps, hosts: DataHosts)?
+  /// What the pass under way went by: where it changes, that begins anew.
+  var basis: Basis?
   /// The gaps that nobody can fill, as last logged.
   var beyondHelp: Gaps?
 }
@@ -28,19 +35,25 @@ extension Node {
       if damage.loss == .nothing {
         log.warning("a file was not as the node left it", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
       } else {
-        log.error("a table is damaged; its rows are quarantined", ["why": "\(damage)", "bytes": "\(damage.bytes)"])
+        log.error(
+          "a file is damaged; the rows that it has lost are quarantined",
+          ["why": "\(damage)", "bytes": "\(damage.bytes)"])
       }
     }
   }
 
   func logWhyRebuildingWaits() {
     var next = world.clock.now
-    rebuilding.filling.onFailure = { [log, clock = world.clock] table, failure in
+    rebuilding.filling.onFailure = { [log, metadata, clock = world.clock] table, failure in
       guard clock.now >= next else { return }
       next = clock.now + .seconds(60)
+      let away = metadata.snapshot.members.filter { !metadata.isAlive($0.hostID) }.map(\.address).sorted()
       log.warning(
         "rebuilding waits: it needs all replicas",
-        ["table": "\(table.keyspace).\(table.name)", "why": QueryFailure.request(failure).message])
+        [
+          "table": "\(table.keyspace).\(table.name)", "why": QueryFailure.request(failure).message,
+          "away": away.joined(separator: " "),
+        ])
     }
   }
 
@@ -62,26 +75,32 @@ extension Node {
   /// Once a second, and when there is news.
   func rebuild() {
     mendRecords()
-    let hosts = metadata.snapshot.schema.dataHosts
     guard store.hasGaps, !store.gaps.hasRecords, isSettled else { return }
-    if let basis = rebuilding.basis, basis == (store.gaps, hosts) { return }
-    let parts = gapsByTable
+    let basis = rebuildingBasis
+    guard rebuilding.basis != basis else { return }
+    let parts = gapsByTable()
     let shares = parts.flatMap(\.shares).filter { !$0.ranges.isEmpty }
     guard !shares.isEmpty else { return closeGaps(parts) }
-    let tables = Set(shares.map(\.table)).count
-    log.warning("this node rebuilds rows from their other replicas, and serves none of them", ["tables": "\(tables)"])
-    let basis = (store.gaps, hosts)
+    if rebuilding.basis == nil {
+      log.warning(
+        "this node rebuilds quarantined rows from their other replicas",
+        ["tables": Self.names(parts.filter { $0.shares.contains { !$0.ranges.isEmpty } })])
+    }
     rebuilding.basis = basis
     rebuilding.pass += 1
     rebuilding.filling.start(epoch: rebuilding.pass, shares) { [unowned self] in
       rebuilding.basis = nil
-      guard basis == (store.gaps, metadata.snapshot.schema.dataHosts) else { return rebuild() }
+      guard basis == rebuildingBasis else { return rebuild() }
       if changeGaps({
         for part in parts { $0.fill(incarnation: part.table.incarnation, part.shares.flatMap(\.ranges)) }
       }) {
         rebuild()
       }
     }
+  }
+
+  private var rebuildingBasis: Rebuilding.Basis {
+    .init(gaps: store.gaps, damagedTables: store.counters.damagedTables, hosts: metadata.snapshot.schema.dataHosts)
   }
 
   private struct TableGaps {
@@ -92,8 +111,8 @@ extension Node {
     var sole: [TokenRange]
   }
 
-  private var gapsByTable: [TableGaps] {
-    replicatedTables.map { table, map, local in
+  private func gapsByTable(only id: UUID? = nil) -> [TableGaps] {
+    replicatedTables.filter { $0.table.id == id ?? $0.table.id }.map { table, map, local in
       let lacking = { [store] in store.gaps.tokens(incarnation: table.incarnation, within: $0) }
       let ranges = map.ranges(of: local)
       let shares = [(ranges.shared, true), (ranges.gained, false)].map {
@@ -113,24 +132,49 @@ extension Node {
     guard isKnown, membership.isCurrent, rebuilding.beyondHelp != store.gaps,
       changeGaps({ $0.close(except: parts.map { ($0.table.incarnation, $0.sole) }) })
     else { return }
-    tidy()
-    guard store.hasGaps else {
-      sometimes("gaps closed")
-      return log.info("this node serves all its rows again")
-    }
+    guard store.hasGaps else { return }
     rebuilding.beyondHelp = store.gaps
-    let names = gapsByTable.filter { !$0.sole.isEmpty }.map { "\($0.table.keyspace).\($0.table.name)" }.sorted()
+    tidy()
     log.error(
       "damaged rows have no other replica; reads of them fail",
       [
-        "tables": names.joined(separator: " "),
-        "advice": "restore a backup, or stop the node and run `marquee storage salvage --accept-loss --config FILE`",
+        "tables": Self.names(gapsByTable().filter { !$0.sole.isEmpty }),
+        "advice": "to go on without them, stop the node and run `marquee storage salvage --accept-loss --config FILE`",
       ])
   }
 
   private func changeGaps(_ change: (inout Gaps) -> Void) -> Bool {
-    // Why the store takes no writes is logged by itself.
-    (try? store.changeGaps(change)) != nil
+    do throws(StorageFailure) {
+      try serialReplica.promise(until: coordinator.timestamps.agreed(at: world.clock.wallMicroseconds))
+      try store.changeGaps(change)
+    } catch {
+      // Why the store takes no writes is logged by itself.
+      return false
+    }
+    guard !store.hasGaps else { return true }
+    sometimes("gaps closed")
+    log.info("this node serves all its rows again")
+    rebuilding.beyondHelp = nil
+    tidy()
+    return true
+  }
+
+  /// The first few.
+  private static func names(_ parts: [TableGaps]) -> String {
+    let names = parts.map { "\($0.table.keyspace).\($0.table.name)" }.sorted()
+    return names.prefix(5).joined(separator: " ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
+  }
+
+  var rowsStanding: Vitals.Rows { !store.hasGaps ? .whole : rebuilding.beyondHelp == store.gaps ? .lost : .rebuilding }
+
+  func isOnlyReplica(of command: ReadCommand) -> Bool {
+    guard let part = gapsByTable(only: command.table).first else { return false }
+    return part.sole.contains { sole in
+      switch command.scope {
+      case .partition(let key): sole.contains(key.token)
+      case .range(let range, _): sole.first <= range.last && range.first <= sole.last
+      }
+    }
   }
 
   /// Whether too few replicas of a partition could decide about it while those with gaps have no word, and those that
@@ -139,12 +183,18 @@ extension Node {
     guard let electorate = electorate(of: place) else { return true }
     let transition = metadata.snapshot.schema.dataHosts.transition
     let lost = transition?.isLost ?? false ? transition?.leaving ?? [] : []
-    let mute = electorate.voters.map(\.hostID).filter { membership.vitals.vitals(of: $0)?.hasGaps ?? false }
+    let mute = electorate.voters.map(\.hostID).filter { membership.vitals.vitals(of: $0)?.rows == .rebuilding }
     return !electorate.couldDecide(without: Set(lost + mute))
   }
 }
 
 extension Salvage {
-  /// As the node knew it last; nil where that cannot be read.
-  public var schema: Schema? { keptBeside(NodeIdentity.copyName).flatMap { try? NodeRecord(decoding: $0) }?.schema }
+  /// The tables that the node knew last, and whether other nodes have their rows, too; nil where that cannot be read.
+  public var tables: [(table: Table, hasReplicas: Bool)]? {
+    guard let record = keptBeside(NodeIdentity.copyName).flatMap({ try? NodeRecord(decoding: $0) }) else { return nil }
+    return record.schema.tables.map { table in
+      let copies = record.schema.keyspace(table.keyspace)?.replication.placement?.factor ?? 1
+      return (table, copies > 1 && !record.members.isEmpty)
+    }
+  }
 }

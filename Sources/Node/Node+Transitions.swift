@@ -73,7 +73,7 @@ extension Node {
     let snapshot = metadata.snapshot
     let hosts = snapshot.schema.dataHosts
     let isWhole = hosts.ids.allSatisfy { snapshot.member($0) != nil }
-    guard hosts.transition == nil, isWhole, !store.hasGaps, hosts.ids.contains(snapshot.localHostID) else {
+    guard hosts.transition == nil, isWhole, rowsStanding != .rebuilding, hosts.ids.contains(snapshot.localHostID) else {
       return store.deleteStrays([])
     }
     store.deleteStrays(

@@ -47,9 +47,12 @@ public final class Node {
   private var loadTimer: RepeatingTimer?
   /// Why the store takes no writes, as last logged.
   private var storageTrouble: StorageFailure?
+  /// As last logged.
+  private var isClockRefused = false
   public private(set) var isServing = false
   /// The members that this node knew answer or do not.
   private(set) var isSettled = false
+  private var isClosed = false
   /// Why the others refuse this node, as last logged.
   private var lastRefusal: String?
   /// What keeps this node from joining.
@@ -151,11 +154,14 @@ public final class Node {
   /// What goes by the nodes' clocks, and by damage.
   private func connectVitals() {
     let vitals = membership.vitals
-    vitals.local = { [unowned self] in Vitals(hasGaps: store.hasGaps, log: schemaOrderer.logStanding) }
+    vitals.local = { [unowned self] in
+      Vitals(isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: schemaOrderer.logStanding)
+    }
     schemaOrderer.vitals = { [unowned vitals] in vitals.vitals(of: $0) }
     engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
     coordinator.timestamps.judge = engine.timestamps.judge
     serialReplica.isStranded = { [unowned self] in isStranded($0) }
+    replica.isOnlyReplica = { [unowned self] in isOnlyReplica(of: $0) }
     store.onGaps = { [unowned self] in rebuild() }
     logWhyRebuildingWaits()
   }
@@ -220,7 +226,8 @@ public final class Node {
       hints.hostIsAlive(member.hostID)
       cql.publish(.statusChange(.up, member))
     case .dead(let member):
-      log.warning("a node is down", ["host": "\(member.hostID)", "address": member.address])
+      // Who stops loses its connections to all.
+      if !isClosed { log.warning("a node is down", ["host": "\(member.hostID)", "address": member.address]) }
       hints.hostIsDead(member.hostID)
       cql.publish(.statusChange(.down, member))
     }
@@ -268,6 +275,7 @@ public final class Node {
       recover()
       rebuild()
       logStorage()
+      logClock()
       handOver()
     }
     membership.tell(loadBytes: loadBytes)
@@ -307,6 +315,15 @@ public final class Node {
     }
   }
 
+  /// Says once that the clock gives no timestamps, and once that it does again.
+  private func logClock() {
+    let skew = refusedSkewMicroseconds
+    guard isClockRefused != (skew != nil) else { return }
+    isClockRefused = skew != nil
+    guard let skew else { return log.info("this node takes writes without a timestamp again") }
+    log.error("this node refuses writes without a timestamp: set its clock right", ["ahead_ms": "\(skew / 1_000)"])
+  }
+
   /// Why the node does not do all that it should.
   var trouble: NodeRoutes.Trouble? {
     if !isServing { return .notReady }
@@ -339,6 +356,7 @@ public final class Node {
       world.timers.schedule(after: .milliseconds(10)) { [self] in closeWhenIdle(by: deadline, completion) }
       return
     }
+    isClosed = true
     peers.close()
     identity.copy()
     do throws(StorageFailure) { try store.close() } catch {

@@ -474,7 +474,9 @@ extension Node {
     for (index, line) in report.lines.enumerated() {
       guard let host = UUID(line.hostID) else { continue }
       report.lines[index].skewMilliseconds = membership.vitals.skewMicroseconds(of: host).map { $0 / 1_000 }
-      report.lines[index].isQuarantined = membership.vitals.vitals(of: host)?.hasGaps ?? false
+      guard let vitals = membership.vitals.vitals(of: host) else { continue }
+      report.lines[index].isClockRefused = vitals.isClockRefused
+      report.lines[index].rows = vitals.rows == .whole ? .whole : vitals.rows == .lost ? .lost : .rebuilding
     }
     report.dataDirectory = configuration.dataDirectory
     report.seedTroubles = membership.seedTroubles.map { "\($0.seed): \($0.why)" }

@@ -19,6 +19,11 @@ public struct RingReport: Equatable, Sendable {
     case leaving
   }
 
+  /// As `Vitals.Rows`.
+  public enum Rows: String, Sendable {
+    case whole, rebuilding, lost
+  }
+
   public struct Line: Equatable, Sendable {
     public var address: String
     public var hostID: String
@@ -31,8 +36,10 @@ public struct RingReport: Equatable, Sendable {
     public var tokens: [Token]
     /// How far its clock is ahead of the cluster's; nil where it has not told it lately.
     public var skewMilliseconds: Int64?
-    /// It refuses rows that were damaged there.
-    public var isQuarantined = false
+    /// It refuses writes that would go by that clock.
+    public var isClockRefused = false
+    /// Whether it refuses rows since a file was damaged.
+    public var rows = Rows.whole
 
     /// Whether its clock is worth a warning.
     public var isSkewed: Bool { (skewMilliseconds ?? 0).magnitude > VitalsExchange.warnedMicroseconds / 1_000 }
@@ -118,7 +125,8 @@ public struct RingReport: Equatable, Sendable {
             "rack": .string(line.rack), "status": .string(line.isUp ? "up" : "down"),
             "state": .string(line.state.rawValue),
             "load_bytes": line.loadBytes.map(JSON.integer) ?? .null, "tokens": .array(line.tokens.map(JSON.integer)),
-            "clock_skew_ms": line.skewMilliseconds.map(JSON.integer) ?? .null, "quarantined": .bool(line.isQuarantined),
+            "clock_skew_ms": line.skewMilliseconds.map(JSON.integer) ?? .null,
+            "clock_refused": .bool(line.isClockRefused), "rows": .string(line.rows.rawValue),
           ])
         }),
     ])
@@ -147,7 +155,8 @@ public struct RingReport: Equatable, Sendable {
           loadBytes: node["load_bytes"]?.integer, tokens: tokens.compactMap(\.integer)))
       lines[lines.count - 1].state = node["state"]?.string.flatMap(State.init) ?? .normal
       lines[lines.count - 1].skewMilliseconds = node["clock_skew_ms"]?.integer
-      lines[lines.count - 1].isQuarantined = node["quarantined"] == .bool(true)
+      lines[lines.count - 1].isClockRefused = node["clock_refused"] == .bool(true)
+      lines[lines.count - 1].rows = node["rows"]?.string.flatMap(Rows.init) ?? .whole
     }
   }
 }

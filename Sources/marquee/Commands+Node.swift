@@ -19,7 +19,9 @@ extension Command {
           let address = arguments.text("--address")
           var configuration = try ConfigurationReader.load(path, address: address)
           configuration.replacedNode = arguments.text("--replace")
-          return NodeProcess.run(configuration) { try ConfigurationReader.load(path, address: address) }
+          return NodeProcess.run(configuration, options: arguments.nodeOptions) {
+            try ConfigurationReader.load(path, address: address)
+          }
         }),
       Command(
         words: ["config"], summary: "prints a commented configuration with the defaults",
@@ -28,6 +30,13 @@ extension Command {
           return 0
         }),
     ]
+  }
+}
+
+extension Arguments {
+  /// The words that name a node, for advice that can be pasted.
+  var nodeOptions: String {
+    "--config \(Files.absolute(text("--config") ?? ""))" + (text("--address").map { " --address \($0)" } ?? "")
   }
 }
 

@@ -15,11 +15,13 @@ extension Command {
     return [
       Command(
         words: ["storage", "check"], summary: "reads all files of a stopped node, and says what is damaged",
-        options: node, notes: "It changes nothing. The exit status is 1 where something is damaged.",
+        options: node,
+        notes: "It changes nothing. The exit status is 1 where a file is damaged or rows are quarantined.",
         run: { arguments in
           let report = try StorageReport(arguments)
-          print(report.findings + report.advice, terminator: "")
-          return report.isDamaged ? 1 : 0
+          print(report.findings + report.lacking(acceptsLoss: false), terminator: "")
+          if report.isDamaged { print("\nNext: marquee storage salvage \(arguments.nodeOptions)") }
+          return report.isDamaged || !report.salvage.gaps.isEmpty ? 1 : 0
         }),
       Command(
         words: ["storage", "salvage"], summary: "has a stopped node go on with what is left of damaged files",
@@ -28,18 +30,20 @@ extension Command {
           OptionRule(name: "--accept-loss", help: "rows that no other node has are served as they are"),
         ],
         notes: "When it starts again the node refuses the rows that it may lack, and fetches them from their other"
-          + " replicas. Where there is none, reads of them fail until --accept-loss. Until then each damaged file is"
-          + " kept, with .damaged behind its name. Without its manifest or a log, all tables are written anew.",
+          + " replicas. Where there is none, reads of them fail until --accept-loss. A damaged file is kept, with"
+          + " .damaged behind its name, until the node serves all its rows again."
+          + " Without its manifest or a log, all tables are written anew.",
         run: { arguments in
           var report = try StorageReport(arguments)
-          print(report.findings, terminator: "")
-          guard !report.salvage.damage.isEmpty || !report.salvage.gaps.isEmpty else { return 0 }
+          let acceptsLoss = arguments.has("--accept-loss")
+          print(report.findings + report.lacking(acceptsLoss: acceptsLoss), terminator: "")
+          guard report.isDamaged || acceptsLoss && !report.salvage.gaps.isEmpty else { return 0 }
           guard !arguments.has("--dry-run") else {
-            print("Nothing was changed (--dry-run).")
+            print("\nNothing was changed (--dry-run).")
             return 0
           }
-          try report.salvage.run(acceptsLoss: arguments.has("--accept-loss"))
-          print("Salvaged. Start the node.")
+          try report.salvage.run(acceptsLoss: acceptsLoss)
+          print("\nSalvaged. Start the node.")
           return 0
         }),
     ]
@@ -50,8 +54,6 @@ extension Command {
 private struct StorageReport {
   var salvage: Salvage
   private let directory: String
-  /// Nil where the node's record cannot be read.
-  private let schema: Schema?
 
   init(_ arguments: Arguments) throws {
     let path = Files.absolute(arguments.text("--config") ?? "")
@@ -66,46 +68,56 @@ private struct StorageReport {
       if case .io(let text) = error { throw CommandFailure(text) }
       throw error
     }
-    schema = salvage.schema
   }
 
   /// A torn end is what any crash may leave.
   var isDamaged: Bool { salvage.damage.contains(where: \.needsSalvage) }
 
-  var advice: String { isDamaged ? "marquee storage salvage has the node go on with the rest.\n" : "" }
-
   var findings: String {
-    var text = isDamaged ? "" : "Nothing is damaged in \(directory).\n"
-    for damage in salvage.damage { text += "\(damage)\n" + TextTable.wrapped("  ", Self.cost(of: damage)) }
-    guard !salvage.gaps.isEmpty else { return text }
-    return text + "\nWhat other replicas must bring, before the node serves it:\n" + lacking + "\n"
+    let each = salvage.damage.map { "\($0)\n" + TextTable.wrapped("  ", Self.cost(of: $0)) }
+    return (isDamaged ? "" : "The files in \(directory) are sound.\n") + each.joined()
   }
 
   private static func cost(of damage: FileDamage) -> String {
     let size = RingText.size(Int64(clamping: damage.bytes))
     return switch damage.loss {
     case .nothing where damage.bytes > 0: "The node cuts off these \(size) by itself: they were never synced."
-    case .nothing: "It is written anew, and nothing is lost."
-    case .lastWrites: "What stands in front of it is kept; the last \(size) of writes are lost."
-    case .keys: "The rest is kept; \(size) are lost."
-    case .unknown: "All that can be read of tables and logs is kept; nothing says which rows are missing."
+    case .nothing: "It can be written anew: nothing is lost."
+    case .lastWrites: "This node loses its last writes, \(size) from there on."
+    case .keys: "This node loses \(size) of it."
+    case .unknown: "What can be read of tables and logs is kept, but any row may be missing."
     }
   }
 
-  private var lacking: String {
+  /// The rows that are quarantined, or will be, and what becomes of them.
+  func lacking(acceptsLoss: Bool) -> String {
+    guard !salvage.gaps.isEmpty else { return "" }
+    guard let tables = salvage.tables else {
+      return "\nThe node refuses rows until other replicas have brought them.\n"
+    }
+    let shared = shares(of: tables.filter(\.hasReplicas).map(\.table))
+    let sole = shares(of: tables.filter { !$0.hasReplicas }.map(\.table))
+    var text = shared.isEmpty ? "" : "\nRefused here until other replicas have brought them:\n\(shared)"
+    guard !sole.isEmpty else { return text }
+    text +=
+      acceptsLoss
+      ? "\nNo other node has these rows. They are served as they are, some missing or older:\n"
+      : "\nNo other node has these rows. Reads of them fail, unless salvage is run with --accept-loss:\n"
+    return text + sole
+  }
+
+  private func shares(of tables: [Table]) -> String {
+    // These cost no row, though they may have all rows compared once.
     var gaps = salvage.gaps
     gaps.recordsAreMended()
-    let records =
-      salvage.gaps.hasRecords ? "Records of the node's own may be lost, too: then it compares all rows." : ""
-    guard !gaps.hasAllRows, let schema else { return "  all rows that it has not\n" }
-    let rows = schema.tables.compactMap { table -> [String]? in
+    if gaps.hasAllRows, tables.count > 1 { return "  all rows of \(tables.count) tables\n" }
+    let rows = tables.compactMap { table -> [String]? in
       let tokens = gaps.tokens(incarnation: table.incarnation)
       guard !tokens.isEmpty else { return nil }
       let share = tokens.reduce(0) { $0 + Double(UInt64(bitPattern: $1.last &- $1.first)) / 0x1p64 * 100 }
-      return [
-        "\(table.keyspace).\(table.name)", "\(share < 0.1 ? "less than 0.1%" : RingText.percent(share)) of its tokens",
-      ]
+      let part = share < 0.1 ? "less than 0.1%" : RingText.percent(share)
+      return ["\(table.keyspace).\(table.name)", tokens == [.all] ? "all rows" : "about \(part) of its rows"]
     }
-    return (TextTable.lines(rows) + (records.isEmpty ? [] : [records])).map { "  \($0)\n" }.joined()
+    return TextTable.lines(rows.sorted { $0[0] < $1[0] }).map { "  \($0)\n" }.joined()
   }
 }

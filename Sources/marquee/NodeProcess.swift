@@ -21,13 +21,21 @@ enum NodeProcess {
   private static let stopTimeout = Duration.seconds(15)
 
   /// Runs a node until SIGTERM or SIGINT; returns the exit status.
-  /// - Parameter reread: the configuration as it stands in its file now.
-  static func run(_ configuration: Configuration, reread: @escaping () throws -> Configuration) -> Int32 {
+  /// - Parameters:
+  ///   - options: by which other commands find this node.
+  ///   - reread: the configuration as it stands in its file now.
+  static func run(_ configuration: Configuration, options: String, reread: @escaping () throws -> Configuration)
+    -> Int32
+  {
     let loop = Loop()
     defer { loop.shutDown() }
     let log = Logger(sink: LineLog(clock: loop))
     do {
       return try serve(OpenFiles.fit(configuration, log: log), reread, loop: loop, log: log)
+    } catch NodeStartFailure.storage(.needsSalvage(let damage)) {
+      let advice = "`marquee storage check \(options)` says what can be kept, and `marquee storage salvage \(options)`"
+      log.error("cannot start", ["why": "\(damage). \(advice) has the node go on with that"])
+      return 1
     } catch {
       log.error("cannot start", ["why": "\(error)"])
       return 1
@@ -50,7 +58,7 @@ enum NodeProcess {
       wake: loop.waker)
     var status: Int32 = 0
     store.onFatal = { failure in
-      // What is on disk is unknown after a failed sync: going on could acknowledge what is lost.
+      // What is on disk is unknown: going on could acknowledge what is lost.
       log.error("storage failed; the node stops", ["why": "\(failure)"])
       status = 1
       loop.stop()

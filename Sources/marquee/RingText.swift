@@ -47,21 +47,31 @@ struct RingText {
       text += Self.table(rows) + "\n"
     }
     if !report.waits.isEmpty { text += report.waits.map { $0 + "\n" }.joined() + "\n" }
-    let warnings = report.lines.flatMap(Self.warnings)
-    if !warnings.isEmpty { text += warnings.map { TextTable.wrapped("Warning: ", $0) }.joined() + "\n" }
+    let all = report.lines.flatMap(warnings(about:))
+    if !all.isEmpty { text += all.map { TextTable.wrapped("Warning: ", $0) }.joined() + "\n" }
     return text
   }
 
-  private static func warnings(_ line: RingReport.Line) -> [String] {
+  private func warnings(about line: RingReport.Line) -> [String] {
     var warnings: [String] = []
     if line.isSkewed, let skew = line.skewMilliseconds {
       let seconds = "\(skew.magnitude / 1_000).\(skew.magnitude % 1_000 / 100) s"
       warnings.append("the clock of \(line.address) is \(seconds) \(skew > 0 ? "ahead of" : "behind") the others'.")
     }
-    if line.isQuarantined {
+    if line.isClockRefused {
+      warnings.append("\(line.address) refuses writes without a timestamp until the clocks agree.")
+    }
+    let away = report.lines.filter { !$0.isUp }.map(\.address).joined(separator: ", ")
+    let damaged = "\(line.address) had a damaged file, and refuses the rows that it may lack"
+    switch line.rows {
+    case .whole: break
+    case .rebuilding where away.isEmpty: warnings.append("\(damaged) while it reads them from their other replicas.")
+    case .rebuilding:
+      warnings.append("\(damaged). It needs all their replicas to rebuild them: start, replace or remove \(away).")
+    case .lost:
       warnings.append(
-        "\(line.address) had a damaged file, and refuses its rows until other replicas have brought them. Its log says"
-          + " more.")
+        "\(damaged). No other node has them. To go on without them, stop it and run marquee storage salvage"
+          + " --accept-loss --config FILE.")
     }
     return warnings
   }

@@ -56,6 +56,8 @@ struct mq_db {
   std::string value;
   std::string property;
   int level0Files = 0;
+  /// From then on a directory without a database has lost it.
+  bool wasOpen = false;
   std::unique_ptr<marquee::Scrubber> scrubber;
   std::unique_ptr<marquee::Inspection> inspection;
   mq_counters counters{};
@@ -92,7 +94,7 @@ struct mq_db {
 
   Status Inspect(const std::function<bool(uint64_t table)>& isRead) {
     inspection = std::make_unique<marquee::Inspection>(env->directory());
-    int error = inspection->Run(isRead);
+    int error = inspection->Run(!wasOpen, isRead);
     return error == 0 ? Status::OK() : env->Fail("read " + directory + "/" + inspection->lastFile, error);
   }
 
@@ -209,6 +211,7 @@ int32_t mq_db_open(mq_db* handle) {
   handle->db.reset(db);
   handle->Drain();
   if (!status.ok()) return handle->Code(status, true);
+  handle->wasOpen = true;
   // Recovery put what the old logs held into tables and synced them.
   handle->env->synced = handle->env->written.load();
   handle->env->StartSyncThread();

@@ -36,14 +36,15 @@ Damage TornTail(const std::string& file, const LogContents& contents, uint64_t s
 /// For a log or a manifest of which less can be read than was synced.
 Damage Broken(const std::string& file, const LogContents& contents, uint64_t size, uint64_t synced) {
   bool isCut = size < synced && !contents.hasHole;
-  std::string what = isCut ? "has " + std::to_string(size) + " of the " + std::to_string(synced) + " bytes that were synced"
-                           : "has a record that is not what was written";
-  return Whole(file, what, mq_loss_unknown, contents.goodEnd, std::max(size, synced) - contents.readableBytes);
+  uint64_t lost = std::max(size, synced) - contents.readableBytes;
+  if (!isCut) return Whole(file, "has a record that is not what was written", mq_loss_unknown, contents.goodEnd, lost);
+  std::string what = "has " + std::to_string(size) + " of the " + std::to_string(synced) + " bytes that were synced";
+  return Whole(file, what, mq_loss_unknown, 0, lost);
 }
 
 }  // namespace
 
-int Inspection::Run(const std::function<bool(uint64_t table)>& isRead) {
+int Inspection::Run(bool mayBeNew, const std::function<bool(uint64_t table)>& isRead) {
   std::vector<std::string> names;
   if (int error = directory_.files->Children(directory_.path, &names)) return error;
   for (const auto& name : names) {
@@ -53,7 +54,7 @@ int Inspection::Run(const std::function<bool(uint64_t table)>& isRead) {
   }
   auto has = [&](const char* name) { return std::count(names.begin(), names.end(), name) > 0; };
   // The first manifest alone is left of a start that ended before anything could be stored.
-  isNew = !has(kCurrent) && !has(LastState::kName) && logs_.empty() && tables_.empty() &&
+  isNew = mayBeNew && !has(kCurrent) && !has(LastState::kName) && logs_.empty() && tables_.empty() &&
           manifests_.upper_bound(1) == manifests_.end();
   if (isNew) return 0;
   bool isReadable = false;
@@ -114,7 +115,7 @@ int Inspection::CheckManifest(bool* isReadable) {
   uint64_t synced = state_ && state_->manifest == manifestNumber_ ? state_->manifestBytes : 0;
   bool isTorn = contents.goodEnd < bytes.size();
   if (manifests_.count(manifestNumber_) == 0) {
-    found.push_back(Whole(name, "is not there", mq_loss_unknown, 0, synced));
+    found.push_back(Whole(manifestNumber_ == 0 ? "MANIFEST" : name, "is not there", mq_loss_unknown, 0, synced));
   } else if (contents.goodEnd < synced || (contents.hasHole && synced == 0) ||
              !ReadManifest(contents.records, &manifest_) || (isTorn && !IsAllThere())) {
     found.push_back(Broken(name, contents, bytes.size(), synced));

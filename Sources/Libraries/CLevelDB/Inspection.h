@@ -30,8 +30,8 @@ class Inspection {
   explicit Inspection(Directory directory) : directory_(std::move(directory)) {}
 
   /// Reads CURRENT, manifest and logs, and asks for each table's length.
-  /// `isRead` says which tables are read, too.
-  int Run(const std::function<bool(uint64_t table)>& isRead);
+  /// `mayBeNew`: no database is known to have been here. `isRead` says which tables are read, too.
+  int Run(bool mayBeNew, const std::function<bool(uint64_t table)>& isRead);
   /// Mends what was found. What it drops of a file is kept under that name with ".damaged" behind it.
   leveldb::Status Mend(ShimEnv* env, const leveldb::Options& options);
 

@@ -232,6 +232,7 @@ void SimulatedDisk::LosePower(uint64_t seed, bool losesPages) {
     size_t unsynced = file.bytes.size() - file.synced;
     if (unsynced == 0) continue;
     size_t survives = seed == 0 ? 0 : static_cast<size_t>(Mix(&state) % (unsynced + 1));
+    if (losesPages) survives = unsynced;
     file.bytes.resize(file.synced + survives);
     // A page that was being written may hold anything; only what was never synced can be hit.
     if (survives > 0 && Mix(&state) % 4 == 0) {
@@ -240,7 +241,7 @@ void SimulatedDisk::LosePower(uint64_t seed, bool losesPages) {
     }
     // Pages reach a disk in any order. These are small, as everything is in a simulation.
     if (losesPages && survives > 0) {
-      size_t at = file.synced + static_cast<size_t>(Mix(&state) % survives);
+      size_t at = file.synced + static_cast<size_t>(Mix(&state) % (survives / 2 + 1));
       std::fill_n(file.bytes.begin() + static_cast<std::ptrdiff_t>(at), std::min<size_t>(64, file.bytes.size() - at), 0);
     }
     file.synced = file.bytes.size();

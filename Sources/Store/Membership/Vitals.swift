@@ -4,6 +4,15 @@
 import Base
 
 public struct Vitals: Equatable, Sendable {
+  /// Whether a node refuses rows since a file was damaged.
+  public enum Rows: UInt8, Sendable {
+    case whole = 0
+    /// Until other replicas have brought them.
+    case rebuilding = 1
+    /// Only such as no other node has.
+    case lost = 2
+  }
+
   /// Where a node stands with the metadata log.
   public enum Log: UInt8, Sendable {
     /// It keeps none, or knows of no leader.
@@ -14,12 +23,14 @@ public struct Vitals: Equatable, Sendable {
   }
 
   var wallMicroseconds: Int64 = 0
-  /// It refuses some of its rows until other replicas have brought them.
-  public var hasGaps = false
+  /// It refuses writes that would go by that clock.
+  public var isClockRefused = false
+  public var rows = Rows.whole
   public var log = Log.unled
 
-  public init(hasGaps: Bool = false, log: Log = .unled) {
-    self.hasGaps = hasGaps
+  public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
+    self.isClockRefused = isClockRefused
+    self.rows = rows
     self.log = log
   }
 }
@@ -27,14 +38,16 @@ public struct Vitals: Equatable, Sendable {
 extension Vitals: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     writer.int64(wallMicroseconds)
-    writer.flag(hasGaps)
+    writer.flag(isClockRefused)
+    writer.uint8(rows.rawValue)
     writer.uint8(log.rawValue)
   }
 
   /// What stands behind the last field is left for newer releases.
   public init(from reader: inout ByteReader) throws(DecodeError) {
     wallMicroseconds = try reader.int64()
-    hasGaps = try reader.flag()
+    isClockRefused = try reader.flag()
+    rows = Rows(rawValue: try reader.uint8()) ?? .rebuilding
     log = Log(rawValue: try reader.uint8()) ?? .unled
   }
 }

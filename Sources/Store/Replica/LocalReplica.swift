@@ -25,6 +25,8 @@ public final class LocalReplica {
   var willWrite: (Mutation) -> Void = { _ in }
   /// Whether what is deleted of a table has to leave the files: it is about a person.
   public var erases: (Table) -> Bool = { _ in false }
+  /// Whether a command reaches rows that are missing here, and that no other node has.
+  public var isOnlyReplica: (ReadCommand) -> Bool = { _ in false }
 
   /// - Parameter table: looks a table up in the current schema.
   public init(store: Store, table: @escaping (UUID) -> Table?) {
@@ -87,12 +89,13 @@ public final class LocalReplica {
   }
 
   /// What this node has; an outdated incarnation is refused, or who asks would show its own rows of it.
-  /// - Parameter isMerged: with what all other replicas have, so that it does no harm where rows are missing here.
+  /// - Parameter isMerged: with what all other replicas have, so that it does no harm where rows are missing here,
+  ///   if there are others.
   /// - Throws: `unknown` for a table of another schema, else `failed`.
   public func read(_ command: ReadCommand, isMerged: Bool = false) throws(PeerFailure) -> ReadResponse {
     try check(command.table, command.incarnation)
     do throws(StorageFailure) {
-      if !isMerged, store.lacks(command) {
+      if store.lacks(command), !isMerged || isOnlyReplica(command) {
         sometimes("read in a gap refused")
         throw .quarantined
       }

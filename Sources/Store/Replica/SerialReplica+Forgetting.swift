@@ -22,10 +22,14 @@ extension SerialReplica {
     try store.changeGaps { $0.doubtAllRows() }
     defer { startAnew() }
     try store.deleteAllLocal(prefix: Self.prefix)
-    records.startAnew()
-    try records.promise(Ballot(microseconds: clock.wallMicroseconds, node: Ballot.none.node))
-    store.commit(mayWait: true)
     sometimes("promises lost")
+  }
+
+  /// Before it has a word again: whatever it may have promised was older.
+  /// - Parameter microseconds: now, as the cluster has it.
+  /// - Throws: why the store takes no writes.
+  public func promise(until microseconds: Int64) throws(StorageFailure) {
+    try records.promise(Ballot(microseconds: microseconds, node: Ballot.none.node))
   }
 
   // MARK: Tables that are gone

@@ -36,7 +36,7 @@ enum WritePressure: Int32 {
   private let handle: OpaquePointer
   private let batch: OpaquePointer
   private let target: EventTarget
-  private let directory: String
+  let directory: String
   /// Nil for the machine's own; lives as long as its database.
   let disk: SimulatedDisk?
 

@@ -136,17 +136,23 @@ extension Gaps: ByteCodable {
 }
 
 extension Database {
-  /// Where the file itself is damaged, anything may be lost.
-  func readGaps() throws(StorageFailure) -> Gaps {
-    var gaps = Gaps()
+  /// - Parameter wasWritten: the file is known to have been there.
+  /// - Returns: where the file itself is damaged that too; then anything may be lost.
+  func readGaps(wasWritten: Bool = false) throws(StorageFailure) -> (gaps: Gaps, damage: FileDamage?) {
+    var what = "is not what was written"
     do throws(StorageFailure) {
-      guard let bytes = try readFile(Gaps.fileName) else { return gaps }
-      if let read = try? bytes.withReader({ (reader: inout ByteReader) in try Gaps(from: &reader) }) { return read }
+      let bytes = try readFile(Gaps.fileName)
+      if bytes == nil, !wasWritten { return (Gaps(), nil) }
+      if bytes == nil { what = "is not there" }
+      if let read = try? bytes?.withReader({ (reader: inout ByteReader) in try Gaps(from: &reader) }) {
+        return (read, nil)
+      }
     } catch {
       guard case .corrupt = error else { throw error }
     }
+    var gaps = Gaps()
     gaps.add(.unknown)
-    return gaps
+    return (gaps, FileDamage(path: "\(directory)/\(Gaps.fileName)", what: what, offset: 0, bytes: 0, loss: .unknown))
   }
 
   func write(_ gaps: Gaps) throws(StorageFailure) { try writeFile(Gaps.fileName, gaps.encoded, isSynced: true) }

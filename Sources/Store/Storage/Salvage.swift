@@ -13,8 +13,9 @@ public struct Salvage {
   public init?(_ home: StoreHome) throws(StorageFailure) {
     database = Database(home, options: DatabaseOptions(), wake: {})
     guard let found = try database.inspect(isThorough: true) else { return nil }
-    damage = found
-    gaps = try database.readGaps()
+    let read = try database.readGaps()
+    damage = found + (read.damage.map { [$0] } ?? [])
+    gaps = read.gaps
     for each in damage { gaps.add(each.loss) }
   }
 

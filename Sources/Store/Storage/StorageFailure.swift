@@ -21,6 +21,14 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// One row alone is larger than an answer may be.
   case tooLarge(String)
 
+  /// Whether no later opening in this life can help.
+  var isFatal: Bool {
+    switch self {
+    case .syncFailed, .needsSalvage: true
+    default: false
+    }
+  }
+
   /// For who asked from afar: without the names of files, which stand in the log.
   public var reason: String {
     switch self {
@@ -34,10 +42,8 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public var description: String {
     switch self {
     case .corrupt(let text): "corrupt data: \(text)"
-    case .needsSalvage(let text):
-      "\(text). With the node stopped, `marquee storage check --config FILE` says what can be kept, and"
-        + " `marquee storage salvage --config FILE` has it go on with that"
-    case .quarantined: "rows that were damaged here are not rebuilt"
+    case .needsSalvage(let text): text
+    case .quarantined: "rows quarantined since a file was damaged (see marquee status)"
     case .io(let text): "disk failure: \(text)"
     case .diskFull(let text): "the disk is full: \(text)"
     case .locked(let text): "the data directory is in use: \(text)"

@@ -9,6 +9,8 @@ import Data
 extension Store {
   /// Records of the node's own that are read once before it starts: it cannot say later that it was wrong about them.
   private static let maxProbedRecords = 1_000_000
+  /// A record that is there once there have been gaps, so that their file would be missed.
+  private static let gapsMark = Array("gaps".utf8)
 
   /// Whether rows may be missing within a command's reach.
   public func lacks(_ command: ReadCommand) -> Bool {
@@ -59,16 +61,31 @@ extension Store {
 
   /// Reads what a node starts with, and mends each table that fails it.
   func load() throws(StorageFailure) {
-    gaps = try database.readGaps()
+    try loadGaps(wasWritten: false)
     while true {
       do throws(StorageFailure) {
         try probeRecords()
+        if try getLocal(Self.gapsMark) != nil { try loadGaps(wasWritten: true) }
         try loadMeta()
-        return try mendMeta()
+        return try mendOwnRecords()
       } catch {
         guard database.hasDamagedTable, try mendTables() else { throw error }
       }
     }
+  }
+
+  private func loadGaps(wasWritten: Bool) throws(StorageFailure) {
+    let read = try database.readGaps(wasWritten: wasWritten)
+    gaps = read.gaps
+    guard let damage = read.damage else { return }
+    onDamage(damage)
+    try database.write(gaps)
+  }
+
+  /// Into the pending batch.
+  private func mendOwnRecords() throws(StorageFailure) {
+    if hasGaps { putGathered(Self.gapsMark, []) }
+    try mendMeta()
   }
 
   private func probeRecords() throws(StorageFailure) {
@@ -92,7 +109,7 @@ extension Store {
       // Opening needs room, and a database that stays closed serves nothing.
       guard database.freeBytes >= options.reopenFreeBytes else { throw .diskFull("a damaged table waits for room") }
       guard try mendTables() else { throw .corrupt("a table failed a read, and passes its check") }
-      try mendMeta()
+      try mendOwnRecords()
     } catch {
       onCorruption?(error)
       quarantinePause = timers.schedule(after: options.quarantineInterval) { [weak self] in

@@ -81,7 +81,7 @@ public final class Store {
   /// Called once for each ticket that `apply` and the like gave out: nil when what it stands for is stored (as the
   /// durability has it), else why it is not. Never called within `apply`.
   public var onSettled: ((_ ticket: UInt64, _ failure: StorageFailure?) -> Void)?
-  /// A sync failed: the node has to stop.
+  /// A sync failed, or the store needs an operator: the node has to stop.
   public var onFatal: ((StorageFailure) -> Void)?
   /// Looks up whose rows an incarnation has. The sweeper sets aside what is none of these.
   public var table: (_ incarnation: UInt32) -> Table? = { _ in nil }
@@ -383,11 +383,7 @@ public final class Store {
   func writeFailed(_ failure: StorageFailure) {
     broken = failure
     failPending(failure)
-    if case .syncFailed = failure {
-      fatal(failure)
-    } else {
-      reopenLater()
-    }
+    if failure.isFatal { fatal(failure) } else { reopenLater() }
   }
 
   // MARK: Opening again
@@ -419,7 +415,7 @@ public final class Store {
       settleSynced()
     } catch {
       self.broken = error
-      if case .syncFailed = error { fatal(error) } else { reopenLater() }
+      if error.isFatal { fatal(error) } else { reopenLater() }
     }
   }
 

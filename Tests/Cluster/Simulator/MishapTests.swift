@@ -84,11 +84,83 @@ import Testing
     bench.cluster.run(seconds: 30)
     #expect(isDone(bench.ask("CREATE TABLE k.u (a int PRIMARY KEY)", host: 0)), "\(bench.cluster.waiting)")
     #expect(isDone(bench.ask("INSERT INTO k.u (a) VALUES (0) IF NOT EXISTS", host: 0)))
-    // A node that is alone refuses what nobody can bring it.
-    #expect(value(bench, host: 0) == (nodes == 1 ? nil : damaged < nodes ? Values.int(1) : []))
+    #expect(value(bench, host: 0) == (damaged < nodes ? Values.int(1) : []))
+  }
+
+  private func flipTable(of host: SimulatedHost, _ bench: Bench) {
+    let before = host.node?.store.counters.damagedTables
+    guard
+      let (path, bytes) = host.disk.image.filter({ $0.key.hasSuffix(".ldb") }).max(by: {
+        $0.value.count < $1.value.count
+      })
+    else { return }
+    host.disk.flip(path, offset: bytes.count / 2, mask: 1)
+    #expect(bench.cluster.run(seconds: 10, until: { host.node?.store.counters.damagedTables != before }))
+  }
+
+  /// Rows that take most of each node's first table, and stand in nothing else.
+  private func fillTable(_ bench: Bench) {
+    #expect(isDone(bench.ask("CREATE TABLE k.long (a int PRIMARY KEY, b blob)", host: 0)))
+    var random = SeededGenerator(seed: 1)
+    for key in 0..<40 {
+      let blob = Hex.encode((0..<1_000).map { _ in UInt8(random.below(256)) })
+      #expect(isDone(bench.ask("INSERT INTO k.long (a, b) VALUES (\(key), 0x\(blob))", host: 0, level: .all)))
+    }
+    for host in bench.cluster.hosts { host.kill() }
+    bench.cluster.startAll()
+    #expect(settles(bench))
+  }
+
+  private func longRows(_ bench: Bench, level: Consistency) -> Int? {
+    if case .rows(let answer)? = bench.ask("SELECT a FROM k.long", host: 0, level: level) {
+      answer.rows.count
+    } else {
+      nil
+    }
+  }
+
+  @Test func damageBehindARebuildThatIsUnderWayIsRebuiltToo() {
+    let bench = bench()
+    let hosts = bench.cluster.hosts
+    fillTable(bench)
+    loseLog(hosts[0], bench)
+    hosts[0].start()
+    #expect(bench.cluster.run(seconds: 30, until: { hosts[0].node?.rebuilding.filling.partitions == 40 }))
+    hosts[2].pause()
+    flipTable(of: hosts[0], bench)
+    hosts[2].resume()
+    #expect(settles(bench))
+    #expect(longRows(bench, level: .one) == 40)
+  }
+
+  @Test func rowsThatNobodyHasAreNotPassedOnAsWhole() {
+    let bench = bench(nodes: 1, factor: 1)
+    fillTable(bench)
+    flipTable(of: bench.cluster.hosts[0], bench)
+    bench.cluster.grow()
+    bench.cluster.run(seconds: 30)
+    _ = bench.ask(ClusterTests.makeKeyspace.replacing("CREATE", with: "ALTER").replacing("3", with: "2"), host: 0)
+    bench.cluster.run(seconds: 30)
+    #expect(longRows(bench, level: .one) == nil)
   }
 
   // MARK: Clocks
+
+  @Test func aClockThatIsAheadAtADamageLeavesNoPromiseForTheFuture() {
+    let bench = bench()
+    let hosts = bench.cluster.hosts
+    loseLog(hosts[2], bench)
+    hosts[2].skewMicroseconds += 3_600_000_000
+    hosts[2].start()
+    #expect(settles(bench))
+    hosts[2].skewMicroseconds = 0
+    hosts[1].kill()
+    bench.cluster.run(seconds: 5)
+    #expect(isDone(bench.ask("INSERT INTO k.t (a, b) VALUES (0, 1) IF NOT EXISTS", host: 0)))
+    bench.cluster.run(seconds: 1)
+    #expect(isDone(bench.ask("UPDATE k.t SET b = 2 WHERE a = 0", host: 0)))
+    #expect(value(bench, host: 0) == Values.int(2))
+  }
 
   @Test(arguments: [3_600, -3_600] as [Int64], [false, true])
   func aWrongClockLosesNoWrite(seconds: Int64, fromItsStart: Bool) {

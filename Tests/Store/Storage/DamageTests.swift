@@ -189,6 +189,26 @@ import Testing
     expectRightOrRefused(machine, round: 9)
   }
 
+  @Test func filesThatGoUnderAnOpenStoreAreNotMadeAnew() throws {
+    let machine = try filled()
+    for path in machine.disk.files { machine.disk.remove(path) }
+    machine.timers.advance(.seconds(2))
+    machine.store.endTick()
+    #expect(expectRightOrRefused(machine) == Self.rows)
+    #expect(machine.fatal?.description.contains("is not there") == true)
+  }
+
+  @Test(arguments: [true, false]) func gapsOutliveDamageToTheirOwnFile(isDeleted: Bool) throws {
+    let machine = try filled()
+    machine.store.kill()
+    machine.disk.remove(try file(machine, ".log").path)
+    try salvage(machine)
+    try machine.store.close()
+    if isDeleted { machine.disk.remove("/data/GAPS") } else { machine.disk.flip("/data/GAPS", offset: 3, mask: 1) }
+    try machine.restart()
+    #expect(expectRightOrRefused(machine) == Self.rows)
+  }
+
   @Test func readsThatFailForAMomentCostNothing() throws {
     for count in 1...12 {
       let machine = try filled()
