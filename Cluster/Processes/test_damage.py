@@ -10,7 +10,7 @@ import rebuilding
 from cluster import expect, wait_until
 from harness import running_cluster
 from rebuilding import QUARANTINED, flip
-from strict_load import make_table, session
+from strict_load import KEYSPACE, make_table, session
 
 VICTIM, ROWS = 3, 300
 PATTERNS = {"CURRENT": "CURRENT", "MANIFEST": "MANIFEST-*", "log": "*.log", "table": "*.ldb"}
@@ -45,7 +45,7 @@ def harm(file, how, earlier):
     """`earlier`: the bytes of a file of its kind, some time ago."""
     size = file.stat().st_size
     # In a manifest's last record damage passes most easily for a crash.
-    at = size - 5 if file.name.startswith("MANIFEST") else size // 2
+    at = size - 12 if file.name.startswith("MANIFEST") else size // 2
     if how == "flipped":
         flip(file, at)
     elif how == "cut":
@@ -203,6 +203,10 @@ def test_an_empty_directory_makes_no_second_node_at_one_address(directory):
             cluster.kill(VICTIM)
             shutil.rmtree(store.folder / "data")
 
+        with session() as opened:
+            opened.execute(KEYSPACE % 3)
+        for node in (1, 2, 3):
+            wait_until(lambda: "schema changed" in cluster.log_tail(node, 1000), 30, f"node {node} keeps the metadata log")
         # Before the first table nothing is lost with a disk.
         lose_disk()
         cluster.start(VICTIM)

@@ -337,15 +337,15 @@ public final class Node {
   /// Tells the other nodes and the drivers, takes no new requests, lets what is under way end, then closes the store.
   public func stop(completion: @escaping () -> Void) {
     schemaOrderer.stop()
-    membership.stop()
     secondTimer?.stop()
     loadTimer?.stop()
     filling.stop()
     rebuilding.filling.stop()
     (isServing, isSettled) = (false, false)
-    cql.takeLeave(as: metadata.snapshot.local) { [self] in
-      drain { [self] in
-        closeWhenIdle(by: world.clock.now + .milliseconds(configuration.timeouts.writeMilliseconds), completion)
+    let patience = Duration.milliseconds(configuration.timeouts.writeMilliseconds)
+    membership.stop { [self] in
+      cql.takeLeave(as: metadata.snapshot.local) { [self] in
+        drain { [self] in closeWhenIdle(by: world.clock.now + patience, completion) }
       }
     }
   }

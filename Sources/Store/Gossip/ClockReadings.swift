@@ -57,12 +57,18 @@ public struct ClockReadings: Sendable {
   /// Microseconds by which a clock is ahead of the median; nil where it was not read lately.
   /// - Parameter host: nil for this node.
   public func skew(of host: UUID?, own: Int64, now: Instant) -> Int64? {
-    // Of two in the middle the earlier: a timestamp that is too late hides other writes.
-    let origins = (fresh(now).map(\.middle) + [own]).sorted()
-    let median = origins[(origins.count - 1) / 2]
+    let median = Self.median(fresh(now).map(\.middle) + [own])
     guard let host else { return own - median }
     return readings[host].flatMap { now - $0.taken <= Self.freshFor ? $0.middle - median : nil }
   }
+
+  /// The same of this node, and rather more than less: a timestamp that is too late hides other writes.
+  public func correction(of own: Int64, now: Instant) -> Int64 {
+    own - Self.median(fresh(now).map(\.origin.lowerBound) + [own])
+  }
+
+  /// The earlier of two.
+  private static func median(_ origins: [Int64]) -> Int64 { origins.sorted()[(origins.count - 1) / 2] }
 
   /// Whether a node's clock was read lately, and is for sure further from this one's than `bound` microseconds.
   public func differs(_ host: UUID, from own: Int64, by bound: Int64, now: Instant) -> Bool {

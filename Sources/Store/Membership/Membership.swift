@@ -143,13 +143,25 @@ public final class Membership {
   }
 
   /// Tells all others that this node stops, so that they need not find it out.
-  public func stop() {
+  /// - Parameter heard: called once, when those that live have heard it and ask nothing more, or a second has passed.
+  public func stop(heard: @escaping () -> Void = {}) {
     core.setLocal(isLeaving: true)
     sendLocalToAll()
     settled = nil
     vitals.stop()
     timer?.stop()
     timer = nil
+    var left = Set(metadata.snapshot.members.map(\.hostID).filter(metadata.isAlive))
+    let strike = { (hostIDs: Set<UUID>) in
+      guard !left.isEmpty else { return }
+      left.subtract(hostIDs)
+      if left.isEmpty { heard() }
+    }
+    // The question goes behind the news.
+    let local = metadata.snapshot.localHostID
+    for host in left.sorted() where host != local { vitals.ask(host) { strike([host]) } }
+    world.timers.schedule(after: .seconds(1)) { strike(left) }
+    strike([local])
   }
 
   /// The schema that a living node has; nil for another. Drivers wait until all nodes name the same one: who is away is

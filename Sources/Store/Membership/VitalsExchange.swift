@@ -59,7 +59,7 @@ public final class VitalsExchange {
 
   /// The same of this node, where most clocks are further from its own than so many microseconds; else nil.
   public func ownSkewMicroseconds(beyond bound: Int64) -> Int64? {
-    clocks.isWrong(origin, by: bound, now: world.clock.now) ? skewMicroseconds(of: metadata.snapshot.localHostID) : nil
+    clocks.isWrong(origin, by: bound, now: world.clock.now) ? clocks.correction(of: origin, now: world.clock.now) : nil
   }
 
   private var origin: Int64 {

@@ -41,6 +41,12 @@ import World
     }
   }
 
+  @Test func aCorrectedClockIsNeverAhead() {
+    // They may have read their clocks at the last moment.
+    let clocks = readings([100_000, 100_000], roundTrip: .milliseconds(100))
+    #expect(clocks.correction(of: Self.hour, now: start + .milliseconds(100)) == Self.hour)
+  }
+
   @Test func noClockOverflows() {
     #expect(readings([.min, .max], roundTrip: .seconds(1)).isWrong(0, by: Self.bound, now: start))
     #expect(readings([.min, .max]).skew(of: UUID(high: 0, low: 0), own: 0, now: start) != nil)
