@@ -180,11 +180,12 @@ let rooms: [Room] =
       name: "Node",
       imports: [
         "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
-        "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing", "Playback",
+        "Coordinator", "Gossip", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
+        "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
         "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages", "Billing",
         "Payments",
-      ], path: "Sources/Node", tests: ["Gossip", "TestWeb", "TestWorld"]),
+      ], path: "Sources/Node", tests: ["TestWeb", "TestWorld"]),
     Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
     Room(name: "Checkers", imports: ["Base"], path: "Cluster/Checkers"),
     Room(

@@ -3,6 +3,7 @@
 
 import Base
 import Data
+import Gossip
 import Membership
 import Metadata
 import Paxos

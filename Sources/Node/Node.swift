@@ -9,6 +9,7 @@ import Base
 import CQLServer
 import Coordinator
 import Data
+import Gossip
 import Membership
 import Metadata
 import Peers

@@ -134,7 +134,7 @@ let importTable: [RoomRule] =
     RoomRule(
       "Node",
       [
-        "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers",
+        "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Gossip",
         "Replica", "Coordinator", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
         "Playback",
         "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",

@@ -4,6 +4,7 @@
 
 import Base
 import Data
+import Gossip
 import Metadata
 import Storage
 

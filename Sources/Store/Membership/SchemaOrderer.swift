@@ -8,6 +8,7 @@
 
 import Base
 import Data
+import Gossip
 import Metadata
 import Peers
 import Ring

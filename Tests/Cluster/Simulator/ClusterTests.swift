@@ -143,6 +143,8 @@ import Testing
     #expect(isSchemaChange(bench.ask(Self.makeKeyspace, host: 2)))
     for index in [1, 2] { bench.cluster.hosts[index].kill() }
     bench.cluster.hosts[0].start()
+    // Until then it sends drivers to others, which may be starting too.
+    bench.cluster.run(seconds: 10)
     let other = Self.makeKeyspace.replacing("KEYSPACE k", with: "KEYSPACE other")
     guard case .error(let refused)? = bench.ask(other, host: 0) else {
       Issue.record("a second schema of one epoch")

@@ -47,6 +47,7 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .write, .handOver: if let mutation = checked(Mutation.self, in: payload) { readEntries(of: mutation.partition) }
   case .read, .readDigest, .fetch, .fetchDigest: _ = checked(ReadCommand.self, in: payload)
   case .gossip: _ = checked(NodeStates.self, in: payload)
+  case .vitals: _ = checked(Vitals.self, in: payload)
   case .pushSchema: readSchema(payload)
   case .orderSchema: changeSchema(payload)
   // Behind the id of the log.

@@ -22,7 +22,8 @@ public struct Vitals: Equatable, Sendable {
     case lost = 2
   }
 
-  var wallMicroseconds: Int64 = 0
+  /// Since 1970, when it answered.
+  public var wallMicroseconds: Int64 = 0
   /// It refuses writes that would go by that clock.
   public var isClockRefused = false
   public var rows = Rows.whole
