@@ -79,7 +79,6 @@ extension SchemaOrderer {
     if isLed { return clusterLog.isHere ? () : clusterLog.regain() }
     let lost = standings.filter { $0.1 == .lost }.map(\.0)
     guard lost.min() == snapshot.localHostID else { return }
-    sometimes("metadata log begun anew")
     try? foundNext(lost: lost.count)
   }
 }

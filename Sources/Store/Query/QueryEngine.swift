@@ -329,7 +329,6 @@ public final class QueryEngine {
     guard timestamps.skewMicroseconds != nil, options.defaultTimestampMicroseconds == nil || options.receiver == nil
     else { return }
     counters.refusedForSkew += 1
-    sometimes("write refused for its clock")
     throw .request(
       .overloaded(
         "This node's clock is too far from the other nodes' to give a write its timestamp: ask another node, or send"
