@@ -351,7 +351,8 @@ struct ClusterCommands {
     let process = layout.process(node)
     let reason = process.reason ?? "its log ends so:\n\(process.logTail())"
     let hasLeft = reason.contains("\(NodeStartFailure.hasLeft)")
-    let cure = hasLeft ? "; marquee cluster remove \(node) removes its folder" : ""
+    var cure = hasLeft ? "; marquee cluster remove \(node) removes its folder" : ""
+    if reason.contains("serve --replace") { cure = "; here that is marquee cluster start \(node) --replace" }
     return "stopped: \(reason)\(cure)"
   }
 

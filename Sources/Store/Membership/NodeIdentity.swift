@@ -32,8 +32,7 @@ public enum IdentityFailure: Error, CustomStringConvertible {
         + " (marquee serve --replace ADDRESS)"
     case .addressTaken(let host):
       "the data directory is new, and this address belongs to host \(host), which holds rows: start the node with that"
-        + " host's data directory, or have it take that host's place: add --replace \(host) to marquee serve,"
-        + " or --replace to marquee cluster start"
+        + " host's data directory, or have it take that host's place (marquee serve --replace \(host))"
     case .storage(let failure): failure.description
     }
   }
