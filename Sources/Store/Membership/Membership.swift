@@ -108,6 +108,7 @@ public final class Membership {
     started = world.clock.now
     vitals.start()
     unjudged = Set(metadata.snapshot.members.map(\.hostID)).subtracting([metadata.snapshot.localHostID])
+    judgeGhosts(of: metadata.snapshot.local)
     unheard = unjudged
     tick()
     timer = world.timers.every(.milliseconds(configuration.intervalMilliseconds)) { [unowned self] in tick() }
@@ -117,6 +118,12 @@ public final class Membership {
 
   /// Whether members that seem away may only be starting, or slow to answer a node that has just started.
   public var isUnsure: Bool { !unheard.isEmpty && world.clock.now < started + Self.settleTimeout * 2 }
+
+  /// Who had a living node's address will neither answer nor refuse a connection.
+  private func judgeGhosts(of living: Member) {
+    let ghosts = metadata.snapshot.members.filter { $0.hostID != living.hostID && $0.hasAddress(of: living) }
+    unjudged.subtract(ghosts.map(\.hostID))
+  }
 
   private func judged(_ hostID: UUID) {
     if unjudged.remove(hostID) != nil { settleIfJudged() }
@@ -281,6 +288,7 @@ public final class Membership {
     case .alive(let member):
       if settled != nil { unjudged.insert(member.hostID) }
       unheard.remove(member.hostID)
+      judgeGhosts(of: member)
       peers.expect(member.hostID)
       // Who has just started hears at once that this node is there; and who answers has heard that.
       sendLocal(to: member)

@@ -144,6 +144,20 @@ import Testing
     #expect(longRows(bench, level: .one) == nil)
   }
 
+  /// Each needs the other: the newcomer its rows, and it an end of waiting for the one that the newcomer was.
+  @Test func aNodeIsRebuiltWhileAnotherIsReplaced() {
+    let bench = bench()
+    let hosts = bench.cluster.hosts
+    hosts[2].loseDisk(replacesDead: true)
+    hosts[2].start()
+    #expect(bench.cluster.run(seconds: 30, until: { hosts[1].node?.metadata.snapshot.members.count == 4 }))
+    hosts[2].pause()
+    loseLog(hosts[1], bench)
+    hosts[2].resume()
+    hosts[1].start()
+    #expect(settles(bench), "\(bench.cluster.waiting)")
+  }
+
   // MARK: Clocks
 
   @Test func aClockThatIsAheadAtADamageLeavesNoPromiseForTheFuture() {
