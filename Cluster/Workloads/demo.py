@@ -563,7 +563,7 @@ class Demo:
         manifest = next((folder / "data").glob("MANIFEST-*"))
         rebuilding.flip(manifest, manifest.stat().st_size - 5)
         refused = self.cluster.run("cluster", "start", 3, "--directory", self.cluster.directory)
-        expect(refused.returncode != 0 and manifest.name in refused.stderr, f"its start said: {refused.stderr}")
+        expect(refused.returncode != 0 and manifest.name in refused.stdout, f"its start said: {refused.stdout}")
         self.say("node 3 does not start on that manifest; marquee storage salvage says:")
         self._show(self.cluster.marquee("storage", "salvage", "--config", folder / "marquee.yaml"))
         self.cluster.start(3)
