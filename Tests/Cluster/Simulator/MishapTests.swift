@@ -146,11 +146,12 @@ import Testing
 
   /// Each needs the other: the newcomer its rows, and it an end of waiting for the one that the newcomer was.
   @Test func aNodeIsRebuiltWhileAnotherIsReplaced() {
-    let bench = bench()
+    // Three of five still have the metadata log.
+    let bench = bench(nodes: 5)
     let hosts = bench.cluster.hosts
     hosts[2].loseDisk(replacesDead: true)
     hosts[2].start()
-    #expect(bench.cluster.run(seconds: 30, until: { hosts[1].node?.metadata.snapshot.members.count == 4 }))
+    #expect(bench.cluster.run(seconds: 30, until: { hosts[1].node?.metadata.snapshot.members.count == 6 }))
     hosts[2].pause()
     loseLog(hosts[1], bench)
     hosts[2].resume()
