@@ -5,6 +5,7 @@ import shutil
 
 from cassandra import ConsistencyLevel, ReadFailure
 from cassandra.concurrent import execute_concurrent_with_args
+from cassandra.query import SimpleStatement
 
 import rebuilding
 from cluster import expect, wait_until
@@ -99,8 +100,8 @@ def write(opened, rows, label):
     rows.update(fresh)
 
 
-def expect_rows(opened, rows, who):
-    found = {row.k: row.v for row in opened.execute("SELECT k, v FROM t.kv")}
+def expect_rows(opened, rows, who, level=None):
+    found = {row.k: row.v for row in opened.execute(SimpleStatement("SELECT k, v FROM t.kv", consistency_level=level))}
     wrong = [k for k in rows if found.get(k) != rows[k]]
     expect(not wrong, f"{who}: {len(wrong)} of {len(rows)} rows are missing or stale")
 
@@ -126,10 +127,16 @@ def suffer(cluster, rows, earlier, kind, how, does, says, lacks):
         expect_rows(opened, rows, "at ONE")
         expect(re.search(f"level=error.*{file.name}", store.log()[logged:]), f"the log says: {store.log()[logged:]}")
         expect(store.is_quarantined() == (kind != "CURRENT"), "the alert's metric is wrong")
+        try:
+            expect_rows(opened, rows, "at QUORUM", ConsistencyLevel.QUORUM)
+            expect(kind == "CURRENT", "a node that lacks rows counts for a quorum")
+        except ReadFailure as failure:
+            expect(kind != "CURRENT" and "quarantined" in str(failure), f"at QUORUM: {failure}")
         cluster.start(2)
         wait_until(lambda: not store.is_quarantined(), 60, "the rows are rebuilt")
         expect(kind == "CURRENT" or "serves all its rows again" in store.log()[logged:], "the log does not say that it is over")
         expect_rows(opened, rows, "rebuilt")
+        expect_rows(opened, rows, "rebuilt, at ALL", ConsistencyLevel.ALL)
     expect(not list(file.parent.glob("*.damaged")), "damaged files are left")
 
 
