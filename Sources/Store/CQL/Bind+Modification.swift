@@ -111,18 +111,20 @@ extension Binding {
       operations.append(operation)
     }
     let keys = try bindRestrictions(statement.restrictions, table, .update)
-    let isStaticOnly = try checkKeys(keys, operations, table, "UPDATE")
     let condition = try bindCondition(statement.condition, table)
+    let isStaticOnly = try checkKeys(keys, operations, condition, table, "UPDATE")
     return BoundModification(
       kind: .update, table: table, condition: condition, keys: keys, operations: sorted(operations),
       timestamp: timestamp, timeToLive: timeToLive, deletesRows: false, isStaticOnly: isStaticOnly)
   }
 
-  /// Whether only statics are touched and no clustering is given; throws where the clustering is not whole.
+  /// Whether only static columns are written and tested; otherwise the whole clustering key is required.
   private func checkKeys(
-    _ keys: BoundRestrictions, _ operations: [BoundOperation], _ table: Table, _ statement: String
+    _ keys: BoundRestrictions, _ operations: [BoundOperation], _ condition: BoundCondition, _ table: Table,
+    _ statement: String
   ) throws(CQLFailure) -> Bool {
-    let touchesStaticsAlone = operations.allSatisfy { $0.column.kind == .static }
+    let columns = operations.map(\.column) + (condition.columns ?? [])
+    let touchesStaticsAlone = columns.allSatisfy { $0.kind == .static }
     if touchesStaticsAlone, !table.clustering.isEmpty {
       guard keys.steps.isEmpty, keys.slices.isEmpty else {
         throw .invalid(
@@ -227,8 +229,10 @@ extension Binding {
     var operations: [BoundOperation] = []
     for target in statement.targets { operations.append(try bind(target, table)) }
     let keys = try bindRestrictions(statement.restrictions, table, .delete)
-    let isStaticOnly = operations.isEmpty ? false : try checkKeys(keys, operations, table, "DELETE")
     let condition = try bindCondition(statement.condition, table)
+    // Without the whole key, `checkDeletion` refuses a condition on a regular column in Cassandra's words.
+    let rowCondition = keys.namesOneRow ? condition : .none
+    let isStaticOnly = operations.isEmpty ? false : try checkKeys(keys, operations, rowCondition, table, "DELETE")
     try checkDeletion(condition, keys, table)
     return BoundModification(
       kind: .delete, table: table, condition: condition, keys: keys, operations: sorted(operations),

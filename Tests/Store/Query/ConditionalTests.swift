@@ -33,6 +33,29 @@ import Testing
         == ["false"])
   }
 
+  @Test func aConditionOnARegularColumnNeedsItsRow() {
+    _ = bed.rows("INSERT INTO t (k, c, s, v) VALUES (1, 1, 5, 7)")
+    for condition in ["v = null", "v = 7", "s = 5 AND v != 7", "v IN (null, 1)", "m['a'] = null", "l = null"] {
+      let update = "UPDATE t SET s = 6 WHERE k = 1 IF \(condition)"
+      #expect(bed.error(update).contains("Some clustering keys are missing: c"), "\(update)")
+      #expect(bed.error("BEGIN BATCH \(update); APPLY BATCH").contains("Some clustering keys are missing: c"))
+      #expect(bed.error("DELETE s FROM t WHERE k = 1 IF \(condition)").contains("must restrict all PRIMARY KEY"))
+    }
+    #expect(bed.rows("SELECT s, v FROM t WHERE k = 1") == ["5|7"])
+  }
+
+  @Test func aStaticColumnIsWrittenOnAConditionOfOneRow() {
+    _ = bed.rows("INSERT INTO t (k, c, s, v) VALUES (1, 1, 5, 7)")
+    #expect(bed.rows("UPDATE t SET s = 6 WHERE k = 1 AND c = 1 IF v = null") == ["false|7"])
+    #expect(bed.rows("UPDATE t SET s = 6 WHERE k = 1 AND c = 1 IF v = 7") == ["true"])
+    #expect(bed.rows("UPDATE t SET s = 8 WHERE k = 1 AND c = 2 IF v = null") == ["true"])
+    #expect(bed.rows("SELECT c, s, v FROM t WHERE k = 1") == ["1|8|7"])
+    #expect(bed.rows("DELETE s FROM t WHERE k = 1 AND c = 1 IF v = 8") == ["false|7"])
+    #expect(bed.rows("DELETE s FROM t WHERE k = 1 AND c = 1 IF v = 7") == ["true"])
+    #expect(bed.rows("SELECT c, s, v FROM t WHERE k = 1") == ["1|null|7"])
+    #expect(bed.error("UPDATE t SET s = 6 WHERE k = 1 AND c = 1 IF s = 5").contains("modifies only static columns"))
+  }
+
   @Test func insertsWhereNothingIs() {
     #expect(bed.rows("INSERT INTO p (k, v) VALUES (1, 2) IF NOT EXISTS") == ["true"])
     #expect(bed.rows("INSERT INTO p (k, v) VALUES (1, 3) IF NOT EXISTS") == ["false|1|2|null"])
