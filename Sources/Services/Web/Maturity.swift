@@ -1,7 +1,7 @@
 // Who may see what, as data: each service that shows titles looks here.
 
-/// Whom a title is for. Ratings come from many boards, so they are free text; a title whose rating is missing or not
-/// known here is kept from children and from nobody else.
+/// Whom a title is for. Ratings come from many boards, so they are free text. A title without a rating is kept from
+/// children only; a title whose rating is not understood is for adults.
 public enum Maturity: Int, Comparable, Sendable {
   case kids, teen, adult
 
@@ -16,22 +16,48 @@ public enum Maturity: Int, Comparable, Sendable {
     }
   }
 
-  /// The least level that a rating asks for: by its name, or by the age in it (FSK 12, PG-13, 16+).
+  /// The lowest level that a rating allows: by its name, or by the age in it (FSK 12, PG-13, 16+).
   public init(rating: String?) {
-    let rating = rating?.uppercased() ?? ""
-    switch rating {
-    case "G", "PG", "TV-Y", "TV-G", "TV-PG", "U", "ALL", "KIDS": self = .kids
-    case "R", "TV-MA", "X", "ADULT": self = .adult
-    default:
-      switch Int(rating.filter(\.isASCIIDigit)) {
-      case .some(0..<10): self = .kids
-      case .some(16...): self = .adult
-      default: self = .teen
-      }
+    guard let rating, !rating.allSatisfy(\.isWhitespace) else {
+      self = .teen
+      return
     }
+    let text = rating.uppercased()
+    let ages = text.split { !$0.isNumber }.map { Int($0) ?? .max }
+    var words = text.split { !$0.isLetter }.filter { $0 != "RATED" }
+    if let maturity = Self.understood(words, ages) {
+      self = maturity
+      return
+    }
+    // A country may come first: US-PG, DE:FSK 6.
+    guard words.first?.count == 2, words.first != "XX" else {
+      self = .adult
+      return
+    }
+    words.removeFirst()
+    self = Self.understood(words, ages) ?? .adult
   }
-}
 
-extension Character {
-  fileprivate var isASCIIDigit: Bool { ("0"..."9").contains(self) }
+  /// Ratings without an age, by their words.
+  private static let names: [String: Maturity] = [
+    "G": .kids, "PG": .kids, "U": .kids, "ALL": .kids, "KIDS": .kids, "TV Y": .kids, "TV G": .kids, "TV PG": .kids,
+    "TEEN": .teen,
+  ]
+
+  /// Words that come with an age and leave its meaning as it is: TV-Y7-FV, FSK ab 12, VM14, 12A, M/6.
+  private static let ageWords: Set<Substring> = [
+    "A", "AB", "AGE", "AGES", "ANS", "ÅR", "B", "FREIGEGEBEN", "FSK", "FV", "JAHREN", "K", "M", "PG", "TV", "U", "UA",
+    "USK", "VM", "Y", "YEARS", "D", "DL", "DLS", "DLSV", "DLV", "L", "LS", "LSV", "LV", "S", "SV", "V",
+  ]
+
+  /// Words that mean adults unless a teenager's age follows: R-13, MA15+.
+  private static let restrictedWords: Set<Substring> = ["R", "MA", "NC"]
+
+  private static func understood(_ words: [Substring], _ ages: [Int]) -> Maturity? {
+    guard let age = ages.max() else { return names[words.joined(separator: " ")] }
+    guard words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) }) else { return nil }
+    if age >= 16 { return .adult }
+    if age >= 10 { return .teen }
+    return words.contains(where: restrictedWords.contains) ? .adult : .kids
+  }
 }

@@ -1,0 +1,29 @@
+// Ratings as boards and libraries write them.
+
+import Testing
+import Web
+
+@Suite struct MaturityTests {
+  @Test(arguments: [
+    "XXX", "US-R", "CA-R", "IN:A", "TV-MA-LSV", "MX:C", "R", "Rated R", "X", "NC-17", "IT-VM18", "16+", "R18+", "NR",
+    "Category 3", "XXX 2", "R 2", "Rated R for 2 scenes", "PG / R", "12 / 18", "成人", "?", "99999999999999999999",
+  ])
+  func adultAndUnknownRatingsAreForAdults(rating: String) {
+    #expect(Maturity(rating: rating) == .adult)
+  }
+
+  @Test(arguments: ["PG-13", "us-pg-13", "TV-14", "TV-14-LSV", "FSK 12", "12A", "MA15+", "NO-15 år", "SE:11", "teen"])
+  func teenRatings(rating: String) {
+    #expect(Maturity(rating: rating) == .teen)
+  }
+
+  @Test(arguments: ["G", "pg", "U", "TV-Y", "TV-Y7-FV", "TV-PG", "FSK 0", "DE:FSK 6", "7+", "AU-G", "Rated PG", "M/6"])
+  func childrensRatings(rating: String) {
+    #expect(Maturity(rating: rating) == .kids)
+  }
+
+  @Test(arguments: [nil, "", " "])
+  func aMissingRatingIsKeptFromChildrenOnly(rating: String?) {
+    #expect(Maturity(rating: rating) == .teen)
+  }
+}
