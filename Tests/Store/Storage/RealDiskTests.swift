@@ -3,9 +3,10 @@
 import Base
 import Data
 import Glibc
-import Storage
 import TestWorld
 import Testing
+
+@testable import Storage
 
 @Suite struct RealDiskTests {
   /// A directory that is gone afterwards.
@@ -148,6 +149,9 @@ import Testing
       #expect(store.counters.erasures == 0)
       try store.deleteLocal(Array("hint".utf8))
       isKept = false
+      // The deletion is still in the tick's batch, and the compaction is faster than the end of the tick.
+      store.maintain()
+      while store.database.isCompacting { sched_yield() }
       maintain { _ in store.counters.erasures > 0 }
       #expect(store.counters.erasures == 1 && files(in: path, with: text).isEmpty)
       let left = try store.read(readPartition(partitionKey(5))).partitions
