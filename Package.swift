@@ -6,14 +6,29 @@ import PackageDescription
 /// `MARQUEE_INVARIANTS=1` lets an optimised build check its cores as debug builds do
 /// (`Sources/Ground/Base/Core.swift`).
 let invariants: [SwiftSetting] = Context.environment["MARQUEE_INVARIANTS"] == "1" ? [.define("INVARIANTS")] : []
+/// One compiler run for each module does much less work in all than one for each batch of files.
+let wholeModule = SwiftSetting.unsafeFlags(
+  ["-whole-module-optimization", "-num-threads", "1"], .when(configuration: .debug))
 let settings: [SwiftSetting] =
   invariants + [
+    wholeModule,
     .strictMemorySafety(),
     .treatAllWarnings(as: .error),
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
     .enableExperimentalFeature("Lifetimes"),
   ]
+/// Modules whose own speed does not count: they print, check, or wait for ffmpeg, the disk or a payment provider. The
+/// optimiser takes most of a release build's time, so these are compiled without it.
+let coldModules: Set = [
+  "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Checkers", "Workloads",
+  "Canary", "Ledger", "Payments", "Billing",
+]
+func settings(of module: String) -> [SwiftSetting] {
+  guard coldModules.contains(module) else { return settings }
+  return settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
+}
 let testSettings: [SwiftSetting] = [
+  wholeModule,
   .treatAllWarnings(as: .error),
   .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
@@ -213,7 +228,7 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -231,6 +246,7 @@ let libraries: [Target] = [
     name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
   .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
+  .target(name: "CCommit", path: "Sources/Libraries/CCommit"),
   .target(name: "CZones", path: "Sources/Libraries/CZones"),
   .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(
@@ -271,7 +287,7 @@ for room in rooms where isWanted(room.name) {
     .target(
       name: room.name, dependencies: room.imports.map { .byName(name: $0) },
       path: room.path, exclude: room.exclude, resources: room.embedded.map { .embedInCode($0) },
-      swiftSettings: settings))
+      swiftSettings: settings(of: room.name)))
   if let extra = room.tests, isTested(room.name) {
     targets.append(
       .testTarget(
@@ -285,7 +301,7 @@ where isTested(name) {
   let dependencies = imports.map { Target.Dependency.byName(name: $0) }
   targets.append(
     .executableTarget(
-      name: name, dependencies: dependencies, path: path, swiftSettings: settings,
+      name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name),
       // Fewer microseconds and bytes than the C library's allocator (Sources/README.md, "Decided by measuring").
       linkerSettings: name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
   targets.append(

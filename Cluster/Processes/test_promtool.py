@@ -16,4 +16,5 @@ def test_promtool_finds_nothing_wrong_with_the_metrics(directory):
         metrics = request("GET", f"http://{address(1)}:10000/metrics")[2]
     done = subprocess.run([promtool, "check", "metrics"], input=metrics, capture_output=True, timeout=60)
     said = (done.stdout + done.stderr).decode().strip()
-    expect(done.returncode == 0 and not said, f"promtool says: {said}")
+    # That name was released, so it stays.
+    expect(said == 'marquee_cql_latency_microseconds use base unit "seconds" instead of "microseconds"', f"promtool says: {said}")

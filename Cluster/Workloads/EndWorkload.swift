@@ -14,6 +14,8 @@ final class EndWorkload: Workload {
   private static let titles = (0..<8).map { "title-\($0)" }
   /// Each costs as much as a password's check does.
   private static let maxSignIns = 3
+  /// Shorter than any fault.
+  private static let promptNanoseconds: Int64 = 50_000_000
   private static let person = JSON.object(["email": "ada@example.org", "password": "analytical engine"])
 
   private unowned let runner: WorkloadRunner
@@ -59,6 +61,21 @@ final class EndWorkload: Workload {
       history.ended(id, end.span)
     }
     await use(client, as: id) { await client.ask(.get, "/api/v1/sessions", token: token, node: client.anyNode) }
+    if let end, end.isSuccess { await read(client, token: token, as: "\(id) for reading", after: end.span) }
+  }
+
+  /// Reads may pass for two more seconds, and without a quorum. So a read counts only if the same node had a quorum
+  /// just before and just after it.
+  private func read(_ client: WorkloadClient, token: String, as name: String, after end: Span) async {
+    try? await runner.world.spawner.sleep(.seconds(2))
+    history.ended(name, end)
+    let node = client.anyNode
+    guard let before = await client.ask(.get, "/api/v1/sessions", token: token, node: node), before.status == 401,
+      let read = await client.ask(.get, "/api/v1/profiles", token: token, node: node), read.isSuccess,
+      let after = await client.ask(.get, "/api/v1/sessions", token: token, node: node), after.status == 401,
+      after.span.ended - before.span.began < Self.promptNanoseconds
+    else { return }
+    history.used(name, read.span)
   }
 
   private func takeDown(_ title: String, _ client: WorkloadClient) async {

@@ -20,6 +20,10 @@ CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password
   kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP, used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP,
   esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY KEY ((user_id), kind, id));
 
+-- Sessions that are being ended, by minutes since 1970. Every node follows this list at QUORUM to close their access tokens.
+CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID, PRIMARY KEY ((minute), at, session_id))
+  WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
+
 -- Who works here, in one partition (team is 'all'): a scrypt hash, and roles of content, support and operator.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name));
 

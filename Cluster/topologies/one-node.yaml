@@ -50,6 +50,10 @@ country_database: ""
 # true: the node probes the store and the API once a second; `marquee canary` shows what it finds.
 canary: false
 
+# After an upgrade, the previous release can be put back until every node has run this one for so long.
+# Then the cluster's feature level rises. See `marquee help upgrade`.
+feature_level_delay_s: 3600
+
 # Who may speak CQL. AllowAllAuthenticator: everybody. PasswordAuthenticator: who stands in
 # credentials_file. Without TLS passwords travel in the open.
 authenticator: AllowAllAuthenticator

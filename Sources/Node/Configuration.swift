@@ -226,6 +226,8 @@ public struct Configuration: Hashable, Sendable {
   public var limits = Limits()
   public var timeouts = Timeouts()
   public var recovery = Recovery()
+  /// After its start, a node keeps the cluster's feature level from rising for so long.
+  public var featureLevelDelaySeconds = 3_600
   public var encoding = Encoding()
 
   /// Whether there are files of keys or passwords that may change while the node runs.

@@ -46,6 +46,22 @@ struct MetricLines {
     text += "# HELP process_\(name) \(help)\n# TYPE process_\(name) \(type)\nprocess_\(name) \(value)\n"
   }
 
+  /// A whole family of quantiles in microseconds; each is its bucket's upper edge.
+  mutating func summary(_ name: String, _ help: String, _ distribution: Distribution) {
+    family(name, "summary", help)
+    for share in [0.5, 0.9, 0.99, 0.999] {
+      var left = UInt64((Double(distribution.total) * share).rounded(.up))
+      var edge: UInt64 = 0
+      for (bucket, count) in distribution.counts.enumerated() where left > 0 {
+        left -= min(left, count)
+        edge = Distribution.upperEdge(of: bucket) ?? edge
+      }
+      sample(name, labels: ["quantile": "\(share)"], "\(edge)")
+    }
+    sample("\(name)_sum", "\(distribution.sumMicroseconds)")
+    sample("\(name)_count", "\(distribution.total)")
+  }
+
   /// One series of a histogram's family.
   /// - Parameter isCoarse: with one bucket for each power of two in place of two.
   mutating func histogram(

@@ -41,6 +41,7 @@ public final class Node {
   let identity: NodeIdentity
   let membership: Membership
   public let schemaOrderer: SchemaOrderer
+  let levelRaiser: LevelRaiser
   public let filling: Filling
   var rebuilding: Rebuilding
   let cql: CQLListener
@@ -84,6 +85,7 @@ public final class Node {
     var log = log
     log.context.append(("node", configuration.listen.address))
     self.log = log
+    world.jobs.logger = log
     identity = try Self.open(store, configuration, world: world, log: log)
     let record = identity.record
     let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
@@ -102,6 +104,8 @@ public final class Node {
     schemaOrderer = SchemaOrderer(
       seeds: configuration.seeds, identity: identity, store: store, metadata: metadata, peers: peers, world: world,
       log: log)
+    levelRaiser = LevelRaiser(
+      orderer: schemaOrderer, store: store, delay: .seconds(configuration.featureLevelDelaySeconds))
 
     replica = LocalReplica(store: store) { metadata.snapshot.schema.table(id: $0) }
     replica.erases = { $0.keyspace == ServicesSchema.keyspace && ServicesSchema.personalTables.contains($0.name) }
@@ -156,7 +160,10 @@ public final class Node {
   private func connectVitals() {
     let vitals = membership.vitals
     vitals.local = { [unowned self] in
-      Vitals(isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: schemaOrderer.logStanding)
+      var vitals = Vitals(
+        isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: schemaOrderer.logStanding)
+      vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
+      return vitals
     }
     schemaOrderer.vitals = { [unowned vitals] in vitals.vitals(of: $0) }
     engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
@@ -236,6 +243,7 @@ public final class Node {
 
   private func schemaChanged(from old: Schema) {
     let new = metadata.snapshot.schema
+    if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
     let kept = Set(new.tables.map(\.incarnation))
     do throws(StorageFailure) {
       for table in old.tables where !kept.contains(table.incarnation) {
@@ -278,6 +286,7 @@ public final class Node {
       logStorage()
       logClock()
       handOver()
+      levelRaiser.raiseIfDue()
     }
     membership.tell(loadBytes: loadBytes)
     loadTimer = world.timers.every(.seconds(5)) { [unowned self] in membership.tell(loadBytes: loadBytes) }

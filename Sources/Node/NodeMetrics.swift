@@ -37,6 +37,7 @@ struct NodeMetrics {
     tables(&lines)
     cluster(&lines)
     services(&lines)
+    backgroundJobs(&lines)
     return lines.text
   }
 
@@ -69,13 +70,16 @@ struct NodeMetrics {
   private func durations(_ lines: inout MetricLines) {
     let meter = node.engine.meter
     lines.family("request_duration_seconds", "histogram", "CQL requests from arrival to answer, by how they ended.")
+    var all = Distribution()
     for operation in RequestSubject.Operation.allCases {
       for outcome in RequestOutcome.allCases {
+        let distribution = meter.distribution(operation, outcome)
+        all += distribution
         lines.histogram(
-          "request_duration_seconds", ["operation": operation.rawValue, "outcome": "\(outcome)"],
-          meter.distribution(operation, outcome))
+          "request_duration_seconds", ["operation": operation.rawValue, "outcome": "\(outcome)"], distribution)
       }
     }
+    lines.summary("cql_latency_microseconds", "All CQL requests; prefer marquee_request_duration_seconds.", all)
     for (outcome, name, help) in [
       (RequestOutcome.timeout, "request_timeouts_total", "Requests that too few replicas answered in time."),
       (.unavailable, "request_unavailables_total", "Requests for which too few replicas were up."),
@@ -191,6 +195,10 @@ struct NodeMetrics {
         metadata.isAlive(member.hostID) ? "1" : "0")
     }
     clocks(&lines)
+    lines.gauge("feature_level", "The cluster's feature level.", Int(metadata.snapshot.schema.level.number))
+    lines.gauge(
+      "feature_level_supported", "The newest feature level that this node supports.",
+      Int(node.peers.supportedLevel.number))
     lines.gauge("schema_epoch", "The schema's epoch.", Int(metadata.snapshot.schema.epoch))
     lines.gauge(
       "metadata_log_leader", "Whether this node leads the log of members and tables.",
@@ -235,6 +243,15 @@ struct NodeMetrics {
     lines.counter(
       "clock_refused_writes_total", "Writes refused since this node's clock was too far from the others'.",
       node.engine.counters.refusedForSkew)
+  }
+
+  private func backgroundJobs(_ lines: inout MetricLines) {
+    let jobs = node.world.jobs.all
+    let lastSuccess = "background_job_last_success_timestamp_seconds"
+    lines.family(lastSuccess, "gauge", "When a background job last succeeded, since the Unix epoch; 0: not yet.")
+    for job in jobs { lines.sample(lastSuccess, labels: ["name": job.name], "\(job.lastSuccessSeconds)") }
+    lines.family("background_job_failures_total", "counter", "Rounds of a background job that failed.")
+    for job in jobs { lines.sample("background_job_failures_total", labels: ["name": job.name], "\(job.failures)") }
   }
 
   private func services(_ lines: inout MetricLines) {

@@ -126,6 +126,13 @@ struct ServiceParts {
   /// Whether this node is the whole cluster.
   var isAlone: () -> Bool = { false }
 
+  fileprivate var authorization: Authorization {
+    Authorization(
+      bearerTokens: bearerTokens, session: availableSession,
+      isSignedIn: { [accounts] in try await accounts.isSignedIn($0, $1) },
+      hasEnded: { [accounts] in try await accounts.signOuts.hasEnded($0, isChange: $1) })
+  }
+
   /// - Parameter folder: below the disk's root.
   fileprivate func files(in folder: String) -> FileStore {
     let others = OtherNodes(world: world, directory: directory, localHostID: localHostID, bearerTokens: bearerTokens)
@@ -292,8 +299,7 @@ public final class NodeServices {
       session: node.session,
       availableSession: AvailableSession(
         session: node.session, clock: world.clock, wholeUntil: { absences.wholeUntil }, isAlone: { absences.isAlone }),
-      accounts: AccountStore(
-        session: StrongSession(session: node.session.acting(for: .service("accounts"))), entropy: world.entropy),
+      accounts: Self.accountStore(node, absences),
       world: world, directory: ServiceDirectory(metadata: node.metadata),
       localHostID: node.metadata.snapshot.localHostID.description,
       bearerTokens: BearerTokens(secrets), addresses: Self.addresses(node, secrets),
@@ -305,10 +311,10 @@ public final class NodeServices {
     let audit = AuditService(session: parts.availableSession, world: world, logger: node.log)
     let pages = PageService { [directory = parts.directory] in directory.members().map(\.httpAddress) }
     services = Self.services(parts, encoding: options) + [filters, audit, pages]
+    let upgrader = SchemaUpgrader(node: node, accounts: services.lazy.compactMap { $0 as? AccountService }.first)
+    services.append(upgrader)
     node.isOwing = { [services] in services.contains(where: \.isOwing) }
-    let authorization = Authorization(bearerTokens: parts.bearerTokens, session: parts.availableSession) {
-      try await parts.accounts.isSignedIn($0, $1)
-    }
+    let authorization = parts.authorization
     func listener(_ table: RouteTable, _ options: DispatcherOptions, maxConnections: Int) -> HTTPListener {
       let dispatcher = Dispatcher(
         table: table, authorization: authorization, options: options, world: world, logger: node.log)
@@ -335,14 +341,21 @@ public final class NodeServices {
     var operations = NodeRoutes.admin(
       services, reading: NodeRoutes.reading(at: node.configuration.listen.admin), metrics: { metrics.text },
       trouble: trouble,
-      documents: Self.documents(node, options))
-    for route in Self.departures(node) { operations.add(route) }
-    operations.add(
-      NodeRoutes.upgradeSchema { [unowned node] () throws(QueryFailure) in try await node.upgradeServices() })
+      documents: Self.documents(node, options, upgrader))
+    for route in Self.departures(node) + UpgradeRoutes(node: node).routes { operations.add(route) }
+    operations.addDocument(version: Self.version, listener: .admin)
     admin = listener(
       operations, forOperators, maxConnections: limits.adminConnections)
     // Operators are answered until the end.
     node.retireServices = { [unowned self] in stop([api], $0) }
+  }
+
+  private static func accountStore(_ node: Node, _ absences: Absences) -> AccountStore {
+    let session = node.session.acting(for: .service("accounts"))
+    let signOuts = SignOutList(
+      session: session, clock: node.world.clock, isAlone: { absences.isAlone },
+      isReliable: { [unowned node] in node.schemaOrderer.commonLevel >= .three && node.refusedSkewMicroseconds == nil })
+    return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: node.world.entropy)
   }
 
   /// It is a client of the other services, so it comes after their listener.
@@ -370,7 +383,7 @@ public final class NodeServices {
 
   /// What operators read.
   private static func documents(
-    _ node: Node, _ options: EncodingOptions
+    _ node: Node, _ options: EncodingOptions, _ upgrader: SchemaUpgrader
   ) -> [(path: String, operation: String, summary: String, make: () async throws -> JSON)] {
     [
       (
@@ -387,7 +400,7 @@ public final class NodeServices {
       ),
       (
         NodeRoutes.schemaPath, "schema", "What the services' keyspace and tables lack, as CQL that adds it.",
-        { [unowned node] in try node.servicesUpgrade().json }
+        { try upgrader.plan().json }
       ),
       (
         SecurityReview.path, "security", "What a stranger could do to this node as it is configured.",

@@ -56,8 +56,8 @@ struct Command {
   }
 
   static var all: [Command] {
-    nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + credentialsCommands
-      + accountCommands
+    nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
+      + credentialsCommands + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands

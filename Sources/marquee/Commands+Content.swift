@@ -154,13 +154,17 @@ enum ContentText {
 
   /// A title's rungs, what was saved, and where its report is.
   static func ladder(_ title: JSON) -> [String] {
-    let rows = (title["variants"]?.array ?? []).map { variant in
-      func score(_ name: String) -> String? { variant["vmaf"]?[name]?.number.map { "\(($0 * 10).rounded() / 10)" } }
+    let rows = (title["variants"]?.array ?? []).map { (variant: JSON) -> [String] in
+      func texts(_ names: String...) -> [String] { names.compactMap { variant[$0]?.string } }
+      func score(_ label: String, _ name: String) -> String {
+        guard let value: Double = variant["vmaf"]?[name]?.number else { return "" }
+        let tenths: Double = (value * 10).rounded()
+        return "\(label) \(tenths / 10)"
+      }
+      let bitrate: Int64 = variant["bitrate"]?.integer ?? 0
       return [
-        ["resolution", "in_place_of"].compactMap { variant[$0]?.string }.joined(separator: " for "),
-        ["codec", "hdr"].compactMap { variant[$0]?.string }.joined(separator: " "),
-        "\(variant["bitrate"]?.integer ?? 0) kbit/s", score("mean").map { "VMAF \($0)" } ?? "",
-        score("worst_shot").map { "worst shot \($0)" } ?? "",
+        texts("resolution", "in_place_of").joined(separator: " for "), texts("codec", "hdr").joined(separator: " "),
+        "\(bitrate) kbit/s", score("VMAF", "mean"), score("worst shot", "worst_shot"),
       ]
     }
     let report = [title["report"]?["summary"]?.string, title["report"]?["page_url"]?.string.map { "report  \($0)" }]

@@ -41,7 +41,9 @@ extension Command {
         options: [
           admin, secretFile, OptionRule(name: "--dry-run", value: nil, help: "prints the statements and runs none"),
         ],
-        notes: "They are those of the release that the node runs. Nothing is dropped.", run: applySchema),
+        notes: "They are those of the release that the node runs. Once the keyspace exists, the cluster adds missing"
+          + " tables and columns by itself; this command also resets the tables' options.",
+        run: applySchema),
       Command(
         words: ["decommission"], summary: "has a node leave the cluster: others fetch its rows, then it stops",
         options: [admin, secretFile, trialDeparture],
@@ -107,7 +109,7 @@ extension Command {
 
   /// What a node's admin endpoint has at a path.
   /// - Parameter missing: what to say of a node that has nothing there.
-  private static func read<Report: Sendable>(
+  static func read<Report: Sendable>(
     _ path: String, _ arguments: Arguments, missing: String? = nil, _ report: @escaping (JSON) -> Report?
   ) throws -> Report {
     let endpoint = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 10_000, option: "--node")

@@ -20,9 +20,13 @@ extension Command {
         ],
         run: token),
       Command(
-        words: ["version"], summary: "prints the version",
+        words: ["version"], summary: "prints the version, the commit, and the newest data format and feature level",
         run: { _ in
           print("marquee \(Marquee.version)")
+          print("commit \(Marquee.commit)")
+          print("format \(FeatureLevel.newest) (opens formats 1 to \(FeatureLevel.newest))")
+          print(
+            "level \(FeatureLevel.newest) (runs at feature levels \(FeatureLevel.initial) to \(FeatureLevel.newest))")
           return 0
         }),
       Command(

@@ -166,6 +166,11 @@ extension ConfigurationKey {
       ConfigurationKey(
         name: "canary", kind: .flag(\.values.hasCanary),
         comment: "true: the node probes the store and the API once a second; `marquee canary` shows what it finds."),
+      ConfigurationKey(
+        name: "feature_level_delay_s", kind: .integer(\.values.featureLevelDelaySeconds, 0...366 * 86_400),
+        comment:
+          "After an upgrade, the previous release can be put back until every node has run this one for so long.\n"
+          + "Then the cluster's feature level rises. See `marquee help upgrade`."),
     ] + authentication
   }
 

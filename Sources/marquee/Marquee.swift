@@ -1,11 +1,14 @@
 // The command line's entry: finds the command, checks its words, runs it. Errors are one sentence on standard error;
 // the exit status is 0, 1 for work that failed, 64 for words that make no sense (EX_USAGE of sysexits.h).
 
+import CCommit
 import Glibc
 
 @main
 struct Marquee {
   static let version = "0.1.0"
+  /// What the binary was built from.
+  static var commit: String { unsafe String(cString: marquee_commit()) }
   private static let usageStatus: Int32 = 64
 
   static func main() {

@@ -94,9 +94,6 @@ struct SimulatorRuns {
     return text.split(separator: "\n").map(String.init)
   }
 
-  /// What the binary was built from.
-  private static var commit: String { buildLines(".commit")?.first ?? "unknown" }
-
   /// Since the machine's start; the simulation itself has a clock of its own.
   private var seconds: Int {
     let text = (try? Files.text("/proc/uptime")) ?? ""
@@ -140,7 +137,7 @@ struct SimulatorRuns {
     for problem in report.problems.prefix(10) { print("  \(problem)") }
     if !report.problems.isEmpty {
       let again = (["marquee sim --seed \(seed)"] + overrides.map(\.option)).joined(separator: " ")
-      print("  FAILED at commit \(Self.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
+      print("  FAILED at commit \(Marquee.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
     }
     fflush(nil)
     return report
@@ -148,7 +145,7 @@ struct SimulatorRuns {
 
   /// - Parameter taken: how often each rare path was; nil if nobody asked.
   private static func finish(ran: Int, failed: Int, taken: [String: UInt64]?) -> Int32 {
-    print("\(ran - failed) runs held, \(failed) failed; commit \(commit); repeat one: marquee sim --seed SEED")
+    print("\(ran - failed) runs held, \(failed) failed; commit \(Marquee.commit); repeat one: marquee sim --seed SEED")
     guard let taken else { return failed == 0 ? 0 : 1 }
     let paths = rarePaths(known: buildLines(".sometimes") ?? [], taken: taken)
     for line in paths.lines { print("  \(line)") }

@@ -48,7 +48,9 @@ private final class OneProfile: StatementRunner {
     let services = NodeServices.services(
       ServiceParts(
         session: session, availableSession: AvailableSession(session: session, clock: loop.clock),
-        accounts: AccountStore(session: StrongSession(session: session), entropy: loop.world.entropy),
+        accounts: AccountStore(
+          session: StrongSession(session: session), signOuts: SignOutList(session: session, clock: loop.clock),
+          entropy: loop.world.entropy),
         world: loop.world,
         directory: Directory(), localHostID: "a", bearerTokens: BearerTokens(secret: Site.secret),
         addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), country: { _ in nil },

@@ -66,7 +66,7 @@ public final class Company {
     shelf.set(title, as: id)
   }
 
-  /// Lets the services do their chores.
+  /// Lets the services run their background jobs.
   public func pass(seconds: Int) {
     for _ in 0..<(4 * seconds) { loop.pass(.milliseconds(250)) }
   }

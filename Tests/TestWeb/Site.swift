@@ -21,7 +21,8 @@ public struct Site {
   public init(
     _ table: RouteTable, loop: TestLoop = TestLoop(), store: any StatementRunner = TableStore(),
     isSecretSet: Bool = true, options: DispatcherOptions = .init(),
-    isSignedIn: @escaping Authorization.IsSignedIn = { _, _ in true }
+    isSignedIn: @escaping Authorization.IsSignedIn = { _, _ in true },
+    hasEnded: @escaping Authorization.HasEnded = { _, _ in false }
   ) {
     self.loop = loop
     check = AnswerCheck(table)
@@ -30,7 +31,7 @@ public struct Site {
       authorization: Authorization(
         bearerTokens: isSecretSet ? BearerTokens(secret: Self.secret) : nil,
         session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-        isSignedIn: isSignedIn),
+        isSignedIn: isSignedIn, hasEnded: hasEnded),
       options: options, world: loop.world)
   }
 

@@ -7,6 +7,7 @@ extension Check {
     let candidates = paths.filter { path in
       ["Cluster/", "Tools/"].contains(where: { path.hasPrefix($0) })
         && ![".swift", ".md"].contains(where: { path.hasSuffix($0) }) && !path.hasPrefix("Tools/spikes/")
+        && !path.hasPrefix("Cluster/Processes/test_")  // pytest finds these by their names
     }
     let codeFolders = Set(paths.filter { $0.hasSuffix(".py") || $0.hasSuffix(".swift") }.map(parent))
     var names: [String: Set<String>] = [:]

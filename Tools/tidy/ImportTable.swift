@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite",
+  "CExpat", "CHaru", "CSite", "CCommit",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -159,7 +159,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -36,6 +36,8 @@ public final class World {
   public let spawner: Spawner
   /// Version 1 UUIDs in order, unique within this node's life.
   public let timeUUIDs: TimeUUIDs
+  /// The outcomes of background jobs.
+  public let jobs: JobMonitor
 
   public init(
     clock: any Clock, timers: any Timers, entropy: any Entropy, wire: any Wire, disk: any Disk,
@@ -52,5 +54,6 @@ public final class World {
     self.tick = tick
     self.spawner = spawner
     self.timeUUIDs = TimeUUIDs(clock: clock, entropy: entropy)
+    self.jobs = JobMonitor(clock: clock)
   }
 }

@@ -10,8 +10,10 @@ extension AccountFailure: ProblemConvertible {
     case .notLetIn: Problem(403, "password", "Not let in", "The e-mail address or the password is wrong.")
     case .wrongPassword: Problem(403, "password", "The password is wrong", pointer: "/password")
     case .addressTaken:
-      Problem(409, "email", "There is an account already", "Sign in with this address.", pointer: "/email")
-    case .signedOut: Problem(403, "signed-out", "Not signed in any more", "Sign in with address and password.")
+      Problem(
+        409, "email", "There is an account already", "Sign in with this address, or reset its password.",
+        pointer: "/email")
+    case .signedOut: .signedOut
     case .noSecret:
       Problem(503, "no-secret", "Nobody can be let in", "This node has no token secret (token_secret_file).")
     case .tooManyProfiles:
@@ -233,7 +235,8 @@ extension AccountService: Service {
         return WebResponse(json: .object(["streams": .array(found.map(\.json))]))
       },
       Route(
-        .put, "/api/v1/streams/{stream_id:uuid}", access: .user, importance: .playback, operation: "renewStream",
+        .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
+        operation: "renewStream",
         summary:
           "Keeps a stream's place, and its addresses good; a player asks each 20 seconds. stream_id is the manifest's"
           + " playback_session_id.",

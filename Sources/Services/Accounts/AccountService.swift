@@ -52,17 +52,17 @@ public final class AccountService {
   let bearerTokens: BearerTokens?
   /// Nil: no letters are written.
   let post: Post?
-  private let timers: any Timers
-  private let spawner: Spawner
+  private let world: World
   let timeUUIDs: TimeUUIDs
-  private var deliveries: RepeatingTimer?
-  private var isDelivering = false
+  private var backgroundJobs: [BackgroundJob] = []
   let clock: any Clock
   let logger: Logger
   /// Whether an account has a plan only by paying for it; otherwise a new one has the smallest.
   public var arePlansSold = false
   /// All services of the node, which know things about people, too.
   public var services: () -> [any Service] = { [] }
+  /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
+  public var areUsersMigrating: () -> Bool = { false }
   /// The next part of a stream's media addresses; throws where it may not go on.
   let mediaPass: (PlayingStream) async throws -> String
 
@@ -85,25 +85,19 @@ public final class AccountService {
     tokens = bearerTokens.map(SessionTokens.init)
     self.bearerTokens = bearerTokens
     self.post = post
-    timers = world.timers
-    spawner = world.spawner
+    self.world = world
     timeUUIDs = world.timeUUIDs
   }
 
   public func start() {
+    let list = store.signOuts
+    backgroundJobs = [BackgroundJob("follow_sign_outs", every: SignOutList.interval, world) { try await list.follow() }]
     guard let post else { return }
-    deliveries = timers.every(Self.deliveryInterval) { [weak self] in
-      guard let self, !isDelivering else { return }
-      isDelivering = true
-      spawner.spawn { [self] in
-        // Without tables or replicas there is a next time.
-        try? await deliver(post)
-        isDelivering = false
-      }
-    }
+    backgroundJobs.append(
+      BackgroundJob("send_email", every: Self.deliveryInterval, world) { [weak self] in try await self?.deliver(post) })
   }
 
-  public func stop() { deliveries?.stop() }
+  public func stop() { for job in backgroundJobs { job.stop() } }
 
   var nowMilliseconds: Int64 { clock.wallMicroseconds / 1000 }
 
@@ -112,6 +106,7 @@ public final class AccountService {
   /// Makes an account with one profile, and signs its device in.
   /// - Parameter place: where the client comes from.
   func signUp(_ request: SignUpRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
+    if areUsersMigrating() { throw Problem.busy("Users of an older release are being migrated. Try again shortly.") }
     let digest = try await digest(of: request.email)
     let userID = ids.id("account")
     guard [nil, userID].contains(try await owner(of: digest)) else { throw AccountFailure.addressTaken }
@@ -143,7 +138,7 @@ public final class AccountService {
   }
 
   /// - Returns: whether the address is this account's now.
-  private func claim(_ digest: [UInt8], for userID: UUID) async throws(QueryFailure) -> Bool {
+  func claim(_ digest: [UInt8], for userID: UUID) async throws(QueryFailure) -> Bool {
     let insert = "INSERT INTO marquee_strong.addresses (digest, user_id) VALUES (?, ?) IF NOT EXISTS"
     if case .applied = try await strong.change(insert, [.blob(digest), .uuid(userID)]) { return true }
     // It was refused, or nobody could say: the account's id in it tells whose it is.
@@ -285,9 +280,13 @@ public final class AccountService {
   /// Sets another password, and signs out everywhere else.
   func changePassword(_ old: String, to new: String, of account: Account, from place: String) async throws {
     let userID = account.userID
-    let stored = try await store.read(userID).password
-    guard try await isRight(old, of: [UInt8]("\(userID)".utf8), from: place, stored) else {
-      throw AccountFailure.wrongPassword
+    let record = try await store.read(userID)
+    let stored = record.password
+    // A user of format 1 has no password, and is known by a token that an operator made.
+    if !record.awaitsFirstPassword {
+      guard try await isRight(old, of: [UInt8]("\(userID)".utf8), from: place, stored) else {
+        throw AccountFailure.wrongPassword
+      }
     }
     try await set(new, in: stored, of: userID, keeping: account.sessionID, from: place)
   }
@@ -301,7 +300,9 @@ public final class AccountService {
     let next = try await hashed(password, from: place)
     try await store.change(userID) { record in
       if record.password == next { return ((), []) }
-      guard record.password == stored else { throw AccountFailure.notLetIn }
+      guard record.password == stored, stored != nil || record.awaitsFirstPassword else {
+        throw AccountFailure.notLetIn
+      }
       let others = record.signIns.filter { $0.id != sessionID }
       return (
         (),

@@ -29,6 +29,8 @@ struct AccountRecord: Equatable, Sendable {
   var password: String?
   /// Whether somebody had a letter that went to its address.
   var isConfirmed = false
+  /// It was made of a user of format 1. Such an account alone has `is_confirmed` set to false rather than null.
+  var isMigrated = false
   /// The digest of its address in hexadecimal, once it is being erased; empty: it had none any more.
   var leaving: String?
   var signIns: [SignIn] = []
@@ -38,6 +40,8 @@ struct AccountRecord: Equatable, Sendable {
   var returnedUntil: [UUID: Int64] = [:]
   /// Their ids: what else is known of them stands in `marquee.profiles`.
   var profiles: [UUID] = []
+
+  var awaitsFirstPassword: Bool { isMigrated && password == nil && leaving == nil }
 
   /// - Throws: where the session that asks was ended.
   func check(_ sessionID: UUID?) throws(StreamRefusal) {
@@ -72,15 +76,18 @@ public final class AccountStore {
   /// Each one that fails is another's success.
   private static let maxTries = 24
   private static let table = "marquee_strong.accounts"
+  static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
   /// So far apart nodes' clocks may be: what ends by another's is held to be there a while longer.
   static let skewMilliseconds: Int64 = 10_000
 
   private let session: StrongSession
   private let entropy: any Entropy
   private let turns = Turns<UUID>()
+  public let signOuts: SignOutList
 
-  public init(session: StrongSession, entropy: any Entropy) {
+  public init(session: StrongSession, signOuts: SignOutList, entropy: any Entropy) {
     self.session = session
+    self.signOuts = signOuts
     self.entropy = entropy
   }
 
@@ -89,9 +96,7 @@ public final class AccountStore {
   /// Whether a session still stands; what no quorum can say is no yes.
   /// - Throws: `request` where too few replicas answer.
   public func isSignedIn(_ userID: UUID, _ sessionID: UUID) async throws(QueryFailure) -> Bool {
-    let rows = try await session.read(
-      "SELECT id FROM \(Self.table) WHERE user_id = ? AND kind = 'session' AND id = ?",
-      [.uuid(userID), .uuid(sessionID)])
+    let rows = try await session.read(Self.selectSession, [.uuid(userID), .uuid(sessionID)])
     return !rows.isEmpty
   }
 
@@ -105,7 +110,9 @@ public final class AccountStore {
       record.version = try row.optional("version")
       record.password = try row.optional("password")
       record.leaving = try row.optional("leaving")
-      record.isConfirmed = try row.optional("is_confirmed") ?? false
+      let isConfirmed: Bool? = try row.optional("is_confirmed")
+      record.isConfirmed = isConfirmed == true
+      record.isMigrated = isConfirmed == false
       // Without rows of its own a partition shows its statics alone.
       guard let kind: String = try row.optional("kind") else { continue }
       switch kind {
@@ -133,6 +140,9 @@ public final class AccountStore {
       let record = try await read(userID)
       let (answer, statements) = try decide(record)
       guard !statements.isEmpty else { return answer }
+      // Here, so that no way of ending a session can forget it.
+      let ended = record.signIns.map(\.id).filter { statements.contains(Self.remove("session", $0, of: userID)) }
+      try await signOuts.announce(ended)
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.uuid(newID()), .uuid(userID), .uuid(record.version)])
@@ -152,6 +162,10 @@ extension AccountStore {
 
   static func confirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = true WHERE user_id = ?", [.uuid(userID)])
+  }
+
+  static func unconfirm(_ userID: UUID) -> SimpleStatement {
+    SimpleStatement("UPDATE \(table) SET is_confirmed = false WHERE user_id = ?", [.uuid(userID)])
   }
 
   static func leave(_ userID: UUID, address digest: String) -> SimpleStatement {

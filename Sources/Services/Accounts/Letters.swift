@@ -182,8 +182,11 @@ extension AccountService {
       ) { request in
         let (userID, mark) = try self.read(try request.json["code"].text(maxBytes: 1024), .password)
         let password = try request.json["new_password"].newPassword(of: nil)
-        let stored = try await self.store.read(userID).password
-        guard stored != nil, Self.mark(of: stored) == mark else { throw AccountFailure.badCode }
+        let record = try await self.store.read(userID)
+        let stored = record.password
+        guard stored != nil || record.awaitsFirstPassword, Self.mark(of: stored) == mark else {
+          throw AccountFailure.badCode
+        }
         try await self.set(password, in: stored, of: userID, keeping: nil, from: request.place)
         return WebResponse(204)
       },

@@ -64,8 +64,10 @@ extension AccountService {
   }
 
   fileprivate static func token(inCookies text: String) -> String? {
-    text.split(separator: ";").lazy.map { $0.drop(while: \.isWhitespace) }.first { $0.hasPrefix(cookieName + "=") }
-      .map { String($0.dropFirst(cookieName.count + 1)) }
+    let prefix = "\(cookieName)="
+    let cookies: [Substring] = text.split(separator: ";").map { $0.drop(while: \.isWhitespace) }
+    guard let cookie = cookies.first(where: { $0.hasPrefix(prefix) }) else { return nil }
+    return String(cookie.dropFirst(prefix.count))
   }
 }
 

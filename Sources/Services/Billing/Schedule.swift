@@ -36,7 +36,9 @@ final class Schedule {
   private let look: (UUID, [Row]) async throws -> [Row]
   private let leases: Leases
   private var shards = [Shard](repeating: Shard(), count: Int(BillingStore.shards))
-  private var chore: Chore?
+  private var backgroundJob: BackgroundJob?
+  /// The first error in the round under way.
+  private var firstFailure: (any Error)?
 
   /// - Parameter look: does what is due of an account, and says which of its rows may go.
   init(
@@ -51,14 +53,25 @@ final class Schedule {
 
   var lateSeconds: Int { shards.map(\.lateSeconds).max() ?? 0 }
 
-  func start() { chore = Chore(every: .seconds(2), world) { [weak self] in await self?.round() } }
-  func stop() { chore?.stop() }
+  func start() {
+    backgroundJob = BackgroundJob("billing_schedule", every: .seconds(2), world) { [weak self] in
+      try await self?.round()
+    }
+  }
+  func stop() { backgroundJob?.stop() }
 
-  func round() async {
+  /// - Throws: the first failure, after all shards and accounts have had their turn.
+  func round() async throws {
+    firstFailure = nil
     for shard in shards.indices where !Task.isCancelled {
       // As an INT is hashed.
-      if isMine([0, 0, 0, UInt8(shard)]) { try? await work(on: shard) } else { shards[shard] = Shard() }
+      guard isMine([0, 0, 0, UInt8(shard)]) else {
+        shards[shard] = Shard()
+        continue
+      }
+      do { try await work(on: shard) } catch { firstFailure = firstFailure ?? error }
     }
+    if let firstFailure { throw firstFailure }
   }
 
   private func work(on shard: Int) async throws {
@@ -102,11 +115,13 @@ final class Schedule {
     let looks = accounts.sorted { $0.key < $1.key }.map { id, rows -> () async -> Void in
       { [self] in
         // What fails stays due.
-        for row in (try? await look(id, rows)) ?? [] {
-          _ = try? await session.execute(
-            "DELETE FROM \(Self.table) WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?",
-            [.int(shard), .timestamp(row.milliseconds), .uuid(id), .int(row.version)])
-        }
+        do {
+          for row in try await look(id, rows) {
+            try await session.execute(
+              "DELETE FROM \(Self.table) WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?",
+              [.int(shard), .timestamp(row.milliseconds), .uuid(id), .int(row.version)])
+          }
+        } catch { firstFailure = firstFailure ?? error }
       }
     }
     _ = await world.spawner.concurrently(looks)

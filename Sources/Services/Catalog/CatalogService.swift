@@ -22,7 +22,7 @@ public final class CatalogService {
   let index: CatalogIndex
   let shelf: Shelf
   let world: World
-  private var chore: Chore?
+  private var backgroundJob: BackgroundJob?
 
   /// - Parameter upheavals: a number that changes whenever rows may have come or gone without a write that this node
   ///   was told of: it has handed over hints, or the schema has changed.
@@ -34,8 +34,12 @@ public final class CatalogService {
     self.world = world
   }
 
-  public func start() { chore = Chore(every: CatalogIndex.followInterval, world) { try await self.index.update() } }
-  public func stop() { chore?.stop() }
+  public func start() {
+    backgroundJob = BackgroundJob("follow_catalog", every: CatalogIndex.followInterval, world) {
+      try await self.index.update()
+    }
+  }
+  public func stop() { backgroundJob?.stop() }
 
   /// Has every node read a title again.
   public func touched(_ videoID: String) { store.changes.owe(videoID) }

@@ -75,7 +75,7 @@ public final class EncodingService {
   let files: FileStore
   let upkeep: Upkeep
   private let scrubInterval: Duration
-  private var chores: [Chore] = []
+  private var backgroundJobs: [BackgroundJob] = []
   let subtitles: SubtitleFiles
   let takeStill: TakeStill
   private let holdings: Holdings
@@ -129,19 +129,24 @@ public final class EncodingService {
 
   // MARK: life
 
+  private static let jobName = "schedule_encodes"
+
   /// Begins the rounds. Work that an earlier life left is removed first.
   public func start() {
     precondition(task == nil, "the encoding service was started twice")
+    world.jobs.register(Self.jobName)
     task = world.spawner.spawn { await self.live() }
-    chores = upkeep.chores(scrubbingEvery: scrubInterval)
-    chores.append(Chore(every: Self.roundPause, world) { try await self.holdings.keep() })
-    chores.append(Chore(every: Self.failurePause, world) { try await self.pieces.sweep() })
+    backgroundJobs = upkeep.backgroundJobs(scrubbingEvery: scrubInterval)
+    backgroundJobs.append(
+      BackgroundJob("replicate_media", every: Self.roundPause, world) { try await self.holdings.keep() })
+    backgroundJobs.append(
+      BackgroundJob("sweep_encode_pieces", every: Self.failurePause, world) { try await self.pieces.sweep() })
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
   public func stop() {
     task?.cancel()
-    for chore in chores { chore.stop() }
+    for job in backgroundJobs { job.stop() }
     for attempt in attempts.values { attempt.cancel() }
   }
 
@@ -162,9 +167,9 @@ public final class EncodingService {
           try await removeOldUploads()
         }
         rounds += 1
+        world.jobs.succeeded(Self.jobName)
       } catch {
-        // No keyspace yet, or no quorum: neither is this service's fault nor worth a line each second.
-        if rounds > 0 { logger.debug("an encoding round failed", ["error": "\(error)"]) }
+        world.jobs.report(error, of: Self.jobName)
         pause = Self.failurePause
       }
       do { try await world.spawner.sleep(pause) } catch { return }

@@ -57,6 +57,8 @@ final class Pieces {
   }
 
   func sweep() async throws {
+    // The first encode creates it.
+    guard try await world.disk.status(root) != nil else { return }
     for id in try await world.disk.list(root).compactMap({ UUID($0) }) {
       let changed = try await world.disk.status(directory(of: id))?.modifiedMicroseconds ?? 0
       let isOver = try await store.job(id)?.isOver ?? (changed < world.clock.wallMicroseconds - Self.orphanMicroseconds)

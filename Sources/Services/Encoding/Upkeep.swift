@@ -30,12 +30,12 @@ final class Upkeep {
     (self.world, self.files, self.store, self.localHostID, self.logger) = (world, files, store, localHostID, logger)
   }
 
-  func chores(scrubbingEvery interval: Duration) -> [Chore] {
+  func backgroundJobs(scrubbingEvery interval: Duration) -> [BackgroundJob] {
     [
-      Chore(every: min(interval, .seconds(600)), world) { try await self.scrub(ifOlderThan: interval) },
-      Chore(every: Self.collectPause, world) {
-        do { try await self.collect() } catch { self.logger.warning("no files are collected", ["reason": "\(error)"]) }
+      BackgroundJob("scrub_media", every: min(interval, .seconds(600)), world) {
+        try await self.scrub(ifOlderThan: interval)
       },
+      BackgroundJob("collect_media", every: Self.collectPause, world) { try await self.collect() },
     ]
   }
 

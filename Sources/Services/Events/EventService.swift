@@ -22,7 +22,7 @@ public final class EventService {
   private let findTitle: FindTitle
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
   private var takenEvents = 0
-  private var chores: [Chore] = []
+  private var backgroundJobs: [BackgroundJob] = []
 
   /// - Parameter secrets: the same on all nodes.
   public init(
@@ -35,14 +35,14 @@ public final class EventService {
   }
 
   public func start() {
-    chores = [
-      Chore(every: .seconds(3), world) { try await self.popularity.recount() },
-      Chore(every: .seconds(2), world) { try await self.popularity.follow() },
-      Chore(every: .seconds(10), world) { try await self.quality.recount() },
+    backgroundJobs = [
+      BackgroundJob("recount_plays", every: .seconds(3), world) { try await self.popularity.recount() },
+      BackgroundJob("follow_charts", every: .seconds(2), world) { try await self.popularity.follow() },
+      BackgroundJob("recount_quality", every: .seconds(10), world) { try await self.quality.recount() },
     ]
   }
 
-  public func stop() { for chore in chores { chore.stop() } }
+  public func stop() { for job in backgroundJobs { job.stop() } }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("playback_events_total", "Players' events that were taken, repeated ones too.", takenEvents)]

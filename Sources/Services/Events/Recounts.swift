@@ -113,10 +113,14 @@ final class Recounts {
     }
     rounds += 1
     let hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
+    var firstFailure: (any Error)?
     for hour in hours.sorted() {
       // One that cannot be counted holds up no other.
-      for part in try await openParts(of: hour) where !Task.isCancelled { try? await recount(part, count) }
+      for part in try await openParts(of: hour) where !Task.isCancelled {
+        do { try await recount(part, count) } catch { firstFailure = firstFailure ?? error }
+      }
     }
+    if let firstFailure { throw firstFailure }
   }
 
   private func openParts(of hour: Hour) async throws -> [Part] {

@@ -48,7 +48,7 @@ public final class HomeService {
   private var expected: [UUID] = []
   private var expectedFor: Int64?
   private var counts = (warm: 0, cold: 0, partial: 0, prepared: 0, lately: 0)
-  private var chores: [Chore] = []
+  private var backgroundJobs: [BackgroundJob] = []
 
   /// - Parameter recommender: the one that stands; nil while there is none.
   public init(
@@ -60,14 +60,14 @@ public final class HomeService {
   }
 
   public func start() {
-    chores = [
-      Chore(every: .milliseconds(500), world) { try await self.rank() },
-      Chore(every: .seconds(1), world) { try await self.prepare() },
-      Chore(every: .seconds(5), world) { try await self.experiments.read() },
+    backgroundJobs = [
+      BackgroundJob("rank_titles", every: .milliseconds(500), world) { try await self.rank() },
+      BackgroundJob("prepare_home_pages", every: .seconds(1), world) { try await self.prepare() },
+      BackgroundJob("read_experiments", every: .seconds(5), world) { try await self.experiments.read() },
     ]
   }
 
-  public func stop() { for chore in chores { chore.stop() } }
+  public func stop() { for job in backgroundJobs { job.stop() } }
 
   /// Tells the experiments.
   public func note(_ play: Play) async { try? await experiments.notePlay(by: play.profile.id) }

@@ -42,11 +42,13 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case storeFailed = "store_failed"
     /// Nothing was heard of the worker any more.
     case workerDied = "worker_died"
+    /// The job failed under format 1, which had no codes; the details are its reason.
+    case migrated
 
     /// Whether every other try would meet the same.
     public var isFinal: Bool {
       switch self {
-      case .unreadable, .noVideo, .unsupported, .outdated, .clipGone: true
+      case .unreadable, .noVideo, .unsupported, .outdated, .clipGone, .migrated: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
         .bucketFailed, .keyServerFailed, .storeFailed:
@@ -72,6 +74,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .bucketFailed: "the bucket failed"
       case .keyServerFailed: "the key server failed"
       case .storeFailed: "the store failed"
+      case .migrated: ""
       case .workerDied: "its worker died"
       }
     }

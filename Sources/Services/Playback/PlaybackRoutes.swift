@@ -34,7 +34,8 @@ extension PlaybackService: Service {
   public var routes: [Route] {
     [
       Route(
-        .post, "/api/v1/playback/manifest", access: .profile, importance: .playback, operation: "playbackManifest",
+        .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
+        operation: "playbackManifest",
         summary: "Where a title's manifests are, where the profile left off, and which tracks there are.",
         body: .json(ManifestRequest.fields),
         answers: [

@@ -102,7 +102,7 @@ extension PlaybackService {
     ]
     return [
       Route(
-        .post, "/api/v1/downloads", access: .profile, operation: "download",
+        .post, "/api/v1/downloads", access: .profile, whenSignedOut: .signedOut, operation: "download",
         summary:
           "Lets a device keep a title for 30 days, to be watched without a network. The addresses are good for a day."
           + " A title that the device has already is renewed.",
@@ -113,7 +113,8 @@ extension PlaybackService {
         WebResponse(json: try await self.download(ManifestRequest(request.json), request).json)
       },
       Route(
-        .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, operation: "renewDownload",
+        .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
+        operation: "renewDownload",
         summary: "Lets a device keep what it has for 30 days from now. One whose title was taken down ends.",
         body: .json([
           RouteField("profile_id", .string, format: "uuid"),

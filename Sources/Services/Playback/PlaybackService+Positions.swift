@@ -86,7 +86,7 @@ extension PlaybackService {
     guard isNewest else { return try row.map(Bookmark.init)?.resumeMilliseconds ?? 0 }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting.key, sitting)
-    if let replaced, replaced.watchedAt != sitting.watchedAt { await end(replaced) }
+    if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
     return sitting.report.resumeMilliseconds
   }
 
@@ -96,20 +96,22 @@ extension PlaybackService {
     try await epochs.advance(sitting.profileID)
   }
 
-  public func start() { chore = Chore(every: .seconds(1), world) { await self.endSilentSittings() } }
-  public func stop() { chore?.stop() }
+  public func start() {
+    backgroundJob = BackgroundJob("close_sittings", every: .seconds(1), world) { try await self.endSilentSittings() }
+  }
+  public func stop() { backgroundJob?.stop() }
 
-  func endSilentSittings() async {
+  func endSilentSittings() async throws {
     while let sitting = sittings.oldestValue, world.clock.now - sitting.heardAt > Sitting.maxSilence {
       sittings.removeOldest()
-      await end(sitting)
+      try await end(sitting)
     }
   }
 
   /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.
-  private func end(_ sitting: Sitting) async {
+  private func end(_ sitting: Sitting) async throws {
     guard sitting.settledPosition != sitting.report.positionMilliseconds else { return }
-    try? await write(sitting, isNewest: false)
+    try await write(sitting, isNewest: false)
   }
 
   /// When the session began, which is the history row's key: a player that reports every ten seconds writes one row

@@ -58,7 +58,7 @@ public final class PlaybackService {
   var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
   /// Who reports here, the most silent last.
   var sittings = BoundedCache<Sitting.Key, Sitting>(capacity: 131_072)
-  var chore: Chore?
+  var backgroundJob: BackgroundJob?
   /// Whether a bucket has all files, so that this node can fetch what no living holder has.
   public var hasBucket = false
   /// Whether an account that has no plan plays nothing.

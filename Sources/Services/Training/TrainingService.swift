@@ -36,7 +36,7 @@ public final class TrainingService {
   private var isAsked = false
   private var nextLook = Instant(nanoseconds: 0)
   private var nextFetch = Instant(nanoseconds: 0)
-  private var chores: [Chore] = []
+  private var backgroundJobs: [BackgroundJob] = []
   private let likings: Likings
   private let leases: Leases
   private let session: AvailableSession
@@ -55,18 +55,18 @@ public final class TrainingService {
   }
 
   public func start() {
-    chores = [
-      Chore(every: .seconds(3), world) {
+    backgroundJobs = [
+      BackgroundJob("train_recommender", every: .seconds(3), world) {
         try await self.follow()
         try await self.trainIfDue()
       },
-      Chore(every: Self.leaseTime / 3, world) {
+      BackgroundJob("renew_training_lease", every: Self.leaseTime / 3, world) {
         if let lease = self.lease { _ = try await self.leases.renew(lease, of: Self.key, Self.leaseTime) }
       },
     ]
   }
 
-  public func stop() { for chore in chores { chore.stop() } }
+  public func stop() { for job in backgroundJobs { job.stop() } }
 
   // MARK: Every node
 

@@ -18,15 +18,25 @@ public struct Account: Equatable, Sendable {
   public internal(set) var lockID: UUID?
 }
 
+/// An access token that a sign-in has made.
+public struct SessionToken: Sendable {
+  public let userID: UUID
+  public let sessionID: UUID
+  /// Seconds since 1970.
+  public let issuedAt: Int64
+}
+
 /// Who bears a token.
 public struct Bearer: Equatable, Sendable {
   public let subject: String
   public let sessionID: UUID?
   /// Nil for whom is no user.
   let account: Account?
+  let issuedAt: Int64
 
   init(_ claims: BearerClaims) {
     (subject, sessionID) = (claims.subject, claims.sessionID)
+    issuedAt = claims.issuedAt
     account = UUID(subject).map { Account(userID: $0, sessionID: claims.sessionID, lockID: claims.lockID) }
   }
 }
@@ -35,6 +45,8 @@ public struct Bearer: Equatable, Sendable {
 public final class Authorization {
   /// Whether a session of an account still stands, as a quorum says.
   public typealias IsSignedIn = (_ userID: UUID, _ sessionID: UUID) async throws -> Bool
+  /// Whether a token's session is known to have ended: at once for a change, within two seconds for anything else.
+  public typealias HasEnded = (_ token: SessionToken, _ isChange: Bool) async throws -> Bool
 
   /// A client shows one token for minutes: so many are kept, each of at most so many bytes.
   private static let maxKnownTokens = 32_768
@@ -46,14 +58,16 @@ public final class Authorization {
   private var knownSecrets: [[UInt8]] = []
   private let bearerTokens: BearerTokens?
   private let isSignedIn: IsSignedIn
+  private let hasEnded: HasEnded
 
   /// - Parameters:
   ///   - bearerTokens: without one (no secret is configured) only open routes are served.
   ///   - session: without one nobody has a profile.
   public init(
     bearerTokens: BearerTokens?, session: AvailableSession? = nil,
-    isSignedIn: @escaping IsSignedIn = { _, _ in false }
+    isSignedIn: @escaping IsSignedIn = { _, _ in false }, hasEnded: @escaping HasEnded = { _, _ in true }
   ) {
+    self.hasEnded = hasEnded
     self.bearerTokens = bearerTokens
     profiles = ProfileReader(session: session)
     self.isSignedIn = isSignedIn
@@ -87,11 +101,17 @@ public final class Authorization {
     return bearer
   }
 
-  /// Looks whether an account's session still stands.
-  /// - Throws: 401 where it does not; what the store throws, without a quorum too.
-  func confirm(_ account: Account) async throws {
-    guard let sessionID = account.sessionID, !(try await isSignedIn(account.userID, sessionID)) else { return }
-    throw Self.unauthorized("This device was signed out.", error: "invalid_token")
+  /// Checks that the bearer's session has not ended, as strictly as the route requires.
+  /// - Throws: 401 if it has; what the store throws.
+  func checkSession(of bearer: Bearer, for route: Route) async throws {
+    guard let userID = bearer.account?.userID, let sessionID = bearer.sessionID else { return }
+    if route.access == .account {
+      if try await isSignedIn(userID, sessionID) { return }
+    } else {
+      let token = SessionToken(userID: userID, sessionID: sessionID, issuedAt: bearer.issuedAt)
+      guard try await hasEnded(token, route.changesUserData) else { return }
+    }
+    throw route.whenSignedOut ?? Self.unauthorized("This device was signed out.", error: "invalid_token")
   }
 
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.

@@ -196,20 +196,16 @@ public final class Dispatcher {
 
   private func handle(_ admitted: AdmittedRequest, _ request: inout WebRequest) async throws -> WebResponse {
     try takeTurn(admitted, from: request.place)
+    if let bearer = admitted.bearer { try await authorization.checkSession(of: bearer, for: admitted.route) }
     if let members = admitted.route.members {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
     }
     try request.readQuery(admitted.route.query)
     request.bearer = admitted.bearer
-    if let account = admitted.bearer?.account {
-      switch admitted.route.access {
-      case .profile:
-        let values = request.json.isNull ? request.query : request.json
-        request.named = try await authorization.profiles.profile(
-          try values["profile_id"].uuid(), of: account, admitted.route.lookup, now: clock.now)
-      case .account: try await authorization.confirm(account)
-      default: break
-      }
+    if admitted.route.access == .profile, let account = admitted.bearer?.account {
+      let values = request.json.isNull ? request.query : request.json
+      request.named = try await authorization.profiles.profile(
+        try values["profile_id"].uuid(), of: account, admitted.route.lookup, now: clock.now)
     }
     try await options.filters?.pass(request, of: admitted.route.operation)
     guard admitted.route.isRepeatable, let repeated = options.repeated,

@@ -17,7 +17,7 @@ public final class FilterService {
 
   private let session: AvailableSession
   private let world: World
-  private var chore: Chore?
+  private var backgroundJob: BackgroundJob?
   private var filters: [RequestFilter] = []
   private var copies = 0
   /// What clients may ask, by OpenAPI's names.
@@ -91,10 +91,10 @@ public final class FilterService {
 extension FilterService: Service {
   public func start() {
     // Without tables or replicas those that are known hold on.
-    chore = Chore(every: Self.interval, world) { try await self.read() }
+    backgroundJob = BackgroundJob("read_request_filters", every: Self.interval, world) { try await self.read() }
   }
 
-  public func stop() { chore?.stop() }
+  public func stop() { backgroundJob?.stop() }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("request_filters", "Filters that hold on clients' requests.", filters.count)]

@@ -6,25 +6,26 @@ import HTTP
 
 extension RouteTable {
   /// Adds the route that serves the document, which shows this route too. No route may come behind it.
-  public mutating func addDocument(version: String) {
+  public mutating func addDocument(version: String, listener: RouteListener = .api) {
     // The text is made of the whole table, so its route is made before it; it is made once.
     var text: [UInt8] = []
     add(
       Route(
-        .get, "/api/v1/openapi.json", access: .open, operation: "openAPI", summary: "This document.",
+        .get, listener == .api ? "/api/v1/openapi.json" : "/openapi.json", access: .open, listener: listener,
+        operation: "openAPI", summary: "This document.",
         answers: [(200, "OpenAPI 3.1.")],
         result: .json([
           RouteField("openapi", .string), RouteField("info", .object([])), RouteField("paths", .object([])),
           RouteField("components", .object([])),
         ])
       ) { _ in WebResponse(200, contentType: "application/json", bytes: text) })
-    text = openAPI(version: version).utf8
+    text = openAPI(version: version, listener: listener).utf8
   }
 
   /// The document for these routes.
-  public func openAPI(version: String) -> JSON {
+  public func openAPI(version: String, listener: RouteListener = .api) -> JSON {
     var paths: [JSON.Member] = []
-    for route in routes where route.listener == .api {
+    for route in routes where route.listener == listener {
       let path = Self.documentPath(route)
       let operation = JSON.Member(route.method.rawValue.lowercased(), Self.operation(route))
       if let index = paths.firstIndex(where: { $0.key == path }), case .object(let members) = paths[index].value {

@@ -68,6 +68,10 @@ extension Problem {
     Problem(400, "request", "The request is malformed", detail, pointer: pointer)
   }
 
+  public static var signedOut: Problem {
+    Problem(403, "signed-out", "Not signed in any more", "Sign in with address and password.")
+  }
+
   public static func notFound(_ detail: String = "") -> Problem {
     Problem(404, "not-found", "There is nothing here", detail)
   }

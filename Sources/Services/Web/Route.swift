@@ -9,8 +9,8 @@ import HTTP
 public enum RouteAccess: Equatable, Sendable {
   /// Anybody, without a token.
   case open
-  /// The bearer of a valid token whose subject is a user: `WebRequest.account`. What a session that was ended may still
-  /// do until its token expires, some minutes later.
+  /// The bearer of a valid token whose subject is a user: `WebRequest.account`. After a sign-out it is refused within
+  /// two seconds, and at once for `Route.changesUserData`. Without a quorum it may pass until it expires.
   case user
   /// The same, for a profile of this account: `profile_id` of the body, or of the query where there is none. The
   /// handler gets it as `WebRequest.profile`.
@@ -87,6 +87,8 @@ public final class Route {
   public let access: RouteAccess
   /// What is read of the profile, where the access is `profile`.
   let lookup: ProfileLookup
+  /// The answer to a token whose session has ended, on routes that were released with one other than 401.
+  let whenSignedOut: Problem?
   public let listener: RouteListener
   public let maxBodyBytes: UInt64
   public let importance: Importance
@@ -118,7 +120,7 @@ public final class Route {
 
   public init(
     _ method: HTTPMethod, _ pattern: String, access: RouteAccess, lookup: ProfileLookup = .alone,
-    listener: RouteListener = .api,
+    whenSignedOut: Problem? = nil, listener: RouteListener = .api,
     maxBodyBytes: UInt64 = UInt64(WebRequest.maxJSONBytes), importance: Importance = .account, operation: String,
     summary: String,
     body: RouteBody = .none, query: [RouteField] = [], answers: [(status: Int, meaning: String)],
@@ -129,6 +131,7 @@ public final class Route {
     self.pattern = pattern
     self.access = access
     self.lookup = lookup
+    self.whenSignedOut = whenSignedOut
     members = body.members
     self.listener = listener
     self.maxBodyBytes = maxBodyBytes
@@ -158,6 +161,11 @@ public final class Route {
   var isRepeatable: Bool {
     if case .binary = body { return false }
     return method == .post
+  }
+
+  /// Whether it writes or deletes, apart from what a player sends while it plays.
+  var changesUserData: Bool {
+    method == .delete || (method != .get && importance != .playback && lookup != .remembered)
   }
 
   /// Whether it answers with a file.

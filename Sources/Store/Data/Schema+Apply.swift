@@ -22,11 +22,17 @@ extension Schema {
       guard let newer = try? Schema(encoded: bytes, known: self), newer.epoch > epoch else { return self }
       return newer
     }
+    if case .raiseLevel(let next) = change.action {
+      guard next > level else { return self }
+      return Schema(
+        epoch: epoch + 1, keyspaces: keyspaces, secret: secret, dataHosts: dataHosts, roles: roles, level: next,
+        tablesByID: tablesByID)
+    }
     if case .hosts(let change) = change.action {
       guard let hosts = try dataHosts.applying(change, epoch: epoch, members: members) else { return self }
       return Schema(
         epoch: epoch + 1, keyspaces: keyspaces(under: hosts), secret: secret, dataHosts: hosts, roles: roles,
-        tablesByID: tablesByID)
+        level: level, tablesByID: tablesByID)
     }
     if case .role(let roleChange) = change.action {
       var roles = try roles(behind: roleChange, isConditional: change.isConditional)
@@ -35,7 +41,7 @@ extension Schema {
       roles = roles.granting(change.creator)
       return Schema(
         epoch: epoch + 1, keyspaces: keyspaces, secret: secret.isEmpty ? change.newSecret : secret,
-        dataHosts: dataHosts, roles: roles, tablesByID: tablesByID)
+        dataHosts: dataHosts, roles: roles, level: level, tablesByID: tablesByID)
     }
     guard let edit = try edit(for: change) else { return self }
     var keyspaces = keyspaces
@@ -48,7 +54,7 @@ extension Schema {
     if let old = keyspace(change.keyspace) { hosts = try respread(old, to: edit.keyspace, hosts) }
     return Schema(
       epoch: epoch + 1, keyspaces: keyspaces, secret: secret.isEmpty ? change.newSecret : secret, dataHosts: hosts,
-      roles: roles(behind: change), tablesByID: tablesByID)
+      roles: roles(behind: change), level: level, tablesByID: tablesByID)
   }
 
   private func roles(behind change: SchemaChange) -> [String: Role] {
@@ -92,11 +98,13 @@ extension Schema {
   }
 
   /// The same as the metadata log begins with: a schema of epoch 0 is nobody's.
-  /// - Parameter secret: random bytes for one that has none yet.
-  public func founded(secret: [UInt8]) -> Schema {
+  /// - Parameters:
+  ///   - secret: random bytes for one that has none yet.
+  ///   - level: the newest that all members support.
+  public func founded(secret: [UInt8], level: FeatureLevel) -> Schema {
     Schema(
       epoch: max(epoch, 1), keyspaces: keyspaces, secret: self.secret.isEmpty ? secret : self.secret,
-      dataHosts: dataHosts, roles: roles, tablesByID: tablesByID)
+      dataHosts: dataHosts, roles: roles, level: max(level, self.level), tablesByID: tablesByID)
   }
 
   /// What a new metadata log begins with where the one before was lost.
@@ -106,7 +114,7 @@ extension Schema {
     hosts.log = log
     return Schema(
       epoch: epoch + Self.maxLostChanges, keyspaces: keyspaces, secret: secret, dataHosts: hosts, roles: roles,
-      tablesByID: tablesByID)
+      level: level, tablesByID: tablesByID)
   }
 
   /// Nil where there is nothing to do.
@@ -137,8 +145,18 @@ extension Schema {
       return try replacing(change) { (old) throws(SchemaConflict) in try old.changed(alteration) }
     case .dropTable: return try replacing(change) { _ in nil }
     case .truncateTable: return try replacing(change) { $0.changed(incarnation: epoch + 1) }
-    case .hosts, .takeOver, .role: return nil
+    case .renameTable(let id, let newName): return try renaming(change, id: id, to: newName)
+    case .hosts, .takeOver, .role, .raiseLevel: return nil
     }
+  }
+
+  private func renaming(_ change: SchemaChange, id: UUID, to name: String) throws(SchemaConflict) -> Edit? {
+    guard let owner = keyspaces[change.keyspace], let old = owner.tables[change.table], old.id == id else {
+      return try change.settled(.tableMissing)
+    }
+    guard owner.tables[name] == nil else { throw SchemaConflict(.tableExists) }
+    let new = old.changed(name: name)
+    return Edit(keyspace: owner.setting(nil, named: old.name).setting(new, named: name), removed: [old], added: [new])
   }
 
   /// - Parameter replacement: of the table that is there; nil where it is dropped.

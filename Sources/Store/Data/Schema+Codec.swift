@@ -2,19 +2,25 @@
 // Version 3: epoch, the shared secret, keyspaces by name, each with its tables by name, then the hosts that hold the
 // rows. Version 4, where somebody has joined them or is about to: the same with who did. Version 2 had no hosts and no
 // dropped columns, version 1 no secret either. Version 5, where a metadata log was lost: the same with the one that
-// goes on. Where there are roles, they stand before all that, behind a 6.
+// goes on. Where there are roles, they stand before all that, behind a 6. From feature level 3 on the level comes
+// first, behind a 7.
 
 import Base
 
 extension Schema {
   static let formatVersion: UInt8 = 5
   private static let rolesMark: UInt8 = 6
+  private static let levelMark: UInt8 = 7
   static let maxKeyspaces = 10_000
   static let maxTables = 100_000
   static let maxColumns = 32_768
   static let maxOptions = 1_000
 
   public func encode(to writer: inout ByteWriter) {
+    if level > .initial {
+      writer.uint8(Self.levelMark)
+      writer.uint8(level.number)
+    }
     if !roles.isEmpty {
       writer.uint8(Self.rolesMark)
       roles.encode(to: &writer)
@@ -42,6 +48,11 @@ extension Schema {
   /// - Parameter known: another one, as far as it is the same; its tables are taken over rather than read again.
   private convenience init(from reader: inout ByteReader, known: Schema) throws(DecodeError) {
     var version = try reader.uint8()
+    var level = FeatureLevel.initial
+    if version == Self.levelMark {
+      level = try FeatureLevel(from: &reader)
+      version = try reader.uint8()
+    }
     var roles: [String: Role] = [:]
     if version == Self.rolesMark {
       roles = try [String: Role](from: &reader)
@@ -63,7 +74,15 @@ extension Schema {
       keyspaces[name] = Keyspace(name: name, replication: replication, durableWrites: isDurable, tables: tables)
     }
     let hosts = version >= 3 ? try DataHosts(from: &reader, version: version) : DataHosts()
-    self.init(epoch: epoch, keyspaces: keyspaces, secret: secret, dataHosts: hosts, roles: roles)
+    self.init(epoch: epoch, keyspaces: keyspaces, secret: secret, dataHosts: hosts, roles: roles, level: level)
+  }
+}
+
+extension FeatureLevel {
+  /// Only a level above the initial one is ever written, and only one that this release supports can be followed.
+  init(from reader: inout ByteReader) throws(DecodeError) {
+    self.init(try reader.uint8())
+    guard self > .initial, self <= .newest else { throw .badValue("feature level") }
   }
 }
 

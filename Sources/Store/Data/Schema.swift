@@ -124,13 +124,14 @@ public final class Table: Sendable {
 
   public func column(named name: String) -> Column? { byName[name] }
 
-  /// A copy with other columns, options or incarnation.
+  /// A copy with another name, columns, options or incarnation.
   public func changed(
-    columns: [Column]? = nil, options: TableOptions? = nil, incarnation: UInt32? = nil, nextColumnID: UInt16? = nil,
+    name: String? = nil, columns: [Column]? = nil, options: TableOptions? = nil, incarnation: UInt32? = nil,
+    nextColumnID: UInt16? = nil,
     droppedColumns: [DroppedColumn]? = nil
   ) -> Table {
     Table(
-      id: id, incarnation: incarnation ?? self.incarnation, keyspace: keyspace, name: name,
+      id: id, incarnation: incarnation ?? self.incarnation, keyspace: keyspace, name: name ?? self.name,
       columns: columns ?? self.columns, options: options ?? self.options,
       nextColumnID: nextColumnID ?? self.nextColumnID, droppedColumns: droppedColumns ?? self.droppedColumns)
   }
@@ -226,6 +227,8 @@ public final class Schema: ByteCodable, Sendable {
   public let dataHosts: DataHosts
   /// By name.
   public let roles: [String: Role]
+  /// What the cluster's nodes may write to disk and send to one another.
+  public let level: FeatureLevel
   /// All tables of `keyspaces`.
   let tablesByID: [UUID: Table]
 
@@ -236,17 +239,17 @@ public final class Schema: ByteCodable, Sendable {
 
   public convenience init(
     epoch: UInt32, keyspaces: [String: Keyspace], secret: [UInt8] = [], dataHosts: DataHosts = DataHosts(),
-    roles: [String: Role] = [:]
+    roles: [String: Role] = [:], level: FeatureLevel = .initial
   ) {
     let tables = keyspaces.values.lazy.flatMap { $0.tables.values }.map { ($0.id, $0) }
     self.init(
-      epoch: epoch, keyspaces: keyspaces, secret: secret, dataHosts: dataHosts, roles: roles,
+      epoch: epoch, keyspaces: keyspaces, secret: secret, dataHosts: dataHosts, roles: roles, level: level,
       tablesByID: Dictionary(tables) { first, _ in first })
   }
 
   init(
     epoch: UInt32, keyspaces: [String: Keyspace], secret: [UInt8], dataHosts: DataHosts, roles: [String: Role],
-    tablesByID: [UUID: Table]
+    level: FeatureLevel, tablesByID: [UUID: Table]
   ) {
     precondition(secret.count <= Self.maxSecretBytes, "a secret of \(secret.count) bytes")
     self.epoch = epoch
@@ -254,6 +257,7 @@ public final class Schema: ByteCodable, Sendable {
     self.secret = secret
     self.dataHosts = dataHosts
     self.roles = roles
+    self.level = level
     self.tablesByID = tablesByID
     version = Self.version(epoch: epoch)
   }

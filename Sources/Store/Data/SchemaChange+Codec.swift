@@ -61,6 +61,13 @@ extension SchemaChange.Action {
     case .role(let change):
       writer.uint8(10)
       change.encode(to: &writer)
+    case .raiseLevel(let level):
+      writer.uint8(11)
+      writer.uint8(level.number)
+    case .renameTable(let id, let name):
+      writer.uint8(12)
+      writer.uuid(id)
+      writer.lengthPrefixed(name)
     }
   }
 
@@ -80,6 +87,8 @@ extension SchemaChange.Action {
     case 8: self = .hosts(try HostsChange(from: &reader))
     case 9: self = .takeOver(try reader.lengthPrefixed())
     case 10: self = .role(try RoleChange(from: &reader))
+    case 11: self = .raiseLevel(try FeatureLevel(from: &reader))
+    case 12: self = .renameTable(id: try reader.uuid(), to: try reader.lengthPrefixedString())
     default: throw .badValue("schema change")
     }
   }

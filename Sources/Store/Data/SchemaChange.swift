@@ -21,6 +21,20 @@ public struct SchemaChange: Equatable, Sendable {
     case takeOver([UInt8])
     /// No keyspace is named.
     case role(RoleChange)
+    /// No keyspace is named. It is ordered only when every member supports the level.
+    case raiseLevel(FeatureLevel)
+    /// Keeps the table's id and rows. It applies only to the table with this id, so repeating it is harmless.
+    case renameTable(id: UUID, to: String)
+
+    /// The lowest level at which the metadata log may hold it. A new kind of column or table option counts, too.
+    public var level: FeatureLevel {
+      switch self {
+      case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .truncateTable,
+        .hosts, .takeOver, .role, .raiseLevel:
+        .initial
+      case .renameTable: .three
+      }
+    }
   }
 
   public static let maxTables = 10_000

@@ -28,6 +28,8 @@ public struct Vitals: Equatable, Sendable {
   public var isClockRefused = false
   public var rows = Rows.whole
   public var log = Log.unled
+  /// For how much longer it keeps the cluster's feature level from rising.
+  public var levelWaitSeconds: UInt32 = 0
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -42,6 +44,7 @@ extension Vitals: ByteCodable {
     writer.flag(isClockRefused)
     writer.uint8(rows.rawValue)
     writer.uint8(log.rawValue)
+    if levelWaitSeconds > 0 { writer.uint32(levelWaitSeconds) }
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -50,5 +53,6 @@ extension Vitals: ByteCodable {
     isClockRefused = try reader.flag()
     rows = Rows(rawValue: try reader.uint8()) ?? .rebuilding
     log = Log(rawValue: try reader.uint8()) ?? .unled
+    if reader.remaining >= 4 { levelWaitSeconds = try reader.uint32() }
   }
 }

@@ -82,6 +82,7 @@ public final class Membership {
       if isSomebodyBehind { judgeEpochs() }
     }
     announcedEpoch = metadata.snapshot.schema.epoch
+    peers.level = metadata.snapshot.schema.level
     peers.epoch = { [unowned self] in announcedEpoch }
     peers.onGreeted = { [unowned self] host, epoch in
       greetedEpochs[host] = epoch
@@ -273,6 +274,7 @@ public final class Membership {
   private func changed(_ change: Metadata.Change) {
     switch change {
     case .schema(let old):
+      peers.level = metadata.snapshot.schema.level
       judgeEpochs()
       if settled != nil { settleIfJudged() }
       for state in core.states where core.isAlive(state.member.hostID) { takeIn(state.member.hostID) }

@@ -78,7 +78,10 @@ public final class NodeIdentity {
     record.datacenter = datacenter
     record.rack = rack
     record.generation = max(record.generation + 1, world.clock.wallSeconds)
-    do throws(StorageFailure) { try store.persistLocal(Self.key, record.encoded) } catch { throw .storage(error) }
+    do throws(StorageFailure) {
+      try store.markFormat(of: record.schema.level)
+      try store.persistLocal(Self.key, record.encoded)
+    } catch { throw .storage(error) }
     store.willCommit.append { [weak self] in self?.writeIfChanged() }
     copy()
   }
@@ -116,6 +119,7 @@ public final class NodeIdentity {
   /// - Parameter synced: called once, later: nil when it is on disk, else why it is not.
   func persist(_ schema: Schema, synced: @escaping (StorageFailure?) -> Void) throws(StorageFailure) {
     let old = record.schema
+    if schema.level > old.level { try store.markFormat(of: schema.level) }
     try change { $0.schema = schema }
     store.afterSync { [self] failure in
       if failure != nil, record.schema === schema { record.schema = old }

@@ -38,6 +38,7 @@ public final class SchemaOrderer: SchemaChanger {
   private let seeds: [Endpoint]
   let metadata: Metadata
   let identity: NodeIdentity
+  let peers: Peers
   let world: World
   let log: Logger
   let clusterLog: ClusterLog
@@ -95,6 +96,7 @@ public final class SchemaOrderer: SchemaChanger {
     self.seeds = seeds
     self.metadata = metadata
     self.identity = identity
+    self.peers = peers
     self.world = world
     self.log = log
     clusterLog = ClusterLog(store: store, metadata: metadata, peers: peers, world: world, log: log)
@@ -145,6 +147,7 @@ public final class SchemaOrderer: SchemaChanger {
 
   /// What a client of this node wants.
   public func change(_ change: SchemaChange, completion: @escaping (SchemaOutcome) -> Void) {
+    if let refusal = levelRefusal(of: change) { return completion(.failed(refusal)) }
     self.change(change, until: world.clock.now + Self.changeTimeout, completion: completion)
   }
 
@@ -240,6 +243,7 @@ public final class SchemaOrderer: SchemaChanger {
     guard waiting.count < Self.maxWaiting else { return completion(.overloaded(waiting: waiting.count)) }
     var command = command
     guard isLeader else { return completion(.noLeader(clusterLog.core?.leader)) }
+    if let refusal = levelRefusal(of: command.change) { return completion(.failed(refusal)) }
     do throws(SchemaConflict) {
       if case .hosts(let change) = command.change.action { command.change.action = .hosts(try checked(change)) }
       if let schema = state?.schema { try checkRespread(command.change, schema) }
@@ -437,7 +441,9 @@ public final class SchemaOrderer: SchemaChanger {
       seedsThere >= Consistency.majority(of: seeds.count)
     else { return }
     log.info("this node begins the metadata log", ["epoch": "\(snapshot.schema.epoch)"])
-    let state = SchemaState(snapshot.schema.founded(secret: world.entropy.bytes(32)))
+    // A cluster without a log is new or of format 1: there is no release to go back to.
+    let level = alive.map { peers.agreedLevel(with: $0.hostID) ?? .initial }.min() ?? .initial
+    let state = SchemaState(snapshot.schema.founded(secret: world.entropy.bytes(32), level: level))
     clusterLog.found(
       world.entropy.uuid(), voters: VoterChoice.first(founder: snapshot.localHostID, alive), state: state.encoded)
   }

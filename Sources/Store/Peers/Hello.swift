@@ -8,8 +8,9 @@ public struct Hello: ByteCodable, Equatable, Sendable {
   static let magic: UInt32 = 0x4D51_4E31  // MQN1
   public static let maxTextBytes = 256
 
-  /// What this binary speaks.
-  public static let versions: ClosedRange<UInt8> = 3...3
+  /// The version that goes with a feature level. A node speaks from its cluster's level up to the newest it supports.
+  static func version(of level: FeatureLevel) -> UInt8 { level.number + 1 }
+  static func level(ofVersion version: UInt8) -> FeatureLevel { FeatureLevel(max(version, 1) - 1) }
 
   public var minVersion: UInt8
   public var maxVersion: UInt8
@@ -23,9 +24,11 @@ public struct Hello: ByteCodable, Equatable, Sendable {
   /// What the connection is for.
   public var lane = Lane.requests
 
-  public init(clusterName: String, hostID: UUID, epoch: UInt32, address: String, port: UInt16) {
-    minVersion = Self.versions.lowerBound
-    maxVersion = Self.versions.upperBound
+  public init(
+    clusterName: String, hostID: UUID, epoch: UInt32, address: String, port: UInt16, supporting: FeatureLevel = .newest
+  ) {
+    minVersion = Self.version(of: .initial)
+    maxVersion = Self.version(of: supporting)
     self.clusterName = clusterName
     self.hostID = hostID
     self.epoch = epoch
@@ -70,12 +73,15 @@ public struct Hello: ByteCodable, Equatable, Sendable {
       throw HelloRefusal("this is cluster \"\(clusterName)\", not \"\(other.clusterName)\"")
     }
     guard other.hostID != hostID else { throw HelloRefusal("host id \(hostID) is this node's own") }
-    let version = min(maxVersion, other.maxVersion)
-    guard version >= max(minVersion, other.minVersion) else {
-      throw HelloRefusal(
-        "versions \(minVersion) to \(maxVersion) are spoken here, not \(other.minVersion) to \(other.maxVersion)")
-    }
-    return version
+    if other.maxVersion < minVersion { throw Self.refusal(of: other, by: self) }
+    if maxVersion < other.minVersion { throw Self.refusal(of: self, by: other) }
+    return min(maxVersion, other.maxVersion)
+  }
+
+  private static func refusal(of old: Hello, by new: Hello) -> HelloRefusal {
+    HelloRefusal(
+      "the cluster is at feature level \(level(ofVersion: new.minVersion)), and the release on \(old.address) supports"
+        + " only level \(level(ofVersion: old.maxVersion)): install a newer release there and start it again")
   }
 }
 

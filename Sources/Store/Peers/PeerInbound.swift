@@ -96,6 +96,7 @@ final class PeerInbound: StreamHandler {
 
   /// Once a second.
   func sweep(now: Instant) {
+    if stream != nil, peers.isTooOld(peer) { return end("its release is too old for the cluster's feature level") }
     guard unfinishedBytes > 0, !intake.isPaused, stream != nil else { return }
     if now >= unfinishedSince + peers.configuration.messageTimeout { end("a message that does not end") }
   }
@@ -148,10 +149,12 @@ final class PeerInbound: StreamHandler {
 
   private func greeted(by theirs: Hello) {
     let ours = peers.hello
-    do throws(HelloRefusal) { _ = try ours.agreedVersion(with: theirs) } catch {
+    let version: UInt8
+    do throws(HelloRefusal) { version = try ours.agreedVersion(with: theirs) } catch {
       return refuse(error.reason, of: theirs.address)
     }
     if let doubt = peers.doubt(theirs, on: stream) { return refuse(doubt, of: theirs.address) }
+    peers.agreed(version, with: theirs.hostID)
     peer = theirs.hostID
     lane = theirs.lane
     if let greetingTimer { peers.world.timers.cancel(greetingTimer) }

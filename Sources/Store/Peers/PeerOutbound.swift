@@ -126,8 +126,10 @@ final class PeerOutbound: StreamHandler {
   }
 
   private func greeted(by theirs: Hello) {
-    do throws(HelloRefusal) { _ = try ours.agreedVersion(with: theirs) } catch { return abandon(error.reason) }
+    let version: UInt8
+    do throws(HelloRefusal) { version = try ours.agreedVersion(with: theirs) } catch { return abandon(error.reason) }
     if let doubt = peers.doubt(theirs, on: stream) { return abandon(doubt) }
+    peers.agreed(version, with: theirs.hostID)
     isReady = true
     link?.greeted(by: theirs)
   }
@@ -138,6 +140,8 @@ final class PeerOutbound: StreamHandler {
       // The wire's own timeout is for the connection; this one is for the hello behind it.
       let patience = configuration.connectTimeout + configuration.greetingTimeout
       if now >= lastHeard + patience { abandon("no hello") }
+    } else if peers.isTooOld(link?.hostID) {
+      abandon("its release is too old for the cluster's feature level")
     } else if now >= lastHeard + configuration.deadAfter {
       abandon("nothing heard")
     } else if now >= lastHeard + configuration.pingAfter {

@@ -25,6 +25,11 @@ public final class Peers {
   /// A connection that stood is no more, or one to a node that was known could not be made.
   public var onLost: (_ hostID: UUID) -> Void = { _ in }
 
+  /// The cluster's. Nodes that do not support it are refused, and verbs of a later level are not sent.
+  public var level = FeatureLevel.initial
+  /// The newest level that each node and this one both support, as of their last hello.
+  private var agreedLevels: [UUID: FeatureLevel] = [:]
+
   public let localHostID: UUID
   /// By verb.
   private var handlers = [PeerHandler?](repeating: nil, count: 256)
@@ -68,8 +73,25 @@ public final class Peers {
   var hello: Hello {
     var hello = identity
     hello.epoch = epoch()
+    hello.minVersion = Hello.version(of: level)
     return hello
   }
+
+  // MARK: Feature levels
+
+  /// The newest level that this node supports.
+  public var supportedLevel: FeatureLevel { Hello.level(ofVersion: identity.maxVersion) }
+
+  /// The newest level that a node and this one both support; nil before its first hello.
+  public func agreedLevel(with hostID: UUID) -> FeatureLevel? {
+    hostID == localHostID ? supportedLevel : agreedLevels[hostID]
+  }
+
+  /// Notes what an accepted hello has agreed on.
+  func agreed(_ version: UInt8, with hostID: UUID) { agreedLevels[hostID] = Hello.level(ofVersion: version) }
+
+  /// Whether the cluster's level has passed that of a connected node. Its next hello is then refused, with the remedy.
+  func isTooOld(_ hostID: UUID?) -> Bool { hostID.flatMap { agreedLevels[$0] }.map { $0 < level } ?? false }
 
   // MARK: Declarations
 
@@ -127,12 +149,14 @@ public final class Peers {
 
   @usableFromInline
   func send(_ verb: Verb, to hostID: UUID, _ awaited: Awaited, _ body: (inout ByteWriter) -> Void) {
+    guard verb.level <= level else { return fail(awaited, .failed(verb.level.refusal(of: "\(verb)", at: level))) }
     guard let link = linkOf[Int(verb.lane.rawValue)][hostID] else { return fail(awaited, .unreachable) }
     link.request(verb, to: hostID, awaited, body)
   }
 
   func tell(_ verb: Verb, to endpoint: Endpoint, _ body: (inout ByteWriter) -> Void) {
-    if link(endpoint, verb.lane).tell(verb, body) { counters.noticesSent += 1 } else { counters.noticesDropped += 1 }
+    let isSent = verb.level <= level && link(endpoint, verb.lane).tell(verb, body)
+    if isSent { counters.noticesSent += 1 } else { counters.noticesDropped += 1 }
   }
 
   private func link(_ endpoint: Endpoint, _ lane: Lane) -> PeerLink {

@@ -1,6 +1,8 @@
 // The table of numbers: every kind of message that nodes send, and its lane. What a message holds and what a node does
 // with it stands in the room that declares it (`Call`, `Notice`); this table is the one place besides.
 
+import Base
+
 /// What a message asks or says. A number is never given to another meaning; 6, 9, 11, 13, 15, 17 and 19 were answers
 /// before they shared one number; 12 had the first seed change the schema.
 public enum Verb: UInt8, Sendable, CaseIterable {
@@ -60,6 +62,16 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case log = 23
   /// Asks for a node's clock, and how it is.
   case vitals = 38
+
+  /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
+  var level: FeatureLevel {
+    switch self {
+    case .hello, .failure, .answer, .ping, .challenge, .sealedHello, .write, .read, .readDigest, .fetch, .fetchDigest,
+      .forward, .handOver, .bequeath, .storeBatch, .removeBatch, .prepare, .accept, .learn, .decided, .findMissed,
+      .settle, .readSerially, .decide, .gossip, .pullSchema, .pushSchema, .orderSchema, .log, .vitals:
+      .initial
+    }
+  }
 
   /// The connection that it goes over.
   public var lane: Lane {

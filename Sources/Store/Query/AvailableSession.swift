@@ -14,7 +14,7 @@ import Base
 import World
 
 /// A statement's text and the values of its markers, as drivers call it.
-public struct SimpleStatement: Sendable {
+public struct SimpleStatement: Equatable, Sendable {
   public var text: String
   public var values: [CQLValue]
 

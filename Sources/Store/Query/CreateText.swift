@@ -32,13 +32,7 @@ enum CreateText {
     if SystemSchema.virtualNames.contains(keyspace.name) {
       return virtualText("Keyspace", keyspace.name, "VIRTUAL KEYSPACE \(name(keyspace.name));")
     }
-    let full = keyspace.replication.className
-    let short = full.split(separator: ".").last.map(String.init) ?? full
-    var options = ["'class': '\(short)'"]
-    for (key, factor) in keyspace.replication.factors.sorted(by: { $0.key < $1.key }) {
-      options.append("\(TableOptionCatalog.quoted(key)): '\(factor)'")
-    }
-    return "CREATE KEYSPACE \(name(keyspace.name)) WITH replication = {\(options.joined(separator: ", "))}"
+    return "CREATE KEYSPACE \(name(keyspace.name)) WITH replication = \(keyspace.replication.cql)"
       + "  AND durable_writes = \(keyspace.durableWrites);"
   }
 
@@ -106,5 +100,17 @@ enum CreateText {
     let drop = "\(alter)DROP \(name(dropped.column.name)) USING TIMESTAMP \(dropped.timestampMicroseconds);"
     guard let column = table.columns.first(where: { $0.id == dropped.column.id }) else { return drop }
     return "\(drop)\(alter)ADD \(definition(column));"
+  }
+}
+
+extension Replication {
+  /// As `CREATE KEYSPACE` takes it.
+  public var cql: String {
+    let short = className.split(separator: ".").last.map(String.init) ?? className
+    var options = ["'class': '\(short)'"]
+    for (key, factor) in factors.sorted(by: { $0.key < $1.key }) {
+      options.append("\(TableOptionCatalog.quoted(key)): '\(factor)'")
+    }
+    return "{\(options.joined(separator: ", "))}"
   }
 }

@@ -12,7 +12,7 @@ extension SchemaChangeEvent {
     case .createKeyspace, .createTable: kind = .created
     case .alterKeyspace, .alterTable: kind = .updated
     case .dropKeyspace, .dropTable: kind = .dropped
-    case .truncateTable, .hosts, .takeOver, .role: return nil
+    case .truncateTable, .hosts, .takeOver, .role, .raiseLevel, .renameTable: return nil
     }
     self.init(
       change: kind, target: change.table.isEmpty ? .keyspace : .table, keyspace: change.keyspace, name: change.table)

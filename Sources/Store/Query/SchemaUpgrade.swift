@@ -11,15 +11,17 @@ public struct SchemaUpgrade: Equatable, Sendable {
   /// What no statement changes, in words: a key, a column's type.
   public private(set) var obstacles: [String] = []
 
-  /// - Parameter creating: CREATE KEYSPACE and CREATE TABLE statements, each of a qualified name with IF NOT EXISTS.
+  /// - Parameters:
+  ///   - creating: CREATE KEYSPACE and CREATE TABLE statements, each of a qualified name with IF NOT EXISTS.
+  ///   - keepsOptions: the options of existing tables stay as an operator may have set them.
   /// - Throws: where one of them could not be run either.
-  public init(creating texts: [String], in schema: Schema) throws(QueryFailure) {
+  public init(creating texts: [String], in schema: Schema, keepsOptions: Bool = false) throws(QueryFailure) {
     for text in texts {
       switch try SchemaPlan.parsed(text).statement {
       case .createKeyspace(let statement) where schema.keyspace(statement.name) != nil: continue
       case .createTable(let statement):
         if let keyspace = statement.table.keyspace, let table = schema.table(keyspace, statement.table.name) {
-          try compare(table, statement)
+          try compare(table, statement, keepsOptions: keepsOptions)
           continue
         }
       default: break
@@ -28,12 +30,14 @@ public struct SchemaUpgrade: Equatable, Sendable {
     }
   }
 
-  private mutating func compare(_ table: Table, _ statement: CreateTableStatement) throws(QueryFailure) {
+  private mutating func compare(_ table: Table, _ statement: CreateTableStatement, keepsOptions: Bool)
+    throws(QueryFailure)
+  {
     let name = "\(CreateText.name(table.keyspace)).\(CreateText.name(table.name))"
     let options = try TableOptionCatalog.options(of: statement.properties)
     let columns = try SchemaPlan.columns(of: statement, table.keyspace, options)
     let (has, needs) = (Self.key(table.columns), Self.key(columns))
-    if has != needs { obstacles.append("\(name) has the key \(has), not \(needs)") }
+    guard has == needs else { return obstacles.append("\(name) has the key \(has), not \(needs)") }
     for column in columns where column.kind == .static || column.kind == .regular {
       let definition = CreateText.definition(column)
       if let old = table.columns.first(where: { $0.name == column.name }) {
@@ -43,7 +47,7 @@ public struct SchemaUpgrade: Equatable, Sendable {
         statements.append("ALTER TABLE \(name) ADD IF NOT EXISTS \(definition)")
       }
     }
-    for option in TableOptionCatalog.options where statement.properties[option.name] != nil {
+    for option in TableOptionCatalog.options where !keepsOptions && statement.properties[option.name] != nil {
       let text = TableOptionCatalog.text(option, of: options)
       if text != TableOptionCatalog.text(option, of: table.options) {
         statements.append("ALTER TABLE \(name) WITH \(option.name) = \(text)")

@@ -9,9 +9,10 @@ public struct Salvage {
   public private(set) var gaps: Gaps
 
   /// Reads every file, and changes none; nil where there has never been a store.
-  /// - Throws: `locked` while a node runs on it, `io`.
+  /// - Throws: `locked` while a node runs on it, `newerFormat`, `io`.
   public init?(_ home: StoreHome) throws(StorageFailure) {
     database = Database(home, options: DatabaseOptions(), wake: {})
+    try database.checkFormat()
     guard let found = try database.inspect(isThorough: true) else { return nil }
     let read = try database.readGaps()
     damage = found + (read.damage.map { [$0] } ?? [])

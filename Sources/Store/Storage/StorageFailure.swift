@@ -13,6 +13,8 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   case diskFull(String)
   /// Another node has the data directory open.
   case locked(String)
+  /// A newer release has written the data directory.
+  case newerFormat(String)
   /// A sync of the log failed. What is on disk is unknown: the node has to stop.
   case syncFailed(String)
   /// Compaction falls behind, or too much waits for the next commit.
@@ -35,14 +37,14 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case .corrupt, .needsSalvage: "damaged data"
     case .io: "disk failure"
     case .diskFull: "the disk is full"
-    case .quarantined, .locked, .syncFailed, .overloaded, .closed, .tooLarge: description
+    case .quarantined, .locked, .newerFormat, .syncFailed, .overloaded, .closed, .tooLarge: description
     }
   }
 
   public var description: String {
     switch self {
     case .corrupt(let text): "corrupt data: \(text)"
-    case .needsSalvage(let text): text
+    case .needsSalvage(let text), .newerFormat(let text): text
     case .quarantined: "rows quarantined since a file was damaged (see marquee status)"
     case .io(let text): "disk failure: \(text)"
     case .diskFull(let text): "the disk is full: \(text)"

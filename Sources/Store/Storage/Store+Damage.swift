@@ -39,11 +39,11 @@ extension Store {
     if !hasGaps { database.removeDamagedFiles() }
   }
 
-  /// Keeps a small file beside the database, which damage of that does not take away. It does not wait for the disk, so
-  /// a loss of power may.
+  /// Keeps a small file beside the database, which damage of that does not take away. Unless it is synced, a loss of
+  /// power may.
   /// - Throws: `diskFull`, `io`.
-  public func keepBeside(_ name: String, _ bytes: [UInt8]) throws(StorageFailure) {
-    try database.writeFile(name, bytes, isSynced: false)
+  public func keepBeside(_ name: String, _ bytes: [UInt8], isSynced: Bool = false) throws(StorageFailure) {
+    try database.writeFile(name, bytes, isSynced: isSynced)
   }
 
   /// Nil where there is none that can be read.

@@ -149,9 +149,10 @@ public final class Store {
 
   // MARK: Life
 
-  /// - Throws: `locked` when another node has the directory, `needsSalvage`, `corrupt`, `io`, `diskFull`.
+  /// - Throws: `locked` while another node runs on it, `newerFormat`, `needsSalvage`, `corrupt`, `io`, `diskFull`.
   public func open() throws(StorageFailure) {
     precondition(isClosed, "a store is opened once")
+    try database.checkFormat()
     try openDatabase()
     do throws(StorageFailure) {
       try load()

@@ -52,7 +52,8 @@ final class AccountBed {
     }
     let runner = EngineRunner(engine: bed.engine)
     let session = Session(runner: runner, principal: .service("accounts"))
-    let store = AccountStore(session: StrongSession(session: session), entropy: loop.world.entropy)
+    let signOuts = SignOutList(session: session, clock: loop.clock)
+    let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: loop.world.entropy)
     streams = Streams(store: store, clock: loop.clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var passwords = PasswordChecker.Configuration()
@@ -70,6 +71,8 @@ final class AccountBed {
     site = Site(RouteTable(service.routes + routes), loop: loop, store: runner, options: options) {
       if isCutOff() { throw QueryFailure.request(.unavailable(.serial, required: 2, alive: 1)) }
       return try await store.isSignedIn($0, $1)
+    } hasEnded: {
+      try await signOuts.hasEnded($0, isChange: $1)
     }
     isCutOff = { [unowned self] in self.isCutOff }
   }
@@ -86,7 +89,9 @@ final class AccountBed {
   /// Another node's.
   func anotherStore() -> AccountStore {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("accounts"))
-    return AccountStore(session: StrongSession(session: session), entropy: site.loop.world.entropy)
+    return AccountStore(
+      session: StrongSession(session: session), signOuts: SignOutList(session: session, clock: clock),
+      entropy: site.loop.world.entropy)
   }
 
   /// What the node does every few seconds.
@@ -215,7 +220,7 @@ final class AccountBed {
     let id = phone.json?["session_id"]?.string ?? ""
     #expect(try bed.ask(.delete, "/api/v1/sessions/\(id)", as: television).status == 204)
     #expect(try bed.ask(.get, "/api/v1/sessions", as: phone).status == 401)
-    #expect(try bed.ask(.get, "/api/v1/profiles", as: phone).status == 200)
+    #expect(try bed.ask(.get, "/api/v1/profiles", as: phone).status == 401)
     let profile = #"{"name":"a thief"}"#
     #expect(try bed.ask(.post, "/api/v1/profiles", as: phone, json: profile).status == 401)
     #expect(try bed.ask(.get, "/api/v1/sessions", as: television).status == 200)

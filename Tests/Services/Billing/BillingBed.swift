@@ -169,7 +169,8 @@ final class BillingBed {
     try staff(.post, "/billing/accounts/\(Self.id(person))/adjustments", #"{"reason":"asked for",\#(members)}"#)
   }
 
-  func round() throws { try loop.run { await self.service.schedule?.round() } }
+  /// A round may fail: tests cut the provider and the store off on purpose, and check the outcome.
+  func round() throws { try loop.run { _ = try? await self.service.schedule?.round() } }
 
   /// The schedule runs each half day.
   func pass(days: Int) throws {

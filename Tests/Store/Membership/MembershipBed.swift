@@ -21,6 +21,8 @@ final class MemberNode {
   let peers: Peers
   let membership: Membership
   let orderer: SchemaOrderer
+  let raiser: LevelRaiser
+  private var raising: RepeatingTimer?
   private(set) var refusal: SchemaOutcome?
   private(set) var hasLeft = false
   /// It knows enough to serve, if it is a member.
@@ -32,7 +34,7 @@ final class MemberNode {
   /// - Parameter disk: of an earlier life at the same address.
   init(
     _ net: TestNet, _ number: UInt64, seeds: [Endpoint], disk: SimulatedDisk = SimulatedDisk(), cluster: String = "c",
-    log: Logger = .silent, replacedNode: String? = nil
+    log: Logger = .silent, replacedNode: String? = nil, supporting: FeatureLevel = .newest
   ) throws {
     endpoint = Endpoint("127.0.0.\(number)", 7000)
     self.disk = disk
@@ -50,12 +52,21 @@ final class MemberNode {
         clusterName: cluster, localHostID: record.hostID, schema: record.schema,
         members: [local] + record.members))
     let hello = Hello(
-      clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port)
-    peers = Peers(world: world, identity: hello)
+      clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port,
+      supporting: supporting)
+    peers = Peers(world: world, identity: hello, logger: supporting == .newest ? log : .silent)
     membership = Membership(
       identity: identity, seeds: seeds, metadata: metadata, peers: peers, world: world, log: log)
     orderer = SchemaOrderer(
       seeds: seeds, identity: identity, store: store, metadata: metadata, peers: peers, world: world, log: .silent)
+    raiser = LevelRaiser(orderer: orderer, store: store, delay: .seconds(30))
+    raising = world.timers.every(.seconds(1)) { [raiser] in raiser.raiseIfDue() }
+    membership.vitals.local = { [raiser] in
+      var vitals = Vitals()
+      vitals.levelWaitSeconds = raiser.ownWaitSeconds
+      return vitals
+    }
+    orderer.vitals = { [membership] in membership.vitals.vitals(of: $0) }
     membership.onNewerSchema = { [orderer] in orderer.pull(from: $0) }
     orderer.isCurrent = { [membership] in membership.isCurrent }
     orderer.knownEpoch = { [membership] in membership.knownEpoch(of: $0) }
@@ -70,6 +81,7 @@ final class MemberNode {
 
   /// As SIGKILL would.
   func kill() {
+    raising?.stop()
     peers.close()
     store.kill()
   }
@@ -92,9 +104,9 @@ final class MembershipBed {
   var nodes: [MemberNode] = []
 
   /// - Parameter seconds: enough by default for all who should keep the metadata log to do so.
-  init(_ count: UInt64, seconds: Int = 8, seeds: [Endpoint]? = nil) throws {
+  init(_ count: UInt64, seconds: Int = 8, seeds: [Endpoint]? = nil, supporting: FeatureLevel = .newest) throws {
     let seeds = seeds ?? Array(Self.seeds.prefix(Int(count)))
-    for number in 1...count { nodes.append(try MemberNode(net, number, seeds: seeds)) }
+    for number in 1...count { nodes.append(try MemberNode(net, number, seeds: seeds, supporting: supporting)) }
     if seconds > 0 { net.pass(seconds: seconds) }
   }
 

@@ -98,12 +98,13 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
   }
 
   @Test func agreesOnTheHighestCommonVersion() throws {
-    #expect(try hello.agreedVersion(with: other { _ in }) == 3)
+    #expect(try hello.agreedVersion(with: other { _ in }) == 4)
+    #expect(try hello.agreedVersion(with: other { $0.maxVersion = 3 }) == 3)
     let older = other {
       $0.minVersion = 0
       $0.maxVersion = 9
     }
-    #expect(try hello.agreedVersion(with: older) == 3)
+    #expect(try hello.agreedVersion(with: older) == 4)
   }
 
   @Test func saysWhyNot() {
@@ -113,7 +114,12 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
     }
     let refusals: [(Hello, String)] = [
       (other { $0.clusterName = "d" }, "this is cluster \"c\", not \"d\""),
-      (hello, "host id \(hello.hostID) is this node's own"), (old, "versions 3 to 3 are spoken here, not 1 to 1"),
+      (hello, "host id \(hello.hostID) is this node's own"),
+      (
+        old,
+        "the cluster is at feature level 2, and the release on \(old.address) supports only level 0: install a newer"
+          + " release there and start it again"
+      ),
     ]
     for (other, reason) in refusals {
       #expect(throws: HelloRefusal(reason)) { try hello.agreedVersion(with: other) }

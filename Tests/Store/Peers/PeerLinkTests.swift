@@ -247,7 +247,11 @@ final class RawPeer: StreamHandler {
     let cases: [(Hello, String)] = [
       (identity(hostA, addressA, cluster: "x"), "this is cluster \"Test Cluster\", not \"x\""),
       (identity(hostB, addressA), "host id \(hostB) is this node's own"),
-      (newer, "versions 3 to 3 are spoken here, not 8 to 9"),
+      (
+        newer,
+        "the cluster is at feature level 7, and the release on 127.0.0.2 supports only level 3: install a newer"
+          + " release there and start it again"
+      ),
     ]
     for (hello, reason) in cases {
       let bed = try PeerBed()

@@ -1,0 +1,26 @@
+// Which disk and wire formats a cluster may use. The level is part of the schema and only rises. A release supports
+// every level up to `newest`, and writes nothing of a level that the cluster has not reached, so that nodes of the
+// previous release keep working, and can be put back, until the level is raised.
+
+public struct FeatureLevel: Comparable, Hashable, Sendable, CustomStringConvertible {
+  public let number: UInt8
+
+  public init(_ number: UInt8) { self.number = number }
+
+  /// The level of a schema that names none: that of data formats 1 and 2.
+  public static let initial = FeatureLevel(2)
+  /// The schema stores its level, tables can be renamed, and every node writes the list of sign-outs.
+  public static let three = FeatureLevel(3)
+  /// The newest level that this release supports. A data directory at level N has format N.
+  public static let newest = three
+
+  public static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.number < b.number }
+
+  public var description: String { "\(number)" }
+
+  /// What a client is told about a feature of this level while the cluster is at an older one.
+  public func refusal(of feature: String, at current: FeatureLevel) -> String {
+    "\(feature) needs feature level \(self), and the cluster is at level \(current). Upgrade every node, then wait for"
+      + " the level to rise or run marquee upgrade finalize"
+  }
+}

@@ -1,0 +1,186 @@
+// Keeps the services' tables as this release needs them (`Cluster/schema`). Once the keyspace `marquee` exists, one
+// node adds missing tables and columns by itself; `marquee schema apply` also creates the keyspace and resets table
+// options. Every step may be repeated, or taken by two nodes at once.
+//
+// Format 1 had other primary keys in two tables. They are renamed out of the way, their rows are copied, and they are
+// dropped last: as long as one of them exists, the migration is not finished.
+
+import Accounts
+import Base
+import Data
+import Encoding
+import Metadata
+import Query
+import Ring
+import ServicesSchema
+import Web
+import World
+
+/// Loop-bound.
+final class SchemaUpgrader: Service {
+  /// A schema that has changed more recently may be in the middle of a `cqlsh -f`.
+  private static let quietTime = Duration.seconds(2)
+  /// The jobs come first, and so are dropped last.
+  private static let rekeyedTables = ["encode_jobs", "encode_assignments"]
+  private static let keyspace = ServicesSchema.keyspace
+
+  private unowned let node: Node
+  private let accounts: AccountService?
+  private var job: BackgroundJob?
+  private var changedAt: Instant
+  /// The last schema that was compared with this release's, and what that found.
+  private var compared: (epoch: UInt32, upgrade: SchemaUpgrade)?
+  private var hasFailed = false
+
+  init(node: Node, accounts: AccountService?) {
+    self.node = node
+    self.accounts = accounts
+    changedAt = node.world.clock.now
+    node.metadata.observe { [weak self] change in
+      guard let self, case .schema = change else { return }
+      changedAt = self.node.world.clock.now
+    }
+    node.world.jobs.areTablesPending = { [weak self] in self?.areTablesPending ?? false }
+    accounts?.areUsersMigrating = { [weak self] in self?.isMigrating ?? false }
+  }
+
+  var routes: [Route] {
+    [NodeRoutes.upgradeSchema { [unowned self] () async throws(QueryFailure) in try await apply() }]
+  }
+
+  func start() {
+    job = BackgroundJob("upgrade_schema", every: .seconds(1), node.world) { [weak self] in try await self?.round() }
+  }
+
+  func stop() { job?.stop() }
+
+  private var schema: Schema { node.metadata.snapshot.schema }
+  private var isQuiet: Bool { node.world.clock.now - changedAt >= Self.quietTime }
+
+  private var areTablesPending: Bool {
+    guard schema.keyspaces[Self.keyspace] != nil, let compared, compared.epoch == schema.epoch else { return true }
+    return !compared.upgrade.statements.isEmpty && !hasFailed
+  }
+
+  // MARK: What is missing
+
+  /// What `apply` would do.
+  /// - Parameter keepsOptions: as `SchemaUpgrade` takes it.
+  func plan(keepsOptions: Bool = false) throws(QueryFailure) -> SchemaUpgrade {
+    // Tables of format 1 count as gone.
+    var keyspaces = schema.keyspaces
+    if let keyspace = keyspaces[Self.keyspace] {
+      let old = format1Tables.map(\.name)
+      keyspaces[keyspace.name] = Keyspace(
+        name: keyspace.name, replication: keyspace.replication, tables: keyspace.tables.filter { !old.contains($0.key) }
+      )
+    }
+    return try SchemaUpgrade(
+      creating: ServicesSchema.statements(replication: replication),
+      in: Schema(epoch: schema.epoch, keyspaces: keyspaces), keepsOptions: keepsOptions)
+  }
+
+  /// For keyspaces that are missing.
+  private var replication: String {
+    if let keyspace = schema.keyspaces[Self.keyspace] { return keyspace.replication.cql }
+    let datacenters = Set(node.metadata.snapshot.members.map(\.datacenter)).sorted()
+    let factors = datacenters.map { ", '\($0)': 3" }.joined()
+    // In a cluster of one datacenter the copies become three by themselves as nodes come.
+    return datacenters.count == 1
+      ? "{'class': 'SimpleStrategy', 'replication_factor': 3}" : "{'class': 'NetworkTopologyStrategy'\(factors)}"
+  }
+
+  // MARK: Upgrading
+
+  /// Creates and adds what is missing; a statement that is refused ends it, and those before it stay.
+  private func apply() async throws(QueryFailure) -> SchemaUpgrade {
+    let upgrade = try plan()
+    guard upgrade.obstacles.isEmpty else { return upgrade }
+    try await renameFormat1Tables()
+    for statement in upgrade.statements { _ = try await node.session.execute(statement) }
+    return upgrade
+  }
+
+  private func round() async throws {
+    guard schema.keyspaces[Self.keyspace] != nil, node.isServing, isQuiet else { return }
+    if compared?.epoch != schema.epoch { compared = (schema.epoch, try plan(keepsOptions: !isMigrating)) }
+    guard let upgrade = compared?.upgrade, isResponsible else { return }
+    do {
+      try await carryOut(upgrade)
+      hasFailed = false
+    } catch {
+      hasFailed = true
+      throw error
+    }
+  }
+
+  private func carryOut(_ upgrade: SchemaUpgrade) async throws {
+    // Below level 3 the rest is added first, so that only encoding has to wait.
+    if schema.level >= .three { try await renameFormat1Tables() }
+    for statement in upgrade.statements {
+      try Task.checkCancellation()
+      // Somebody has dropped it meanwhile.
+      guard schema.keyspaces[Self.keyspace] != nil else { return }
+      _ = try await node.session.execute(statement)
+    }
+    if !upgrade.statements.isEmpty, format1Tables.isEmpty {
+      node.log.info("the services' tables were upgraded", ["statements": "\(upgrade.statements.count)"])
+    }
+    guard upgrade.obstacles.isEmpty else { throw QueryFailure.invalid(upgrade.obstacles.joined(separator: "; ")) }
+    guard format1Tables.isEmpty else { return try await renameFormat1Tables() }
+    if isMigrating { try await migrateFormat1Rows() }
+  }
+
+  /// The first live member with this release or a newer one does it for all.
+  private var isResponsible: Bool {
+    let able = node.metadata.snapshot.members.map(\.hostID).filter {
+      node.metadata.isAlive($0) && node.peers.agreedLevel(with: $0) == node.peers.supportedLevel
+    }
+    return able.min() == node.metadata.snapshot.localHostID
+  }
+
+  // MARK: Format 1
+
+  private static func retiredName(_ table: String) -> String { "\(table)_format1" }
+
+  /// Those that still have their names.
+  private var format1Tables: [Table] {
+    Self.rekeyedTables.compactMap { schema.table(Self.keyspace, $0) }.filter { table in
+      table.columns.contains { $0.name == "attempt_id" } && !table.columns.contains { $0.name == "task" }
+    }
+  }
+
+  private var isMigrating: Bool {
+    !format1Tables.isEmpty || Self.rekeyedTables.contains { schema.table(Self.keyspace, Self.retiredName($0)) != nil }
+  }
+
+  private func renameFormat1Tables() async throws(QueryFailure) {
+    for table in format1Tables {
+      let change = SchemaChange(
+        keyspace: table.keyspace, table: table.name, isConditional: true,
+        .renameTable(id: table.id, to: Self.retiredName(table.name)))
+      let outcome: SchemaOutcome = await suspend { node.schemaOrderer.change(change, completion: $0) }
+      if let refusal = outcome.refusal(of: change) { throw .server(refusal) }
+    }
+  }
+
+  private func migrateFormat1Rows() async throws {
+    let options = SessionOptions(consistency: everyReplica)
+    try await accounts?.migrateUsers(reading: node.session, options: options)
+    let jobs = Self.retiredName("encode_jobs")
+    if schema.table(Self.keyspace, jobs) != nil {
+      try await Format1Jobs(session: node.session, clock: node.world.clock).copy(from: jobs, options: options)
+    }
+    for name in Self.rekeyedTables.reversed() {
+      _ = try await node.session.execute("DROP TABLE IF EXISTS \(Self.keyspace).\(Self.retiredName(name))")
+    }
+    node.log.info("the users and encode jobs of format 1 were migrated")
+  }
+
+  /// Format 1 may have a row on one replica alone. ALL is never met by fewer nodes than the replication factor.
+  private var everyReplica: Consistency {
+    let nodes = node.metadata.snapshot.members.count
+    guard nodes < (schema.keyspaces[Self.keyspace]?.replication.placement?.factor ?? 1) else { return .all }
+    return [.one, .two, .three][min(nodes, 3) - 1]
+  }
+}

@@ -1,0 +1,138 @@
+// Closes access tokens after a sign-out, without a read for each request.
+//
+// Before a session is ended, its id is written to `marquee_strong.sign_outs` at QUORUM. Every node reads the new rows
+// once a second, also at QUORUM. The list is only a hint: a listed session is looked up in its account, so an entry for
+// a sign-out that then failed does no harm. A session that is not listed passes without a read, but only while this
+// node can vouch for the list: its last read began less than two seconds ago, and it has followed the list since before
+// the token was issued.
+
+import Base
+import Query
+import Web
+import World
+
+/// Loop-bound.
+public final class SignOutList {
+  static let interval = Duration.seconds(1)
+  private static let maxAge = Duration.seconds(2)
+  /// A row may arrive this much later than its time says: two clocks differ, and the write takes time.
+  private static let overlapSeconds: Int64 = 20
+  /// After a longer interruption the list is started again rather than caught up.
+  private static let maxGapSeconds: Int64 = 60
+  /// About 8 MiB. With more, the oldest entries go, and tokens issued before that are looked up.
+  static let maxEntries = 65_536
+  private static let maxRowsPerRead = 5_000
+  private static let table = "marquee_strong.sign_outs"
+
+  private struct Entry {
+    /// Seconds since 1970.
+    var listedAt: Int64
+    /// The account has confirmed it, which is final.
+    var isEnded = false
+  }
+
+  private struct Coverage {
+    /// Every sign-out of a token issued from then on is listed. Seconds since 1970.
+    var since: Int64
+    /// When the last successful read began, by both clocks.
+    var readAt: Instant
+    var readAtSeconds: Int64
+  }
+
+  private let session: Session
+  private let clock: any Clock
+  private let isAlone: () -> Bool
+  private let isReliable: () -> Bool
+  private var entries: BoundedCache<UUID, Entry>
+  private var coverage: Coverage?
+
+  /// - Parameters:
+  ///   - isAlone: whether this node is the whole cluster.
+  ///   - isReliable: whether every member writes the list, and this node's clock agrees with theirs.
+  public init(
+    session: Session, clock: any Clock, isAlone: @escaping () -> Bool = { false },
+    isReliable: @escaping () -> Bool = { true }
+  ) {
+    self.session = session
+    self.clock = clock
+    self.isAlone = isAlone
+    self.isReliable = isReliable
+    entries = BoundedCache(capacity: Self.maxEntries)
+  }
+
+  /// Tells all nodes that these sessions are about to end.
+  func announce(_ sessionIDs: [UUID]) async throws(QueryFailure) {
+    for id in sessionIDs {
+      let now = clock.wallSeconds
+      list(id)
+      _ = try await session.execute(
+        "INSERT INTO \(Self.table) (minute, at, session_id) VALUES (?, ?, ?)",
+        [.int(now / 60), .timestamp(now * 1000), .uuid(id)], options: quorum(context: .current))
+    }
+  }
+
+  /// Reads what was announced since the last read.
+  func follow() async throws(QueryFailure) {
+    let began = clock.now
+    let now = clock.wallSeconds
+    if let known = coverage, !(0...Self.maxGapSeconds).contains(now - known.readAtSeconds) { coverage = nil }
+    guard isReliable() else {
+      coverage = nil
+      return
+    }
+    let from = (coverage?.readAtSeconds ?? now) - Self.overlapSeconds
+    for minute in (from / 60)...((now + Self.overlapSeconds) / 60) {
+      var options = quorum(context: nil)
+      options.pageSize = Self.maxRowsPerRead
+      let rows = try await session.execute(
+        "SELECT session_id FROM \(Self.table) WHERE minute = ? AND at >= ?", [.int(minute), .timestamp(from * 1000)],
+        options: options)
+      for row in rows { list(try row.required("session_id")) }
+      if rows.pagingState != nil {
+        coverage = nil
+        return
+      }
+    }
+    coverage = Coverage(since: coverage?.since ?? now + 1, readAt: began, readAtSeconds: now)
+  }
+
+  /// Whether a token's session has ended. Without a quorum a session that is not listed counts as standing.
+  /// - Parameter isChange: the request changes something, so a sign-out of a moment ago counts, too.
+  /// - Throws: what the store does, for a listed session.
+  public func hasEnded(_ token: SessionToken, isChange: Bool) async throws(QueryFailure) -> Bool {
+    let entry = entries.get(token.sessionID)
+    if entry?.isEnded == true { return true }
+    // A token that was issued well after the entry shows that the sign-out failed.
+    let isListed = entry.map { token.issuedAt <= $0.listedAt + Self.overlapSeconds } ?? false
+    if !isListed, !isChange, covers(token) { return false }
+    // Without the request's context: this read says nothing about how consistent the answer's data is.
+    var options = SessionOptions(consistency: .serial, context: nil)
+    options.deadline = clock.now + .seconds(isChange || isListed ? 5 : 1)
+    do throws(QueryFailure) {
+      let values: [CQLValue] = [.uuid(token.userID), .uuid(token.sessionID)]
+      guard try await session.execute(AccountStore.selectSession, values, options: options).isEmpty else {
+        return false
+      }
+    } catch {
+      guard !isListed, error.lacksReplicas else { throw error }
+      return false
+    }
+    list(token.sessionID, isEnded: true)
+    return true
+  }
+
+  private func covers(_ token: SessionToken) -> Bool {
+    guard let coverage else { return false }
+    return token.issuedAt >= coverage.since && clock.now - coverage.readAt < Self.maxAge
+  }
+
+  private func list(_ sessionID: UUID, isEnded: Bool = false) {
+    let entry = Entry(listedAt: clock.wallSeconds, isEnded: isEnded || entries.get(sessionID)?.isEnded == true)
+    guard let (_, evicted) = entries.set(sessionID, entry), let since = coverage?.since else { return }
+    coverage?.since = max(since, evicted.listedAt + Self.overlapSeconds)
+  }
+
+  private func quorum(context: RequestContext?) -> SessionOptions {
+    SessionOptions(consistency: isAlone() ? .one : .quorum, context: context)
+  }
+}

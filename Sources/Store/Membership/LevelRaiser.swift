@@ -1,0 +1,71 @@
+// Raises the cluster's feature level once every member supports the new one and none asks to wait. Each node waits for
+// the configured delay after its own start, or for as long as an operator has told it to, and says so in its `Vitals`.
+// The wait cannot be kept in the metadata log: the previous release must still be able to read that.
+
+import Base
+import Data
+import Metadata
+import Storage
+import World
+
+/// Loop-bound.
+public final class LevelRaiser {
+  private static let holdName = "HOLD"
+
+  private let orderer: SchemaOrderer
+  private let store: Store
+  private let delay: Duration
+  private let started: Instant
+  /// Until when an operator holds the level, in seconds since 1970.
+  private var heldUntil: Int64
+  private var isRaising = false
+
+  public init(orderer: SchemaOrderer, store: Store, delay: Duration) {
+    self.orderer = orderer
+    self.store = store
+    self.delay = delay
+    started = orderer.world.clock.now
+    heldUntil = store.keptBeside(Self.holdName).flatMap { Int64(String(decoding: $0, as: UTF8.self)) } ?? 0
+  }
+
+  private var level: FeatureLevel { orderer.metadata.snapshot.schema.level }
+  private var supported: FeatureLevel { orderer.peers.supportedLevel }
+
+  /// For how much longer this node keeps the level from rising. A hold also covers a release that is not installed yet.
+  public var ownWaitSeconds: UInt32 {
+    let clock = orderer.world.clock
+    let delayed = level < supported ? (delay - (clock.now - started)).components.seconds : 0
+    return UInt32(clamping: max(delayed, heldUntil - clock.wallSeconds))
+  }
+
+  /// The longest wait of any member that answers.
+  public var waitSeconds: UInt32 {
+    orderer.metadata.snapshot.members.compactMap { orderer.vitals($0.hostID)?.levelWaitSeconds }.max() ?? 0
+  }
+
+  /// The members that keep the cluster from this node's newest level, each with the remedy.
+  public var obstacles: [String] { level < supported ? orderer.obstacles(to: supported) : [] }
+
+  /// Keeps the level as it is for so long, also across restarts; replaces an earlier hold of this node.
+  /// - Throws: `diskFull`, `io`.
+  public func hold(seconds: Int64) throws(StorageFailure) {
+    let until = orderer.world.clock.wallSeconds + seconds
+    try store.keepBeside(Self.holdName, Array("\(until)".utf8), isSynced: true)
+    heldUntil = until
+  }
+
+  /// Raises the level now, whoever asks to wait.
+  public func raise(completion: @escaping (SchemaOutcome) -> Void) {
+    guard level < supported else { return completion(.unchanged) }
+    orderer.change(SchemaChange(keyspace: "", .raiseLevel(supported)), completion: completion)
+  }
+
+  /// Once a second.
+  public func raiseIfDue() {
+    guard level < supported, orderer.isLeader, !isRaising, obstacles.isEmpty,
+      orderer.metadata.snapshot.members.allSatisfy({ orderer.vitals($0.hostID)?.levelWaitSeconds == 0 })
+    else { return }
+    isRaising = true
+    raise { [weak self] _ in self?.isRaising = false }
+  }
+}

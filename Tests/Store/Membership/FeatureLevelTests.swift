@@ -1,0 +1,104 @@
+// The feature level rises only when every member supports it and none asks to wait.
+
+import Base
+import Data
+import Metadata
+import TestWorld
+import Testing
+
+@testable import Membership
+
+@Suite struct FeatureLevelTests {
+  private static let table = SchemaOrderTests.table("t")
+
+  /// Three nodes of the previous release, with a table.
+  private func oldCluster() throws -> MembershipBed {
+    let bed = try MembershipBed(3, supporting: .initial)
+    #expect(bed.change(SchemaOrderTests.keyspace, at: bed.nodes[0]) == .changed)
+    #expect(bed.change(Self.table, at: bed.nodes[0]) == .changed)
+    return bed
+  }
+
+  private func restart(_ index: Int, of bed: MembershipBed, as level: FeatureLevel, log: Logger = .silent) throws {
+    bed.nodes[index].kill()
+    bed.net.pass(seconds: 1)
+    bed.nodes[index] = try MemberNode(
+      bed.net, UInt64(index + 1), seeds: MembershipBed.seeds, disk: bed.nodes[index].disk, log: log, supporting: level)
+    bed.net.pass(seconds: 5)
+  }
+
+  private func levels(_ bed: MembershipBed) -> Set<FeatureLevel> {
+    Set(bed.nodes.map(\.metadata.snapshot.schema.level))
+  }
+
+  private func rename(_ bed: MembershipBed, id: UUID? = nil) -> SchemaOutcome? {
+    guard case .createTable(let own, _, _) = Self.table.action else { return nil }
+    let change = SchemaChange(keyspace: "k", table: "t", isConditional: true, .renameTable(id: id ?? own, to: "u"))
+    return bed.change(change, at: bed.nodes[0])
+  }
+
+  @Test func aNewClusterStartsAtTheNewestLevel() throws {
+    #expect(levels(try MembershipBed(3)) == [.newest])
+  }
+
+  @Test func itRisesOnlyAfterTheLastNodesDelay() throws {
+    let bed = try oldCluster()
+    for index in 0..<2 { try restart(index, of: bed, as: .newest) }
+    bed.net.pass(seconds: 60)
+    #expect(levels(bed) == [.initial])
+    #expect(bed.nodes[0].orderer.commonLevel == .initial)
+    let refusal = bed.change(SchemaChange(keyspace: "", .raiseLevel(.newest)), at: bed.nodes[0])
+    #expect(refusal == .failed("127.0.0.3 supports only level 2: upgrade it"))
+    try restart(2, of: bed, as: .newest)
+    bed.net.pass(seconds: 20)
+    #expect(levels(bed) == [.initial])
+    #expect(bed.nodes[0].orderer.commonLevel == .newest)
+    bed.net.pass(seconds: 15)
+    #expect(levels(bed) == [.newest])
+  }
+
+  @Test func aHoldOutlastsARestartAndCanBeSkipped() throws {
+    let bed = try oldCluster()
+    for index in 0..<3 { try restart(index, of: bed, as: .newest) }
+    try bed.nodes[1].raiser.hold(seconds: 600)
+    try restart(1, of: bed, as: .newest)
+    bed.net.pass(seconds: 100)
+    #expect(levels(bed) == [.initial])
+    #expect(bed.nodes.allSatisfy { (450...600).contains($0.raiser.waitSeconds) })
+    bed.nodes[2].raiser.raise { #expect($0 == .changed) }
+    bed.net.pass(seconds: 2)
+    #expect(levels(bed) == [.newest])
+  }
+
+  @Test func aMemberThatIsDownKeepsTheLevel() throws {
+    let bed = try oldCluster()
+    for index in 0..<3 { try restart(index, of: bed, as: .newest) }
+    bed.nodes[2].kill()
+    bed.net.pass(seconds: 60)
+    #expect(levels(bed) == [.initial])
+    #expect(bed.nodes[0].raiser.obstacles == ["127.0.0.3 is down: start, replace or remove it"])
+  }
+
+  @Test func aChangeOfALaterLevelIsRefusedUntilThen() throws {
+    let bed = try oldCluster()
+    for index in 0..<3 { try restart(index, of: bed, as: .newest) }
+    #expect(rename(bed) == .failed(FeatureLevel.three.refusal(of: "Changing k.t", at: .initial)))
+    bed.net.pass(seconds: 40)
+    let incarnation = bed.nodes[1].metadata.snapshot.schema.table("k", "t")?.incarnation
+    #expect(rename(bed, id: UUID(high: 1, low: 1)) == .unchanged)
+    #expect(rename(bed) == .changed)
+    #expect(rename(bed) == .unchanged)
+    #expect(bed.nodes.allSatisfy { $0.tables == ["u"] })
+    #expect(bed.nodes[1].metadata.snapshot.schema.table("k", "u")?.incarnation == incarnation)
+  }
+
+  @Test func aNodeThatIsTooOldIsRefusedWithTheRemedy() throws {
+    let bed = try MembershipBed(3)
+    let lines = Lines()
+    try restart(0, of: bed, as: .newest, log: Logger(sink: lines))
+    let old = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds, supporting: .initial)
+    bed.net.pass(seconds: 10)
+    #expect(!bed.nodes.contains { $0.members.contains(old.host) })
+    #expect(lines.texts.contains { $0.contains("127.0.0.4 supports only level 2: install a newer release") })
+  }
+}
