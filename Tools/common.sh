@@ -28,3 +28,17 @@ find_swift() {
 
 # The build system is named, since its default changes between toolchains.
 swift_flags=(--build-system native --explicit-target-dependency-import-check error)
+
+# .ci/run sets up and builds once, and tells the scripts that it calls so with MARQUEE_IS_PREPARED.
+set_up() {
+  [ -n "${MARQUEE_IS_PREPARED:-}" ] || "$root/Tools/setup" "$@"
+  find_swift || fail "no Swift toolchain: Tools/setup says how to get one"
+}
+build_release() { [ -n "${MARQUEE_IS_PREPARED:-}" ] || "$root/Tools/build"; }
+
+# Runs a command that compiles Swift. The compiler spends much of its time in malloc, and jemalloc's is faster.
+compile() {
+  local jemalloc
+  jemalloc=$(gcc -print-file-name=libjemalloc.so.2)
+  if [ -f "$jemalloc" ]; then LD_PRELOAD=$jemalloc MALLOC_CONF=thp:always "$@"; else "$@"; fi
+}

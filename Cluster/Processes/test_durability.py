@@ -27,7 +27,7 @@ MAX_BATCH_KILLS = 20
 def strace(pid, inject, output):
     """The node's fdatasync calls under strace, until the block ends or the node does."""
     if shutil.which("strace") is None:
-        raise Skipped("strace is not installed (Tools/setup --peers)")
+        raise Skipped("strace is not installed (Tools/setup)")
     tracer = subprocess.Popen(
         ["strace", "-f", "-p", str(pid), "-e", "trace=fdatasync", "-e", f"inject=fdatasync:{inject}", "-o", str(output)],
         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,

@@ -1,50 +1,113 @@
-#!/usr/bin/env python3
-"""Nodes of the last release are exchanged for this one's, one after the other, while clients write.
+"""Nodes of the last release are exchanged for this one's, one after the other, while clients write and a title plays.
 
-  test_upgrade.py BINARY      of the last release; Tools/test --upgrade builds it from the repository's history
+Tools/test --upgrade builds that release from the repository's history, and names it in $MARQUEE_LAST_RELEASE.
 """
-import sys
+import os
+import subprocess
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
 import cluster as binaries
+import data_formats
 import steady_inserts
-from cluster import ROOT, address, cqlsh, expect, wait_until
+from cluster import address, cqlsh, expect, request, wait_until
+from test_accounts import ask, sign_up
+from titles import ffmpeg
 
-ROWS, RATE = 30_000, 1_500
+ROWS, RATE = 45_000, 1_000
 NODES = 3
 
 
+def play(token, stopped, done):
+    """Plays the title again and again through the nodes that are not being exchanged; returns how often."""
+    wish = {"video_id": "film", "profile_id": ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"], "device": {"type": "web"}}
+    plays = 0
+    while not done.is_set():
+        with stopped.lock:
+            node = [node for node in range(1, NODES + 1) if node != stopped.node][plays % 2]
+            status, manifest = ask(node, "POST", "/playback/manifest", wish, token)
+            expect(status == 200, f"the manifest at node {node}: {status} {manifest}")
+            # As a player does: any node that holds the title serves it.
+            path = manifest["manifests"]["hls"].split(":8080")[1]
+            frames, _ = ffmpeg("-xerror", "-i", f"http://{address(node)}:8080{path}", "-map", "0:v:0", "-f", "framecrc", "-")
+        expect(frames.count(b"\n0,") == data_formats.FRAMES, f"node {node} played only a part")
+        plays += 1
+        done.wait(0.1)
+    return plays
+
+
+class Stopped:
+    """The node that is being exchanged. A play that has begun at a node ends before that node stops."""
+
+    def __init__(self):
+        self.lock, self.node = threading.Lock(), None
+
+
 def test_nodes_are_exchanged_one_by_one_under_load(directory):
-    new, binaries.MARQUEE = binaries.MARQUEE, Path(sys.argv[1])
-    # The last release may not know them.
-    binaries.Cluster.up_options = []
+    old, new = Path(os.environ["MARQUEE_LAST_RELEASE"]), binaries.MARQUEE
+    binaries.MARQUEE = old
     everybody = list(range(1, NODES + 1))
-    with harness.running_cluster(directory, NODES) as cluster:
-        cqlsh(1, "-f", ROOT / "Cluster" / "schema" / "marquee.cql")
-        binaries.MARQUEE = new
-        report = {}
+    stopped, done = Stopped(), threading.Event()
+    with harness.running_cluster(directory, NODES) as cluster, ThreadPoolExecutor(2) as pool:
+        def operate(*words):
+            return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
+
+        def exchange(node, binary):
+            with stopped.lock:
+                stopped.node = node
+            cluster.stop(node)
+            binaries.MARQUEE = binary
+            cluster.start(node)
+            binaries.MARQUEE = new
+            cluster.wait_for_views(everybody, up=everybody)
+            wait_until(lambda: request("GET", f"http://{address(node)}:10000/health")[0] == 200, 30, f"node {node} is healthy")
+
+        operate("schema", "apply")
+        data_formats.make_clip(directory / "film.mp4")
+        operate("encode", directory / "film.mp4", "--video-id", "film", "--preset", "veryfast")
+        token = sign_up(1, "ada@example.org")[1]["access_token"]
         options = steady_inserts.options("insert", rows=ROWS, rate=RATE, connections=2)
-        load = threading.Thread(target=lambda: report.update(steady_inserts.insert(options, lambda count: None)))
-        load.start()
+        load = pool.submit(steady_inserts.insert, options, lambda count: None)
+        playing = pool.submit(play, token, stopped, done)
         try:
             for node in everybody:
-                cluster.stop(node)
-                cluster.start(node)
-                cluster.wait_for_views(everybody, up=everybody)
+                exchange(node, new)
+            # Until the feature level rises, the old binary can be put back.
+            exchange(2, old)
+            refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
+            expect(f"{address(2)} supports only level" in refused.stderr, f"finalize beside an old node: {refused}")
+            exchange(2, new)
+            expect("the newest" in operate("upgrade", "finalize"), "the level did not rise")
+            expect(not load.done(), "the load ended before the upgrade did")
+            report = load.result()
         finally:
-            load.join()
+            done.set()
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
-        # What only this release can: the metadata log, and a node that joins.
+        plays = playing.result()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
+        expect_refusal_of(old, cluster)
+        binaries.MARQUEE = new
         cluster.grow(NODES + 1)
         wait_until(lambda: cluster.marquee("status").count("UN") == NODES + 1, 120, "a new node has its share")
         for node in (*everybody, NODES + 1):
             found = steady_inserts.read(steady_inserts.options("read", rows=ROWS, addresses=[address(node)]))
             expect(found["right"] == ROWS, f"read through node {node}: {found}")
-        print(f"        {ROWS:,} rows while {NODES} nodes were exchanged, the slowest {report['slowest_ms']} ms", flush=True)
+        print(f"        {ROWS:,} rows and {plays} plays over 5 exchanges, the slowest write {report['slowest_ms']} ms", flush=True)
 
 
-if __name__ == "__main__":
-    sys.exit(harness.run([sys.modules[__name__]]))
+def expect_refusal_of(old, cluster):
+    """A node of the old release comes to the cluster after its level has risen."""
+    file = cluster.directory / "old" / "marquee.yaml"
+    file.parent.mkdir()
+    file.write_text(
+        f"cluster_name: marquee\ndata_directory: data\nseeds: [{address(1)}]\nlisten: {{address: {address(9)}}}\n"
+        "cluster_secret_file: ../cluster-secret\n")
+    node = subprocess.Popen([old, "serve", "--config", file], stderr=subprocess.DEVNULL)
+    try:
+        wait_until(lambda: "install a newer release" in cluster.log_tail(1), 30, "node 1 logs the remedy")
+        expect(address(9) not in cluster.views(1), "the old node became a member")
+    finally:
+        node.kill()
+        node.wait()

@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""Has a release write a small cluster, which every later release must open.
+
+  MARQUEE_BINARY=RELEASE data_formats.py FORMAT CHECKOUT
+
+RELEASE is the binary built in CHECKOUT, a checkout of that release. The result is format-FORMAT.tar.xz beside this
+script: the directories of three stopped nodes, and expected.json with the rows and jobs as that release read them.
+"""
+
+import json
+import subprocess
+import sys
+import tarfile
+import tempfile
+import uuid
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+
+import steady_inserts
+from cluster import TOOLS, Cluster, address, cqlsh, expect, request, wait_until
+
+HERE = Path(__file__).resolve().parent
+ADA = "00000000-0000-4000-8000-000000000001"
+GRACE = "00000000-0000-4000-8000-000000000002"
+PROFILE = "00000000-0000-4000-8000-000000000003"
+VIDEO = "pattern"
+FRAMES = 150
+POSITION_MS = 2_500
+# Signed up through the API, from format 2 on.
+ACCOUNT = {"email": "alan@example.org", "password": "a long enough phrase"}
+
+STATEMENTS = [
+    "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
+    "CREATE TABLE shop.kinds (k text PRIMARY KEY, a bigint, b blob, c boolean, d decimal, e double, f inet,"
+    " g timestamp, h timeuuid, i varint, j date, l list<int>, m map<text, int>, s set<text>,"
+    " t frozen<tuple<int, text>>)",
+    "INSERT INTO shop.kinds (k, a, b, c, d, e, f, g, h, i, j, l, m, s, t) VALUES ('Zoë', -7, 0x00ff, true, 1.25, 1e100,"
+    " '::1', 1700000000000, 50554d6e-29bb-11e5-b345-feff819cdc9f, 123456789012345678901234567890, '2026-02-28', [3, 1],"
+    " {'x': 1, 'y': 2}, {'b', 'a'}, (1, 'one'))",
+    "UPDATE shop.kinds SET l = l + [2], s = s - {'a'}, m['z'] = 3, a = null WHERE k = 'Zoë'",
+    "CREATE TABLE shop.events (p int, c int, s text STATIC, v text, PRIMARY KEY (p, c))"
+    " WITH CLUSTERING ORDER BY (c DESC)",
+    *(f"INSERT INTO shop.events (p, c, s, v) VALUES ({n % 4}, {n}, 'static {n}', 'value {n}')" for n in range(80)),
+    "DELETE FROM shop.events WHERE p = 0",
+    "DELETE FROM shop.events WHERE p = 1 AND c > 20 AND c < 60",
+    "DELETE FROM shop.events WHERE p = 2 AND c = 2",
+    "UPDATE shop.events USING TTL 630000000 SET v = 'for twenty years' WHERE p = 3 AND c = 3",
+    "INSERT INTO marquee.users (user_id, email, subscription, country)"
+    f" VALUES ({ADA}, 'Ada@example.org', 'premium', 'GB')",
+    f"INSERT INTO marquee.users (user_id, email, subscription) VALUES ({GRACE}, 'grace@example.org', 'basic')",
+    f"INSERT INTO marquee.profiles (user_id, profile_id, name) VALUES ({ADA}, {PROFILE}, 'Ada')",
+]
+QUERIES = [
+    "SELECT * FROM shop.kinds",
+    "SELECT p, c, s, v, WRITETIME(v) AS written FROM shop.events",
+    *(f"SELECT * FROM marquee.{table}" for table in ("users", "profiles", "videos", "bookmarks", "encodes")),
+]
+
+
+def archive(number: int) -> Path:
+    return HERE / f"format-{number}.tar.xz"
+
+
+def read_rows() -> dict[str, list[dict[str, str]]]:
+    """Every query's rows as all replicas have them, without nulls: later releases add columns."""
+    driver, session = steady_inserts.connect([address(1)], "ALL")
+    try:
+        return {
+            query: [
+                {name: repr(value) for name, value in row._asdict().items() if value is not None}
+                for row in session.execute(query)
+            ]
+            for query in QUERIES
+        }
+    finally:
+        driver.shutdown()
+
+
+def call(method: str, path: str, body: object = None, token: str | None = None) -> Any:
+    status, _, text = request(method, f"http://{address(1)}:8080/api/v1/{path}", body, token=token, seconds=30)
+    expect(status < 300, f"{method} {path} answered {status}: {text[:300]!r}")
+    return json.loads(text) if text else None
+
+
+def make_clip(path: Path) -> bytes:
+    seconds = FRAMES // 25
+    sources = ["-f", "lavfi", "-i", f"smptebars=s=320x180:r=25:d={seconds}", "-f", "lavfi", "-i", f"sine=d={seconds}"]
+    subprocess.run(
+        [str(TOOLS / "ffmpeg"), "-nostdin", "-v", "error", *sources, "-pix_fmt", "yuv420p", str(path)], check=True
+    )
+    return path.read_bytes()
+
+
+def submit(video_id: str, source: bytes, token: str) -> str:
+    upload = str(uuid.uuid4())
+    call("PUT", f"uploads/{upload}", source, token)
+    return str(call("POST", "encodes", {"video_id": video_id, "upload_id": upload, "title": video_id}, token)["job_id"])
+
+
+def finished(job_id: str, token: str) -> Any:
+    def job_if_over() -> Any:
+        job = call("GET", f"encodes/{job_id}", token=token)
+        return job if job["state"] in ("published", "failed", "held") else None
+
+    return wait_until(job_if_over, 300, f"job {job_id} ends")
+
+
+def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
+    """Writes rows, a title, a failed job and a queued job, and returns what a later release must find."""
+    for schema in sorted((checkout / "Cluster" / "schema").glob("*.cql")):
+        cqlsh(1, "-f", schema)
+    cqlsh(1, "-e", "CONSISTENCY ALL; " + "; ".join(STATEMENTS))
+    editor = cluster.token(ADA, "content")
+    source = make_clip(cluster.directory.parent / "source.mp4")
+    jobs = [finished(submit(name, data, editor), editor) for name, data in ((VIDEO, source), ("broken", b"no video"))]
+    expect([job["state"] for job in jobs] == ["published", "failed"], f"{jobs}")
+    call(
+        "PUT",
+        "playback/position",
+        {"video_id": VIDEO, "profile_id": PROFILE, "position_ms": POSITION_MS},
+        cluster.token(ADA),
+    )
+    if number >= 2:
+        call("POST", "accounts", ACCOUNT)
+    rows = read_rows()
+    # Restarting moves the rows into LevelDB's tables. Without workers, the last job stays queued and in its log.
+    cluster.down()
+    files = {file: file.read_text() for file in cluster.directory.glob("node-*/marquee.yaml")}
+    for file, text in files.items():
+        expect("  workers: 1\n" in text, f"{file} does not set encoding.workers")
+        file.write_text(text.replace("  workers: 1\n", "  workers: 0\n"))
+    cluster.up()
+    queued = submit("queued", source, editor)
+    cluster.down()
+    for file, text in files.items():
+        file.write_text(text)
+    return {"rows": rows, "jobs": jobs, "queued_job": queued}
+
+
+def without_traces(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+    """Leaves out what names the machine that wrote it."""
+    return None if Path(member.name).name in ("node.log", "pid", "LOG", "LOG.old") else member
+
+
+def main() -> None:
+    if len(sys.argv) != 3 or not sys.argv[1].isdigit():
+        sys.exit(__doc__)
+    number = int(sys.argv[1])
+    with tempfile.TemporaryDirectory() as folder:
+        cluster = Cluster(Path(folder) / "cluster")
+        cluster.up_options = [] if number == 1 else ["--no-canary"]
+        try:
+            cluster.up()
+            expected = fill(cluster, number, Path(sys.argv[2]))
+        finally:
+            cluster.down()
+        (cluster.directory / "expected.json").write_text(json.dumps(expected, indent=1))
+        with tarfile.open(archive(number), "w:xz") as output:
+            output.add(cluster.directory, "cluster", filter=without_traces)
+    print(f"{archive(number).name}: {archive(number).stat().st_size:,} bytes")
+
+
+if __name__ == "__main__":
+    main()

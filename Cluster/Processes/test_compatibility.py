@@ -1,0 +1,144 @@
+"""The two promises, without building old releases: their data keeps opening, and their names keep working."""
+
+import email
+import json
+import re
+import subprocess
+import tarfile
+from contextlib import contextmanager
+
+import data_formats
+import harness
+import released_names
+from cluster import ROOT, address, cqlsh, wait_until
+from data_formats import ADA, GRACE, PROFILE, VIDEO, call
+from test_accounts import PASSWORD, ask
+from titles import ffmpeg
+
+
+def test_no_released_name_is_missing(directory):
+    current = released_names.current(directory)
+    recorded = released_names.recorded()
+    assert sorted(recorded - current) == [], "these names were released and must keep working"
+    assert sorted(current - recorded) == [], "record new names with Cluster/Compatibility/released_names.py"
+    history = subprocess.run(
+        ["git", "log", "--follow", "--patch", "--format=", released_names.LIST],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+    ).stdout
+    assert sorted(set(re.findall(r"^\+(\w.*)$", history, re.MULTILINE)) - recorded) == [], "the list may only grow"
+
+
+@contextmanager
+def opened(directory, number):
+    """The recorded cluster under this release, and what its own release has read."""
+    with tarfile.open(data_formats.archive(number)) as archive:
+        archive.extractall(directory)
+    # The one setting that the test adds.
+    for file in directory.glob("cluster/node-*/marquee.yaml"):
+        text = re.sub(r"^mail:\n(  .*\n)*", "", file.read_text(), flags=re.MULTILINE)
+        file.write_text(f"{text}\nmail: {{url: 'file:{directory}/mail', from: a@example.org}}\n")
+    (directory / "mail").mkdir()
+    with harness.running_cluster(directory, 3) as cluster:
+        yield cluster, json.loads((cluster.directory / "expected.json").read_text())
+
+
+def operate(cluster, *words):
+    return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
+
+
+def expect_whole(cluster, expected):
+    """With no manual step, the rows and jobs are there, the title plays and resumes, and the queued job is done."""
+
+    def is_up_to_date():
+        tables = cqlsh(1, "-e", "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'marquee'")
+        return "_format1" not in tables and "as this release needs them" in operate(
+            cluster, "schema", "apply", "--dry-run"
+        )
+
+    wait_until(lambda: "CREATE" not in operate(cluster, "schema", "apply", "--dry-run"), 90, "the tables are created")
+    wait_until(is_up_to_date, 90, "the cluster upgrades its tables")
+    editor = cluster.token(ADA, "content")
+    assert data_formats.finished(expected["queued_job"], editor)["state"] == "published"
+    for query, rows in data_formats.read_rows().items():
+        assert expected["rows"][query], query
+        assert [row for row in rows if row.get("video_id") != repr("queued")] == expected["rows"][query], query
+    for job in expected["jobs"]:
+        assert job.items() <= call("GET", f"encodes/{job['job_id']}", token=editor).items()
+    wish = {"video_id": VIDEO, "profile_id": PROFILE, "device": {"type": "web"}}
+    manifest = call("POST", "playback/manifest", wish, cluster.token(ADA))
+    assert manifest["bookmarks"]["resume_position_ms"] == data_formats.POSITION_MS
+    for kind in ("hls", "dash"):
+        frames, _ = ffmpeg("-i", manifest["manifests"][kind], "-map", "0:v:0", "-f", "framecrc", "-")
+        assert len(re.findall(rb"^0,", frames, re.MULTILINE)) == data_formats.FRAMES, kind
+
+
+def sign_in(email_address, password=PASSWORD):
+    return ask(2, "POST", "/sessions", {"email": email_address, "password": password})
+
+
+def test_format_1_opens_and_its_users_become_accounts(directory):
+    with opened(directory, 1) as (cluster, expected):
+        expect_whole(cluster, expected)
+        assert "at feature level 3" in operate(cluster, "upgrade", "status")
+        # Knowing an address gives neither its user nor a second one.
+        assert ask(1, "POST", "/accounts", {"email": "ada@example.org", "password": PASSWORD})[0] == 409
+        assert sign_in("ada@example.org")[0] == 403
+
+        assert ask(1, "POST", "/password/letters", {"email": "ada@example.org"})[0] == 204
+        code = wait_until(lambda: reset_code(directory / "mail"), 30, "the reset email is written")
+        reset = {"code": code, "new_password": PASSWORD}
+        assert [ask(1, "PUT", "/password/forgotten", reset)[0] for _ in range(2)] == [204, 403]
+        device = sign_in("ada@example.org")[1]
+        assert device["user_id"] == ADA
+        profiles = ask(3, "GET", "/profiles", token=device["access_token"])[1]["profiles"]
+        assert [profile["profile_id"] for profile in profiles] == [PROFILE]
+
+        first = {"password": "none", "new_password": PASSWORD}
+        assert [ask(1, "PUT", "/password", first, cluster.token(GRACE))[0] for _ in range(2)] == [204, 403]
+        assert sign_in("grace@example.org")[1]["user_id"] == GRACE
+
+
+def reset_code(folder):
+    for file in folder.iterdir():
+        text = email.message_from_bytes(file.read_bytes()).get_payload(decode=True).decode()
+        if found := re.search(r"^[\w.-]{100,}", text, re.MULTILINE):
+            return found[0]
+    return None
+
+
+def test_format_2_opens_and_its_level_is_held_and_raised(directory):
+    with opened(directory, 2) as (cluster, expected):
+        expect_whole(cluster, expected)
+        assert "access_token" in sign_in(data_formats.ACCOUNT["email"], data_formats.ACCOUNT["password"])[1]
+        assert "at feature level 2" in operate(cluster, "upgrade", "hold", "--hours", 48, "--node", address(2))
+        wait_until(lambda: "in 48 h" in operate(cluster, "upgrade", "status"), 20, "node 1 hears of the hold")
+        cluster.stop(3)
+        refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
+        assert refused.returncode != 0
+        assert f"{address(3)} is down" in refused.stderr
+        assert not list(cluster.directory.glob("node-*/data/FORMAT"))
+        cluster.start(3)
+        cluster.wait_for_views((1, 2, 3), up=(1, 2, 3))
+        assert "at feature level 3" in operate(cluster, "upgrade", "finalize")
+        wait_until(
+            lambda: len(list(cluster.directory.glob("node-*/data/FORMAT"))) == 3, 20, "all nodes are at format 3"
+        )
+
+
+def test_the_recipe_of_format_1_still_encodes(directory):
+    with harness.running_cluster(directory) as cluster:
+        cqlsh(1, "-f", ROOT / "Cluster" / "schema" / "marquee.cql")
+        data_formats.make_clip(directory / "source.mp4")
+        operate(cluster, "encode", directory / "source.mp4", "--title", "A trailer", "--video-id", "80100172")
+        assert ask(1, "POST", "/accounts", {"email": "ada@example.org", "password": PASSWORD})[0] == 201
+        # A job that cannot work says so, in the log and in its metrics.
+        failures = 'marquee_background_job_failures_total{name="read_request_filters"}'
+        assert cluster.metrics(1)[failures] == 0
+        assert "a background job failed" not in cluster.log_tail(1, 1000)
+        cqlsh(
+            1, "-e", "DROP TABLE marquee.request_filters; CREATE TABLE marquee.request_filters (other int PRIMARY KEY)"
+        )
+        wait_until(lambda: cluster.metrics(1)[failures] > 0, 30, "the job's failure is counted")
+        assert "job=read_request_filters" in cluster.log_tail(1)
