@@ -40,13 +40,13 @@ extension Store {
       if record.value == [Step.deleted.rawValue] {
         try merge(partition)
         try putLocal(record.key, [Step.merged.rawValue])
-      } else if try isRewritten(partition) {
+      } else if isRewritten(partition) {
         try putLocal(record.key, [Step.rewritten.rawValue])
       }
       return false
     }
     guard !records.isEmpty, !keepsForOthers() else { return true }
-    if try isRewritten([StorageKey.localNamespace]) {
+    if isRewritten([StorageKey.localNamespace]) {
       for record in records { try deleteLocal(record.key) }
       counters.erasures += UInt64(records.count)
     }
@@ -54,13 +54,14 @@ extension Store {
   }
 
   /// Begins to write anew what begins with `prefix`, unless this life has done that last.
-  private func isRewritten(_ prefix: [UInt8]) throws(StorageFailure) -> Bool {
+  private func isRewritten(_ prefix: [UInt8]) -> Bool {
     if maintenance.rewritten == prefix {
       maintenance.rewritten = nil
       return true
     }
     // The compaction runs on another thread, and would keep what a pending deletion has not removed yet.
-    try persist()
+    commit()
+    guard database.pendingOperations == 0, broken == nil else { return false }
     maintenance.rewritten = prefix
     if let end = StorageKey.successor(of: prefix) { database.compact(from: prefix, to: end) }
     return false

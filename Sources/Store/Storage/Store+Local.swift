@@ -49,6 +49,9 @@ extension Store {
   /// - Throws: `diskFull`, `io`, `syncFailed`, `closed`.
   public func persistLocal(_ key: [UInt8], _ value: [UInt8]) throws(StorageFailure) {
     try putLocal(key, value)
+    // The compaction that follows opening may have met a damaged table. LevelDB takes no write until that is repaired.
+    commit()
+    if needsQuarantine { quarantine() }
     try persist()
   }
 

@@ -76,6 +76,22 @@ import Testing
     return (path, machine.disk.image[path] ?? [])
   }
 
+  /// Each start turns the log into a table, and the fourth table starts a compaction.
+  @Test func damageThatTheFirstCompactionMeetsDoesNotStopAStart() throws {
+    let machine = try Machine()
+    for round in 1...4 {
+      if round > 1 { try machine.restart() }
+      try write(machine, round: round)
+      try machine.store.close()
+    }
+    let table = try file(machine, ".ldb")
+    machine.disk.flip(table.path, offset: table.bytes.count / 2, mask: 1)
+    try machine.restart()
+    try machine.store.persistLocal([1], [2])
+    #expect(try machine.store.getLocal([1]) == [2])
+    #expect(expectRightOrRefused(machine, round: 4) > 0)
+  }
+
   /// Also where an older release has left no STATE.
   @Test(arguments: [true, false]) func noFlippedByteOfAManifestRollsBack(hasState: Bool) throws {
     let machine = try filled()
