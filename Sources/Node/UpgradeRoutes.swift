@@ -1,17 +1,18 @@
 // The admin routes behind `marquee upgrade`: the cluster's feature level, holding it, and raising it.
 
 import Base
+import Membership
 import Metadata
 import Web
 import World
 
 /// Loop-bound.
 struct UpgradeRoutes {
-  private static let maxHoldSeconds: Int64 = 366 * 86_400
   private static let fields = [
     RouteField("level", .integer, "The cluster's feature level."),
     RouteField("supported_level", .integer, "The newest level that the node that was asked supports."),
     RouteField("wait_seconds", .integer, "For how much longer a delay or a hold keeps the level from rising."),
+    RouteField("waiting_node", .string, "The IP address of the node with that delay or hold."),
     RouteField("obstacles", .array(of: .string), "The members that keep it from rising, each with the remedy."),
   ]
 
@@ -31,7 +32,7 @@ struct UpgradeRoutes {
         answers: [(200, "It is held."), (400, "The request is malformed."), (507, "The hold cannot be stored.")],
         result: .json(Self.fields)
       ) { request in
-        try hold(seconds: try request.json["seconds"].integer(in: 0...Self.maxHoldSeconds))
+        try hold(seconds: try request.json["seconds"].integer(in: 0...LevelRaiser.maxHoldSeconds))
         return status
       },
       Route(
@@ -47,11 +48,12 @@ struct UpgradeRoutes {
   }
 
   private var status: WebResponse {
-    WebResponse(
+    let wait = node.levelRaiser.longestWait
+    return WebResponse(
       json: .object([
         "level": .integer(Int64(node.metadata.snapshot.schema.level.number)),
         "supported_level": .integer(Int64(node.peers.supportedLevel.number)),
-        "wait_seconds": .integer(Int64(node.levelRaiser.waitSeconds)),
+        "wait_seconds": .integer(Int64(wait.seconds)), "waiting_node": .string(wait.address),
         "obstacles": .array(node.levelRaiser.obstacles.map(JSON.string)),
       ]))
   }

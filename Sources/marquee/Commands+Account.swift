@@ -40,7 +40,7 @@ extension Command {
         run: { arguments in
           _ = try ask(.delete, "/sessions", arguments)
           print(
-            "all devices of \(arguments.words[0]) are signed out: they begin nothing more, and see nothing in 5 minutes"
+            "all devices of \(arguments.words[0]) are signed out: their tokens stop working within 2 seconds"
           )
           return 0
         }),

@@ -4,19 +4,21 @@ import Base
 import World
 
 extension Command {
+  private static let noLevels = "is not the admin port of an upgraded node: name one with --node"
+
   static var upgradeCommands: [Command] {
     [
       Command(
         words: ["upgrade", "status"], summary: "the cluster's feature level, and what keeps it from rising",
         options: [admin, secretFile],
         run: { arguments in
-          let missing = "runs a release without feature levels: ask an upgraded node with --node"
-          return showLevel(try read("/upgrade", arguments, missing: missing) { $0 })
+          showLevel(try read("/upgrade", arguments, missing: noLevels) { $0 })
         }),
       Command(
         words: ["upgrade", "hold"], summary: "keeps the feature level, so that the previous release can be put back",
         options: [
-          OptionRule(name: "--hours", value: "N", help: "for how long from now; 0 ends the hold", isRequired: true),
+          OptionRule(
+            name: "--hours", value: "N", help: "whole hours from now, up to 8784; 0 ends the hold", isRequired: true),
           admin, secretFile,
         ],
         notes: "The node that is asked stores the hold, and it applies to the whole cluster. To shorten or end it, ask"
@@ -41,10 +43,10 @@ extension Command {
       let request = FetchRequest(
         method, "http://\(client.node)/upgrade/\(action)", headers: client.headers(world, type: "application/json"),
         body: .bytes(body?.utf8 ?? []))
-      do { return try await client.send(request, "it", world: world) } catch let failure as CommandFailure
+      do { return try await client.send(request, "the request", world: world) } catch let failure as CommandFailure
         where failure.problem == "not-found"
       {
-        throw CommandFailure("\(client.node) runs a release without feature levels: ask an upgraded node with --node")
+        throw CommandFailure("\(client.node) \(noLevels)")
       }
     }
     return showLevel(status)
@@ -54,20 +56,22 @@ extension Command {
     let level = status["level"]?.integer ?? 0
     let supported = status["supported_level"]?.integer ?? 0
     let wait = status["wait_seconds"]?.integer ?? 0
+    let node = status["waiting_node"]?.string ?? ""
     let obstacles = status["obstacles"]?.array?.compactMap(\.string) ?? []
     guard level < supported else {
       print("The cluster is at feature level \(level), the newest that this release supports.")
-      if wait > 0 { print("A hold keeps a newer release from raising it for \(timeText(seconds: wait)).") }
+      if wait > 0 { print("A hold on \(node) keeps a newer release from raising it for \(timeText(seconds: wait)).") }
       return 0
     }
     print("The cluster is at feature level \(level). The previous release can still be put back.")
     if obstacles.isEmpty {
       print("It rises to level \(supported) in \(timeText(seconds: wait)), or at once with marquee upgrade finalize.")
+      if wait > 0 { print("It waits for the start-up delay or the hold of \(node).") }
       return 0
     }
     print("Level \(supported) waits for:")
     for obstacle in obstacles { print("  \(obstacle)") }
-    if wait > 0 { print("  a delay or hold of \(timeText(seconds: wait))") }
+    if wait > 0 { print("  \(node) has a start-up delay or a hold for \(timeText(seconds: wait))") }
     return 0
   }
 

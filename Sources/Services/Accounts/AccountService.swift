@@ -106,7 +106,10 @@ public final class AccountService {
   /// Makes an account with one profile, and signs its device in.
   /// - Parameter place: where the client comes from.
   func signUp(_ request: SignUpRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
-    if areUsersMigrating() { throw Problem.busy("Users of an older release are being migrated. Try again shortly.") }
+    if areUsersMigrating() {
+      throw Problem(
+        503, "busy", "Sign-ups are paused", "Users of an older release are being migrated.", retryAfterSeconds: 5)
+    }
     let digest = try await digest(of: request.email)
     let userID = ids.id("account")
     guard [nil, userID].contains(try await owner(of: digest)) else { throw AccountFailure.addressTaken }

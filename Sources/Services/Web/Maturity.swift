@@ -22,21 +22,21 @@ public enum Maturity: Int, Comparable, Sendable {
       self = .teen
       return
     }
-    let text = rating.uppercased()
-    let ages = text.split { !$0.isNumber }.map { Int($0) ?? .max }
-    var words = text.split { !$0.isLetter }.filter { $0 != "RATED" }
-    if let maturity = Self.understood(words, ages) {
-      self = maturity
-      return
-    }
-    // A country may come first: US-PG, DE:FSK 6.
-    guard words.first?.count == 2, words.first != "XX" else {
-      self = .adult
-      return
-    }
-    words.removeFirst()
-    self = Self.understood(words, ages) ?? .adult
+    let text = rating.uppercased().drop(while: \.isWhitespace)
+    self = Self.understood(text) ?? Self.withoutCountry(text).flatMap(Self.understood) ?? .adult
   }
+
+  /// What follows a country's code, as in US-PG and DE:FSK 6.
+  private static func withoutCountry(_ text: Substring) -> Substring? {
+    let code = text.prefix(2)
+    guard code.allSatisfy({ $0.isASCII && $0.isLetter }), !adultCodes.contains(code),
+      let separator = text.dropFirst(2).first, separator == ":" || separator == "-"
+    else { return nil }
+    return text.dropFirst(3)
+  }
+
+  /// Ratings that look like a country's code.
+  private static let adultCodes: Set<Substring> = ["AO", "MA", "NC", "NR", "UR", "XX"]
 
   /// Ratings without an age, by their words.
   private static let names: [String: Maturity] = [
@@ -53,9 +53,14 @@ public enum Maturity: Int, Comparable, Sendable {
   /// Words that mean adults unless a teenager's age follows: R-13, MA15+.
   private static let restrictedWords: Set<Substring> = ["R", "MA", "NC"]
 
-  private static func understood(_ words: [Substring], _ ages: [Int]) -> Maturity? {
-    guard let age = ages.max() else { return names[words.joined(separator: " ")] }
-    guard words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) }) else { return nil }
+  private static func understood(_ text: Substring) -> Maturity? {
+    guard text.allSatisfy({ $0.isLetter || $0.isNumber || $0.isWhitespace || "-+/_".contains($0) }) else { return nil }
+    let words = text.split { !$0.isLetter }.filter { $0 != "RATED" }
+    let numbers = text.split { !$0.isNumber }
+    guard let number = numbers.first else { return names[words.joined(separator: " ")] }
+    guard numbers.count == 1, let age = Int(number),
+      words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) })
+    else { return nil }
     if age >= 16 { return .adult }
     if age >= 10 { return .teen }
     return words.contains(where: restrictedWords.contains) ? .adult : .kids

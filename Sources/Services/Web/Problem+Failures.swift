@@ -30,7 +30,8 @@ extension QueryFailure: ProblemConvertible {
     if saysSchemaIsMissing {
       Problem(
         503, "no-keyspace", "The services' tables are missing, or of an older release",
-        "\(message). An operator makes what is missing with: marquee schema apply",
+        "\(message). After an upgrade the cluster adds what is missing within seconds. Otherwise an operator runs:"
+          + " marquee schema apply",
         retryAfterSeconds: 10)
     } else if lacksReplicas {
       Problem(503, "unavailable", "Too few replicas", "Too few nodes that hold the data answer.", retryAfterSeconds: 1)

@@ -10,6 +10,7 @@ import World
 
 /// Loop-bound.
 public final class LevelRaiser {
+  public static let maxHoldSeconds: Int64 = 366 * 86_400
   private static let holdName = "HOLD"
 
   private let orderer: SchemaOrderer
@@ -25,7 +26,15 @@ public final class LevelRaiser {
     self.store = store
     self.delay = delay
     started = orderer.world.clock.now
-    heldUntil = store.keptBeside(Self.holdName).flatMap { Int64(String(decoding: $0, as: UTF8.self)) } ?? 0
+    do throws(StorageFailure) {
+      let text = String(decoding: try store.readBeside(Self.holdName) ?? [], as: UTF8.self)
+      heldUntil = max(0, Int64(text) ?? 0)
+    } catch {
+      // Raising the level cannot be undone, so a hold of unknown length goes on.
+      heldUntil = orderer.world.clock.wallSeconds + Self.maxHoldSeconds
+      orderer.log.warning(
+        "the feature level stays held until marquee upgrade hold or finalize is run", ["why": "\(error)"])
+    }
   }
 
   private var level: FeatureLevel { orderer.metadata.snapshot.schema.level }
@@ -38,9 +47,16 @@ public final class LevelRaiser {
     return UInt32(clamping: max(delayed, heldUntil - clock.wallSeconds))
   }
 
-  /// The longest wait of any member that answers.
-  public var waitSeconds: UInt32 {
-    orderer.metadata.snapshot.members.compactMap { orderer.vitals($0.hostID)?.levelWaitSeconds }.max() ?? 0
+  /// The longest wait of any member that answers. At the newest level it is this node's own, since what the others
+  /// last said may be a delay that has just ended.
+  public var longestWait: (seconds: UInt32, address: String) {
+    let snapshot = orderer.metadata.snapshot
+    var longest = (seconds: ownWaitSeconds, address: snapshot.local.address)
+    for member in snapshot.members where level < supported {
+      let seconds = orderer.vitals(member.hostID)?.levelWaitSeconds ?? 0
+      if seconds > longest.seconds { longest = (seconds, member.address) }
+    }
+    return longest
   }
 
   /// The members that keep the cluster from this node's newest level, each with the remedy.

@@ -49,6 +49,10 @@ extension Store {
   /// Nil where there is none that can be read.
   public func keptBeside(_ name: String) -> [UInt8]? { try? database.readFile(name) }
 
+  /// The same where a damaged file must not pass for a missing one.
+  /// - Throws: `corrupt`, `io`.
+  public func readBeside(_ name: String) throws(StorageFailure) -> [UInt8]? { try database.readFile(name) }
+
   // MARK: Opening
 
   func openDatabase() throws(StorageFailure) {

@@ -3,6 +3,7 @@
 import Base
 import Data
 import Metadata
+import Storage
 import TestWorld
 import Testing
 
@@ -64,10 +65,21 @@ import Testing
     try restart(1, of: bed, as: .newest)
     bed.net.pass(seconds: 100)
     #expect(levels(bed) == [.initial])
-    #expect(bed.nodes.allSatisfy { (450...600).contains($0.raiser.waitSeconds) })
+    #expect(bed.nodes.allSatisfy { (450...600).contains($0.raiser.longestWait.seconds) })
+    #expect(bed.nodes.allSatisfy { $0.raiser.longestWait.address == "127.0.0.2" })
     bed.nodes[2].raiser.raise { #expect($0 == .changed) }
     bed.net.pass(seconds: 2)
     #expect(levels(bed) == [.newest])
+  }
+
+  @Test func aHoldWhoseFileIsDamagedGoesOn() throws {
+    let bed = try oldCluster()
+    for index in 0..<3 { try restart(index, of: bed, as: .newest) }
+    try bed.nodes[1].raiser.hold(seconds: 600)
+    bed.nodes[1].disk.flip("/db/HOLD", offset: 0, mask: 1)
+    try restart(1, of: bed, as: .newest)
+    bed.net.pass(seconds: 60)
+    #expect(levels(bed) == [.initial])
   }
 
   @Test func aMemberThatIsDownKeepsTheLevel() throws {
