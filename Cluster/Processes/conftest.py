@@ -22,7 +22,6 @@ MARKS = {
         *("test_promtool", "test_stripe"),
     ],
     "upgrade": ["test_upgrade"],
-    "alone": [],
 }
 
 
