@@ -13,7 +13,7 @@ from pool import Pool
 CLUSTER = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(CLUSTER / "Workloads"), str(CLUSTER / "Compatibility")]
 
-# Marks by module or by test. A new test may also carry them itself, as `@pytest.mark.alone`.
+# Marks by module. A new test may also carry them itself, as `@pytest.mark.alone`.
 MARKS = {
     "cassandra": ["test_cassandra", "test_levels", "test_migrate"],
     "peers": [
@@ -22,6 +22,8 @@ MARKS = {
         *("test_promtool", "test_stripe"),
     ],
     "upgrade": ["test_upgrade"],
+    # They bound stalls or latencies.
+    "alone": ["test_latte", "test_pages", "test_players", "test_replica_death"],
 }
 
 
@@ -42,7 +44,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
     for item in items:
         for mark, names in MARKS.items():
-            if item.path.stem in names or item.name in names:
+            if item.path.stem in names:
                 item.add_marker(mark)
         # A module that needs the peers' folder has a variable for it.
         if config.option.peers_folder and hasattr(item.module, "PEERS"):

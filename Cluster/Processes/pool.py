@@ -11,7 +11,7 @@ import signal
 import sys
 import tempfile
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
@@ -22,22 +22,22 @@ from _pytest.runner import runtestprotocol
 DURATIONS = Path(__file__).resolve().parent / "durations.json"
 # Seconds of wall and CPU time that a test without a record is expected to take.
 UNKNOWN = (30.0, 20.0)
-MAX_TESTS_PER_CORE = 3
+# Recorded shares are averages, so some of the machine is left for peaks.
+MAX_LOAD_PER_CORE = 0.8
+MAX_TESTS_PER_CORE = 1.5
 SLOWEST_SHOWN = 15
 
 
 @dataclass
 class Task:
-    """Tests that run in one process: a single one, or those of a module that share fixtures."""
-
+    item: pytest.Item
     name: str
     expected_seconds: float
     # The share of one core that it uses.
     load: float
-    items: list[pytest.Item] = field(default_factory=list)
 
     def has_mark(self, name: str) -> bool:
-        return any(item.get_closest_marker(name) for item in self.items)
+        return self.item.get_closest_marker(name) is not None
 
 
 @dataclass
@@ -65,12 +65,12 @@ class Pool:
 
     def tasks(self, items: list[pytest.Item]) -> list[Task]:
         """The longest first, and those that run alone last."""
-        tasks: dict[str, Task] = {}
+        tasks = []
         for item in items:
-            name = item.path.name if item.get_closest_marker("shared") else f"{item.path.name}::{item.name}"
+            name = f"{item.path.name}::{item.name}"
             wall, cpu = self.durations.get(name, UNKNOWN)
-            tasks.setdefault(name, Task(name, wall, cpu / max(wall, 1))).items.append(item)
-        return sorted(tasks.values(), key=lambda task: (task.has_mark("alone"), -task.expected_seconds))
+            tasks.append(Task(item, name, wall, cpu / max(wall, 1)))
+        return sorted(tasks, key=lambda task: (task.has_mark("alone"), -task.expected_seconds))
 
     def has_room_for(self, task: Task) -> bool:
         others = [run.task for run in self.running.values()]
@@ -82,7 +82,7 @@ class Pool:
         if task.has_mark("cassandra") and any(other.has_mark("cassandra") for other in others):
             return False
         load = task.load + sum(other.load for other in others)
-        return len(others) < MAX_TESTS_PER_CORE * self.cores and load <= self.cores
+        return len(others) < MAX_TESTS_PER_CORE * self.cores and load <= MAX_LOAD_PER_CORE * self.cores
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool | None:
@@ -113,16 +113,14 @@ class Pool:
         if pid == 0:
             for stream in (sys.stdout, sys.stderr):
                 os.dup2(run.output.fileno(), stream.fileno())
-            isolation.exit_after(lambda: isolation.supervise(lambda: self.run_tests(run)))
+            isolation.exit_after(lambda: isolation.supervise(lambda: self.run_test(run)))
         self.running[pid] = run
 
-    def run_tests(self, run: Run) -> int:
+    def run_test(self, run: Run) -> int:
         """In the child process."""
-        items = run.task.items
-        for item, following in zip(items, [*items[1:], None], strict=True):
-            for report in runtestprotocol(item, log=False, nextitem=following):
-                data = self.config.hook.pytest_report_to_serializable(config=self.config, report=report)
-                print(json.dumps(data), file=run.reports, flush=True)
+        for report in runtestprotocol(run.task.item, log=False):
+            data = self.config.hook.pytest_report_to_serializable(config=self.config, report=report)
+            print(json.dumps(data), file=run.reports, flush=True)
         return 0
 
     def finish(self, pid: int, status: int, usage: resource.struct_rusage) -> None:
@@ -136,18 +134,20 @@ class Pool:
             reports = [
                 hook.pytest_report_from_serializable(config=self.config, data=json.loads(line)) for line in run.reports
             ]
-        for item in run.task.items:
-            own = [report for report in reports if report.nodeid == item.nodeid]
-            if not any(report.when == "teardown" for report in own):
-                why = f"its process ended with status {os.waitstatus_to_exitcode(status)}"
-                own = [pytest.TestReport(item.nodeid, item.location, {}, "failed", why, "call")]
-            self.log(item, own, output)
+        item = run.task.item
+        if not any(report.when == "teardown" for report in reports):
+            why = f"its process ended with status {os.waitstatus_to_exitcode(status)}"
+            reports = [pytest.TestReport(item.nodeid, item.location, {}, "failed", why, "call")]
+        self.log(item, reports, output)
         if output and not any(report.failed for report in reports):
             print("\n" + output.rstrip(), end="", flush=True)
 
     def log(self, item: pytest.Item, reports: list[pytest.TestReport], output: str) -> None:
         item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
         for report in reports:
+            if isinstance(report.longrepr, list):
+                # JSON has made a list of a skipped test's file, line and reason.
+                report.longrepr = tuple(report.longrepr)
             if report.skipped and self.config.option.no_skips:
                 report.outcome = "failed"
                 report.longrepr = f"a skipped test fails this run (--no-skips): {report.longrepr}"
