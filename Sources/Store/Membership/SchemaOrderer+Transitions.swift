@@ -218,8 +218,8 @@ extension SchemaOrderer {
       // Who leaves says when its services have nothing that others have not.
       return hosts.gaining.union(transition.isLost ? [] : transition.leaving).subtracting(transition.ready)
     case .reading:
-      // A dead one no longer keeps the log: else the next to die could be one too many.
-      if transition.isLost { return voters.intersection(transition.leaving) }
+      // A dead node's vote has passed to another: else the next to die could be one too many.
+      if transition.isLost { return Set(transition.leaving).filter { voters.contains($0) || nextVoters != nil } }
       // They have handed over what waited there for others, and no longer keep the log.
       return Set(transition.leaving).filter {
         !isLongAway($0) && (!transition.ready.contains($0) || voters.contains($0))

@@ -380,7 +380,14 @@ public final class SchemaOrderer: SchemaChanger {
 
   /// Takes one step after the other towards the voters that should be.
   private func chooseVoters() {
-    guard isLeader, let voters = clusterLog.core?.voters else { return }
+    guard let nextVoters else { return }
+    clusterLog.change(voters: nextVoters)
+    lookSoon()
+  }
+
+  /// The voters after the next change; nil if none is due, or if this node does not lead.
+  var nextVoters: Set<UUID>? {
+    guard isLeader, let voters = clusterLog.core?.voters else { return nil }
     let now = world.clock.now
     let transition = metadata.snapshot.schema.dataHosts.transition
     // From the last step on who joins is there for good, and who leaves is not missed. Until then it stays, dead or
@@ -400,13 +407,10 @@ public final class SchemaOrderer: SchemaChanger {
     }
     let members = staying.filter { voters.contains($0.hostID) || metadata.isAlive($0.hostID) }
     let mayBeReplaced = staying.contains { !voters.contains($0.hostID) && !isLongAway($0.hostID) }
-    let next = VoterChoice.next(
+    return VoterChoice.next(
       voters, members: members, count: VoterChoice.count(members: staying.count),
       leaving: mayBeReplaced ? nil : leaving.first(where: voters.contains),
       isAway: { [metadata] in !metadata.isAlive($0) }, isLost: isLost)
-    guard let next else { return }
-    clusterLog.change(voters: next)
-    lookSoon()
   }
 
   private func lookSoon() {

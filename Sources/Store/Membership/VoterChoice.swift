@@ -28,8 +28,13 @@ enum VoterChoice {
     isLost: (UUID) -> Bool
   ) -> Set<UUID>? {
     let wanted = best(voters, members.filter { !isLost($0.hostID) }, count: count)
-    // In place of who is lost another comes first, unless nobody is left.
-    if let new = wanted.subtracting(voters).min() { return voters.union([new]) }
+    // A lost voter is removed only when another member can replace it, and before that member is added. Adding to an
+    // odd number raises the majority, so that the log would stop if the new voter died too.
+    if let new = wanted.subtracting(voters).min() {
+      let lost = voters.sorted().first { isLost($0) && isAway($0) }
+      if let lost, voters.count > 1, !voters.count.isMultiple(of: 2) { return voters.subtracting([lost]) }
+      return voters.union([new])
+    }
     if let leaving, voters.count > 1, voters.contains(leaving) {
       // Who is away goes first: who is left must be able to decide.
       return voters.subtracting([voters.subtracting([leaving]).sorted().first(where: isAway) ?? leaving])

@@ -287,4 +287,19 @@ import World
     #expect(settled(three, members, lost: lost) == Set([0, 2, 3].map { members[$0].hostID }))
     #expect(settled(three, Array(members[..<3]), lost: lost) == three)
   }
+
+  @Test(arguments: [3, 5]) func theLogOutlivesAReplacementThatDiesAtAnyStep(count: Int) {
+    let members = (1...UInt64(count + 1)).map { member($0, "d", "r") }
+    let lost = Set(members[..<(count / 2)].map(\.hostID))
+    let replacement = members[count].hostID
+    var voters = Set(members[..<count].map(\.hostID))
+    while let next = VoterChoice.next(
+      voters, members: members, count: count, isAway: lost.contains, isLost: lost.contains)
+    {
+      voters = next
+      #expect(voters.subtracting(lost).subtracting([replacement]).count > voters.count / 2, "\(voters)")
+    }
+    #expect(voters.count == count)
+    #expect(voters.contains(replacement))
+  }
 }
