@@ -62,6 +62,6 @@ struct Command {
       + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands
       + staffCommands + twinCommands + [drillCommand, sizeCommand]
-      + otherCommands
+      + installCommands + otherCommands
   }
 }

@@ -34,7 +34,7 @@ extension Command {
     let file = "/tmp/marquee-shots-\(Hex.encode(try Files.randomBytes(8)))"
     defer { Files.remove(file) }
     let words = [
-      NodeProcess.tool("", "ffmpeg"), "-nostdin", "-loglevel", "error", "-threads", "1", "-filter_threads", "1", "-i",
+      ToolLocator.path("", "ffmpeg"), "-nostdin", "-loglevel", "error", "-threads", "1", "-filter_threads", "1", "-i",
       "file:" + clip, "-map", "0:V:0", "-vf", ShotDetector.filters, "-fps_mode", "passthrough", "-f", "rawvideo", file,
     ]
     let outcome = try RealLoop.run { try await $0.processes.run(ProcessCommand(arguments: words)) }

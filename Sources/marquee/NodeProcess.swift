@@ -199,9 +199,10 @@ enum NodeProcess {
   private static func encodingOptions(_ configuration: Configuration) -> EncodingOptions {
     let encoding = configuration.encoding
     var tools = MediaTools(
-      ffmpegPath: tool(encoding.ffmpegPath, "ffmpeg"), ffprobePath: tool(encoding.ffprobePath, "ffprobe"),
+      ffmpegPath: ToolLocator.path(encoding.ffmpegPath, "ffmpeg"),
+      ffprobePath: ToolLocator.path(encoding.ffprobePath, "ffprobe"),
       maxEncodeCPUSeconds: encoding.cpuSeconds, launcher: ToolProcess.launcher, areConfined: Confinement.isPossible)
-    tools.packagerPath = tool(encoding.packagerPath, "packager")
+    tools.packagerPath = ToolLocator.path(encoding.packagerPath, "packager")
     var options = EncodingOptions(
       workers: encoding.workers, tools: tools,
       maxUploadBytes: Int64(clamping: configuration.limits.uploadBytes),
@@ -268,12 +269,5 @@ enum NodeProcess {
     let line = try secretLine(media.credentialsFile)
     guard line.contains(":") else { throw CommandFailure("\(media.credentialsFile) wants ACCESS_KEY:SECRET_KEY") }
     return Bucket(world: world, url: media.bucketURL, signing: FetchSigning(region: media.region, credentials: line))
-  }
-
-  /// What the configuration names; else the one beside this binary, where `Tools/build` puts it; else the system's.
-  static func tool(_ configured: String, _ name: String) -> String {
-    if !configured.isEmpty { return configured }
-    let neighbour = "\(Files.folder(of: Files.link("/proc/self/exe") ?? "/"))/\(name)"
-    return Files.exists(neighbour) ? neighbour : "/usr/bin/\(name)"
   }
 }

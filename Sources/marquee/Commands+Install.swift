@@ -1,0 +1,5 @@
+// Commands that set a machine up.
+
+extension Command {
+  static var installCommands: [Command] { [] }
+}
