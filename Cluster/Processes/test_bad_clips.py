@@ -56,6 +56,8 @@ def test_what_is_no_clip_gets_a_reason(directory):
 def test_a_clip_that_takes_a_tool_over_finds_nothing(directory):
     """The tool is the node's user, and may read its clip and run programs, and no more."""
     spy = directory / "ffprobe"
+    spy.write_text("#!/bin/sh\n")  # It passes the node's check at the start.
+    spy.chmod(0o755)
     with harness.running_cluster(directory, configuration=f"encoding: {{ffprobe: {spy}}}\n") as cluster:
         if "ffmpeg" in cluster.marquee("doctor"):
             raise harness.Skipped("this kernel has no Landlock")
@@ -67,7 +69,6 @@ def test_a_clip_that_takes_a_tool_over_finds_nothing(directory):
             ("echo it is confined; exit 1", "it is confined"),
         ]:
             spy.write_text(f"#!/bin/sh\n({deed}) >&2\nexit 1\n")
-            spy.chmod(0o755)
             status, said = encode(cluster, TOOLS / "clips" / "bikes.mp4", "spy")
             expect(status == 1 and words in said and secret.read_text().strip() not in said, f"{deed}: {said!r}")
         expect(not kept.exists(), "it has written")

@@ -56,6 +56,7 @@ final class ServiceDirectory: EncodingDirectory {
 
   private var placement: Placement? { metadata.snapshot.schema.keyspaces[Self.keyspace]?.replication.placement }
   var replicationFactor: Int { max(1, placement?.factor ?? 1) }
+  var featureLevel: FeatureLevel { metadata.snapshot.schema.level }
 
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool {
     guard let placement else { return false }
@@ -405,7 +406,8 @@ public final class NodeServices {
       (
         SecurityReview.path, "security", "What a stranger could do to this node as it is configured.",
         { [unowned node] in
-          SecurityReview(node.configuration, areToolsConfined: options.tools.areConfined).json
+          SecurityReview(node.configuration, areToolsConfined: options.tools.areConfined, tools: options.tools.check)
+            .json
         }
       ),
     ]

@@ -2,6 +2,7 @@
 // doctor` lays it out. Sources/THREATS.md says what each door lets in.
 
 import Base
+import Media
 import World
 
 public struct SecurityReview: Equatable, Sendable {
@@ -14,6 +15,8 @@ public struct SecurityReview: Equatable, Sendable {
     case look
     /// A stranger gets in.
     case open
+    /// The node cannot do work that it is configured for.
+    case fail
   }
 
   public struct Finding: Equatable, Sendable {
@@ -29,7 +32,7 @@ public struct SecurityReview: Equatable, Sendable {
   public private(set) var findings: [Finding] = []
 
   /// - Parameter areToolsConfined: see `MediaTools`.
-  init(_ configuration: Configuration, areToolsConfined: Bool) {
+  init(_ configuration: Configuration, areToolsConfined: Bool, tools: ToolCheck = ToolCheck()) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
     look(at: "http", listen.http) {
@@ -55,6 +58,11 @@ public struct SecurityReview: Equatable, Sendable {
     if configuration.encoding.workers > 0, !areToolsConfined {
       let remedy = "use a kernel with Landlock (Linux 5.13), or set encoding.workers: 0"
       add("ffmpeg", (.look, "a clip that takes it over can read the node's files", remedy))
+    }
+    if let problem = tools.encoderProblem {
+      add("encoding", (.fail, problem, "\(ToolCheck.remedy), or set encoding.workers: 0"))
+    } else if let problem = tools.packagerProblem {
+      add("encrypting titles", (.look, problem, ToolCheck.remedy))
     }
   }
 

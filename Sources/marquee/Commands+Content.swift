@@ -54,6 +54,8 @@ extension Command {
         options: [
           OptionRule(name: "--video-id", value: "ID", help: "the title's id", isRequired: true),
           OptionRule(name: "--title", value: "TEXT", help: "a new title's name (default: the clip's)"),
+          OptionRule(
+            name: "--quick-first", help: "publishes one fast rendition at once, then replaces it with the full ladder"),
           priority,
         ] + recipeOptions + [node, secretFile],
         run: { try EncodeCommand($0).run() }),
@@ -135,6 +137,7 @@ enum ContentText {
   private static func details(_ job: JSON) -> String {
     let (priority, profile) = (job["priority"]?.integer ?? 0, job["recipe"]?["profile"]?.string ?? "")
     let words = [
+      job["recipe"]?["quick"]?.bool == true ? "quick rendition" : "",
       profile == Recipe.Profile.perShot.rawValue ? "" : profile, job["recipe"]?["protection"]?.string ?? "",
       priority > 0 ? "priority \(priority)" : "", pace(job),
     ]
@@ -272,6 +275,7 @@ private struct EncodeCommand {
       "codecs": choices("--codecs", VideoCodec.allCases.map(\.rawValue), isList: true),
       "protection": choices("--protection", Recipe.protections), "target_vmaf": .integer(Int64(target)),
       "floor_vmaf": number("--floor-vmaf", in: Recipe.vmafRange.lowerBound...target),
+      "quick_first": arguments.has("--quick-first") ? true : nil,
       "priority": number("--priority", in: JobRecord.priorities),
     ])
   }
@@ -292,9 +296,10 @@ private struct EncodeCommand {
         try await sendSubtitles(world: world, status: status)
         try await self.upload(upload, world: world, status: status)
       }
-      let job = try await start(upload, world: world)
+      let (job, quickJob) = try await start(upload, world: world)
       status.say("job \(job); it goes on if this command ends, until marquee job cancel")
       do {
+        if let quickJob { try await waitUntilPlayable(quickJob, world: world, status: status) }
         try await wait(for: job, world: world, status: status)
       } catch let failure as CommandFailure {
         let goesOn = "\n  job \(job) goes on without it: marquee jobs --node ANOTHER says how far it is"
@@ -345,8 +350,8 @@ private struct EncodeCommand {
     status.say("uploaded to \(client.node)")
   }
 
-  /// Makes the job; returns its id.
-  private func start(_ upload: UUID?, world: World) async throws -> String {
+  /// Makes the job; returns its id, and that of its quick encode.
+  private func start(_ upload: UUID?, world: World) async throws -> (job: String, quickJob: String?) {
     let body = JSON.present([
       "video_id": .string(videoID), "title": .string(title), "upload_id": upload.map { .string("\($0)") },
       "source_key": sourceKey.map(JSON.string),
@@ -357,10 +362,23 @@ private struct EncodeCommand {
         FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")
       ],
       body: .bytes(body.utf8))
-    guard let job = try await client.sendRetrying(request, "the job", world: world)["job_id"]?.string else {
+    let answer = try await client.sendRetrying(request, "the job", world: world)
+    guard let job = answer["job_id"]?.string else {
       throw CommandFailure("the node's answer names no job")
     }
-    return job
+    return (job, answer["quick_job_id"]?.string)
+  }
+
+  /// A quick encode that fails or is held back does not end the command: the full encode has its own verdict.
+  private func waitUntilPlayable(_ quickJob: String, world: World, status: StatusLine) async throws {
+    do {
+      try await wait(for: quickJob, world: world, status: status)
+    } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
+      return status.say("the quick rendition was not published; waiting for the full encode")
+    }
+    status.say("\(videoID) is playable in one rendition; the full ladder follows")
+    let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
+    ContentText.addresses(title).forEach(status.say)
   }
 
   private func wait(for job: String, world: World, status: StatusLine) async throws {

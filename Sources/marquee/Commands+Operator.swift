@@ -92,7 +92,7 @@ extension Command {
       print(TextTable.wrapped(head, "\(finding.subject): \(finding.text)"), terminator: "")
       if !finding.remedy.isEmpty { print(TextTable.wrapped("      ", finding.remedy), terminator: "") }
     }
-    return findings.contains { $0.state == .open } ? 1 : 0
+    return findings.contains { $0.state == .open || $0.state == .fail } ? 1 : 0
   }
 
   private static func canary(_ arguments: Arguments) throws -> Int32 {

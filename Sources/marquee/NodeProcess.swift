@@ -27,11 +27,12 @@ enum NodeProcess {
   static func run(_ configuration: Configuration, options: String, reread: @escaping () throws -> Configuration)
     -> Int32
   {
+    let encoding = withCheckedTools(encodingOptions(configuration))
     let loop = Loop()
     defer { loop.shutDown() }
     let log = Logger(sink: LineLog(clock: loop))
     do {
-      return try serve(OpenFiles.fit(configuration, log: log), reread, loop: loop, log: log)
+      return try serve(OpenFiles.fit(configuration, log: log), encoding, reread, loop: loop, log: log)
     } catch NodeStartFailure.storage(.needsSalvage(let damage)) {
       let advice = "`marquee storage check \(options)` says what can be kept, and `marquee storage salvage \(options)`"
       log.error("cannot start", ["why": "\(damage). \(advice) has the node go on with that"])
@@ -43,12 +44,14 @@ enum NodeProcess {
   }
 
   private static func serve(
-    _ configuration: Configuration, _ reread: @escaping () throws -> Configuration, loop: Loop, log: Logger
+    _ configuration: Configuration, _ encoding: EncodingOptions, _ reread: @escaping () throws -> Configuration,
+    loop: Loop, log: Logger
   ) throws -> Int32 {
     for path in secretFiles(configuration) { try Files.checkSecret(path) }
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
     let authenticator = try authenticator(configuration, world: world, log: log)
     let countries = try countries(configuration)
+    warn(of: encoding.tools.check, log: log)
     try Files.makeFolders(configuration.dataDirectory)
     if Files.strangersRights(configuration.dataDirectory) != 0 {
       log.warning("others can look into the data directory: chmod 700", ["path": configuration.dataDirectory])
@@ -68,7 +71,7 @@ enum NodeProcess {
     authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
     let services = NodeServices(
-      node: node, encoding: encodingOptions(configuration), country: { countries?.country(of: $0) },
+      node: node, encoding: encoding, country: { countries?.country(of: $0) },
       mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
       keyServer: try keyServer(configuration.drm, loop: loop),
       billing: try billing(of: node, configuration.billing, loop: loop), process: { process.figures })
@@ -212,6 +215,24 @@ enum NodeProcess {
     (options.recipe.chunkSeconds, options.recipe.loudnessLUFS) = (encoding.chunkSeconds, encoding.loudnessLUFS)
     options.scrubInterval = .seconds(configuration.media.scrubSeconds)
     return options
+  }
+
+  /// Runs a loop of its own, so it comes before the node's.
+  private static func withCheckedTools(_ options: EncodingOptions) -> EncodingOptions {
+    guard options.workers > 0,
+      let check = try? RealLoop.run({ await ToolCheck(options.tools, processes: $0.processes) })
+    else { return options }
+    var checked = options
+    checked.tools.check = check
+    return checked
+  }
+
+  private static func warn(of check: ToolCheck, log: Logger) {
+    if let problem = check.encoderProblem {
+      log.warning("this node takes no encodes", ["why": problem, "remedy": ToolCheck.remedy])
+    } else if let problem = check.packagerProblem {
+      log.warning("this node cannot encrypt titles", ["why": problem, "remedy": ToolCheck.remedy])
+    }
   }
 
   private static func billing(of node: Node, _ billing: Configuration.Billing, loop: Loop) throws -> BillingOptions? {

@@ -20,6 +20,7 @@ import World
 
 private final class Directory: EncodingDirectory {
   let replicationFactor = 1
+  let featureLevel = FeatureLevel.newest
   func members() -> [MediaNode] { [] }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { false }
 }

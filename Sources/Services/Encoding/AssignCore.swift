@@ -65,11 +65,14 @@ struct AssignCore: Core {
   mutating func look(at jobs: [JobRecord], draw: () -> UUID) -> [AssignDirective] {
     count(jobs)
     var directives: [AssignDirective] = []
+    let running = Set(jobs.filter { !$0.isOver && !$0.isPaused }.map(\.id))
     for job in jobs.sorted(by: { ($1.priority, $0.createdAt, $0.id) < ($0.priority, $1.createdAt, $1.id) }) {
       if job.isOver {
         directives.append(.close(job: job.id))
         continue
       }
+      // The quick encode gets the CPU first, and the two do not publish at the same moment.
+      if let quick = job.quickJob, running.contains(quick.id) { continue }
       for task in job.dueTasks where !job.isPaused && isFree(task) { directives += next(task, of: job, draw) }
     }
     assertInvariants()

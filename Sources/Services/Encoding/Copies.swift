@@ -14,6 +14,7 @@ public protocol EncodingDirectory: MediaDirectory {
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool
   /// How many replicas that keyspace has, over all datacenters.
   var replicationFactor: Int { get }
+  var featureLevel: FeatureLevel { get }
 }
 
 /// Loop-bound.

@@ -7,6 +7,10 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case noUpload
   /// This node leaves the cluster.
   case leaving
+  /// No node has tools that can encode; with this node's problem, if it has one.
+  case noEncoder(String?)
+  /// Nodes of the previous release may be about; with what the client is told.
+  case level(String)
   /// There is no such job.
   case noJob
   /// The job has come to this end.

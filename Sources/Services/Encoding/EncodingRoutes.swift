@@ -16,6 +16,11 @@ extension EncodingFailure: ProblemConvertible {
         pointer: "/upload_id")
     case .leaving:
       Problem(503, "leaving", "This node leaves the cluster", "Send the clip to another node, and make the job there.")
+    case .noEncoder(let problem):
+      Problem(
+        503, "no-encoder", "No node can encode",
+        "\(problem ?? "The encoding nodes' tools are unfit, as marquee doctor shows there"). \(ToolCheck.remedy).")
+    case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
     case .noJob: Problem(404, "no-job", "No such job")
     case .over(let state): Problem(409, "job-over", "The job is over", "It is \(state).")
     case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job in the state held can be overruled.")
@@ -38,6 +43,7 @@ extension JobRecord {
     RouteField("worker", .string, isRequired: false, "The host id of the node that encodes."),
     RouteField("reason", .string, isRequired: false, "Why it failed or waits."), EncodeFields.quality,
     RouteField("priority", .integer), RouteField("recipe", .object(Recipe.fields + Recipe.nodeFields)),
+    RouteField("quick_job_id", .string, format: "uuid", isRequired: false, "With quick_first: the quick encode's job."),
     RouteField("chunks", .integer, isRequired: false, "Parts that nodes work on side by side."),
     RouteField("frames", .integer, isRequired: false), RouteField("frames_done", .integer, isRequired: false),
     RouteField("frames_per_second", .number, isRequired: false, "Over all nodes, since it began."),
@@ -62,8 +68,10 @@ extension Recipe {
     RouteField("target_vmaf", .integer, isRequired: false, "The top rung's mean, 30 to 97."),
     RouteField("floor_vmaf", .integer, isRequired: false, "Its worst shot's, up to the target; left out: 5 less."),
     RouteField("protection", .oneOf(protections), isRequired: false, "Left out: as the title is published, else none."),
+    RouteField("quick_first", .boolean, isRequired: false, "Publishes one fast rendition first, then replaces it."),
   ]
   fileprivate static let nodeFields = [
+    RouteField("quick", .boolean, isRequired: false, "This job makes the one fast rendition of quick_first."),
     RouteField("chunk_seconds", .integer), RouteField("loudness_lufs", .integer),
     RouteField("drm_systems", .array(of: .oneOf(DRMSystem.allCases.map(\.rawValue))), isRequired: false),
   ]
@@ -77,6 +85,7 @@ extension Recipe {
     var recipe = self
     recipe.profile = try choice(body.optional("profile")) ?? profile
     recipe.preset = try choice(body.optional("preset")) ?? preset
+    recipe.isQuickFirst = try body.optional("quick_first")?.boolean() ?? false
     if let value = body.optional("protection") {
       recipe.protection = Protection(rawValue: try value.oneOf(Self.protections))
     }
@@ -177,8 +186,8 @@ extension EncodingService: Service {
           ] + Recipe.fields),
         answers: [
           (202, "The job, as GET shows it."), (400, "The request is malformed. The upload is removed."),
-          (404, "This node has no such upload."),
-          (503, "The schema is not loaded, or too few nodes are up."),
+          (404, "This node has no such upload."), (409, "quick_first needs feature level 3."),
+          (503, "The schema is not loaded, too few nodes are up, or no node has fit tools."),
         ],
         result: .json(JobRecord.fields)
       ) { request in

@@ -38,7 +38,8 @@ extension EncodingService {
 
   /// Removes the clip of a job that is over, unless another has the same; in doubt it stays for its day.
   func removeClip(of job: JobRecord) async {
-    guard job.sourceKey == nil, let open = try? await store.allOpenJobs(isExact: false),
+    // The full encode that follows a quick one removes the source.
+    guard job.sourceKey == nil, !job.recipe.isQuick, let open = try? await store.allOpenJobs(isExact: false),
       !open.contains(where: { $0.uploadID == job.uploadID && $0.id != job.id })
     else { return }
     await copies.removeUpload(job.uploadID, at: job.uploadNode)

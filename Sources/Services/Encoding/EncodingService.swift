@@ -114,7 +114,7 @@ public final class EncodingService {
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock),
       converter: Converter(world: world, tools: options.tools, work: options.paths.work))
-    worker = WorkerCore(slots: options.workers)
+    worker = WorkerCore(slots: options.tools.check.encoderProblem == nil ? options.workers : 0)
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
@@ -180,7 +180,7 @@ public final class EncodingService {
 
   /// Makes a job of a clip that was uploaded to this node, or stands in the bucket.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
-  /// - Throws: `noUpload` without the clip; `leaving`; `store`.
+  /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
   func createJob(
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil, recipe: Recipe? = nil,
     priority: Int = 0
@@ -189,13 +189,29 @@ public final class EncodingService {
     do { status = try await world.disk.status("\(paths.uploads)/\(uploadID)") } catch { status = nil }
     guard sourceKey != nil || status?.isDirectory == false else { throw .noUpload }
     if directory.members().contains(where: { $0.hostID == localHostID && $0.isLeaving }) { throw .leaving }
+    if recipe?.isQuickFirst == true, directory.featureLevel < .three {
+      throw .level(FeatureLevel.three.refusal(of: "quick_first", at: directory.featureLevel))
+    }
+    try await checkEncoders()
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: localHostID,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
       sourceKey: sourceKey, recipe: recipe ?? self.recipe, priority: priority)
-    do throws(QueryFailure) { try await store.insert(job) } catch { throw .store(error) }
+    do throws(QueryFailure) {
+      try await store.insert(job)
+      if let quick = job.quickJob { try await store.insert(quick) }
+    } catch { throw .store(error) }
     logger.info("an encode job was made", ["job": job.id.description])
     return job
+  }
+
+  /// Refuses where the nodes that are meant to encode all have unfit tools. Without any such node, a job waits for one.
+  private func checkEncoders() async throws(EncodingFailure) {
+    guard worker.slots == 0 else { return }
+    let workers: [WorkerRecord]
+    do throws(QueryFailure) { workers = try await store.workers() } catch { throw .store(error) }
+    guard workers.allSatisfy({ $0.slots == 0 }), !workers.isEmpty || tools.check.encoderProblem != nil else { return }
+    throw .noEncoder(tools.check.encoderProblem)
   }
 
   /// How far a job is.
@@ -232,6 +248,7 @@ public final class EncodingService {
     guard !job.isOver else { throw EncodingFailure.over(job.state.shownName) }
     if let priority { try await store.steer(id, priority: priority) }
     if state == .cancelled {
+      if let quick = job.quickJob { try await store.giveUp(quick.id, as: .cancelled) }
       try await store.giveUp(id, as: .cancelled)
       await removeClip(of: job)
     } else if let state {
@@ -306,7 +323,8 @@ public final class EncodingService {
   // MARK: working
 
   private func workerRound() async throws(QueryFailure) {
-    guard worker.slots > 0 else { return }
+    // A node with unfit tools registers without slots, which tells the others why no job would be taken.
+    guard worker.slots > 0 || tools.check.encoderProblem != nil else { return }
     let notes = try await store.assignments(of: localHostID)
     for directive in worker.assignments(notes) { try await carryOut(directive) }
     let record = WorkerRecord(id: localHostID, slots: worker.slots, running: worker.given)

@@ -6,6 +6,7 @@
 
 import Base
 import Media
+import World
 
 /// How far a task is. The raw values are kept in rows and shown by the API: they never change.
 enum TaskState: String, Hashable, Sendable, CaseIterable {
@@ -133,6 +134,17 @@ public struct JobRecord: Hashable, Sendable {
 
   public static let priorities = 0...9
 
+  /// The job that publishes a quick encode of the same source first. It is dated a millisecond earlier, so this job's
+  /// title replaces its title, and never the other way round.
+  var quickJob: JobRecord? {
+    guard recipe.isQuickFirst else { return nil }
+    let quickID = UUID(high: TimeUUIDs.first(atMilliseconds: createdAt - 1).high, low: id.low ^ id.high >> 32)
+    return JobRecord(
+      id: quickID, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode, createdAt: createdAt - 1,
+      tasks: [TaskRecord(id: TaskID(job: quickID, number: 0))], sourceKey: sourceKey, recipe: recipe.quick,
+      priority: Self.priorities.upperBound)
+  }
+
   /// 0: the first task is the only one, or the only one so far.
   var chunks: Int { max(0, tasks.count - 3) / 2 }
   static func tasks(ofChunks chunks: Int) -> Int { chunks == 0 ? 1 : 2 * chunks + 3 }
@@ -212,6 +224,7 @@ public struct JobRecord: Hashable, Sendable {
       "state": .string(state.shownName), "progress_percent": .integer(Int64(progress)),
       "attempt": .integer(Int64(task.attempt?.number ?? 0)), "upload_id": .string(uploadID.description),
       "priority": .integer(Int64(priority)), "recipe": recipe.json,
+      "quick_job_id": quickJob.map { .string($0.id.description) },
       "chunks": chunks > 0 ? .integer(Int64(chunks)) : nil,
       "worker": task.attempt.map { .string($0.worker) }, "reason": reason.map(JSON.string),
       "quality": try? task.quality.map { try JSON(parsing: $0) },

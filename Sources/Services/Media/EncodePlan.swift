@@ -57,8 +57,9 @@ public struct EncodePlan: Sendable {
     let rate = timeline.rate
     self.recipe = recipe
     let high = source.video.colour.highRange.map { [Coding(codec: .hevc, hdr: $0)] }
-    ladders = recipe.codecs.map { Coding(codec: $0) } + (high ?? [])
+    ladders = recipe.codecs.map { Coding(codec: $0) } + (recipe.isQuick ? [] : high ?? [])
     rungs = Ladder.rungs(for: source.video.displaySize, rate: rate)
+    if recipe.isQuick { rungs = [rungs.first { Ladder.box(of: $0.size) <= Ladder.quickBox } ?? rungs[rungs.count - 1]] }
     let scale: Int64 = rate.numerator >= 10_000 ? 1 : rate.numerator >= 1000 ? 10 : 1000
     timescale = rate.numerator * scale
     frameTicks = rate.denominator * scale

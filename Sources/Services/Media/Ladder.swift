@@ -16,6 +16,8 @@ public struct Rung: Hashable, Sendable {
 public enum Ladder {
   /// The boxes' shorter sides, pixels. Without 480 no size would be right between VMAF 75 and 85.
   static let boxes = [2160, 1080, 720, 480, 360, 240]
+  /// The largest box of a quick encode's one rendition.
+  static let quickBox = 480
 
   /// By box at up to 30 frames a second, kbit/s: the cap, and the fixed ladder (Netflix's until 2015, and two above).
   private static let rates = [

@@ -25,6 +25,8 @@ public struct MediaTools: Hashable, Sendable {
   public var launcher: [String]
   /// Whether the launcher keeps a tool to that.
   public var areConfined: Bool
+  /// What the node found when it started.
+  public var check = ToolCheck()
 
   public init(
     ffmpegPath: String, ffprobePath: String, maxEncodeCPUSeconds: Int = 86_400,

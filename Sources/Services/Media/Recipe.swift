@@ -38,8 +38,27 @@ public struct Recipe: Hashable, Sendable {
   public var chunkSeconds = 20
   /// Integrated, by EBU R 128.
   public var loudnessLUFS = -23
+  /// Whether another job publishes `quick` first.
+  public var isQuickFirst = false
+  /// Whether only one small rendition is made.
+  public private(set) var isQuick = false
 
   public init() {}
+
+  /// The fastest encode that makes the title playable, with the same audio and protection.
+  public var quick: Recipe {
+    var quick = self
+    quick.profile = .fixed
+    quick.preset = .veryfast
+    quick.codecs = [.h264]
+    quick.chunkSeconds = max(chunkSeconds, Self.quickChunkSeconds)
+    quick.isQuickFirst = false
+    quick.isQuick = true
+    return quick
+  }
+
+  /// Shorter chunks would be encoded faster than they are handed out.
+  private static let quickChunkSeconds = 120
 
   /// Those of `drmSystems` that play its scheme.
   public var licensers: [DRMSystem] { drmSystems.filter { protection.map($0.plays) ?? false } }
@@ -51,6 +70,7 @@ public struct Recipe: Hashable, Sendable {
       "floor_vmaf": .integer(Int64(floorVMAF)), "protection": protection.map { .string($0.rawValue) },
       "drm_systems": licensers.isEmpty ? nil : .array(licensers.map { .string($0.rawValue) }),
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
+      "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
     ])
   }
 
@@ -69,5 +89,7 @@ public struct Recipe: Hashable, Sendable {
     take("floor_vmaf", Self.vmafRange, into: &floorVMAF)
     take("chunk_seconds", Self.chunkRange, into: &chunkSeconds)
     take("loudness_lufs", Self.loudnessRange, into: &loudnessLUFS)
+    isQuickFirst = json["quick_first"]?.bool ?? false
+    isQuick = json["quick"]?.bool ?? false
   }
 }

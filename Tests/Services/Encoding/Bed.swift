@@ -131,6 +131,7 @@ extension TestBed {
 final class Members: EncodingDirectory {
   var nodes: [MediaNode]
   var replicationFactor = 2
+  var featureLevel = FeatureLevel.newest
   init(_ nodes: [MediaNode]) { self.nodes = nodes }
   func members() -> [MediaNode] { nodes }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { true }
@@ -151,7 +152,7 @@ final class Bed {
   /// - Parameters:
   ///   - other: a node of the same cluster.
   ///   - disk: one with contents.
-  init(_ host: String = "a", beside other: Bed? = nil, disk: MemoryDisk? = nil) {
+  init(_ host: String = "a", beside other: Bed? = nil, disk: MemoryDisk? = nil, toolProblem: String? = nil) {
     clock = other?.clock ?? TestClock()
     members =
       other?.members
@@ -166,10 +167,12 @@ final class Bed {
       processes: seams, workers: absent, fetch: seams, tick: absent,
       spawner: Spawner(executor: executor, timers: timers))
     let others = OtherNodes(world: world, directory: members, localHostID: host, bearerTokens: nil)
+    var tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
+    tools.check.encoderProblem = toolProblem
     service = EncodingService(
       session: session, world: world, directory: members, localHostID: host,
       files: FileStore(world: world, directory: "media", others: others),
-      options: EncodingOptions(tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")))
+      options: EncodingOptions(tools: tools))
   }
 
   /// A job's.

@@ -1,0 +1,85 @@
+// A quick encode goes before the full one, and a node with unfit tools takes neither.
+
+import Base
+import Media
+import TestWeb
+import Testing
+import World
+
+@testable import Encoding
+
+private let upload = UUID(high: 9, low: 9)
+
+extension Bed {
+  fileprivate func encode(_ more: String = "") throws -> SiteAnswer {
+    seams.files = ["uploads/\(upload)"]
+    return try ask("createEncode", json: #"{"video_id":"film","upload_id":"\#(upload)"\#(more)}"#)
+  }
+
+  fileprivate func job(_ made: SiteAnswer, _ field: String) throws -> JobRecord {
+    let id = try #require(UUID(made.json?[field]?.string ?? ""))
+    return try run { try await self.service.job(id) }
+  }
+}
+
+@Suite struct QuickFirstTests {
+  private let bed = Bed()
+  private let quickFirst = #","quick_first":true"#
+
+  @Test func theQuickJobIsOlderAndKeepsTheProtection() throws {
+    let made = try bed.encode(quickFirst + #","protection":"cbcs","codecs":["av1"]"#)
+    let full = try bed.job(made, "job_id")
+    let quick = try bed.job(made, "quick_job_id")
+    #expect(quick.createdAt < full.createdAt && TimeUUIDs.milliseconds(of: quick.id) == quick.createdAt)
+    #expect(quick.recipe.isQuick && quick.recipe.codecs == [.h264] && quick.recipe.protection == .cbcs)
+    #expect(!full.recipe.isQuick && full.recipe.codecs == [.av1] && quick.quickJob == nil)
+  }
+
+  @Test func theFullJobWaitsForTheQuickOneAndCancelsIt() throws {
+    let other = Bed("b", beside: bed)
+    let made = try bed.encode(quickFirst)
+    bed.seams.tools = { _, _ in ([], [], nil) }
+    bed.service.start()
+    other.service.start()
+    bed.pass(10, with: other)
+    #expect(try bed.job(made, "quick_job_id").state == .probing)
+    let full = try bed.job(made, "job_id")
+    #expect(full.tasks[0].attempt == nil)
+    _ = try bed.run { try await bed.service.steer(full.id, state: .cancelled, priority: nil) }
+    #expect(try bed.job(made, "quick_job_id").state == .cancelled)
+  }
+
+  @Test func theFullJobRunsAfterAQuickOneThatFailed() throws {
+    let made = try bed.encode(quickFirst)
+    bed.seams.tools = { _, number in ([], ["moov atom not found"], number == 1 ? .exited(code: 1) : nil) }
+    bed.service.start()
+    bed.pass(10)
+    #expect(try bed.job(made, "quick_job_id").state == .failed)
+    #expect(try bed.job(made, "job_id").state == .probing)
+    #expect(bed.seams.files == ["uploads/\(upload)"])
+  }
+
+  @Test func itWaitsForItsFeatureLevel() throws {
+    bed.members.featureLevel = .initial
+    #expect(try bed.encode(quickFirst).problem == "level")
+    #expect(try bed.encode().status == 202)
+  }
+}
+
+@Suite struct UnfitToolsTests {
+  @Test func aJobIsRefusedUntilANodeWithFitToolsIsThere() throws {
+    let unfit = Bed(toolProblem: "/t/ffmpeg was built without libvmaf")
+    unfit.service.start()
+    unfit.pass(2)
+    let refusal = try unfit.encode()
+    #expect(refusal.problem == "no-encoder")
+    #expect(refusal.json?["detail"]?.string?.contains("without libvmaf. Run marquee tools install") == true)
+    let fit = Bed("b", beside: unfit)
+    fit.service.start()
+    unfit.pass(2, with: fit)
+    let made = try unfit.encode()
+    unfit.pass(3, with: fit)
+    #expect(try unfit.job(made, "job_id").tasks[0].attempt?.worker == "b")
+    #expect(unfit.seams.commands.isEmpty)
+  }
+}
