@@ -212,7 +212,7 @@ let rooms: [Room] =
         "increments.py", "library.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
-        "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py",
+        "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py", "showcase.py",
       ]),
     Room(
       name: "Simulator",
