@@ -60,7 +60,7 @@ public struct JobHistory {
       case .failed(let reason):
         if hasTitle, agree { return "job \(id) has failed (\(reason)), and its title is published" }
         // Workloads send good clips alone.
-        if ["the clip is not supported", "the clip cannot be read"].contains(where: reason.hasPrefix) {
+        if ["the source is not supported", "the source cannot be read"].contains(where: reason.hasPrefix) {
           return "job \(id) blames a good clip: \(reason)"
         }
         return reason.isEmpty ? "job \(id) has failed without a reason" : nil

@@ -80,7 +80,7 @@ def test_a_bucket_has_whole_files_or_none(directory):
             # The attempt that was cut has left a report of its own, with other CPU seconds.
             others = sorted(Path(name).suffix for name in objects() ^ {file.name for file in media.glob("[0-9a-f]*")})
             expect(status == 0 and not wire.doomed and others in ([], [".html"], [".json"], [".html", ".json"]), f"{others}: {said}")
-            for key, words in (("sources/none", "the bucket has no"), ("sources/../media/a", "below sources/")):
+            for key, words in (("sources/none", "the bucket has no"), ("sources/../media/a", "under sources/")):
                 expect(words in encode(cluster, f"s3:{key}", "other")[1], f"{key} is not refused")
             media.rename(directory / "lost")
             expect_whole(tracks(cluster, "film"))

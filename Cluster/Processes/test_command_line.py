@@ -32,7 +32,7 @@ def test_usage_errors_say_what_was_wrong(_directory):
         (["cluster", "grow"], "unknown command cluster grow; after cluster stands one of: up, down, status"),
         (["cluster"], "cluster wants a second word; after cluster stands one of: up, down, status"),
         (["tablestats"], "nodetool's tablestats is here: curl http://127.0.0.1:10000/metrics"),
-        (["encode", __file__, "--video-id", "a/b"], "--video-id a/b: An id has 1 to 128 letters"),
+        (["encode", __file__, "--video-id", "a/b"], "--video-id a/b: An ID must be 1 to 128 characters"),
         (["cluster", "up", "--node", "3"], "did you mean --nodes?"),
         (["cluster", "up", "--nodes", "many"], "--nodes wants 1 to 9, not many"),
         (["cluster", "kill"], "N is missing"),

@@ -133,7 +133,7 @@ def test_a_jellyfin_library_moves_in(directory):
 
         # The node that has encoded the film dies: all that follows comes from copies.
         job = next(line.split()[0] for line in cluster.marquee("jobs", *options).splitlines() if film in line)
-        worker = next(node for node in (1, 2, 3) if re.search(f"was published.*{job}", cluster.log_tail(node, 1000)))
+        worker = next(node for node in (1, 2, 3) if re.search(f"title published.*{job}", cluster.log_tail(node, 1000)))
         cluster.kill(worker)
         node, other = (node for node in (1, 2, 3) if node != worker)
         cluster.wait_for_views((node, other), up=(node, other))

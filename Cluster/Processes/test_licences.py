@@ -59,5 +59,5 @@ def test_a_film_is_shown_where_it_may_be_and_taken_down(directory):
         shown = licence("licence", "show", "film")
         expect("a court's order" in shown and elsewhere in shown, f"the licence is shown as {shown}")
         said = licence("account", "why", "ada@example.org")
-        expect("taken down" in said and "where you are" in said and "plays" in said, f"support is told {said}")
+        expect("taken down" in said and "not available in your country" in said and "plays" in said, f"support is told {said}")
         print("        support sees:\n" + "".join(f"          {line}\n" for line in said.splitlines()), end="", flush=True)

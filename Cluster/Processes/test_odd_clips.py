@@ -69,7 +69,7 @@ def test_what_comes_out_is_what_went_in(directory):
             .plays(100, 25, 3, options=["-seg_format_options", "ignore_editlist=1"]).has("subtitle_tracks", "language kind", ["de sdh"])
             .has("audio_tracks", "format kind label", ["stereo main", "5.1 main", "eac3 main", "stereo description a#EXTx"])
             .has("chapters", "title to_ms", ["Intro 1000", "b 4000"]).has_remarks(),
-            "pulldown.ts": lambda t: t.plays(96, FILM, 3).is_like(MOVING).has_remarks("pulldown was undone"),
+            "pulldown.ts": lambda t: t.plays(96, FILM, 3).is_like(MOVING).has_remarks("pulldown was removed"),
             "one_key_frame.ts": lambda t: t.plays(384, 24).is_like(LONG),
             "stray.mkv": lambda t: t.plays(100, 25, 3),
             "jump.mkv": lambda t: t.plays(100, 25, 3).has_remarks("jump by up to 500.0 s"),
@@ -86,7 +86,7 @@ def test_what_comes_out_is_what_went_in(directory):
             "list.mp4": lambda t: t.is_refused("(concat) is not accepted"),
             "playlist.mp4": lambda t: t.is_refused("cannot be read"),
         }, target_vmaf=97, preset="medium")
-        expect("decoded from its start" in cluster.log_tail(1, 10_000), "a seek into a stream without key frames was believed")
+        expect("decoding the source from the start" in cluster.log_tail(1, 10_000), "a seek into a stream without key frames was believed")
         answer = manifest(cluster, "tracks.mkv")[2]
         expect(b'"markers":[{"kind":"intro","from_ms":0,"to_ms":1000}]' in answer, answer)
 
@@ -99,7 +99,7 @@ def test_a_black_film_is_held_until_an_editor_overrules(directory):
         load_schema()
         earlier = titles.Title(cluster, clip, "black").ended("held")
         status, said = encode(cluster, clip, "black")
-        expect(status == 1 and "hold  the picture is black for 3.0 s" in said, said)
+        expect(status == 1 and "hold  the video is black for 3.0 s" in said, said)
         expect(manifest(cluster, "black")[0] == 404, "it is held, and plays")
         token = cluster.hire("derek", "content", "a long enough password")
         words = ["overrule", re.search(r"marquee overrule (\S+)", said)[1], "--reason", "It is art.", "--node", address(1)]
@@ -108,7 +108,7 @@ def test_a_black_film_is_held_until_an_editor_overrules(directory):
         expect(code == 200 and b'"subtitles":[{"language":"de"' in answer, answer)
         expect(b'derek","reason":"It is art."' in request("GET", f"{titles.API}/videos/black/encoding", token=token)[2], "the title does not say it")
         expect("not held" in cluster.run(*words, token=token).stderr, "it was overruled twice")
-        expect("A later encode" in cluster.run("overrule", earlier["job_id"], *words[2:], token=token).stderr, "an older one took its place")
+        expect("A newer encode" in cluster.run("overrule", earlier["job_id"], *words[2:], token=token).stderr, "an older one took its place")
         # A refused job's clip goes, also where there are fewer nodes than replicas.
         request("PUT", f"{titles.API}/uploads/{earlier['job_id']}", b"clip", token=token)
         request("POST", f"{titles.API}/encodes", {"video_id": "no id", "upload_id": earlier["job_id"]}, token=token)

@@ -30,7 +30,7 @@ def frames(source, *options):
 
 
 def begun(cluster):
-    return sum((cluster.directory / f"node-{node}" / "node.log").read_text().count("an attempt begins") for node in NODES)
+    return sum((cluster.directory / f"node-{node}" / "node.log").read_text().count("encode attempt started") for node in NODES)
 
 
 def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
@@ -88,7 +88,7 @@ def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
                 file.write(bytes(50))
         # The fixed ladder gives it 31 dB, and the rotten copy 9.
         title.is_like(f"movie={clip}", decibels=28)
-        expect("fetched anew" in cluster.log_tail(2, 1000), "the copy was not used")
+        expect("fetching it again" in cluster.log_tail(2, 1000), "the copy was not used")
 
 
 def test_an_editor_steers_jobs(directory):
@@ -109,9 +109,9 @@ def test_an_editor_steers_jobs(directory):
         steer("resume", patient.id)
         steer("resume", paused.id)
         paused.plays(250, 25)
-        patient.is_refused("a later encode")
+        patient.is_refused("a newer encode")
         expect(cancelled.job()["state"] == "cancelled" and manifest(cluster, "cancelled")[0] == 404, cancelled.job())
-        expect("The job is over" in steer("resume", cancelled.id).stderr, "a cancelled job went on")
+        expect("The job has already ended" in steer("resume", cancelled.id).stderr, "a cancelled job went on")
 
 
 def test_three_codecs_clear_and_encrypted(directory):

@@ -235,7 +235,7 @@ class Demo:
         subprocess.run([TOOLS / "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", TOOLS / "clips" / "bikes.mp4", "-c", "copy", cut], check=True)
         cut.write_bytes(cut.read_bytes()[:cut.stat().st_size // 4])
         done = self.cluster.run("encode", cut, "--video-id", "cut", "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
-        verdict = re.search("hold  the clip is cut short.*", done.stdout)
+        verdict = re.search("hold  the source is truncated.*", done.stdout)
         expect(verdict and "marquee overrule" in done.stderr, f"marquee encode said: {done.stdout}{done.stderr}")
         self.say(verdict[0])
         dash = self._manifest(1)["manifests"]["dash"]
@@ -446,7 +446,7 @@ class Demo:
             return answer["title"] if status == 403 else f"it answers {status}"
 
         for words, title in (
-            (["add", VIDEO, "--territories", "FR,IE"], "The title is not shown where you are"),
+            (["add", VIDEO, "--territories", "FR,IE"], "The title is not available in your country"),
             (["add", VIDEO, "--territories", "GB,DE"], None), (["take-down", VIDEO, "--why", "a court's order"], "The title was taken down"),
             (["restore", VIDEO], None),
         ):

@@ -13,25 +13,25 @@ public enum Assumption: String, CaseIterable, Sendable {
 
   private var rule: (usual: String, range: ClosedRange<Double>, meaning: String) {
     switch self {
-    case .subscribers: ("250M", 1...1e11, "accounts")
-    case .daily: ("40", 0...100, "% of them watch on a day")
-    case .streaming: ("10", 0...100, "% of them stream at the peak")
-    case .browsing: ("240", 0...1e6, "browsing requests a second for each million of them")
-    case .home: ("50", 0...100, "% of those are for home pages")
-    case .cold: ("20", 0...100, "% of home pages are not cached")
-    case .search: ("30", 0...100, "% of browsing is search; the rest costs as profiles do")
-    case .viewings: ("2", 0...1000, "viewings a day for each who watches")
-    case .minutes: ("45", 1...1440, "minutes a viewing")
-    case .historyDays: ("730", 0...36_500, "days of history on disk")
-    case .titles: ("15k", 0...1e9, "titles")
-    case .titleBytes: ("100G", 0...1e15, "bytes of media a title")
-    case .bitrate: ("5M", 0...1e9, "bits a second a stream")
-    case .edge: ("90", 0...100, "% of media bytes come from edges")
-    case .datacenters: ("3", 1...100, "datacenters with 3 copies each; of several, one may fail")
-    case .utilization: ("50", 1...100, "% of a node's core, disk and network are used at most")
-    case .nodeDisk: ("500G", 1e6...1e15, "bytes of disk a node")
-    case .nodeNetwork: ("1G", 1e6...1e15, "bits a second a node")
-    case .cores: ("32", 1...4096, "cores a machine, a node on each")
+    case .subscribers: ("250M", 1...1e11, "subscriber accounts")
+    case .daily: ("40", 0...100, "% of subscribers who watch on a given day")
+    case .streaming: ("10", 0...100, "% of subscribers streaming at peak")
+    case .browsing: ("240", 0...1e6, "browsing requests per second per million subscribers")
+    case .home: ("50", 0...100, "% of browsing requests that are home pages")
+    case .cold: ("20", 0...100, "% of home pages that miss the cache")
+    case .search: ("30", 0...100, "% of browsing that is search (rest costed as profiles)")
+    case .viewings: ("2", 0...1000, "viewings per day per active subscriber")
+    case .minutes: ("45", 1...1440, "minutes per viewing")
+    case .historyDays: ("730", 0...36_500, "days of viewing history kept on disk")
+    case .titles: ("15k", 0...1e9, "titles in the catalogue")
+    case .titleBytes: ("100G", 0...1e15, "bytes of media per title")
+    case .bitrate: ("5M", 0...1e9, "bits per second per stream")
+    case .edge: ("90", 0...100, "% of media bytes served by edge caches")
+    case .datacenters: ("3", 1...100, "datacenters, 3 replicas each; if several, one may fail")
+    case .utilization: ("50", 1...100, "maximum % of a node's CPU, disk and network in use")
+    case .nodeDisk: ("500G", 1e6...1e15, "bytes of disk per node")
+    case .nodeNetwork: ("1G", 1e6...1e15, "network bits per second per node")
+    case .cores: ("32", 1...4096, "cores per machine, with one node per core")
     }
   }
 
@@ -43,7 +43,8 @@ public enum Assumption: String, CaseIterable, Sendable {
     let isCount = self == .datacenters || self == .cores
     guard let value = Quantity.value(of: text), rule.range.contains(value), !isCount || value == value.rounded() else {
       let range = "\(Quantity.text(rule.range.lowerBound)) to \(Quantity.text(rule.range.upperBound))"
-      throw SizingFailure(description: "\(option) wants a \(isCount ? "whole " : "")number from \(range), not \(text)")
+      throw SizingFailure(
+        description: "\(option) must be a \(isCount ? "whole " : "")number from \(range), not \(text)")
     }
     return value
   }

@@ -38,7 +38,7 @@ public struct ClusterSize {
       values[assumption] = try assumption.value(of: given[assumption] ?? assumption.usual)
     }
     guard self[.home] + self[.search] <= 100 else {
-      throw SizingFailure(description: "--home and --search are more than 100% together")
+      throw SizingFailure(description: "--home and --search must not add up to more than 100%")
     }
     for (name, perSecond, writes) in rates {
       let served = perSecond / max(1, datacenters - 1)

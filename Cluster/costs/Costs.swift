@@ -17,7 +17,8 @@ public struct Costs {
   /// - Throws: where it is no JSON, or has no date.
   public init(_ bytes: [UInt8]) throws(SizingFailure) {
     guard let json = try? JSON(parsing: bytes), let date = json["date"]?.string else {
-      throw SizingFailure(description: "the costs are no JSON with a date: Tools/bench --services --output writes them")
+      throw SizingFailure(
+        description: "the costs file must be JSON with a date; create one with Tools/bench --services --output")
     }
     self.json = json
     origin = date + (json["machine"]?.string.map { " (\($0))" } ?? "")
@@ -26,7 +27,7 @@ public struct Costs {
   func number(_ path: String...) throws(SizingFailure) -> Double {
     let found = path.reduce(Optional(json)) { $0?[$1] }
     guard let number = found?.number, (0...1e12).contains(number) else {
-      throw SizingFailure(description: "the costs need a number from 0 to 1e12 at \(path.joined(separator: "."))")
+      throw SizingFailure(description: "the costs file needs a number from 0 to 1e12 at \(path.joined(separator: "."))")
     }
     return number
   }

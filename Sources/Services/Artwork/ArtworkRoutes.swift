@@ -10,11 +10,11 @@ extension ArtworkService: Service {
   private static let query = [
     RouteField(
       "width", .integer, isRequired: false,
-      "Pixels; \(Variant.defaultWidth) if left out. The next larger size is sent, never enlarged.")
+      "Width in pixels (default: \(Variant.defaultWidth)), rounded up to a stored size. Images are never upscaled.")
   ]
   private static let answers = [
-    (200, "The picture: WebP where Accept names it, else JPEG; a drawn poster is SVG."), (304, "The client has it."),
-    (400, "The query is malformed."), (404, "No such title or artwork."), (412, "If-Match means another picture."),
+    (200, "The image: WebP if Accept lists it, otherwise JPEG. A generated poster is SVG."), (304, "Not modified."),
+    (400, "The query is malformed."), (404, "No such title or artwork."), (412, "If-Match does not match the image."),
   ]
 
   public var routes: [Route] { viewerRoutes + editorRoutes }
@@ -23,12 +23,13 @@ extension ArtworkService: Service {
     [
       Route(
         .get, "/api/v1/titles/{video_id}/poster", access: .open, importance: .browsing, operation: "poster",
-        summary: "A live title's best poster: its editors', else a frame of it, else a drawn one.", query: Self.query,
+        summary: "Returns a live title's poster: the uploaded image, else a video frame, else a generated poster.",
+        query: Self.query,
         answers: Self.answers, result: .binary
       ) { request in try await self.show(.poster, request) },
       Route(
         .get, "/api/v1/titles/{video_id}/artwork/{kind}", access: .open, importance: .browsing, operation: "artwork",
-        summary: "A live title's best picture of a kind: \(ArtworkKind.names).", query: Self.query,
+        summary: "Returns a live title's artwork of one kind: \(ArtworkKind.names).", query: Self.query,
         answers: Self.answers, result: .binary
       ) { request in try await self.show(request.kind, request) },
     ]
@@ -38,7 +39,8 @@ extension ArtworkService: Service {
     [
       Route(
         .get, Self.editorsPath, access: .content, operation: "previewArtwork",
-        summary: "A title's uploaded picture or its frame, live or not.", query: Self.query, answers: Self.answers,
+        summary: "Returns a title's uploaded image or video frame, even if the title is not live.", query: Self.query,
+        answers: Self.answers,
         result: .binary
       ) { request in
         guard let response = try await self.stored(request.kind, request, caching: "private, no-cache") else {
@@ -48,18 +50,20 @@ extension ArtworkService: Service {
       },
       Route(
         .put, Self.editorsPath, access: .content, maxBodyBytes: UInt64(Resizing.maxUploadBytes),
-        operation: "putArtwork", summary: "Takes a JPEG, PNG or WebP file as one of: \(ArtworkKind.names).",
+        operation: "putArtwork", summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).",
         body: .binary,
         answers: [
-          (204, "It is there in all sizes."), (404, "No such title or kind."),
-          (412, "If-None-Match is *, and one has been uploaded."), (413, "More than 20 MiB."), (415, "Not an image."),
-          (422, "Damaged, or too many pixels."), (503, "Too many uploads at once, or too few nodes are up."),
+          (204, "The image is stored in all sizes."), (404, "No such title or kind."),
+          (412, "If-None-Match is *, and an image has already been uploaded."),
+          (413, "The file is larger than 20 MiB."), (415, "Not an image."),
+          (422, "The image is damaged or has too many pixels."),
+          (503, "Too many uploads at once, or too few nodes are up."),
         ]
       ) { request in try await self.upload(request) },
       Route(
         .delete, Self.editorsPath, access: .content, operation: "removeArtwork",
-        summary: "Removes an uploaded picture; the next best takes its place.",
-        answers: [(204, "It is gone."), (404, "No such kind.")]
+        summary: "Removes an uploaded image. A video frame or a generated poster replaces it, if there is one.",
+        answers: [(204, "The image was removed."), (404, "No such kind of artwork.")]
       ) { request in
         try await self.store.removeUpload(request.kind, of: request.videoID)
         return WebResponse(204)

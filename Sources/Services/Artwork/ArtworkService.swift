@@ -9,15 +9,17 @@ enum ArtworkFailure: ProblemConvertible {
 
   var problem: Problem {
     switch self {
-    case .noTitle: Problem(404, "no-title", "No such title", "Add it to the catalogue first; a draft will do.")
+    case .noTitle: Problem(404, "no-title", "No such title", "Add it to the catalogue first. A draft is enough.")
     case .noKind: Problem(404, "artwork-kind", "No such kind of artwork", "The kinds are \(ArtworkKind.names).")
-    case .noArtwork: Problem(404, "no-artwork", "The title has no such artwork", "Every live title has a poster.")
+    case .noArtwork:
+      Problem(
+        404, "no-artwork", "The title has no such artwork", "Request the poster instead: every live title has one.")
     case .notAnImage: Problem(415, "not-an-image", "This is not an image", "Send a JPEG, PNG or WebP file as the body.")
-    case .damaged: Problem(422, "image-damaged", "The image cannot be read", "Export it again as a still picture.")
+    case .damaged: Problem(422, "image-damaged", "The image cannot be read", "Export it again as a still image.")
     case .tooLarge:
       Problem(
         422, "image-too-large", "The image is too large",
-        "Scale it down: at most \(Resizing.maxPixels / 1_000_000) megapixels are taken.")
+        "Scale it down to at most \(Resizing.maxPixels / 1_000_000) megapixels.")
     }
   }
 }

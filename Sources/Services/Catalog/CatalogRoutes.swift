@@ -9,15 +9,16 @@ import World
 
 extension SearchQuery {
   static let fields = [
-    RouteField("q", .string, isRequired: false, "Words, and phrases in double quotes; left out: all titles."),
+    RouteField("q", .string, isRequired: false, "Words, and phrases in double quotes. Omit it to list all titles."),
     RouteField("genre", .string, isRequired: false), RouteField("type", .oneOf(Title.types), isRequired: false),
-    RouteField("language", .string, isRequired: false, "Titles that are there in it, such as de."),
+    RouteField("language", .string, isRequired: false, "Only titles translated into this language, such as de."),
     RouteField("from_year", .integer, isRequired: false), RouteField("to_year", .integer, isRequired: false),
-    RouteField("person", .string, isRequired: false, "Titles in which somebody plays, by the whole name."),
-    RouteField("available", .boolean, isRequired: false, "Titles that can be played, or that cannot yet."),
+    RouteField("person", .string, isRequired: false, "Only titles with this cast member (full name)."),
+    RouteField(
+      "available", .boolean, isRequired: false, "true: only playable titles. false: only titles not yet playable."),
     Cursors.field,
-    RouteField("limit", .integer, isRequired: false, "At most 100; 20 where it is left out."),
-    RouteField("facets", .boolean, isRequired: false, "Whether to count by genre, decade and type."),
+    RouteField("limit", .integer, isRequired: false, "Page size, 1 to 100. Default: 20."),
+    RouteField("facets", .boolean, isRequired: false, "Whether to count the results by genre, decade and type."),
   ]
 
   init(_ query: RequestValue, filter shown: SearchFilter) throws(Problem) {
@@ -32,47 +33,47 @@ extension SearchQuery {
     let from = try query.optional("from_year")?.integer(in: 0...9999)
     let to = try query.optional("to_year")?.integer(in: 0...9999)
     guard from != nil || to != nil else { return }
-    guard from ?? 0 <= to ?? 9999 else { throw query["to_year"].refused("It is before from_year.") }
+    guard from ?? 0 <= to ?? 9999 else { throw query["to_year"].refused("to_year must not be earlier than from_year.") }
     filter.years = Int(from ?? 0)...Int(to ?? 9999)
   }
 }
 
 extension CatalogService: Service {
-  private static let notModified = (304, "It is what If-None-Match names.")
-  private static let noStore = (503, "Too few nodes are up, or the catalogue is still being read.")
+  private static let notModified = (304, "Not modified: If-None-Match matches.")
+  private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 
   public var routes: [Route] { viewerRoutes + editorRoutes + bulkRoutes }
 
   public var gauges: [ServiceGauge] {
     [
       ServiceGauge(
-        "search_titles", "Titles that this node's search finds: none until it has read them all.",
+        "search_titles", "Titles in this node's search index; 0 until the whole catalogue is loaded.",
         shelf.isWhole ? index.search.index.count : 0),
       ServiceGauge(
-        "search_lag_seconds", "Since it has last caught up with the store.",
+        "search_lag_seconds", "Seconds since the search index last caught up with the database.",
         Int((world.clock.now - index.caughtUpAt).wholeMilliseconds / 1000)),
-      ServiceGauge("search_bytes", "What its index takes in memory.", index.search.index.byteCount),
+      ServiceGauge("search_bytes", "Memory used by the search index, in bytes.", index.search.index.byteCount),
     ]
   }
 
   private var viewerRoutes: [Route] {
     let shown = [
       RouteField("video_id", .string), RouteField("title", .string), RouteField("type", .oneOf(Title.types)),
-      RouteField("local_title", .string, isRequired: false, "In the profile's language, where that is another."),
-      RouteField("release_year", .integer, isRequired: false), RouteField("poster", .string, "Its address."),
-      RouteField("is_available", .boolean, "Whether it can be played yet."),
+      RouteField("local_title", .string, isRequired: false, "The title in the profile's language, if it differs."),
+      RouteField("release_year", .integer, isRequired: false), RouteField("poster", .string, "The poster's URL."),
+      RouteField("is_available", .boolean, "Whether the title can be played yet."),
       RouteField(
         "highlights", .array(of: .object([RouteField("start", .integer), RouteField("end", .integer)])),
-        "Where the title has what was asked for, in bytes of UTF-8."),
+        "The parts of the title that match the query, as UTF-8 byte offsets."),
     ]
     let count = RouteField.Kind.array(of: .object([RouteField("name", .string), RouteField("count", .integer)]))
     return [
       Route(
         .get, "/api/v1/titles", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "searchTitles",
-        summary: "Finds titles, also by people, misspelt, or as they are typed; without q the most watched come first.",
+        summary: "Searches titles and cast, allowing typos and partial words. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
-        answers: [(200, "A page of them, the best first."), Self.notModified] + Profile.refusals,
+        answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
         result: .json([
           RouteField("titles", .array(of: .object(shown))),
           RouteField(
@@ -82,16 +83,18 @@ extension CatalogService: Service {
               RouteField("types", count),
             ]), isRequired: false),
           RouteField("did_you_mean", .string, isRequired: false),
-          RouteField("is_partial", .boolean, isRequired: false, "There may be better ones: ask for less."),
+          RouteField(
+            "is_partial", .boolean, isRequired: false,
+            "The search reached a limit and may have missed better matches. Simplify the query."),
           Cursors.nextField,
         ])
       ) { request in WebResponse(tagged: try self.search(request), for: request) },
       Route(
         .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "suggestions",
-        summary: "How a text may go on, for a field that is being typed into.",
+        summary: "Returns autocomplete suggestions for a partly typed query.",
         query: [Profile.field, RouteField("q", .string)],
-        answers: [(200, "Titles, each once.")] + Profile.refusals,
+        answers: [(200, "Matching title names, without duplicates.")] + Profile.refusals,
         result: .json([RouteField("suggestions", .array(of: .string))])
       ) { request in
         let found = try self.index.search.index.suggestions(
@@ -101,15 +104,17 @@ extension CatalogService: Service {
       Route(
         .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "title",
-        summary: "Everything about a title, its episodes too.",
+        summary: "Returns a title's details, including its episodes.",
         query: [
-          Profile.field, RouteField("language", .string, isRequired: false, "Such as de; left out: the profile's."),
-          RouteField("fields", .array(of: .oneOf(Title.shownFields.map(\.name))), isRequired: false, "These alone."),
+          Profile.field,
+          RouteField("language", .string, isRequired: false, "For example de. Default: the profile's language."),
+          RouteField(
+            "fields", .array(of: .oneOf(Title.shownFields.map(\.name))), isRequired: false, "The fields to return."),
         ],
         answers: [
           (200, "The title."), Self.notModified, (400, "The query is malformed."),
-          (403, "The profile is locked, or the title not shown in this country, on this plan or now."),
-          (404, "No such title, or not for this profile."), Self.noStore,
+          (403, "The profile is locked, or the title is not available in this country, on this plan or at this time."),
+          (404, "No such title, or this profile may not see it."), Self.noStore,
         ],
         result: .json(Title.shownFields)
       ) { request in WebResponse(tagged: try await self.page(request).utf8, for: request) },
@@ -138,8 +143,8 @@ extension CatalogService: Service {
     [
       Route(
         .get, "/api/v1/catalog/{video_id}", access: .content, operation: "catalogTitle",
-        summary: "A title as its editors know it, live or not.",
-        query: [RouteField("version", .string, isRequired: false, "As it was then; left out: as it is.")],
+        summary: "Returns a title with all its editable fields, even if it is not live.",
+        query: [RouteField("version", .string, isRequired: false, "The version to return. Default: the current one.")],
         answers: [
           (200, "The title; its ETag is its version."), Self.notModified, (404, "No such title."), Self.noStore,
         ],
@@ -156,7 +161,8 @@ extension CatalogService: Service {
       },
       Route(
         .get, "/api/v1/catalog/{video_id}/versions", access: .content, operation: "titleVersions",
-        summary: "What a title has been in the last 400 days.", answers: [(200, "The newest first."), Self.noStore],
+        summary: "Lists a title's versions from the last 400 days.",
+        answers: [(200, "The versions, newest first."), Self.noStore],
         result: .json([
           RouteField(
             "versions",
@@ -172,10 +178,11 @@ extension CatalogService: Service {
       },
       Route(
         .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: 1 << 20, operation: "putTitle",
-        summary: "Adds a title, or puts another in its place; searches find it within two seconds.",
+        summary: "Creates or replaces a title. The change appears in search within two seconds.",
         body: .json(Title.fields),
         answers: [
-          (204, "It is there."), (400, "The title is malformed."), (412, "If-Match names another version."),
+          (204, "The title was saved."), (400, "The title is malformed."),
+          (412, "If-Match does not match the current version."),
           Self.noStore,
         ]
       ) { request in
@@ -190,8 +197,8 @@ extension CatalogService: Service {
     [
       Route(
         .get, "/api/v1/catalog", access: .content, importance: .browsing, operation: "exportTitles",
-        summary: "All titles, live or not, as an import takes them.", query: [Cursors.field],
-        answers: [(200, "A page of them, in no order that means anything."), Self.noStore],
+        summary: "Exports all titles, live or not, in the import format.", query: [Cursors.field],
+        answers: [(200, "A page of titles, in no particular order."), Self.noStore],
         result: .json([RouteField("titles", .array(of: .object(Title.fields))), Cursors.nextField])
       ) { request in
         let cursors = Cursors(of: "catalog")
@@ -200,8 +207,8 @@ extension CatalogService: Service {
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
-        summary: "Takes titles, a JSON object a line (NDJSON), as PUT does. May be sent again.",
-        body: .binary, answers: [(200, "How many were taken, and which lines were not."), Self.noStore],
+        summary: "Creates or replaces titles from NDJSON (one JSON object per line). Safe to retry.",
+        body: .binary, answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
         result: .json(ImportReport.fields)
       ) { request in
         WebResponse(
@@ -209,9 +216,11 @@ extension CatalogService: Service {
       },
       Route(
         .get, "/api/v1/catalog/changes", access: .content, importance: .browsing, operation: "titleChanges",
-        summary: "Which titles have changed, in order, for a week back; next goes on from there.",
-        query: [RouteField("after", .string, format: "uuid", isRequired: false, "The last answer's next.")],
-        answers: [(200, "The changes."), (400, "after is none that was answered."), Self.noStore],
+        summary: "Lists title changes in order, up to a week back. To continue, pass next as after.",
+        query: [
+          RouteField("after", .string, format: "uuid", isRequired: false, "The next field of the previous response.")
+        ],
+        answers: [(200, "The changes."), (400, "after is not a valid cursor."), Self.noStore],
         result: .json([
           RouteField(
             "changes",
@@ -219,8 +228,9 @@ extension CatalogService: Service {
               of: .object([
                 RouteField("at_ms", .integer, format: "int64"), RouteField("video_id", .string),
                 RouteField(
-                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)), "touched: by CQL, encode or licence."),
-                RouteField("members", .array(of: .string), "Those that an edit has changed."),
+                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)),
+                  "touched means changed through CQL, by an encode or by a licence change."),
+                RouteField("members", .array(of: .string), "The fields that an edit changed."),
               ]))), RouteField("next", .string, format: "uuid"),
         ])
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
@@ -231,11 +241,12 @@ extension CatalogService: Service {
     let until = world.clock.wallMilliseconds - Self.settledMilliseconds
     if let last {
       guard let at = TimeUUIDs.milliseconds(of: last), at <= world.clock.wallMilliseconds else {
-        throw Problem.badRequest("after is none that was answered.")
+        throw Problem.badRequest("after is not a valid cursor. Use the next field of the previous response.")
       }
       if at < until - Self.keptMilliseconds {
         throw Problem(
-          410, "changes-gone", "So old changes are not kept", "Read the whole catalogue, then go on from now.")
+          410, "changes-gone", "The cursor is older than 7 days",
+          "Omit after to get a new cursor, then export the whole catalogue.")
       }
     }
     let changes = try await store.changes.read(after: last, until: until, limit: 1000)
@@ -267,6 +278,6 @@ extension Title {
     } + [
       RouteField("is_on_my_list", .boolean, isRequired: false),
       RouteField("thumb", .oneOf(Thumb.allCases.map(\.rawValue)), isRequired: false),
-      RouteField("is_available", .boolean, isRequired: false, "Whether it can be played yet."),
+      RouteField("is_available", .boolean, isRequired: false, "Whether the title can be played yet."),
     ]
 }

@@ -89,11 +89,13 @@ struct CatalogStore {
     for id in ids {
       guard let other = shelf.series(of: id), other != title.id, try await self.title(other)?.episode(id) != nil
       else { continue }
-      throw Problem.badRequest("\(id) is an episode of \(other): take it out there first.", pointer: "/episodes")
+      throw Problem.badRequest(
+        "\(id) is an episode of \(other). Remove it from that series first.", pointer: "/episodes")
     }
     let found = try await read("SELECT type FROM marquee.videos WHERE video_id = ?", each: ids)
     for (id, rows) in zip(ids, found) where try rows.first?.optional("type") == "series" {
-      throw Problem.badRequest("\(id) is a series, and so no episode: name its episodes.", pointer: "/episodes")
+      throw Problem.badRequest(
+        "\(id) is a series and cannot be an episode. List its episodes instead.", pointer: "/episodes")
     }
   }
 

@@ -44,14 +44,16 @@ extension Title {
     }
     episodes.sort { ($0.season, $0.number) < ($1.season, $1.number) }
     if Set(episodes.map(\.id)).count < episodes.count {
-      throw json["episodes"].refused("Two have the same episode_id.")
+      throw json["episodes"].refused("Two episodes have the same episode_id.")
     }
-    if !isSeries, !episodes.isEmpty { throw json["episodes"].refused("Only a series has episodes.") }
+    if !isSeries, !episodes.isEmpty {
+      throw json["episodes"].refused("Only a series can have episodes. Set type to series.")
+    }
     if Set(episodes.map { [$0.season, $0.number] }).count < episodes.count {
-      throw json["episodes"].refused("Two have the same season_number and episode_number.")
+      throw json["episodes"].refused("Two episodes have the same season_number and episode_number.")
     }
     if episodes.contains(where: { $0.id == self.id }) {
-      throw json["episodes"].refused("A series is not an episode of itself.")
+      throw json["episodes"].refused("A series cannot be an episode of itself.")
     }
   }
 
@@ -61,38 +63,41 @@ extension Title {
     for id in [id] + episodes.map(\.id)
     where !id.allSatisfy({ $0.isASCII && $0 != "/" && $0 != "\\" }) || [".", "..", "changes", "import"].contains(id) {
       throw .badRequest(
-        "\(id) cannot be an id: use ASCII without slashes, and not the words changes or import.",
+        "\(id) is not a valid ID. Use ASCII without slashes. The IDs '.', '..', 'changes' and 'import' are reserved.",
         pointer: id == self.id ? "/video_id" : "/episodes")
     }
     guard ratings.keys.allSatisfy(Countries.codes.contains) else {
-      throw .badRequest("Countries are named by two capital letters, such as DE (ISO 3166).", pointer: "/ratings")
+      throw .badRequest("Use ISO 3166 country codes of two capital letters, such as DE.", pointer: "/ratings")
     }
     guard
       artwork.values.allSatisfy({ !$0.contains(":") || ["https://", "http://", "/"].contains(where: $0.hasPrefix) })
     else {
-      throw .badRequest("An address is a path, or begins with https:// or http://.", pointer: "/artwork")
+      throw .badRequest("An artwork URL must be a path or start with https:// or http://.", pointer: "/artwork")
     }
   }
 
   static let fields =
-    [RouteField("video_id", .string, isRequired: false, "Where the path does not say it.")] + editableFields
+    [RouteField("video_id", .string, isRequired: false, "Required if the path has no video_id.")] + editableFields
 
   static let editableFields = [
     RouteField("title", .string),
-    RouteField("type", .oneOf(types), isRequired: false, "movie where it is left out."),
+    RouteField("type", .oneOf(types), isRequired: false, "Default: movie."),
     RouteField("release_year", .integer, isRequired: false),
     RouteField("maturity_rating", .string, isRequired: false, "Such as PG-13 or FSK 12."),
     RouteField("genres", .array(of: .string), isRequired: false),
     RouteField("cast", .array(of: .string), isRequired: false),
     RouteField("synopsis", .string, isRequired: false), RouteField("duration_ms", .integer, isRequired: false),
-    RouteField("artwork", .object([]), isRequired: false, "Addresses by kind, such as poster."),
-    RouteField("popularity", .integer, isRequired: false, "0 to 1000, beside the most watched title."),
+    RouteField("artwork", .object([]), isRequired: false, "Image URLs by kind, such as poster."),
+    RouteField("popularity", .integer, isRequired: false, "0 to 1000, relative to the most watched title."),
     RouteField(
       "state", .oneOf(PublicationState.allCases.map(\.rawValue)), isRequired: false,
-      "Left out: as it is; live for a new title."),
-    RouteField("live_from_ms", .integer, format: "int64", isRequired: false, "Since 1970; until then it waits."),
-    RouteField("translations", .object([]), isRequired: false, "By language: title and synopsis."),
-    RouteField("ratings", .object([]), isRequired: false, "Ratings by country, where they differ."),
+      "Default: the current state, or live for a new title."),
+    RouteField(
+      "live_from_ms", .integer, format: "int64", isRequired: false,
+      "When the title goes live, in milliseconds since the Unix epoch."),
+    RouteField("translations", .object([]), isRequired: false, "The title and synopsis, by language."),
+    RouteField(
+      "ratings", .object([]), isRequired: false, "Maturity ratings by country; they override maturity_rating."),
     RouteField("markers", .array(of: .object(Marker.fields)), isRequired: false),
     RouteField("episodes", .array(of: .object(Episode.fields)), isRequired: false),
   ]
@@ -101,7 +106,7 @@ extension Title {
 extension Title.Episode {
   static let fields = [
     RouteField("season_number", .integer), RouteField("episode_number", .integer),
-    RouteField("episode_id", .string, "What is played: its video_id."), RouteField("title", .string),
+    RouteField("episode_id", .string, "The video_id used to play the episode."), RouteField("title", .string),
     RouteField("synopsis", .string, isRequired: false), RouteField("duration_ms", .integer, isRequired: false),
   ]
 

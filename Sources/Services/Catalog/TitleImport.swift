@@ -31,8 +31,10 @@ struct ImportReport {
   static let fields = [
     RouteField("imported", .integer), RouteField("refused", .integer),
     RouteField(
-      "problems", .array(of: .object([RouteField("line", .integer, "From 1 on."), RouteField("why", .string)])),
-      "The first \(maxProblems)."),
+      "problems",
+      .array(
+        of: .object([RouteField("line", .integer, "The line number, starting at 1."), RouteField("why", .string)])),
+      "The first \(maxProblems) rejected lines."),
   ]
 }
 
@@ -102,7 +104,7 @@ struct TitleImport {
     let json: JSON
     // Editors on Windows begin a file with a byte order mark.
     let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
-    do { json = try JSON(parsing: text) } catch { throw .badRequest("It is not JSON: \(error).") }
+    do { json = try JSON(parsing: text) } catch { throw .badRequest("The line is not JSON: \(error).") }
     return (try Title(RequestValue(json).object(of: Title.fields.map(\.name))), json["state"]?.string != nil)
   }
 }

@@ -69,14 +69,14 @@ public final class DeliveryService: Service {
     Route(
       .get, MediaPath.published("{path...}").text, access: .open, importance: .playback, operation: "media",
       summary:
-        "A published file: manifests, playlists, segments, at the addresses that a playback manifest and the files"
-        + " beside it name. Ranges are served.",
+        "Returns a published file (manifest, playlist or segment) at a URL from a playback manifest or from another"
+        + " published file. Supports range requests.",
       answers: [
-        (200, "The file."), (206, "The ranges asked for."), (304, "The client has it."),
-        (403, "The address has ended, or was never given out; or it is the key of a title that is taken down."),
-        (404, "No such file here."),
-        (412, "If-Match means another file."), (416, "The range is not there."),
-        (503, "It is damaged here, and no good copy is within reach."),
+        (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),
+        (403, "The URL is invalid or has expired, or it is the key URL of a title that was taken down."),
+        (404, "No such file on this node."),
+        (412, "If-Match does not match the file."), (416, "The range is outside the file."),
+        (503, "The file is damaged on this node, and no intact copy is reachable."),
       ],
       result: .binary
     ) { request in
@@ -94,12 +94,12 @@ public final class DeliveryService: Service {
     Route(
       .post, MediaPath.published("{path...}").text, access: .open, maxBodyBytes: UInt64(Licences.maxChallengeBytes),
       importance: .playback, operation: "drmLicence",
-      summary: "A licence, at a manifest's drm.license_url: ClearKey's JSON, or what the system's server answers.",
+      summary: "Returns a DRM licence at a manifest's drm.license_url: ClearKey JSON, or the licence server's reply.",
       body: .binary, query: [RouteField("system", .oneOf(DRMSystem.allCases.map(\.rawValue)), isRequired: false)],
       answers: [
-        (200, "The licence."), (400, "The title is not made for this system."),
-        (403, "The address has ended, or was never given out; the title is taken down; or the server refuses."),
-        (404, "It is not the address of a key."), (503, "Too few nodes are up, or the server is not."),
+        (200, "The licence."), (400, "The title is not packaged for this DRM system."),
+        (403, "The URL is invalid or has expired, the title was taken down, or the licence server refused."),
+        (404, "The URL is not a key URL."), (503, "Too few nodes are up, or the licence server is unavailable."),
       ], result: .binary
     ) { request in
       let grant = try self.grant(request.parameters["path"] ?? "")
@@ -122,10 +122,11 @@ public final class DeliveryService: Service {
     return [
       Route(
         .put, path, access: .node, maxBodyBytes: maxFileBytes, operation: "takePiece",
-        summary: "Takes a copy of what a task of an encode has made, whose name begins with its SHA-256.",
+        summary: "Stores a copy of an encode task's output. The file name starts with the file's SHA-256.",
         body: .binary,
         answers: [
-          (201, "Kept."), (404, "No such name."), (422, "The name is not its digest."), (507, "Too little space."),
+          (201, "Stored."), (404, "The file name is invalid."),
+          (422, "The body's SHA-256 does not match the file name."), (507, "Not enough disk space."),
         ],
         result: .json(Self.fileFields)
       ) { request in
@@ -135,8 +136,9 @@ public final class DeliveryService: Service {
         return WebResponse(201, json: received.json)
       },
       Route(
-        .get, path, access: .node, operation: "fetchPiece", summary: "The same, for the node that has a later task.",
-        answers: [(200, "The file."), (404, "No such file here.")], result: .binary
+        .get, path, access: .node, operation: "fetchPiece",
+        summary: "Returns an encode task's output to the node that runs a later task.",
+        answers: [(200, "The file."), (404, "No such file on this node.")], result: .binary
       ) { request in
         let (directory, file) = try place(request)
         return WebResponse(whole: try await self.disk.open("\(directory)/\(file.name)", .read))
@@ -148,11 +150,11 @@ public final class DeliveryService: Service {
     do throws(MediaAddresses.Refusal) { return try addresses.grant(path, nowSeconds: clock.wallSeconds) } catch {
       guard error == .expired else {
         throw Problem(
-          403, "address", "No address of ours", "Ask for a playback manifest: it names where to fetch what.")
+          403, "address", "The media URL is invalid", "Request a playback manifest and use the URLs in it.")
       }
       throw Problem(
-        403, "address-ended", "The address has ended",
-        "Renew the stream, and put its media_pass in the place of what stands behind /media/.")
+        403, "address-ended", "The media URL has expired",
+        "Renew the stream, and replace the path segment after /media/ with the new media_pass.")
     }
   }
 
@@ -160,16 +162,17 @@ public final class DeliveryService: Service {
   private var copyRoute: Route {
     Route(
       .put, MediaPath.copy("{path...}").text, access: .node, maxBodyBytes: maxFileBytes, operation: "mediaCopy",
-      summary: "Takes a copy of a published file, whose name begins with its SHA-256 in 64 hexadecimal digits.",
+      summary: "Stores a copy of a published file. The file name starts with its SHA-256 in 64 hexadecimal digits.",
       body: .binary,
       answers: [
-        (201, "Kept."), (400, "No such name."), (422, "The name is not its digest."), (507, "Too little space."),
+        (201, "Stored."), (400, "The file name is invalid."), (422, "The body's SHA-256 does not match the file name."),
+        (507, "Not enough disk space."),
       ],
       result: .json(Self.fileFields)
     ) { request in
       let path = request.parameters["path"] ?? ""
       guard let file = PublishedFile(name: path) else {
-        throw Problem.badRequest("The name is not one of a published file.")
+        throw Problem.badRequest("This is not a valid name for a published file.")
       }
       let received = try await self.copies.receive(
         path, body: request.body, announcedBytes: request.announcedBytes, expectedSHA256: file.sha256)
@@ -183,8 +186,8 @@ public final class DeliveryService: Service {
   private var fetchRoute: Route {
     Route(
       .get, MediaPath.copy("{path...}").text, access: .node, operation: "fetchMedia",
-      summary: "A published file, for a node whose own is damaged or missing.",
-      answers: [(200, "The file."), (404, "No such file here.")], result: .binary
+      summary: "Returns a published file to a node whose own copy is damaged or missing.",
+      answers: [(200, "The file."), (404, "No such file on this node.")], result: .binary
     ) { request in
       guard let file = PublishedFile(name: request.parameters["path"] ?? "") else { throw Problem.notFound() }
       return WebResponse(whole: try await self.disk.open(self.store.path(file), .read))
@@ -196,13 +199,15 @@ public final class DeliveryService: Service {
     [
       Route(
         .put, MediaPath.upload("{upload_id:uuid}").text, access: .content, maxBodyBytes: maxFileBytes,
-        operation: "upload", summary: "Takes a clip to be encoded. upload_id is a UUID that the client draws.",
+        operation: "upload", summary: "Uploads a source file to encode. upload_id is a UUID that the client generates.",
         body: .binary,
         answers: [
-          (201, "Kept on this node: for a day, unless a job uses it."), (400, "Not a UUID, or empty."),
-          (409, "A clip has this upload_id, and stays as it is."),
-          (412, "If-Match or If-None-Match means another state of it."), (413, "Too large, or too many wait here."),
-          (507, "Too little space."),
+          (201, "Stored on this node. It is deleted after a day unless a job uses it."),
+          (400, "upload_id is not a UUID, or the body is empty."),
+          (409, "This upload_id is already in use. The existing upload is unchanged."),
+          (412, "The If-Match or If-None-Match condition failed."),
+          (413, "The file is too large, or it exceeds the upload quota on this node."),
+          (507, "Not enough disk space."),
         ],
         result: .json([RouteField("upload_id", .string, format: "uuid")] + Self.fileFields)
       ) { request in
@@ -215,14 +220,14 @@ public final class DeliveryService: Service {
       },
       Route(
         .get, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "fetchUpload",
-        summary: "The clip, for the node that encodes it.",
-        answers: [(200, "The clip."), (404, "No such upload here.")], result: .binary
+        summary: "Returns an uploaded source to the node that encodes it.",
+        answers: [(200, "The source file."), (404, "No such upload on this node.")], result: .binary
       ) { request in
         WebResponse(whole: try await self.disk.open(self.uploads.path(Self.uploadID(request)), .read))
       },
       Route(
         .delete, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "removeUpload",
-        summary: "Forgets a clip that is used up.", answers: [(204, "It is gone.")]
+        summary: "Deletes an upload that is no longer needed.", answers: [(204, "The upload was deleted.")]
       ) { request in
         try await self.uploads.remove(try Self.uploadID(request))
         return WebResponse(204)

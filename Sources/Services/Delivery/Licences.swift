@@ -60,18 +60,21 @@ public final class Licences {
   {
     guard let server else { throw Self.otherSystem }
     guard rates.take(grant.playback.description, now: clock.now) else {
-      throw Problem(429, "rate", "Too many requests", "A playback gets a licence a second.", retryAfterSeconds: 1)
+      throw Problem(
+        429, "rate", "Too many requests", "A playback session may request one licence per second.", retryAfterSeconds: 1
+      )
     }
     do { return Self.bytes(try await question(server)) } catch KeyServer.Failure.unknown {
       throw Self.otherSystem
     } catch KeyServer.Failure.refused(let status) {
-      throw Problem(403, "drm", "This device gets no licence", "The licence server has answered it with \(status).")
+      throw Problem(403, "drm", "The licence request was refused", "The licence server returned HTTP status \(status).")
     } catch {
-      throw Problem(503, "drm-server", "The licence server does not answer", "Try again.", retryAfterSeconds: 2)
+      throw Problem(503, "drm-server", "The licence server is unavailable", "Try again.", retryAfterSeconds: 2)
     }
   }
 
-  private static let otherSystem = Problem.badRequest("Ask at the manifest's drm.license_url, as it stands there.")
+  private static let otherSystem = Problem.badRequest(
+    "This DRM system is not available for the title. Use the manifest's drm.license_url unchanged.")
 
   private static func bytes(_ bytes: [UInt8]) -> WebResponse {
     var response = WebResponse(200, contentType: "application/octet-stream", bytes: bytes)

@@ -75,7 +75,7 @@ final class MediaFiles {
       answer.add("Content-Type", contentType)
       return WebResponse(head: answer, parts: content.parts(0..<sizeBytes))
     case .unsatisfiable:
-      var response = Problem(416, "range", "The range is not there", "The file has \(sizeBytes) bytes.").response
+      var response = Problem(416, "range", "The range is outside the file", "The file has \(sizeBytes) bytes.").response
       response.head.add("Content-Range", "bytes */\(sizeBytes)")
       return response
     case .ranges(let ranges) where ranges.count == 1:
@@ -165,7 +165,8 @@ extension FileStoreFailure: ProblemConvertible {
   public var problem: Problem {
     guard self == .damaged else { return .notFound() }
     return Problem(
-      503, "damaged", "The file is damaged or missing here", "No good copy is within reach now.", retryAfterSeconds: 5)
+      503, "damaged", "The file is damaged or missing on this node", "No intact copy is reachable. Try again later.",
+      retryAfterSeconds: 5)
   }
 }
 

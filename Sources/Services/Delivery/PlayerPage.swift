@@ -8,7 +8,7 @@ enum PlayerPage {
   static var route: Route {
     Route(
       .get, MediaPath.player, access: .open, operation: "player",
-      summary: "A page that plays the HLS manifest whose path stands behind # in its address.",
+      summary: "Returns a page that plays the HLS manifest whose path follows # in the page's URL.",
       answers: [(200, "The page.")], result: .binary
     ) { _ in WebResponse(200, contentType: "text/html; charset=utf-8", bytes: [UInt8](text.utf8)) }
   }
@@ -30,9 +30,9 @@ enum PlayerPage {
       const path = decodeURIComponent(location.hash.slice(1))
       const video = document.querySelector("video")
       const say = text => { document.getElementById("problem").textContent = text }
-      video.onerror = () => say("This browser does not play HLS by itself. VLC and ffplay do: " + video.src)
+      video.onerror = () => say("This browser could not play the HLS stream. Open it in VLC or ffplay: " + video.src)
       if (path.startsWith("/media/")) video.src = path
-      else say("The address of this page names what to play: " + location.pathname + "#/media/...")
+      else say("Add the manifest's path to this page's URL: " + location.pathname + "#/media/...")
     </script>
 
     """

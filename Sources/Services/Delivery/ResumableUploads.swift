@@ -50,7 +50,9 @@ final class ResumableUploads {
     defer { if writers[upload.partID] == turn { writers[upload.partID] = nil } }
     return try await body {
       guard writers[upload.partID] != turn else { return }
-      throw Problem(409, "overtaken", "A newer request goes on with this upload", "Send one piece at a time.")
+      throw Problem(
+        409, "overtaken", "A newer request has taken over this upload",
+        "Send only one request at a time for each upload.")
     }
   }
 
@@ -84,7 +86,8 @@ final class ResumableUploads {
     var at = try request.query["offset"].integer(in: 0...maxBytes)
     guard try await size(upload.id) == nil else { throw Uploads.taken }
     if try await at > size(upload.partID) ?? 0, case let known = try await gather(upload, checkTurn), at > known {
-      throw Problem(409, "offset", "Bytes before this offset are missing", "Go on at \(known).", pointer: "/offset")
+      throw Problem(
+        409, "offset", "Bytes before this offset are missing", "Resume at offset \(known).", pointer: "/offset")
     }
     try await uploads.makeRoom(Int64(clamping: request.announcedBytes ?? 0), for: upload.partID, of: upload.owner)
     let file = try await world.disk.open(uploads.path(upload.partID), .write)
@@ -92,7 +95,9 @@ final class ResumableUploads {
     while let piece = try await request.body.next() {
       let new = Array(piece.dropFirst(Int(max(0, file.sizeBytes - at))))
       at += Int64(piece.count)
-      guard at <= maxBytes else { throw Problem(413, "request", "The clip is too large", "\(maxBytes) bytes at most.") }
+      guard at <= maxBytes else {
+        throw Problem(413, "request", "The source file is too large", "The limit is \(maxBytes) bytes.")
+      }
       if at % FileReceiver.bytesBetweenLooks < piece.count {
         try await uploads.makeRoom(0, for: upload.partID, of: upload.owner)
       }
@@ -108,7 +113,7 @@ final class ResumableUploads {
   private func end(_ upload: Upload, sha256: String, _ checkTurn: () throws -> Void) async throws -> ReceivedFile {
     let hasEnded = try await size(upload.id) != nil
     if !hasEnded, try await gather(upload, checkTurn) == 0 {
-      throw Problem(404, "no-upload", "No such upload", "No node that is up has bytes of it.")
+      throw Problem(404, "no-upload", "No such upload", "No live node has any data for this upload_id.")
     }
     let file = try await world.disk.open(uploads.path(hasEnded ? upload.id : upload.partID), .read)
     defer { file.close() }
@@ -124,23 +129,27 @@ final class ResumableUploads {
     for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
     guard found.sha256 == sha256 else {
       throw Problem(
-        422, "digest", "Not the bytes that were meant",
-        "The \(found.sizeBytes) bytes that came have the SHA-256 \(found.sha256). Begin again at offset 0.")
+        422, "digest", "The checksum does not match",
+        "The \(found.sizeBytes) bytes received have the SHA-256 \(found.sha256). Upload again from offset 0.")
     }
     return found
   }
 
   var routes: [Route] {
     let path = MediaPath.upload("{upload_id:uuid}").text
-    let offset = [RouteField("offset", .integer, format: "int64", "How many of the clip's bytes have come.")]
+    let offset = [
+      RouteField(
+        "offset", .integer, format: "int64", "The byte position in the source file at which the upload continues.")
+    ]
     let refusals = [
-      (400, "The request is malformed."), (409, "Bytes are missing, the id is taken, or a newer request has come."),
-      (413, "Too large, or too many wait here."), (507, "Too little space."),
+      (400, "The request is malformed."),
+      (409, "Earlier bytes are missing, the upload_id is already in use, or a newer request has taken over."),
+      (413, "The file is too large, or it exceeds the upload quota on this node."), (507, "Not enough disk space."),
     ]
     return [
       Route(
         .get, path + "/bytes", access: .content, operation: "uploadOffset",
-        summary: "Where an upload goes on, whichever nodes it was sent to; 0 for a new one.",
+        summary: "Returns the offset at which to resume an upload, whichever nodes received it; 0 for a new upload.",
         answers: [(200, "The offset.")] + refusals, result: .json(offset)
       ) { [self] request in
         let upload = try Upload(request, secrets)
@@ -150,7 +159,7 @@ final class ResumableUploads {
       },
       Route(
         .put, path + "/bytes", access: .content, maxBodyBytes: UInt64(maxBytes), operation: "uploadBytes",
-        summary: "Takes a clip's bytes from an offset on: the rest, or a piece. What has come stays if it breaks off.",
+        summary: "Uploads all or part of a source file from an offset. Bytes received before an interruption are kept.",
         body: .binary, query: offset, answers: [(200, "The next offset.")] + refusals, result: .json(offset)
       ) { [self] request in
         let upload = try Upload(request, secrets)
@@ -159,15 +168,18 @@ final class ResumableUploads {
       },
       Route(
         .put, path + "/checksum", access: .content, operation: "endUpload",
-        summary: "Ends an upload. Its job is then made on this node.",
-        body: .json([RouteField("sha256", .string, "Of the whole clip: 64 hexadecimal digits.")]),
-        answers: [(200, "It is whole."), (404, "Nothing has come."), (422, "Other bytes have come; they are removed.")]
+        summary: "Completes an upload by verifying its checksum. Create its encode job on the same node.",
+        body: .json([RouteField("sha256", .string, "The SHA-256 of the whole file, as 64 hexadecimal digits.")]),
+        answers: [
+          (200, "The upload is complete."), (404, "No bytes have been received."),
+          (422, "The checksum does not match. The upload is deleted."),
+        ]
           + refusals,
         result: .json(DeliveryService.fileFields)
       ) { [self] request in
         let (upload, digest) = (try Upload(request, secrets), try request.json["sha256"].text().lowercased())
         guard digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else {
-          throw request.json["sha256"].refused("64 hexadecimal digits are needed.")
+          throw request.json["sha256"].refused("Expected 64 hexadecimal digits.")
         }
         return WebResponse(json: try await writing(upload) { try await end(upload, sha256: digest, $0) }.json)
       },

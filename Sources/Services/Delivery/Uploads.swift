@@ -49,7 +49,7 @@ final class FileReceiver {
         // Before it takes the place of an earlier file of this name.
         guard mayBeEmpty || received.sizeBytes > 0 else { throw Problem.badRequest("The upload is empty.") }
         if let expectedSHA256, expectedSHA256.lowercased() != received.sha256 {
-          throw Problem(422, "digest", "Not the bytes that were meant", "The body's SHA-256 is \(received.sha256).")
+          throw Problem(422, "digest", "The checksum does not match", "The body's SHA-256 is \(received.sha256).")
         }
         if let slash = path.lastIndex(of: "/") {
           try await world.disk.makeDirectories("\(directory)/\(path[..<slash])")
@@ -101,7 +101,8 @@ final class FileReceiver {
 
 /// Uploaded clips, each under its UUID. Loop-bound.
 final class Uploads {
-  static let taken = Problem(409, "upload-there", "A clip has this upload_id", "Draw a new UUID for each clip.")
+  static let taken = Problem(
+    409, "upload-there", "This upload_id is already in use", "Generate a new UUID for each upload.")
 
   private let disk: any Disk
   let directory: String
@@ -170,8 +171,8 @@ final class Uploads {
     let all = ownedBytes[owner, default: 0]
     guard bytes <= maxBytesOfOne - all else {
       throw Problem(
-        413, "quota", "Your clips take too much room here",
-        "\(all) of \(maxBytesOfOne) bytes wait to be encoded. Begin their jobs, or upload to another node.")
+        413, "quota", "Upload quota exceeded on this node",
+        "Your pending uploads use \(all) of \(maxBytesOfOne) bytes. Encode them, or upload to another node.")
     }
     guard isSure else { return }
     ownedBytes[owner] = all + bytes

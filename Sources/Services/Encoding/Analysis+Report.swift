@@ -26,7 +26,8 @@ extension Analysis {
       takes.reduce(0) { $0 + $1.point.vmaf * Double(shots[$1.place.shot].frames.count) }
       / Double(plan.expectedFrames)
     let target = plan.recipe.targetVMAF
-    return mean < Double(target) - Self.slack.target ? "has a mean VMAF of \(Int(mean)), not \(target)" : nil
+    return mean < Double(target) - Self.slack.target
+      ? "has a mean VMAF of \(Int(mean)), below the target of \(target)" : nil
   }
 
   private func missedFloor(_ takes: [Take]) -> String? {
@@ -36,8 +37,8 @@ extension Analysis {
     }
     let second = Int(Double(shots[worst.place.shot].frames.lowerBound) / plan.timeline.rate.double)
     return
-      "has \(short.count) of \(shots.count) shots below VMAF \(plan.recipe.floorVMAF); the worst, from \(second) s on,"
-      + " has \(Int(worst.point.vmaf)) with \(Int(worst.point.kbps)) of at most \(plan.rungs[0].maxBitrateKbps) kbit/s"
+      "has \(short.count) of \(shots.count) shots below VMAF \(plan.recipe.floorVMAF); the worst, at \(second) s,"
+      + " scores \(Int(worst.point.vmaf)) at \(Int(worst.point.kbps)) kbit/s (cap: \(plan.rungs[0].maxBitrateKbps))"
   }
 
   func report(_ chosen: [[Take]], _ findings: Findings, of job: JobRecord, cost: Cost, remarks: [Remark]) -> Report {

@@ -32,7 +32,7 @@ extension Attempt {
       seen.detector?.finish().shots(minFrames: plan.shotFrames.lowerBound, maxFrames: plan.shotFrames.upperBound) ?? []
     }
     guard seen.digests.count == plan.expectedFrames else {
-      throw MediaFailure(.badOutput, "\(seen.digests.count) frames where \(plan.expectedFrames) were planned")
+      throw MediaFailure(.badOutput, "expected \(plan.expectedFrames) frames, found \(seen.digests.count)")
     }
     return Analysis(
       survey: survey, plan: plan, shots: shots, digests: shots.map { seen.digest(of: $0.frames) },
@@ -75,7 +75,7 @@ extension Attempt {
 
   /// Decodes the clip; once more without the sound tracks that give nothing, if there are any.
   private func survey(_ input: String, _ source: SourceInfo) async throws -> Survey {
-    var (survey, failure) = (Survey(source), MediaFailure(.unreadable, "its sound cannot be decoded"))
+    var (survey, failure) = (Survey(source), MediaFailure(.unreadable, "its audio cannot be decoded"))
     do {
       survey.complaint = try await run(
         survey.command(service.tools, input: input), input, for: .analysis, blaming: .unreadable

@@ -26,7 +26,7 @@ extension Attempt {
     for text in own {
       let bytes = try await contents(of: text.file, maxBytes: SubtitleTrack.maxBytes)
       guard let bytes, bytes.contains(" --> ".utf8) else {
-        remarks.append(Remark(.leftOut, .look, "subtitles \(text.track.name) were left out: no cue, or over 2 MiB"))
+        remarks.append(Remark(.leftOut, .look, "subtitles \(text.track.name) were left out: empty or over 2 MiB"))
         continue
       }
       let file = try await publish(bytes, PublishedFile.subtitlesType)
@@ -40,12 +40,12 @@ extension Attempt {
     let command = plan.subtitlesCommand(service.tools, input: input, directory: try absolute(directory))
     do {
       if let complaint = try await run(command, input, for: .packaging, blaming: .unreadable).complaint {
-        remarks.append(Remark(.damaged, .look, "its subtitles may lack cues: \(complaint)"))
+        remarks.append(Remark(.damaged, .look, "some subtitle cues may be missing: \(complaint)"))
       }
       return true
     } catch {
       guard error.code.isFinal else { throw error }
-      remarks.append(Remark(.leftOut, .look, "its subtitles were left out: \(error.details)"))
+      remarks.append(Remark(.leftOut, .look, "the embedded subtitles were left out: \(error.details)"))
       return false
     }
   }
@@ -91,7 +91,7 @@ extension Attempt {
 
   private func lacks(_ which: String, _ error: any Error) {
     service.logger.warning(
-      "a title lacks pictures of its own", ["video": job.videoID, "which": which, "reason": "\(error)"])
+      "could not generate images for a title", ["video": job.videoID, "which": which, "reason": "\(error)"])
   }
 
   /// Nil where it is larger.

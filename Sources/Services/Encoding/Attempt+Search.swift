@@ -95,11 +95,11 @@ extension Attempt {
     }
     if let seek = analysis.plan.timeline.seek(to: frames.lowerBound) {
       if try await isAsSeen(from: seek) { return }
-      service.logger.info("a clip is decoded from its start, since a seek gives other frames", names)
+      service.logger.info("seeking returned the wrong frames; decoding the source from the start", names)
     }
     if hasKeptCopy {
       if try await isAsSeen(from: nil) { return }
-      service.logger.warning("a copy of a clip gives other frames, and is fetched anew", names)
+      service.logger.warning("the local copy of a source decodes to the wrong frames; fetching it again", names)
       try await dropKeptCopy()
     }
     try await decode(from: nil)

@@ -201,11 +201,11 @@ final class Attempt {
   ) async throws -> Value? {
     let task = job.tasks[job.number(of: stage)]
     // Its end has reached whoever named this worker, and not the replica that was asked here.
-    guard task.state == .done else { throw MediaFailure(.pieceAway, "task \(task.id.number) is not known to be done") }
+    guard task.state == .done else { throw MediaFailure(.pieceAway, "task \(task.id.number) is not marked as done") }
     guard let piece = task.result else { return nil }
     let bytes = try await world.disk.contents(of: try await path(of: piece), maxBytes: Pieces.maxReadBytes) ?? []
     guard let value = try await beside({ try? bytes.withReader(decode) }) else {
-      throw MediaFailure(.badOutput, "what task \(task.id.number) has made cannot be read")
+      throw MediaFailure(.badOutput, "the result of task \(task.id.number) cannot be read")
     }
     return value
   }
@@ -215,7 +215,7 @@ final class Attempt {
       try Analysis(from: &reader, recipe)
     }
     guard let found, found.chunks.count == job.chunks else {
-      throw MediaFailure(.badOutput, "the analysis has changed")
+      throw MediaFailure(.badOutput, "the stored analysis does not match the job's chunks")
     }
     return found
   }
@@ -318,5 +318,5 @@ final class ThreadBudget {
 }
 
 extension MediaFailure {
-  static let noRoom = MediaFailure(.diskFailed, "the worker's disk has no room left but what is kept for the store")
+  static let noRoom = MediaFailure(.diskFailed, "the worker's disk is full, except for the database's reserve")
 }

@@ -50,7 +50,9 @@ final class Copies {
   func fetchClip(of job: JobRecord, to absolutePath: String) async throws(MediaFailure) {
     let room = max(1, min(maxUploadBytes, (try? await world.disk.space())?.spareBytes ?? .max))
     if let key = job.sourceKey {
-      guard let bucket = files.bucket else { throw MediaFailure(.bucketFailed, "this node has none configured") }
+      guard let bucket = files.bucket else {
+        throw MediaFailure(.bucketFailed, "this node has no bucket (set media.s3_url)")
+      }
       do { return try await bucket.get(key, to: absolutePath, maxBytes: room) } catch {
         throw error.code == .unsupported && room < maxUploadBytes ? .noRoom : error
       }
@@ -65,7 +67,7 @@ final class Copies {
         ? .noRoom : MediaFailure(.fetchFailed, "\(error)")
     }
     if response.status == 404 { throw MediaFailure(.clipGone) }
-    guard response.isSuccess else { throw MediaFailure(.fetchFailed, "status \(response.status)") }
+    guard response.isSuccess else { throw MediaFailure(.fetchFailed, "HTTP status \(response.status)") }
   }
 
   /// Forgets an upload that is used up, wherever it is. What cannot be reached stays until its node sweeps.
@@ -148,7 +150,7 @@ final class Copies {
     }
     // 409: a try whose answer was lost has brought it there.
     guard response.isSuccess || response.status == 409 else {
-      throw MediaFailure(.copyFailed, "\(response.status) was the answer to a copy of \(file) to \(url)")
+      throw MediaFailure(.copyFailed, "copying \(file) to \(url): HTTP status \(response.status)")
     }
   }
 }

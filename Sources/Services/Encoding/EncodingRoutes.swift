@@ -12,22 +12,26 @@ extension EncodingFailure: ProblemConvertible {
     switch self {
     case .noUpload:
       Problem(
-        404, "no-upload", "No such upload", "Make the job on the node where the clip, or its checksum, was sent.",
+        404, "no-upload", "No such upload", "Create the job on the node that received the upload or its checksum.",
         pointer: "/upload_id")
     case .leaving:
-      Problem(503, "leaving", "This node leaves the cluster", "Send the clip to another node, and make the job there.")
+      Problem(
+        503, "leaving", "This node is leaving the cluster",
+        "Upload the source to another node and create the job there.")
     case .noEncoder(let problem):
       Problem(
         503, "no-encoder", "No node can encode",
-        "\(problem ?? "The encoding nodes' tools are unfit, as marquee doctor shows there"). \(ToolCheck.remedy).")
+        "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
     case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
     case .noJob: Problem(404, "no-job", "No such job")
-    case .over(let state): Problem(409, "job-over", "The job is over", "It is \(state).")
-    case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job in the state held can be overruled.")
+    case .over(let state): Problem(409, "job-over", "The job has already ended", "Its state is \(state).")
+    case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job that QC has held can be overruled.")
     case .outdated:
-      Problem(409, "outdated", "A later encode of this title is published", "Encode this clip again to replace it.")
+      Problem(409, "outdated", "A newer encode of this title is published", "To replace it, encode this source again.")
     case .heldFilesGone:
-      Problem(409, "held-gone", "The encode is over 30 days old, or its nodes have left", "Encode the clip again.")
+      Problem(
+        409, "held-gone", "The held encode is no longer available",
+        "It is over 30 days old, or the nodes that stored it have left the cluster. Encode the source again.")
     case .store(let failure): failure.problem
     }
   }
@@ -39,19 +43,21 @@ extension JobRecord {
     RouteField("job_id", .string, format: "uuid"), RouteField("video_id", .string),
     RouteField("title", .string, isRequired: false), RouteField("upload_id", .string, format: "uuid"),
     RouteField("state", .oneOf(TaskState.allCases.map(\.shownName))),
-    RouteField("progress_percent", .integer), RouteField("attempt", .integer, "0: no worker has begun."),
-    RouteField("worker", .string, isRequired: false, "The host id of the node that encodes."),
-    RouteField("reason", .string, isRequired: false, "Why it failed or waits."), EncodeFields.quality,
+    RouteField("progress_percent", .integer),
+    RouteField("attempt", .integer, "The attempt number; 0 until a worker is assigned."),
+    RouteField("worker", .string, isRequired: false, "The host ID of the node that runs the attempt."),
+    RouteField("reason", .string, isRequired: false, "Why the job failed or is waiting."), EncodeFields.quality,
     RouteField("priority", .integer), RouteField("recipe", .object(Recipe.fields + Recipe.nodeFields)),
     RouteField("quick_job_id", .string, format: "uuid", isRequired: false, "With quick_first: the quick encode's job."),
-    RouteField("chunks", .integer, isRequired: false, "Parts that nodes work on side by side."),
+    RouteField("chunks", .integer, isRequired: false, "The number of chunks that nodes encode in parallel."),
     RouteField("frames", .integer, isRequired: false), RouteField("frames_done", .integer, isRequired: false),
-    RouteField("frames_per_second", .number, isRequired: false, "Over all nodes, since it began."),
+    RouteField(
+      "frames_per_second", .number, isRequired: false, "Average speed across all nodes since the job started."),
     RouteField("seconds_left", .integer, isRequired: false),
   ]
 
   fileprivate static let priorityField = RouteField(
-    "priority", .integer, isRequired: false, "0, as it is by default, to 9: the higher job's chunks are taken first.")
+    "priority", .integer, isRequired: false, "0 (the default) to 9. Chunks of higher-priority jobs are encoded first.")
 
   fileprivate static func priority(_ body: RequestValue) throws(Problem) -> Int? {
     guard let value = body.optional("priority") else { return nil }
@@ -64,10 +70,16 @@ extension Recipe {
   fileprivate static let fields = [
     RouteField("profile", .oneOf(Profile.allCases.map(\.rawValue)), isRequired: false),
     RouteField("preset", .oneOf(Preset.allCases.map(\.rawValue)), isRequired: false),
-    RouteField("codecs", .array(of: .oneOf(VideoCodec.allCases.map(\.rawValue))), isRequired: false, "A ladder each."),
-    RouteField("target_vmaf", .integer, isRequired: false, "The top rung's mean, 30 to 97."),
-    RouteField("floor_vmaf", .integer, isRequired: false, "Its worst shot's, up to the target; left out: 5 less."),
-    RouteField("protection", .oneOf(protections), isRequired: false, "Left out: as the title is published, else none."),
+    RouteField(
+      "codecs", .array(of: .oneOf(VideoCodec.allCases.map(\.rawValue))), isRequired: false,
+      "One bitrate ladder is encoded for each codec."),
+    RouteField("target_vmaf", .integer, isRequired: false, "Target mean VMAF of the top rendition, 30 to 97."),
+    RouteField(
+      "floor_vmaf", .integer, isRequired: false,
+      "Minimum VMAF of any shot in the top rendition, from 30 to target_vmaf. Default: 5 below the target."),
+    RouteField(
+      "protection", .oneOf(protections), isRequired: false,
+      "Encryption scheme. Default: the scheme of the title's published encode, otherwise none."),
     RouteField("quick_first", .boolean, isRequired: false, "Publishes one fast rendition first, then replaces it."),
   ]
   fileprivate static let nodeFields = [
@@ -92,14 +104,14 @@ extension Recipe {
     if let list = body.optional("codecs") {
       let named: [VideoCodec?] = try list.items().map(choice)
       recipe.codecs = VideoCodec.allCases.filter(named.contains)
-      if recipe.codecs.isEmpty { throw list.refused("At least one codec is needed.") }
+      if recipe.codecs.isEmpty { throw list.refused("Specify at least one codec.") }
     }
     let (least, most) = (Int64(Self.vmafRange.lowerBound), Int64(Self.vmafRange.upperBound))
     let target = try body.optional("target_vmaf")?.integer(in: least...most) ?? Int64(targetVMAF)
     let floor = try body.optional("floor_vmaf")?.integer(in: least...target) ?? max(least, target - 5)
     (recipe.targetVMAF, recipe.floorVMAF) = (Int(target), Int(floor))
     if recipe.protection != nil, !drmSystems.isEmpty, recipe.licensers.isEmpty {
-      throw body["protection"].refused("FairPlay is all that this cluster has, and it takes cbcs alone.")
+      throw body["protection"].refused("FairPlay is the only DRM system configured, and it requires cbcs.")
     }
     return recipe
   }
@@ -108,17 +120,20 @@ extension Recipe {
 extension EncodingService: Service {
   public var gauges: [ServiceGauge] {
     [
-      ServiceGauge("encoding_attempts", "Encodes under way here.", runningAttempts),
-      ServiceGauge("media_damaged_total", "Times that a published file was found damaged here.", files.counts.damaged),
-      ServiceGauge("media_healed_total", "Published files that were fetched anew.", files.counts.healed),
-      ServiceGauge("media_scrubs_total", "Rounds over all published files here.", upkeep.counts.rounds),
+      ServiceGauge("encoding_attempts", "Encode attempts running on this node.", runningAttempts),
       ServiceGauge(
-        "media_unmended_titles", "Titles with a file that the last round could not mend.", upkeep.counts.lost),
-      ServiceGauge("media_collected_total", "Files removed since no title named them.", upkeep.counts.collected),
+        "media_damaged_total", "Times a published file was found damaged on this node.", files.counts.damaged),
+      ServiceGauge(
+        "media_healed_total", "Published files restored from another node or the bucket.", files.counts.healed),
+      ServiceGauge("media_scrubs_total", "Completed scrubs of this node's published files.", upkeep.counts.rounds),
+      ServiceGauge(
+        "media_unmended_titles", "Titles with a file that the last scrub could not repair.", upkeep.counts.lost),
+      ServiceGauge(
+        "media_collected_total", "Files deleted because no title referred to them.", upkeep.counts.collected),
     ]
       + TaskState.allCases.filter { !$0.isFinal }.map { state in
         ServiceGauge(
-          "encode_jobs", "Open jobs that this node looks after, by state; each is counted by one node.",
+          "encode_jobs", "Unfinished encode jobs that this node schedules, by state. Only one node counts each job.",
           openJobs[state, default: 0], label: ("state", state.rawValue))
       }
   }
@@ -129,10 +144,11 @@ extension EncodingService: Service {
     let states = ["running", TaskState.paused.rawValue, TaskState.cancelled.rawValue]
     return Route(
       .put, "/api/v1/encodes/{job_id:uuid}/steering", access: .content, operation: "steerEncode",
-      summary: "Pauses a job when the chunks in hand are done, lets it go on, cancels it, or changes its priority.",
+      summary: "Pauses, resumes or cancels a job, or changes its priority. Pausing lets running chunks finish.",
       body: .json([RouteField("state", .oneOf(states), isRequired: false), JobRecord.priorityField]),
       answers: [
-        (200, "The job."), (400, "The request is malformed."), (404, "No such job."), (409, "It is over."),
+        (200, "The job."), (400, "The request is malformed."), (404, "No such job."),
+        (409, "The job has already ended."),
         (503, "Too few nodes are up."),
       ], result: .json(JobRecord.fields)
     ) { request in
@@ -147,16 +163,19 @@ extension EncodingService: Service {
   private var overrulingRoute: Route {
     Route(
       .post, "/api/v1/encodes/{job_id:uuid}/overruling", access: .content, operation: "overruleEncode",
-      summary: "Publishes an encode that its verdict holds back. The editor's name and reason stay with it.",
-      body: .json([RouteField("reason", .string, "Why it is good enough; up to 1000 bytes.")]),
+      summary: "Publishes an encode that QC has held, and records the editor's name and reason.",
+      body: .json([RouteField("reason", .string, "Why the encode is acceptable, in at most 1000 bytes.")]),
       answers: [
-        (200, "The job, published."), (400, "The request is malformed."), (404, "No such job."),
-        (409, "It is not held, a later one is published, or its files are gone."), (503, "Too few nodes are up."),
+        (200, "The published job."), (400, "The request is malformed."), (404, "No such job."),
+        (409, "The job is not held, a newer encode is published, or its files no longer exist."),
+        (503, "Too few nodes are up."),
       ], result: .json(JobRecord.fields)
     ) { request in
       guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
       let reason = try request.json["reason"].text(maxBytes: 1000)
-      if reason.allSatisfy(\.isWhitespace) { throw Problem.badRequest("Say why.", pointer: "/reason") }
+      if reason.allSatisfy(\.isWhitespace) {
+        throw Problem.badRequest("The reason must not be blank.", pointer: "/reason")
+      }
       return WebResponse(json: try await self.overrule(id, by: request.bearer?.subject ?? "", reason: reason).json)
     }
   }
@@ -165,9 +184,11 @@ extension EncodingService: Service {
   private func sourceKey(_ body: RequestValue) throws(Problem) -> String? {
     guard let value = body.optional("source_key") else { return nil }
     let key = try value.text(maxBytes: 1024)
-    guard files.bucket != nil else { throw value.refused("This node has no bucket (media.s3_url).") }
+    guard files.bucket != nil else {
+      throw value.refused("This node has no bucket. Set media.s3_url, or upload the source.")
+    }
     guard key.hasPrefix(Bucket.sourcesPrefix), (try? DiskPath.checked(key)) != nil, body.optional("upload_id") == nil
-    else { throw value.refused("A key below \(Bucket.sourcesPrefix) is needed, and no upload_id beside it.") }
+    else { throw value.refused("Use a key under \(Bucket.sourcesPrefix), and omit upload_id.") }
     return key
   }
 
@@ -175,17 +196,17 @@ extension EncodingService: Service {
     [
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
-        summary: "Makes a job of a clip that was uploaded to this node, or stands in the bucket.",
+        summary: "Creates an encode job for a source that was uploaded to this node or is stored in the bucket.",
         body: .json(
           [
-            RouteField("video_id", .string, "1 to 128 letters, digits, - _ and ."),
-            RouteField("upload_id", .string, format: "uuid", isRequired: false, "Needed without source_key."),
-            RouteField("source_key", .string, isRequired: false, "An object of the bucket: sources/NAME."),
-            RouteField("title", .string, isRequired: false, "The title's name, if the catalog has none for it."),
+            RouteField("video_id", .string, "1 to 128 ASCII letters, digits, hyphens, underscores or dots."),
+            RouteField("upload_id", .string, format: "uuid", isRequired: false, "Required unless source_key is set."),
+            RouteField("source_key", .string, isRequired: false, "The source's key in the bucket: sources/NAME."),
+            RouteField("title", .string, isRequired: false, "The title's name, used if the catalogue has none."),
             JobRecord.priorityField,
           ] + Recipe.fields),
         answers: [
-          (202, "The job, as GET shows it."), (400, "The request is malformed. The upload is removed."),
+          (202, "The new job."), (400, "The request is malformed. The upload is removed."),
           (404, "This node has no such upload."), (409, "quick_first needs feature level 3."),
           (503, "The schema is not loaded, too few nodes are up, or no node has fit tools."),
         ],
@@ -211,9 +232,9 @@ extension EncodingService: Service {
       },
       Route(
         .get, "/api/v1/encodes", access: .content, importance: .browsing, operation: "encodes",
-        summary: "The newest jobs, open or not.",
+        summary: "Lists encode jobs in any state, newest first.",
         query: [
-          RouteField("before", .string, format: "uuid", isRequired: false, "A page's last job_id: asks for the next.")
+          RouteField("before", .string, format: "uuid", isRequired: false, "The last job_id of the previous page.")
         ],
         answers: [(200, "The jobs."), (400, "before is not a job_id."), (503, "Too few nodes are up.")],
         result: .json([RouteField("jobs", .array(of: .object(JobRecord.fields)))])
@@ -223,7 +244,7 @@ extension EncodingService: Service {
       },
       Route(
         .get, "/api/v1/encodes/{job_id:uuid}", access: .content, operation: "encode",
-        summary: "How far a job is: its state, progress_percent, and the reason of a failure.",
+        summary: "Returns a job's state, its progress and, if it failed, the reason.",
         answers: [(200, "The job."), (404, "No such job."), (503, "Too few nodes are up.")],
         result: .json(JobRecord.fields)
       ) { request in

@@ -30,7 +30,9 @@ extension EncodingService {
   func removingRefused<Job>(_ upload: UUID, _ make: () async throws -> Job) async throws -> Job {
     do { return try await make() } catch let refusal as Problem {
       do throws(QueryFailure) { try await removeUnused([upload]) } catch {
-        logger.debug("a refused job's clip stays for a day", ["upload": "\(upload)", "error": error.message])
+        logger.debug(
+          "could not delete the upload of a rejected job; it is kept for a day",
+          ["upload": "\(upload)", "error": error.message])
       }
       throw refusal
     }
@@ -48,7 +50,7 @@ extension EncodingService {
   private func removeUnused(_ uploads: Set<UUID>) async throws(QueryFailure) {
     guard !uploads.isEmpty, let jobs = try await store.allOpenJobs(isExact: true) else { return }
     for upload in uploads.subtracting(jobs.map(\.uploadID)) {
-      logger.info("a clip that no job needs is removed", ["upload": "\(upload)"])
+      logger.info("deleting an unused upload", ["upload": "\(upload)"])
       await copies.removeUpload(upload, at: localHostID)
     }
   }

@@ -201,7 +201,7 @@ public final class EncodingService {
       try await store.insert(job)
       if let quick = job.quickJob { try await store.insert(quick) }
     } catch { throw .store(error) }
-    logger.info("an encode job was made", ["job": job.id.description])
+    logger.info("encode job created", ["job": job.id.description])
     return job
   }
 
@@ -300,12 +300,12 @@ public final class EncodingService {
     switch directive {
     case .assign(let task, let attempt):
       logger.info(
-        "a worker was named",
+        "encode task assigned to a worker",
         ["task": task.description, "worker": attempt.worker, "attempt": "\(attempt.number)"])
       try await store.assign(task, attempt)
     case .withdraw(let task, let worker): try await store.withdraw(task, worker: worker)
     case .release(let task, let failure):
-      logger.info("an encode task waits", ["task": task.description, "reason": "\(failure)"])
+      logger.info("encode task is waiting", ["task": task.description, "reason": "\(failure)"])
       try await store.release(task, failure)
     case .fail(let task, let failure): try await fail(task, failure)
     case .close(let job): try await store.close(job)
@@ -314,7 +314,7 @@ public final class EncodingService {
 
   /// Gives a task up, and the job with it. A clip that is not at fault stays for its day, for another job.
   private func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
-    logger.warning("an encode task failed", ["task": task.description, "reason": "\(failure)"])
+    logger.warning("encode task failed", ["task": task.description, "reason": "\(failure)"])
     try await store.fail(task, failure)
     guard failure.code.isFinal else { return }
     if let job = try await store.job(task.job) { await removeClip(of: job) }
@@ -354,7 +354,7 @@ public final class EncodingService {
   private func begin(_ attempt: Attempt) {
     let assignment = attempt.assignment
     attempts[assignment.attemptID] = attempt
-    logger.info("an attempt begins", attempt.names)
+    logger.info("encode attempt started", attempt.names)
     let beats = world.timers.every(Self.beatInterval) { [weak self] in
       guard let self else { return }
       world.spawner.spawn { await self.beat(attempt) }
@@ -367,7 +367,7 @@ public final class EncodingService {
       await self.settle(attempt, result)
       for directive in self.worker.ended(assignment) {
         do throws(QueryFailure) { try await self.carryOut(directive) } catch {
-          self.logger.debug("a note stays for the next round", attempt.names)
+          self.logger.debug("could not remove a task assignment; will retry", attempt.names)
         }
       }
     }
@@ -388,7 +388,7 @@ public final class EncodingService {
         pace: attempt.frames.map { ($0, attempt.beganAt) })
     } catch {
       // Without a quorum the work goes on: it may be there again before the work is done.
-      logger.debug("a heartbeat failed", ["task": assignment.task.description, "error": error.message])
+      logger.debug("encode heartbeat failed", ["task": assignment.task.description, "error": error.message])
     }
   }
 
@@ -400,7 +400,7 @@ public final class EncodingService {
         return
       } catch {
         logger.warning(
-          "an attempt's end was not written",
+          "could not record the result of an encode attempt",
           ["task": attempt.assignment.task.description, "error": error.message])
       }
       do { try await world.spawner.sleep(Self.failurePause) } catch { return }
@@ -419,17 +419,17 @@ public final class EncodingService {
       try await store.finish(task, attempt: number, with: piece, chunks: chunks, sparing: spared)
     case .success(.title(let publication)) where publication.isHeld:
       try await store.hold(publication, task)
-      logger.warning("an encode is held", ["job": job.id.description, "video": job.videoID])
+      logger.warning("encode held by QC", ["job": job.id.description, "video": job.videoID])
       await removeClip(of: job)
     case .success(.title(let publication)):
       // Its last heartbeat may be a while ago. And jobs overtake one another: the later one's title stays.
       if try await store.job(job.id)?.state == .cancelled { return }
       if try await store.isOutdated(job) { return try await fail(task, MediaFailure(.outdated)) }
       try await store.publish(publication, task)
-      logger.info("a title was published", ["job": job.id.description, "video": publication.dashPath])
+      logger.info("title published", ["job": job.id.description, "video": publication.dashPath])
       await removeClip(of: job)
     case .failure(let failure):
-      logger.warning("an attempt failed", ["task": task.description, "reason": "\(failure)"])
+      logger.warning("encode attempt failed", ["task": task.description, "reason": "\(failure)"])
       // What became of the task since is not this attempt's to undo.
       guard let job = try await store.job(job.id), job.wants(attempt.assignment) else { return }
       if failure.code.isFinal {

@@ -117,13 +117,15 @@ final class Holdings {
         // Another one that has it makes the copy when this node has left: what is here may be damaged.
         let isLeft = !members.staying.contains(localHostID) && before > 0
         guard isLeft || holders.count > before else { throw error }
-        logger.warning("a copy of a title is left for later", ["video": title.videoID, "reason": "\(error)"])
+        logger.warning("postponed copying a title to another node", ["video": title.videoID, "reason": "\(error)"])
       }
     }
     do throws(QueryFailure) { try await store.move(title, to: holders) } catch {
       throw MediaFailure(.copyFailed, error.message)
     }
-    logger.info("a title has moved", ["video": title.videoID, "holders": holders.sorted().joined(separator: " ")])
+    logger.info(
+      "updated the nodes that store a title",
+      ["video": title.videoID, "holders": holders.sorted().joined(separator: " ")])
   }
 
   /// What a title is made of, each file checked. Empty where one of them is nowhere to be had.
@@ -133,7 +135,7 @@ final class Holdings {
       for file in all { _ = try await files.open(file) { [0..<$0] } }
       return all
     } catch FileStoreFailure.missing {
-      logger.error("a published file is not here", ["video": title.videoID])
+      logger.error("a published file is missing and no copy was found", ["video": title.videoID])
       return []
     } catch { throw MediaFailure(.diskFailed, "\(error)") }
   }
@@ -148,9 +150,9 @@ final class Holdings {
         guard try await world.disk.status("\(paths.uploads)/\(job.uploadID)") != nil else { continue }
         let host = try await copies.add(upload: job.uploadID)
         try await store.move(job, to: host)
-        logger.info("a clip has moved", ["job": job.id.description, "host": host])
+        logger.info("moved a source to another node", ["job": job.id.description, "host": host])
       } catch {
-        logger.warning("a clip cannot be moved", ["job": job.id.description, "reason": "\(error)"])
+        logger.warning("could not move a source to another node", ["job": job.id.description, "reason": "\(error)"])
         isDone = false
       }
     }

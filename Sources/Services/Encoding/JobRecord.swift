@@ -107,7 +107,7 @@ struct TaskRecord: Hashable, Sendable {
   var reason: String? {
     guard let failure, state != .done, state != .held else { return nil }
     guard state == .failed, !failure.code.isFinal, let attempt else { return "\(failure)" }
-    return "\(attempt.number) attempts failed; the last: \(failure)"
+    return "\(attempt.number) attempts failed; last error: \(failure)"
   }
 }
 

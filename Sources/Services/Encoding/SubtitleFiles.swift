@@ -28,10 +28,13 @@ struct SubtitleFiles {
 
   private func put(_ file: [UInt8], as track: SubtitleTrack, of id: String) async throws {
     guard try await tracks(of: id).count(where: { $0 != track }) < Self.maxTracks else {
-      throw Problem(409, "subtitle-tracks", "Too many subtitles", "A title has \(Self.maxTracks) at most: remove one.")
+      throw Problem(
+        409, "subtitle-tracks", "Too many subtitle tracks",
+        "A title can have at most \(Self.maxTracks). Remove one first.")
     }
     let unreadable = Problem(
-      422, "not-subtitles", "The subtitles cannot be read", "Send SubRip, ASS or WebVTT with a cue or more, in UTF-8.")
+      422, "not-subtitles", "The subtitles cannot be read",
+      "Send a UTF-8 SubRip, ASS or WebVTT file with at least one cue.")
     let text: String
     do {
       text = String(decoding: try await converter.convert(file, track.conversion(of: file))[0], as: UTF8.self)
@@ -46,10 +49,13 @@ struct SubtitleFiles {
     [
       Route(
         .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",
-        summary: "Takes SubRip, ASS or WebVTT as a track such as en, en.forced or pt-BR.sdh.", body: .binary,
+        summary: "Uploads a SubRip, ASS or WebVTT file as a subtitle track, such as en, en.forced or pt-BR.sdh.",
+        body: .binary,
         answers: [
-          (204, "The title's next encode publishes them."), (400, "The id or the track is malformed."),
-          (409, "The title has too many."), (413, "More than 2 MiB."), (422, "These are no subtitles."),
+          (204, "Stored. The title's next encode publishes the track."),
+          (400, "The video ID or the track name is invalid."),
+          (409, "The title has too many subtitle tracks."), (413, "The file is larger than 2 MiB."),
+          (422, "The file cannot be read as subtitles."),
           (503, "Too many uploads at once, or too few nodes are up."),
         ]
       ) { request in
@@ -60,8 +66,11 @@ struct SubtitleFiles {
         return WebResponse(204)
       },
       Route(
-        .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a track.",
-        answers: [(204, "The title's next encode is without it."), (400, "The id or the track is malformed.")]
+        .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a subtitle track.",
+        answers: [
+          (204, "Removed. The title's next encode omits the track."),
+          (400, "The video ID or the track name is invalid."),
+        ]
       ) { request in
         let (id, track) = try Self.named(by: request)
         _ = try await session.execute("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
@@ -74,7 +83,7 @@ struct SubtitleFiles {
     let id = request.parameters["video_id"] ?? ""
     if let problem = VideoID.problem(with: id) { throw .badRequest(problem) }
     guard let track = SubtitleTrack(name: request.parameters["track"] ?? "") else {
-      throw .badRequest("A track is a language, with .forced or .sdh where it is that: en, en.forced, pt-BR.sdh.")
+      throw .badRequest("A track name is a language tag, optionally with .forced or .sdh: en, en.forced, pt-BR.sdh.")
     }
     return (id, track)
   }

@@ -17,7 +17,9 @@ public struct TitleKeys {
   func key(of videoID: String) async throws -> [UInt8] {
     let name = Encryption.keyName(of: videoID, isLicensed: false)
     try await keep(entropy.bytes(Encryption.keyBytes), as: name, of: videoID)
-    guard let key = try await key(named: name)?.key else { throw MediaFailure(.storeFailed, "its key is gone") }
+    guard let key = try await key(named: name)?.key else {
+      throw MediaFailure(.storeFailed, "the title's content key is missing")
+    }
     return key
   }
 

@@ -61,7 +61,7 @@ final class Upkeep {
       try Task.checkCancellation()
       guard let failure else { return }
       lost += 1
-      logger.error("a title's files cannot be mended", ["video": title.videoID, "reason": "\(failure)"])
+      logger.error("could not repair a title's files", ["video": title.videoID, "reason": "\(failure)"])
     }
     (counts.rounds, counts.lost) = (counts.rounds + 1, lost)
   }
@@ -85,7 +85,7 @@ final class Upkeep {
     let written = world.clock.wallMicroseconds - Self.grace.wholeNanoseconds / 1000
     for file in due where try await files.remove(file, writtenBefore: written) {
       counts.collected += 1
-      logger.info("a file that no title names is removed", ["file": file.name])
+      logger.info("deleted a file that no title refers to", ["file": file.name])
     }
   }
 }

@@ -16,7 +16,7 @@ public enum VideoID {
       }
     }
     guard isPlain, (1...maxBytes).contains(id.utf8.count), !id.hasPrefix("-"), !id.hasPrefix(".") else {
-      return "An id has 1 to \(maxBytes) letters (a to z), digits, - _ and ., and begins with none of - and ."
+      return "An ID must be 1 to \(maxBytes) characters (A-Z, a-z, 0-9, '-', '_', '.') and not start with '-' or '.'."
     }
     return nil
   }
@@ -25,6 +25,6 @@ public enum VideoID {
   public static func problem(withTitle name: String) -> String? {
     let isText = name.unicodeScalars.allSatisfy { $0.value >= 0x20 && $0.value != 0x7F }
     return isText && (1...maxTitleBytes).contains(name.utf8.count)
-      ? nil : "a title has 1 to \(maxTitleBytes) bytes, none of them a control character"
+      ? nil : "a title must be 1 to \(maxTitleBytes) bytes long, without control characters"
   }
 }

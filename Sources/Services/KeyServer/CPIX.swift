@@ -33,10 +33,10 @@ struct CPIX {
   /// - Throws: `keyServerFailed` where something is missing, or would not be safe in a manifest.
   func key(in answer: [UInt8]) throws(MediaFailure) -> ContentKey {
     let root: XMLElement
-    do { root = try XMLElement.root(of: answer) } catch { throw Self.wrong("no XML: \(error)") }
+    do { root = try XMLElement.root(of: answer) } catch { throw Self.wrong("invalid XML: \(error)") }
     guard let entry = root.all("ContentKeyList/ContentKey").first(where: isOfKey),
       let bytes = Self.bytes(entry.all("Data/Secret/PlainValue").first?.text), bytes.count == Encryption.keyBytes
-    else { throw Self.wrong("no plain key of 16 bytes for \(keyID)") }
+    else { throw Self.wrong("no 16-byte plaintext key for \(keyID)") }
     let vector = Self.bytes(entry.attributes["explicitIV"]).flatMap { $0.count == 16 ? $0 : nil }
     if systems.contains(.fairplay), vector == nil { throw Self.wrong("no explicitIV, which FairPlay needs") }
     let signals = try systems.map { system throws(MediaFailure) in try signal(of: system, in: root) }
@@ -53,7 +53,9 @@ struct CPIX {
     let length = box.prefix(4).reduce(0) { $0 << 8 | Int($1) }
     let isBox = length == box.count && box.dropFirst(4).starts(with: "pssh".utf8)
     let isTag = tag.starts(with: "#EXT-X-KEY:".utf8) && tag.allSatisfy { (0x20..<0x7F).contains($0) }
-    guard system == .fairplay ? isTag : isBox else { throw Self.wrong("nothing sound for \(system.rawValue)") }
+    guard system == .fairplay ? isTag : isBox else {
+      throw Self.wrong("no valid signalling data for \(system.rawValue)")
+    }
     return DRMSignal(system, box: isBox ? box : [], hlsTag: isTag ? String(decoding: tag, as: UTF8.self) : nil)
   }
 
@@ -67,5 +69,7 @@ struct CPIX {
     }
   }
 
-  private static func wrong(_ what: String) -> MediaFailure { MediaFailure(.keyServerFailed, "its answer has \(what)") }
+  private static func wrong(_ what: String) -> MediaFailure {
+    MediaFailure(.keyServerFailed, "the response has \(what)")
+  }
 }

@@ -15,8 +15,8 @@ public struct KeyServer {
 
     public var description: String {
       switch self {
-      case .unknown: "this node's configuration names none (drm)"
-      case .refused(let status): "it answers \(status)"
+      case .unknown: "no server is set under drm in this node's configuration"
+      case .refused(let status): "HTTP status \(status)"
       case .away(let why): why
       }
     }
@@ -83,7 +83,7 @@ public struct KeyServer {
     let answer: FetchResponse
     do { answer = try await fetch.send(request) } catch { throw .away("\(error)") }
     if (400..<500).contains(answer.status) { throw .refused(answer.status) }
-    guard answer.isSuccess else { throw .away("it answers \(answer.status)") }
+    guard answer.isSuccess else { throw .away("HTTP status \(answer.status)") }
     return answer.body
   }
 }

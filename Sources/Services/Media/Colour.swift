@@ -30,8 +30,8 @@ struct Colour: Hashable, Sendable {
 
   var remarks: [Remark] {
     guard isHighDynamicRange else { return [] }
-    let name = (isDolbyVision ? "Dolby Vision, taken as " : "") + (transfer == Self.pq ? "HDR10" : "HLG")
-    return [Remark(.converted, .pass, "the picture is \(name), and was tone-mapped to SDR beside it")]
+    let name = (isDolbyVision ? "Dolby Vision, treated as " : "") + (transfer == Self.pq ? "HDR10" : "HLG")
+    return [Remark(.converted, .pass, "the video is \(name), and was tone-mapped for the SDR renditions")]
   }
 
   /// Say of each frame what it is.
@@ -71,7 +71,7 @@ extension Colour {
     if layer == 0 {
       throw MediaFailure(
         .unsupported,
-        "Dolby Vision profile \(dolby?["dv_profile"]?.integer ?? 0) has no layer that others can show;"
+        "Dolby Vision profile \(dolby?["dv_profile"]?.integer ?? 0) has no backward-compatible base layer;"
           + " export it as HDR10, HLG or profile 8")
     }
     let transfers: [Int64: String] = [1: Self.pq, 4: Self.hlg, 6: Self.pq]

@@ -79,7 +79,9 @@ public struct EncodePlan: Sendable {
     if fits, times.runs.count == 1, sound.sampleRate == AudioPlan.sampleRate {
       audio.append(AudioPlan(source: sound, format: sound.isAtmos ? .atmos : .eac3))
     } else {
-      let text = "audio stream \(sound.index) (eac3) is there as AAC alone: untouched it would not fit the picture"
+      let text =
+        "audio stream \(sound.index) (eac3) is published only as AAC:"
+        + " passthrough requires continuous 48 kHz audio that spans the video"
       remarks.append(Remark(.leftOut, .look, text))
     }
   }

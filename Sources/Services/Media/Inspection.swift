@@ -9,8 +9,8 @@ public struct Inspection: Sendable {
   /// Films have pauses, but few so long; microseconds.
   private static let longPause: Int64 = 20_000_000
   private static let findings: [(filter: String, code: Remark.Code, words: String)] = [
-    ("black", .black, "the picture is black"), ("freeze", .frozen, "the picture stands still"),
-    ("silence", .silent, "the sound is silent"),
+    ("black", .black, "the video is black"), ("freeze", .frozen, "the video is frozen"),
+    ("silence", .silent, "the audio is silent"),
   ]
 
   private let plan: EncodePlan
@@ -58,13 +58,13 @@ public struct Inspection: Sendable {
     for finding in Self.findings {
       end(finding.code, at: length)
       guard let found = longest[finding.code], found.count >= min(Self.longPause, length / 2) else { continue }
-      let text = "\(finding.words) for \(secondsText(Int64(found.count))), from \(secondsText(found.lowerBound)) on"
+      let text = "\(finding.words) for \(secondsText(Int64(found.count))), starting at \(secondsText(found.lowerBound))"
       remarks.append(
         Remark(finding.code, finding.code == .black && found.count >= length * 9 / 10 ? .hold : .look, text))
     }
     // The meter says -70 of silence.
     if let loudness, loudness > -70, !Self.usualLoudness.contains(loudness) {
-      remarks.append(Remark(.loudness, .look, "its loudness is \(Int(loudness.rounded())) LUFS; about -23 is usual"))
+      remarks.append(Remark(.loudness, .look, "the loudness is \(Int(loudness.rounded())) LUFS; about -23 is usual"))
     }
     return remarks
   }

@@ -58,24 +58,24 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
     fileprivate var words: String {
       switch self {
-      case .unreadable: "the clip cannot be read"
-      case .noVideo: "the clip has no video stream"
-      case .unsupported: "the clip is not supported"
-      case .outdated: "a later encode of this title is published, and stays"
-      case .clipGone: "the uploaded clip is gone"
-      case .clipAway: "the node that has the clip is down"
-      case .pieceAway: "no node that is up has what an earlier task has made"
-      case .fetchFailed: "fetching the clip"
+      case .unreadable: "the source cannot be read"
+      case .noVideo: "the source has no video stream"
+      case .unsupported: "the source is not supported"
+      case .outdated: "a newer encode of this title is already published"
+      case .clipGone: "the source file is missing and must be uploaded again"
+      case .clipAway: "the node that stores the source is down"
+      case .pieceAway: "no live node has the output of an earlier task"
+      case .fetchFailed: "the source could not be fetched"
       case .toolMissing: "the encoder cannot be started"
       case .encoderFailed: "the encoder failed"
-      case .badOutput: "the encoder's output is wrong"
+      case .badOutput: "the encoder's output is invalid"
       case .diskFailed: ""  // The disk's own words name the file.
-      case .copyFailed: "no second node took the files"
-      case .bucketFailed: "the bucket failed"
-      case .keyServerFailed: "the key server failed"
-      case .storeFailed: "the store failed"
+      case .copyFailed: "the files could not be copied to a second node"
+      case .bucketFailed: "an S3 request failed"
+      case .keyServerFailed: "the key server request failed"
+      case .storeFailed: "a database query failed"
       case .migrated: ""
-      case .workerDied: "its worker died"
+      case .workerDied: "the worker node stopped responding"
       }
     }
   }

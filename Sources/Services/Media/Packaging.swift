@@ -91,17 +91,18 @@ extension TrackFile {
   @discardableResult
   public func check(_ plan: EncodePlan, rung: Rung, frames: Int) throws(MediaFailure) -> Int64 {
     guard case .video(let size) = header.kind, size == rung.size, Int64(header.timescale) == plan.timescale else {
-      throw MediaFailure(.badOutput, "not a video of \(rung.size) with \(plan.timescale) ticks a second")
+      throw MediaFailure(.badOutput, "expected \(rung.size) video with a timescale of \(plan.timescale)")
     }
     let contents = fragments[0].contents
     guard fragments.count == 1, sampleCount == frames, contents.startsWithSync, contents.syncCount == 1,
       contents.dataBytes < Self.maxSegmentBytes
     else {
-      throw MediaFailure(.badOutput, "\(sampleCount) frames in \(fragments.count) groups, where \(frames) were planned")
+      throw MediaFailure(
+        .badOutput, "expected one closed GOP of \(frames) frames, found \(sampleCount) in \(fragments.count) fragments")
     }
     guard contents.samples.allSatisfy({ $0.durationTicks == plan.frameTicks && $0.compositionTicks >= 0 }),
       contents.samples[0].compositionTicks == header.skippedTicks
-    else { throw MediaFailure(.badOutput, "its frames are not at their times") }
+    else { throw MediaFailure(.badOutput, "the frames have the wrong timestamps") }
     let head = FragmentWriter.head(
       sequence: 1, trackID: header.trackID, decodeTime: 0, samples: contents.samples, dataBytes: contents.dataBytes,
       isGroup: true)
@@ -117,7 +118,7 @@ extension TrackFile {
         shot.header.codec.hasPrefix("avc3") && shot.header.skippedTicks == shots[0].header.skippedTicks
       guard shot.initialisation == shots[0].initialisation || isSelfContained else {
         throw MediaFailure(
-          .badOutput, "shot \(number) has other parameters than the first; do all nodes have one ffmpeg?")
+          .badOutput, "shot \(number) has different codec parameters from the first; use the same ffmpeg on all nodes")
       }
       let (contents, data) = (shot.fragments[0].contents, shot.fragments[0].data)
       let head = FragmentWriter.head(
@@ -136,7 +137,7 @@ extension TrackFile {
   /// - Throws: `badOutput` where it has other frames.
   public func packed(asEncrypted clear: PackedTrack) throws(MediaFailure) -> PackedTrack {
     guard sampleCount == clear.frameCount, header.timescale == clear.header.timescale else {
-      throw MediaFailure(.badOutput, "\(sampleCount) frames are encrypted, of \(clear.frameCount)")
+      throw MediaFailure(.badOutput, "expected \(clear.frameCount) encrypted frames, found \(sampleCount)")
     }
     // A picture's edit moves when frames are shown, and a sound's cuts its beginning off.
     let skipped: Int64 = if case .audio = header.kind { header.skippedTicks } else { 0 }
@@ -159,12 +160,12 @@ extension TrackFile {
       track.isCopied || channels == track.channels,
       Int64(header.timescale) == Int64(AudioPlan.sampleRate)
     else {
-      throw MediaFailure(.badOutput, "not a sound track of \(track.channels) channels at \(AudioPlan.sampleRate) Hz")
+      throw MediaFailure(.badOutput, "expected \(track.channels)-channel audio at \(AudioPlan.sampleRate) Hz")
     }
     let samples = flattened()
     let longest = Int64(AudioPlan.frameSamples) * (track.isCopied ? 2 : 1)
     guard samples.allSatisfy({ $0.duration > 0 && $0.duration <= longest }) else {
-      throw MediaFailure(.badOutput, "a sound frame's length")
+      throw MediaFailure(.badOutput, "an audio frame has an invalid duration")
     }
     let cuts = cuts(samples, starts.map { scaled($0, by: Int64(header.timescale), over: timescale) })
     var segments: [Cut] = []
@@ -172,7 +173,9 @@ extension TrackFile {
       let run = samples[bounds.0..<bounds.1]
       let data = Self.merged(run)
       let bytes = data.reduce(0) { $0 + $1.count }
-      guard bytes < Self.maxSegmentBytes else { throw MediaFailure(.badOutput, "a segment of \(bytes) bytes") }
+      guard bytes < Self.maxSegmentBytes else {
+        throw MediaFailure(.badOutput, "a segment is too large (\(bytes) bytes)")
+      }
       let head = FragmentWriter.head(
         sequence: UInt32(clamping: number + 1), trackID: header.trackID, decodeTime: run[run.startIndex].time,
         samples: run.map { Sample(sizeBytes: $0.size, durationTicks: UInt32(clamping: $0.duration)) }, dataBytes: bytes)
@@ -182,7 +185,7 @@ extension TrackFile {
         Cut(media: [.bytes(head)] + data.map { .source($0) }, startTicks: start, durationTicks: end - start))
     }
     guard !segments.isEmpty, segments.allSatisfy({ $0.durationTicks > 0 }) else {
-      throw MediaFailure(.badOutput, "no sound")
+      throw MediaFailure(.badOutput, "the audio track is empty")
     }
     return try assembled(segments, frameCount: cuts.last ?? 0)
   }
@@ -261,7 +264,7 @@ extension TrackFile {
       offset += count
     }
     guard segments.count <= 65_535, segments.allSatisfy({ $0.range.count <= Self.maxSegmentBytes }) else {
-      throw MediaFailure(.badOutput, "too many or too large segments for an index")
+      throw MediaFailure(.badOutput, "the segments are too many or too large to index")
     }
     let index = FragmentWriter.index(trackID: header.trackID, timescale: header.timescale, segments: segments)
     for number in segments.indices { segments[number].range.offset += Int64(initialisation.count + index.count) }

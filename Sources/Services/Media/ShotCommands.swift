@@ -91,7 +91,7 @@ public struct Scores: Hashable, Sendable {
     let column = rows.first?.firstIndex(of: "vmaf") ?? .max
     let scores = rows.dropFirst().compactMap { column < $0.count ? Double($0[column]) : nil }
       .filter { (0...100).contains($0) }.sorted()
-    guard !scores.isEmpty else { throw MediaFailure(.badOutput, "VMAF has scored no frame") }
+    guard !scores.isEmpty else { throw MediaFailure(.badOutput, "VMAF scored no frames") }
     let count = Double(scores.count)
     self.init(
       mean: scores.reduce(0, +) / count, harmonic: count / scores.reduce(0) { $0 + 1 / ($1 + 1) } - 1,

@@ -78,7 +78,7 @@ extension SourceInfo {
     do throws(JSONError) {
       document = try JSON(parsing: text)
     } catch {
-      throw MediaFailure(.unreadable, "ffprobe's answer is no JSON (\(error))")
+      throw MediaFailure(.unreadable, "ffprobe's output is not valid JSON (\(error))")
     }
     guard let streams = document["streams"]?.array, let format = document["format"] else {
       throw MediaFailure(.unreadable, "ffprobe found no streams")
@@ -117,7 +117,7 @@ extension SourceInfo {
     audio.removeAll { $0 == sound }
     muteSounds.append(sound.index)
     remarks.append(
-      Remark(.leftOut, .look, "audio stream \(sound.index) (\(sound.codec)) was left out: nothing here decodes it"))
+      Remark(.leftOut, .look, "audio stream \(sound.index) (\(sound.codec)) was left out: it cannot be decoded"))
   }
 
   private mutating func leaveOut(_ stream: JSON, _ verdict: Verdict, _ why: String) {
@@ -128,20 +128,20 @@ extension SourceInfo {
   }
 
   private mutating func take(_ stream: JSON) {
-    let tooMany = "a title has \(Self.maxTracks) at most"
+    let tooMany = "a title can have at most \(Self.maxTracks) tracks of this type"
     switch stream["codec_type"]?.string {
     case "video" where isBroadcast && VideoSource.int(stream["nb_read_packets"]) ?? 0 > video.packetCount / 10:
-      leaveOut(stream, .hold, "it may be a part of the recording; encode each part by itself")
-    case "video": leaveOut(stream, .pass, "stream \(video.index) is the film")
+      leaveOut(stream, .hold, "it may be another part of the recording; encode each part separately")
+    case "video": leaveOut(stream, .pass, "stream \(video.index) is the main video")
     case "audio":
-      guard let sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "nothing here decodes it") }
+      guard let sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "it cannot be decoded") }
       if audio.count < Self.maxTracks { audio.append(sound) } else { leaveOut(stream, .look, tooMany) }
     case "subtitle":
       guard let text = SubtitleSource(ffprobe: stream) else {
-        return leaveOut(stream, .look, "it is not text; send SubRip beside the clip")
+        return leaveOut(stream, .look, "it is not a supported text format; upload a SubRip file instead")
       }
       if subtitles.contains(where: { $0.track == text.track }) {
-        return leaveOut(stream, .look, "an earlier one is \(text.track.name) too")
+        return leaveOut(stream, .look, "an earlier stream already provides the track \(text.track.name)")
       }
       if subtitles.count < Self.maxTracks { subtitles.append(text) } else { leaveOut(stream, .look, tooMany) }
     default: break
@@ -189,14 +189,15 @@ extension SourceInfo {
 extension VideoSource {
   init(ffprobe stream: JSON) throws(MediaFailure) {
     guard let index = Self.int(stream["index"]), let codec = stream["codec_name"]?.string else {
-      throw MediaFailure(.unsupported, "its video codec is not known")
+      throw MediaFailure(.unsupported, "its video codec is unknown")
     }
     guard let width = Self.int(stream["width"]), let height = Self.int(stream["height"]), width > 0, height > 0 else {
-      throw MediaFailure(.unreadable, "its picture has no size")
+      throw MediaFailure(.unreadable, "its video has no width or height")
     }
     guard max(width, height) <= SourceInfo.maxSidePixels, min(width, height) >= SourceInfo.minSidePixels else {
       throw MediaFailure(
-        .unsupported, "\(width)x\(height) pixels; \(SourceInfo.minSidePixels) to \(SourceInfo.maxSidePixels) are")
+        .unsupported,
+        "it is \(width)x\(height); each side must be \(SourceInfo.minSidePixels) to \(SourceInfo.maxSidePixels) pixels")
     }
     let fields = stream["field_order"]?.string ?? "progressive"
     self.init(
@@ -209,11 +210,11 @@ extension VideoSource {
       },
       packetCount: Self.int(stream["nb_read_packets"]) ?? 0)
     guard packetCount <= Survey.maxFrames else {
-      throw MediaFailure(.unsupported, "more than \(Survey.maxFrames) frames")
+      throw MediaFailure(.unsupported, "it has more than \(Survey.maxFrames) frames")
     }
     guard max(displaySize.width, displaySize.height) <= SourceInfo.maxSidePixels,
       min(displaySize.width, displaySize.height) >= SourceInfo.minSidePixels
-    else { throw MediaFailure(.unsupported, "it would be shown at \(displaySize) pixels") }
+    else { throw MediaFailure(.unsupported, "its display size of \(displaySize) pixels is out of range") }
   }
 
   /// Pixels are square where nothing is said; a ratio over 4 is damage, not a film.

@@ -14,7 +14,7 @@ public struct Timeline: Sendable {
   /// In one track.
   private static let maxSteps = 200
   private static let disordered = MediaFailure(
-    .unreadable, "its timestamps jump in a way that cannot be mended; export it anew")
+    .unreadable, "its timestamps have discontinuities that cannot be repaired; export it again")
 
   /// The picture, then each sound.
   private(set) var tracks: [TrackTimes]
@@ -38,7 +38,7 @@ public struct Timeline: Sendable {
   /// - Throws: `unreadable` without a frame or where times cannot be mended, `unsupported` where it is too long.
   public init(_ survey: Survey) throws(MediaFailure) {
     guard !survey.frameTimes.isEmpty else {
-      throw MediaFailure(.unreadable, survey.complaint ?? "no frame of it can be decoded")
+      throw MediaFailure(.unreadable, survey.complaint ?? "none of its frames can be decoded")
     }
     (tracks, frameTimes) = (survey.tracks, survey.frameTimes)
     runUp = survey.source.isBroadcast ? 10_000_000 : 250_000
@@ -54,7 +54,7 @@ public struct Timeline: Sendable {
     isTelecined = rate == FrameRate.television && (20...45).contains(survey.repeatedFields * 100 / times.count)
     if isTelecined {
       rate = FrameRate.film
-      remarks.append(Remark(.converted, .pass, "its 3:2 pulldown was undone"))
+      remarks.append(Remark(.converted, .pass, "3:2 pulldown was removed (inverse telecine)"))
     }
     // The last frame lasts as long as it says, if that is like any other's time or a pause.
     let shortest = zip(times.dropFirst(), times).lazy.map { $0 - $1 }.min() ?? 0
@@ -64,7 +64,7 @@ public struct Timeline: Sendable {
     try place(picture, isBroadcast: survey.source.isBroadcast)
     isThinned = times.count > frameCount * 3 / 2
     if isThinned {
-      remarks.append(Remark(.converted, .pass, "frames were left out to bring it to \(rate) a second"))
+      remarks.append(Remark(.converted, .pass, "frames were dropped to reduce the frame rate to \(rate) fps"))
     }
     remarks +=
       Self.losses(survey, gaps: survey.source.isBroadcast ? gaps(in: times) : 0)
@@ -79,7 +79,7 @@ public struct Timeline: Sendable {
     let soundEnd = tracks.dropFirst().map(\.end).max() ?? picture.upperBound
     let end = soundEnd - picture.upperBound > Self.maxTail ? soundEnd : picture.upperBound
     guard end - origin <= Self.maxLength else {
-      throw MediaFailure(.unsupported, "it lasts \(secondsText(end - origin)); a title may last 12 hours")
+      throw MediaFailure(.unsupported, "it is \(secondsText(end - origin)) long; the limit is 12 hours")
     }
     frameCount = max(1, Int((Double(end - origin) * rate.double / 1e6).rounded()))
   }
@@ -113,7 +113,7 @@ public struct Timeline: Sendable {
     remarks.append(
       Remark(
         .mended, farthest < Self.noticeable ? .pass : .look,
-        "its timestamps jump by up to \(secondsText(farthest)); the parts were put one behind the other"))
+        "the timestamps jump by up to \(secondsText(farthest)); the parts were joined end to end"))
   }
 
   /// Where the picture's clock goes back and the sound's does too, another recording begins.
@@ -177,16 +177,20 @@ public struct Timeline: Sendable {
     let pictureEnd = (survey.frameTimes.last ?? 0) + survey.lastFrameMicroseconds
     let end = survey.tracks.map(\.end).reduce(pictureEnd, max)
     if let claimed = survey.source.durationMicroseconds, claimed - end >= noticeable {
-      let text = "the clip is cut short: \(secondsText(claimed - end)) of its \(secondsText(claimed)) are missing"
+      let text = "the source is truncated: \(secondsText(claimed - end)) of its \(secondsText(claimed)) are missing"
       remarks.append(Remark(.cutShort, claimed - end > claimed / 10 ? .hold : .look, text))
     }
     // Without a complaint, packets that give no frame are what an edit list leaves out.
-    guard let complaint = survey.complaint ?? (gaps > 0 ? "they are not in the clip" : nil) else { return remarks }
+    guard let complaint = survey.complaint ?? (gaps > 0 ? "they are missing from the source" : nil) else {
+      return remarks
+    }
     let (video, decoded) = (survey.source.video, survey.frameTimes.count)
     let hasFieldPackets = video.isInterlaced && video.packetCount > decoded * 3 / 2
     let frames = max(decoded + gaps, video.packetCount / (hasFieldPackets ? 2 : 1))
-    guard frames > decoded else { return remarks + [Remark(.damaged, .look, "the decoder complained: \(complaint)")] }
-    let text = "\(frames - decoded) of \(frames) frames were lost, and the picture is held there: \(complaint)"
+    guard frames > decoded else {
+      return remarks + [Remark(.damaged, .look, "the decoder reported an error: \(complaint)")]
+    }
+    let text = "\(frames - decoded) of \(frames) frames were lost, so the video freezes there: \(complaint)"
     return remarks + [Remark(.lostFrames, frames - decoded > max(30, frames / 10) ? .hold : .look, text)]
   }
 
@@ -195,12 +199,12 @@ public struct Timeline: Sendable {
       let (late, longer) = (track.start - picture.lowerBound, track.end - picture.upperBound)
       let missing = track.end - track.start - track.units / Int64(AudioPlan.sampleRate / 1000) * 1000
       let findings: [(by: Int64, text: String)] = [
-        (late, "begins \(secondsText(late)) \(late > 0 ? "after" : "before") the picture"),
-        (longer, "ends \(secondsText(longer)) \(longer > 0 ? "after" : "before") the picture"),
-        (missing, "has \(secondsText(missing)) \(missing > 0 ? "less" : "more") sound than its timestamps span"),
+        (late, "begins \(secondsText(late)) \(late > 0 ? "after" : "before") the video"),
+        (longer, "ends \(secondsText(longer)) \(longer > 0 ? "after" : "before") the video"),
+        (missing, "has \(secondsText(missing)) \(missing > 0 ? "less" : "more") audio than its timestamps span"),
       ]
       let words = findings.filter { abs($0.by) >= Self.noticeable }.map(\.text).joined(separator: " and ")
-      return words.isEmpty ? nil : Remark(.drift, .look, "audio stream \(sound.index) \(words); both keep their places")
+      return words.isEmpty ? nil : Remark(.drift, .look, "audio stream \(sound.index) \(words); the timing was kept")
     }
   }
 }

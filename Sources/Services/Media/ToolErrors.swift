@@ -31,7 +31,7 @@ public struct ToolErrors: Sendable {
     if line.contains("Format not on whitelist"), let name = line.dropFirst().split(separator: " ").first {
       return "its format (\(name)) is not accepted"
     }
-    var rest = line.replacing("file:\(input): ", with: "").replacing(input, with: "clip")[...]
+    var rest = line.replacing("file:\(input): ", with: "").replacing(input, with: "source")[...]
     while rest.hasPrefix("["), let end = rest.firstIndex(of: "]") { rest = rest[end...].dropFirst().drop { $0 == " " } }
     return String(rest.prefix(Self.maxCharacters))
   }
@@ -47,7 +47,7 @@ public struct ToolErrors: Sendable {
     case .exited(255), .timedOut: return MediaFailure(.encoderFailed, "\(status)")
     // The kernel tells ffmpeg each second that its CPU time is over; at the fourth it ends with 123.
     case .exited(123), .signalled(Self.cpuLimitSignal):
-      return MediaFailure(code, "it takes far more work than a clip of its size")
+      return MediaFailure(code, "processing it exceeded the CPU time limit for a file of its size")
     case .exited: return MediaFailure(code, cause ?? "\(status)")
     case .signalled(let signal):
       return MediaFailure(Self.ownSignals.contains(signal) ? code : .encoderFailed, "\(status)")

@@ -88,20 +88,20 @@ public struct TrackScan: Sendable {
   private mutating func begin(_ box: BoxHeader) throws(MediaFailure) {
     if box.type == BoxType("ftyp") || box.type == BoxType("moov") {
       guard header == nil, box.sizeBytes <= Int64(TrackHeader.maxMoovBytes) else {
-        throw MediaFailure(.badOutput, "\(box.type) of \(box.sizeBytes) bytes at byte \(at)")
+        throw MediaFailure(.badOutput, "unexpected \(box.type) of \(box.sizeBytes) bytes at byte \(at)")
       }
       pending = box
     } else if box.type == BoxType("moof") {
       guard box.sizeBytes <= Int64(Fragment.maxMoofBytes), fragments.count < Self.maxFragments, open == nil else {
         throw MediaFailure(
-          .badOutput, "moof of \(box.sizeBytes) bytes at byte \(at), after \(fragments.count) fragments")
+          .badOutput, "unexpected moof of \(box.sizeBytes) bytes at byte \(at), after \(fragments.count) fragments")
       }
       pending = box
     } else if box.type == BoxType("mdat") {
       try close(box)
       at += box.sizeBytes
     } else {
-      throw MediaFailure(.badOutput, "\(box.type) at byte \(at), where none is expected")
+      throw MediaFailure(.badOutput, "unexpected \(box.type) at byte \(at)")
     }
   }
 

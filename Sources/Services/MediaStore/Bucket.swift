@@ -33,7 +33,7 @@ public struct Bucket {
   /// - Throws: `clipGone` where there is no such object, `unsupported` where it is larger, `bucketFailed`.
   public func get(_ key: String, to absolutePath: String, maxBytes: Int64) async throws(MediaFailure) {
     let answer = try await ask(.get, key, sink: .file(absolutePath: absolutePath), maxBytes: maxBytes, passing: 404)
-    guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no \(key)") }
+    guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no object \(key)") }
   }
 
   /// - Parameter path: below the disk's root.
@@ -87,7 +87,7 @@ public struct Bucket {
     // Joining parts can fail after it has answered 200.
     let code = Self.element("Code", of: answer)
     guard answer.status == status || answer.isSuccess && code == nil else {
-      throw MediaFailure(.bucketFailed, "\(method.rawValue) \(key) was answered \(answer.status) \(code ?? "")")
+      throw MediaFailure(.bucketFailed, "\(method.rawValue) \(key): HTTP status \(answer.status) \(code ?? "")")
     }
     return answer
   }

@@ -128,7 +128,7 @@ public final class FileStore {
       throw failure
     }
     counts.healed += 1
-    logger.info("a published file was fetched anew", ["file": file.name])
+    logger.info("restored a published file from another copy", ["file": file.name])
   }
 
   /// Reads a file slowly, mends it if need be, and sees that the bucket has it.

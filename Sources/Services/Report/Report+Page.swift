@@ -21,12 +21,12 @@ extension Report {
     let facts = [
       videoID, clock(seconds), "\(whole(Double(frames))) frames", recipe.profile.rawValue,
       "preset \(recipe.preset.rawValue)",
-      activePicture.map { "picture \($0)" }, recipe.protection.map { "encrypted (\($0.rawValue))" },
+      activePicture.map { "active picture \($0)" }, recipe.protection.map { "encrypted (\($0.rawValue))" },
     ]
     return """
       <!doctype html>
       <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-      <title>\(name): how it was encoded</title>
+      <title>\(name): encode report</title>
       <style>\(Self.styles)</style>
       <header><h1 dir="auto">\(name)</h1>
       <p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
@@ -41,23 +41,23 @@ extension Report {
     var tiles = [
       (
         whole(kbps(top)) + " kbit/s",
-        "the top rung: \(top.rendition.rung.label) in \(top.rendition.coding.codec.rawValue)"
+        "top rendition: \(top.rendition.rung.label) in \(top.rendition.coding.codec.rawValue)"
       )
     ]
     if let vmaf = mean(top, \.scores.mean), let worst = worstShot(top), let fixed = mean(top, \.atFixedRate) {
       let amount = "\(whole(abs(saving(top)) * 100))% \(saving(top) < 0 ? "more" : "less")"
       tiles += [
-        ("VMAF \(decimal(vmaf))", "the worst shot has \(decimal(worst))"),
+        ("VMAF \(decimal(vmaf))", "worst shot: \(decimal(worst))"),
         (amount, "than the fixed ladder, which would have about VMAF \(whole(fixed))"),
       ]
     }
     tiles.append(
       (
         "\(whole(cpuSeconds)) CPU s",
-        "\(decimal(cpuSeconds / max(finalSeconds, 0.01))) times what the encodes took that are published"
+        "\(decimal(cpuSeconds / max(finalSeconds, 0.01))) times the CPU time of the published encodes"
       ))
     return "<div class=tiles>" + tiles.map { "<p><b>\($0)</b>\($1)</p>" }.joined()
-      + "<p class=\(verdict)><b>\(verdict)</b>its verdict</p></div>"
+      + "<p class=\(verdict)><b>\(verdict)</b>QC verdict</p></div>"
   }
 
   private var remarksList: String {
@@ -65,7 +65,7 @@ extension Report {
     let items = remarks.map {
       "<li class=\($0.verdict.rawValue)><b>\($0.verdict.rawValue)</b> \($0.text.escapedForMarkup)"
     }
-    return "<h2>Remarks</h2><ul>\(items.joined())</ul>"
+    return "<h2>QC findings</h2><ul>\(items.joined())</ul>"
   }
 
   // MARK: A ladder
@@ -74,19 +74,19 @@ extension Report {
     let coding = ladder[0].rendition.coding
     let name = coding.codec.rawValue + (coding.hdr.map { ", \($0.rawValue)" } ?? "")
     let fixed = "Dashed: the fixed ladder's \(ladder[0].rendition.rung.label)"
-    var text = "<h2>The ladder in \(name)</h2>\(table(ladder))"
+    var text = "<h2>Bitrate ladder: \(name)</h2>\(table(ladder))"
     text += "<h3>Bitrate, shot by shot</h3><p>\(fixed).</p>\(bitrateChart(ladder))"
     guard worstShot(ladder[0]) != nil else { return text }
     return text
       + "<h3>Quality, shot by shot</h3><p>\(fixed), estimated from each shot's curve.</p>\(qualityChart(ladder))"
-      + "<h3>The convex hull</h3><p>What each rung gives for its bits, estimated from the probes; a dot is a rung, as"
-      + " measured.</p>\(hullChart(ladder))"
+      + "<h3>Convex hull</h3><p>Each rendition's quality against bitrate, estimated from trial encodes. Dots show the"
+      + " published renditions, as measured.</p>\(hullChart(ladder))"
   }
 
   private func table(_ ladder: [Rung]) -> String {
     let heads = [
-      "rung", "size", "smaller shots", "kbit/s", "fixed ladder", "heaviest shot", "cap", "VMAF", "worst shot",
-      "tries a shot",
+      "rendition", "size", "downscaled shots", "kbit/s", "fixed ladder", "peak shot", "cap", "VMAF", "worst shot",
+      "trials per shot",
     ]
     let rows = ladder.enumerated().map { number, rung in
       let planned = rung.rendition.rung
@@ -122,13 +122,13 @@ extension Report {
     let fixed = Double(ladder[0].rendition.rung.fixedKbps)
     let lines = ladder.map { rung in steps { kbps(rung, shot: $0) } }
     return overTime(lines, fixed: [(0, fixed), (seconds, fixed)], "kbit/s", from: 0).svg(
-      "Each rung's bitrate over time")
+      "Each rendition's bitrate over time")
   }
 
   private func qualityChart(_ ladder: [Rung]) -> String {
     let lines = ladder.map { rung in steps { rung.encodes[$0].quality?.scores.mean ?? 0 } }
     let fixed = steps { ladder[0].encodes[$0].quality?.atFixedRate ?? 0 }
-    return overTime(lines, fixed: fixed, "VMAF", from: nil).svg("Each rung's VMAF over time")
+    return overTime(lines, fixed: fixed, "VMAF", from: nil).svg("Each rendition's VMAF over time")
   }
 
   private func hullChart(_ ladder: [Rung]) -> String {
@@ -141,7 +141,7 @@ extension Report {
         (kbps(rung), mean(rung, \.scores.mean) ?? 0), "r\(number)", label: rung.name,
         isLabelBelow: ladder.contains { $0.rendition.twinOf == rung.rendition.rung })
     }
-    return chart.svg("VMAF over bitrate for each rung")
+    return chart.svg("VMAF against bitrate for each rendition")
   }
 
   // MARK: Shots and cost
@@ -165,23 +165,23 @@ extension Report {
     }
     return "<style>figure div{aspect-ratio:\(play.size.width)/\(play.size.height);"
       + "background-size:\(play.columns * 100)% \(play.rows * 100)%}\(styles.joined())</style>"
-      + "<h2>Shots</h2><p>\(whole(Double(shots.count))) in all, as the top rung has them."
-      + " Long ones are divided, and short ones joined.</p>"
+      + "<h2>Shots</h2><p>\(whole(Double(shots.count))) in total, with the figures of the top rendition."
+      + " Long shots are split and short ones merged.</p>"
       + "<div class=strip>\(figures.joined())</div>"
   }
 
   private var costSection: String {
     let parts =
       [("final encodes", finalSeconds)]
-      + cost.map { $0 == "encoding" ? ("probes that were not kept", max(0, $1 - finalSeconds)) : ($0, $1) }
+      + cost.map { $0 == "encoding" ? ("discarded trial encodes", max(0, $1 - finalSeconds)) : ($0, $1) }
     let most = max(parts.map(\.1).max() ?? 0, 0.01)
     let rows = parts.map {
       #"<tr><th>\#($0)<td>\#(decimal($1)) s<td><i class=r0 style="width:\#(decimal($1 / most * 100))%"></i>"#
     }
-    return "<h2>What it cost</h2><table class=cost>\(rows.joined())</table>"
-      + "<p>CPU time of the tools over all nodes, without attempts that died."
-      + " VMAF is of the model \(ShotCommands.model),"
-      + " at the top rung's size, over a sample of each shot's frames.</p>"
+    return "<h2>Encoding cost</h2><table class=cost>\(rows.joined())</table>"
+      + "<p>CPU time of the media tools on all nodes, excluding failed attempts."
+      + " VMAF uses the model \(ShotCommands.model),"
+      + " at the top rendition's resolution, on a sample of each shot's frames.</p>"
   }
 
   private static let styles = """

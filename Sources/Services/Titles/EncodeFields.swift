@@ -4,9 +4,10 @@ import Web
 
 public enum EncodeFields {
   private static let verdict = RouteField(
-    "verdict", .oneOf(["pass", "look", "hold"]), "look: somebody should watch it; hold: published only if overruled.")
+    "verdict", .oneOf(["pass", "look", "hold"]),
+    "QC verdict. look: published, but needs review. hold: not published unless an editor overrules it.")
   private static let remark = [
-    RouteField("code", .string, "Such as lost_frames."), verdict, RouteField("text", .string),
+    RouteField("code", .string, "The type of QC finding, such as lost_frames."), verdict, RouteField("text", .string),
   ]
   private static let overruling = [
     RouteField("by", .string), RouteField("reason", .string), RouteField("at_ms", .integer, format: "int64"),
@@ -17,11 +18,11 @@ public enum EncodeFields {
     .object([
       verdict, RouteField("remarks", .array(of: .object(remark))),
       RouteField("overruled", .object(overruling), isRequired: false),
-    ]), isRequired: false, "What was left out, mended or found wrong; there once the clip is encoded.")
+    ]), isRequired: false, "QC findings: what was left out, repaired or found faulty. Present after encoding.")
 
   public static let chapters = RouteField(
     "chapters",
     .array(
       of: .object([RouteField("title", .string), RouteField("from_ms", .integer), RouteField("to_ms", .integer)])),
-    isRequired: false, "As the clip had them.")
+    isRequired: false, "The chapters of the source file.")
 }

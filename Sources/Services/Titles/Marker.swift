@@ -8,7 +8,7 @@ public struct Marker: Hashable, Sendable {
   private static let kinds = ["intro", "recap", "credits"]
   public static let fields = [
     RouteField("kind", .oneOf(kinds)), RouteField("from_ms", .integer), RouteField("to_ms", .integer),
-    RouteField("episode_id", .string, isRequired: false, "Left out in a series: of each episode."),
+    RouteField("episode_id", .string, isRequired: false, "In a series, omit it to apply the marker to every episode."),
   ]
 
   var kind: String
@@ -22,7 +22,7 @@ public struct Marker: Hashable, Sendable {
     fromMilliseconds = try json["from_ms"].integer(in: 0...1_000_000_000)
     toMilliseconds = try json["to_ms"].integer(in: 0...1_000_000_000)
     episodeID = try json.optional("episode_id")?.identifier(maxBytes: Title.maxIDBytes)
-    if toMilliseconds <= fromMilliseconds { throw json["to_ms"].refused("It ends before it begins.") }
+    if toMilliseconds <= fromMilliseconds { throw json["to_ms"].refused("to_ms must be greater than from_ms.") }
   }
 
   /// Nil unless its title says what it is.

@@ -26,9 +26,9 @@ public final class Shelf {
   }
 
   public static let notReady = Problem(
-    503, "catalog", "The catalogue is being read", "Another node may have it.", retryAfterSeconds: 2)
+    503, "catalog", "The catalogue is still loading", "Try again shortly, or use another node.", retryAfterSeconds: 2)
   public static let noTitle = Problem(
-    404, "no-title", "No such title", "There is none by this video_id, or not for this profile.")
+    404, "no-title", "No such title", "No title has this video_id, or this profile may not see it.")
   /// Titles and episodes; more are not taken.
   private static let maxSlots = 1_000_000
 

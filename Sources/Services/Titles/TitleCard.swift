@@ -7,9 +7,9 @@ import Web
 public final class TitleCard: Sendable {
   /// What `write` writes.
   public static let fields = [
-    RouteField("id", .string, "Its video_id."), RouteField("title", .string),
-    RouteField("artwork", .string, "Its poster's address."), RouteField("type", .oneOf(Title.types)),
-    RouteField("is_available", .boolean, "Whether it can be played yet."),
+    RouteField("id", .string, "The title's video_id."), RouteField("title", .string),
+    RouteField("artwork", .string, "The poster's URL."), RouteField("type", .oneOf(Title.types)),
+    RouteField("is_available", .boolean, "Whether the title can be played yet."),
   ]
 
   /// Without synopses, which are most of a catalogue's bytes.

@@ -132,15 +132,20 @@ extension LicenceRefusal: ProblemConvertible {
   public var problem: Problem {
     switch self {
     case .takenDown: refused("taken-down", "The title was taken down")
-    case .blackedOut(let until): refused("blackout", "The title is not shown now", until.map { ("until_ms", $0) })
+    case .blackedOut(let until):
+      refused("blackout", "The title is not available at this time", until.map { ("until_ms", $0) })
     case .notHere(let country?):
-      refused("territory", "The title is not shown where you are", detail: "That is \(country).")
+      refused("territory", "The title is not available in your country", detail: "It is not licensed in \(country).")
     case .notHere(nil):
-      refused("territory", "The title is not shown everywhere", detail: "Nobody knows where you are: set your country.")
-    case .notYet(let from): refused("not-yet", "The title is not shown yet", ("from_ms", from))
-    case .ended: refused("ended", "The title is not shown any more")
+      refused(
+        "territory", "The title is only available in some countries",
+        detail: "Your country is unknown. Set it in your account.")
+    case .notYet(let from): refused("not-yet", "The title is not available yet", ("from_ms", from))
+    case .ended: refused("ended", "The title is no longer available")
     case .notInPlan(let plans):
-      refused("plan", "The plan does not have the title", detail: "These do: \(plans.joined(separator: ", ")).")
+      refused(
+        "plan", "Your plan does not include the title",
+        detail: "Plans that include it: \(plans.joined(separator: ", ")).")
     }
   }
 

@@ -60,7 +60,7 @@ import Testing
     #expect(problems(.published, titles: false).count == 1)
     #expect(problems(.failed(reason: "no clip"), titles: true).count == 1, "both")
     #expect(problems(.failed(reason: ""), titles: false).count == 1)
-    #expect(problems(.failed(reason: "the clip cannot be read: it is empty"), titles: false).count == 1)
+    #expect(problems(.failed(reason: "the source cannot be read: it is empty"), titles: false).count == 1)
     #expect(problems(.open, titles: false).count == 1)
   }
 

@@ -241,14 +241,14 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
     let json = job(7, last).json
     #expect(json["job_id"]?.string == "00000000-0000-0000-0000-000000000007")
     #expect(json["state"]?.string == "failed" && json["progress_percent"]?.integer == 12)
-    #expect(json["reason"]?.string == "the clip cannot be read: moov atom not found")
+    #expect(json["reason"]?.string == "the source cannot be read: moov atom not found")
     #expect(json["worker"]?.string == "a" && json["attempt"]?.integer == 2)
     #expect(json["title"] == nil)
   }
 
   @Test func aPassingFailureThatEndedAJobIsSaidToBeTheLastOfSome() {
     let last = record(task(1), .failed, attempt: 4, failure: MediaFailure(.workerDied))
-    #expect(job(1, last).json["reason"]?.string == "4 attempts failed; the last: its worker died")
+    #expect(job(1, last).json["reason"]?.string == "4 attempts failed; last error: the worker node stopped responding")
   }
 
   @Test func aJobIsPublishedWhenAllItsTasksAreDone() {

@@ -155,7 +155,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     bed.members.nodes[1].isLive = false
     bed.seams.answer = { _ in .success(FetchResponse(status: 507, headers: [], body: [], bodyBytes: 0)) }
     let url = "http://c:8080/api/v1/media/abcd.mp4"
-    #expect(throws: MediaFailure(.copyFailed, "507 was the answer to a copy of media/abcd.mp4 to \(url)")) {
+    #expect(throws: MediaFailure(.copyFailed, "copying media/abcd.mp4 to \(url): HTTP status 507")) {
       try bed.run { try await bed.service.copies.spread(files) }
     }
     #expect(bed.seams.requests.count == 6)

@@ -42,7 +42,7 @@ extension Bed {
     let job = try bed.ask("encode", parameters: ["job_id": id])
     #expect(job.status == 200)
     #expect(job.json?["state"]?.string == "failed" && job.json?["worker"]?.string == "a")
-    #expect(job.json?["reason"]?.string == "the clip cannot be read: moov atom not found")
+    #expect(job.json?["reason"]?.string == "the source cannot be read: moov atom not found")
   }
 
   @Test func whatIsNotThere() throws {

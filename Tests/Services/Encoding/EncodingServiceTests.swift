@@ -42,7 +42,7 @@ import World
     let id = try start(bed)
     bed.pass(60)
     let task = try task(bed, id)
-    #expect(task.state == .failed && task.reason == "the clip cannot be read: moov atom not found")
+    #expect(task.state == .failed && task.reason == "the source cannot be read: moov atom not found")
     #expect(bed.seams.commands.count == 1 && openJobs(bed) == 0)
     #expect(bed.seams.removed.contains("uploads/\(UUID(high: 9, low: 9))"))
     #expect(bed.store.rows("SELECT outcome, failure FROM marquee.encode_jobs") == ["failed|unreadable"])
@@ -60,7 +60,7 @@ import World
     bed.pass(60)
     let last = try task(bed, id)
     #expect(
-      last.state == .failed && last.reason == "4 attempts failed; the last: the encoder failed: Too many open files")
+      last.state == .failed && last.reason == "4 attempts failed; last error: the encoder failed: Too many open files")
     #expect(bed.seams.commands.count { $0.arguments.contains("rawvideo") } == AssignCore.maxAttempts)
     #expect(openJobs(bed) == 0 && bed.seams.files.count == 1)
   }
@@ -125,7 +125,7 @@ import World
     bed.service.start()
     bed.pass(6)
     #expect(try task(bed, ids[ids.count - 1]).state == .analysing)
-    #expect(try task(bed, ids[0]).reason == "the node that has the clip is down")
+    #expect(try task(bed, ids[0]).reason == "the node that stores the source is down")
   }
 
   @Test func jobsAreListedTheNewestFirst() throws {
@@ -183,7 +183,8 @@ import World
     #expect(try finish(3, attempt: 1, sparing: [4]).dueTasks.map(\.id.number) == [5])
     try bed.run { try await store.fail(TaskID(job: id, number: 5), MediaFailure(.workerDied)) }
     let late = try finish(5, attempt: 4)
-    #expect(late.isOver && late.json["state"] == "failed" && late.json["reason"] == "its worker died")
+    #expect(
+      late.isOver && late.json["state"] == "failed" && late.json["reason"] == "the worker node stopped responding")
   }
 
   @Test func aNodeRunsNoMoreToolsThanItHasThreads() {

@@ -48,7 +48,7 @@ import Testing
     bed.seams.freeBytes = 1 << 20
     bed.pass(30)
     #expect(bed.seams.commands.count == 1 && bed.seams.killed == 1 && bed.seams.files.contains(path))
-    #expect(try bed.run { try await self.bed.service.job(id) }.tasks[0].reason?.contains("room") == true)
+    #expect(try bed.run { try await self.bed.service.job(id) }.tasks[0].reason?.contains("disk is full") == true)
   }
 
   @Test func anOpenJobsClipStays() throws {

@@ -87,7 +87,7 @@ import World
 
   @Test func theFirstCauseIsToldWithoutPaths() {
     #expect(failure("[in#0] [mov @ 0x1] no moov", "Invalid data") == MediaFailure(.unreadable, "no moov"))
-    #expect(failure("file:/srv/1: Invalid data in /srv/1")?.details == "Invalid data in clip")
+    #expect(failure("file:/srv/1: Invalid data in /srv/1")?.details == "Invalid data in source")
     #expect(failure("[concat @ 0x7f] Format not on whitelist 'mov'")?.details == "its format (concat) is not accepted")
     #expect(failure(String(repeating: "x", count: 9999))?.details.count == 300)
   }
