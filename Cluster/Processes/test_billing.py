@@ -110,9 +110,9 @@ def support_helps(cluster):
         return done.stdout + done.stderr
 
     for token, words, answer in [
-        (sam, ["refund", 1, "11.00", "--reason", "x"], "GBP 10.99 of it can be refunded"), (sam, ["refund", 1, "1,5", "--reason", "x"], "AMOUNT is"),
+        (sam, ["refund", 1, "11.00", "--reason", "x"], "At most GBP 10.99 can be refunded"), (sam, ["refund", 1, "1,5", "--reason", "x"], "AMOUNT is"),
         (sam, ["credit", "15", "--reason", "an outage"], "done"), (sam, ["refund", 1, "--reason", "charged in error"], "waits for somebody else"),
-        (sam, ["approve", 2], "Somebody else has to"), (kim, ["approve", 2], "refund of GBP 10.99 of payment 1: done"),
+        (sam, ["approve", 2], "A second person must approve"), (kim, ["approve", 2], "refund of GBP 10.99 of payment 1: done"),
         (kim, ["show"], "staff:sam  staff:kim"), (kim, ["why"], "GBP 15.99 less GBP 10.99"),
     ]:
         said = says(token, *words)

@@ -24,4 +24,4 @@ def test_staff_do_what_their_roles_permit(directory):
         expect(actions == {("staff:cleo", "importTitles"), ("staff:sam", "setPlan")} and "sesame" not in trail, trail)
         cluster.marquee("staff", "remove", "sam", *node, token=token)
         done = cluster.run("staff", "sign-in", "sam", *node, typed="open sesame\n")
-        expect(done.returncode != 0 and "Not let in" in done.stderr, f"after he was removed: {done}")
+        expect(done.returncode != 0 and "Sign-in failed" in done.stderr, f"after he was removed: {done}")

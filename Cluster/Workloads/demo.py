@@ -496,7 +496,7 @@ class Demo:
 
         def letter():
             texts = [file.read_text() for file in self.letters.glob("*.eml")]
-            return next((text for text in texts if "Subject: Another password" in text), None)
+            return next((text for text in texts if "Subject: Reset your Marquee password" in text), None)
 
         text = wait_until(letter, 30, "the letter comes")
         head, _, body = text.replace("\r\n", "\n").partition("\n\n")

@@ -17,10 +17,10 @@ struct Device {
   }
 
   static let fields = [
-    RouteField("device", .string, isRequired: false, "Its name, for the list of devices."),
+    RouteField("device", .string, isRequired: false, "The device name, shown in the list of devices."),
     RouteField(
       "esn", .string, isRequired: false,
-      "Its serial number, at most 128 bytes: who signs in again with the same takes the place of its older session."),
+      "The device's serial number, at most 128 bytes. Signing in again with the same one replaces its old session."),
   ]
 }
 
@@ -78,19 +78,20 @@ struct SignedIn {
   }
 
   static let accessFields = [
-    RouteField("access_token", .string, "For the header Authorization: Bearer."), RouteField("token_type", .string),
-    RouteField("expires_in", .integer, "Seconds that the access token lasts."),
+    RouteField("access_token", .string, "Send it in the Authorization: Bearer header."),
+    RouteField("token_type", .string),
+    RouteField("expires_in", .integer, "Lifetime of the access token, in seconds."),
   ]
   static let fields =
     [RouteField("user_id", .string, format: "uuid"), RouteField("session_id", .string, format: "uuid")] + accessFields
-    + [RouteField("refresh_token", .string, "For the next pair: POST /api/v1/sessions/refresh.")]
+    + [RouteField("refresh_token", .string, "Exchange it for new tokens at POST /api/v1/sessions/refresh.")]
 }
 
 extension RequestValue {
   func email() throws(Problem) -> EmailAddress {
     guard let email = EmailAddress(try text()) else {
       throw refused(
-        "An e-mail address such as ada@example.org is needed; a domain with other letters is written in its xn-- form.")
+        "Expected an email address such as ada@example.org. Write a non-ASCII domain in its xn-- (Punycode) form.")
     }
     return email
   }

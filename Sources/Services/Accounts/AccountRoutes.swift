@@ -7,32 +7,34 @@ import Web
 extension AccountFailure: ProblemConvertible {
   var problem: Problem {
     switch self {
-    case .notLetIn: Problem(403, "password", "Not let in", "The e-mail address or the password is wrong.")
+    case .notLetIn: Problem(403, "password", "Sign-in failed", "The email address or the password is wrong.")
     case .wrongPassword: Problem(403, "password", "The password is wrong", pointer: "/password")
     case .addressTaken:
       Problem(
-        409, "email", "There is an account already", "Sign in with this address, or reset its password.",
+        409, "email", "The account already exists", "Sign in with this email address, or reset the password.",
         pointer: "/email")
     case .signedOut: .signedOut
     case .noSecret:
-      Problem(503, "no-secret", "Nobody can be let in", "This node has no token secret (token_secret_file).")
+      Problem(
+        503, "no-secret", "Sign-in is unavailable",
+        "This node has no token secret. An operator must set token_secret_file.")
     case .tooManyProfiles:
-      Problem(409, "profiles", "No room for another profile", "An account has at most \(AccountService.maxProfiles).")
-    case .badCode: Problem(403, "code", "The code is not good any more", "Have another letter written.")
+      Problem(409, "profiles", "Too many profiles", "The limit is \(AccountService.maxProfiles). Remove one first.")
+    case .badCode: Problem(403, "code", "The code is invalid or has expired", "Request a new email.")
     case .noProfile: Problem(404, "no-profile", "This account has no such profile")
-    case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It is open to all who use the account.")
+    case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It does not need to be unlocked.")
     case .wrongPIN: Problem(403, "wrong-pin", "The PIN is wrong", pointer: "/pin")
     case .locked:
       Problem(
-        403, "pin", "The profile is locked", "First take its PIN away, for which the account's password is needed.")
+        403, "pin", "The profile is locked", "Remove its PIN first. That requires the account password.")
     case .notAnAdult:
       Problem(
-        403, "password", "The account's password is needed",
-        "It is missing or wrong. Without it nobody changes PINs and locked profiles, or lets a profile watch more.",
+        403, "password", "The account password is required",
+        "It is missing or wrong. It is required to change a PIN or a locked profile, or to raise a maturity level.",
         pointer: "/password")
     case .noSession:
-      Problem(404, "no-session", "No such device is signed in", "GET /api/v1/sessions shows those that are.")
-    case .lastProfile: Problem(409, "profiles", "An account keeps a profile", "Add another one before this goes.")
+      Problem(404, "no-session", "No such device is signed in", "List the signed-in devices with GET /api/v1/sessions.")
+    case .lastProfile: Problem(409, "profiles", "The last profile cannot be removed", "Add another profile first.")
     }
   }
 }
@@ -43,7 +45,8 @@ extension LoginRefusal: ProblemConvertible {
     case .full: .busy("Too many passwords are being checked.")
     case .paused(let left):
       Problem(
-        429, "password-pause", "Too many wrong passwords", "Of this address, from where you are.",
+        429, "password-pause", "Too many wrong passwords",
+        "Wait before trying this account again from your IP address.",
         retryAfterSeconds: Int(left.components.seconds) + 1)
     }
   }
@@ -54,12 +57,12 @@ extension StreamRefusal: ProblemConvertible {
     switch self {
     case .full(let streams):
       Problem(
-        409, "streams", "Too many devices play at once",
-        "The plan has no more streams. End one of these: DELETE /api/v1/streams/ and its stream_id.",
+        409, "streams", "Too many concurrent streams",
+        "All of the plan's streams are in use. End one of those listed with DELETE /api/v1/streams/{stream_id}.",
         members: [JSON.Member("streams", .array(streams.map(\.json)))])
-    case .ended: Problem(409, "stream-ended", "This stream was ended", "Ask for the title's manifest again.")
+    case .ended: Problem(409, "stream-ended", "The stream has ended", "Request a new manifest.")
     case .planChanged:
-      Problem(409, "plan-changed", "The plan is a smaller one now", "Ask for the title's manifest again.")
+      Problem(409, "plan-changed", "The plan was downgraded", "Request a new manifest.")
     case .signedOut: AccountFailure.signedOut.problem
     }
   }
@@ -74,8 +77,8 @@ extension PlayingStream {
 
   static let fields = [
     RouteField("stream_id", .string, format: "uuid"),
-    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's, where it has signed in."),
-    RouteField("device", .string, "Its name."), RouteField("video_id", .string),
+    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's session, if it is signed in."),
+    RouteField("device", .string, "The device name."), RouteField("video_id", .string),
   ]
 }
 
@@ -91,22 +94,22 @@ extension SignIn {
   }
 
   static let fields = [
-    RouteField("session_id", .string, format: "uuid"), RouteField("device", .string, "Its name."),
-    RouteField("esn", .string, isRequired: false, "Its serial number, where it has said one."),
+    RouteField("session_id", .string, format: "uuid"), RouteField("device", .string, "The device name."),
+    RouteField("esn", .string, isRequired: false, "The device's serial number, if it sent one."),
     RouteField("signed_in_at_ms", .integer, format: "int64"), RouteField("used_at_ms", .integer, format: "int64"),
-    RouteField("is_this", .boolean, "Whether it is the one that asks."),
+    RouteField("is_this", .boolean, "Whether this is the session making the request."),
   ]
 }
 
 extension AccountService: Service {
-  static let noQuorum = (503, "Too few nodes are up to say so for sure.")
+  static let noQuorum = (503, "Too few nodes are up for a quorum.")
   static let signInFields =
     [RouteField("email", .string, format: "email"), RouteField("password", .string)] + Device.fields
   static let signUpFields =
     [
       RouteField("email", .string, format: "email"), RouteField("password", .string, "At least 8 characters."),
-      RouteField("name", .string, isRequired: false, "The first profile's."),
-      RouteField("country", .string, isRequired: false, "Two letters (ISO 3166)."),
+      RouteField("name", .string, isRequired: false, "Name of the first profile."),
+      RouteField("country", .string, isRequired: false, "ISO 3166 country code, such as GB."),
     ] + Device.fields
 
   public var routes: [Route] {
@@ -115,7 +118,7 @@ extension AccountService: Service {
   }
 
   public var gauges: [ServiceGauge] {
-    let help = "Silent streams that lost their place while their addresses were good: they may play beyond the limit."
+    let help = "Unrenewed streams that lost their slot while their media URLs were valid, and may still be playing."
     return [ServiceGauge("surplus_streams_total", help, streams.surplus)]
   }
 
@@ -124,11 +127,11 @@ extension AccountService: Service {
     [
       Route(
         .post, "/api/v1/accounts", access: .open, operation: "signUp",
-        summary: "Makes an account with one profile, and signs the device in.",
+        summary: "Creates an account with one profile and signs the device in.",
         body: .json(Self.signUpFields),
         answers: [
-          (201, "The account is there, and the device signed in."), (400, "The request is malformed."),
-          (409, "The address has an account."), Self.noQuorum,
+          (201, "The account was created and the device is signed in."), (400, "The request is malformed."),
+          (409, "The email address already has an account."), Self.noQuorum,
         ], result: .json(SignedIn.fields)
       ) { request in
         WebResponse(
@@ -139,8 +142,8 @@ extension AccountService: Service {
         body: .json(Self.signInFields),
         answers: [
           (201, "The device is signed in."), (400, "The request is malformed."),
-          (403, "The address or the password is wrong."),
-          (429, "Too many passwords were wrong; Retry-After says when."),
+          (403, "The email address or the password is wrong."),
+          (429, "Too many wrong passwords. See Retry-After."),
           Self.noQuorum,
         ], result: .json(SignedIn.fields)
       ) { request in
@@ -150,11 +153,11 @@ extension AccountService: Service {
       Route(
         .post, "/api/v1/sessions/refresh", access: .open, importance: .playback, operation: "refreshSession",
         summary:
-          "The next tokens of a device. A token may come again for a minute, as after a lost answer; one that comes"
-          + " later, when the next was used, signs the device out: it may be a thief's.",
+          "Exchanges a refresh token for new tokens. A used token can be retried for one minute, in case the response"
+          + " was lost. Any other reuse signs the device out, because the token may have been stolen.",
         body: .json([RouteField("refresh_token", .string)]),
         answers: [
-          (200, "The next tokens."), (400, "The request is malformed."), (403, "The device is not signed in any more."),
+          (200, "The new tokens."), (400, "The request is malformed."), (403, "The device is no longer signed in."),
           Self.noQuorum,
         ], result: .json(SignedIn.fields)
       ) { request in
@@ -163,11 +166,11 @@ extension AccountService: Service {
       },
       Route(
         .put, "/api/v1/password", access: .account, operation: "changePassword",
-        summary: "Sets another password, and signs all other devices out.",
+        summary: "Changes the password and signs all other devices out.",
         body: .json([RouteField("password", .string), RouteField("new_password", .string)]),
         answers: [
-          (204, "It is set."), (400, "The request is malformed."), (403, "The old password is wrong."),
-          (429, "Too many passwords were wrong; Retry-After says when."), Self.noQuorum,
+          (204, "The password was changed."), (400, "The request is malformed."), (403, "The old password is wrong."),
+          (429, "Too many wrong passwords. See Retry-After."), Self.noQuorum,
         ]
       ) { request in
         try await self.changePassword(
@@ -182,8 +185,8 @@ extension AccountService: Service {
   private var sessions: [Route] {
     [
       Route(
-        .get, "/api/v1/sessions", access: .account, operation: "sessions", summary: "The devices that are signed in.",
-        answers: [(200, "The newest use first."), Self.noQuorum],
+        .get, "/api/v1/sessions", access: .account, operation: "sessions", summary: "Lists the signed-in devices.",
+        answers: [(200, "The sessions, most recently used first."), Self.noQuorum],
         result: .json([RouteField("sessions", .array(of: .object(SignIn.fields)))])
       ) { request in
         let account = try request.account
@@ -194,16 +197,16 @@ extension AccountService: Service {
       Route(
         .delete, "/api/v1/sessions", access: .account, operation: "signOutEverywhere",
         summary: "Signs all devices out.",
-        answers: [(204, "None is signed in any more."), Self.noQuorum]
+        answers: [(204, "All devices are signed out."), Self.noQuorum]
       ) { request in
         try await self.signOut(nil, of: request.account.userID)
         return WebResponse(204)
       },
       Route(
         .put, "/api/v1/sessions/{session_id:uuid}", access: .account, operation: "nameDevice",
-        summary: "Gives a device another name.", body: .json([RouteField("device", .string, "At most 64 bytes.")]),
+        summary: "Renames a device.", body: .json([RouteField("device", .string, "At most 64 bytes.")]),
         answers: [
-          (204, "It has the name."), (400, "The request is malformed."), (404, "No such device is signed in."),
+          (204, "The device was renamed."), (400, "The request is malformed."), (404, "No such device is signed in."),
           Self.noQuorum,
         ]
       ) { request in
@@ -214,7 +217,7 @@ extension AccountService: Service {
       Route(
         .delete, "/api/v1/sessions/{session_id:uuid}", access: .account, operation: "signOut",
         summary: "Signs one device out.",
-        answers: [(204, "It is not signed in any more."), (400, "No session's id."), Self.noQuorum]
+        answers: [(204, "The device is signed out."), (400, "session_id is not a UUID."), Self.noQuorum]
       ) { request in
         try await self.signOut(try request.id("session_id"), of: request.account.userID)
         return WebResponse(204)
@@ -227,7 +230,7 @@ extension AccountService: Service {
     [
       Route(
         .get, "/api/v1/streams", access: .account, operation: "streams",
-        summary: "What plays now, and on which device.",
+        summary: "Lists the active streams and their devices.",
         answers: [(200, "The streams."), Self.noQuorum],
         result: .json([RouteField("streams", .array(of: .object(PlayingStream.fields)))])
       ) { request in
@@ -238,18 +241,20 @@ extension AccountService: Service {
         .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
         operation: "renewStream",
         summary:
-          "Keeps a stream's place, and its addresses good; a player asks each 20 seconds. stream_id is the manifest's"
+          "Renews a stream's slot and media URLs. A player must call it every 20 seconds. stream_id is the manifest's"
           + " playback_session_id.",
         answers: [
-          (200, "It goes on."), (400, "No stream's id."),
-          (403, "The device is not signed in any more, or the title was taken down."),
-          (402, "The account has no plan any more."),
-          (409, "It was ended, another has its place, or the plan is smaller."), Self.noQuorum,
+          (200, "The stream was renewed."), (400, "stream_id is not a UUID."),
+          (403, "The device is no longer signed in, or the title was taken down."),
+          (402, "The account no longer has a plan."),
+          (409, "The stream was ended or lost its slot, or the plan was downgraded."), Self.noQuorum,
         ],
         result: .json([
           RouteField("held_until_ms", .integer, format: "int64"),
-          RouteField("media_pass", .string, "In addresses from now on in the place of what stands behind /media/."),
-          RouteField("is_plan_larger", .boolean, isRequired: false, "A new manifest may have larger pictures."),
+          RouteField("media_pass", .string, "Replaces the path segment after /media/ in all later media URLs."),
+          RouteField(
+            "is_plan_larger", .boolean, isRequired: false,
+            "The plan was upgraded: a new manifest may offer higher resolutions."),
         ])
       ) { request in
         let account = try request.account
@@ -265,8 +270,8 @@ extension AccountService: Service {
       },
       Route(
         .delete, "/api/v1/streams/{stream_id:uuid}", access: .account, operation: "endStream",
-        summary: "Ends a stream, on whatever device it plays: another may begin at once.",
-        answers: [(204, "It has no place any more."), (400, "No stream's id."), Self.noQuorum]
+        summary: "Ends a stream on any of the account's devices and frees its slot immediately.",
+        answers: [(204, "The stream has ended."), (400, "stream_id is not a UUID."), Self.noQuorum]
       ) { request in
         try await self.streams.end(try request.id("stream_id"), of: request.account.userID)
         return WebResponse(204)
@@ -278,7 +283,7 @@ extension AccountService: Service {
 extension WebRequest {
   /// An id in the path.
   func id(_ name: String) throws(Problem) -> UUID {
-    guard let id = UUID(parameters[name] ?? "") else { throw .badRequest("\(name) is no UUID.") }
+    guard let id = UUID(parameters[name] ?? "") else { throw .badRequest("\(name) is not a UUID.") }
     return id
   }
 }

@@ -108,21 +108,22 @@ extension AccountService {
   var personRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/account", access: .account, operation: "ownAccount", summary: "The account's address and plan.",
+        .get, "/api/v1/account", access: .account, operation: "ownAccount",
+        summary: "Returns the account's email address and plan.",
         answers: [(200, "The account."), Self.noQuorum],
         result: .json([
           RouteField("email", .string, isRequired: false), RouteField("country", .string, isRequired: false),
-          RouteField("plan", .oneOf(Plan.names), isRequired: false, "None until one is paid for."),
+          RouteField("plan", .oneOf(Plan.names), isRequired: false, "Absent until the account subscribes."),
           RouteField("max_streams", .integer, isRequired: false),
-          RouteField("max_lines", .integer, isRequired: false, "The largest picture's."),
-          RouteField("has_billing", .boolean, isRequired: false, "Plans are sold: /api/v1/billing."),
+          RouteField("max_lines", .integer, isRequired: false, "Highest video resolution, in lines."),
+          RouteField("has_billing", .boolean, isRequired: false, "Whether billing is enabled. See /api/v1/billing."),
         ])
       ) { request in WebResponse(json: try await self.summary(of: request.account.userID)) },
       Route(
         .put, "/api/v1/account/country", access: .account, operation: "setCountry",
-        summary: "Sets where the account's people live; titles are shown where that and their address allow it.",
-        body: .json([RouteField("country", .string, "Two letters (ISO 3166).")]),
-        answers: [(204, "It is set."), (400, "There is no such country."), Self.noQuorum]
+        summary: "Sets the account's country. A title must be licensed both there and at the viewer's IP address.",
+        body: .json([RouteField("country", .string, "ISO 3166 country code, such as GB.")]),
+        answers: [(204, "The country was set."), (400, "There is no such country."), Self.noQuorum]
       ) { request in
         let userID = try request.account.userID
         _ = try await self.available.acting(for: .user(userID)).execute(
@@ -132,13 +133,13 @@ extension AccountService {
       },
       Route(
         .get, "/api/v1/account/data", access: .account, operation: "personalData",
-        summary: "All that is known of the account's people.",
+        summary: "Exports all personal data of the account and its profiles.",
         query: [
           RouteField(
             "before_ms", .integer, format: "int64", isRequired: false,
-            "Where a viewing history continues: asks for what is older.")
+            "Returns viewing history older than this time. Use continues_before_ms of the previous response.")
         ],
-        answers: [(200, "A member for each kind of thing."), (400, "before_ms is no time."), Self.noQuorum],
+        answers: [(200, "One field for each kind of data."), (400, "before_ms is not an integer."), Self.noQuorum],
         result: .json([])
       ) { request in
         let before = try request.query.optional("before_ms")?.integer(in: .min ... .max) ?? .max
@@ -146,11 +147,11 @@ extension AccountService {
       },
       Route(
         .post, "/api/v1/account/erasure", access: .account, operation: "eraseAccount",
-        summary: "Deletes the account and all that is known of its people, for good.",
+        summary: "Permanently deletes the account and all its personal data.",
         body: .json([RouteField("password", .string)]),
         answers: [
-          (204, "It is gone."), (400, "The request is malformed."), (403, "The password is wrong."),
-          (429, "Too many passwords were wrong; Retry-After says when."), Self.noQuorum,
+          (204, "The account was deleted."), (400, "The request is malformed."), (403, "The password is wrong."),
+          (429, "Too many wrong passwords. See Retry-After."), Self.noQuorum,
         ]
       ) { request in
         let userID = try request.account.userID

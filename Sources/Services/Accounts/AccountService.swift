@@ -108,7 +108,8 @@ public final class AccountService {
   func signUp(_ request: SignUpRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
     if areUsersMigrating() {
       throw Problem(
-        503, "busy", "Sign-ups are paused", "Users of an older release are being migrated.", retryAfterSeconds: 5)
+        503, "busy", "Sign-ups are paused", "Users from an older release are being migrated. Retry shortly.",
+        retryAfterSeconds: 5)
     }
     let digest = try await digest(of: request.email)
     let userID = ids.id("account")
@@ -169,7 +170,7 @@ public final class AccountService {
       rows = try await strong.read(select)
     }
     guard let secret: String = try rows.first?.required("secret") else {
-      throw .request(.overloaded("nobody could say what addresses are keyed by"))
+      throw .request(.overloaded("the key for hashing email addresses could not be read"))
     }
     return [UInt8](secret.utf8)
   }

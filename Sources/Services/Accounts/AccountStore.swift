@@ -149,7 +149,7 @@ public final class AccountStore {
       if case .applied = try await session.change([fence] + statements) { return answer }
       sometimes("an account's change made again")
     }
-    throw QueryFailure.request(.overloaded("too many change one account"))
+    throw QueryFailure.request(.overloaded("too many concurrent changes to one account"))
   }
 }
 

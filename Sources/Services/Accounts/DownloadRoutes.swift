@@ -9,17 +9,18 @@ extension DownloadRefusal: ProblemConvertible {
     switch self {
     case .full(let downloads):
       Problem(
-        409, "downloads", "No room for another download",
-        "The plan has no more. Give one of these back: DELETE /api/v1/downloads/ and its download_id.",
+        409, "downloads", "Too many downloads",
+        "The plan's limit is reached. Remove one of those listed with DELETE /api/v1/downloads/{download_id}.",
         members: [JSON.Member("downloads", .array(downloads.map(\.json)))])
     case .tooMany(let milliseconds):
       Problem(
-        429, "downloads-returned", "Too many downloads were given back", "Their addresses are still good for a while.",
+        429, "downloads-returned", "Too many downloads were removed recently",
+        "Wait until their media URLs expire. See Retry-After.",
         retryAfterSeconds: Int(milliseconds / 1000) + 1)
     case .gone:
       Problem(
         404, "no-download", "This device has no such download",
-        "It has ended, or was given back: ask for the title again.")
+        "It has expired or was removed. Download the title again.")
     }
   }
 }
@@ -37,9 +38,9 @@ extension Download {
 
   static let fields = [
     RouteField("download_id", .string, format: "uuid"),
-    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's, where it has signed in."),
-    RouteField("device", .string, "Its name."), RouteField("video_id", .string),
-    RouteField("profile_id", .string, format: "uuid", "Who wanted it."),
+    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's session, if it is signed in."),
+    RouteField("device", .string, "The device name."), RouteField("video_id", .string),
+    RouteField("profile_id", .string, format: "uuid", "The profile that requested the download."),
     RouteField("expires_at_ms", .integer, format: "int64"),
   ]
 }
@@ -49,7 +50,7 @@ extension AccountService {
     [
       Route(
         .get, "/api/v1/downloads", access: .account, operation: "downloads",
-        summary: "The titles that the account's devices keep.",
+        summary: "Lists the downloads on the account's devices.",
         answers: [(200, "The downloads."), Self.noQuorum],
         result: .json([RouteField("downloads", .array(of: .object(Download.fields)))])
       ) { request in
@@ -58,8 +59,8 @@ extension AccountService {
       },
       Route(
         .delete, "/api/v1/downloads/{download_id:uuid}", access: .account, operation: "endDownload",
-        summary: "Gives a download back, on whatever device it is: another title may have its place at once.",
-        answers: [(204, "It has no place any more."), (400, "No download's id."), Self.noQuorum]
+        summary: "Removes a download from any of the account's devices and frees its slot immediately.",
+        answers: [(204, "The download was removed."), (400, "download_id is not a UUID."), Self.noQuorum]
       ) { request in
         try await self.downloads.end(try request.id("download_id"), of: request.account.userID)
         return WebResponse(204)

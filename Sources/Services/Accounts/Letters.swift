@@ -33,12 +33,14 @@ enum LetterKind: String, CaseIterable {
 
   fileprivate var audience: String { "marquee-letter-\(rawValue)" }
   fileprivate var lastsSeconds: Int64 { self == .password ? 3600 : 7 * 86_400 }
-  fileprivate var subject: String { self == .password ? "Another password for Marquee" : "Your address at Marquee" }
+  fileprivate var subject: String {
+    self == .password ? "Reset your Marquee password" : "Confirm your email for Marquee"
+  }
 
   fileprivate var beginning: String {
     switch self {
-    case .address: "This address has an account at Marquee now. Confirm that it is yours:"
-    case .password: "Somebody wants to set another password for your account at Marquee. Within an hour you can:"
+    case .address: "A Marquee account was created with this email address. Please confirm that it is yours."
+    case .password: "We received a request to reset your Marquee password. You have one hour to set a new one."
     }
   }
 }
@@ -51,7 +53,7 @@ extension AccountService {
   private static let lettersAtOnce = 20
   /// Each time after twice as long: for 42 minutes in all, and within the hour that `deliver` looks back.
   private static let maxTries: Int64 = 8
-  static let noPost = Problem(404, "no-post", "No letters are written here", "An operator has to set mail.url.")
+  static let noPost = Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
 
   private static let nobody = UUID(high: 0, low: 0)
 
@@ -116,11 +118,11 @@ extension AccountService {
     guard let address: String = try row?.optional("email") else { return true }
     let code = try await code(kind, for: userID)
     let link =
-      post.site.isEmpty ? "enter this code:" : "open \(post.site)/\(kind.rawValue)#\(code)\nor enter this code:"
-    let text = "\(kind.beginning)\n\n\(link)\n\n\(code)\n\nIf it was not you, do nothing: nothing changes.\n"
+      post.site.isEmpty ? "Enter this code:" : "Open \(post.site)/\(kind.rawValue)#\(code)\nor enter this code:"
+    let text = "\(kind.beginning)\n\n\(link)\n\n\(code)\n\nIf this was not you, you can ignore this email.\n"
     let letter = Letter(recipient: address, subject: kind.subject, text: text)
     guard let failure = await suspend({ post.mailer.send(letter, completion: $0) }) else { return true }
-    logger.warning("a letter was not sent", ["kind": kind.rawValue, "why": "\(failure)"])
+    logger.warning("an email could not be sent", ["kind": kind.rawValue, "why": "\(failure)"])
     return false
   }
 
@@ -152,15 +154,15 @@ extension AccountService {
   // MARK: Routes
 
   var letterRoutes: [Route] {
-    let code = RouteField("code", .string, "The letter's.")
+    let code = RouteField("code", .string, "The code from the email.")
     return [
       Route(
         .post, "/api/v1/password/letters", access: .open, operation: "forgotPassword",
-        summary: "Writes a letter to an account's address with which another password can be set.",
+        summary: "Sends a password reset email.",
         body: .json([RouteField("email", .string, format: "email")]),
         answers: [
-          (204, "If the address has an account, it gets a letter."), (400, "The request is malformed."),
-          (404, "No letters are written here."), Self.noQuorum,
+          (204, "An email is sent if the address has an account."), (400, "The request is malformed."),
+          (404, "Email is not configured."), Self.noQuorum,
         ]
       ) { request in
         let email = try request.json["email"].email()
@@ -173,11 +175,12 @@ extension AccountService {
       },
       Route(
         .put, "/api/v1/password/forgotten", access: .open, operation: "resetPassword",
-        summary: "Sets another password by a letter's code, and signs all devices out.",
+        summary: "Sets a new password with the code from a reset email and signs all devices out.",
         body: .json([code, RouteField("new_password", .string)]),
         answers: [
-          (204, "It is set."), (400, "The request is malformed."), (403, "The code is not good any more."),
-          (429, "Too many passwords are being set; Retry-After says when."), Self.noQuorum,
+          (204, "The password was changed."), (400, "The request is malformed."),
+          (403, "The code is invalid or has expired."),
+          (429, "Too many password changes. See Retry-After."), Self.noQuorum,
         ]
       ) { request in
         let (userID, mark) = try self.read(try request.json["code"].text(maxBytes: 1024), .password)
@@ -192,9 +195,10 @@ extension AccountService {
       },
       Route(
         .put, "/api/v1/account/address", access: .open, operation: "confirmAddress",
-        summary: "Confirms by a letter's code that an account's address is its owner's.", body: .json([code]),
+        summary: "Confirms the account's email address with the code from the confirmation email.", body: .json([code]),
         answers: [
-          (204, "It is."), (400, "The request is malformed."), (403, "The code is not good any more."), Self.noQuorum,
+          (204, "The email address is confirmed."), (400, "The request is malformed."),
+          (403, "The code is invalid or has expired."), Self.noQuorum,
         ]
       ) { request in
         let (userID, _) = try self.read(try request.json["code"].text(maxBytes: 1024), .address)

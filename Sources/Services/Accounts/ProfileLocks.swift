@@ -64,14 +64,14 @@ extension AccountService {
     [
       Route(
         .put, "/api/v1/profiles/{profile_id:uuid}/pin", access: .account, operation: "lockProfile",
-        summary: "Gives a profile a PIN, or takes it away. Whoever has opened it by an older one is out.",
+        summary: "Sets or removes a profile's PIN. Devices that unlocked it with an earlier PIN must unlock it again.",
         body: .json([
-          RouteField("pin", .string, isRequired: false, "4 to 8 digits; null: none from now on."),
-          RouteField("password", .string, "The account's."),
+          RouteField("pin", .string, isRequired: false, "4 to 8 digits, or null to remove the PIN."),
+          RouteField("password", .string, "The account password."),
         ]),
         answers: [
-          (204, "So it is."), (400, "The request is malformed."), (403, "The password is wrong."),
-          (404, "The account has no such profile."), (429, "Too many passwords were wrong; Retry-After says when."),
+          (204, "The PIN was set or removed."), (400, "The request is malformed."), (403, "The password is wrong."),
+          (404, "The account has no such profile."), (429, "Too many wrong passwords. See Retry-After."),
           Self.noQuorum,
         ]
       ) { request in
@@ -80,12 +80,13 @@ extension AccountService {
       },
       Route(
         .post, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "unlockProfile",
-        summary: "Opens a locked profile on this device, until another one is opened there.",
+        summary: "Unlocks a profile on this device, until the device unlocks another one.",
         body: .json([RouteField("pin", .string)]),
         answers: [
-          (200, "An access token that opens it; those that follow do, too."), (400, "The request is malformed."),
-          (403, "The PIN is wrong."), (404, "The profile has no PIN, or is none of this account."),
-          (429, "Too many PINs were wrong; Retry-After says when."), Self.noQuorum,
+          (200, "An access token that unlocks the profile. Refreshed tokens also unlock it."),
+          (400, "The request is malformed."),
+          (403, "The PIN is wrong."), (404, "The profile has no PIN or does not belong to this account."),
+          (429, "Too many wrong PINs. See Retry-After."), Self.noQuorum,
         ], result: .json(SignedIn.accessFields)
       ) { request in
         let token = try await self.unlock(try request.id("profile_id"), with: try request.json["pin"].pin(), request)
@@ -93,8 +94,10 @@ extension AccountService {
       },
       Route(
         .delete, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "closeProfile",
-        summary: "Closes the locked profile that is open on this device, as before a child has it.",
-        answers: [(200, "An access token that opens none; older ones end within minutes."), Self.noQuorum],
+        summary: "Locks the profile that is unlocked on this device, for example before a child uses the device.",
+        answers: [
+          (200, "An access token that unlocks no profile. Earlier tokens expire within minutes."), Self.noQuorum,
+        ],
         result: .json(SignedIn.accessFields)
       ) { request in
         guard let tokens = self.tokens else { throw AccountFailure.noSecret }
@@ -109,7 +112,7 @@ extension RequestValue {
   fileprivate func pin() throws(Problem) -> String {
     let text = (try? text()) ?? ""
     guard (4...8).contains(text.utf8.count), text.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else {
-      throw refused("A text of 4 to 8 digits is needed, such as \"0417\".")
+      throw refused("Expected a string of 4 to 8 digits, such as \"0417\".")
     }
     return text
   }

@@ -41,8 +41,8 @@ struct ProfileDetails {
     RouteField("name", .string), RouteField("avatar_url", .string, isRequired: false),
     RouteField(
       "maturity_level", .oneOf(levels), isRequired: false,
-      "What it may watch. Left out, a new profile is an adult's, and one that is there stays what it is."),
-    RouteField("language", .string, isRequired: false, "Such as en or pt-BR (BCP 47)."),
+      "Limits what the profile may watch. Default: adult for a new profile, unchanged for an existing one."),
+    RouteField("language", .string, isRequired: false, "BCP 47 language tag, such as en or pt-BR."),
   ]
 }
 
@@ -65,15 +65,15 @@ struct KnownProfile {
 
   fileprivate static let fields =
     [RouteField("profile_id", .string, format: "uuid")] + ProfileDetails.fields
-    + [RouteField("is_locked", .boolean, "Whether a PIN opens it.")]
+    + [RouteField("is_locked", .boolean, "Whether the profile has a PIN.")]
 }
 
 extension AccountService {
   static let maxProfiles = 5
   private static let passwordField = RouteField(
     "password", .string, isRequired: false,
-    "The account's: needed to change a locked profile, and to let somebody watch more than without it.")
-  private static let needsPassword = (403, "The account's password is needed, and missing or wrong.")
+    "The account password. Required to change a locked profile or to allow a higher maturity level.")
+  private static let needsPassword = (403, "The account password is required, and is missing or wrong.")
 
   func profiles(of userID: UUID) async throws(QueryFailure) -> [KnownProfile] {
     let found = try await available.acting(for: .user(userID)).execute([
@@ -166,8 +166,8 @@ extension AccountService {
   var profileRoutes: [Route] {
     [
       Route(
-        .get, "/api/v1/profiles", access: .user, operation: "profiles", summary: "The account's profiles.",
-        answers: [(200, "Who may watch."), (503, "No node that has them answers.")],
+        .get, "/api/v1/profiles", access: .user, operation: "profiles", summary: "Lists the account's profiles.",
+        answers: [(200, "The profiles."), (503, "No replica responded.")],
         result: .json([RouteField("profiles", .array(of: .object(KnownProfile.fields)))])
       ) { request in
         WebResponse(
@@ -177,8 +177,8 @@ extension AccountService {
         .post, "/api/v1/profiles", access: .account, operation: "addProfile", summary: "Adds a profile.",
         body: .json(ProfileDetails.fields + [Self.passwordField]),
         answers: [
-          (201, "It is there."), (400, "The request is malformed."), Self.needsPassword,
-          (409, "The account has as many as it may."),
+          (201, "The profile was created."), (400, "The request is malformed."), Self.needsPassword,
+          (409, "The account has too many profiles."),
           Self.noQuorum,
         ], result: .json([RouteField("profile_id", .string, format: "uuid")])
       ) { request in
@@ -189,7 +189,7 @@ extension AccountService {
         summary: "Changes a profile.",
         body: .json(ProfileDetails.fields + [Self.passwordField]),
         answers: [
-          (204, "It is changed."), (400, "The request is malformed."), Self.needsPassword,
+          (204, "The profile was changed."), (400, "The request is malformed."), Self.needsPassword,
           (404, "The account has no such profile."),
           Self.noQuorum,
         ]
@@ -201,8 +201,9 @@ extension AccountService {
         .delete, "/api/v1/profiles/{profile_id:uuid}", access: .account, operation: "removeProfile",
         summary: "Removes a profile.",
         answers: [
-          (204, "It is gone."), (400, "No profile's id."), (403, "It has a PIN, which goes first."),
-          (409, "It is the last one."), Self.noQuorum,
+          (204, "The profile was removed."), (400, "profile_id is not a UUID."),
+          (403, "The profile has a PIN. Remove the PIN first."),
+          (409, "The last profile cannot be removed."), Self.noQuorum,
         ]
       ) { request in
         try await self.remove(try request.id("profile_id"), of: request.account.userID)

@@ -23,8 +23,8 @@ extension AccountService {
       },
       Route(
         .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
-        summary: "Signs the browser out whose cookie this is.",
-        answers: [(204, "It is signed out."), (403, "Another site asks."), Self.noQuorum]
+        summary: "Signs out the browser session that the cookie identifies.",
+        answers: [(204, "The browser is signed out."), (403, "The request is cross-origin."), Self.noQuorum]
       ) { request in
         try request.checkOrigin()
         if let shown = self.tokens?.read(request.sessionCookie, nowSeconds: self.clock.wallSeconds) {
@@ -44,10 +44,12 @@ extension AccountService {
     Route(
       .post, "\(Self.path)/\(name)", access: .open, importance: fields.isEmpty ? .playback : .account,
       operation: operation,
-      summary: "As POST \(other), for Marquee's own pages: the refresh token is a cookie.", body: .json(fields),
+      summary: "Like POST \(other), but for Marquee's own web pages: the refresh token is kept in a cookie.",
+      body: .json(fields),
       answers: [
         (200, "The browser is signed in."), (400, "The request is malformed."),
-        (403, "Not let in, or another site asks."), (409, "The address has an account."), Self.noQuorum,
+        (403, "Authentication failed, or the request is cross-origin."),
+        (409, "The email address already has an account."), Self.noQuorum,
       ], result: .json(Self.pageFields)
     ) { request in
       try request.checkOrigin()
@@ -88,7 +90,8 @@ extension WebRequest {
       head.value(of: "sec-fetch-site").map { $0 == "same-origin" }
       ?? ["http", "https"].contains { "\($0)://\(head.host)" == head.value(of: "origin") }
     guard isOwn else {
-      throw Problem(403, "origin", "This is for Marquee's own pages", "Applications sign in at /api/v1/sessions.")
+      throw Problem(
+        403, "origin", "This route is only for Marquee's own web pages", "Applications sign in at /api/v1/sessions.")
     }
   }
 }

@@ -63,7 +63,7 @@ public final class StaffService {
     let member = try await member(name)
     guard try await accounts.isRight(password, of: [UInt8](subject.utf8), from: request.place, member?.password),
       let member
-    else { throw Problem(403, "password", "Not let in", "The name or the password is wrong.") }
+    else { throw Problem(403, "password", "Sign-in failed", "The name or the password is wrong.") }
     accounts.logger.info("a member of staff signed in", ["name": name, "from": request.host])
     let now = accounts.clock.wallSeconds
     let claims = BearerClaims(
@@ -78,7 +78,8 @@ public final class StaffService {
     guard let bearer, bearer.subject.hasPrefix(Self.subjectPrefix) else { return }
     let member = try await member(String(bearer.subject.dropFirst(Self.subjectPrefix.count)))
     guard let member, member.version == bearer.sessionID else {
-      throw Problem(403, "signed-out", "Not signed in any more", "You were changed or removed since. Sign in again.")
+      throw Problem(
+        403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
     }
   }
 
@@ -86,7 +87,8 @@ public final class StaffService {
     let name = request.parameters["name"] ?? ""
     let isPlain = name.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || ".-_".contains($0)) }
     guard isPlain, name.utf8.count <= maxNameBytes else {
-      throw .badRequest("A name has up to \(maxNameBytes) small letters, digits, dots, dashes and underscores.")
+      throw .badRequest(
+        "A name may have up to \(maxNameBytes) lower-case letters, digits, dots, hyphens and underscores.")
     }
     return name
   }
@@ -98,7 +100,7 @@ public final class StaffService {
     let password = try await accounts.hashed(request.json["password"].newPassword(of: nil), from: request.place)
     try await confirm(request.bearer)
     guard try await members().count(where: { $0.name != name }) < Self.maxMembers else {
-      throw Problem(409, "staff", "No room for another member", "There are \(Self.maxMembers): remove one first.")
+      throw Problem(409, "staff", "Too many staff members", "The limit is \(Self.maxMembers). Remove one first.")
     }
     let version = CQLValue.uuid(request.ids.id())
     // Only an earlier try of this very change makes the condition fail.
@@ -123,7 +125,7 @@ extension StaffService: Service {
     let name = RouteField("name", .string)
     let password = RouteField("password", .string, format: "password")
     let roles = RouteField("roles", .array(of: .oneOf(StaffRole.names)))
-    let refusals = [(400, "The request is malformed."), (403, "Not let in."), AccountService.noQuorum]
+    let refusals = [(400, "The request is malformed."), (403, "Authentication failed."), AccountService.noQuorum]
     return [
       // Content teams reach this listener alone, and it is the one that speaks TLS.
       Route(
@@ -131,11 +133,13 @@ extension StaffService: Service {
         summary: "Signs a member of staff in.", body: .json([name, password]),
         answers: [(201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords.")]
           + refusals,
-        result: .json([RouteField("access_token", .string), RouteField("expires_in", .integer, "Seconds.")])
+        result: .json([
+          RouteField("access_token", .string), RouteField("expires_in", .integer, "Lifetime of the token, in seconds."),
+        ])
       ) { try await self.signIn($0) },
       Route(
         .get, "/staff", access: .operations, listener: .admin, operation: "staff",
-        summary: "All members of staff, by name.", answers: [(200, "The members."), AccountService.noQuorum],
+        summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), AccountService.noQuorum],
         result: .json([RouteField("members", .array(of: .object([name, roles])))])
       ) { _ in
         let members = try await self.members().map {
@@ -146,11 +150,11 @@ extension StaffService: Service {
       Route(
         .put, "/staff/{name}", access: .operations, listener: .admin, operation: "putStaff",
         summary: "Adds a member of staff, or gives one a new password and roles.", body: .json([password, roles]),
-        answers: [(204, "The member can sign in."), (409, "There are too many.")] + refusals
+        answers: [(204, "The member can sign in."), (409, "There are too many staff members.")] + refusals
       ) { try await self.put($0) },
       Route(
         .delete, "/staff/{name}", access: .operations, listener: .admin, operation: "removeStaff",
-        summary: "Removes a member of staff, whose token ends within 15 minutes.",
+        summary: "Removes a member of staff. Their tokens expire within 15 minutes.",
         answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
       ) { try await self.remove($0) },
     ]

@@ -30,31 +30,33 @@ private struct CustomerAccount {
 }
 
 extension AccountService {
-  private static let noAccount = Problem(404, "no-account", "No account has this address")
-  private static let absent = (404, "No account has this address.")
+  private static let noAccount = Problem(404, "no-account", "No account has this email address")
+  private static let absent = (404, "No account has this email address.")
 
   var supportRoutes: [Route] {
     [
       Route(
         .get, "/accounts/{email}", access: .support, listener: .admin, operation: "account",
-        summary: "An account by its e-mail address: its plan, its devices, and what plays.",
+        summary: "Looks up an account by email address: its plan, devices, streams and downloads.",
         answers: [(200, "The account."), Self.absent, Self.noQuorum], result: .json(CustomerAccount.fields)
       ) { request in
         WebResponse(json: try await self.customer(self.customerID(request)).json)
       },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
-        summary: "Gives an account another plan, where plans are not sold.",
+        summary: "Changes an account's plan. Available only when billing is disabled.",
         body: .json([RouteField("plan", .oneOf(Plan.names))]),
         answers: [
-          (204, "It has the plan."), (400, "No such plan."), (409, "Plans are sold."), Self.absent, Self.noQuorum,
+          (204, "The plan was changed."), (400, "No such plan."), (409, "Billing is enabled."), Self.absent,
+          Self.noQuorum,
         ]
       ) { request in
         let plan = try request.json["plan"].oneOf(Plan.names)
         let userID = try await self.customerID(request)
         guard !self.arePlansSold else {
           throw Problem(
-            409, "plans-are-sold", "Plans are sold here", "To give something: marquee billing credit, extend or gift.")
+            409, "plans-are-sold", "Plans cannot be set directly while billing is enabled",
+            "Use marquee billing credit, extend or gift instead.")
         }
         let update = "UPDATE marquee.users SET subscription = ? WHERE user_id = ? IF EXISTS"
         guard try await self.strong.settle(update, [.text(plan), .uuid(userID)]) else { throw Self.noAccount }
@@ -63,7 +65,7 @@ extension AccountService {
       Route(
         .delete, "/accounts/{email}/sessions", access: .support, listener: .admin, operation: "signOutCustomer",
         summary: "Signs all devices of an account out.",
-        answers: [(204, "None is signed in any more."), Self.absent, Self.noQuorum]
+        answers: [(204, "All devices are signed out."), Self.absent, Self.noQuorum]
       ) { request in
         let userID = try await self.customerID(request)
         try await self.signOut(nil, of: userID)
@@ -71,8 +73,8 @@ extension AccountService {
       },
       Route(
         .delete, "/accounts/{email}", access: .support, listener: .admin, operation: "eraseCustomer",
-        summary: "Deletes an account and all that is known of its people, for good.",
-        answers: [(204, "It is gone."), Self.absent, Self.noQuorum]
+        summary: "Permanently deletes an account and all its personal data.",
+        answers: [(204, "The account was deleted."), Self.absent, Self.noQuorum]
       ) { request in
         let userID = try await self.customerID(request)
         try await self.erase(userID)

@@ -100,7 +100,7 @@ public final class BillingService {
       } catch let failure as ProviderFailure {
         count("provider_failures", "")
         return logger.warning(
-          "the payment provider has not answered", ["account": "\(record.id)", "why": "\(failure)"])
+          "a call to the payment provider failed", ["account": "\(record.id)", "why": "\(failure)"])
       }
     }
   }
@@ -178,7 +178,8 @@ public final class BillingService {
         do { try await subscriber.tell(event, number: number, of: record.id) } catch {
           count("event_failures", "")
           logger.warning(
-            "an event was not taken", ["by": subscriber.name, "account": "\(record.id)", "why": "\(error)"])
+            "a billing event could not be delivered",
+            ["by": subscriber.name, "account": "\(record.id)", "why": "\(error)"])
           break
         }
         told[subscriber.name] = number
@@ -239,13 +240,15 @@ extension BillingService: Service {
       }
     }
     let late = ServiceGauge(
-      "billing_late_seconds", "How long the account has waited that is due longest.", schedule?.lateSeconds ?? 0)
-    return total("payments", "Payments that this node has seen to their end.", by: "outcome", ["succeeded", "failed"])
+      "billing_late_seconds", "Seconds that the most overdue account has waited for billing.",
+      schedule?.lateSeconds ?? 0)
+    return total("payments", "Payments completed by this node, by outcome.", by: "outcome", ["succeeded", "failed"])
       + total(
-        "webhooks", "The provider's webhooks; a stray one is of a charge that no books have.", by: "outcome",
+        "webhooks", "Payment provider webhooks, by outcome. A stray one reports a charge that is not in the ledger.",
+        by: "outcome",
         WebhookOutcome.allCases.map(\.rawValue))
-      + total("provider_failures", "Calls of the provider without an answer.")
-      + total("event_failures", "Events and letters that were not taken.") + [late]
+      + total("provider_failures", "Failed calls to the payment provider.")
+      + total("event_failures", "Failed deliveries of billing events and emails.") + [late]
   }
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {

@@ -52,7 +52,7 @@ final class BillingStore {
   private static let table = "marquee_strong.billing"
   /// Each one that fails is another's success.
   private static let maxTries = 24
-  private static let crowded = QueryFailure.request(.overloaded("too many change one account's billing"))
+  private static let crowded = QueryFailure.request(.overloaded("too many concurrent billing changes to one account"))
   /// What a request leaves undone is taken up after so long; twice as long each time, up to 43 minutes.
   private static let taskMilliseconds: Int64 = 5000
   private static let maxDoublings: Int64 = 9
@@ -211,7 +211,7 @@ extension ResultRow {
   /// - Throws: where somebody has written something else there.
   func body<Value: StoredObject>(_ column: String = "body") throws(QueryFailure) -> Value {
     guard let json = try? JSON(parsing: required(column) as String), let value = Value(json) else {
-      throw .invalid("a row of billing holds no \(Value.self)")
+      throw .invalid("a billing row is not a valid \(Value.self)")
     }
     return value
   }

@@ -8,23 +8,24 @@ import Query
 import Web
 
 extension BillingService {
-  static let noQuorum = (503, "Too few nodes are up, or the payment provider does not answer.")
+  static let noQuorum = (503, "Too few nodes are up, or the payment provider is unavailable.")
   /// As how many wishes a page for a card counts.
   private static let setupWeight: Int64 = 5
   private static let root = "/api/v1/billing"
-  private static let code = RouteField("code", .string, isRequired: false, "A promotion's.")
+  private static let code = RouteField("code", .string, isRequired: false, "A promotion code.")
   private static let returnPath = RouteField(
-    "return_path", .string, isRequired: false, "Where the provider's page leads back to; /membership if left out.")
+    "return_path", .string, isRequired: false,
+    "Path to return to from the payment provider's page. Default: /membership.")
 
   var customerRoutes: [Route] {
     [
       Route(
         .get, Self.root, access: .account, operation: "billing",
-        summary: "The account's subscription, and what each plan would cost.",
+        summary: "Returns the account's subscription and what each plan would cost.",
         query: [Self.code],
         answers: [
-          (200, "How it stands."), (400, "The request is malformed."), (404, "No such code."),
-          (409, "The code was used."), Self.noQuorum,
+          (200, "The billing overview."), (400, "The request is malformed."), (404, "No such code."),
+          (409, "The code was already redeemed."), Self.noQuorum,
         ],
         result: .json(Overview.fields)
       ) { request in
@@ -33,16 +34,17 @@ extension BillingService {
       },
       change(
         .put, "/subscription", "choosePlan",
-        "Subscribes, or changes the plan: to a larger one at once, to a smaller one at the period's end.",
+        "Subscribes or changes the plan. An upgrade applies immediately, a downgrade at the end of the period.",
         [
           RouteField("plan", .oneOf(Plan.names)), Self.code, Self.returnPath,
           RouteField(
-            "expected_total", .integer, isRequired: false, "The offer's total; nothing is done if it is another by now."
+            "expected_total", .integer, isRequired: false,
+            "The total shown in the offer. The request fails if the total has changed."
           ),
         ], choose),
       change(
         .put, "/subscription/ending", "cancelSubscription",
-        "Cancels, or takes that back. Now: the days that are left become credit.",
+        "Cancels the subscription or undoes a cancellation. Cancelling immediately credits the unused days.",
         [RouteField("when", .oneOf(["period_end", "now", "never"]))]
       ) { request, record in
         let when = try request.json["when"].oneOf(["period_end", "now", "never"])
@@ -52,8 +54,8 @@ extension BillingService {
       },
       change(
         .put, "/subscription/pause", "pauseSubscription",
-        "Pauses from the period's end on. Choosing a plan ends a pause.",
-        [RouteField("months", .integer, "1 to 3; 0 takes it back.")]
+        "Pauses the subscription at the end of the period. Choosing a plan ends a pause.",
+        [RouteField("months", .integer, "1 to 3, or 0 to cancel a scheduled pause.")]
       ) { request, record in
         let months = try request.json["months"].integer(in: 0...3)
         try await self.act(on: &record) { try $0.setEnding(false, pauseMonths: months) }
@@ -64,20 +66,24 @@ extension BillingService {
         try await self.act(on: &record) { try $0.pay(returnURL: url) }
       },
       change(
-        .delete, "/payments", "abandonPayment", "Gives up a payment that waits for a second factor.", nil, abandon),
+        .delete, "/payments", "abandonPayment", "Cancels a payment that is waiting for authentication.", nil, abandon),
       change(
-        .post, "/refresh", "refreshBilling", "Asks the provider how things stand: for who comes back from its page.",
+        .post, "/refresh", "refreshBilling",
+        "Fetches the latest state from the payment provider. Call it on return from the provider's page.",
         nil
       ) { _, record in
         try await self.act(on: &record) { _ in }
       },
-      change(.post, "/gifts", "redeemGift", "Makes a gift's code credit.", [RouteField("code", .string)], redeem),
+      change(
+        .post, "/gifts", "redeemGift", "Redeems a gift code as account credit.", [RouteField("code", .string)], redeem),
       Route(
         .post, Self.root + "/card-setups", access: .account, operation: "beginCardSetup",
-        summary: "The provider's page on which the customer gives a card.", body: .json([Self.returnPath]),
+        summary: "Creates a page at the payment provider where the customer enters a card.",
+        body: .json([Self.returnPath]),
         answers: [
-          (201, "Open it."), (400, "The request is malformed."), (403, "The account is deleted."),
-          (422, "Nothing is sold in its country."), (429, "It has asked too often today."), Self.noQuorum,
+          (201, "The URL to open."), (400, "The request is malformed."), (403, "The account is deleted."),
+          (422, "No plans are sold in the account's country."), (429, "The daily limit of billing changes is reached."),
+          Self.noQuorum,
         ],
         result: .json([RouteField("url", .string, format: "uri")]), handler: beginSetup),
     ]
@@ -91,12 +97,13 @@ extension BillingService {
       method, Self.root + path, access: .account, operation: operation, summary: summary,
       body: body.map(RouteBody.json) ?? .none,
       answers: [
-        (200, "It is done."), (202, "A payment is pending: open its action_url if it has one, and refresh."),
-        (400, "The request is malformed."), (402, "There is no card, or it did not pay."),
+        (200, "The updated billing overview."),
+        (202, "A payment is pending: open its action_url if it has one, and refresh."),
+        (400, "The request is malformed."), (402, "The account has no card, or the payment failed."),
         (403, "The account is deleted."),
-        (404, "No such code."), (409, "It does not suit how the account stands."),
-        (422, "Nothing is sold in its country."),
-        (429, "It has asked too often today."), Self.noQuorum,
+        (404, "No such code."), (409, "The request conflicts with the account's billing state."),
+        (422, "No plans are sold in the account's country."),
+        (429, "The daily limit of billing changes is reached."), Self.noQuorum,
       ], result: .json(Overview.fields)
     ) { request in
       var record = try await self.own(request)
@@ -108,7 +115,7 @@ extension BillingService {
         last.returnURL != nil
       {
         throw Problem(
-          402, "declined", "The card did not pay",
+          402, "declined", "The card payment failed",
           "Nothing was charged (\(last.failure ?? "declined")). Try another card.")
       }
       return WebResponse(record.books.pending == nil ? 200 : 202, json: try Overview(record.books, nil).json)
@@ -137,7 +144,7 @@ extension BillingService {
   private static func returnURL(_ request: WebRequest) throws(Problem) -> String {
     let path = try request.json.optional("return_path")?.text(maxBytes: 512) ?? "/membership"
     guard path.hasPrefix("/"), path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
-      throw request.json["return_path"].refused("A path is needed, such as /membership.")
+      throw request.json["return_path"].refused("Expected a path, such as /membership.")
     }
     return request.arrival.origin + path
   }
@@ -182,7 +189,9 @@ extension BillingService {
     let setup = try await provider.beginSetup(for: record.id, customer: customer, currency: currency, returnURL: url)
     try await store.change(&record) {
       // A card is its customer's, and another request may have made another one.
-      guard [nil, customer].contains($0.books.standing.customerID) else { throw Problem.busy("Ask again.") }
+      guard [nil, customer].contains($0.books.standing.customerID) else {
+        throw Problem.busy("Another card setup ran at the same time. Try again.")
+      }
       $0.books.move(to: country)
       try $0.books.countWish(weight: Self.setupWeight)
       $0.books.standing.customerID = customer

@@ -41,6 +41,6 @@ final class InvoiceNumbers {
       case .unknown: continue
       }
     }
-    throw QueryFailure.request(.overloaded("too many want an invoice's number"))
+    throw QueryFailure.request(.overloaded("too many concurrent requests for an invoice number"))
   }
 }

@@ -10,24 +10,27 @@ struct Overview {
   }
 
   private static let offer = [
-    RouteField("plan", .oneOf(Plan.names)), RouteField("price", .integer, "A month's."),
+    RouteField("plan", .oneOf(Plan.names)), RouteField("price", .integer, "Monthly price, in minor units."),
     RouteField("max_streams", .integer), RouteField("max_lines", .integer),
-    RouteField("total", .integer, "What today's invoice for it would come to, with tax."),
-    RouteField("to_pay", .integer, "What the card would pay of that."),
+    RouteField("total", .integer, "Total of today's invoice for this plan, including tax."),
+    RouteField("to_pay", .integer, "The part of the total that would be charged to the card."),
     RouteField("renews_on", .string, format: "date"),
-    RouteField("next_total", .integer, "What that day's invoice comes to."),
-    RouteField("is_trial", .boolean), RouteField("is_later", .boolean, "It would begin only with the next period."),
+    RouteField("next_total", .integer, "Total of the invoice on renews_on."),
+    RouteField("is_trial", .boolean),
+    RouteField("is_later", .boolean, "Whether the plan would start only with the next period."),
   ]
 
   static let fields = [
     RouteField("state", .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue))),
     optional("plan", .oneOf(Plan.names)), optional("next_plan", .oneOf(Plan.names)),
-    optional("next_day", .string, "When it renews, ends, pauses or goes on, or its payment is tried again."),
-    optional("next_total", .integer, "What the invoice past due comes to, else the next one."),
+    optional("next_day", .string, "Date of the next renewal, end, pause, resumption or payment retry."),
+    optional("next_total", .integer, "Total of the past-due invoice, or else of the next invoice."),
     optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
-    optional("country", .string), RouteField("countries", .array(of: .string), "Where something is sold."),
+    optional("country", .string), RouteField("countries", .array(of: .string), "Countries where plans are sold."),
     optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
-    optional("promotion", .object([RouteField("percent", .integer), RouteField("months", .integer)]), "The query's."),
+    optional(
+      "promotion", .object([RouteField("percent", .integer), RouteField("months", .integer)]),
+      "The promotion that the code parameter names."),
     optional("credit", .integer), RouteField("offers", .array(of: .object(offer))),
     optional(
       "card",
@@ -41,7 +44,7 @@ struct Overview {
         RouteField("state", .oneOf(["pending", "succeeded", "failed"])), optional("action_url", .string),
         optional("failure", .string),
       ]),
-      "The last one."),
+      "The most recent payment."),
   ]
 
   let json: JSON

@@ -34,7 +34,7 @@ final class Prices {
     if !isFresh, let known, clock.now < known.until { return known.book }
     let versions = try await versions().map { json in
       guard let version = try? PriceBook.Version(RequestValue(json)) else {
-        throw Problem.inside("A price book is damaged.")
+        throw Problem.inside("A stored price book is corrupt.")
       }
       return version
     }
@@ -55,7 +55,8 @@ final class Prices {
         [.text("\(from)"), .text(value.json.text)])
     else {
       throw Problem(
-        409, "price-book", "Prices that hold do not change", "A new version has a day of its own, from \(first) on.",
+        409, "price-book", "Published prices cannot be changed",
+        "A new version needs a date that no other version has, on or after \(first).",
         pointer: "/from")
     }
     known = nil
@@ -104,7 +105,7 @@ struct Codes {
       "INSERT INTO \(Self.table) (digest, promotion) VALUES (?, ?) IF NOT EXISTS",
       [.text(Self.digest(of: promotion.code)), .text(promotion.json.text)])
     guard try await self.promotion(promotion.code) == promotion else {
-      throw Problem(409, "exists", "It is there already", "Another promotion has this code.", pointer: "/code")
+      throw Problem(409, "exists", "The promotion code already exists", "Choose another code.", pointer: "/code")
     }
   }
 

@@ -20,12 +20,13 @@ extension BillingService {
     return [
       Route(
         .get, "/api/v1/billing/documents", access: .account, operation: "billingDocuments",
-        summary: "The account's invoices and credit notes, the newest first.", query: [Cursors.field],
-        answers: [(200, "A page of them."), (400, "The cursor is not of this list."), Self.noQuorum],
+        summary: "Lists the account's invoices and credit notes, newest first.", query: [Cursors.field],
+        answers: [(200, "A page of documents."), (400, "The cursor is invalid."), Self.noQuorum],
         result: .json([RouteField("documents", .array(of: .object(document))), Cursors.nextField]), handler: documents),
       Route(
-        .get, "/receipts/{code}/{format}", access: .open, operation: "receipt", summary: "A document, as html or pdf.",
-        answers: [(200, "The document."), (404, "The address is wrong, or has run out."), Self.noQuorum],
+        .get, "/receipts/{code}/{format}", access: .open, operation: "receipt",
+        summary: "Returns an invoice or credit note. The format is html or pdf.",
+        answers: [(200, "The document."), (404, "The URL is invalid or has expired."), Self.noQuorum],
         result: .binary,
         handler: receipt),
     ]
@@ -64,9 +65,9 @@ extension BillingService {
       let id = UUID(claims.subject), let place = claims.id.flatMap({ Int64($0) }), format == "html" || format == "pdf",
       let receipt = Receipt(
         of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id))
-    else { throw Problem.notFound("Open it again from your account.") }
+    else { throw Problem.notFound("The link is invalid or has expired. Open it again from your account.") }
     guard format == "pdf" else { return WebResponse(page: receipt.html) }
-    guard let bytes = receipt.pdf else { throw Problem.inside("No PDF could be made.") }
+    guard let bytes = receipt.pdf else { throw Problem.inside("The PDF could not be generated.") }
     var response = WebResponse(200, contentType: "application/pdf", bytes: bytes)
     response.head.add("Content-Disposition", "inline; filename=\"\(receipt.fileName).pdf\"")
     response.head.add("Cache-Control", "no-store")

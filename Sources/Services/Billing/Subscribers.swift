@@ -41,7 +41,7 @@ final class Subscriber {
       let headers = [FetchHeader("Content-Type", "application/json"), FetchHeader("Marquee-Signature", signature)]
       let answer = try await fetch.send(
         FetchRequest(.post, url, headers: headers, body: .bytes(body), maxBodyBytes: 64 << 10, timeout: .seconds(3)))
-      guard answer.isSuccess else { throw ProviderFailure("it answers \(answer.status)") }
+      guard answer.isSuccess else { throw ProviderFailure("the endpoint returned HTTP \(answer.status)") }
     }
   }
 

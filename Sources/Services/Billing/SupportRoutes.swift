@@ -11,22 +11,23 @@ import Web
 extension BillingService {
   private static let account = "/billing/accounts/{user_id:uuid}"
   private static let malformed = (400, "The request is malformed.")
-  private static let unsuited = (409, "It does not suit how things stand.")
+  private static let unsuited = (409, "The request conflicts with the current state.")
   private static let sequence = RouteField(
-    "after", .integer, isRequired: false, "An event's sequence; left out: from the first.")
+    "after", .integer, isRequired: false, "Start after this event sequence number. Default: from the first event.")
 
   var supportRoutes: [Route] {
     let kinds = Adjustment.Kind.allCases.map(\.rawValue)
     let adjustment = [
       RouteField("kind", .oneOf(kinds)), RouteField("reason", .string),
       RouteField(
-        "amount", .integer, isRequired: false, "Minor units, or an extension's days; a refund without one is in full."),
-      RouteField("payment", .integer, isRequired: false, "The one to refund."),
+        "amount", .integer, isRequired: false,
+        "Amount in minor units, or days for an extension. Omit it for a full refund."),
+      RouteField("payment", .integer, isRequired: false, "Number of the payment to refund."),
     ]
     let routes = [
       support(
         .get, "", "customerBilling",
-        "An account's subscription, documents, payments and adjustments; each list counts from 1."
+        "Returns an account's subscription, documents, payments and adjustments. Each list is numbered from 1."
       ) { _, record in
         let books = try await self.numbered(record.id).books
         let documents = books.documents.map { $0.json.adding([JSON.Member("number", $0.number.json)]) }
@@ -36,7 +37,7 @@ extension BillingService {
         ])
       },
       support(
-        .get, "/events", "customerBillingEvents", "What has happened to it, a hundred at a time.",
+        .get, "/events", "customerBillingEvents", "Lists an account's billing events, 100 at a time.",
         query: [Self.sequence]
       ) { request, record in
         let events = try await self.store.events(
@@ -44,11 +45,13 @@ extension BillingService {
         return .object(["events": .array(events.map { $1.json.adding([JSON.Member("sequence", .integer($0))]) })])
       },
       support(
-        .post, "/replays", "replayBillingEvents", "Sends its events to the company's other systems again.",
+        .post, "/replays", "replayBillingEvents", "Resends an account's billing events to billing.event_urls.",
         [Self.sequence]
       ) { request, record in
         let after = try request.json.optional("after")?.integer(in: 0 ... .max) ?? 0
-        guard self.hasSystems else { throw Problem(409, "no-systems", "Events go nowhere", "Set billing.event_urls.") }
+        guard self.hasSystems else {
+          throw Problem(409, "no-systems", "No event endpoints are configured", "Set billing.event_urls.")
+        }
         try await self.store.change(&record) { record in
           for (name, told) in record.tasks.told where name != "mail" { record.tasks.told[name] = min(told, after) }
         }
@@ -56,9 +59,10 @@ extension BillingService {
       },
       support(
         .post, "/adjustments", "adjustBilling",
-        "Refunds, credits or extends; above a limit it waits for a second person.", adjustment, handle: adjust),
+        "Issues a refund, credit or extension. Above a limit, a second person must approve it.", adjustment,
+        handle: adjust),
       support(
-        .put, "/adjustments/{number}", "reviewAdjustment", "Approves or rejects one that waits.",
+        .put, "/adjustments/{number}", "reviewAdjustment", "Approves or rejects a pending adjustment.",
         [RouteField("is_approved", .boolean)]
       ) { request, record in
         let (place, isApproved) = (
@@ -72,7 +76,7 @@ extension BillingService {
     ]
     guard provider is TestProvider else { return routes }
     let clock = support(
-      .put, "/clock", "moveTestClock", "Puts its calendar ahead, so that it renews now.",
+      .put, "/clock", "moveTestClock", "Advances an account's test clock, for example to trigger a renewal.",
       [RouteField("days_ahead", .integer)]
     ) { request, record in
       let days = try request.json["days_ahead"].integer(in: 0...3650)
@@ -93,13 +97,14 @@ extension BillingService {
       method, Self.account + path, access: .support, listener: .admin, operation: operation, summary: summary,
       body: body.map(RouteBody.json) ?? .none, query: query,
       answers: [
-        (200, "As its rows have it."), Self.malformed, (403, "Its author cannot approve it."),
-        (404, "It has had no billing."),
-        Self.unsuited, (422, "Nothing is sold in its country."), Self.noQuorum,
+        (200, "The result, in its stored form."), Self.malformed,
+        (403, "An adjustment cannot be approved by its author."),
+        (404, "The account has no billing history."),
+        Self.unsuited, (422, "No plans are sold in the account's country."), Self.noQuorum,
       ], result: .json([])
     ) { request in
       var record = try await self.store.read(request.parameter("user_id").uuid())
-      guard record.version > 0 else { throw Problem(404, "no-customer", "This account has had no billing") }
+      guard record.version > 0 else { throw Problem(404, "no-customer", "This account has no billing history") }
       return WebResponse(json: try await handle(request, &record))
     }
   }
@@ -125,11 +130,11 @@ extension BillingService {
 
   var priceRoutes: [Route] {
     [
-      operate(.get, "/prices", "priceBook", "The price book's versions, the oldest first.", nil) { _ in
+      operate(.get, "/prices", "priceBook", "Lists the versions of the price book, oldest first.", nil) { _ in
         .object(["versions": .array(try await self.store.prices.versions())])
       },
       operate(
-        .post, "/prices", "publishPrices", "Adds a version, which holds from its day on.",
+        .post, "/prices", "publishPrices", "Publishes a price book version, which takes effect on its from date.",
         [
           RouteField("from", .string, format: "date"), RouteField("sellers", .object([])),
           RouteField("markets", .array(of: .object([]))),
@@ -139,11 +144,13 @@ extension BillingService {
         return .object([])
       },
       operate(
-        .post, "/promotions", "addPromotion", "So many percent off the first months, once for each account.",
+        .post, "/promotions", "addPromotion",
+        "Creates a promotion code: a percentage off the first months, once per account.",
         [
           RouteField("code", .string), RouteField("percent", .integer), RouteField("months", .integer),
           RouteField(
-            "until", .string, format: "date", isRequired: false, "The first day on which it is taken no more."),
+            "until", .string, format: "date", isRequired: false,
+            "The first day on which the code is no longer accepted."),
         ]
       ) { request in
         var promotion = Promotion()
@@ -153,14 +160,14 @@ extension BillingService {
           request.json["months"].integer(in: 1...36), request.json.optional("until")?.day()
         )
         if let until = promotion.until, until < Day(atMilliseconds: self.world.clock.wallMilliseconds) {
-          throw request.json["until"].refused("That day is past.")
+          throw request.json["until"].refused("The date is in the past.")
         }
         try await self.codes.add(promotion)
         return promotion.json
       },
       operate(
-        .post, "/gifts", "addGift", "A code that is worth an amount, once. It is told now, and not kept.",
-        [RouteField("amount", .integer, "Minor units."), RouteField("currency", .string)], addGift),
+        .post, "/gifts", "addGift", "Creates a single-use gift code. The code is returned once and is not stored.",
+        [RouteField("amount", .integer, "Amount in minor units."), RouteField("currency", .string)], addGift),
     ]
   }
 
@@ -171,7 +178,7 @@ extension BillingService {
     Route(
       method, "/billing" + path, access: .operations, listener: .admin, operation: operation, summary: summary,
       body: body.map(RouteBody.json) ?? .none,
-      answers: [(200, "It is so."), Self.malformed, Self.unsuited, Self.noQuorum], result: .json([])
+      answers: [(200, "The request succeeded."), Self.malformed, Self.unsuited, Self.noQuorum], result: .json([])
     ) { WebResponse(json: try await handle($0)) }
   }
 

@@ -12,17 +12,17 @@ enum WebhookOutcome: String, CaseIterable {
 
 extension BillingService {
   private static let maxWebhookBytes = 256 << 10
-  private static let unknown = Problem(404, "no-customer", "This is about nobody who is known here")
+  private static let unknown = Problem(404, "no-customer", "The event refers to an unknown customer or payment")
 
   var webhookRoute: Route {
     Route(
       .post, "/api/v1/billing/webhooks", access: .open, maxBodyBytes: UInt64(Self.maxWebhookBytes),
       operation: "paymentWebhook",
-      summary: "Takes an event of the payment provider, signed in Stripe-Signature.", body: .binary,
+      summary: "Receives a payment provider event, signed in the Stripe-Signature header.", body: .binary,
       answers: [
-        (200, "It is taken; only where it is applied has anything been booked."),
-        (400, "Its signature is wrong, or old."),
-        (404, "It is about nobody who is known here."), (413, "It is too long."), Self.noQuorum,
+        (200, "The event was accepted. It changed billing records only if the outcome is applied."),
+        (400, "The signature is invalid or has expired."),
+        (404, "The event refers to an unknown customer or payment."), (413, "The body is too large."), Self.noQuorum,
       ], result: .json([RouteField("outcome", .oneOf(WebhookOutcome.allCases.map(\.rawValue)))])
     ) { request in
       let body = try await request.body.collect(maxBytes: Self.maxWebhookBytes)
@@ -53,14 +53,15 @@ extension BillingService {
       let (record, outcome) = try await refresh(reference.account)
       let payment = record.books.payments[place: reference.payment]
       if payment?.state == .pending || payment?.state == .succeeded && payment?.providerID == id { return outcome }
-      logger.error("a charge is in no books: refund it", ["account": "\(record.id)", "charge": id])
+      logger.error(
+        "a charge is not in the ledger: refund it at the payment provider", ["account": "\(record.id)", "charge": id])
       return .stray
     case .dispute(let id):
       let dispute = try await provider.dispute(id)
       guard let reference = dispute.reference else { return .ignored }
       var record = try await refresh(reference.account).record
       guard let payment = record.books.payments[place: reference.payment] else { throw Self.unknown }
-      guard payment.state != .pending else { throw ProviderFailure("its payment is not settled") }
+      guard payment.state != .pending else { throw ProviderFailure("the disputed payment is still pending") }
       guard payment.providerID == dispute.paymentID else { throw Self.unknown }
       guard let state = dispute.state else { return .ignored }
       let before = payment.dispute

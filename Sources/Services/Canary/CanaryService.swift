@@ -15,7 +15,7 @@ struct ProbeFailure: Error, CustomStringConvertible {
 struct NothingToProbe: Error {
   var reason: String
 
-  static let noSchema = NothingToProbe(reason: "the services' tables are missing")
+  static let noSchema = NothingToProbe(reason: "the service tables are missing")
 }
 
 private final class Probe {
@@ -46,7 +46,7 @@ private final class Probe {
 public final class CanaryService {
   /// Playback is to start within it: a later answer is a failure.
   private static let timeoutSeconds = 2
-  private static let late = "no answer within \(timeoutSeconds) s"
+  private static let late = "no response within \(timeoutSeconds) s"
 
   private let probes: [Probe]
   private let world: World
@@ -109,7 +109,7 @@ public final class CanaryService {
       ])
     }
     let objective =
-      "\(ErrorBudget.objectivePercent)% right within \(Self.timeoutSeconds) s:"
+      "\(ErrorBudget.objectivePercent)% succeed within \(Self.timeoutSeconds) s:"
       + " each probe may fail \(ErrorBudget.allowedFailures) times in \(ErrorBudget.windowDays) days"
     return .object(["objective": .string(objective), "probes": .array(lines)])
   }
@@ -123,13 +123,14 @@ extension CanaryService: Service {
   public var routes: [Route] {
     let line = [
       RouteField("name", .string), RouteField("count", .integer), RouteField("failures", .integer),
-      RouteField("budget_left", .integer, "How many more may fail."),
+      RouteField("budget_left", .integer, "Failures left in the error budget."),
       RouteField("state", .string, "The last outcome: ok, or why it fails or waits."),
     ]
     return [
       Route(
         .get, "/canary", access: reading, listener: .admin, operation: "canary",
-        summary: "What this node's probes have found since it started.", answers: [(200, "A line a probe.")],
+        summary: "Returns the results of this node's canary probes since it started.",
+        answers: [(200, "One entry per probe.")],
         result: .json([RouteField("objective", .string), RouteField("probes", .array(of: .object(line)))])
       ) { _ in WebResponse(json: self.report) }
     ]
@@ -139,8 +140,10 @@ extension CanaryService: Service {
     func family(_ name: String, _ help: String, _ value: (Probe) -> Int) -> [ServiceGauge] {
       probes.map { ServiceGauge(name, help, value($0), label: ("probe", $0.name)) }
     }
-    return family("canary_probes_total", "Probes made.", \.count)
-      + family("canary_failures_total", "Probes that were refused, wrong or late.", \.failures)
-      + family("canary_error_budget_left", "How many more probes may fail.") { $0.budget.left(at: world.clock.now) }
+    return family("canary_probes_total", "Canary probes run.", \.count)
+      + family("canary_failures_total", "Canary probes that failed, returned a wrong result or timed out.", \.failures)
+      + family("canary_error_budget_left", "Failures left in the probe's error budget.") {
+        $0.budget.left(at: world.clock.now)
+      }
   }
 }

@@ -30,7 +30,7 @@ public final class StoreProbes {
     let expected = acknowledged
     let rows = try await session.execute("SELECT beat FROM marquee.canary WHERE node = ?", [node])
     let found: Int64 = try rows.first?.optional("beat") ?? 0
-    if let expected, found < expected { throw ProbeFailure(description: "an acknowledged write is not there") }
+    if let expected, found < expected { throw ProbeFailure(description: "an acknowledged write is missing") }
   }
 
   /// Nobody else writes the row, so the condition must hold.
@@ -40,7 +40,7 @@ public final class StoreProbes {
     let update = "UPDATE marquee_strong.canary SET beat = ? WHERE node = ? IF beat = ?"
     switch try await session.strong.change(update, [.int((last ?? 0) &+ 1), node, .int(last)]) {
     case .applied: break
-    case .refused: throw ProbeFailure(description: "a condition that holds was refused")
+    case .refused: throw ProbeFailure(description: "a conditional write was rejected although its condition was true")
     case .unknown: throw ProbeFailure(description: "the outcome is unknown")
     }
   }

@@ -84,7 +84,9 @@ public final class ViewerProbes {
     let bytes = [UInt8]("\(method.rawValue) \(path) HTTP/1.1\r\n\(fields)\r\n\r\n".utf8)
     var parser = RequestParser()
     unsafe parser.feed(bytes.span.bytes)
-    guard case .head(let head)? = try parser.next() else { throw ProbeFailure(description: "a request without a head") }
+    guard case .head(let head)? = try parser.next() else {
+      throw ProbeFailure(description: "the probe's own request could not be parsed")
+    }
     return head
   }
 

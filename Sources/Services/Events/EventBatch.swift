@@ -18,14 +18,14 @@ struct PlaybackEvent {
   var error: String?
 
   fileprivate static let fields = [
-    RouteField("sequence", .integer, "Its number in the playback. Sent again as it was, it is counted once."),
+    RouteField("sequence", .integer, "Sequence number within the playback. An event resent unchanged is counted once."),
     RouteField("kind", .oneOf(Kind.allCases.map(\.rawValue))),
-    RouteField("at_ms", .integer, format: "int64", "Since 1970: within the last day."),
+    RouteField("at_ms", .integer, format: "int64", "Event time in Unix milliseconds, within the last day."),
     RouteField(
       "duration_ms", .integer, isRequired: false,
-      "start: until the first picture; rebuffer: how long it stood; heartbeat, stop: played since the last heartbeat."),
-    RouteField("bitrate", .integer, isRequired: false, "Kilobits a second: of what was played, or is switched to."),
-    RouteField("error", .string, isRequired: false, "The player's name for it."),
+      "start: time to first frame. rebuffer: stall time. heartbeat, stop: time played since the last heartbeat."),
+    RouteField("bitrate", .integer, isRequired: false, "The bitrate played or switched to, in kbit/s."),
+    RouteField("error", .string, isRequired: false, "The player's error code."),
   ]
 
   fileprivate init(_ json: RequestValue, now: Int64) throws(Problem) {
@@ -34,10 +34,11 @@ struct PlaybackEvent {
     kind = Kind(rawValue: try json["kind"].oneOf(Kind.allCases.map(\.rawValue))) ?? .error
     atMilliseconds = try json["at_ms"].integer(in: 0 ... .max)
     guard atMilliseconds <= now + EventBatch.maxAheadMilliseconds else {
-      throw json["at_ms"].refused("That is in the future: it is \(now) now. Set the clock by an answer's Date.")
+      throw json["at_ms"].refused(
+        "The time is in the future (now: \(now)). Set the clock from a response's Date header.")
     }
     guard atMilliseconds >= now - Hour.maxLate * Hour.milliseconds else {
-      throw json["at_ms"].refused("That is more than a day ago, and counted no more: leave the event out.")
+      throw json["at_ms"].refused("The event is more than a day old and can no longer be counted. Leave it out.")
     }
     durationMilliseconds = try json.optional("duration_ms")?.integer(in: 0...Hour.milliseconds) ?? 0
     bitrate = try json.optional("bitrate")?.integer(in: 0...1_000_000) ?? 0
@@ -60,7 +61,7 @@ struct EventBatch {
   var events: [PlaybackEvent]
 
   static let fields = [
-    Profile.field, RouteField("playback_session_id", .string, format: "uuid", "The manifest's."),
+    Profile.field, RouteField("playback_session_id", .string, format: "uuid", "From the manifest response."),
     RouteField("video_id", .string),
     RouteField("device_type", .string, "\(devices.joined(separator: ", ")); any other is counted as other."),
     RouteField("events", .array(of: .object(PlaybackEvent.fields)), "At most \(maxEvents)."),
@@ -70,7 +71,7 @@ struct EventBatch {
   init(_ json: RequestValue, now: Int64) throws(Problem) {
     sessionID = try json["playback_session_id"].uuid()
     guard let began = TimeUUIDs.milliseconds(of: sessionID), began <= now + Self.maxAheadMilliseconds else {
-      throw json["playback_session_id"].refused("No manifest has answered this one.")
+      throw json["playback_session_id"].refused("Expected the playback_session_id of a manifest response.")
     }
     beganMilliseconds = began
     videoID = try json["video_id"].identifier(maxBytes: Title.maxIDBytes)

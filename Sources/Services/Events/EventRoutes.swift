@@ -11,17 +11,19 @@ extension EventService: Service {
     [
       Route(
         .post, "/api/v1/playback/events", access: .profile, lookup: .remembered, importance: .browsing,
-        operation: "playbackEvents", summary: "Takes a player's events, about a minute's at a time. May be sent again.",
+        operation: "playbackEvents",
+        summary: "Records a batch of player events. Send one about every minute. Retries are safe.",
         body: .json(EventBatch.fields),
-        answers: [(204, "They will be counted, once."), (429, "The account sends too many.")] + Profile.refusals
+        answers: [(204, "The events will be counted once."), (429, "The account is sending too many events.")]
+          + Profile.refusals
       ) { request in
         try await self.take(request)
         return WebResponse(204)
       },
       Route(
         .get, "/charts/{region}", access: .operations, listener: .admin, operation: "chart",
-        summary: "What is played most in a country, or in the world, with the margin of each count.",
-        answers: [(200, "The most played first.")], result: .json([])
+        summary: "Lists the most played titles in a country or worldwide, with each count's margin of error.",
+        answers: [(200, "The titles, most played first.")], result: .json([])
       ) { request in
         let isKnown = [Chart.world, Chart.nowhere].contains(request.parameters["region"])
         let region = request.parameter("region")
@@ -29,11 +31,12 @@ extension EventService: Service {
       },
       Route(
         .get, "/quality", access: .operations, listener: .admin, operation: "quality",
-        summary: "Sums of players' events.",
+        summary: "Returns playback quality totals from player events.",
         query: [
-          RouteField("by", .oneOf(Quality.groups + ["hour"])), RouteField("hours", .integer, "The last ones."),
+          RouteField("by", .oneOf(Quality.groups + ["hour"])),
+          RouteField("hours", .integer, "Number of recent hours to include."),
           RouteField("video_id", .string, isRequired: false),
-        ], answers: [(200, "Those with the most starts first; hours in order.")], result: .json([])
+        ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")], result: .json([])
       ) { request in WebResponse(json: try await self.sums(request.query)) },
     ]
   }

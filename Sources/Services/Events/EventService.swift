@@ -45,7 +45,7 @@ public final class EventService {
   public func stop() { for job in backgroundJobs { job.stop() } }
 
   public var gauges: [ServiceGauge] {
-    [ServiceGauge("playback_events_total", "Players' events that were taken, repeated ones too.", takenEvents)]
+    [ServiceGauge("playback_events_total", "Player events accepted, including duplicates.", takenEvents)]
   }
 
   /// Has a play counted for the charts; it may be told again.
@@ -64,7 +64,8 @@ public final class EventService {
     var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
       throw Problem(
-        429, "rate", "Too many events", "An account may send \(Self.eventsPerSecond) a second: send these again later.",
+        429, "rate", "Too many events",
+        "The limit is \(Self.eventsPerSecond) events per second for each account. Resend these later.",
         retryAfterSeconds: EventBatch.maxEvents / Self.eventsPerSecond)
     }
     batch.videoID = try await title(holding: batch.videoID)

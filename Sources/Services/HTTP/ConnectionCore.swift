@@ -160,9 +160,9 @@ public struct ConnectionCore: Core {
     requestDeadline = .never
     switch phase {
     case .waiting where parser.isWithinRequest:
-      beginRefusal(HTTPRefusal(408, "the request's head took too long"), into: &out)
+      beginRefusal(HTTPRefusal(408, "timed out waiting for the request headers"), into: &out)
     case .waiting, .flushing: close(into: &out)
-    case .serving where isBodyWanted: failBody(HTTPRefusal(408, "the request's body took too long"), into: &out)
+    case .serving where isBodyWanted: failBody(HTTPRefusal(408, "timed out waiting for the request body"), into: &out)
     case .serving, .closing: break
     }
   }
@@ -339,7 +339,9 @@ public struct ConnectionCore: Core {
         requestDeadline = .never
         out.append(.bodyEnd)
       case nil:
-        if peerEnded { failBody(HTTPRefusal(400, "the request's body ends too early"), into: &out) }
+        if peerEnded {
+          failBody(HTTPRefusal(400, "the connection closed before the request body was complete"), into: &out)
+        }
       case .head?: fatalError("a head within a body: \(parser)")
       }
     } catch {

@@ -28,7 +28,7 @@ struct HeadParser {
     else { throw HTTPRefusal(400, "the request line is malformed") }
     let version = try Self.version(line[(second + 1)...])
     guard let method = HTTPMethod(rawValue: String(decoding: line[..<first], as: UTF8.self)) else {
-      throw HTTPRefusal(501, "the method is not known here")
+      throw HTTPRefusal(501, "the request method is not supported")
     }
     let target = try requestTarget(line[(first + 1)..<second], method: method)
     head = RequestHead(method: method, version: version, target: target, bytes: [])
@@ -40,9 +40,9 @@ struct HeadParser {
     let bytes = Array(text)
     guard bytes.count == 8, bytes.starts(with: "HTTP/".utf8), bytes[5].isASCIIDigit, bytes[6] == UInt8(ascii: "."),
       bytes[7].isASCIIDigit
-    else { throw HTTPRefusal(400, "the version is malformed") }
+    else { throw HTTPRefusal(400, "the HTTP version is malformed") }
     guard bytes[5] == UInt8(ascii: "1"), bytes[7] <= UInt8(ascii: "1") else {
-      throw HTTPRefusal(505, "HTTP/1.0 and HTTP/1.1 are spoken here")
+      throw HTTPRefusal(505, "only HTTP/1.0 and HTTP/1.1 are supported")
     }
     return bytes[7] == UInt8(ascii: "1") ? .http11 : .http10
   }
@@ -52,7 +52,7 @@ struct HeadParser {
   ) throws(HTTPRefusal) -> HTTPTarget {
     if text.first == UInt8(ascii: "/") { return try HTTPTarget(text) }
     if text.elementsEqual("*".utf8) {
-      guard method == .options else { throw HTTPRefusal(400, "the target * is for OPTIONS") }
+      guard method == .options else { throw HTTPRefusal(400, "the request target * is only valid with OPTIONS") }
       return .asterisk
     }
     for scheme in ["http://", "https://"] where text.count > scheme.utf8.count {
@@ -64,21 +64,23 @@ struct HeadParser {
       if rest[slash...].first == UInt8(ascii: "/") { return try HTTPTarget(rest[slash...]) }
       return try HTTPTarget(ArraySlice([UInt8(ascii: "/")] + rest[slash...]))
     }
-    throw HTTPRefusal(400, "the target is malformed")
+    throw HTTPRefusal(400, "the request target is malformed")
   }
 
   /// `host[:port]` (RFC 3986 section 3.2) without a user name, and not empty (RFC 9110 section 4.2.1).
   private static func host(_ text: ArraySlice<UInt8>) throws(HTTPRefusal) -> String {
     var host = text
     if text.first == UInt8(ascii: "[") {
-      guard let bracket = text.firstIndex(of: UInt8(ascii: "]")) else { throw HTTPRefusal(400, "a malformed host") }
+      guard let bracket = text.firstIndex(of: UInt8(ascii: "]")) else {
+        throw HTTPRefusal(400, "the host is malformed")
+      }
       host = text[text.startIndex...bracket]
       let address = host.dropFirst().dropLast()
       let isAddress = address.allSatisfy {
         $0.isASCIIDigit || $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: ".")
           || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains($0.asciiLowercased)
       }
-      guard !address.isEmpty, isAddress else { throw HTTPRefusal(400, "a malformed host") }
+      guard !address.isEmpty, isAddress else { throw HTTPRefusal(400, "the host is malformed") }
     } else if let colon = text.firstIndex(of: UInt8(ascii: ":")) {
       host = text[..<colon]
     }
@@ -87,7 +89,7 @@ struct HeadParser {
     let isPort =
       port.isEmpty
       || (port.first == UInt8(ascii: ":") && port.count <= 6 && port.dropFirst().allSatisfy(\.isASCIIDigit))
-    guard !host.isEmpty, isName, isPort else { throw HTTPRefusal(400, "a malformed host") }
+    guard !host.isEmpty, isName, isPort else { throw HTTPRefusal(400, "the host is malformed") }
     return String(decoding: text, as: UTF8.self)
   }
 
@@ -102,7 +104,7 @@ struct HeadParser {
   mutating func field(_ line: ArraySlice<UInt8>) throws(HTTPRefusal) {
     bytesTaken += line.count + 2
     guard bytesTaken <= limits.maxHeaderBytes, head?.fields.count ?? 0 < limits.maxHeaderCount else {
-      throw HTTPRefusal(431, "more header fields than are taken here")
+      throw HTTPRefusal(431, "the request has too many headers, or they are too large")
     }
     let (name, value) = try Self.split(line)
     guard let start = head?.bytes.count else { fatalError("a header field before its request line: \(self)") }
@@ -115,18 +117,18 @@ struct HeadParser {
 
   /// Name and value of a field line (RFC 9112 section 5), without the space around the value.
   static func split(_ line: ArraySlice<UInt8>) throws(HTTPRefusal) -> (ArraySlice<UInt8>, ArraySlice<UInt8>) {
-    if line.first == 0x20 || line.first == 0x09 { throw HTTPRefusal(400, "a folded or indented header line") }
+    if line.first == 0x20 || line.first == 0x09 { throw HTTPRefusal(400, "a header line is folded or indented") }
     guard let colon = line.firstIndex(of: UInt8(ascii: ":")), colon > line.startIndex else {
-      throw HTTPRefusal(400, "a header line without a name")
+      throw HTTPRefusal(400, "a header line has no name or no colon")
     }
     let name = line[..<colon]
-    guard name.allSatisfy(\.isTokenCharacter) else { throw HTTPRefusal(400, "a character in a header's name") }
+    guard name.allSatisfy(\.isTokenCharacter) else { throw HTTPRefusal(400, "invalid character in a header name") }
     var value = line[(colon + 1)...]
     while let first = value.first, first == 0x20 || first == 0x09 { value.removeFirst() }
     while let last = value.last, last == 0x20 || last == 0x09 { value.removeLast() }
     // Without a way out in the middle, so that many bytes are looked at at once: tokens are long.
     guard value.reduce(UInt8(0), { $0 | ($1.isFieldValueCharacter ? 0 : 1) }) == 0 else {
-      throw HTTPRefusal(400, "a character in a header's value")
+      throw HTTPRefusal(400, "invalid character in a header value")
     }
     return (name, value)
   }
@@ -137,7 +139,7 @@ struct HeadParser {
   mutating func finish() throws(HTTPRefusal) -> RequestHead {
     guard var head else { fatalError("a head without a request line: \(self)") }
     for name in Self.singletons where head.count(of: name) > 1 {
-      throw HTTPRefusal(400, "the header \(name) stands twice")
+      throw HTTPRefusal(400, "the \(name) header appears more than once")
     }
     try readHost(&head)
     try Self.readFraming(&head)
@@ -151,7 +153,7 @@ struct HeadParser {
     if let field = head.place(of: "host") {
       host = try Self.host(head.bytes[field])
     } else if head.version == .http11 {
-      throw HTTPRefusal(400, "the header host is missing")
+      throw HTTPRefusal(400, "the Host header is missing")
     }
     // An absolute target's own host is the one that counts (RFC 9112 section 3.2.2).
     head.host = targetHost ?? host
@@ -160,24 +162,28 @@ struct HeadParser {
   private static func readFraming(_ head: inout RequestHead) throws(HTTPRefusal) {
     let length = head.value(of: "content-length")
     if let coding = head.value(of: "transfer-encoding") {
-      guard length == nil else { throw HTTPRefusal(400, "a body framed in two ways") }
-      guard head.version == .http11 else { throw HTTPRefusal(400, "a transfer encoding in HTTP/1.0") }
+      guard length == nil else {
+        throw HTTPRefusal(400, "Content-Length and Transfer-Encoding cannot be used together")
+      }
+      guard head.version == .http11 else { throw HTTPRefusal(400, "Transfer-Encoding is not allowed in HTTP/1.0") }
       guard coding.lowercased() == "chunked" else {
         // Where chunked is among them but not alone, the end of the body is in doubt (section 6.3).
         let isMixed = coding.lowercased().split(whereSeparator: { $0 == "," || $0 == " " }).contains("chunked")
-        throw HTTPRefusal(isMixed ? 400 : 501, "the only transfer encoding known here is one chunked")
+        throw HTTPRefusal(isMixed ? 400 : 501, "the only supported Transfer-Encoding is chunked")
       }
       head.framing = .chunked
     } else if let length {
       guard !length.isEmpty, length.utf8.count <= 19, length.utf8.allSatisfy(\.isASCIIDigit), let bytes = UInt64(length)
-      else { throw HTTPRefusal(400, "the content length is not a number") }
+      else { throw HTTPRefusal(400, "Content-Length is not a valid number") }
       head.framing = .length(bytes)
     }
   }
 
   private static func readExpectation(_ head: inout RequestHead) throws(HTTPRefusal) {
     guard head.version == .http11, let expectation = head.value(of: "expect") else { return }
-    guard expectation.lowercased() == "100-continue" else { throw HTTPRefusal(417, "an unknown expectation") }
+    guard expectation.lowercased() == "100-continue" else {
+      throw HTTPRefusal(417, "the only supported Expect value is 100-continue")
+    }
     head.expectsContinue = head.framing == .chunked || head.framing != .none && head.framing != .length(0)
   }
 

@@ -72,7 +72,7 @@ public struct RequestParser: Core {
     guard bodyBytes <= bytes, announced <= bytes - bodyBytes else { throw refuse(Self.tooLarge) }
   }
 
-  private static let tooLarge = HTTPRefusal(413, "the body is larger than is taken here")
+  private static let tooLarge = HTTPRefusal(413, "the request body is too large")
 
   /// What of a body framed by its length is still to come, bytes; nil where it cannot be known.
   var remainingBodyBytes: UInt64? {
@@ -125,10 +125,10 @@ public struct RequestParser: Core {
     while true {
       switch state {
       case .requestLine(let skipped):
-        let over = HTTPRefusal(414, "the request line is longer than is taken here")
+        let over = HTTPRefusal(414, "the request line is too long")
         guard let line = try line(maxBytes: limits.maxRequestLineBytes, over: over) else { return nil }
         if line.isEmpty {
-          guard !skipped else { throw HTTPRefusal(400, "empty lines instead of a request") }
+          guard !skipped else { throw HTTPRefusal(400, "too many empty lines before the request line") }
           state = .requestLine(skippedEmptyLine: true)
           continue
         }
@@ -136,7 +136,7 @@ public struct RequestParser: Core {
         try parser.requestLine(line)
         state = .fields(parser)
       case .fields(var parser):
-        let over = HTTPRefusal(431, "a header line is longer than is taken here")
+        let over = HTTPRefusal(431, "a header line is too long")
         guard let line = try line(maxBytes: limits.maxHeaderLineBytes, over: over) else { return nil }
         if line.isEmpty { return .head(try beginBody(try parser.finish())) }
         // The state must not hold a second reference while the parser grows.
@@ -153,7 +153,7 @@ public struct RequestParser: Core {
         state = .fixedBody(remaining: remaining - UInt64(piece.count))
         return .body(piece)
       case .chunkSize:
-        let over = HTTPRefusal(400, "a chunk's size line is longer than is taken here")
+        let over = HTTPRefusal(400, "a chunk size line is too long")
         guard let line = try line(maxBytes: limits.maxChunkLineBytes, over: over) else { return nil }
         try beginChunk(line)
       case .chunkData(let remaining):
@@ -163,13 +163,13 @@ public struct RequestParser: Core {
         return .body(piece)
       case .chunkDataEnd:
         guard bufferedBytes >= 1 else { return nil }
-        guard buffer[start] == 0x0D else { throw HTTPRefusal(400, "a chunk is longer than it says") }
+        guard buffer[start] == 0x0D else { throw HTTPRefusal(400, "a chunk is longer than its declared size") }
         guard bufferedBytes >= 2 else { return nil }
-        guard buffer[start + 1] == 0x0A else { throw HTTPRefusal(400, "a chunk is longer than it says") }
+        guard buffer[start + 1] == 0x0A else { throw HTTPRefusal(400, "a chunk is longer than its declared size") }
         take(2)
         state = .chunkSize
       case .trailers(let taken):
-        let over = HTTPRefusal(431, "the trailers are longer than is taken here")
+        let over = HTTPRefusal(431, "the trailers are too long")
         guard let line = try line(maxBytes: limits.maxTrailerBytes - taken, over: over) else { return nil }
         if line.isEmpty {
           state = .end
@@ -201,7 +201,7 @@ public struct RequestParser: Core {
   private mutating func beginChunk(_ line: ArraySlice<UInt8>) throws(HTTPRefusal) {
     let digits = line.prefix { Hex.digit($0) != nil }
     // 15 digits are an exabyte and cannot overflow.
-    guard !digits.isEmpty, digits.count <= 15 else { throw HTTPRefusal(400, "a chunk's size is malformed") }
+    guard !digits.isEmpty, digits.count <= 15 else { throw HTTPRefusal(400, "a chunk size is malformed") }
     try Self.checkExtensions(line[digits.endIndex...])
     var size: UInt64 = 0
     for digit in digits { size = size << 4 | UInt64(Hex.digit(digit) ?? 0) }
@@ -215,7 +215,7 @@ public struct RequestParser: Core {
 
   /// `*( BWS ";" BWS name [ BWS "=" BWS ( token / quoted-string ) ] )`: checked, and of no meaning here.
   private static func checkExtensions(_ text: ArraySlice<UInt8>) throws(HTTPRefusal) {
-    let malformed = HTTPRefusal(400, "a chunk's extension is malformed")
+    let malformed = HTTPRefusal(400, "a chunk extension is malformed")
     var rest = text
     while !rest.isEmpty {
       rest = rest.drop { $0 == 0x20 || $0 == 0x09 }
@@ -251,7 +251,9 @@ public struct RequestParser: Core {
       "content-length", "transfer-encoding", "host", "authorization", "content-type", "content-encoding",
       "content-range", "trailer", "te", "connection", "expect", "range", "cookie",
     ]
-    guard !forbidden.contains(lowered) else { throw HTTPRefusal(400, "the header \(lowered) in a trailer") }
+    guard !forbidden.contains(lowered) else {
+      throw HTTPRefusal(400, "the \(lowered) header is not allowed in a trailer")
+    }
   }
 
   // MARK: the buffer
@@ -262,7 +264,9 @@ public struct RequestParser: Core {
     if index < buffer.count, buffer[index] == 0x0D {
       // A CR is only good before its LF, which may not be here yet.
       index += 1
-      guard index == buffer.count || buffer[index] == 0x0A else { throw HTTPRefusal(400, "a bare carriage return") }
+      guard index == buffer.count || buffer[index] == 0x0A else {
+        throw HTTPRefusal(400, "bare carriage return: lines must end with CRLF")
+      }
     }
     guard index - start <= maxBytes + 1 else { throw over }
     guard index < buffer.count else {
@@ -270,7 +274,9 @@ public struct RequestParser: Core {
       searched = max(start, index - 1)
       return nil
     }
-    guard index > start, buffer[index - 1] == 0x0D else { throw HTTPRefusal(400, "a bare line feed") }
+    guard index > start, buffer[index - 1] == 0x0D else {
+      throw HTTPRefusal(400, "bare line feed: lines must end with CRLF")
+    }
     let line = buffer[start..<(index - 1)]
     start = index + 1
     searched = start

@@ -38,9 +38,11 @@ public struct HTTPTarget: Equatable, Sendable {
 
   /// A target out of its path and query as they stand in the request line, from the first slash on.
   init(_ bytes: ArraySlice<UInt8>) throws(HTTPRefusal) {
-    for byte in bytes { guard byte.isTargetCharacter else { throw HTTPRefusal(400, "a character in the target") } }
+    for byte in bytes {
+      guard byte.isTargetCharacter else { throw HTTPRefusal(400, "invalid character in the URL: percent-encode it") }
+    }
     let mark = bytes.firstIndex(of: UInt8(ascii: "?")) ?? bytes.endIndex
-    guard bytes.first == UInt8(ascii: "/") else { throw HTTPRefusal(400, "the target does not begin with a slash") }
+    guard bytes.first == UInt8(ascii: "/") else { throw HTTPRefusal(400, "the URL path must begin with a slash") }
     segments = []
     segments.reserveCapacity(6)
     var start = bytes.startIndex + 1
@@ -48,7 +50,7 @@ public struct HTTPTarget: Equatable, Sendable {
       let segment = try percentDecoded(bytes[start..<end], plusIsSpace: false)
       start = end + 1
       guard segment != ".", segment != "..", segment.allBytes({ $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "\\") })
-      else { throw HTTPRefusal(400, "a path that leads elsewhere") }
+      else { throw HTTPRefusal(400, "the URL path contains a dot segment, an encoded slash or a backslash") }
       segments.append(segment)
     }
     parameters = []
@@ -84,18 +86,18 @@ private func percentDecoded(_ raw: ArraySlice<UInt8>, plusIsSpace: Bool) throws(
     index += 1
     if byte == UInt8(ascii: "%") {
       guard index + 1 < raw.endIndex, let high = Hex.digit(raw[index]), let low = Hex.digit(raw[index + 1]) else {
-        throw HTTPRefusal(400, "half an escape in the target")
+        throw HTTPRefusal(400, "invalid percent-encoding in the URL")
       }
       byte = high << 4 | low
       index += 2
-      guard byte >= 0x20, byte != 0x7F else { throw HTTPRefusal(400, "a control character in the target") }
+      guard byte >= 0x20, byte != 0x7F else { throw HTTPRefusal(400, "the URL contains a control character") }
     } else if byte == UInt8(ascii: "+"), plusIsSpace {
       byte = 0x20
     }
     bytes.append(byte)
   }
   guard let text = String(validating: bytes, as: UTF8.self) else {
-    throw HTTPRefusal(400, "the target is not UTF-8")
+    throw HTTPRefusal(400, "the URL is not valid UTF-8")
   }
   return text
 }

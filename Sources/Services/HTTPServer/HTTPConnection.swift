@@ -167,7 +167,7 @@ final class HTTPConnection: StreamHandler {
 
   private func begin(_ head: RequestHead) {
     let hasRoom = listener.serves(self, from: stream.peer.host)
-    if !hasRoom { return answer(listener.dispatcher.busy("Too many requests come from where you are.")) }
+    if !hasRoom { return answer(listener.dispatcher.busy("Too many concurrent requests from your IP address.")) }
     if isTurnedAway { return answer(listener.dispatcher.busy("Too many connections are open: try another node.")) }
     switch listener.dispatcher.decide(head) {
     case .answer(let response): answer(response)
@@ -308,5 +308,5 @@ private final class HTTPExchange {
     task?.cancel()
   }
 
-  private static let gone = HTTPRefusal(400, "the connection is gone")
+  private static let gone = HTTPRefusal(400, "the connection was closed")
 }

@@ -32,7 +32,7 @@ final class CommonRows {
     let popular = [played, rankings.popular].joined().picks(where: admits)
     rows = [
       topTen(shown(here?.top), admits),
-      Row(.trendingNow, "Trending Now", why: "It is watched more than usual.", trending),
+      Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", trending),
       Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
       Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
       Row(

@@ -75,7 +75,7 @@ final class Experiments {
   private func named(by request: WebRequest) async throws -> Experiment {
     try await read()
     guard let found = running.first(where: { $0.name == request.parameters["name"] }) else {
-      throw Problem.notFound("No experiment of this name runs.")
+      throw Problem.notFound("No experiment with this name is running.")
     }
     return found
   }
@@ -90,7 +90,8 @@ final class Experiments {
       throw Problem(409, "experiment", "Another experiment has this name or this row", "Stop \(other.name) first.")
     }
     guard running.count < Self.maxRunning else {
-      throw Problem(409, "experiment", "Too many experiments run", "At most \(Self.maxRunning): stop one first.")
+      throw Problem(
+        409, "experiment", "Too many experiments are running", "The limit is \(Self.maxRunning). Stop one first.")
     }
     _ = try await session.execute(
       "INSERT INTO marquee.experiments (scope, name, seed, row_kind, percent) VALUES ('all', ?, ?, ?, ?)",
@@ -131,8 +132,9 @@ final class Experiments {
     [
       Route(
         .get, "/experiments", access: .operations, listener: .admin, operation: "experiments",
-        summary: "The rows that are being tried, and how many went on to play with each and without it.",
-        answers: [(200, "With the difference of the two shares, and its margin at 95%.")], result: .json([])
+        summary: "Lists the running experiments, with how many profiles played a title with and without the row.",
+        answers: [(200, "The experiments, each with the difference in play rate and its 95% margin of error.")],
+        result: .json([])
       ) { _ in
         try await self.read()
         var compared: [JSON] = []
@@ -141,16 +143,20 @@ final class Experiments {
       },
       Route(
         .put, "/experiments/{name}", access: .operations, listener: .admin, operation: "startExperiment",
-        summary: "Has a kind of row shown to part of the profiles only.",
+        summary: "Starts an experiment that shows a row type to only a percentage of profiles.",
         body: .json([RouteField("row", .oneOf(Row.Kind.allCases.map(\.rawValue))), RouteField("percent", .integer)]),
-        answers: [(204, "It runs."), (409, "Another is in its way.")]
+        answers: [
+          (204, "The experiment is running."),
+          (409, "Another experiment has this name or row, or too many are running."),
+        ]
       ) { request in
         try await self.begin(request)
         return WebResponse(204)
       },
       Route(
         .delete, "/experiments/{name}", access: .operations, listener: .admin, operation: "stopExperiment",
-        summary: "Shows the row to all again, and forgets what was counted.", answers: [(204, "It is over.")]
+        summary: "Stops an experiment, shows the row to all profiles again and deletes the results.",
+        answers: [(204, "The experiment was stopped.")]
       ) { request in
         try await self.end(self.named(by: request))
         return WebResponse(204)

@@ -10,47 +10,51 @@ extension HomeService: Service {
   private static let firstPicks = 24
   private static let videoFields =
     TitleCard.fields + [
-      RouteField("progress_percent", .integer, isRequired: false, "In continue_watching, as the next three."),
-      RouteField("position_ms", .integer, format: "int64", isRequired: false, "A manifest has the very last."),
+      RouteField(
+        "progress_percent", .integer, isRequired: false,
+        "Only in continue_watching, as are position_ms, episode and episode_id."),
+      RouteField(
+        "position_ms", .integer, format: "int64", isRequired: false, "May lag behind a manifest's resume position."),
       RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
       RouteField("episode_id", .string, isRequired: false),
-      RouteField("rank", .integer, isRequired: false, "In top_10."),
+      RouteField("rank", .integer, isRequired: false, "Only in top_10."),
     ]
   private static let rowFields = [
     RouteField("id", .string), RouteField("title", .string), RouteField("videos", .array(of: .object(videoFields))),
     Cursors.nextField,
   ]
   private static let reasonFields = [
-    RouteField("row", .string, "Its id."), RouteField("text", .string, "A sentence for the viewer."),
-    RouteField("because_of", .string, isRequired: false, "The video_id of the title that speaks for it."),
+    RouteField("row", .string, "The row ID."), RouteField("text", .string, "A sentence for the viewer."),
+    RouteField("because_of", .string, isRequired: false, "The video_id of the title that led to this recommendation."),
   ]
 
   public var routes: [Route] {
     [
       Route(
         .get, "/api/v1/home", access: .profile, lookup: .withEpoch, importance: .browsing, operation: "home",
-        summary: "What a profile is offered: rows of titles, no title twice, no row empty.",
+        summary: "Returns a profile's home page: rows of titles, without duplicate titles or empty rows.",
         query: [
-          Profile.field, RouteField("limit", .integer, isRequired: false, "Rows; left out: all."), Cursors.field,
+          Profile.field, RouteField("limit", .integer, isRequired: false, "Maximum number of rows. Default: all."),
+          Cursors.field,
         ],
         answers: [(200, "The page.")] + Profile.refusals,
         result: .json([
           RouteField("rows", .array(of: .object(Self.rowFields))), Cursors.nextField,
-          RouteField("is_partial", .boolean, isRequired: false, "Some rows are as they were last known, or missing."),
+          RouteField("is_partial", .boolean, isRequired: false, "Some rows are stale or missing."),
         ])
       ) { request in try await self.home(request) },
       Route(
         .get, "/api/v1/home/rows/{row_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
-        operation: "homeRow", summary: "More of a row, from its next_cursor on.",
+        operation: "homeRow", summary: "Returns more titles of a row, starting at its next_cursor.",
         query: [
           Profile.field, Cursors.field,
-          RouteField("whole", .boolean, isRequired: false, "With the titles that the page has in other rows."),
-        ], answers: [(200, "\(Page.rowTitles) titles, or the last.")] + Profile.refusals, result: .json(Self.rowFields)
+          RouteField("whole", .boolean, isRequired: false, "Include titles that the page shows in other rows."),
+        ], answers: [(200, "Up to \(Page.rowTitles) titles.")] + Profile.refusals, result: .json(Self.rowFields)
       ) { request in try await self.row(request) },
       Route(
         .get, "/api/v1/home/why/{video_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
-        operation: "whyOffered", summary: "Why a title is on a profile's page.", query: [Profile.field],
-        answers: [(200, "A reason for each row that has it; none where it is not offered.")] + Profile.refusals,
+        operation: "whyOffered", summary: "Explains why a title is on a profile's home page.", query: [Profile.field],
+        answers: [(200, "One reason for each row that has the title. Empty if no row has it.")] + Profile.refusals,
         result: .json([RouteField("reasons", .array(of: .object(Self.reasonFields)))])
       ) { request in
         let page = try await self.page(for: request).page
@@ -63,14 +67,16 @@ extension HomeService: Service {
       Route(
         .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "firstPicks",
-        summary: "Titles of which a new profile gives three a thumb up, to have a page of its own.",
-        query: [Profile.field], answers: [(200, "Popular ones, unlike each other.")] + Profile.refusals,
+        summary: "Lists titles for a new profile to rate. Three thumbs up personalise its home page.",
+        query: [Profile.field], answers: [(200, "A varied set of popular titles.")] + Profile.refusals,
         result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
       ) { request in try await self.firstPicks(request) },
       Route(
         .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, importance: .browsing,
-        operation: "similarTitles", summary: "What else those have watched who watched a title, or what is like it.",
-        query: [Profile.field], answers: [(200, "None for a title that the profile is not shown.")] + Profile.refusals,
+        operation: "similarTitles",
+        summary: "Lists titles that viewers of this title also watched, or that are similar to it.",
+        query: [Profile.field],
+        answers: [(200, "The similar titles. Empty if the title is not available to the profile.")] + Profile.refusals,
         result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
       ) { request in
         try await self.awaitShelf()
@@ -105,7 +111,7 @@ extension HomeService: Service {
     var page = try await page(for: request).page
     guard let stretch = page.stretch(of: id, from: place, isWhole: isWhole) else {
       throw Problem(
-        404, "no-row", "The page has no such row", "Rows change with what is watched: ask for the page again.")
+        404, "no-row", "The page has no such row", "Rows change with viewing activity. Request the home page again.")
     }
     var writer = ByteWriter()
     page.write(stretch, isWhole: isWhole, to: &writer)

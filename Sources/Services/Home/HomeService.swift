@@ -76,8 +76,8 @@ public final class HomeService {
 
   public var gauges: [ServiceGauge] {
     [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
-      ServiceGauge("home_pages_total", "Home pages, by how they were made.", $1, label: ("made", $0))
-    } + [ServiceGauge("home_cache_bytes", "What is kept of profiles.", visitors.bytes)]
+      ServiceGauge("home_pages_total", "Home pages built, by cache outcome.", $1, label: ("made", $0))
+    } + [ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", visitors.bytes)]
   }
 
   // MARK: A request

@@ -45,7 +45,7 @@ struct Row {
 
   /// - Parameter subject: tells it from others of its kind.
   init(
-    _ kind: Kind, of subject: String? = nil, _ title: String, why reason: String = "It is like what you chose.",
+    _ kind: Kind, of subject: String? = nil, _ title: String, why reason: String = "It is similar to titles you chose.",
     _ picks: [Pick]
   ) {
     (self.kind, self.title, self.reason, self.picks) = (kind, title, reason, picks)

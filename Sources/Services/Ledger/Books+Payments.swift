@@ -99,11 +99,11 @@ extension Books {
     if outcome.state == .succeeded, let invoice = payment.invoice {
       markPaid(invoice, by: place)
       if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
-      if standing.isErased { beginRefund(payment.amount, of: place, why: "Refund, since the account was deleted") }
+      if standing.isErased { beginRefund(payment.amount, of: place, why: "Refund after account deletion") }
       return
     }
     let why =
-      "The card did not pay \(Currency.text(payment.amount, in: payment.currency)) (\(outcome.failure ?? "declined"))"
+      "The payment of \(Currency.text(payment.amount, in: payment.currency)) failed (\(outcome.failure ?? "declined"))"
     if payment.returnURL == nil {
       missed(why, payment: place)
     } else {
@@ -122,7 +122,7 @@ extension Books {
       (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
       standing.subscription = subscription
     }
-    let text = "\(Currency.text(document.total, in: document.currency)) is paid: \(document.lines.first?.text ?? "")."
+    let text = "\(Currency.text(document.total, in: document.currency)) was paid: \(document.lines.first?.text ?? "")."
     tell("invoice.paid", text, document: invoice, payment: place)
   }
 
@@ -134,7 +134,7 @@ extension Books {
     if let days = Self.retryDays[place: subscription.failures] {
       (subscription.state, subscription.nextDay) = (.pastDue, today + days)
       standing.subscription = subscription
-      return tell("invoice.past_due", "\(why). It is tried again on \(subscription.nextDay).", payment: payment)
+      return tell("invoice.past_due", "\(why). We will try again on \(subscription.nextDay).", payment: payment)
     }
     (subscription.state, subscription.nextDay) = (.paused, today + Self.lapseDays)
     standing.subscription = subscription
@@ -172,7 +172,7 @@ extension Books {
     guard let gift else { return }
     standing.redeemed.append(digest)
     book("gift \(digest)", in: gift.currency, (.gifts, .credits, gift.amount))
-    tell("gift.redeemed", "A gift of \(Currency.text(gift.amount, in: gift.currency)) is credited.")
+    tell("gift.redeemed", "A gift of \(Currency.text(gift.amount, in: gift.currency)) was credited.")
   }
 
   public func hasRedeemed(_ digest: String) -> Bool { standing.redeemed.contains(digest) }
@@ -205,7 +205,9 @@ extension Books {
     guard outcome.state != .pending else { return }
     let (isBack, amount) = (outcome.state == .succeeded, Currency.text(refund.amount, in: payment.currency))
     book("payment \(place)", in: payment.currency, (source, isBack ? .provider : .credits, refund.amount))
-    let text = isBack ? "\(amount) goes back to the card." : "\(amount) cannot go back to the card, and is credited."
+    let text =
+      isBack
+      ? "\(amount) was refunded to the card." : "\(amount) could not be refunded to the card and was credited instead."
     tell(isBack ? "refund.succeeded" : "refund.failed", text, payment: place)
     reclaimCredit(of: place)
   }
@@ -218,14 +220,14 @@ extension Books {
       (payment.dispute, payment.disputedAmount) = (.open, amount)
       book(about, in: payment.currency, (.disputes, .provider, amount))
       if let fee { book(about, in: fee.currency, (.fees, .provider, fee.amount)) }
-      tell("dispute.opened", "The bank has taken \(Currency.text(amount, in: payment.currency)) back.", payment: place)
+      tell("dispute.opened", "The bank charged back \(Currency.text(amount, in: payment.currency)).", payment: place)
     }
     if payment.dispute == .open, dispute != .open {
       payment.dispute = dispute
       if dispute == .won { book(about, in: payment.currency, (.provider, .disputes, payment.disputedAmount)) }
       let isThisPeriods = standing.plan != nil && payment.invoice ?? 0 >= standing.subscription?.firstDocument ?? 0
-      if dispute == .lost, isThisPeriods { standing.mustEnd = "Its payment was taken back." }
-      tell("dispute.\(dispute.rawValue)", "The dispute is \(dispute.rawValue).", payment: place)
+      if dispute == .lost, isThisPeriods { standing.mustEnd = "Its payment was charged back." }
+      tell("dispute.\(dispute.rawValue)", "The dispute was \(dispute.rawValue).", payment: place)
     }
     payments[Int(place) - 1] = payment
     reclaimCredit(of: place)

@@ -76,9 +76,9 @@ extension Books {
       if let code = next.promotion?.code, !standing.redeemed.contains(code) { standing.redeemed.append(code) }
       standing.subscription?.firstDocument = Int64(documents.count) + 1
       let how = next.state == .trial ? " as a trial" : ""
-      return tell("subscription.started", "\(next.plan.title) has begun\(how), and renews on \(next.nextDay).")
+      return tell("subscription.started", "\(next.plan.title) has started\(how) and renews on \(next.nextDay).")
     }
-    let later = next.nextPlan.map { ", and \($0.title) from \(next.nextDay) on" } ?? ""
+    let later = next.nextPlan.map { " and changes to \($0.title) on \(next.nextDay)" } ?? ""
     tell("subscription.changed", "The plan is \(next.plan.title)\(later).")
   }
 
@@ -113,7 +113,7 @@ extension Books {
     var invoice = invoice(
       [Document.Line("Upgrade to \(subscription.plan.title), \(from) to \(until + -1)", amount)], market, from: from,
       until: until,
-      why: "A larger plan was chosen: \(monthly[0]) less \(monthly[1]), for \(until - from) of \(days) days")
+      why: "The plan was upgraded: \(monthly[0]) less \(monthly[1]), for \(until - from) of \(days) days")
     invoice.share = Document.Share(of: subscription.rate - before, days: until - from, inDays: days)
     return invoice
   }
@@ -123,7 +123,7 @@ extension Books {
     (invoice.seller, invoice.country, invoice.currency) = (market.seller, standing.country ?? "", market.currency.code)
     (invoice.lines, invoice.taxRule, invoice.from, invoice.until) = (lines, market.tax, from, until)
     (invoice.total, invoice.tax) = market.tax.on(lines.reduce(0) { $0 + $1.amount }, market.currency)
-    invoice.why = "\(why); at the prices that hold since \(market.version)."
+    invoice.why = "\(why); at the prices in effect since \(market.version)."
     return invoice
   }
 
@@ -160,7 +160,7 @@ extension Books {
       let days = invoice.until - invoice.from
       let unused = currency.share(of: uncredited(of: place).total, min(invoice.until - today - 1, days), in: days)
       guard unused > 0 else { continue }
-      correct(place, by: unused, why: "Days not used after cancelling")
+      correct(place, by: unused, why: "Unused days after cancellation")
       book("document \(documents.count)", in: invoice.currency, (.receivables, .credits, unused))
     }
     end("It was cancelled.")
@@ -176,7 +176,7 @@ extension Books {
   /// The days of grace are a gift.
   mutating func waiveUnpaid() {
     guard let invoice = standing.subscription?.firstDocument else { return }
-    correct(invoice, by: uncredited(of: invoice).total, why: "Cancelled, since it was not paid")
+    correct(invoice, by: uncredited(of: invoice).total, why: "Cancelled for non-payment")
   }
 
   /// Its person is gone: nothing is charged any more. The books stay, as the law wants.
@@ -199,7 +199,7 @@ extension Books {
     if let why { return end(why) }
     if let day = cardWarning, day <= today, let card = standing.card {
       standing.isCardWarned = true
-      tell("card.expiring", "The card is good until the end of \(card.month)/\(card.year).")
+      tell("card.expiring", "The card expires at the end of \(card.month)/\(card.year).")
     }
     guard subscription.nextDay <= today else { return }
     if subscription.state == .pastDue { return collect(returnURL: nil) }
@@ -210,7 +210,7 @@ extension Books {
       standing.subscription?.state = .paused
       standing.subscription?.pauseMonths = 0
       standing.subscription?.nextDay = until
-      return tell("subscription.paused", "The subscription is paused, and goes on on \(until).")
+      return tell("subscription.paused", "The subscription is paused and resumes on \(until).")
     }
     renew(subscription)
   }
@@ -235,7 +235,9 @@ extension Books {
   }
 
   private mutating func renew(_ before: Subscription) {
-    guard case (var next, let invoice)? = renewal(of: before) else { return end("It is not sold there any more.") }
+    guard case (var next, let invoice)? = renewal(of: before) else {
+      return end("The plan is no longer sold in this country.")
+    }
     (next.firstDocument, next.isUnpaid, next.failures) = (Int64(documents.count) + 1, true, 0)
     standing.subscription = next
     _ = issue(invoice)

@@ -13,7 +13,9 @@ extension Books {
   /// - Throws: where it could not be made now.
   public mutating func adjust(_ asked: Adjustment) throws(Problem) -> Int64 {
     if let known = adjustments.firstIndex(where: { $0.id == asked.id }) { return Int64(known) + 1 }
-    guard adjustments.count < Self.maxAdjustments else { throw .cannotAdjust("The account has had too many.") }
+    guard adjustments.count < Self.maxAdjustments else {
+      throw .cannotAdjust("The account has reached its limit of adjustments.")
+    }
     let (market, isDays) = (try requireMarket(), asked.kind == .moreDays)
     var adjustment = asked
     (adjustment.day, adjustment.currency) = (today, payments[place: asked.payment]?.currency ?? market.currency.code)
@@ -36,9 +38,9 @@ extension Books {
     guard var adjustment = adjustments[place: place] else { throw .notFound("The account has no such adjustment.") }
     let wanted: Adjustment.State = isApproved ? .done : .rejected
     guard adjustment.state != wanted || adjustment.reviewer == nil else { return }
-    guard adjustment.state == .waiting else { throw .cannotAdjust("It is \(adjustment.state.rawValue) already.") }
+    guard adjustment.state == .waiting else { throw .cannotAdjust("It is already \(adjustment.state.rawValue).") }
     guard !isApproved || reviewer != adjustment.author else {
-      throw Problem(403, "four-eyes", "Somebody else has to approve it", "Its author is \(reviewer).")
+      throw Problem(403, "four-eyes", "A second person must approve this adjustment", "Its author is \(reviewer).")
     }
     (adjustment.state, adjustment.reviewer) = (wanted, reviewer)
     if isApproved { try carryOut(adjustment) }
@@ -56,23 +58,23 @@ extension Books {
   private mutating func carryOut(_ adjustment: Adjustment) throws(Problem) {
     let amount = adjustment.amount
     if adjustment.kind != .moreDays, let step = Currency(adjustment.currency)?.step, amount % step != 0 {
-      throw .cannotAdjust("In \(adjustment.currency) an amount is a multiple of \(step).")
+      throw .cannotAdjust("An amount in \(adjustment.currency) must be a multiple of \(step) minor units.")
     }
     switch adjustment.kind {
     case .refund:
       guard let place = adjustment.payment, payments[place: place]?.state == .succeeded else {
-        throw .cannotAdjust("The account has no such payment that was made.")
+        throw .cannotAdjust("The account has no successful payment with this number.")
       }
       guard amount > 0, amount <= refundable(of: place) else {
-        throw .cannotAdjust("\(Currency.text(refundable(of: place), in: adjustment.currency)) of it can be refunded.")
+        throw .cannotAdjust("At most \(Currency.text(refundable(of: place), in: adjustment.currency)) can be refunded.")
       }
       beginRefund(amount, of: place, why: "Refund")
     case .credit:
       guard amount <= prices.largestCredit(in: adjustment.currency)?.1 ?? 0 else {
-        throw .cannotAdjust("That is more than two years of the largest plan cost.")
+        throw .cannotAdjust("A credit cannot exceed the price of two years of the most expensive plan.")
       }
       book("goodwill \(adjustment.id)", in: adjustment.currency, (.goodwill, .credits, amount))
-      tell("credit.granted", "\(Currency.text(amount, in: adjustment.currency)) is credited.")
+      tell("credit.granted", "\(Currency.text(amount, in: adjustment.currency)) was credited.")
     case .moreDays:
       guard pending == nil else { throw .paymentPending }
       guard let subscription = standing.subscription, [.trial, .active].contains(subscription.state) else {

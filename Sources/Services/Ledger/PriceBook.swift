@@ -57,10 +57,10 @@ public struct Market {
 
   fileprivate init(_ value: RequestValue, sellers: [Seller], version: Day) throws(Problem) {
     guard let currency = Currency(try value["currency"].text()) else {
-      throw value["currency"].refused("This currency is not known here (ISO 4217, such as EUR).")
+      throw value["currency"].refused("Unsupported currency. Use an ISO 4217 code, such as EUR.")
     }
     guard let zone = TimeZone(named: try value["zone"].text()) else {
-      throw value["zone"].refused("A time zone's name is needed, such as Europe/Berlin.")
+      throw value["zone"].refused("Expected a time zone name, such as Europe/Berlin.")
     }
     let id = try value["seller"].oneOf(sellers.map(\.id))
     (self.currency, self.zone, self.version) = (currency, zone, version)
@@ -98,7 +98,7 @@ public struct PriceBook {
       var sellers: [Seller] = []
       for (id, named) in try value["sellers"].members() {
         guard id.utf8.count <= 8, id.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
-          throw named.refused("A seller is called by up to 8 capital letters, with which its invoices' numbers begin.")
+          throw named.refused("A seller ID must be at most 8 capital letters. It is the prefix of its invoice numbers.")
         }
         var seller = Seller()
         (seller.id, seller.name) = try (id, named.object(of: ["name", "address", "tax_id"])["name"].text(maxBytes: 60))
@@ -110,7 +110,7 @@ public struct PriceBook {
         let market = try Market(item.object(of: names), sellers: sellers, version: from)
         for country in try item["countries"].items(max: 300)
         where markets.updateValue(market, forKey: try country.country()) != nil {
-          throw country.refused("This country is named twice.")
+          throw country.refused("This country is listed twice.")
         }
       }
     }
@@ -144,7 +144,7 @@ public struct PriceBook {
 
 extension RequestValue {
   public func day() throws(Problem) -> Day {
-    guard let day = Day(.string(try text())) else { throw refused("A date is needed, such as 2026-12-26.") }
+    guard let day = Day(.string(try text())) else { throw refused("Expected a date, such as 2026-12-26.") }
     return day
   }
 
@@ -154,7 +154,7 @@ extension RequestValue {
   {
     let amount = try integer(in: range)
     guard amount % currency.step == 0 else {
-      throw refused("In \(currency.code) it is a multiple of \(currency.step).")
+      throw refused("An amount in \(currency.code) must be a multiple of \(currency.step) minor units.")
     }
     return amount
   }

@@ -6,20 +6,25 @@ import Web
 
 extension RightsWindow {
   fileprivate static let requestFields = [
-    RouteField("is_blackout", .boolean, isRequired: false, "It forbids, whatever others admit."),
-    RouteField("territories", .array(of: .string), isRequired: false, "Countries (ISO 3166); none: everywhere."),
-    RouteField("plans", .array(of: .oneOf(Plan.names)), isRequired: false, "None: all."),
-    RouteField("starts_at_ms", .integer, format: "int64", isRequired: false, "Since the Unix epoch; none: always."),
-    RouteField("ends_at_ms", .integer, format: "int64", isRequired: false, "The first moment behind it."),
+    RouteField(
+      "is_blackout", .boolean, isRequired: false, "Whether this is a blackout, which overrides all other windows."),
+    RouteField("territories", .array(of: .string), isRequired: false, "ISO 3166 country codes. Default: all."),
+    RouteField("plans", .array(of: .oneOf(Plan.names)), isRequired: false, "Default: all plans."),
+    RouteField(
+      "starts_at_ms", .integer, format: "int64", isRequired: false, "Start, in Unix milliseconds. Default: no start."),
+    RouteField(
+      "ends_at_ms", .integer, format: "int64", isRequired: false,
+      "End (exclusive), in Unix milliseconds. Default: no end."),
   ]
   private static let fields = [RouteField("window_id", .string, format: "uuid")] + requestFields
   /// The year 9999's end.
   private static let maxMilliseconds: Int64 = 253_402_300_799_999
 
   fileprivate static let rightsFields = [
-    RouteField("taken_down_at_ms", .integer, format: "int64", isRequired: false, "Missing where it is not."),
+    RouteField(
+      "taken_down_at_ms", .integer, format: "int64", isRequired: false, "Absent unless the title is taken down."),
     RouteField("taken_down_why", .string, isRequired: false),
-    RouteField("windows", .array(of: .object(fields)), "None: it may be shown everywhere."),
+    RouteField("windows", .array(of: .object(fields)), "A title without windows may be shown everywhere."),
   ]
 
   fileprivate init(_ id: UUID, _ json: RequestValue) throws(Problem) {
@@ -30,7 +35,9 @@ extension RightsWindow {
     plans = Set(try (json.optional("plans")?.items() ?? []).map { item throws(Problem) in try item.oneOf(Plan.names) })
     startsAt = try json.optional("starts_at_ms")?.integer(in: 0...Self.maxMilliseconds)
     endsAt = try json.optional("ends_at_ms")?.integer(in: 0...Self.maxMilliseconds)
-    if let startsAt, let endsAt, endsAt <= startsAt { throw json["ends_at_ms"].refused("It ends before it begins.") }
+    if let startsAt, let endsAt, endsAt <= startsAt {
+      throw json["ends_at_ms"].refused("ends_at_ms must be later than starts_at_ms.")
+    }
   }
 
   fileprivate var json: JSON {
@@ -57,14 +64,14 @@ extension TitleRights {
 }
 
 extension LicensingService: Service {
-  private static let noQuorum = (503, "Too few nodes are up to say so for sure.")
+  private static let noQuorum = (503, "Too few nodes are up for a quorum.")
 
   public var routes: [Route] {
     [
       Route(
         .get, "/licences/{video_id}", access: .operations, listener: .admin, operation: "licences",
-        summary: "Where, when and on which plans a title may be shown.",
-        answers: [(200, "Its rights."), Self.noQuorum], result: .json(RightsWindow.rightsFields)
+        summary: "Returns where, when and on which plans a title may be shown.",
+        answers: [(200, "The title's rights."), Self.noQuorum], result: .json(RightsWindow.rightsFields)
       ) { request in
         WebResponse(json: try await self.rights(of: try request.videoID).json)
       },
@@ -73,17 +80,18 @@ extension LicensingService: Service {
         summary: "Adds a window in which a title may be shown, or a blackout.",
         body: .json(RightsWindow.requestFields),
         answers: [
-          (201, "It holds."), (400, "The request is malformed."), (409, "The title has as many as it may."),
+          (201, "The window was added."), (400, "The request is malformed."), (409, "The title has too many windows."),
           Self.noQuorum,
         ],
         result: .json([
           RouteField("window_id", .string, format: "uuid"),
-          RouteField("is_published", .boolean, "Whether there is something to show yet."),
+          RouteField("is_published", .boolean, "Whether the title has a published encode."),
         ])
       ) { request in
         let window = try RightsWindow(request.ids.id(), request.json)
         guard try await self.add(window, to: try request.videoID) else {
-          throw Problem(409, "windows", "No room for another window", "A title has at most \(Self.maxWindows).")
+          throw Problem(
+            409, "windows", "Too many licence windows", "The limit is \(Self.maxWindows) per title. Remove one first.")
         }
         return WebResponse(
           201,
@@ -94,11 +102,14 @@ extension LicensingService: Service {
       },
       Route(
         .delete, "/licences/{video_id}/windows/{window_id:uuid}", access: .operations, listener: .admin,
-        operation: "removeWindow", summary: "Takes a window or a blackout away.",
-        answers: [(204, "It is gone."), (400, "No window's id."), (404, "There is none."), Self.noQuorum]
+        operation: "removeWindow", summary: "Removes a window or a blackout.",
+        answers: [
+          (204, "The window was removed."), (400, "window_id is not a UUID."), (404, "The title has no such window."),
+          Self.noQuorum,
+        ]
       ) { request in
         guard let id = UUID(request.parameters["window_id"] ?? "") else {
-          throw Problem.badRequest("window_id is no UUID.")
+          throw Problem.badRequest("window_id is not a UUID.")
         }
         guard try await self.remove(id, of: try request.videoID) else {
           throw Problem(404, "no-window", "The title has no such window")
@@ -107,10 +118,11 @@ extension LicensingService: Service {
       },
       Route(
         .put, "/licences/{video_id}/take-down", access: .operations, listener: .admin, operation: "takeDown",
-        summary: "Nobody begins the title any more; who plays it is at its end within minutes.",
+        summary: "Takes a title down. New playback is refused immediately, and active streams end within minutes.",
         body: .json([RouteField("why", .string)]),
         answers: [
-          (204, "It is taken down."), (400, "The request is malformed."), (404, "Nothing is published under this id."),
+          (204, "The title is taken down."), (400, "The request is malformed."),
+          (404, "Nothing is published under this id."),
           Self.noQuorum,
         ]
       ) { request in
@@ -124,7 +136,8 @@ extension LicensingService: Service {
       },
       Route(
         .delete, "/licences/{video_id}/take-down", access: .operations, listener: .admin, operation: "restore",
-        summary: "Its windows decide again.", answers: [(204, "It is not taken down."), Self.noQuorum]
+        summary: "Reverses a takedown, so that the title's windows apply again.",
+        answers: [(204, "The title is no longer taken down."), Self.noQuorum]
       ) { request in
         try await self.takeDown(try request.videoID, why: nil)
         return WebResponse(204)

@@ -6,8 +6,8 @@ import Web
 
 extension ListService: Service {
   private static let pageTitles = 100
-  private static let done = [(204, "It is so, however often it is asked.")] + Profile.refusals
-  private static let full = (409, "The profile has as many as it may.")
+  private static let done = [(204, "Done. The request is idempotent.")] + Profile.refusals
+  private static let full = (409, "The profile has too many listed or marked titles.")
   private static let thumbField = RouteField("thumb", .oneOf(Thumb.allCases.map(\.rawValue)))
 
   public var routes: [Route] { listRoutes + ratingRoutes }
@@ -16,8 +16,9 @@ extension ListService: Service {
     [
       Route(
         .get, "/api/v1/my-list", access: .profile, lookup: .withAccount, importance: .browsing, operation: "myList",
-        summary: "The titles that a profile has put aside and is shown now.", query: [Profile.field, Cursors.field],
-        answers: [(200, "The newest first, each once.")] + Profile.refusals,
+        summary: "Lists the titles on a profile's My List that are currently available to it.",
+        query: [Profile.field, Cursors.field],
+        answers: [(200, "The titles, newest first, without duplicates.")] + Profile.refusals,
         result: Self.page(with: RouteField("added_at_ms", .integer, format: "int64"))
       ) { request in
         let list = try await self.marks(request.profile.id).list
@@ -25,21 +26,22 @@ extension ListService: Service {
       },
       Route(
         .put, "/api/v1/my-list/{video_id}", access: .profile, lookup: .withAccount, operation: "addToMyList",
-        summary: "Puts a title at the front of the list.", query: [Profile.field], answers: Self.done + [Self.full]
+        summary: "Adds a title to the front of My List.", query: [Profile.field], answers: Self.done + [Self.full]
       ) { request in
         try await self.add(self.title(of: request), to: request.profile.id)
         return WebResponse(204)
       },
       Route(
         .delete, "/api/v1/my-list/{video_id}", access: .profile, lookup: .withAccount, operation: "removeFromMyList",
-        summary: "Takes a title off the list.", query: [Profile.field], answers: Self.done
+        summary: "Removes a title from My List.", query: [Profile.field], answers: Self.done
       ) { request in
         try await self.remove(self.markedTitle(of: request), from: request.profile.id)
         return WebResponse(204)
       },
       Route(
         .delete, "/api/v1/continue-watching/{video_id}", access: .profile, lookup: .withAccount,
-        operation: "removeFromContinueWatching", summary: "Takes a title out of the row until it is played again.",
+        operation: "removeFromContinueWatching",
+        summary: "Hides a title from Continue Watching until it is played again.",
         query: [Profile.field], answers: Self.done + [Self.full]
       ) { request in
         try await self.hide(self.title(of: request), from: request.profile.id)
@@ -52,15 +54,16 @@ extension ListService: Service {
     [
       Route(
         .get, "/api/v1/ratings", access: .profile, lookup: .withAccount, importance: .browsing, operation: "ratings",
-        summary: "The titles that a profile has rated and is shown now.", query: [Profile.field, Cursors.field],
-        answers: [(200, "In the order of their ids.")] + Profile.refusals, result: Self.page(with: Self.thumbField)
+        summary: "Lists the titles that a profile has rated and that are currently available to it.",
+        query: [Profile.field, Cursors.field],
+        answers: [(200, "The titles, sorted by video_id.")] + Profile.refusals, result: Self.page(with: Self.thumbField)
       ) { request in
         let thumbs = try await self.marks(request.profile.id).thumbs.sorted { $0.key < $1.key }
         return try self.page(thumbs.map { ($0, JSON.Member("thumb", .string($1.rawValue))) }, request)
       },
       Route(
         .put, "/api/v1/ratings/{video_id}", access: .profile, lookup: .withAccount, operation: "rate",
-        summary: "Up brings more like it; down keeps the title out of what is recommended.",
+        summary: "Rates a title. Thumbs up recommends similar titles; thumbs down excludes it from recommendations.",
         body: .json([Profile.field, Self.thumbField]), answers: Self.done + [Self.full]
       ) { request in
         let thumb = Thumb(rawValue: try request.json["thumb"].oneOf(Thumb.allCases.map(\.rawValue)))
@@ -69,7 +72,7 @@ extension ListService: Service {
       },
       Route(
         .delete, "/api/v1/ratings/{video_id}", access: .profile, lookup: .withAccount, operation: "removeRating",
-        summary: "Takes a thumb back.", query: [Profile.field], answers: Self.done
+        summary: "Removes a rating.", query: [Profile.field], answers: Self.done
       ) { request in
         try await self.rate(self.markedTitle(of: request), nil, for: request.profile.id)
         return WebResponse(204)

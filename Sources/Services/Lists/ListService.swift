@@ -114,7 +114,7 @@ public final class ListService {
   private func checkRoom(for videoID: String, _ profileID: UUID) async throws {
     if hasRoom(for: videoID, in: try await marks(profileID)) { return }
     throw Problem(
-      409, "marks-full", "Too many titles are marked", "At most \(Marks.maxMarked): take a thumb back first.")
+      409, "marks-full", "Too many titles are marked", "The limit is \(Marks.maxMarked). Remove a rating first.")
   }
 
   // MARK: A person's data

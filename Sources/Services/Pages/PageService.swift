@@ -25,7 +25,7 @@ public final class PageService: Service {
       Route(
         .get, path, access: .open,
         operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
-        summary: "One of the viewer's pages.", answers: [(200, "The page.")], result: .binary
+        summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .binary
       ) { request in Self.shell(200, origins: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin)) }
     } + [assetRoute]
   }
@@ -58,13 +58,14 @@ public final class PageService: Service {
   private var assetRoute: Route {
     Route(
       .get, "/assets/{version}/{path...}", access: .open, importance: .playback, operation: "pageAsset",
-      summary: "A file that a page names.", answers: [(200, "The file."), (404, "It is another release's.")],
+      summary: "Returns a static asset of the web app.",
+      answers: [(200, "The file."), (404, "No such asset in this release.")],
       result: .binary
     ) { request in
       let site = SiteFiles.embedded
       guard request.parameters["version"] == site.version, let file = site.files[request.parameters["path"] ?? ""]
       else {
-        throw Problem.notFound("Load the page again.")
+        throw Problem.notFound("Reload the page.")
       }
       let codings = request.head.value(of: "accept-encoding")?.filter { $0 != " " }.split(separator: ",") ?? []
       let isPacked = codings.contains("gzip")

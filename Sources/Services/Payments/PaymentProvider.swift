@@ -11,7 +11,7 @@ public struct ProviderFailure: Error, ProblemConvertible, CustomStringConvertibl
   public init(_ description: String) { self.description = description }
 
   public var problem: Problem {
-    Problem(503, "provider", "The payment provider does not answer", "Try again in a moment.", retryAfterSeconds: 5)
+    Problem(503, "provider", "The payment provider is unavailable", "Try again in a moment.", retryAfterSeconds: 5)
   }
 }
 

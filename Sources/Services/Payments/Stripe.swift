@@ -116,7 +116,7 @@ public final class Stripe: PaymentProvider {
   /// Only what the card's bank or Stripe has refused for good is a failure: all else may yet have been done.
   private static func refusal(_ error: JSON, id: String?) throws(ProviderFailure) -> Outcome {
     guard error["type"] == "card_error" || error["type"] == "invalid_request_error" else {
-      throw ProviderFailure("it answers \(error["type"]?.string ?? "an error")")
+      throw ProviderFailure("Stripe returned \(error["type"]?.string ?? "an error")")
     }
     return Outcome(.failed, id: id, failure: word(of: error))
   }
@@ -148,7 +148,7 @@ public final class Stripe: PaymentProvider {
     case "charge_already_refunded": return Outcome(.succeeded, id: nil)
     case "charge_disputed": return Outcome(.failed, id: nil)
     // Somebody has to look: the customer may have a part of it.
-    case let why?: throw ProviderFailure("it refuses a refund: \(why)")
+    case let why?: throw ProviderFailure("Stripe rejected a refund: \(why)")
     }
     let states: [String: Payment.State] = ["succeeded": .succeeded, "failed": .failed, "canceled": .failed]
     return Outcome(states[try refund.text("status")] ?? .pending, id: try refund.text("id"))
@@ -172,7 +172,7 @@ public final class Stripe: PaymentProvider {
     -> JSON?
   {
     guard let all = try await ask(.get, path, [filter, ("limit", "100")])["data"]?.array else {
-      throw ProviderFailure("its answer is no list")
+      throw ProviderFailure("Stripe's response is not a list")
     }
     return all.first { $0["metadata"]?["reference"]?.string == "\(reference)" }
   }
@@ -194,7 +194,7 @@ public final class Stripe: PaymentProvider {
       headers: headers + (idempotencyKey.map { [FetchHeader("Idempotency-Key", $0)] } ?? []),
       body: method == .post ? .bytes(Array(form.utf8)) : .none, maxBodyBytes: 2 << 20, timeout: .seconds(10))
     let answer: FetchResponse
-    guard clock.now >= awayUntil else { throw ProviderFailure("it has not answered lately") }
+    guard clock.now >= awayUntil else { throw ProviderFailure("calls to Stripe are paused after repeated failures") }
     do { (answer, silences) = (try await fetch.send(request), 0) } catch {
       silences += 1
       if silences >= 5, error == .timedOut { awayUntil = clock.now + .seconds(30) }
@@ -204,7 +204,7 @@ public final class Stripe: PaymentProvider {
     guard let json, answer.isSuccess || statuses.contains(answer.status) && json["error"] != nil else {
       // What it says of a wrong key has a part of the key in it.
       let why = answer.status == 401 ? "" : json?["error"]?["message"]?.string?.prefix(200) ?? ""
-      throw ProviderFailure("\(path) answers \(answer.status) \(why)")
+      throw ProviderFailure("\(path) returned HTTP \(answer.status) \(why)")
     }
     return json
   }
@@ -213,14 +213,14 @@ public final class Stripe: PaymentProvider {
 extension JSON {
   fileprivate func text(_ name: String) throws(ProviderFailure) -> String {
     guard let text = self[name]?.string, text.utf8.count <= 4096 else {
-      throw ProviderFailure("its answer has no \(name)")
+      throw ProviderFailure("Stripe's response has no valid \(name)")
     }
     return text
   }
 
   fileprivate func amount(_ name: String) throws(ProviderFailure) -> Int64 {
     guard let amount = self[name]?.integer, (0...Currency.maxAmount).contains(amount) else {
-      throw ProviderFailure("its answer has no \(name)")
+      throw ProviderFailure("Stripe's response has no valid \(name)")
     }
     return amount
   }

@@ -18,19 +18,20 @@ extension TestProvider: Service {
     [
       Route(
         .get, "/test-payments/{id}", access: .open, operation: "testPaymentPage",
-        summary: "The test provider's page: for a card, or for a second factor.",
+        summary: "Returns the test provider's page for choosing a card or authenticating a payment.",
         answers: [(200, "The page."), Self.absent, Self.away], result: .binary
       ) { request in Self.response(try await self.visited(request)) },
       Route(
         .post, "/test-payments/{id}/{choice}", access: .open, operation: "testPaymentChoice",
-        summary: "What a button of that page does.", body: .binary,
-        answers: [(303, "Back to where the customer came from."), Self.absent, Self.away], handler: choose),
+        summary: "Submits a choice on the test provider's page.", body: .binary,
+        answers: [(303, "Redirects to the return URL."), Self.absent, Self.away], handler: choose),
       Route(
         .put, "/test-payments/{id}/dispute", access: .support, listener: .admin, operation: "testDispute",
-        summary: "Has a bank dispute a test payment, named by its provider_id, or end that.",
+        summary: "Opens or resolves a dispute of a test payment. id is the payment's provider_id.",
         body: .json([RouteField("state", .oneOf(["open", "won", "lost"]))]),
         answers: [
-          (204, "Its webhook was taken."), (400, "No such state."), (404, "No such payment was made."), Self.away,
+          (204, "The dispute's webhook was processed."), (400, "No such state."),
+          (404, "No successful payment has this ID."), Self.away,
         ],
         handler: dispute),
     ]

@@ -206,7 +206,7 @@ public final class TestProvider: PaymentProvider {
 
   func record(_ id: String) async throws(ProviderFailure) -> TestRecord {
     guard let found = try await records(id).first, found.id == id else {
-      throw ProviderFailure("it does not know \(id)")
+      throw ProviderFailure("the test provider has no record \(id)")
     }
     return found
   }

@@ -23,10 +23,14 @@ public enum WebhookSignature {
     guard let time = values("t=").first.flatMap({ Int64($0) }), case let right = digest(body, secret, time),
       values("v1=").contains(where: { equalInConstantTime(Hex.decode($0) ?? [], right) })
     else {
-      throw Problem(400, "signature", "The signature is wrong", "Is billing.webhook_secret_file this endpoint's?")
+      throw Problem(
+        400, "signature", "The signature is invalid",
+        "Check that billing.webhook_secret_file contains this endpoint's signing secret.")
     }
     guard (nowSeconds - toleranceSeconds...nowSeconds + toleranceSeconds).contains(time) else {
-      throw Problem(400, "signature-time", "The signature is too old", "It is good for \(toleranceSeconds) seconds.")
+      throw Problem(
+        400, "signature-time", "The signature has expired",
+        "Its timestamp must be within \(toleranceSeconds) seconds of the node's clock.")
     }
   }
 
@@ -48,7 +52,7 @@ public enum Notice: Equatable, Sendable {
   /// - Throws: 400 where it is no event.
   public init(_ body: [UInt8]) throws(Problem) {
     guard let event = try? JSON(parsing: body), let type = event["type"]?.string, let object = event["data"]?["object"]
-    else { throw .badRequest("An event has a type and data.object.") }
+    else { throw .badRequest("An event must be JSON with type and data.object.") }
     let (id, reference) = (object["id"]?.string ?? "", Reference(object["metadata"]?["reference"]?.string))
     if type.hasPrefix("charge.dispute.") {
       self = .dispute(id: id)

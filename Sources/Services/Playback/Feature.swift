@@ -36,9 +36,10 @@ struct Feature: Equatable, Sendable {
     RouteField("episode_id", .string), RouteField("episode", .string, "Such as S4:E5."), RouteField("title", .string),
   ])
   static let fields = [
-    RouteField("episode", episode, isRequired: false, "What is played of a series."),
-    RouteField("next_episode", episode, isRequired: false, "Where there is one, and it can be played."),
-    RouteField("markers", .array(of: .object(Marker.fields)), isRequired: false, "What a player offers to skip."),
+    RouteField("episode", episode, isRequired: false, "For a series: the episode to play."),
+    RouteField("next_episode", episode, isRequired: false, "The next episode, if there is one and it is playable."),
+    RouteField(
+      "markers", .array(of: .object(Marker.fields)), isRequired: false, "Sections that a player can offer to skip."),
     EncodeFields.chapters,
   ]
 }

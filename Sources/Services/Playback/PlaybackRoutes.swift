@@ -9,23 +9,26 @@ extension PlaybackFailure: ProblemConvertible {
   var problem: Problem {
     switch self {
     case .oldSession:
-      .badRequest("This is not a playback session of the last 30 days.", pointer: "/playback_session_id")
-    case .oldReport: .badRequest("This is more than 30 days ago.", pointer: "/reported_at_ms")
+      .badRequest("Expected the ID of a playback session from the last 30 days.", pointer: "/playback_session_id")
+    case .oldReport: .badRequest("The report is more than 30 days old.", pointer: "/reported_at_ms")
     case .beyondEnd(let duration):
       .badRequest("The title ends at \(duration) ms.", pointer: "/position_ms")
     case .noEpisode:
       Problem(
-        404, "no-episode", "No such episode", "episode_id has to be one of the series' episodes.",
+        404, "no-episode", "No such episode", "episode_id must be an episode of the series.",
         pointer: "/episode_id")
     case .noTitle: Problem(404, "no-title", "No such title", "Nothing is published under this video_id.")
     case .notForProfile:
-      Problem(403, "maturity", "Not for this profile", "The profile's maturity level does not admit the title.")
+      Problem(403, "maturity", "Not for this profile", "The profile's maturity level does not allow this title.")
     case .noCommonDRM(let systems):
       Problem(
-        403, "drm", "This device gets no licence", "The title needs one of: \(systems.joined(separator: ", ")).",
+        403, "drm", "The device has no supported DRM system",
+        "The title needs one of: \(systems.joined(separator: ", ")).",
         pointer: "/device/drm_capabilities")
     case .noLiveHolder:
-      Problem(503, "no-holder", "The title is out of reach", "No node that holds it is up.", retryAfterSeconds: 5)
+      Problem(
+        503, "no-holder", "The title is temporarily unavailable", "All nodes that store its media are down.",
+        retryAfterSeconds: 5)
     }
   }
 }
@@ -36,14 +39,14 @@ extension PlaybackService: Service {
       Route(
         .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
         operation: "playbackManifest",
-        summary: "Where a title's manifests are, where the profile left off, and which tracks there are.",
+        summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
         body: .json(ManifestRequest.fields),
         answers: [
           (200, "The title can be played."), (400, "The request is malformed."),
-          (403, "Not for this profile, plan, device, country or time; or the device is not signed in any more."),
-          (404, "No such title, or no such profile of this account."),
-          (409, "As many devices play as the plan has streams; they are listed."),
-          (503, "The schema is not loaded, too few nodes are up, or none that holds the title."),
+          (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
+          (404, "No such title, or the account has no such profile."),
+          (409, "All of the plan's streams are in use. The response lists them."),
+          (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
         ],
         result: .json(Manifest.fields + Feature.fields)
       ) { request in
@@ -54,8 +57,8 @@ extension PlaybackService: Service {
       },
       Route(
         .get, "/api/v1/videos", access: .content, importance: .browsing, operation: "videos",
-        summary: "Published titles, a page of 100.",
-        query: [RouteField("after", .string, isRequired: false, "A page's last video_id: asks for the next.")],
+        summary: "Lists published titles, 100 per page.",
+        query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
         answers: [(200, "The titles, each with its manifests."), (503, "Too few nodes are up.")],
         result: .json([RouteField("titles", .array(of: .object(Self.titleFields)))])
       ) { request in
@@ -65,8 +68,10 @@ extension PlaybackService: Service {
       },
       Route(
         .get, "/api/v1/videos/{video_id}/encoding", access: .content, operation: "encoding",
-        summary: "How a published title is encoded: its profile, variants and tracks.",
-        answers: [(200, "The encoding metadata."), (404, "No such title."), (503, "No holder of the title is up.")],
+        summary: "Returns a published title's encoding profile, renditions and tracks.",
+        answers: [
+          (200, "The encoding metadata."), (404, "No such title."), (503, "All nodes that store the title are down."),
+        ],
         result: .json(Self.encodingFields)
       ) { request in
         WebResponse(
@@ -75,22 +80,24 @@ extension PlaybackService: Service {
       Route(
         .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
         operation: "playbackPosition",
-        summary: "Keeps where a profile is in a title, and its viewing history. Players report each 10 s.",
+        summary: "Saves a profile's playback position and viewing history. Players should report every 10 seconds.",
         body: .json([
           RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
           RouteField("position_ms", .integer, format: "int64"),
           RouteField("episode_id", .string, isRequired: false),
-          RouteField("completed", .boolean, isRequired: false, "Watched to its end: it starts anew next time."),
-          RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "The manifest's."),
+          RouteField(
+            "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
+          ),
+          RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
           RouteField(
             "reported_at_ms", .integer, format: "int64", isRequired: false,
-            "When it was so, since the Unix epoch; left out: now. A report never undoes a newer one."
+            "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
           ),
         ]),
         answers: [
-          (200, "Kept, or a newer report is: where the profile will go on."),
-          (400, "The request is malformed, or the position beyond the title's end."),
-          (404, "No such title or episode, or no such profile of this account."),
+          (200, "The resume position, from this report or a newer one."),
+          (400, "The request is malformed, or the position is past the end of the title."),
+          (404, "No such title or episode, or the account has no such profile."),
           (503, "The schema is not loaded, or too few nodes are up."),
         ],
         result: .json([
@@ -114,7 +121,7 @@ extension PlaybackService: Service {
 extension ManifestRequest {
   static let fields = [
     RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
-    RouteField("episode_id", .string, isRequired: false, "Left out in a series: the one at which the profile is."),
+    RouteField("episode_id", .string, isRequired: false, "For a series. Default: the profile's current episode."),
     RouteField(
       "device",
       .object([
@@ -129,7 +136,7 @@ extension Manifest {
   static let bookmarksField = RouteField(
     "bookmarks",
     .object([
-      RouteField("resume_position_ms", .integer, format: "int64", "0: from the beginning.")
+      RouteField("resume_position_ms", .integer, format: "int64", "0 means from the beginning.")
     ]))
   fileprivate static let manifests = RouteField.Kind.object([
     RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
@@ -137,25 +144,26 @@ extension Manifest {
   fileprivate static let drm = RouteField.Kind.object([
     RouteField("type", .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue))),
     RouteField("scheme", .oneOf(["cenc", "cbcs"])),
-    RouteField("license_url", .string, format: "uri", "An address of media: it takes each new media_pass."),
-    RouteField("certificate_url", .string, format: "uri", isRequired: false, "FairPlay's."),
-    RouteField("hls_eme", .string, format: "uri", "For players that leave keys to the browser, as hls.js does."),
+    RouteField("license_url", .string, format: "uri", "A media URL: update it with each new media_pass."),
+    RouteField("certificate_url", .string, format: "uri", isRequired: false, "The FairPlay certificate."),
+    RouteField(
+      "hls_eme", .string, format: "uri", "HLS playlist for players that use the browser's EME, such as hls.js."),
   ])
   fileprivate static let trackFields = [
     RouteField("language", .string), RouteField("format", .string),
     RouteField(
       "kind", .string, isRequired: false,
-      "Of subtitles: full, forced or sdh. Of sound: main, original, commentary or description."),
+      "For subtitles: full, forced or sdh. For audio: main, original, commentary or description."),
     RouteField("label", .string, isRequired: false), RouteField("is_default", .boolean, isRequired: false),
   ]
 
   /// What `json` has.
   static let fields = [
     RouteField("video_id", .string),
-    RouteField("playback_session_id", .string, format: "uuid", "For the position reports of this playback."),
+    RouteField("playback_session_id", .string, format: "uuid", "Send it with this playback's position reports."),
     RouteField("manifests", manifests),
-    RouteField("other_origins", .array(of: .string), "Each address of media is good at these, too."),
-    RouteField("drm", .nullable(drm), "Null where the title is clear."), bookmarksField,
+    RouteField("other_origins", .array(of: .string), "Other origins at which the same media URLs are valid."),
+    RouteField("drm", .nullable(drm), "Null if the title is not encrypted."), bookmarksField,
     RouteField(
       "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
       "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."),
@@ -166,7 +174,7 @@ extension Manifest {
           "video",
           .array(
             of: .object([
-              RouteField("bitrate", .integer, "Kilobits a second."), RouteField("resolution", .string),
+              RouteField("bitrate", .integer, "In kbit/s."), RouteField("resolution", .string),
               RouteField("hdr", .string, isRequired: false),
             ]))), RouteField("audio", .array(of: .object(trackFields))),
         RouteField("subtitles", .array(of: .object(trackFields))),
@@ -176,9 +184,10 @@ extension Manifest {
 
 extension PlaybackService {
   private static let titleFields = [
-    RouteField("video_id", .string), RouteField("title", .string, "Empty where the catalog has none."),
+    RouteField("video_id", .string), RouteField("title", .string, "Empty if the title is not in the catalogue."),
     RouteField("duration_ms", .integer, format: "int64"),
-    RouteField("manifests", Manifest.manifests, isRequired: false, "Missing while no node that holds the title is up."),
+    RouteField(
+      "manifests", Manifest.manifests, isRequired: false, "Absent while all nodes that store the title are down."),
   ]
 
   private static let encodingFields = [
@@ -188,23 +197,24 @@ extension PlaybackService {
       "variants",
       .array(
         of: .object([
-          RouteField("bitrate", .integer, "Kilobits a second."), RouteField("resolution", .string),
+          RouteField("bitrate", .integer, "In kbit/s."), RouteField("resolution", .string),
           RouteField("codec", .string), RouteField("hdr", .string, isRequired: false),
-          RouteField("manifest_url", .string, format: "uri", "Its HLS playlist."),
+          RouteField("manifest_url", .string, format: "uri", "The rendition's HLS playlist."),
           RouteField("segment_duration_ms", .integer), RouteField("width", .integer), RouteField("height", .integer),
-          RouteField("peak_bitrate", .integer, "Kilobits a second."),
+          RouteField("peak_bitrate", .integer, "In kbit/s."),
           RouteField(
-            "in_place_of", .string, isRequired: false, "Who may watch this is not given that, the next variant."),
+            "in_place_of", .string, isRequired: false,
+            "Marks an alternate rendition. It replaces the next variant for viewers whose plan includes it."),
           RouteField("protection", .string, isRequired: false),
           RouteField(
             "vmaf", .object(["mean", "harmonic", "worst_shot"].map { RouteField($0, .number) }), isRequired: false,
-            "The fixed ladder is not measured."),
+            "Absent for the fixed ladder, which is not measured."),
         ]))),
     RouteField("drm", Manifest.drm, isRequired: false),
     RouteField(
       "report",
       .object([
-        RouteField("summary", .string), RouteField("page_url", .string, format: "uri", "One HTML file."),
+        RouteField("summary", .string), RouteField("page_url", .string, format: "uri", "The report as one HTML file."),
         RouteField("shots_url", .string, format: "uri", "JSON: each shot's bitrate, VMAF, bytes and CPU seconds."),
       ]), isRequired: false),
     RouteField(
@@ -213,7 +223,7 @@ extension PlaybackService {
         of: .object(
           Manifest.trackFields + [
             RouteField("codec", .string),
-            RouteField("bitrate", .integer, "Kilobits a second."),
+            RouteField("bitrate", .integer, "In kbit/s."),
           ]))),
     RouteField("subtitle_tracks", .array(of: .object(Manifest.trackFields))), EncodeFields.chapters,
     EncodeFields.quality,

@@ -42,8 +42,8 @@ extension PlaybackService {
   var decisionsRoute: Route {
     Route(
       .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
-      summary: "What an account wanted to play in the last 90 days, and why it was refused.",
-      answers: [(200, "The newest \(Self.maxShown), the newest first."), (400, "No user's id.")],
+      summary: "Lists an account's playback requests from the last 90 days, with the reason for each refusal.",
+      answers: [(200, "The latest \(Self.maxShown) decisions, newest first."), (400, "user_id is not a UUID.")],
       result: .json([
         RouteField(
           "decisions",
@@ -52,13 +52,13 @@ extension PlaybackService {
               RouteField("at_ms", .integer, format: "int64"),
               RouteField("playback_session_id", .string, format: "uuid"),
               RouteField("profile_id", .string, format: "uuid"), RouteField("video_id", .string),
-              RouteField("refusal", .string, isRequired: false, "The problem's name; missing where it was let play."),
+              RouteField("refusal", .string, isRequired: false, "The problem type. Absent if playback was allowed."),
               RouteField("why", .string, isRequired: false),
             ])))
       ])
     ) { request in
       guard let userID = UUID(request.parameters["user_id"] ?? "") else {
-        throw Problem.badRequest("user_id is no UUID.")
+        throw Problem.badRequest("user_id is not a UUID.")
       }
       return WebResponse(json: .object(["decisions": .array(try await self.decisions(about: userID))]))
     }

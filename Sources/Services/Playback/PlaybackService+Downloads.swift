@@ -57,7 +57,7 @@ struct DownloadAnswer {
   static let fields =
     Manifest.fields + Feature.fields + [
       RouteField("download_id", .string, format: "uuid"),
-      RouteField("expires_at_ms", .integer, format: "int64", "Until then it may be watched; renew it before."),
+      RouteField("expires_at_ms", .integer, format: "int64", "When the download expires. Renew it before then."),
     ]
 }
 
@@ -96,18 +96,19 @@ extension PlaybackService {
 
   var downloadRoutes: [Route] {
     let refusals = [
-      (403, "As for playing the title."), (404, "No such title, download, or profile of this account."),
-      (409, "The account has as many as the plan has; they are listed."),
-      (503, "Too few nodes are up, or none that holds the title."),
+      (403, "Refused for the same reasons as playback."),
+      (404, "No such title, or the account has no such download or profile."),
+      (409, "The plan's download limit is reached. The response lists the downloads."),
+      (503, "Too few nodes are up, or all nodes that store the title are down."),
     ]
     return [
       Route(
         .post, "/api/v1/downloads", access: .profile, whenSignedOut: .signedOut, operation: "download",
         summary:
-          "Lets a device keep a title for 30 days, to be watched without a network. The addresses are good for a day."
-          + " A title that the device has already is renewed.",
+          "Licenses a title to a device for 30 days of offline viewing. The media URLs are valid for one day."
+          + " If the device already has the title, its download is renewed.",
         body: .json(ManifestRequest.fields),
-        answers: [(200, "It may be fetched."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
         result: .json(DownloadAnswer.fields)
       ) { request in
         WebResponse(json: try await self.download(ManifestRequest(request.json), request).json)
@@ -115,16 +116,17 @@ extension PlaybackService {
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
-        summary: "Lets a device keep what it has for 30 days from now. One whose title was taken down ends.",
+        summary: "Renews a download for 30 days from now. If the title was taken down, the download ends.",
         body: .json([
           RouteField("profile_id", .string, format: "uuid"),
-          RouteField("drm_capabilities", .array(of: .string), isRequired: false, "As the device has named them first."),
+          RouteField(
+            "drm_capabilities", .array(of: .string), isRequired: false, "The same as in the original request."),
         ]),
-        answers: [(200, "It goes on."), (400, "The request is malformed.")] + refusals,
+        answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
         result: .json(DownloadAnswer.fields)
       ) { request in
         guard let id = UUID(request.parameters["download_id"] ?? "") else {
-          throw Problem.badRequest("download_id is no UUID.")
+          throw Problem.badRequest("download_id is not a UUID.")
         }
         return WebResponse(json: try await self.renewDownload(id, request).json)
       },

@@ -65,22 +65,22 @@ extension PlaybackService {
   var historyRoutes: [Route] {
     let viewing = [
       Profile.field, RouteField("video_id", .string), RouteField("position_ms", .integer, format: "int64"),
-      RouteField("completed", .boolean), RouteField("at_ms", .integer, format: "int64", "When it began."),
+      RouteField("completed", .boolean), RouteField("at_ms", .integer, format: "int64", "When the viewing started."),
       RouteField("episode_id", .string, isRequired: false),
-      RouteField("title", .string, isRequired: false, "While the profile is shown it."),
+      RouteField("title", .string, isRequired: false, "Absent if the title is not available to the profile."),
       RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
     ]
     return [
       Route(
         .get, "/api/v1/history", access: .profile, lookup: .withAccount, importance: .browsing, operation: "history",
-        summary: "What a profile has watched in the last two years.", query: [Profile.field, Cursors.field],
-        answers: [(200, "The newest first.")] + Profile.refusals,
+        summary: "Lists what a profile has watched in the last two years.", query: [Profile.field, Cursors.field],
+        answers: [(200, "The viewings, newest first.")] + Profile.refusals,
         result: .json([RouteField("viewings", .array(of: .object(viewing))), Cursors.nextField])
       ) { request in WebResponse(json: try await self.history(request)) },
       Route(
         .delete, "/api/v1/history/{video_id}", access: .profile, operation: "removeFromHistory",
-        summary: "Forgets that a film or a series was watched, and where it was left.", query: [Profile.field],
-        answers: [(204, "It is not there any more.")] + Profile.refusals
+        summary: "Removes a title from the viewing history and deletes its resume position.", query: [Profile.field],
+        answers: [(204, "The title was removed from the history.")] + Profile.refusals
       ) { request in
         let id = try request.parameter("video_id").identifier()
         try await self.removeViewings(of: self.shelf.series(of: id) ?? id, request.profile)

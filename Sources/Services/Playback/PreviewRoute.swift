@@ -12,9 +12,9 @@ extension PlaybackService {
   var previewRoute: Route {
     Route(
       .get, "/api/v1/titles/{video_id}/preview", access: .profile, lookup: .withAccount, importance: .browsing,
-      operation: "titlePreview", summary: "The thumbnails of a film, or of a series' first episode.",
-      query: [Profile.field], answers: [(200, "Their index.")] + Profile.refusals,
-      result: .json([RouteField("webvtt", .string, format: "uri", "As a manifest's trick_play.")])
+      operation: "titlePreview", summary: "Returns the thumbnails of a title, or of the first episode of a series.",
+      query: [Profile.field], answers: [(200, "The URL of the thumbnail index.")] + Profile.refusals,
+      result: .json([RouteField("webvtt", .string, format: "uri", "Same format as a manifest's trick_play.")])
     ) { request in WebResponse(json: .object(["webvtt": .string(try await self.thumbnails(request))])) }
   }
 

@@ -36,7 +36,7 @@ public struct Receipt {
     if rule.basisPoints > 0 {
       let decimals = String("\(100 + rule.basisPoints % 100)".dropFirst().reversed().drop { $0 == "0" }.reversed())
       let rate = "\(rule.basisPoints / 100)\(decimals.isEmpty ? "" : ".")\(decimals)%"
-      rows.append(Row(text: "Without tax", amount: text(document.total - document.tax)))
+      rows.append(Row(text: "Total excluding tax", amount: text(document.total - document.tax)))
       rows.append(Row(text: "\(rule.name) \(rate)", amount: text(document.tax)))
     }
     rows.append(
@@ -44,7 +44,7 @@ public struct Receipt {
     if let paid {
       if paid.fromCredit != 0 {
         rows.append(
-          Row(text: paid.fromCredit > 0 ? "Paid from credit" : "Left from earlier", amount: text(abs(paid.fromCredit))))
+          Row(text: paid.fromCredit > 0 ? "Paid from credit" : "Previous balance", amount: text(abs(paid.fromCredit))))
       }
       rows.append(Row(text: "Paid by card", amount: text(paid.amount)))
     }

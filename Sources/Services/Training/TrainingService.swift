@@ -159,15 +159,20 @@ public final class TrainingService {
 
 extension TrainingService: Service {
   public var gauges: [ServiceGauge] {
-    [ServiceGauge("recommender_version", "The one that this node answers with; 0: none.", Int(current?.version ?? 0))]
+    [
+      ServiceGauge(
+        "recommender_version", "Version of the recommender model that this node serves, or 0 if there is none.",
+        Int(current?.version ?? 0))
+    ]
   }
 
   public var routes: [Route] {
     [
       Route(
         .get, "/recommender", access: .operations, listener: .admin, operation: "recommender",
-        summary: "The recommender that is published: its version, what it has learnt from, how good it is.",
-        answers: [(200, "is_training says whether this node still has to do what it was asked.")], result: .json([])
+        summary: "Returns the published recommender's version, training data size and quality metrics.",
+        answers: [(200, "The status. is_training is true until a training requested on this node has finished.")],
+        result: .json([])
       ) { _ in
         let isTraining = self.isAsked
         try await self.readPublished()
@@ -175,8 +180,8 @@ extension TrainingService: Service {
       },
       Route(
         .post, "/recommender/training", access: .operations, listener: .admin, operation: "trainRecommender",
-        summary: "Has this node read all viewings and train, as soon as it gets the lease.",
-        answers: [(202, "It will."), (503, "Too few nodes are up to publish it.")]
+        summary: "Trains the recommender on all viewing history, as soon as this node acquires the lease.",
+        answers: [(202, "Training is scheduled."), (503, "Too few nodes are up for a quorum.")]
       ) { _ in
         _ = try await self.session.strong.read("SELECT fence FROM \(Self.table) WHERE name = ?", [Self.key])
         self.isAsked = true

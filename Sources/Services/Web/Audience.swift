@@ -22,7 +22,7 @@ public enum Audience {
     guard InternetAddress.bytes(String(name)) == nil, !known.contains(where: { $0.lowercased() == name.lowercased() })
     else { return nil }
     return Problem(
-      421, "host", "This name is not known here",
-      "Ask by IP address or as localhost, or add \(name) to listen.admin_names in the node's configuration.")
+      421, "host", "Unknown host name",
+      "Connect by IP address or as localhost, or add \(name) to listen.admin_names in the node's configuration.")
   }
 }

@@ -36,7 +36,7 @@ public final class AuditService {
     let who = request.bearer?.subject ?? ""
     let about = RequestContext.current?.subject ?? route.path(with: request.parameters)
     logger.info(
-      "an action of staff", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
+      "staff action", ["operation": route.operation, "about": about, "by": who, "status": "\(status)"])
     let id = world.timeUUIDs.next()
     let what = request.json.json.members.map { members in
       let body = JSON.object(members.filter { $0.key != "password" })
@@ -75,9 +75,9 @@ extension AuditService: Service {
     [
       Route(
         .get, "/audit", access: .operations, listener: .admin, operation: "audit",
-        summary: "What staff have done on a day.",
-        query: [RouteField("days_back", .integer, isRequired: false, "1 is yesterday; left out: today.")],
-        answers: [(200, "The newest first."), (400, "days_back is no number of days.")],
+        summary: "Returns one day of the audit log of staff actions.",
+        query: [RouteField("days_back", .integer, isRequired: false, "Days before today (UTC). Default: 0.")],
+        answers: [(200, "The entries, newest first."), (400, "days_back is not an integer from 0 to 400.")],
         result: .json([
           RouteField(
             "changes",
@@ -85,7 +85,7 @@ extension AuditService: Service {
               of: .object([
                 RouteField("at_ms", .integer, format: "int64"), RouteField("status", .integer),
                 RouteField("who", .string, "The token's subject."), RouteField("operation", .string),
-                RouteField("about", .string), RouteField("what", .string, isRequired: false, "The request's body."),
+                RouteField("about", .string), RouteField("what", .string, isRequired: false, "The request body."),
               ])))
         ])
       ) { request in

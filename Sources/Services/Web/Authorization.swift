@@ -86,10 +86,10 @@ public final class Authorization {
     let bearer = Bearer(claims)
     switch access {
     case .open: return nil
-    case .node: throw Problem(403, "node", "Nodes alone may do this")
+    case .node: throw Problem(403, "node", "Only cluster nodes may use this route")
     case .user, .profile, .account:
       guard bearer.account != nil else {
-        throw Problem(403, "subject", "Not a user's token", "The token's subject is not a user's UUID.")
+        throw Problem(403, "subject", "Not a user token", "The token's subject is not a user's UUID.")
       }
     case .scope(let scope):
       guard claims.scopes.contains(scope) else {
@@ -117,10 +117,10 @@ public final class Authorization {
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.
   private func claims(_ head: RequestHead, request: String?, nowSeconds: Int64) throws(Problem) -> BearerClaims {
     guard let bearerTokens else {
-      throw Self.unauthorized("This node has no token secret (token_secret_file): nobody can be admitted.", error: nil)
+      throw Self.unauthorized("This node cannot verify tokens: token_secret_file is not set.", error: nil)
     }
     guard let field = head.value(of: "authorization") else {
-      throw Self.unauthorized("A bearer token is needed.", error: nil)
+      throw Self.unauthorized("A bearer token is required.", error: nil)
     }
     if knownSecrets != bearerTokens.secrets.all {
       knownSecrets = bearerTokens.secrets.all
@@ -129,7 +129,7 @@ public final class Authorization {
     if let claims = knownTokens.get(field), nowSeconds < claims.expiresAt { return claims }
     let parts = field.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].lowercased() == "bearer" else {
-      throw Self.unauthorized("A bearer token is needed.", error: "invalid_request")
+      throw Self.unauthorized("A bearer token is required.", error: "invalid_request")
     }
     do {
       let audiences = [BearerTokens.apiAudience] + (request.map { [$0] } ?? [])

@@ -7,11 +7,13 @@ import Crypto
 
 /// The cursors of one list.
 public struct Cursors {
-  public static let field = RouteField("cursor", .string, isRequired: false, "The last page's next_cursor.")
-  public static let nextField = RouteField("next_cursor", .string, isRequired: false, "Missing on the last page.")
+  public static let field = RouteField("cursor", .string, isRequired: false, "The next_cursor of the previous page.")
+  public static let nextField = RouteField(
+    "next_cursor", .string, isRequired: false, "Cursor for the next page. Absent on the last page.")
   public static let refusal = Problem(
-    400, "cursor", "The cursor is not one of this list",
-    "Send next_cursor as it was answered, with the same query, or begin again without one.", pointer: "/cursor")
+    400, "cursor", "Invalid cursor",
+    "Use the next_cursor of the previous page with the same query, or start again without a cursor.", pointer: "/cursor"
+  )
   private static let maxOffset = 100_000
 
   private let list: String

@@ -125,7 +125,7 @@ public final class Dispatcher {
     case .nothing:
       return .answer(counted("none", completed(options.missing(head) ?? Problem.notFound().response), requestID(head)))
     case .methods(let methods):
-      var problem = Problem(405, "method", "The method does not suit this path")
+      var problem = Problem(405, "method", "Method not allowed for this path")
       problem.allow = Self.list(methods)
       return .answer(refused(problem, head))
     case .route(let route, let parameters):
@@ -223,7 +223,7 @@ public final class Dispatcher {
     if route.access == .node || route.access == .open && route.isBinary && route.importance == .playback { return }
     guard rates?.take(admitted.bearer?.subject ?? place(), now: clock.now) == false else { return }
     throw Problem(
-      429, "rate", "Too many requests", "One client may ask \(rates?.perSecond ?? 0) times a second.",
+      429, "rate", "Too many requests", "The limit is \(rates?.perSecond ?? 0) requests per second for each client.",
       retryAfterSeconds: 1)
   }
 

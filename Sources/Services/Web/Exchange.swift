@@ -82,7 +82,7 @@ public struct WebRequest {
   /// Whose request it is, on routes for users.
   public var account: Account {
     get throws(Problem) {
-      guard let account = bearer?.account else { throw .inside("The route does not say that it is for users.") }
+      guard let account = bearer?.account else { throw .inside("The route is not declared as a user route.") }
       return account
     }
   }
@@ -90,7 +90,7 @@ public struct WebRequest {
   /// Whom the request is for, on routes whose access is `profile`.
   public var profile: Profile {
     get throws(Problem) {
-      guard let named else { throw .inside("The route does not say that it names a profile.") }
+      guard let named else { throw .inside("The route is not declared as a profile route.") }
       return named
     }
   }
@@ -110,7 +110,9 @@ public struct WebRequest {
     guard !fields.isEmpty else { return }
     var members: [JSON.Member] = []
     for parameter in head.target.parameters {
-      if members.contains(where: { $0.key == parameter.name }) { throw .badRequest("The query says something twice.") }
+      if members.contains(where: { $0.key == parameter.name }) {
+        throw .badRequest("A query parameter appears more than once.")
+      }
       let kind = fields.first { $0.name == parameter.name }?.kind ?? .string
       members.append(JSON.Member(parameter.name, kind.value(of: parameter.value)))
     }

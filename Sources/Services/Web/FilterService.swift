@@ -37,8 +37,9 @@ public final class FilterService {
     for filter in filters where operation != "health" {
       guard filter.means(operation, of: request.bearer?.subject, draw: world.entropy.below(100)) else { continue }
       switch filter.action {
-      case .block: throw Problem(403, "blocked", "Not now", "The service's operators have closed this for a while.")
-      case .fail(let status): throw Problem(status, "injected", "A failure that is being tried", retryAfterSeconds: 1)
+      case .block:
+        throw Problem(403, "blocked", "Temporarily blocked", "An operator has blocked this request. Try again later.")
+      case .fail(let status): throw Problem(status, "injected", "Failure injected for testing", retryAfterSeconds: 1)
       case .delay(let milliseconds): try await world.spawner.sleep(.milliseconds(milliseconds))
       case .mirror(let address): copy(request, to: address)
       }
@@ -97,7 +98,7 @@ extension FilterService: Service {
   public func stop() { backgroundJob?.stop() }
 
   public var gauges: [ServiceGauge] {
-    [ServiceGauge("request_filters", "Filters that hold on clients' requests.", filters.count)]
+    [ServiceGauge("request_filters", "Active request filters.", filters.count)]
   }
 
   public var routes: [Route] {
@@ -105,7 +106,7 @@ extension FilterService: Service {
     return [
       Route(
         .get, "/filters", access: .operations, listener: .admin, operation: "filters",
-        summary: "What is done to clients' requests, and to which.", answers: [(200, "The filters that hold.")],
+        summary: "Lists the active request filters.", answers: [(200, "The active filters.")],
         result: .json([RouteField("filters", .array(of: .object([shown] + RequestFilter.fields)))])
       ) { _ in
         try await self.read()
@@ -113,26 +114,28 @@ extension FilterService: Service {
       },
       Route(
         .put, "/filters/{name}", access: .operations, listener: .admin, operation: "setFilter",
-        summary: "Has requests blocked, delayed, failed or mirrored, on every node within 5 seconds.",
+        summary: "Blocks, delays, fails or mirrors matching requests. Takes effect on every node within 5 seconds.",
         body: .json(RequestFilter.fields),
-        answers: [(204, "It holds."), (400, "The request is malformed."), (409, "There are as many as there may be.")]
+        answers: [
+          (204, "The filter is set."), (400, "The request is malformed."), (409, "There are too many filters."),
+        ]
       ) { request in
         let name = request.parameters["name"] ?? ""
         let filter = try RequestFilter(name, request.json, operations: self.operations())
         if case .mirror(let address) = filter.action, self.isMember(address) {
-          throw request.json["target"].refused("This is a node of the same cluster.")
+          throw request.json["target"].refused("The mirror target must not be a node of this cluster.")
         }
         let seconds = try request.json.optional("lasts_s")?.integer(in: 1...86_400) ?? Self.usualSeconds
         try await self.read()
         guard self.filters.count(where: { $0.name != name }) < Self.maxFilters else {
-          throw Problem(409, "filters", "No room for another filter", "There are at most \(Self.maxFilters).")
+          throw Problem(409, "filters", "Too many filters", "The limit is \(Self.maxFilters). Remove one first.")
         }
         try await self.put(filter, seconds: seconds)
         return WebResponse(204)
       },
       Route(
         .delete, "/filters/{name}", access: .operations, listener: .admin, operation: "removeFilter",
-        summary: "Ends a filter.", answers: [(204, "It holds no more."), (404, "There is none.")]
+        summary: "Removes a filter.", answers: [(204, "The filter was removed."), (404, "No such filter.")]
       ) { request in
         try await self.read()
         guard self.filters.contains(where: { $0.name == request.parameters["name"] }) else {

@@ -16,7 +16,7 @@ public enum Importance: Int, Sendable {
 
 /// How busy a node is as a request comes.
 struct Load {
-  static let refusal = Problem.busy("It answers who plays first. Another node may have time.")
+  static let refusal = Problem.busy("It is shedding load to protect playback. Retry, or try another node.")
   private static let maxRequestsInFlight = 2048
 
   /// Whose handlers run: many where the store is slow.

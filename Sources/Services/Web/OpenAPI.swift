@@ -12,7 +12,7 @@ extension RouteTable {
     add(
       Route(
         .get, listener == .api ? "/api/v1/openapi.json" : "/openapi.json", access: .open, listener: listener,
-        operation: "openAPI", summary: "This document.",
+        operation: "openAPI", summary: "Returns this OpenAPI document.",
         answers: [(200, "OpenAPI 3.1.")],
         result: .json([
           RouteField("openapi", .string), RouteField("info", .object([])), RouteField("paths", .object([])),
@@ -64,7 +64,7 @@ extension RouteTable {
       switch segment {
       case .literal: nil
       case .one(let name, let format): parameter(name, format: format)
-      case .rest(let name): parameter(name, note: "Takes all segments that are left, slashes included.")
+      case .rest(let name): parameter(name, note: "Matches the rest of the path, including slashes.")
       }
     }
     parameters += route.query.map(queryParameter)
@@ -98,7 +98,7 @@ extension RouteTable {
   private static let idempotencyKey = JSON.object([
     "name": "Idempotency-Key", "in": "header", "required": false,
     "schema": .object(["type": "string", "pattern": #"^[\x21-\x7e]{1,255}$"#]),
-    "description": "Drawn for this request, such as a UUID: sent again with it, on any node, nothing is made twice.",
+    "description": "A unique key, such as a UUID. A retry with the same key, on any node, takes effect only once.",
   ])
 
   private static func queryParameter(_ field: RouteField) -> JSON {
@@ -174,7 +174,8 @@ extension RouteTable {
     }
     if route.access != .open {
       members.append(
-        JSON.Member("401", .object(["description": "No valid token.", "content": problemContent])))
+        JSON.Member(
+          "401", .object(["description": "The bearer token is missing or invalid.", "content": problemContent])))
     }
     members.append(
       JSON.Member("default", .object(["description": "Any other failure.", "content": problemContent])))

@@ -56,7 +56,7 @@ public struct Payer {
     ).first
     let stored: String? = try row?.optional("subscription")
     guard stored != nil || row == nil || !isSold else {
-      throw Problem(402, "no-plan", "The account has no plan", "PUT /api/v1/billing/subscription chooses one.")
+      throw Problem(402, "no-plan", "The account has no plan", "Choose one with PUT /api/v1/billing/subscription.")
     }
     (plan, country) = (Plan(stored: stored), try row?.optional("country"))
   }

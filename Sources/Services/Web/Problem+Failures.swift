@@ -29,16 +29,17 @@ extension QueryFailure: ProblemConvertible {
   public var problem: Problem {
     if saysSchemaIsMissing {
       Problem(
-        503, "no-keyspace", "The services' tables are missing, or of an older release",
-        "\(message). After an upgrade the cluster adds what is missing within seconds. Otherwise an operator runs:"
+        503, "no-keyspace", "The service tables are missing or out of date",
+        "\(message). After an upgrade, the cluster updates the schema within seconds. Otherwise an operator must run:"
           + " marquee schema apply",
         retryAfterSeconds: 10)
     } else if lacksReplicas {
-      Problem(503, "unavailable", "Too few replicas", "Too few nodes that hold the data answer.", retryAfterSeconds: 1)
+      Problem(
+        503, "unavailable", "Too few replicas", "Not enough replicas responded. Retry shortly.", retryAfterSeconds: 1)
     } else if isOverloaded {
-      .busy("The store takes no more requests for a moment.")
+      .busy("The store is overloaded. Retry shortly.")
     } else {
-      .inside("The store refused a statement.")
+      .inside("The store rejected a query.")
     }
   }
 }
@@ -48,8 +49,8 @@ extension DiskFailure: ProblemConvertible {
   public var problem: Problem {
     switch self {
     case .badPath, .notFound, .notDirectory, .isDirectory: .notFound()
-    case .exists: Problem(409, "exists", "It is there already")
-    case .full: Problem(507, "disk-full", "The node's disk is full", "Another node may have room.")
+    case .exists: Problem(409, "exists", "Already exists")
+    case .full: Problem(507, "disk-full", "The node's disk is full", "Try another node.")
     case .busy: .busy("Too many file operations are waiting.")
     case .tooShort, .system: .inside("A file operation failed.")
     }

@@ -69,21 +69,21 @@ extension Problem {
   }
 
   public static var signedOut: Problem {
-    Problem(403, "signed-out", "Not signed in any more", "Sign in with address and password.")
+    Problem(403, "signed-out", "No longer signed in", "Sign in again with your email address and password.")
   }
 
   public static func notFound(_ detail: String = "") -> Problem {
-    Problem(404, "not-found", "There is nothing here", detail)
+    Problem(404, "not-found", "Not found", detail)
   }
 
   /// The request's conditions do not hold of what is there.
   public static var preconditionFailed: Problem {
-    Problem(412, "precondition", "Not what is there", "If-Match or If-None-Match means another state of it.")
+    Problem(412, "precondition", "Precondition failed", "The If-Match or If-None-Match condition is not met.")
   }
 
   /// Something failed that is none of the client's doing.
   public static func inside(_ detail: String = "") -> Problem {
-    Problem(500, "internal", "The node failed", detail)
+    Problem(500, "internal", "Internal server error", detail)
   }
 
   public static func busy(_ detail: String) -> Problem {

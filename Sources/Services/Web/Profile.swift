@@ -7,12 +7,12 @@ import World
 /// A profile of the account that asks. Only the frame makes one, so that what takes a `Profile` cannot be given another
 /// account's.
 public struct Profile: Equatable, Sendable {
-  public static let field = RouteField("profile_id", .string, format: "uuid", "Who watches.")
+  public static let field = RouteField("profile_id", .string, format: "uuid", "The viewer's profile.")
   /// What each route that names a profile may answer.
   public static let refusals = [
     (400, "The request is malformed."), (403, "The profile is locked."),
-    (404, "The account has no such profile, or there is no such thing for it."),
-    (503, "Too few nodes are up, or the catalogue is still being read."),
+    (404, "The account has no such profile, or the resource is not available to it."),
+    (503, "Too few nodes are up, or the catalogue is still loading."),
   ]
 
   public let userID: UUID
@@ -93,7 +93,7 @@ final class ProfileReader {
     if let lock = found[1].first, try lock.required("lock_id") != account.lockID {
       throw Problem(
         403, "pin", "The profile is locked",
-        "POST /api/v1/profiles/\(id)/unlock with its PIN answers an access token that opens it.")
+        "Send its PIN to POST /api/v1/profiles/\(id)/unlock and use the access token that is returned.")
     }
     var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.optional("maturity_level"))
     guard lookup != .alone else { return profile }

@@ -56,7 +56,7 @@ public final class RepeatedRequests {
     _ key: String, to request: WebRequest, of operation: String, run: (WebRequest) async throws -> WebResponse
   ) async throws -> WebResponse {
     guard (1...Self.maxKeyBytes).contains(key.utf8.count) else {
-      throw Problem.badRequest("Idempotency-Key has 1 to \(Self.maxKeyBytes) characters; draw a UUID.")
+      throw Problem.badRequest("Idempotency-Key must have 1 to \(Self.maxKeyBytes) characters. Use a random UUID.")
     }
     let secret = try await secret(of: key, request, operation)
     // Another device's key is another, though its account is the same.
@@ -108,7 +108,9 @@ public final class RepeatedRequests {
     guard let row = rows.first else { return (time, nil) }
     let known: Blob = try row.required("asked")
     guard known.bytes == asked else {
-      throw Problem(422, "idempotency-key", "The key is another request's", "Draw a new Idempotency-Key for each.")
+      throw Problem(
+        422, "idempotency-key", "The Idempotency-Key was used for a different request",
+        "Use a new key for each request.")
     }
     let answer: Blob? = try row.optional("answer")
     return (try row.required("time"), answer?.bytes)

@@ -36,13 +36,13 @@ extension RequestFilter {
   /// As one is asked for.
   static let fields = [
     RouteField("action", .oneOf(actions)),
-    RouteField("operation", .string, isRequired: false, "As OpenAPI calls it; left out: all of the API's."),
-    RouteField("subject", .string, isRequired: false, "A token's, such as an account's id; left out: everybody's."),
-    RouteField("percent", .integer, isRequired: false, "Of a hundred requests, so many; left out: all."),
-    RouteField("delay_ms", .integer, isRequired: false, "How long delay holds a request up."),
-    RouteField("status", .integer, isRequired: false, "What fail answers; left out: 503."),
-    RouteField("target", .string, isRequired: false, "host:port, where mirror sends copies."),
-    RouteField("lasts_s", .integer, isRequired: false, "It ends by itself; left out: after an hour."),
+    RouteField("operation", .string, isRequired: false, "The operationId to match. Default: all API operations."),
+    RouteField("subject", .string, isRequired: false, "The token subject to match, such as a user ID. Default: all."),
+    RouteField("percent", .integer, isRequired: false, "Percentage of matching requests to affect. Default: 100."),
+    RouteField("delay_ms", .integer, isRequired: false, "For delay: the time to wait, in milliseconds."),
+    RouteField("status", .integer, isRequired: false, "For fail: the status to return. Default: 503."),
+    RouteField("target", .string, isRequired: false, "For mirror: the host:port that receives the copies."),
+    RouteField("lasts_s", .integer, isRequired: false, "Seconds until the filter expires. Default: 3600."),
   ]
 
   /// - Parameter operations: those that there are.
@@ -57,7 +57,7 @@ extension RequestFilter {
     case "fail": action = .fail(status: Int(try json.optional("status")?.integer(in: 500...599) ?? 503))
     default:
       let target = try json["target"].text()
-      guard let address = Endpoint(target) else { throw json["target"].refused("host:port is needed.") }
+      guard let address = Endpoint(target) else { throw json["target"].refused("Expected host:port.") }
       action = .mirror(address: "\(address)")
     }
   }

@@ -13,6 +13,8 @@ public struct RequestValue {
   /// Longest text taken where the reader names no other bound, bytes of UTF-8.
   public static let maxTextBytes = 256
   public static let maxItems = 32
+  /// An error message repeats at most this much of an unknown field's name.
+  private static let maxShownNameBytes = 64
 
   public let json: JSON
   /// The pointer to what holds it, and its name there: they are joined only where something is wrong.
@@ -45,11 +47,31 @@ public struct RequestValue {
 
   /// The value as an object without other members than these.
   public func object(of names: some Sequence<String>) throws(Problem) -> RequestValue {
-    guard let members = json.members else { throw refused("An object is needed.") }
+    guard let members = json.members else { throw refused("Expected an object.") }
     for member in members where !names.contains(member.key) {
-      throw self[member.key].refused("This member is not known.")
+      // Quoted as JSON, which escapes control characters.
+      let shown = JSON.string(String(decoding: member.key.utf8.prefix(Self.maxShownNameBytes), as: UTF8.self)).text
+      let meant: String? = names.first { Self.isMisspelling(member.key, of: $0) }
+      let hint: String = meant.map { " Did you mean \"\($0)\"?" } ?? ""
+      throw self[member.key].refused("Unknown field \(shown).\(hint)")
     }
     return self
+  }
+
+  /// Whether, apart from upper case, the two differ by at most one added, missing, wrong or swapped character.
+  private static func isMisspelling(_ given: String, of name: String) -> Bool {
+    var left = ArraySlice<UInt8>(given.lowercased().utf8)
+    var right = ArraySlice<UInt8>(name.utf8)
+    while !left.isEmpty, left.first == right.first {
+      left.removeFirst()
+      right.removeFirst()
+    }
+    while !left.isEmpty, left.last == right.last {
+      left.removeLast()
+      right.removeLast()
+    }
+    if left.count <= 1, right.count <= 1 { return true }
+    return left.count == 2 && left.elementsEqual(right.reversed())
   }
 
   private var pointer: String {
@@ -66,10 +88,10 @@ public struct RequestValue {
   /// 1 to `maxBytes` bytes of UTF-8, without control characters.
   public func text(maxBytes: Int = maxTextBytes) throws(Problem) -> String {
     guard let text = json.string, (1...maxBytes).contains(text.utf8.count) else {
-      throw refused("A text of 1 to \(maxBytes) bytes is needed.")
+      throw refused("Expected a string of 1 to \(maxBytes) bytes.")
     }
     guard text.allBytes({ $0 >= 0x20 && $0 != 0x7F }) else {
-      throw refused("It must not hold control characters.")
+      throw refused("Control characters are not allowed.")
     }
     return text
   }
@@ -77,10 +99,10 @@ public struct RequestValue {
   /// The same, with lines.
   public func prose(maxBytes: Int) throws(Problem) -> String {
     guard let text = json.string, (1...maxBytes).contains(text.utf8.count) else {
-      throw refused("A text of 1 to \(maxBytes) bytes is needed.")
+      throw refused("Expected a string of 1 to \(maxBytes) bytes.")
     }
     guard text.unicodeScalars.allSatisfy({ $0.value >= 0x20 && $0.value != 0x7F || $0 == "\n" || $0 == "\t" }) else {
-      throw refused("It must not hold control characters, besides the ends of lines.")
+      throw refused("Control characters other than newlines and tabs are not allowed.")
     }
     return text
   }
@@ -88,13 +110,13 @@ public struct RequestValue {
   /// A title's or an episode's id: a text without spaces.
   public func identifier(maxBytes: Int = maxTextBytes) throws(Problem) -> String {
     let text = try text(maxBytes: maxBytes)
-    guard !text.utf8.contains(UInt8(ascii: " ")) else { throw refused("An identifier has no spaces.") }
+    guard !text.utf8.contains(UInt8(ascii: " ")) else { throw refused("An identifier must not contain spaces.") }
     return text
   }
 
   public func oneOf(_ texts: [String]) throws(Problem) -> String {
     guard let text = json.string, texts.contains(text) else {
-      throw refused("One of these is needed: \(texts.joined(separator: ", ")).")
+      throw refused("Expected one of: \(texts.joined(separator: ", ")).")
     }
     return text
   }
@@ -103,32 +125,32 @@ public struct RequestValue {
   public func country() throws(Problem) -> String {
     let text = try text()
     guard Countries.codes.contains(text) else {
-      throw refused("A country's two capital letters are needed, such as GB or DE (ISO 3166).")
+      throw refused("Expected an upper-case ISO 3166 country code, such as GB or DE.")
     }
     return text
   }
 
   public func uuid() throws(Problem) -> UUID {
-    guard let text = json.string, let id = UUID(text) else { throw refused("A UUID is needed.") }
+    guard let text = json.string, let id = UUID(text) else { throw refused("Expected a UUID.") }
     return id
   }
 
   public func integer(in range: ClosedRange<Int64>) throws(Problem) -> Int64 {
     guard let value = json.integer, range.contains(value) else {
-      throw refused("A whole number from \(range.lowerBound) to \(range.upperBound) is needed.")
+      throw refused("Expected an integer from \(range.lowerBound) to \(range.upperBound).")
     }
     return value
   }
 
   public func boolean() throws(Problem) -> Bool {
-    guard let flag = json.bool else { throw refused("true or false is needed.") }
+    guard let flag = json.bool else { throw refused("Expected true or false.") }
     return flag
   }
 
   /// At most `max` values.
   public func items(max: Int = maxItems) throws(Problem) -> [RequestValue] {
     guard let items = json.array, items.count <= max else {
-      throw refused("A list of at most \(max) values is needed.")
+      throw refused("Expected an array of at most \(max) items.")
     }
     return items.enumerated().map { RequestValue($1, String($0), in: pointer) }
   }
@@ -143,7 +165,7 @@ public struct RequestValue {
   public func members() throws(Problem) -> [(name: String, value: RequestValue)] {
     guard let members = json.members, members.count <= Self.maxItems,
       members.allSatisfy({ (1...Self.maxTextBytes).contains($0.key.utf8.count) })
-    else { throw refused("An object of at most \(Self.maxItems) members is needed.") }
+    else { throw refused("Expected an object with at most \(Self.maxItems) fields.") }
     return members.map { ($0.key, RequestValue($0.value, $0.key, in: pointer)) }
   }
 

@@ -56,7 +56,7 @@ import World
   }
 
   @Test func nothingCountsWithoutTables() throws {
-    #expect(Set(try watch { _ in WebResponse(500) }.values) == ["0 0 waits: the services' tables are missing"])
+    #expect(Set(try watch { _ in WebResponse(500) }.values) == ["0 0 waits: the service tables are missing"])
   }
 
   @Test func itFindsATitleThatItMayPlayAndKeepsToOnePlayback() throws {
@@ -78,7 +78,7 @@ import World
     loadSchema()
     #expect(bed.error("DELETE FROM marquee.canary USING TIMESTAMP 1900000000000000 WHERE node = \(node)") == "")
     let lines = try watch { _ in WebResponse(json: .null) }
-    #expect(lines["read"]?.hasSuffix("fails: an acknowledged write is not there") == true)
+    #expect(lines["read"]?.hasSuffix("fails: an acknowledged write is missing") == true)
     #expect(lines["home"] == "5 5 fails: 200 without rows")
     #expect(lines["manifest"] == "0 0 waits: no title is published")
   }
@@ -89,7 +89,7 @@ import World
       try await self.loop.world.spawner.sleep(.seconds(60))
       return WebResponse(500)
     }
-    #expect(lines["home"] == "3 3 fails: no answer within 2 s" && lines["write"] == "5 0 ok")
+    #expect(lines["home"] == "3 3 fails: no response within 2 s" && lines["write"] == "5 0 ok")
     loop.pass(.seconds(60))
   }
 

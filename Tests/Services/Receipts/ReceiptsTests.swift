@@ -19,7 +19,7 @@ import Testing
     let receipt = try #require(made())
     #expect(
       receipt.rows.map { "\($0.text) \($0.amount)" } == [
-        "Basic USD 7.99", "Without tax USD 7.99", "Sales tax 7.25% USD 0.58", "Total USD 8.57",
+        "Basic USD 7.99", "Total excluding tax USD 7.99", "Sales tax 7.25% USD 0.58", "Total USD 8.57",
       ])
     #expect(receipt.html.contains("&lt;b&gt;Søren") && receipt.html.contains("Invoice US-2027-000042"))
     let pdf = String(decoding: receipt.pdf ?? [], as: UTF8.self)

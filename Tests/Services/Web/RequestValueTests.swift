@@ -51,6 +51,26 @@ import Web
     #expect(try refused(#"{"a":{"b":1}}"#) { _ = try $0["a"].object(of: ["b", "c"]) } == nil)
   }
 
+  /// The message for an object that has only this field.
+  private func message(forField name: String) -> String? {
+    let value = RequestValue(.object([JSON.Member(name, .null)]))
+    do { _ = try value.object(of: ["video_id", "title"]) } catch { return error.json["detail"]?.string }
+    return nil
+  }
+
+  @Test(arguments: ["titel", "ttle", "titles", "tible", "Title"])
+  func aMisspeltFieldGetsASuggestion(name: String) {
+    #expect(message(forField: name) == "Unknown field \"\(name)\". Did you mean \"title\"?")
+  }
+
+  @Test func anUnknownFieldIsQuotedAndShortened() {
+    #expect(message(forField: "videoId") == #"Unknown field "videoId". Did you mean "video_id"?"#)
+    #expect(message(forField: "name") == #"Unknown field "name"."#)
+    #expect(message(forField: "a\nb") == #"Unknown field "a\nb"."#)
+    let shown = String(repeating: "x", count: 64)
+    #expect(message(forField: shown + "y") == "Unknown field \"\(shown)\".")
+  }
+
   @Test func listsHaveBounds() throws {
     let items = Array(repeating: "1", count: RequestValue.maxItems).joined(separator: ",")
     #expect(try refused(#"{"a":[\#(items)]}"#) { _ = try $0["a"].items() } == nil)
