@@ -94,7 +94,7 @@ def skew(cluster, clock, seconds, register):
     def is_told():
         expect(register.round() == [True, False, True, False, True], "a wrong clock gives timestamps")
         return all(
-            re.search(f"warning.*clock is apart.*address={address(VICTIM)}", cluster.log_tail(node, 10_000)[before:])
+            re.search(f"warning.*clock skew detected.*address={address(VICTIM)}", cluster.log_tail(node, 10_000)[before:])
             for node, before in logged.items())
 
     wait_until(is_told, 30, "all nodes warn")

@@ -117,9 +117,9 @@ def test_what_an_existing_cluster_cannot_take_is_refused(directory):
 def test_a_node_that_its_seeds_refuse_says_so(directory):
     with harness.running_cluster(directory) as cluster:
         secret = cluster.directory / "cluster-secret"
-        refusal = 'it refuses this node: this is cluster "marquee", not "film"'
+        refusal = 'the peer refused this node: cluster_name mismatch: expected "marquee", got "film"'
         for lines, changes, text in [
-            (1, {}, "the peer closed the connection, as it does where its cluster_secret_file is another"),
+            (1, {}, "the peer closed the connection during the handshake; check that both nodes have the same cluster_secret_file"),
             (2, {"cluster_name": "film", "data_directory": "film", "cluster_secret_file": secret}, refusal),
         ]:
             path = write_configuration(directory, seeds="[127.0.0.1, 127.0.0.9]", **changes)

@@ -88,7 +88,7 @@ def test_machines_of_several_nodes(directory):
         expect(found["right"] == ROWS, f"{found}")
 
         # The first machine alone has too few nodes to do without: nothing is half done.
-        expect("fewer copies" in first.run("drain", status=2), "a drain that would lose copies is refused")
+        expect("fewer replicas" in first.run("drain", status=2), "a drain that would lose copies is refused")
         expect(are_well(3)(), f"all stay: {members(1)}")
         first.run("down")
         first.watch.wait(timeout=30)

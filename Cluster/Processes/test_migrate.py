@@ -182,7 +182,7 @@ def test_a_keyspace_moves_in_while_it_is_written_to(directory):
         began = time.monotonic()
         told = cluster.marquee(*words, seconds=900)
         say("the rest copied", began)
-        for wanted in ("moving.plays is left out: it counts", "Unknown type moving.place", "index by_title"):
+        for wanted in ("moving.plays is skipped: it has counter columns", "Unknown type moving.place", "index by_title"):
             expect(wanted in told, f"nothing was said of {wanted!r}: {told}")
         # Equal or not, as the writer happens to be; what it leaves behind is the next run's.
         began = time.monotonic()

@@ -167,7 +167,7 @@ def test_passwords_that_strangers_would_guess_are_not_taken(directory):
     set_password(credentials, "ada", "love: lace")
     before = credentials.read_text()
     for name, password, words in (
-        ("ada", "lace", "at least 8 characters"), ("cassandra", "Cassandra", "the user's name"), ("ada", "", "empty"),
+        ("ada", "lace", "at least 8 characters"), ("cassandra", "Cassandra", "same as the user name"), ("ada", "", "empty"),
     ):
         done = subprocess.run(
             [str(MARQUEE), "credentials", "set", name, "--file", str(credentials)], input=f"{password}\n",
@@ -264,10 +264,10 @@ def test_nodes_believe_their_own_authority_alone(directory):
         for name, (certificate, key, ca), words in [
             ("stranger", (*other.issue("node-4", [address(4)]), other.certificate), "TLS"),
             ("impostor", (*other.issue("node-4", [address(4)]), nodes.certificate), "TLS"),
-            ("neighbour", (*nodes.issue("node-5", [address(5)]), nodes.certificate), "certificate does not name"),
+            ("neighbour", (*nodes.issue("node-5", [address(5)]), nodes.certificate), "certificate is not valid for"),
             ("namesake", (*nodes.issue("node-6", [address(4), f"URI:urn:uuid:{uuid.uuid4()}"]), nodes.certificate),
-             "certificate is another host's"),
-            ("usurper", (*nodes.issue("node-7", [address(4)]), nodes.certificate), f"host {moved} is at {address(3)}"),
+             "certificate was not issued for this host id"),
+            ("usurper", (*nodes.issue("node-7", [address(4)]), nodes.certificate), f"host {moved} is known at {address(3)}"),
             ("mover", (*nodes.issue("node-8", [address(4), f"URI:urn:uuid:{moved}"]), nodes.certificate), None),
         ]:
             folder = directory / name

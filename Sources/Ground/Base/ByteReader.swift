@@ -20,7 +20,7 @@ public enum DecodeError: Error, Equatable, Sendable {
 extension DecodeError: CustomStringConvertible {
   public var description: String {
     switch self {
-    case .truncated: "the bytes end too early"
+    case .truncated: "unexpected end of data"
     case .badLength(let length): "bad length \(length)"
     case .badUTF8: "not valid UTF-8"
     case .badValue(let field): "bad \(field)"

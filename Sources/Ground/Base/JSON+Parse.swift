@@ -27,7 +27,7 @@ private struct JSONParser {
   mutating func document() throws(JSONError) -> JSON {
     let value = try value(depth: 0)
     skipSpace()
-    guard at == bytes.count else { throw failure("unexpected bytes behind the value") }
+    guard at == bytes.count else { throw failure("unexpected data after the value") }
     return value
   }
 
@@ -78,7 +78,7 @@ private struct JSONParser {
       let key = try string()
       if members.count == Self.fewMembers { keys = Set(members.map(\.key)) }
       let isNew = members.count < Self.fewMembers ? !members.contains { $0.key == key } : keys.insert(key).inserted
-      guard isNew else { throw failure("the key \"\(key)\" stands twice") }
+      guard isNew else { throw failure("duplicate key \"\(key)\"") }
       skipSpace()
       guard take(":") else { throw failure("':' is missing") }
       members.append(JSON.Member(key, try value(depth: depth + 1)))
@@ -117,15 +117,15 @@ private struct JSONParser {
         guard let result = String(validating: text, as: UTF8.self) else { throw failure("not valid UTF-8") }
         return result
       case UInt8(ascii: "\\"): try escape(into: &text)
-      case 0..<0x20: throw failure("a control character in a string")
+      case 0..<0x20: throw failure("unescaped control character in a string")
       default: text.append(byte)
       }
     }
-    throw failure("a string does not end")
+    throw failure("unterminated string")
   }
 
   mutating func escape(into text: inout [UInt8]) throws(JSONError) {
-    guard let byte = current else { throw failure("a string does not end") }
+    guard let byte = current else { throw failure("unterminated string") }
     at += 1
     switch byte {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(byte)
@@ -137,21 +137,21 @@ private struct JSONParser {
     case UInt8(ascii: "u"):
       var code = try fourDigits()
       if (0xD800..<0xDC00).contains(code) {
-        guard take("\\"), take("u") else { throw failure("half a surrogate pair") }
+        guard take("\\"), take("u") else { throw failure("unpaired surrogate") }
         let low = try fourDigits()
-        guard (0xDC00..<0xE000).contains(low) else { throw failure("half a surrogate pair") }
+        guard (0xDC00..<0xE000).contains(low) else { throw failure("unpaired surrogate") }
         code = 0x10000 + (code - 0xD800) << 10 + (low - 0xDC00)
       }
-      guard let scalar = Unicode.Scalar(code) else { throw failure("half a surrogate pair") }
+      guard let scalar = Unicode.Scalar(code) else { throw failure("unpaired surrogate") }
       text.append(contentsOf: String(Character(scalar)).utf8)
-    default: throw failure("an unknown escape")
+    default: throw failure("unknown escape sequence")
     }
   }
 
   mutating func fourDigits() throws(JSONError) -> UInt32 {
     var code: UInt32 = 0
     for _ in 0..<4 {
-      guard let byte = current, let digit = Hex.digit(byte) else { throw failure("a bad \\u escape") }
+      guard let byte = current, let digit = Hex.digit(byte) else { throw failure("invalid \\u escape") }
       code = code << 4 | UInt32(digit)
       at += 1
     }
@@ -170,7 +170,7 @@ private struct JSONParser {
     let isZero = current == UInt8(ascii: "0")
     let whole = digits()
     guard whole > 0 else { throw failure("unexpected character") }
-    guard !isZero || whole == 1 else { throw failure("a number with a leading zero") }
+    guard !isZero || whole == 1 else { throw failure("a number has a leading zero") }
     var isInteger = true
     if take(".") {
       isInteger = false
@@ -183,7 +183,7 @@ private struct JSONParser {
     }
     let text = String(decoding: bytes[start..<at], as: UTF8.self)
     if isInteger, let value = Int64(text) { return .integer(value) }
-    guard let value = Double(text), value.isFinite else { throw failure("a number out of range") }
+    guard let value = Double(text), value.isFinite else { throw failure("number out of range") }
     return .number(value)
   }
 }

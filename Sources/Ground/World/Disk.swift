@@ -24,9 +24,9 @@ public enum DiskFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
   public var description: String {
     switch self {
-    case .badPath(let path): "not a path below the root: \(path)"
+    case .badPath(let path): "path is malformed or outside the root directory: \(path)"
     case .notFound(let path): "no such file: \(path)"
-    case .exists(let path): "exists already: \(path)"
+    case .exists(let path): "already exists: \(path)"
     case .notDirectory(let path): "not a directory: \(path)"
     case .isDirectory(let path): "is a directory: \(path)"
     case .full(let path): "no space left for \(path)"

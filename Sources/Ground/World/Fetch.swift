@@ -128,10 +128,10 @@ public enum FetchFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public var description: String {
     switch self {
     case .badURL(let url): "not an http URL: \(url)"
-    case .unreachable(let reason): "no connection: \(reason)"
+    case .unreachable(let reason): "cannot connect: \(reason)"
     case .timedOut: "timed out"
-    case .tooLarge(let maxBodyBytes): "the answer is longer than \(maxBodyBytes) bytes"
-    case .broken(let reason): "the transfer broke: \(reason)"
+    case .tooLarge(let maxBodyBytes): "the response is larger than \(maxBodyBytes) bytes"
+    case .broken(let reason): "the transfer failed: \(reason)"
     case .file(let reason): "file: \(reason)"
     case .cancelled: "cancelled"
     case .busy: "too many requests are waiting"

@@ -35,7 +35,7 @@ public final class JobMonitor {
 
   public func succeeded(_ name: String) {
     var status = statuses[name] ?? Status(name: name)
-    if status.isLoggedAsFailing { logger.info("a background job works again", ["job": name]) }
+    if status.isLoggedAsFailing { logger.info("a background job recovered", ["job": name]) }
     status.isLoggedAsFailing = false
     status.lastSuccessSeconds = clock.wallSeconds
     statuses[name] = status

@@ -71,7 +71,7 @@ public enum ProcessStatus: Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .exited(let code): "exited with code \(code)"
     case .signalled(let signal): "killed by signal \(signal)"
-    case .timedOut: "killed after its time limit"
+    case .timedOut: "killed for exceeding its time limit"
     }
   }
 }
@@ -91,7 +91,7 @@ public enum ProcessFailure: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .invalidCommand(let reason): "invalid command: \(reason)"
     case .notExecutable(let name): "cannot execute \(name)"
-    case .tooManyChildren(let maxChildren): "\(maxChildren) children are running already"
+    case .tooManyChildren(let maxChildren): "\(maxChildren) child processes are already running"
     case .system(let call, let errno): "\(call) failed with errno \(errno)"
     }
   }

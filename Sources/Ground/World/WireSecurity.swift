@@ -40,7 +40,7 @@ extension Wire {
   public func listen(
     _ endpoint: Endpoint, security: WireSecurity, accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
-    guard security == .plain else { throw .security("this wire has no TLS") }
+    guard security == .plain else { throw .security("not supported by this transport") }
     return try listen(endpoint, accept: accept)
   }
 

@@ -37,7 +37,7 @@ private final class Reader {
   }
 
   func read(_ bytes: [UInt8]) throws(XMLElement.Unreadable) -> XMLElement {
-    guard let parser = unsafe XML_ParserCreate(nil) else { throw .init(description: "there is no memory to read it") }
+    guard let parser = unsafe XML_ParserCreate(nil) else { throw .init(description: "out of memory while parsing XML") }
     defer { unsafe XML_ParserFree(parser) }
     stop = { _ = unsafe XML_StopParser(parser, 0) }
     unsafe XML_SetUserData(parser, Unmanaged.passUnretained(self).toOpaque())
@@ -55,7 +55,7 @@ private final class Reader {
     _ = unsafe XML_Parse(parser, bytes.map { CChar(truncatingIfNeeded: $0) }, Int32(clamping: bytes.count), 1)
     if let root { return root }
     let code = unsafe XML_GetErrorCode(parser)
-    if code == XML_ERROR_ABORTED { throw .init(description: "it must have no DOCTYPE: remove that") }
+    if code == XML_ERROR_ABORTED { throw .init(description: "a DOCTYPE declaration is not allowed: remove it") }
     let line = unsafe XML_GetCurrentLineNumber(parser)
     throw .init(description: "line \(line): \(unsafe String(cString: XML_ErrorString(code)))")
   }

@@ -41,13 +41,13 @@ public struct StoredPassword: Hashable, Sendable {
   /// Reads what `text` says.
   public init(_ text: some StringProtocol) throws(CredentialsFailure) {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    guard parts.count == 3 else { throw CredentialsFailure(line: 0, "PARAMETERS:SALT:HASH is wanted") }
+    guard parts.count == 3 else { throw CredentialsFailure(line: 0, "expected PARAMETERS:SALT:HASH") }
     guard let parameters = ScryptParameters(parts[0]) else {
-      throw CredentialsFailure(line: 0, "scrypt's parameters are wanted, as in \(ScryptParameters.standard.text)")
+      throw CredentialsFailure(line: 0, "expected scrypt parameters such as \(ScryptParameters.standard.text)")
     }
     guard let salt = Base64URL.decode(Array(parts[1].utf8)), (8...64).contains(salt.count),
       let hash = Base64URL.decode(Array(parts[2].utf8)), (16...64).contains(hash.count)
-    else { throw CredentialsFailure(line: 0, "salt and hash are wanted in base64url, of 8 to 64 and 16 to 64 bytes") }
+    else { throw CredentialsFailure(line: 0, "expected a base64url salt (8 to 64 bytes) and hash (16 to 64 bytes)") }
     self.init(parameters: parameters, salt: salt, hash: hash)
   }
 }
@@ -94,21 +94,21 @@ public struct Credentials: Hashable, Sendable {
 
   private mutating func take(_ line: String) throws(CredentialsFailure) {
     let parts = line.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-    guard parts.count == 2 else { throw CredentialsFailure(line: 0, "NAME:PARAMETERS:SALT:HASH is wanted") }
+    guard parts.count == 2 else { throw CredentialsFailure(line: 0, "expected NAME:PARAMETERS:SALT:HASH") }
     let name = String(parts[0])
     if let problem = Self.problem(withName: name) { throw CredentialsFailure(line: 0, problem) }
     let password = try StoredPassword(parts[1])
-    guard users[name] == nil else { throw CredentialsFailure(line: 0, "\(name) is there twice") }
+    guard users[name] == nil else { throw CredentialsFailure(line: 0, "duplicate user \(name)") }
     guard users.count < Self.maxUsers else { throw CredentialsFailure(line: 0, "more than \(Self.maxUsers) users") }
     users[name] = password
   }
 
   /// Why a name cannot be one; nil if it can.
   public static func problem(withName name: String) -> String? {
-    if name.isEmpty || name.utf8.count > maxNameBytes { return "a name has 1 to \(maxNameBytes) bytes" }
+    if name.isEmpty || name.utf8.count > maxNameBytes { return "a name must be 1 to \(maxNameBytes) bytes long" }
     let isPlain = name.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F && $0 != UInt8(ascii: ":") }
     return isPlain && !name.hasPrefix("#")
-      ? nil : "a name holds no colon and no control characters, and begins with no #"
+      ? nil : "a name must not contain a colon or control characters, or start with #"
   }
 
   /// Why a new password is not taken; nil if it is. Length is what counts (NIST SP 800-63B, section 5.1.1): no kinds of
@@ -117,10 +117,10 @@ public struct Credentials: Hashable, Sendable {
     let text = String(decoding: password, as: UTF8.self)
     if text.unicodeScalars.count < minPasswordCharacters {
       return
-        "the password is too short: at least \(minPasswordCharacters) characters are wanted, and a few words do well"
+        "the password is too short: use at least \(minPasswordCharacters) characters, for example several words"
     }
     return text.lowercased() == name.lowercased()
-      ? "the password is the user's name, which is what strangers try first" : nil
+      ? "the password must not be the same as the user name" : nil
   }
 
   public mutating func set(_ name: String, _ password: StoredPassword) { users[name] = password }

@@ -120,16 +120,18 @@ public final class PasswordAuthenticator: Authenticator {
       lastBytes = bytes
       let fresh = try Credentials(bytes)
       // As while somebody writes it in place.
-      if fresh.users.isEmpty, !credentials.users.isEmpty { throw CredentialsFailure(line: 0, "it names nobody") }
+      if fresh.users.isEmpty, !credentials.users.isEmpty {
+        throw CredentialsFailure(line: 0, "the file lists no users")
+      }
       trouble = nil
       if fresh == credentials { return }
       credentials = fresh
       checker.forgetFailures()
-      logger.info("new credentials are in use", ["users": "\(credentials.users.count)"])
+      logger.info("reloaded the credentials file", ["users": "\(credentials.users.count)"])
     } catch {
       // Said once, not each time.
       if trouble != error {
-        logger.error("the credentials file cannot be used; the old credentials stay", ["why": "\(error)"])
+        logger.error("cannot reload the credentials file; keeping the previous credentials", ["why": "\(error)"])
       }
       trouble = error
     }

@@ -75,9 +75,11 @@ extension Parser {
       options.canLogIn = try flag()
       return "LOGIN"
     }
-    if take("OPTIONS") { throw .invalid("Roles have no OPTIONS") }
+    if take("OPTIONS") { throw .invalid("OPTIONS is not supported for roles") }
     if take("ACCESS") {
-      guard take("TO", "ALL"), take("DATACENTERS") else { throw .invalid("Roles may log in to every datacenter") }
+      guard take("TO", "ALL"), take("DATACENTERS") else {
+        throw .invalid("Only ACCESS TO ALL DATACENTERS is supported")
+      }
       return "ACCESS"
     }
     throw noViableAlternative()

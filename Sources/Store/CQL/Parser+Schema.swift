@@ -183,7 +183,7 @@ extension Parser {
       try expect("TIMESTAMP")
       guard let constant = try constant(), constant.kind == .integer else { throw mismatched(expecting: "INTEGER") }
       guard let value = Int64(constant.text) else {
-        throw .syntax("The timestamp \(constant.text) is out of range: it is in microseconds and has 64 bits")
+        throw .syntax("The timestamp \(constant.text) is out of range: it must be a 64-bit number of microseconds")
       }
       timestamp = value
     }

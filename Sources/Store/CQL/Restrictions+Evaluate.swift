@@ -27,7 +27,7 @@ extension BoundRestrictions {
   }
 
   private static var tooManyChoices: CQLFailure {
-    .invalid("IN restrictions name more than \(maxChoices) combinations")
+    .invalid("IN restrictions produce more than \(maxChoices) combinations")
   }
 
   private func onePartitionKey(

@@ -31,7 +31,7 @@ extension CQLConnection {
   /// Counts a request as under way on the node; refuses it where there are too many.
   private func begin(_ opcode: Opcode, _ stream: Int16) -> Bool {
     guard listener.counters.began(opcode, max: listener.configuration.maxInFlight) else {
-      let text = "\(listener.counters.inFlightNow) requests are under way on this node"
+      let text = "\(listener.counters.inFlightNow) requests are in flight on this node; retry later"
       answer(stream, ErrorMessage(.overloaded, text))
       return false
     }
@@ -96,7 +96,7 @@ extension CQLConnection {
       case .failure(.request(.unavailable)) where listener.isUnsure():
         answer(
           stream,
-          ErrorMessage(.overloaded, "This node has just started, and not heard from all others: ask one of them"))
+          ErrorMessage(.overloaded, "This node has just started and has not reached all its peers; try another node"))
       case .failure(let failure): answer(stream, ErrorMessage(failure))
       }
       answered()

@@ -142,7 +142,7 @@ final class CQLConnection: StreamHandler {
     case .refuseDamaged(let problem):
       listener.counters.corruptSegments += 1
       listener.logger.warning(
-        "a segment from a client is damaged",
+        "received a corrupt segment from a client",
         ["why": problem.message, "client": self.stream?.peer.description ?? ""])
       refuse(ErrorMessage(.protocolError, problem.message), stream)
     }
@@ -260,7 +260,7 @@ final class CQLConnection: StreamHandler {
       unread = (now, stream.sentBytes)
       return
     }
-    if now >= unread.since + configuration.unreadTimeout { evict("it does not read") }
+    if now >= unread.since + configuration.unreadTimeout { evict("the client is not reading its responses") }
   }
 
   private func endIfOver() {

@@ -189,7 +189,7 @@ struct CQLCore: Core {
 
   private mutating func check(_ token: [UInt8]) -> Directive {
     guard !isChecking else {
-      return refuse("Unexpected message AUTH_RESPONSE, the last one is not answered yet")
+      return refuse("Unexpected message AUTH_RESPONSE, the previous one is still being processed")
     }
     do throws(DecodeError) {
       let credentials = try PlainCredentials(token: token)

@@ -83,7 +83,7 @@ public final class CQLListener {
       return nil
     }
     let isFull = connections.count >= configuration.maxConnections
-    let text = "This node has \(configuration.maxConnections) connections, all in use: try another, or later"
+    let text = "All \(configuration.maxConnections) connections are in use; try another node or retry later"
     let connection = CQLConnection(self, refusal: isFull ? ErrorMessage(.overloaded, text) : nil)
     connections[ObjectIdentifier(connection)] = connection
     counters.connectionsAccepted += 1
@@ -111,7 +111,7 @@ public final class CQLListener {
     }
     guard let oldest = idle.min(by: { order($0) < order($1) }) else { return false }
     connections[ObjectIdentifier(oldest)] = nil
-    oldest.evict("idle, and a new client came")
+    oldest.evict("idle, evicted to admit a new client")
     return true
   }
 

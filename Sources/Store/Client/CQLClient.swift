@@ -188,7 +188,7 @@ private final class ClientConnection: StreamHandler {
       answer = try ReceivedResponse(header, body: body).response
     } catch {
       // Who waits need not wait until its time is over.
-      answer = .error(ErrorMessage(.protocolError, "the answer cannot be read: \(error)"))
+      answer = .error(ErrorMessage(.protocolError, "cannot decode the response: \(error)"))
     }
     if header.stream == Self.loginStream, !isReady { return logIn(answer) }
     guard let request = waiting.removeValue(forKey: header.stream) else { return }
@@ -207,11 +207,11 @@ private final class ClientConnection: StreamHandler {
       kept = []
     case .authenticate:
       guard let credentials else {
-        return refuse(ErrorMessage(.authenticationError, "a user and a password are wanted"))
+        return refuse(ErrorMessage(.authenticationError, "a user name and password are required"))
       }
       write(.authResponse(credentials.token), on: Self.loginStream)
     case .error(let error): refuse(error)
-    default: refuse(ErrorMessage(.protocolError, "an unexpected answer to STARTUP"))
+    default: refuse(ErrorMessage(.protocolError, "unexpected response to STARTUP"))
     }
   }
 

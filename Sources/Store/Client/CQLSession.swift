@@ -85,7 +85,7 @@ public final class CQLSession {
 
   private func prepared(_ text: String) async throws(SessionFailure) -> PreparedResponse {
     guard case .prepared(let prepared) = try await ask(.prepare(text)) else {
-      throw .refused(endpoint, ErrorMessage(.protocolError, "an unexpected answer to PREPARE"))
+      throw .refused(endpoint, ErrorMessage(.protocolError, "unexpected response to PREPARE"))
     }
     return prepared
   }

@@ -83,7 +83,7 @@ public struct BatchCore: Core {
     let required = pending.holders.count
     let failure: RequestFailure =
       pending.isOverloaded
-      ? .overloaded("the batch log is full on a node that should hold the batch")
+      ? .overloaded("the batch log is full on a node chosen to store the batch; retry later")
       : !pending.failed.isEmpty
         ? .writeFailure(
           pending.level, received: pending.received, required: required, failures: pending.failed, .batchLog)

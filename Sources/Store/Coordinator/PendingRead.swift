@@ -167,7 +167,9 @@ struct PendingRead {
       return goOn(request, into: &directives)
     case .success(.digest(let digest)):
       // Data was asked for: a digest in its place cannot be merged.
-      guard !wasForData else { return failed(request, index, .failed("a digest"), forData: true, into: &directives) }
+      guard !wasForData else {
+        return failed(request, index, .failed("received a digest instead of data"), forData: true, into: &directives)
+      }
       slots[index].state = .digest(digest)
       return goOn(request, into: &directives)
     case .failure(let failure):
@@ -268,7 +270,7 @@ struct PendingRead {
       merged = try ReadResponse.merged(responses, isReversed: isReversed, scanLimit: scanLimit)
     } catch {
       // One of them sent what cannot be read; which one is not known.
-      failed += slots.prefix(1).map { FailedReplica($0.hostID, why: "an answer that cannot be read") }
+      failed += slots.prefix(1).map { FailedReplica($0.hostID, why: "a replica's response cannot be decoded") }
       directives.append(.finish(request: request, .failure(failure)))
       return true
     }

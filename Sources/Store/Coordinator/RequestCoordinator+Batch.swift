@@ -27,7 +27,7 @@ extension RequestCoordinator {
     sums.batches += 1
     sometimes("batch logged")
     guard inFlight < configuration.maxInFlight else {
-      return completion(.overloaded("\(inFlight) requests are under way on this node"))
+      return completion(.overloaded("\(inFlight) requests are in flight on this node; retry later"))
     }
     var members: [Member] = []
     var obstacle: RequestFailure?

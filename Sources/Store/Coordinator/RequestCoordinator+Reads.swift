@@ -12,7 +12,7 @@ extension RequestCoordinator {
       busiestPartitions.note(request.command.table, key, weight: Counters.sampledOneOf)
     }
     guard inFlight < configuration.maxInFlight else {
-      return completion(.failure(.overloaded("\(inFlight) requests are under way on this node")))
+      return completion(.failure(.overloaded("\(inFlight) requests are in flight on this node; retry later")))
     }
     begin(request, completion: completion)
   }

@@ -10,7 +10,7 @@ extension RequestCoordinator {
   public func write(_ request: WriteRequest, completion: @escaping (RequestFailure?) -> Void) {
     if sums.beganWrite() { sample(request.mutations) }
     guard inFlight < configuration.maxInFlight else {
-      return completion(.overloaded("\(inFlight) requests are under way on this node"))
+      return completion(.overloaded("\(inFlight) requests are in flight on this node; retry later"))
     }
     begin(request, completion: completion)
   }
@@ -118,7 +118,7 @@ extension RequestCoordinator {
 
   private func hint(_ request: UInt64, _ part: Int, _ hostID: UUID) {
     guard let written = writing[request] else { fatalError("write \(request) is gone before its hint for \(hostID)") }
-    note(request, "Keeping a hint", to: hostID)
+    note(request, "Storing a hint for delivery", to: hostID)
     guard written.isAny else {
       if transport.keepHint(written.mutations[part], for: hostID, stored: nil) { sums.hints += 1 }
       return

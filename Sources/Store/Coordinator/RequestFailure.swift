@@ -44,7 +44,7 @@ public struct FailedReplica: Equatable, Sendable {
     case .failed(let why), .unknown(let why): self.init(hostID, why: why)
     case .overloaded: self.init(hostID, why: "overloaded")
     case .outdated:
-      self.init(hostID, why: "who holds what has changed, and the asker does not know it yet")
+      self.init(hostID, why: "the coordinator's view of the token ring is out of date")
       isAhead = true
     case .unreachable: self.init(hostID)
     }

@@ -105,7 +105,7 @@ final class SerialLine {
   func add(_ job: SerialJob) {
     guard waiting.count < Self.maxWaiting else {
       coordinator.sums.failures += 1
-      return job.completion(.failure(.overloaded("\(waiting.count) requests wait for this partition")))
+      return job.completion(.failure(.overloaded("\(waiting.count) requests are queued for this partition")))
     }
     waiting.append(job)
     begin()

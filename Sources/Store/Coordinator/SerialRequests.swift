@@ -104,7 +104,7 @@ extension RequestCoordinator {
 
   private func add(_ job: SerialJob) {
     guard inFlight < configuration.maxInFlight else {
-      return job.completion(.failure(.overloaded("\(inFlight) requests are under way on this node")))
+      return job.completion(.failure(.overloaded("\(inFlight) requests are in flight on this node; retry later")))
     }
     let place = PrepareRequest(ballot: nil, command: job.command).place
     let line = serialLines[place] ?? SerialLine(place, self)

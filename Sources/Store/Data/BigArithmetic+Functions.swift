@@ -26,7 +26,9 @@ extension BigArithmetic {
     let isWhole = type == .varint
     let number =
       isWhole ? BigDecimal(unscaled: BigInteger(twosComplement: bytes), scale: 0) : BigDecimal(serialized: bytes)
-    guard number.unscaled.limbs.count <= maxLimbs else { throw ValueError("A number is too long to be computed with") }
+    guard number.unscaled.limbs.count <= maxLimbs else {
+      throw ValueError("A number has too many digits for this operation")
+    }
     let result: BigDecimal
     switch function {
     case .exp: result = try exponential(of: number)
@@ -59,7 +61,9 @@ extension BigArithmetic {
     if number.unscaled.isZero { return BigDecimal(unscaled: small(1), scale: 0) }
     // e to the x is 10 to the k times e to what is left, which is about 1 at most.
     guard let x = Double(number.text), x.magnitude < 4e9 else { throw ValueError("Overflow") }
-    guard Int64(number.scale) <= maxScaleSpan else { throw ValueError("A number is too long to be computed with") }
+    guard Int64(number.scale) <= maxScaleSpan else {
+      throw ValueError("A number has too many digits for this operation")
+    }
     let power = Int64((x / 2.302585092994046).rounded())
     let scaled = number.unscaled.times(one).timesPowerOfTen(max(0, -Int(number.scale)))
     var rest = scaled.divided(by: small(1).timesPowerOfTen(max(0, Int(number.scale)))).quotient

@@ -28,7 +28,7 @@ public enum BigArithmetic {
 
   private static func check(_ numbers: BigInteger...) throws(ValueError) {
     guard numbers.allSatisfy({ $0.limbs.count <= maxLimbs }) else {
-      throw ValueError("A number is too long to be computed with")
+      throw ValueError("A number has too many digits for this operation")
     }
   }
 
@@ -66,7 +66,9 @@ public enum BigArithmetic {
     let scale = min(max(wanted, Int64(a.scale), Int64(b.scale), minQuotientDigits), maxQuotientScale)
     // a / b at that scale: one of the two is made longer.
     let shift = scale - Int64(a.scale) + Int64(b.scale)
-    guard abs(shift) <= 4 * maxScaleSpan else { throw ValueError("Decimals are too far apart to be divided") }
+    guard abs(shift) <= 4 * maxScaleSpan else {
+      throw ValueError("Decimals whose scales differ this much cannot be divided")
+    }
     let dividend = a.unscaled.timesPowerOfTen(Int(max(shift, 0)))
     let divisor = b.unscaled.timesPowerOfTen(Int(max(-shift, 0)))
     var (result, remainder) = dividend.divided(by: divisor)

@@ -140,7 +140,7 @@ extension ClusteringCodec {
         parts.append(
           try decodeComponent(bytes, &at, type: parts.count.isMultiple(of: 2) ? key : element, mask: mask))
       }
-      guard parts.count.isMultiple(of: 2) else { throw .badValue("half an entry of a map") }
+      guard parts.count.isMultiple(of: 2) else { throw .badValue("map entry") }
       return Values.map(alternating: parts)
     case .tuple(let types):
       var parts: [[UInt8]?] = []

@@ -221,7 +221,7 @@ extension HostsChange {
     case 5: self = .proceed(since: try reader.uint32())
     case 6: self = .giveUp(since: try reader.uint32())
     case 7: self = .abandon(try Self.hostIDs(from: &reader))
-    default: throw .badValue("change of hosts")
+    default: throw .badValue("topology change")
     }
   }
 

@@ -104,7 +104,7 @@ public struct NumberSum: Sendable {
 
   public mutating func add(_ value: [UInt8]) throws(ValueError) {
     var addend = BigInteger(twosComplement: isDecimal ? value.dropFirst(4) : value[...])
-    guard addend.limbs.count <= Self.maxLimbs else { throw ValueError("A number is too long to be added") }
+    guard addend.limbs.count <= Self.maxLimbs else { throw ValueError("A number has too many digits to be added") }
     if isDecimal {
       let own = BigDecimal(serialized: value).scale
       guard abs(Int64(own) - Int64(scale)) <= Int64(Self.maxScaleSpan) else {
@@ -115,7 +115,7 @@ public struct NumberSum: Sendable {
       scale = max(scale, own)
     }
     total = total.plus(addend)
-    guard total.limbs.count <= Self.maxTotalLimbs else { throw ValueError("A sum is too long") }
+    guard total.limbs.count <= Self.maxTotalLimbs else { throw ValueError("The sum has too many digits") }
   }
 
   public var sum: [UInt8] { bytes(total) }

@@ -103,7 +103,7 @@ extension RoleChange {
     case 5: self = .revoke(try RoleGrant(from: &reader))
     case 6: self = .join(member: try reader.lengthPrefixedString(), role: try reader.lengthPrefixedString())
     case 7: self = .leave(member: try reader.lengthPrefixedString(), role: try reader.lengthPrefixedString())
-    default: throw .badValue("change of a role")
+    default: throw .badValue("role change")
     }
   }
 }

@@ -133,7 +133,7 @@ extension BatchRequest {
       switch try reader.uint8() {
       case 0: source = .text(try reader.longString())
       case 1: source = .prepared(try reader.shortBytes())
-      default: throw .badValue("kind of a batch's statement")
+      default: throw .badValue("batch statement kind")
       }
       let values = try reader.boundValues(version)
       valueCount += values.count

@@ -80,7 +80,7 @@ public struct ResponseWriter: Sendable {
       }
     } else {
       writer.truncate(to: start)
-      let text = "The result of \(bodyBytes) bytes is longer than a frame may be; ask for it in pages"
+      let text = "The result of \(bodyBytes) bytes exceeds the maximum frame size; use paging"
       error(ErrorMessage(.invalid, text), to: &writer)
     }
   }

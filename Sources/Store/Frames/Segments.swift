@@ -106,10 +106,10 @@ public struct SegmentReader: Sendable {
 
     public var message: String {
       switch self {
-      case .header: "Corrupt segment: the header's CRC does not fit"
-      case .payload: "Corrupt segment: the payload's CRC does not fit"
+      case .header: "Corrupt segment: header CRC mismatch"
+      case .payload: "Corrupt segment: payload CRC mismatch"
       case .compression: "Corrupt segment: the payload cannot be decompressed"
-      case .boundary: "Corrupt segment: a self-contained one must hold whole frames"
+      case .boundary: "Corrupt segment: a self-contained segment must contain only complete frames"
       }
     }
   }

@@ -170,7 +170,8 @@ final class ClusterLog {
 
   func change(voters: Set<UUID>) {
     if step({ $0.change(voters: voters, now: world.clock.now, into: &$1) }) ?? false {
-      log.info("others keep the metadata log", ["hosts": voters.sorted().map(\.description).joined(separator: " ")])
+      log.info(
+        "changing the voters of the metadata log", ["hosts": voters.sorted().map(\.description).joined(separator: " ")])
     }
   }
 

@@ -27,7 +27,7 @@ struct LogHead: Equatable, ByteCodable {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    guard try reader.uint8() == Self.formatVersion else { throw .badValue("version of the log's head") }
+    guard try reader.uint8() == Self.formatVersion else { throw .badValue("metadata log header version") }
     log = try reader.uuid()
     term = try reader.varint()
     vote = try reader.flag() ? try reader.uuid() : nil

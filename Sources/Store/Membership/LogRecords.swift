@@ -42,7 +42,7 @@ struct LogRecords {
     if start.index < head.lastIndex {
       for index in start.index + 1...head.lastIndex {
         guard let entry = try store.getLocal(key(index)) else {
-          throw .corrupt("entry \(index) of the metadata log is not there")
+          throw .corrupt("entry \(index) of the metadata log is missing")
         }
         entries.append(try decoded(RaftEntry.self, entry))
       }

@@ -256,7 +256,7 @@ public final class Membership {
     let troubles = seedTroubles
     if troubles.isEmpty { complaintPause = Self.minComplaintPause }
     guard world.clock.now >= nextComplaint else { return }
-    for (seed, why) in troubles { log.warning("cannot speak with a seed", ["seed": "\(seed)", "why": why]) }
+    for (seed, why) in troubles { log.warning("cannot connect to a seed", ["seed": "\(seed)", "why": why]) }
     nextComplaint = world.clock.now + complaintPause
     if !troubles.isEmpty { complaintPause = min(complaintPause * 2, Self.maxComplaintPause) }
   }
@@ -371,7 +371,7 @@ public final class Membership {
     do throws(StorageFailure) {
       try identity.persist(metadata.snapshot.members.filter { $0.hostID != metadata.snapshot.localHostID })
     } catch {
-      log.error("the members cannot be stored", ["failure": "\(error)"])
+      log.error("the member list cannot be stored", ["failure": "\(error)"])
     }
   }
 }

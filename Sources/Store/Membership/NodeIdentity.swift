@@ -26,13 +26,13 @@ public enum IdentityFailure: Error, CustomStringConvertible {
   public var description: String {
     switch self {
     case .anotherCluster(let text), .moved(let text): text
-    case .hasLeft: "this node has left its cluster; with an empty data directory it can join anew"
+    case .hasLeft: "this node has left its cluster; empty its data directory to join as a new node"
     case .lost:
-      "damage has taken the record of who this node is: empty its data directory, and have a new node take its place"
+      "this node's identity record is damaged or missing: empty its data directory and start it as a replacement"
         + " (marquee serve --replace ADDRESS)"
     case .addressTaken(let host):
-      "the data directory is new, and this address belongs to host \(host), which holds rows: start the node with that"
-        + " host's data directory, or have it take that host's place (marquee serve --replace \(host))"
+      "the data directory is new, but this address belongs to host \(host), which owns data: start the node with that"
+        + " host's data directory, or replace that host (marquee serve --replace \(host))"
     case .storage(let failure): failure.description
     }
   }
@@ -73,7 +73,7 @@ public final class NodeIdentity {
       ("num_tokens", "\(record.tokens.count)", "\(tokenCount)"), ("datacenter", record.datacenter, datacenter),
       ("rack", record.rack, rack),
     ] where kept != wanted && !kept.isEmpty {
-      throw .moved("\(key) is \(wanted), but this node's data stand under \(kept): it cannot change any more")
+      throw .moved("\(key) is \(wanted), but this node was first started with \(kept): change it back")
     }
     record.datacenter = datacenter
     record.rack = rack
@@ -111,7 +111,7 @@ public final class NodeIdentity {
     do throws(DecodeError) {
       return try NodeRecord(decoding: bytes)
     } catch {
-      throw .corrupt("the node's own record: \(error)")
+      throw .corrupt("node identity record: \(error)")
     }
   }
 

@@ -45,7 +45,7 @@ extension SchemaOrderer {
   private func foundNext(lost: Int) throws(SchemaConflict) {
     let (id, schema) = (world.entropy.uuid(), metadata.snapshot.schema)
     let state = SchemaState(try schema.goingOn(inLog: id))
-    log.warning("this node begins a new metadata log", ["lost": "\(lost)", "epoch": "\(schema.epoch)"])
+    log.warning("starting a new metadata log", ["lost": "\(lost)", "epoch": "\(schema.epoch)"])
     clusterLog.found(id, voters: [metadata.snapshot.localHostID], state: state.encoded)
   }
 

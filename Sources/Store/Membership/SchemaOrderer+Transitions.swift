@@ -31,7 +31,7 @@ extension SchemaOrderer {
     let snapshot = metadata.snapshot
     guard !isJoining, !isUnable else { return }
     isJoining = true
-    if !hasAsked { log.info("this node asks to join", ["tokens": "\(snapshot.local.tokens.count)"]) }
+    if !hasAsked { log.info("requesting to join the cluster", ["tokens": "\(snapshot.local.tokens.count)"]) }
     hasAsked = true
     let local = snapshot.local
     change(replacedNode.map { .replace($0, by: local) } ?? .join(local)) { [self] outcome in
@@ -177,13 +177,15 @@ extension SchemaOrderer {
     guard let transition = metadata.snapshot.schema.dataHosts.transition else { return }
     let hosts = TransitionHosts(transition, in: metadata.snapshot)
     if transition.step != .reading, let gone = missing(of: transition, hosts) {
-      let event = transition.respread == nil ? "a node that joins or leaves is given up" : "new copies wait for a node"
+      let event =
+        transition.respread == nil
+        ? "aborting a topology change" : "a replication change is waiting for a node that is down"
       log.warning(event, ["away": "\(gone)"])
       return change(.giveUp(since: transition.since))
     }
     guard unaware(of: transition, hosts).isEmpty, hadItsMoment(transition), unready(in: transition, hosts).isEmpty
     else { return }
-    log.info("members change", ["behind": "\(transition.step)", "since": "\(transition.since)"])
+    log.info("topology change step completed", ["behind": "\(transition.step)", "since": "\(transition.since)"])
     change(.proceed(since: transition.latest))
   }
 

@@ -105,7 +105,7 @@ public final class SchemaOrderer: SchemaChanger {
     orderSchema = Call(.orderSchema, peers)
     pullSchema.serve { _, _, answer in answer(.success(EncodedSchema(metadata.snapshot.schema))) }
     pushSchema.serve { [unowned self] pushed, from, answer in
-      guard let schema = read(pushed) else { return answer(.failure(.failed("it is no schema"))) }
+      guard let schema = read(pushed) else { return answer(.failure(.failed("the pushed schema is invalid"))) }
       knownLeader = from
       adopt(schema) { answer(.success(metadata.snapshot.schema.epoch)) }
     }
@@ -444,7 +444,7 @@ public final class SchemaOrderer: SchemaChanger {
       alive.count >= Consistency.majority(of: snapshot.members.count),
       seedsThere >= Consistency.majority(of: seeds.count)
     else { return }
-    log.info("this node begins the metadata log", ["epoch": "\(snapshot.schema.epoch)"])
+    log.info("creating the metadata log", ["epoch": "\(snapshot.schema.epoch)"])
     // A cluster without a log is new or of format 1: there is no release to go back to.
     let level = alive.map { peers.agreedLevel(with: $0.hostID) ?? .initial }.min() ?? .initial
     let state = SchemaState(snapshot.schema.founded(secret: world.entropy.bytes(32), level: level))

@@ -116,9 +116,9 @@ public final class VitalsExchange {
       if isApart {
         sometimes("clocks found apart")
         log.warning(
-          "a node's clock is apart from the others'", ["address": member.address, "ahead_ms": "\(skew / 1_000)"])
+          "clock skew detected on a node", ["address": member.address, "ahead_ms": "\(skew / 1_000)"])
       } else if !isWrong {
-        log.info("a node's clock agrees again", ["address": member.address])
+        log.info("a node's clock is back in sync", ["address": member.address])
       }
     }
   }

@@ -10,9 +10,10 @@ public struct MigrationFailure: Error, Equatable, CustomStringConvertible {
 
   init(_ failure: SessionFailure) {
     switch failure {
-    case .unanswered: self.init("\(failure); run the same command again when it is up: it goes on where it was")
+    case .unanswered: self.init("\(failure); when the node is up, run the same command again to resume")
     case .refused(_, let error) where error.code == .authenticationError:
-      self.init("\(failure) (--user and --password-file for the source, --to-user and --to-password-file here)")
+      self.init(
+        "\(failure) (--user and --password-file for the source, --to-user and --to-password-file for the target)")
     case .refused: self.init("\(failure)")
     }
   }

@@ -68,7 +68,7 @@ public struct MigrationState: Equatable {
 
   /// Reads what `text` writes.
   public init(parsing text: String) throws(MigrationFailure) {
-    let unreadable = MigrationFailure("the state file is not one, or damaged: remove it to begin anew")
+    let unreadable = MigrationFailure("the state file is invalid or damaged: remove it to start over")
     guard let json = try? JSON(parsing: text), json["format"]?.integer == Self.format,
       let source = json["source"]?.string, let target = json["target"]?.string,
       let pass = json["pass"]?.integer.flatMap({ Int(exactly: $0) }), pass >= 1, let isOver = json["is_over"]?.bool,

@@ -60,7 +60,7 @@ final class RowStream {
     do throws(SessionFailure) {
       answer = try await reader.session.execute(reader.statement, parameters)
     } catch { throw MigrationFailure(error) }
-    guard case .rows(let page) = answer else { throw unreadable("no rows came") }
+    guard case .rows(let page) = answer else { throw unreadable("the response is not a result set") }
     pagingState = page.pagingState
     isOver = page.pagingState == nil
     adapt(to: page.rows)
@@ -90,7 +90,9 @@ final class RowStream {
     let place: RowOrder.Place
     do throws(DecodeError) { place = try reader.order.place(row) } catch { throw unreadable("\(error)") }
     // What is told in another order would look as if it were gone on one side, and be deleted.
-    if let last, reader.order.compare(last, place) >= 0 { throw unreadable("its rows come in an unknown order") }
+    if let last, reader.order.compare(last, place) >= 0 {
+      throw unreadable("its rows were returned in an unexpected order")
+    }
     last = place
     return (row, place)
   }

@@ -23,7 +23,7 @@ struct CopiedReplication: Equatable {
     if isSimple {
       let kept = min(most, nodes.values.reduce(0, +))
       text = "{'class': 'SimpleStrategy', 'replication_factor': \(max(1, kept))}"
-      note = kept < most ? "copies here: \(kept) instead of \(most), for want of nodes" : nil
+      note = kept < most ? "replication factor reduced from \(most) to \(kept): the target has too few nodes" : nil
       return
     }
     // Datacenters have names of their own on each side; only one that is on both is the same.
@@ -32,7 +32,7 @@ struct CopiedReplication: Equatable {
     let parts = kept.map { "\(CQLName.literal($0.name)): \($0.factor)" }
     text = "{'class': 'NetworkTopologyStrategy', \(parts.joined(separator: ", "))}"
     let isKept = kept.allSatisfy { factors[$0.name] == $0.factor } && kept.count == factors.count
-    note = isKept ? nil : "copies here: \(kept.map { "\($0.factor) in \($0.name)" }.joined(separator: ", "))"
+    note = isKept ? nil : "replicas on the target: \(kept.map { "\($0.factor) in \($0.name)" }.joined(separator: ", "))"
   }
 }
 
@@ -66,7 +66,7 @@ struct SchemaMover {
             + " AND durable_writes = \(keyspace.isDurable)")
         if isNew == nil, let note = replication.note { notes.append("keyspace \(keyspace.name): \(note)") }
         if case .refused(let reason)? = isNew {
-          notes.append("keyspace \(keyspace.name) is left out: \(reason)")
+          notes.append("keyspace \(keyspace.name) is skipped: \(reason)")
           continue
         }
         tables += try await moveTables(keyspace.name)
@@ -116,7 +116,8 @@ struct SchemaMover {
     if wanted.isEmpty { return all.filter { $0.name != "system" && !$0.name.hasPrefix("system_") } }
     for name in wanted where !all.contains(where: { $0.name == name }) {
       let names = all.map(\.name).joined(separator: ", ")
-      throw .refused(there.endpoint, ErrorMessage(.invalid, "there is no keyspace \(name); there are \(names)"))
+      throw .refused(
+        there.endpoint, ErrorMessage(.invalid, "there is no keyspace \(name); available keyspaces: \(names)"))
     }
     return all.filter { wanted.contains($0.name) }
   }
@@ -157,13 +158,13 @@ struct SchemaMover {
       }
       let table = MovedTable(keyspace: keyspace, name: CQLName.plain(name), columns: columns[CQLName.plain(name)] ?? [])
       if let reason = try await problem(table, text) {
-        notes.append("table \(table.fullName) is left out: \(reason)")
+        notes.append("table \(table.fullName) is skipped: \(reason)")
       } else {
         tables.append(table)
       }
     }
     if !unmade.isEmpty {
-      notes.append("keyspace \(keyspace): left out, as there is no such thing here: \(unmade.joined(separator: ", "))")
+      notes.append("keyspace \(keyspace): skipped unsupported objects: \(unmade.joined(separator: ", "))")
     }
     return tables
   }
@@ -172,13 +173,13 @@ struct SchemaMover {
   private func problem(_ table: MovedTable, _ text: String) async throws(SessionFailure) -> String? {
     if table.partitionKey.isEmpty { return "its columns are unknown" }
     if table.columns.contains(where: { $0.type == "counter" }) {
-      return "it counts, and a counter can only be added to, not written: add its values up here"
+      return "it has counter columns, which cannot be copied"
     }
     if case .refused(let reason)? = try await make(text) { return reason }
     let own = try await Self.columns(of: table.keyspace, here)[table.name] ?? []
-    if own.isEmpty { return "it is not here" }
+    if own.isEmpty { return "it does not exist on the target" }
     guard MovedTable(keyspace: table.keyspace, name: table.name, columns: own) == table else {
-      return "the table of that name here has other columns; drop it, or make it as it is there"
+      return "the target's table has different columns; drop it, or change it to match the source"
     }
     return nil
   }

@@ -18,7 +18,9 @@ public final class Call<Ask: ByteCodable, Answer: ByteCodable> {
   @usableFromInline let verb: Verb
   @usableFromInline let peers: Peers
   @usableFromInline let answerCount: ((Ask) -> Int)?
-  @usableFromInline var handler: Handler = { _, _, completion in completion(.failure(.failed("nobody answers"))) }
+  @usableFromInline var handler: Handler = { _, _, completion in
+    completion(.failure(.failed("no handler is registered")))
+  }
 
   /// - Parameter answerCount: where a question has several answers, how many.
   public init(_ verb: Verb, _ peers: Peers, answerCount: ((Ask) -> Int)? = nil) {

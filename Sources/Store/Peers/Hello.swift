@@ -70,9 +70,9 @@ public struct Hello: ByteCodable, Equatable, Sendable {
   /// - Throws: why they don't, in words for both nodes' logs.
   public func agreedVersion(with other: Hello) throws(HelloRefusal) -> UInt8 {
     guard other.clusterName == clusterName else {
-      throw HelloRefusal("this is cluster \"\(clusterName)\", not \"\(other.clusterName)\"")
+      throw HelloRefusal("cluster_name mismatch: expected \"\(clusterName)\", got \"\(other.clusterName)\"")
     }
-    guard other.hostID != hostID else { throw HelloRefusal("host id \(hostID) is this node's own") }
+    guard other.hostID != hostID else { throw HelloRefusal("both ends of the connection have host id \(hostID)") }
     if other.maxVersion < minVersion { throw Self.refusal(of: other, by: self) }
     if maxVersion < other.minVersion { throw Self.refusal(of: self, by: other) }
     return min(maxVersion, other.maxVersion)

@@ -40,7 +40,7 @@ final class PeerInbound: StreamHandler {
     greetingTimer = peers.world.timers.schedule(after: timeout) { [weak self] in
       guard let self, peer == nil else { return }
       greetingTimer = nil
-      end("a connection without a hello")
+      end("handshake timed out")
     }
   }
 
@@ -90,7 +90,7 @@ final class PeerInbound: StreamHandler {
     peers.listener.unfinishedBytes += bytes - unfinishedBytes
     unfinishedBytes = bytes
     if peers.listener.unfinishedBytes > peers.configuration.maxUnfinishedBytes, stream != nil {
-      end("too much has come of messages that are not whole")
+      end("the buffer limit for incomplete messages was exceeded")
     }
   }
 
@@ -98,7 +98,9 @@ final class PeerInbound: StreamHandler {
   func sweep(now: Instant) {
     if stream != nil, peers.isTooOld(peer) { return end("its release is too old for the cluster's feature level") }
     guard unfinishedBytes > 0, !intake.isPaused, stream != nil else { return }
-    if now >= unfinishedSince + peers.configuration.messageTimeout { end("a message that does not end") }
+    if now >= unfinishedSince + peers.configuration.messageTimeout {
+      end("timed out waiting for the rest of a message")
+    }
   }
 
   func drained() { goOn() }
@@ -113,27 +115,29 @@ final class PeerInbound: StreamHandler {
 
   private func refuse(_ problem: MessageProblem) {
     switch problem {
-    case .tooLong(let bytes): end("a message of \(bytes) bytes")
+    case .tooLong(let bytes): end("a message of \(bytes) bytes exceeds the size limit")
     case .checksum:
       peers.listener.counters.damagedMessages += 1
-      end("a damaged message")
+      end("message checksum mismatch")
     }
   }
 
   private func take(_ header: MessageHeader, _ payload: RawSpan) {
     if let peer { return serve(header, payload, from: peer) }
-    do throws(DecodeError) { try greet(header, payload) } catch { end("not a hello: \(error)") }
+    do throws(DecodeError) { try greet(header, payload) } catch { end("invalid handshake: \(error)") }
   }
 
   private func greet(_ header: MessageHeader, _ payload: RawSpan) throws(DecodeError) {
     let secret = peers.configuration.secret
     switch header.verb {
     case .hello:
-      guard secret.isEmpty else { return end("a node that does not know the cluster's secret (cluster_secret_file)") }
+      guard secret.isEmpty else { return end("the peer has no cluster secret: set its cluster_secret_file") }
       var reader = ByteReader(payload)
       greeted(by: try Hello(from: &reader))
     case .challenge:
-      guard !secret.isEmpty else { return refuse("it has no cluster_secret_file, and this node has", of: "") }
+      guard !secret.isEmpty else {
+        return refuse("only the connecting node has a cluster_secret_file: set it on both", of: "")
+      }
       guard proof == nil else { throw .badValue("second challenge") }
       var proof = PeerProof(
         secret: secret, side: .accepts, number: peers.world.entropy.bytes(PeerProof.numberBytes))
@@ -141,7 +145,7 @@ final class PeerInbound: StreamHandler {
       self.proof = proof
       write(.challenge, proof.number)
     case .sealedHello:
-      guard let proof else { throw .badValue("hello without a challenge") }
+      guard let proof else { throw .badValue("handshake order: no challenge was sent") }
       greeted(by: try proof.opened(payload))
     default: throw .badValue("verb")
     }
@@ -188,9 +192,9 @@ final class PeerInbound: StreamHandler {
     let request = PeerRequest(connection: self, id: header.requestID, from: peer)
     if header.verb == .ping { return request.answer { _ in } }
     guard let verb = header.verb, let handler = peers.handler(verb) else {
-      return request.fail(.failed("verb \(header.rawVerb) is not understood here"))
+      return request.fail(.failed("unsupported verb \(header.rawVerb)"))
     }
-    guard verb.lane == lane else { return request.fail(.failed("\(verb) does not come over the lane \(lane)")) }
+    guard verb.lane == lane else { return request.fail(.failed("\(verb) is not allowed on the \(lane) lane")) }
     do throws(DecodeError) {
       try handler(request, payload)
     } catch {

@@ -154,7 +154,7 @@ final class PeerLink {
       }
       return true
     } catch {
-      awaited.fail(.failed("\(endpoint) answered what cannot be read: \(error)"))
+      awaited.fail(.failed("cannot decode the response from \(endpoint): \(error)"))
       return false
     }
   }

@@ -44,7 +44,7 @@ final class PeerListener {
   private func makeRoom() -> Bool {
     guard let number = places.givingWay else { return false }
     places.leave(number)
-    connections[number]?.end("a stranger gives way to another")
+    connections[number]?.end("evicted before its handshake to admit a new connection")
     return true
   }
 

@@ -52,7 +52,8 @@ final class PeerOutbound: StreamHandler {
     stream = nil
     peers.traffic.closed(self)
     // A node tells nobody without the secret why it does not speak.
-    let hint = isOpen && !isReady ? ", as it does where its cluster_secret_file is another" : ""
+    let hint =
+      isOpen && !isReady ? " during the handshake; check that both nodes have the same cluster_secret_file" : ""
     end((failure?.description ?? "the peer closed the connection") + hint)
   }
 
@@ -95,19 +96,19 @@ final class PeerOutbound: StreamHandler {
 
   private func refuse(_ problem: MessageProblem) {
     switch problem {
-    case .tooLong(let bytes): abandon("a message of \(bytes) bytes")
+    case .tooLong(let bytes): abandon("a message of \(bytes) bytes exceeds the size limit")
     case .checksum:
       peers.counters.damagedMessages += 1
-      abandon("a damaged message")
+      abandon("message checksum mismatch")
     }
   }
 
   private func take(_ header: MessageHeader, _ payload: RawSpan) {
     if isReady {
-      if link?.received(header, payload) == false { abandon("an answer that cannot be read") }
+      if link?.received(header, payload) == false { abandon("a response cannot be decoded") }
       return
     }
-    do throws(DecodeError) { try greet(header, payload) } catch { abandon("not a hello: \(error)") }
+    do throws(DecodeError) { try greet(header, payload) } catch { abandon("invalid handshake: \(error)") }
   }
 
   private func greet(_ header: MessageHeader, _ payload: RawSpan) throws(DecodeError) {
@@ -120,7 +121,11 @@ final class PeerOutbound: StreamHandler {
     case .hello where proof == nil: greeted(by: try Hello(from: &reader))
     case .failure:
       let failure = try PeerFailure(from: &reader)
-      if case .failed(let why) = failure { abandon("it refuses this node: \(why)") } else { abandon("\(failure)") }
+      if case .failed(let why) = failure {
+        abandon("the peer refused this node: \(why)")
+      } else {
+        abandon("\(failure)")
+      }
     default: throw .badValue("verb")
     }
   }
@@ -139,11 +144,11 @@ final class PeerOutbound: StreamHandler {
     if !isReady {
       // The wire's own timeout is for the connection; this one is for the hello behind it.
       let patience = configuration.connectTimeout + configuration.greetingTimeout
-      if now >= lastHeard + patience { abandon("no hello") }
+      if now >= lastHeard + patience { abandon("handshake timed out") }
     } else if peers.isTooOld(link?.hostID) {
       abandon("its release is too old for the cluster's feature level")
     } else if now >= lastHeard + configuration.deadAfter {
-      abandon("nothing heard")
+      abandon("the peer stopped responding")
     } else if now >= lastHeard + configuration.pingAfter {
       stream?.withOutput { MessageWriter.write(.ping, requestID: 0, to: &$0) }
     }

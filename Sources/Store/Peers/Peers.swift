@@ -133,13 +133,13 @@ public final class Peers {
   /// Why the certificate that was shown is not that of the node which speaks; nil where it is, or is not looked at.
   func doubt(_ theirs: Hello, on stream: (any ByteStream)?) -> String? {
     guard configuration.security.checksHost else { return nil }
-    guard stream?.certifies(theirs.address) == true else { return "its certificate does not name \(theirs.address)" }
+    guard stream?.certifies(theirs.address) == true else { return "the certificate is not valid for \(theirs.address)" }
     switch stream?.certifies(host: theirs.hostID) {
     case true?: return nil
-    case false?: return "its certificate is another host's"
+    case false?: return "the certificate was not issued for this host id"
     case nil:
       guard let known = linkOf[0][theirs.hostID]?.endpoint.host, known != theirs.address else { return nil }
-      return "host \(theirs.hostID) is at \(known); a certificate that names it (URI:urn:uuid:…) would let it move"
+      return "host \(theirs.hostID) is known at \(known); to move, its certificate must name its id (URI:urn:uuid:…)"
     }
   }
   /// Why the node at an address cannot be spoken with, in words; nil where it can, or nobody has tried.
@@ -207,7 +207,8 @@ public final class Peers {
   func lost(_ link: PeerLink, wasReady: Bool, reason: String) {
     if wasReady {
       counters.connectionsLost += 1
-      logger.warning("lost a node", ["address": "\(link.endpoint)", "lane": "\(link.lane)", "why": reason])
+      logger.warning(
+        "lost the connection to a node", ["address": "\(link.endpoint)", "lane": "\(link.lane)", "why": reason])
     } else {
       logger.debug("cannot reach a node", ["address": "\(link.endpoint)", "lane": "\(link.lane)", "why": reason])
     }

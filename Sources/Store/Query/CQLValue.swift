@@ -89,7 +89,7 @@ extension CQLValue {
         if case .null = part { encoded.append(nil) } else { encoded.append(try part.encoded(as: type.unfrozen)) }
       }
       return Values.tuple(encoded)
-    default: throw .invalid("A value of type \(type) cannot be made of \(self)")
+    default: throw .invalid("Cannot convert \(self) to type \(type)")
     }
   }
 
@@ -107,7 +107,7 @@ extension CQLValue {
     case .tinyint: return Values.tinyint(try narrowed(value, type))
     case .date: return Values.date(days: try narrowed(value, type))
     case .double: return Values.double(Double(value))
-    default: throw .invalid("A value of type \(type) cannot be made of the whole number \(value)")
+    default: throw .invalid("Cannot convert the integer \(value) to type \(type)")
     }
   }
 

@@ -129,7 +129,7 @@ final class ConditionalWrite {
       guard bytes <= Self.maxBytes else {
         failure = .invalid(
           "Mutation of \(bytes) bytes is too large for a conditional update: at most \(Self.maxBytes). Write the large"
-            + " value by itself, and its key where something holds")
+            + " value separately, then write a reference to it conditionally")
         return nil
       }
       return mutation.partition
@@ -271,7 +271,7 @@ extension QueryEngine {
     }
     let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
     guard let home, let decideElsewhere else { return decideHere() }
-    options.trace?.record("Asking host \(home) to decide")
+    options.trace?.record("Forwarding the lightweight transaction to host \(home)")
     decideElsewhere.ask(order, of: home) { result in
       switch result {
       case .success(.applied): answer(.success(true))
@@ -301,7 +301,9 @@ extension QueryEngine {
     _ write: ConditionalWrite, isLocal: Bool, _ consistency: Consistency, trace: RequestTrace?,
     _ completion: @escaping (Result<Bool, RequestFailure>) -> Void
   ) {
-    guard let serial else { return completion(.failure(.overloaded("Nothing decides about conditional writes here"))) }
+    guard let serial else {
+      return completion(.failure(.overloaded("Lightweight transactions are not available on this node")))
+    }
     let request = SerialRequest(
       keyspace: write.keyspace, command: write.command, isLocal: isLocal, consistency: consistency, trace: trace
     ) { write.change($0, timestampMicroseconds: $1) }

@@ -37,7 +37,7 @@ public final class EngineRunner: StatementRunner {
     query.deadline = options.deadline
     do throws(QueryFailure) {
       if let deadline = options.deadline, engine.clock.now >= deadline {
-        throw .request(.overloaded("nobody waits for this any more"))
+        throw .request(.overloaded("the request's deadline has passed"))
       }
       statement = try found(cql)
       query.values = .positional(try bound(values, statement))

@@ -60,7 +60,7 @@ public struct Leases {
       // Where nobody knows whether it is this holder's, it is asked for with another fence.
       if case .applied = outcome { return .granted(lease) }
     }
-    throw .request(.overloaded("too many want the lease of a partition of \(table)"))
+    throw .request(.overloaded("too much contention for the lease on a partition of \(table)"))
   }
 
   /// Keeps a lease for longer.
@@ -92,7 +92,7 @@ public struct Leases {
       case .unknown: continue
       }
     }
-    throw .request(.overloaded("it is not known who has the lease of a partition of \(table)"))
+    throw .request(.overloaded("the outcome of a lease update on a partition of \(table) is unknown"))
   }
 
   private func find(_ partition: CQLValue) async throws(QueryFailure) -> Lease? {

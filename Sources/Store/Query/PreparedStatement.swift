@@ -82,7 +82,7 @@ public final class PreparedStatement: Sendable {
       throw .unauthorized(error.message)
     }
     // What stands there belongs to those who have asked for it.
-    if writesTraces, !authorizer.isSuperuser(principal) { throw .unauthorized("Traces are written by nodes alone") }
+    if writesTraces, !authorizer.isSuperuser(principal) { throw .unauthorized("Only superusers can modify traces") }
     return statement.body
   }
 

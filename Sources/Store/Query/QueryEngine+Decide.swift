@@ -84,7 +84,7 @@ extension QueryEngine {
       let modifications = PreparedStatement.modifications(of: try statement.body(for: options.principal, authorizer))
       members += modifications.map { ($0, context) }
     }
-    guard !members.isEmpty else { throw .invalid("nothing is written") }
+    guard !members.isEmpty else { throw .invalid("the lightweight transaction contains no writes") }
     return members
   }
 

@@ -24,7 +24,7 @@ extension QueryEngine {
         completion(result.map { QueryResult($0.body, warnings: $0.warnings + warnings) })
       }
       guard let password = statement.password else { return self.change(change, warned) }
-      guard let hashPassword else { throw .invalid("This node keeps no passwords") }
+      guard let hashPassword else { throw .invalid("Setting passwords is not supported on this node") }
       hashPassword(Array(password.utf8)) { [self] result in
         switch result {
         case .success(let stored): self.change(change.setting(password: stored.text), warned)

@@ -75,7 +75,7 @@ extension QueryEngine {
       ReadRequest(keyspace: keyspace, command: command, consistency: consistency, deadline: deadline, trace: trace)
     }
     if consistency.isSerial {
-      guard let serial else { throw .server("Nothing decides about serial reads here") }
+      guard let serial else { throw .server("Serial reads are not available on this node") }
       return { command, answer in
         // Nothing is decided about several partitions: there Cassandra takes the level for QUORUM.
         guard case .partition = command.scope else {

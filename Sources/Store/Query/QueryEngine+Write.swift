@@ -180,7 +180,7 @@ extension QueryEngine {
     let completion = timed(meter.batches, options, completion)
     do throws(QueryFailure) {
       guard members.count <= configuration.maxBatchStatements else {
-        throw .invalid("A batch holds at most \(configuration.maxBatchStatements) statements")
+        throw .invalid("A batch may hold at most \(configuration.maxBatchStatements) statements")
       }
       var context = try context(options, [], writes: true)
       var bound: [(BoundModification, EvaluationContext)] = []

@@ -331,8 +331,8 @@ public final class QueryEngine {
     counters.refusedForSkew += 1
     throw .request(
       .overloaded(
-        "This node's clock is too far from the other nodes' to give a write its timestamp: ask another node, or send"
-          + " one with the write. marquee status shows the clocks"))
+        "This node's clock is too far from the other nodes' clocks to timestamp a write: use another node, or send a"
+          + " client timestamp. Run marquee status to see the clock skew"))
   }
 
   /// The driver's timestamp, if it sent one.
@@ -388,8 +388,8 @@ public final class QueryEngine {
     let datacenters = replication.factors.filter { $0.value > 0 }
     if datacenters.count == 2, event.change == .created || event.change == .updated {
       warnings.append(
-        "Conditional writes and reads at SERIAL of keyspace \(keyspace.name) need a quorum over both of its"
-          + " datacenters, and stop when either is cut off: for what must go on, use three")
+        "Lightweight transactions and SERIAL reads in keyspace \(keyspace.name) need a quorum across both of its"
+          + " datacenters and can fail when either is unreachable. Use three datacenters to tolerate the loss of one")
     }
     return warnings
   }

@@ -114,10 +114,10 @@ extension RequestFailure {
       "CAS operation result is unknown - proposal accepted by \(accepted) but not a quorum."
     case .overloaded(let text): text
     case .unknownKeyspace(let name): "keyspace \(name) does not exist"
-    case .tableGone: "the table was dropped or truncated meanwhile"
+    case .tableGone: "the table was dropped or truncated during the request"
     case .timestampAhead(let timestamp):
-      "The partition has the timestamp \(timestamp), more than a day ahead of this node's clock: a conditional write"
-        + " would not be seen beside it. Write what it holds again under another key"
+      "The partition has the timestamp \(timestamp), more than a day ahead of this node's clock, which would shadow a"
+        + " lightweight transaction's write. Copy the data to another partition key"
     }
   }
 }

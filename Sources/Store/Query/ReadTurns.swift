@@ -190,14 +190,14 @@ public final class ReadTurns {
   }
 
   private func endThoseOver() {
-    let gone = QueryFailure.request(.overloaded("The client has gone"))
+    let gone = QueryFailure.request(.overloaded("The client has disconnected"))
     let isGone = { (waiting: Waiting) in waiting.receiver?.isGone ?? false }
     for over in small.takeAll(where: isGone) + large.takeAll(where: isGone) { over.go(.failure(gone)) }
     let now = clock.now
     let late = large.takeAll { $0.bytes > 0 && now >= $0.deadline }
     for over in late {
       let text =
-        "Clients have not fetched large results, and there is no room for another: ask again, another node, or for less"
+        "Too many large results are waiting for clients to read them; retry, use another node, or request less data"
       over.go(.failure(.request(.overloaded(text))))
     }
   }

@@ -119,7 +119,8 @@ struct RolePlan {
     // It costs nothing to set, and all nodes hear of each.
     if options.hashedPassword != nil, !isSuperuser { throw .unauthorized("Only superusers can set a hashed password") }
     if let hashed = options.hashedPassword, (try? StoredPassword(hashed)) == nil {
-      throw .invalid("Invalid hashed password value: what `marquee credentials` writes behind a name is one")
+      throw .invalid(
+        "Invalid hashed password value: expected PARAMETERS:SALT:HASH, as written by `marquee credentials`")
     }
     return RoleChange.Options(
       isSuperuser: options.isSuperuser, canLogIn: options.canLogIn, password: options.hashedPassword)

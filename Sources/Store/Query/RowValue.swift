@@ -41,7 +41,7 @@ extension ResultRow {
     guard let value = Value.read(bytes, type.unfrozen) else {
       // CQL lets any type be empty (`blobAsInt(0x)`), and drivers read that as null.
       if bytes.isEmpty, type != .text, type != .blob { return nil }
-      throw .invalid("column \(name) of type \(type) holds no \(Value.self)")
+      throw .invalid("column \(name) of type \(type) cannot be read as \(Value.self)")
     }
     return value
   }

@@ -31,7 +31,7 @@ extension QueryFailure {
     case .changed, .unchanged: return nil
     case .conflict(let conflict): self.init(conflict, of: change)
     case .noLeader: self = .request(.unavailable(.quorum, required: 1, alive: 0))
-    case .undecided: self = .server("the change is ordered and not decided: it may be made yet")
+    case .undecided: self = .server("the outcome of the change is unknown: it may still be applied")
     case .overloaded(let waiting): self = .request(.overloaded("\(waiting) schema changes are waiting"))
     case .failed(let why): self = .server(why)
     }
@@ -48,11 +48,12 @@ extension QueryFailure {
       self = .invalid("table \(change.table) does not exist")
     case .tableMissing: self = .invalid("Table '\(table)' doesn't exist")
     case .tableIDExists: self = .configuration("Table with id \(change.newTableID) already exists")
-    case .tooManyTables: self = .invalid("A cluster holds at most \(SchemaChange.maxTables) tables")
+    case .tooManyTables: self = .invalid("A cluster can have at most \(SchemaChange.maxTables) tables")
     case .columnExists: self = .invalid("Column with name '\(column)' already exists")
     case .columnMissing: self = .invalid("Column \(column) was not found in table '\(table)'")
     case .tooManyColumns:
-      self = .invalid("A table has at most \(SchemaChange.maxColumns) columns and \(UInt16.max) in its lifetime")
+      self = .invalid(
+        "A table can have at most \(SchemaChange.maxColumns) columns, and \(UInt16.max) over its lifetime")
     case .columnIsKey: self = .invalid("Cannot drop PRIMARY KEY column \(column)")
     case .columnIsNotKey: self = .invalid("Cannot rename non PRIMARY KEY column \(column)")
     case .newNameExists:
@@ -68,28 +69,28 @@ extension QueryFailure {
     case .staticWithoutClustering: self = .staticWithoutClustering
     case .countersMixed: self = .countersMixed
     case .timeToLiveOfCounters: self = .timeToLiveOfCounters
-    case .membersMove: self = .invalid("Nodes join or leave, or a keyspace's copies move: wait until that is done")
+    case .membersMove: self = .invalid("A topology or replication change is in progress: wait until it finishes")
     case .memberMissing: self = .invalid("There is no such node in the cluster")
-    case .memberGone: self = .invalid("The node has left the cluster: with an empty data directory it can join anew")
-    case .memberLives: self = .invalid("It answers: marquee decommission has it hand over what it has first")
+    case .memberGone: self = .invalid("The node has left the cluster: empty its data directory to join as a new node")
+    case .memberLives: self = .invalid("The node is up: use marquee decommission, which streams its data away first")
     case .addressTaken:
       self = .invalid(
-        "Host \(conflict.other), which is away, has this address: start it with its own data directory, or have this"
-          + " node take its place (marquee serve --replace NODE)")
+        "This address belongs to host \(conflict.other), which is down: start it with its own data directory, or"
+          + " replace it with this node (marquee serve --replace NODE)")
     case .memberAway:
       self = .invalid(
-        "Host \(conflict.other) is away, and rows that it has would be needed: start it, or have others take its place"
+        "Host \(conflict.other) is down and its data is needed for this change: start, remove or replace it"
           + " (marquee removenode, or serve --replace NODE)")
     case .tooFewHosts:
       self = .invalid(
-        "Keyspace '\(conflict.other)' would have fewer copies than its replication factor: add a node first, or lower"
+        "Keyspace '\(conflict.other)' would have fewer replicas than its replication factor: add a node first, or lower"
           + " the factor")
     case .roleExists: self = .invalid("\(column) already exists")
     case .roleMissing: self = .invalid(change.namesRoles ? "Role \(column) doesn't exist" : "\(column) doesn't exist")
     case .roleIsMember: self = .invalid("\(column) is a member of \(conflict.other)")
     case .roleIsNoMember: self = .invalid("\(column) is not a member of \(conflict.other)")
-    case .tooManyRoles: self = .invalid("There are as many roles as there may be")
-    case .lastEpoch: self = .server("the schema cannot be changed any more")
+    case .tooManyRoles: self = .invalid("The maximum number of roles has been reached: drop a role first")
+    case .lastEpoch: self = .server("the schema cannot be changed: it has reached its maximum epoch")
     }
   }
 

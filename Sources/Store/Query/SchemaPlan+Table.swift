@@ -46,7 +46,7 @@ extension SchemaPlan {
       throw .invalid("No PRIMARY KEY specifed for table '\(table)' (exactly one required)")
     }
     guard statement.columns.count <= SchemaChange.maxColumns else {
-      throw .invalid("A table has at most \(SchemaChange.maxColumns) columns")
+      throw .invalid("A table can have at most \(SchemaChange.maxColumns) columns")
     }
   }
 

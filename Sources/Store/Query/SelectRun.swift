@@ -279,7 +279,7 @@ final class SelectRun {
 
   /// An answer that was cut off says where: not always behind its last row, which another replica's deletion may hide.
   private func goOn(behind end: ReadCursor?, from before: ReadCursor?) throws(QueryFailure) {
-    guard let end, end != before else { throw .server("A read of \(request.select.table.name) does not get on") }
+    guard let end, end != before else { throw .server("A read of \(request.select.table.name) made no progress") }
     try count(end.key)
     if !isDone { cursor = end }
   }
@@ -387,9 +387,9 @@ final class SelectRun {
     if limitLeft == 0 { return finish(hasMore: false) }
     guard output.byteCount > Self.maxPageBytes else { return }
     if output.byteCount > Self.maxResultBytes {
-      let advice = isPaged ? "ask for fewer columns" : "ask for it in pages"
+      let advice = isPaged ? "select fewer columns" : "use paging"
       throw .invalid(
-        "The result is larger than \(Self.maxResultBytes) bytes, which is all that a frame holds: \(advice)")
+        "The result is larger than \(Self.maxResultBytes) bytes, the maximum for one frame: \(advice)")
     }
     if isPaged { pageLeft = 0 }
   }
@@ -405,7 +405,7 @@ final class SelectRun {
     let isFirst = cursor == nil
     if isFirst, turns.isOpen(isLarge: false) { return true }
     if !isFirst, request.receiver?.isGone ?? false {
-      fail(.request(.overloaded("The client has gone")))
+      fail(.request(.overloaded("The client has disconnected")))
       return false
     }
     let isLarge = output.byteCount > ReadTurns.largeBytes

@@ -50,7 +50,7 @@ public final class StrongSession {
       throw error
     }
     guard let row = rows.first, rows.columns.index(of: "[applied]") != nil else {
-      throw .invalid("a strong change needs a condition (IF ...): \(text)")
+      throw .invalid("a lightweight transaction needs a condition (IF ...): \(text)")
     }
     return try row.required("[applied]") ? .applied : .refused(row)
   }
@@ -66,7 +66,7 @@ public final class StrongSession {
       case .unknown: continue
       }
     }
-    throw .request(.overloaded("it is not known whether a change was made"))
+    throw .request(.overloaded("the outcome of a lightweight transaction is unknown"))
   }
 
   /// The same as `change` for several of one partition: all of them, or none.

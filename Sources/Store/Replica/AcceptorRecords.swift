@@ -55,7 +55,7 @@ final class AcceptorRecords {
   private func decoded<Value: ByteCodable>(_ bytes: [UInt8]?) throws(StorageFailure) -> Value? {
     do throws(DecodeError) {
       return try bytes?.withReader { (reader: inout ByteReader) throws(DecodeError) in try Value(from: &reader) }
-    } catch { throw .corrupt("what was promised: \(error)") }
+    } catch { throw .corrupt("Paxos state: \(error)") }
   }
 
   // MARK: Forgetting
@@ -89,7 +89,7 @@ final class AcceptorRecords {
       do throws(DecodeError) {
         records.append(
           try key.withReader { (reader: inout ByteReader) throws(DecodeError) in try Self.record(key, value, &reader) })
-      } catch { throw .corrupt("what was promised: \(error)") }
+      } catch { throw .corrupt("Paxos state: \(error)") }
     }
     return records
   }

@@ -223,7 +223,7 @@ public final class Batchlog {
     }
     allowance -= bytes.count
     guard let record = try? BatchRecord(decoding: bytes) else {
-      log.error("a batch is damaged and is dropped", ["batch": "\(id)"])
+      log.error("dropping a corrupt batch from the batch log", ["batch": "\(id)"])
       return drop(id)
     }
     let ageSeconds = clock.wallSeconds - record.madeSeconds
@@ -233,7 +233,7 @@ public final class Batchlog {
     guard !live.isEmpty else { return drop(id) }
     entries[id]?.isReplaying = true
     inFlight += 1
-    log.info("finishing a batch whose coordinator did not", ["batch": "\(id)", "mutations": "\(live.count)"])
+    log.info("replaying a batch from the batch log", ["batch": "\(id)", "mutations": "\(live.count)"])
     replay(live) { [weak self] isDone in self?.ended(id, isDone) }
   }
 

@@ -87,6 +87,6 @@ final class HalfDoneLists {
         for _ in 0..<(try reader.count(max: maxPlaces)) { places.append(try PaxosPlace(from: &reader)) }
         return (list, places)
       }
-    } catch { throw .corrupt("a list of what is half done: \(error)") }
+    } catch { throw .corrupt("list of uncommitted Paxos proposals: \(error)") }
   }
 }

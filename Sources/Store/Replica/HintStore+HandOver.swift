@@ -281,7 +281,7 @@ extension HintStore {
     hosts[host]?.nextHandOver = clock.now + next
     if pass.delivered > 0 {
       log.info(
-        pass.heir == nil ? "handed hints over" : "others keep hints on",
+        pass.heir == nil ? "delivered hints" : "transferred hints to another node",
         ["host": "\(host)", "count": "\(pass.delivered)", "left": "\(count(for: host))"])
     }
   }

@@ -50,7 +50,7 @@ public final class LocalReplica {
     guard let known = table(id), known.incarnation >= incarnation else {
       throw .unknown("table \(id) is not known to this replica")
     }
-    guard known.incarnation == incarnation else { throw .failed("the table was truncated since") }
+    guard known.incarnation == incarnation else { throw .failed("the table was truncated during the request") }
     return known
   }
 
@@ -62,7 +62,7 @@ public final class LocalReplica {
   /// Nothing is stored that could not be read again.
   private func check(_ mutation: Mutation, of table: Table) throws(PeerFailure) {
     do throws(DecodeError) { try mutation.check(table) } catch {
-      throw .failed("this is no write of table \(table.keyspace).\(table.name): \(error)")
+      throw .failed("invalid mutation for table \(table.keyspace).\(table.name): \(error)")
     }
   }
 

@@ -54,7 +54,7 @@ public final class ReplicaCalls {
     hints.sendRecord = { [bequeath] in bequeath.ask($0, of: $1, completion: $2) }
     bequeath.serve { bequest, _, answer in
       hints.inherit(bequest) { isStored in
-        answer(isStored ? .success(Acknowledgement()) : .failure(.failed("the hint is not stored")))
+        answer(isStored ? .success(Acknowledgement()) : .failure(.failed("the hint could not be stored")))
       }
     }
     serve()
@@ -108,7 +108,9 @@ public final class ReplicaCalls {
     } catch { return answer(.failure(error)) }
     guard let decisions, decisions.holdsReads else { return readNow(command, asker, lane, answer) }
     let isHeld = decisions.hold(command, isFetch: lane == .bulk) { [self] isKnown in
-      guard isKnown else { return answer(.failure(.failed("it is not known whether a conditional write stands"))) }
+      guard isKnown else {
+        return answer(.failure(.failed("the outcome of a pending lightweight transaction is unknown")))
+      }
       readNow(command, asker, lane, answer)
     }
     if !isHeld { readNow(command, asker, lane, answer) }

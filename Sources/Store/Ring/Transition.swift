@@ -127,7 +127,7 @@ extension Transition {
     if try reader.flag() {
       respread = Respread(keyspace: try reader.lengthPrefixedString(), before: try Placement(from: &reader))
     }
-    guard let step = Step(rawValue: try reader.uint8()) else { throw .badValue("step of a transition") }
+    guard let step = Step(rawValue: try reader.uint8()) else { throw .badValue("topology change step") }
     self.init(joining: joining, leaving: leaving, isLost: isLost, since: try reader.uint32())
     self.respread = respread
     self.step = step

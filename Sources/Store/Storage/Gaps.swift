@@ -128,7 +128,7 @@ extension Gaps: ByteCodable {
     for _ in 0..<(try reader.count(max: maxRanges)) {
       let first = UInt128(try reader.uint64()) << 64 | UInt128(try reader.uint64())
       let end = UInt128(try reader.uint64()) << 64 | UInt128(try reader.uint64())
-      guard first < end else { throw .badValue("a gap") }
+      guard first < end else { throw .badValue("quarantined range") }
       places.insert(contentsOf: first..<end)
     }
     return places

@@ -145,7 +145,7 @@ struct ReadRun {
     while iterator.isValid, iterator.keyHasPrefix(prefix) {
       let end = iterator.keyCount - StorageKey.sequenceBytes
       guard end > prefix.count, let kind = EntryKind(rawValue: iterator.keyByte(prefix.count)) else {
-        throw .corrupt("a key in front of the rows")
+        throw .corrupt("invalid key before the partition's rows")
       }
       if kind == .row { break }
       switch kind {
@@ -220,7 +220,7 @@ struct ReadRun {
   private func clusteringEnd(_ iterator: borrowing DatabaseIterator, _ rowPrefix: [UInt8]) throws(StorageFailure) -> Int
   {
     let end = iterator.keyCount - StorageKey.sequenceBytes
-    guard end >= rowPrefix.count else { throw .corrupt("a row's key of \(iterator.keyCount) bytes") }
+    guard end >= rowPrefix.count else { throw .corrupt("invalid row key of \(iterator.keyCount) bytes") }
     return end
   }
 
@@ -269,7 +269,7 @@ struct ReadRun {
     isStopped = isFull || liveRowsHere >= command.rowLimitPerPartition
     let answered = try shortened(entry)
     if answered.value.count > EntryCodec.maxValueBytes {
-      throw .tooLarge("a row of \(answered.value.count) bytes: ask for fewer of its columns")
+      throw .tooLarge("a row has \(answered.value.count) bytes; select fewer columns")
     }
     responseBytes += answered.clustering.count + answered.value.count
     entries.append(answered)

@@ -72,7 +72,7 @@ enum StorageKey {
   /// The partition of a data key and the length of its prefix.
   static func decodePartition(_ key: [UInt8]) throws(StorageFailure) -> (key: PartitionKey, prefixBytes: Int) {
     guard key.count > partitionKeyOffset + 2, key[0] == dataNamespace else {
-      throw .corrupt("a key of \(key.count) bytes")
+      throw .corrupt("invalid key of \(key.count) bytes")
     }
     var token: UInt64 = 0
     for index in 5..<partitionKeyOffset { token = token << 8 | UInt64(key[index]) }
@@ -93,7 +93,7 @@ enum StorageKey {
       bytes.append(0)
       at += 2
     }
-    throw .corrupt("a partition key without an end")
+    throw .corrupt("unterminated partition key")
   }
 
   /// The first key behind all that begin with `prefix`; nil when there is none.

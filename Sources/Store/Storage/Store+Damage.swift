@@ -111,8 +111,10 @@ extension Store {
   func quarantine() {
     do throws(StorageFailure) {
       // Opening needs room, and a database that stays closed serves nothing.
-      guard database.freeBytes >= options.reopenFreeBytes else { throw .diskFull("a damaged table waits for room") }
-      guard try mendTables() else { throw .corrupt("a table failed a read, and passes its check") }
+      guard database.freeBytes >= options.reopenFreeBytes else {
+        throw .diskFull("not enough free space to quarantine a damaged SSTable")
+      }
+      guard try mendTables() else { throw .corrupt("an SSTable failed a read but passed verification") }
       try mendOwnRecords()
     } catch {
       onCorruption?(error)

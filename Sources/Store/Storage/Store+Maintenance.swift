@@ -105,7 +105,7 @@ extension Store {
     try iterator.seek(start)
     try iterator.check()
     guard iterator.isValid, iterator.keyByte(0) == StorageKey.dataNamespace else { return nil }
-    guard iterator.keyCount >= start.count else { throw .corrupt("a data key of \(iterator.keyCount) bytes") }
+    guard iterator.keyCount >= start.count else { throw .corrupt("invalid data key of \(iterator.keyCount) bytes") }
     return (1..<start.count).reduce(0) { $0 << 8 | UInt32(iterator.keyByte($1)) }
   }
 
@@ -173,7 +173,7 @@ extension Store {
     var stem: [UInt8] = []
     while iterator.isValid, iterator.keyByte(0) == StorageKey.dataNamespace {
       let end = iterator.keyCount - StorageKey.sequenceBytes
-      guard end > 0 else { throw .corrupt("a data key of \(iterator.keyCount) bytes") }
+      guard end > 0 else { throw .corrupt("invalid data key of \(iterator.keyCount) bytes") }
       let isSameRow = stem.count == end && iterator.keyHasPrefix(stem)
       if !isSameRow {
         if versions != nil { try iterator.check() }
@@ -217,7 +217,7 @@ extension Store {
     database.put([StorageKey.localNamespace] + Array("damaged/".utf8) + key, value)
     database.delete(key)
     counters.damagedRows += 1
-    onCorruption?(.corrupt("a row of \(value.count) bytes, which is set aside"))
+    onCorruption?(.corrupt("an unreadable row of \(value.count) bytes was set aside"))
   }
 
   /// Nil for range deletions, whose starts do not end themselves.

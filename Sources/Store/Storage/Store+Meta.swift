@@ -48,7 +48,7 @@ extension Store {
       } else if name.starts(with: MetaName.drop) {
         dropped.insert(UInt32(try Self.number(Array(name.dropFirst(MetaName.drop.count)), bytes: 4)))
       } else {
-        throw .corrupt("an unknown record of storage's own")
+        throw .corrupt("unknown storage metadata record")
       }
       try iterator.next()
     }
@@ -76,7 +76,7 @@ extension Store {
   }
 
   private static func number(_ bytes: [UInt8], bytes count: Int) throws(StorageFailure) -> UInt64 {
-    guard bytes.count == count else { throw .corrupt("a record of storage's own has \(bytes.count) bytes") }
+    guard bytes.count == count else { throw .corrupt("invalid storage metadata record of \(bytes.count) bytes") }
     return bytes.reduce(0) { $0 << 8 | UInt64($1) }
   }
 

@@ -235,7 +235,7 @@ import Testing
     #expect(bench.cluster.run(seconds: 90, until: { hosts()?.transition == nil }))
     bench.cluster.run(seconds: 5)
     let refused = try #require(newcomer.node?.ringReport)
-    #expect(refused.joinTrouble?.contains("is away, and rows that it has would be needed") ?? false)
+    #expect(refused.joinTrouble?.contains("is down and its data is needed for this change") ?? false)
     #expect(refused.movement == nil && refused.waits.isEmpty)
     gone.start()
     #expect(bench.cluster.run(seconds: 90, until: { hosts()?.ids.count == 4 && bench.cluster.isSettled }))

@@ -82,7 +82,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
   @Test func aKilledToolAndAMissingOneAreSaid() throws {
     let bed = Bed()
     bed.seams.tools = { _, _ in ([], [], .timedOut) }
-    #expect(try failure(bed, attempt(bed))?.description == "the encoder failed: killed after its time limit")
+    #expect(try failure(bed, attempt(bed))?.description == "the encoder failed: killed for exceeding its time limit")
     bed.seams.missingTool = true
     #expect(
       try failure(bed, attempt(bed))

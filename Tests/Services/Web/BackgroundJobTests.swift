@@ -29,7 +29,7 @@ private final class Lines: LogSink {
     isBroken = false
     pass(seconds: 3)
     #expect(loop.world.jobs.all.first?.lastSuccessSeconds == loop.clock.wallSeconds)
-    #expect(lines.events.dropFirst(2) == ["a background job works again"])
+    #expect(lines.events.dropFirst(2) == ["a background job recovered"])
     job.stop()
   }
 

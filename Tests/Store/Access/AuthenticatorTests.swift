@@ -193,7 +193,7 @@ private struct Bench {
     bench.file.result = .success(try Bench.file(["ada": "countess", "bob": "builder"]))
     bench.timers.advance(.seconds(10))
     bench.workers.runAll()
-    #expect(bench.log.events == ["info new credentials are in use"])
+    #expect(bench.log.events == ["info reloaded the credentials file"])
     let old = bench.ask("ada", "lovelace")
     let new = bench.ask("ada", "countess")
     bench.workers.runAll()
@@ -267,8 +267,8 @@ private struct Bench {
   }
 
   @Test(arguments: [
-    ("seven77", "too short"), ("", "too short"), ("ääääääb", "too short"), ("Cassandra", "the user's name"),
-    ("cassandra", "the user's name"),
+    ("seven77", "too short"), ("", "too short"), ("ääääääb", "too short"), ("Cassandra", "same as the user name"),
+    ("cassandra", "same as the user name"),
   ])
   func refusesAWeakPassword(_ password: String, why: String) throws {
     let problem = Credentials.problem(withPassword: [UInt8](password.utf8), of: "cassandra")
@@ -282,7 +282,7 @@ private struct Bench {
 
   @Test func refusesNamesTwiceAndFilesWithoutEnd() throws {
     let bytes = try Bench.file(["ada": "lovelace"])
-    #expect(throws: CredentialsFailure(line: 2, "ada is there twice")) { try Credentials(bytes + bytes) }
+    #expect(throws: CredentialsFailure(line: 2, "duplicate user ada")) { try Credentials(bytes + bytes) }
     #expect(throws: CredentialsFailure.self) {
       try Credentials([UInt8](repeating: 0x0A, count: Credentials.maxFileBytes + 1))
     }

@@ -196,7 +196,7 @@ private struct Script {
       script.receive(script.startup(stream: 1) + script.password("ada", stream: 2)) == ["1 started", "2 check ada"])
     #expect(
       script.receive(script.password("ada", stream: 3)) == [
-        "3 protocolError: Unexpected message AUTH_RESPONSE, the last one is not answered yet", "pause",
+        "3 protocolError: Unexpected message AUTH_RESPONSE, the previous one is still being processed", "pause",
       ])
     // Too late: the connection is ending.
     #expect(script.checked(.success(.role("ada"))) == ["over"])

@@ -68,7 +68,7 @@ import World
     ("0400000507ffffffff", "Invalid frame length: -1 bytes"), ("040000056300000000", "Unknown opcode 99"),
     ("840000050500000000", "Wrong protocol direction, expected a request"),
     ("040100050500000000", "Received a compressed frame, but no compression has been agreed upon"),
-    ("0400000507000000020000", "Invalid QUERY message: the bytes end too early"),
+    ("0400000507000000020000", "Invalid QUERY message: unexpected end of data"),
     ("04000005070000000900000002c328000100", "Invalid QUERY message: not valid UTF-8"),
   ])
   func aFrameThatCannotBeReadEndsTheConnectionBehindTheRest(hex: String, message: String) throws {

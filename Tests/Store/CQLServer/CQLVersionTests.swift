@@ -108,7 +108,7 @@ import World
   }
 
   @Test func aDamagedSegmentEndsTheConnectionBehindTheRest() throws {
-    for (at, message) in [(1, "header's CRC"), (10, "payload's CRC")] {
+    for (at, message) in [(1, "header CRC"), (10, "payload CRC")] {
       let bed = try CQLBed()
       let client = try bed.readyClient(withTable: true, .v5)
       let insert = Request.query("INSERT INTO k.t (a, b) VALUES (1, 'x')", QueryParameters(consistency: 1))
@@ -125,7 +125,7 @@ import World
         return
       }
       #expect(error.code == .protocolError)
-      #expect(error.message == "Corrupt segment: the \(message) does not fit")
+      #expect(error.message == "Corrupt segment: \(message) mismatch")
       #expect(frame.header.stream == 0)
       #expect(!client.isClosed)
       #expect(bed.data.writes.count == 1)
@@ -152,7 +152,7 @@ import World
         Issue.record("no error for \(pieces)")
         return
       }
-      #expect(error.message == "Corrupt segment: a self-contained one must hold whole frames")
+      #expect(error.message == "Corrupt segment: a self-contained segment must contain only complete frames")
       #expect(client.isClosed)
     }
   }

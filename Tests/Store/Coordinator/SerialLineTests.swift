@@ -177,7 +177,7 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
     let bed = SerialBed()
     var outcomes: [Result<Bool, RequestFailure>] = []
     for _ in 0..<4098 { bed.change({ _ in true }, done: { outcomes.append($0) }) }
-    #expect(outcomes == [.failure(.overloaded("4096 requests wait for this partition"))])
+    #expect(outcomes == [.failure(.overloaded("4096 requests are queued for this partition"))])
   }
 
   /// Nothing that is written now would be seen beside it.

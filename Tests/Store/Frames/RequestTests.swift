@@ -59,21 +59,21 @@ import Testing
   /// Each body, as hex, with what is wrong with it.
   @Test(arguments: [
     (Opcode.query, "0000000178ffff00", "bad consistency level"),
-    (.query, "0000000178000101000100000001", "the bytes end too early"),
+    (.query, "0000000178000101000100000001", "unexpected end of data"),
     (.query, "00000001780001010001fffffffd", "bad length -3"),
     (.query, "ffffffff000100", "bad length -1"),
     (.query, "00000002c328000100", "not valid UTF-8"),
-    (.query, "7fffffff78000100", "the bytes end too early"),
+    (.query, "7fffffff78000100", "unexpected end of data"),
     (.query, "00000001780001208000000000000000", "bad default timestamp"),
-    (.prepare, "0000000178".dropLast(2).description, "the bytes end too early"),
-    (.execute, "ffff00", "the bytes end too early"),
+    (.prepare, "0000000178".dropLast(2).description, "unexpected end of data"),
+    (.execute, "ffff00", "unexpected end of data"),
     (.batch, "030000000100", "bad batch type"),
-    (.batch, "0000010200000000", "bad kind of a batch's statement"),
+    (.batch, "0000010200000000", "bad batch statement kind"),
     (.batch, "000000000140", "bad flags: values of a batch cannot be given by name"),
-    (.batch, "00ffff", "the bytes end too early"),
+    (.batch, "00ffff", "unexpected end of data"),
     (.startup, "ffff", "bad length 65535"),
     (.register, "ffff", "bad length 65535"),
-    (.authResponse, "7fffffff00", "the bytes end too early"),
+    (.authResponse, "7fffffff00", "unexpected end of data"),
   ])
   func saysWhatIsWrong(opcode: Opcode, hex: String, message: String) throws {
     let body = try #require(Hex.decode(hex))

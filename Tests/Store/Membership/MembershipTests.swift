@@ -484,10 +484,10 @@ import World
     let node = try MemberNode(
       bed.net, 9, seeds: MembershipBed.seeds, cluster: "film", log: Logger(sink: lines, minimum: .warning))
     bed.net.pass(seconds: 120)
-    let refusal = "it refuses this node: this is cluster \"c\", not \"film\""
+    let refusal = "the peer refused this node: cluster_name mismatch: expected \"c\", got \"film\""
     #expect(node.membership.seedTroubles.map(\.seed) == MembershipBed.seeds)
     #expect(node.membership.seedTroubles.first?.why == refusal)
-    let said = lines.texts.filter { $0 == "cannot speak with a seed seed=127.0.0.1:7000 why=\(refusal)" }
+    let said = lines.texts.filter { $0 == "cannot connect to a seed seed=127.0.0.1:7000 why=\(refusal)" }
     #expect((4...12).contains(said.count))
     #expect(lines.texts.count == 2 * said.count)
     #expect(bed.nodes[0].membership.seedTroubles.map(\.seed) == [MembershipBed.seeds[1]])
@@ -521,7 +521,7 @@ import World
         _ = try body()
         Issue.record("opened with another \(key)")
       } catch let failure as IdentityFailure {
-        let text = "\(key) is \(wanted), but this node's data stand under \(kept): it cannot change any more"
+        let text = "\(key) is \(wanted), but this node was first started with \(kept): change it back"
         #expect(failure.description == text)
       }
     }

@@ -13,7 +13,7 @@ import Testing
     let there = ["class": "org.apache.cassandra.locator.NetworkTopologyStrategy", "east": "3", "west": "2"]
     let other = CopiedReplication(there, nodes: ["datacenter1": 5])
     #expect(other.text == "{'class': 'NetworkTopologyStrategy', 'datacenter1': 3}")
-    #expect(other.note == "copies here: 3 in datacenter1")
+    #expect(other.note == "replicas on the target: 3 in datacenter1")
     #expect(CopiedReplication(there, nodes: ["east": 3, "west": 3]).note == nil)
   }
 }

@@ -113,8 +113,8 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
       $0.maxVersion = 1
     }
     let refusals: [(Hello, String)] = [
-      (other { $0.clusterName = "d" }, "this is cluster \"c\", not \"d\""),
-      (hello, "host id \(hello.hostID) is this node's own"),
+      (other { $0.clusterName = "d" }, "cluster_name mismatch: expected \"c\", got \"d\""),
+      (hello, "both ends of the connection have host id \(hello.hostID)"),
       (
         old,
         "the cluster is at feature level 2, and the release on \(old.address) supports only level 0: install a newer"

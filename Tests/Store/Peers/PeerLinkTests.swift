@@ -245,8 +245,8 @@ final class RawPeer: StreamHandler {
     newer.minVersion = 8
     newer.maxVersion = 9
     let cases: [(Hello, String)] = [
-      (identity(hostA, addressA, cluster: "x"), "this is cluster \"Test Cluster\", not \"x\""),
-      (identity(hostB, addressA), "host id \(hostB) is this node's own"),
+      (identity(hostA, addressA, cluster: "x"), "cluster_name mismatch: expected \"Test Cluster\", got \"x\""),
+      (identity(hostB, addressA), "both ends of the connection have host id \(hostB)"),
       (
         newer,
         "the cluster is at feature level 7, and the release on 127.0.0.2 supports only level 3: install a newer"
@@ -344,7 +344,7 @@ final class RawPeer: StreamHandler {
     let messages = peer.messages()
     #expect(messages.map(\.0) == [.failure, .failure, .answer])
     #expect(messages.map(\.1) == [7, 8, 9])
-    #expect(try failure(messages[0]) == .failed("verb 4 is not understood here"))
+    #expect(try failure(messages[0]) == .failed("unsupported verb 4"))
     #expect(try failure(messages[1]) == .failed("write: \(DecodeError.truncated)"))
     #expect(!peer.isClosed)
   }
@@ -366,7 +366,7 @@ final class RawPeer: StreamHandler {
     let messages = peer.messages()
     #expect(messages.map(\.0) == [.failure, .answer])
     #expect(messages.first?.1 == 7)
-    #expect(try failure(messages[0]) == .failed("verb 250 is not understood here"))
+    #expect(try failure(messages[0]) == .failed("unsupported verb 250"))
   }
 
   @Test func aMessageThatIsTooLongEndsTheConnection() throws {

@@ -23,10 +23,10 @@ private enum Colour: String, RowValue { case red, green }
       } catch { return error.message }
     }
     #expect(message("x", String.self) == "the result has no column x")
-    #expect(message("a", String.self) == "column a of type int holds no String")
+    #expect(message("a", String.self) == "column a of type int cannot be read as String")
     #expect(message("b", String.self) == "column b is null")
-    #expect(message("c", Colour.self) == "column c of type text holds no Colour")
-    #expect(message("d", [String].self) == "column d of type list<int> holds no Array<String>")
+    #expect(message("c", Colour.self) == "column c of type text cannot be read as Colour")
+    #expect(message("d", [String].self) == "column d of type list<int> cannot be read as Array<String>")
     #expect(message("a", Int.self) == "read 1")
     #expect(throws: QueryFailure.self) { try row.optional("a") as String? }
     #expect(throws: QueryFailure.self) { try row.optional("x") as String? }

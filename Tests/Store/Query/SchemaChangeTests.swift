@@ -211,7 +211,7 @@ import Testing
     let made = try bed.result(
       "CREATE KEYSPACE n WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 1}"
     ).get()
-    #expect(made.warnings.count == 1 && made.warnings[0].hasSuffix("for what must go on, use three"))
+    #expect(made.warnings.count == 1 && made.warnings[0].hasSuffix("Use three datacenters to tolerate the loss of one"))
     let changed = try bed.result(
       "ALTER KEYSPACE n WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 0}"
     ).get()

@@ -66,7 +66,7 @@ import World
     #expect(
       message("INSERT INTO videos (video_id, year) VALUES ('a', ?)", [8_000_000_000])
         == "8000000000 is out of range for type int")
-    #expect(message("SELECT * FROM videos WHERE video_id = ?", [1]).hasPrefix("A value of type text cannot be made"))
+    #expect(message("SELECT * FROM videos WHERE video_id = ?", [1]) == "Cannot convert the integer 1 to type text")
   }
 
   @Test func aSessionSurvivesChangesOfTheSchema() throws {

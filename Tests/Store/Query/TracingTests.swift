@@ -112,7 +112,7 @@ import Testing
         if case .failure(let failure) = $0 { answers.append(failure) } else { answers.append(nil) }
       }
     }
-    #expect(answers == [.unauthorized("Traces are written by nodes alone"), nil])
+    #expect(answers == [.unauthorized("Only superusers can modify traces"), nil])
   }
 
   @Test func tracesCanBeAlteredAsAKeyspaceAlone() {

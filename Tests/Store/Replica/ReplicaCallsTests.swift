@@ -115,7 +115,7 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
       #expect(answers.isEmpty)
       bed.net.pump()
       let missing = Outcome.failure(.unknown("table \(unknown) is not known to this replica"))
-      #expect(answers == [missing, .failure(.failed("the table was truncated since")), missing])
+      #expect(answers == [missing, .failure(.failed("the table was truncated during the request")), missing])
       #expect(node.unknownTables == [bed.nodes[0].host, bed.nodes[0].host])
     }
   }
@@ -132,7 +132,7 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
         var answers: [Outcome] = []
         bed.calls.apply(outgoing, at: node.host) { answers.append($0) }
         bed.net.pump()
-        let refusal = PeerFailure.failed("this is no write of table k.t: the bytes end too early")
+        let refusal = PeerFailure.failed("invalid mutation for table k.t: unexpected end of data")
         #expect(answers == [foreign == damaged ? .failure(refusal) : .success(Acknowledgement())])
         #expect(try node.rows(1) == (foreign == damaged ? 0 : 1))
       }

@@ -97,7 +97,7 @@ final class ReplicaBench {
     var answers: [PeerFailure?] = []
     bench.apply(bench.mutation(1, incarnation: 4)) { answers.append($0) }
     bench.store.endTick()
-    #expect(answers == [.failed("the table was truncated since")])
+    #expect(answers == [.failed("the table was truncated during the request")])
     #expect(try bench.read(1) == 0)
     #expect(throws: PeerFailure.self) { try bench.read(1, incarnation: 4) }
   }
