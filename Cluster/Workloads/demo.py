@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""First light, step by step: three nodes, a stock driver, a node killed, a film that plays. `Tools/demo` runs it.
+"""The tour, step by step: three nodes, a stock driver, a node killed, a film that plays. `Tools/demo --tour` runs it.
 
   demo.py --check     for a machine: asserts every step, cleans up, exits 0 or says which step failed and why
   demo.py             for a person: says what it shows, and leaves the cluster up until told to stop
@@ -39,6 +39,7 @@ ROWS, RATE, CONNECTIONS = 30_000, 2_000, 4
 MIN_RUNGS = 3
 POSITION_MS = 23_456
 APPLICANTS = 60
+MAX_SHOWN_LINES = 7
 SITE = f"http://{address(1)}:8080"
 GUEST = {"email": "grace@example.org", "password": "a ship in port"}
 
@@ -103,11 +104,11 @@ class Demo:
         self.cluster.up()
         self.cluster.wait_for_views([1, 2, 3], up=[1, 2, 3])
         self.say(f"up after {time.monotonic() - began:.1f} s, and each sees the other two")
-        print("".join(f"    {line}\n" for line in self.cluster.marquee("status").splitlines()), end="", flush=True)
+        self._show(self.cluster.marquee("status"), most=9)
 
     def load_schema(self):
         self.step(
-            "the product's schema goes in through the stock cqlsh",
+            "the services' schema is loaded with the stock cqlsh",
             " and ".join(f"cqlsh 127.0.0.1 -f {file.relative_to(ROOT)}" for file in SCHEMAS)
             + "; the same files load in an unmodified Cassandra.",
         )
@@ -118,7 +119,7 @@ class Demo:
             )
             for table in PRODUCT_TABLES:
                 expect(f"CREATE TABLE marquee.{table} (" in described, f"node {node} does not describe the table {table}")
-        self.say(f"{len(PRODUCT_TABLES)} product tables, described by every node")
+        self.say(f"{len(PRODUCT_TABLES)} core tables, described by every node")
         cql = (
             f"INSERT INTO marquee.users (user_id, email, subscription, country, created_at) "
             f"VALUES ({USER}, 'ada@example.org', 'premium', 'DE', toTimestamp(now())); "
@@ -136,7 +137,7 @@ class Demo:
 
     def insert_through_a_kill(self):
         self.step(
-            f"{ROWS:,} rows go in at {RATE:,} a second over {CONNECTIONS} connections, while node {VICTIM} is killed with -9",
+            f"{ROWS:,} rows are written at {RATE:,} a second over {CONNECTIONS} connections, while node {VICTIM} is killed with -9",
             "Stock cassandra-driver, consistency QUORUM, idempotent statements, retry policy RetryOnAnotherNode. Node "
             f"{VICTIM} is killed after a quarter of the rows and started again after half of them.",
         )
@@ -182,8 +183,8 @@ class Demo:
 
     def read_from_the_restarted_node_alone(self):
         self.step(
-            f"node {VICTIM} alone has every row, also those written while it was dead",
-            "The others kept hints and replayed them. They are stopped now, and the restarted node is read at ONE.",
+            f"node {VICTIM} alone has every row, also those written while it was down",
+            "Hinted handoff delivered them. The other nodes are now stopped, and the restarted node is read at ONE.",
         )
         others = [node for node in (1, 2, 3) if node != VICTIM]
         self.cluster.wait_for_views(others, up=[1, 2, 3])
@@ -203,24 +204,37 @@ class Demo:
 
     def encode(self):
         self.step(
-            f"a real clip is encoded shot by shot through node 3: {CLIP.name}, 55 s of 1280x720",
-            "One node finds its shots, all three probe them, and each shot gets the bits that it is worth. Some minutes on two cores.",
+            f"a real source is encoded per shot through node 3: {CLIP.name}, 55 s of 1280x720",
+            "One node detects the shots, and all three search for each shot's best bitrate. This takes minutes on two cores.",
         )
         began = time.monotonic()
         words = [
             str(MARQUEE), "encode", str(CLIP), "--title", TITLE, "--video-id", VIDEO, "--node", address(3),
             "--preset", "veryfast", "--secret-file", str(self.cluster.directory / "token-secret"),
         ]
-        done = subprocess.run(words, stdin=subprocess.DEVNULL, timeout=1800)
-        expect(done.returncode == 0, f"marquee encode exited {done.returncode}")
+        self._run_briefly(words, "marquee encode")
         manifest = self._manifest(1)
         video = manifest["available_tracks"]["video"]
         expect(len(video) >= MIN_RUNGS, f"the title has {len(video)} renditions, wanted are {MIN_RUNGS}: {video}")
         page = self.cluster.directory / "report.html"
         said = self.cluster.marquee("report", VIDEO, "--output", page, "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
         expect("less than the fixed ladder" in said and page.read_text().count("<svg") == 3, f"its report says: {said}")
-        self.say(f"encoded in {time.monotonic() - began:.0f} s; its report, with every shot, is {page}")
+        self._show("\n".join(line for line in said.splitlines() if "kbit/s" in line))
+        self.say(f"encoded in {time.monotonic() - began:.0f} s; the per-shot report is {page}")
         self.show(page.as_uri())
+
+    def _run_briefly(self, words, name):
+        """Shows only the command's latest line while it runs; returns all its lines."""
+        lines = []
+        with subprocess.Popen(
+            ["timeout", "--foreground", "1800", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        ) as process:
+            for line in process.stdout:
+                lines.append(line)
+                if self.progress.is_terminal:
+                    self.progress.show(line.strip()[:76])
+        expect(process.returncode == 0, f"{name} exited {process.returncode}:\n{''.join(lines)}")
+        return lines
 
     def show(self, url):
         if not self.is_check and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")):
@@ -228,7 +242,7 @@ class Demo:
 
     def damage(self):
         self.step(
-            "a clip that was cut short is held back, and a file that rots is healed",
+            "QC holds back a truncated source, and a corrupt media file is repaired",
             "An editor is told what is wrong with an encode; a viewer never gets a wrong byte.",
         )
         cut = self.cluster.directory / "cut.mkv"
@@ -245,12 +259,12 @@ class Demo:
         file.write_bytes(whole[:100_000] + bytes([whole[100_000] ^ 1]) + whole[100_001:])
         served = request("GET", f"{dash.rsplit('/', 2)[0]}/{track}", seconds=60)[2]
         expect(served == whole == file.read_bytes(), "a damaged file was served, or stays damaged")
-        self.say(f"one bit of {TITLE} is flipped on node 1: it fetches the file anew, and serves the right {len(whole):,} bytes")
+        self.say(f"one bit of {TITLE} is flipped on node 1: it fetches a good copy, and serves the correct {len(whole):,} bytes")
 
     def one_of_many(self):
         self.step(
-            f"{APPLICANTS} clients want the same name at once, and one gets it",
-            "INSERT ... IF NOT EXISTS through all three nodes; each of the others is told who has it.",
+            f"{APPLICANTS} clients claim the same name at once, and exactly one gets it",
+            "A lightweight transaction, INSERT ... IF NOT EXISTS, through all three nodes.",
         )
         cqlsh(
             1, "-e", "CREATE KEYSPACE demo WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}; "
@@ -267,7 +281,7 @@ class Demo:
         expect(len(winners) == 1, f"these were all told that they have the name: {winners}")
         told = {answer.owner for answer in answers if not answer.applied}
         expect(told == set(winners), f"{winners[0]} has the name, the others were told {told}")
-        self.say(f"client {winners[0]} has it, and {APPLICANTS - 1} know that")
+        self.say(f"client {winners[0]} has it, and the other {APPLICANTS - 1} are told so")
 
     def _manifest(self, node, body=None):
         body = {
@@ -283,16 +297,14 @@ class Demo:
     def check_media(self):
         self.step(
             "the renditions are measured, and ffmpeg plays both manifests to the last frame",
-            "Frames against the source's, decode times at segment boundaries, audio length, VMAF of the top rendition: "
-            "about half a minute, a line for each thing that holds.",
+            "Tools/check-media compares frames, timestamps, audio length and VMAF with the source.",
         )
         manifests = self._manifest(1)["manifests"]
         command = [
             str(TOOLS / "venv" / "bin" / "python"), str(ROOT / "Tools" / "check-media"),
             *check_media_words(manifests),
         ]
-        done = subprocess.run(command, stdin=subprocess.DEVNULL, timeout=900)
-        expect(done.returncode == 0, f"Tools/check-media exited {done.returncode}")
+        self.say(self._run_briefly(command, "Tools/check-media")[-1].strip())
 
     def _api(self, node, method, path, body=None, device=None):
         """Status and JSON; as a device that is signed in, where it is given."""
@@ -303,7 +315,7 @@ class Demo:
     def share_an_account(self):
         """Returns how the account's phone plays."""
         self.step(
-            "somebody signs up, and the account plays on as many devices as its plan has streams",
+            "a viewer signs up, and her plan limits her concurrent streams",
             "POST /api/v1/accounts on node 1, the second device signs in on node 2. The basic plan has one stream.",
         )
         ada = {"email": "ada@example.org", "password": "analytical engine"}
@@ -340,7 +352,7 @@ class Demo:
         stolen = re.sub("(/media/)[^/]+", r"\1somebody", film)
         answers = [request("GET", url)[0] for url in (film, stolen)]
         expect(answers == [200, 403], f"the film's address answers {answers[0]}, and with another pass {answers[1]}")
-        self.say("the film's address is good for this playback alone, and for ten minutes")
+        self.say("the title's URL is signed for this playback only, and expires in ten minutes")
         return lambda: play(2, phone)
 
     def find_a_film(self):
@@ -371,11 +383,11 @@ class Demo:
             self.say(f"node {node} finds for “{words}”: {', '.join(titles)}")
         poster = found(1, "q=metropolis")["titles"][0]["poster"]
         expect(request("GET", f"http://{address(2)}:8080{poster}")[0] == 200, "it has no poster")
-        self.say(f"a film without a picture has a poster: http://{address(2)}:8080{poster}")
+        self.say(f"a title without artwork gets a generated poster: http://{address(2)}:8080{poster}")
 
     def _page(self, viewer, node):
         rows = viewer.rows(node)
-        for row in rows.values():
+        for row in list(rows.values())[:3]:
             names = [video["title"] + (f" ({video['progress_percent']}%)" if "progress_percent" in video else "") for video in row["videos"]]
             self.say(f"  {row['title']:<34}{', '.join(names[:3])}{', ...' if names[3:] else ''}")
         return rows
@@ -383,7 +395,7 @@ class Demo:
     def offer(self):
         self.step(
             "a home page, before and after something is watched",
-            "Thirty others have watched films, and a node learns from them. Then GET /api/v1/home, on one node and on another.",
+            "A node trains the recommender on thirty other viewers. Then GET /api/v1/home, on one node and on another.",
         )
         secret = ["--secret-file", self.cluster.directory / "token-secret"]
         newcomer, *others = viewers.make(self.cluster, ["GB"] * 11 + ["DE"] * 20)
@@ -391,9 +403,9 @@ class Demo:
         for number, other in enumerate(others):
             for film in circles[number // 10]:
                 other.watch(1 + number % 3, film)
-        self._show(self.cluster.marquee("recommend", "train", *secret))
+        self._show(self.cluster.marquee("recommend", "train", *secret), most=3)
         wait_until(lambda: all(len(newcomer.row(node, "top_10")) == 2 for node in (1, 2, 3)), 30, "Britain's plays are counted")
-        self.say("somebody new in Britain is offered:")
+        self.say("a new viewer in Britain is offered:")
         expect("continue_watching" not in self._page(newcomer, 1), "there is something to go on with")
         newcomer.watch(2, "nosferatu")
         newcomer.watch(2, VIDEO, until_ms=11_000)
@@ -406,11 +418,11 @@ class Demo:
         reason = next((text for text in reasons if "Nosferatu" in text), None)
         expect(reason, f"Metropolis is offered for {reasons}")
         self.say(f"why Metropolis? {reason}")
-        self._show(self.cluster.marquee("top", "--country", "DE", *secret))
+        self._show(self.cluster.marquee("top", "--country", "DE", *secret), most=4)
 
     def move_a_library_in(self):
         self.step(
-            "a Jellyfin library moves in, with its artwork and subtitles",
+            "a Jellyfin library is imported, with its artwork and subtitles",
             "`marquee import --jellyfin DIR`; each encode also yields thumbnails for seeking, and artwork where there is none.",
         )
         folder = self.letters.parent / "library"
@@ -436,7 +448,7 @@ class Demo:
 
     def take_down(self, play):
         self.step(
-            "a title is shown where its licence says, and nowhere once it is taken down",
+            "a title plays only where it is licensed, and nowhere once it is taken down",
             "`marquee licence add`, `blackout`, `take-down`, `restore`; `marquee account why` tells support what was decided.",
         )
         secret = ["--secret-file", self.cluster.directory / "token-secret"]
@@ -453,7 +465,7 @@ class Demo:
             self.cluster.marquee("licence", *words, *secret)
             told = refusal()
             expect(told == (title or "it answers 200"), f"after licence {words}: {told}")
-            self.say(f"licence {' '.join(words[:1] + words[2:])}: somebody in Britain {'is told: ' + title if title else 'plays'}")
+            self.say(f"licence {' '.join(words[:1] + words[2:])}: a viewer in Britain {'is told: ' + title if title else 'plays'}")
         sam = self.cluster.hire("sam", "support", "open sesame")
         decisions = self.cluster.marquee("account", "why", "ada@example.org", token=sam)
         expect("taken down" in decisions, f"support is told {decisions}")
@@ -465,7 +477,7 @@ class Demo:
     def pay(self):
         self.step(
             "she upgrades, her renewal fails, she pays with another card; every cent is accounted for",
-            "Her calendar is moved on by `marquee billing skip`. The nodes renew, write to her and number invoices by themselves.",
+            "`marquee billing skip` advances her calendar. The nodes renew, send emails and number invoices by themselves.",
         )
         email, options = "ada@example.org", ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
         customer = billing.Customer(self._api(3, "POST", "/sessions", {"email": email, "password": "analytical engine"})[1]["access_token"], 3)
@@ -488,8 +500,8 @@ class Demo:
 
     def forget_a_password(self):
         self.step(
-            "a password is forgotten, and a letter sets another one",
-            "POST /api/v1/password/letters on node 3. Here letters go into a folder; `mail.url` names a mail server.",
+            "a forgotten password is reset by email",
+            "POST /api/v1/password/letters on node 3. Here emails are written to a folder; `mail.url` names a mail server.",
         )
         status, _ = self._api(3, "POST", "/password/letters", {"email": "ada@example.org"})
         expect(status == 204, f"asking for a letter answered {status}")
@@ -508,16 +520,17 @@ class Demo:
         expect(statuses == [204, 403], f"setting a password twice answered {statuses}")
         status, answer = self._api(2, "POST", "/sessions", {"email": "ada@example.org", "password": "difference engine"})
         expect(status == 201, f"signing in with the new password: {status} {answer}")
-        self.say("the code sets a password once; all devices are signed out, and the new password lets one in")
+        self.say("the code works once; all devices are signed out, and the new password signs in")
 
-    def _show(self, text):
-        for line in text.splitlines():
+    def _show(self, text, most=MAX_SHOWN_LINES):
+        lines = [line for line in text.splitlines() if line.strip()]
+        for line in lines if len(lines) <= most else [*lines[:most - 2], "...", lines[-1]]:
             self.say(line)
 
     def read_the_canary(self):
         self.step(
             f"node {VICTIM} has probed itself each second, and says what is left of its error budget",
-            "`marquee canary`. Conditional writes failed while it was alone.",
+            "`marquee canary`. Lightweight transactions failed while it had no quorum.",
         )
 
         def report():
@@ -535,7 +548,7 @@ class Demo:
 
     def resume_elsewhere(self):
         self.step(
-            "a position stored through node 1 is there when node 1 is not",
+            "a playback position saved through node 1 survives that node",
             "PUT /api/v1/playback/position on node 1; node 1 is killed; node 2's manifest resumes there.",
         )
         status, _, text = request(
@@ -550,8 +563,8 @@ class Demo:
 
     def damage_a_store(self):
         self.step(
-            "a bit flips in one of node 3's tables, then in its manifest",
-            "A node rebuilds damaged rows from their replicas by itself; one that cannot tell what it lacks asks first.",
+            "a bit flips in one of node 3's SSTables, then in its LevelDB manifest",
+            "A node rebuilds corrupt rows from other replicas. If it cannot tell what it lost, it waits for an operator.",
         )
         self.cluster.start(1)
         self.cluster.stop(3)
@@ -574,7 +587,7 @@ class Demo:
     def grow(self):
         self.step(
             "a fourth node joins while clients write",
-            "`cluster up --nodes 4`: it fetches its share of the rows from the others, and gets what is written meanwhile.",
+            "`cluster up --nodes 4`: it streams its ranges from the others, and also receives new writes.",
         )
         report = {}
         options = steady_inserts.options("insert", rows=ROWS // 2, rate=RATE, connections=CONNECTIONS)
@@ -583,20 +596,20 @@ class Demo:
         self.cluster.grow(4)
         load.join()
         expect(report["acknowledged"] == ROWS // 2 and not report["failures"], f"while it joined: {report}")
-        print("".join(f"    {line}\n" for line in self.cluster.marquee("status").splitlines()), end="", flush=True)
+        self._show(self.cluster.marquee("status"), most=9)
         self.say(f"{report['acknowledged']:,} writes meanwhile, none failed; the slowest took {report['slowest_ms']} ms")
         self.say(f"{self._read('QUORUM', [address(4)]):,} rows read back through {address(4)}, each as it was written")
 
     def lose_a_disk(self):
         self.step(
             "the fourth node leaves again, and node 3 comes back with an empty disk",
-            "`cluster remove 4`, then `cluster start 3 --replace`: each time others hand over what is to be somewhere else.",
+            "`cluster remove 4`, then `cluster start 3 --replace`: each time the rows are streamed to their new replicas.",
         )
         self.cluster.remove(4)
         self.cluster.kill(3)
         shutil.rmtree(self.cluster.directory / "node-3" / "data")
         self.cluster.replace(3)
-        print("".join(f"    {line}\n" for line in self.cluster.marquee("status").splitlines()), end="", flush=True)
+        self._show(self.cluster.marquee("status"), most=9)
         self.say(f"{self._read('ONE', [address(3)]):,} rows read back through {address(3)} alone, each as it was written")
 
     def size(self):
@@ -606,7 +619,7 @@ class Demo:
         expect("25M streams" in report and re.search(r"In all: \d+ nodes", report), "it tells no size")
 
     def open_the_doors(self):
-        self.step("every node serves the viewer's pages", "The trailer gets its words and may be shown everywhere; a browser signs in for a cookie.")
+        self.step("every node serves the viewer's pages", "The trailer gets a synopsis and a worldwide licence, and a browser signs up.")
         options = ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
         self.cluster.marquee(
             "title", "edit", VIDEO, "--year", 2008, "--rating", "G", "--genres", "Animated,Comedy", "--popularity", 1000, "--synopsis",
@@ -618,7 +631,7 @@ class Demo:
             files = re.findall('(?:href|src)="(/assets/.*?)"', request("GET", site + "/")[2].decode())
             answers = [request("GET", site + file, headers={"Accept-Encoding": "gzip"}) for file in set(files)]
             expect(len(answers) > 10 and all(status == 200 for status, _, _ in answers), f"node {node} lacks some of {files}")
-        self.say(f"{len(answers)} files, {sum(len(body) for _, _, body in answers) // 1024} KiB packed")
+        self.say(f"{len(answers)} files, {sum(len(body) for _, _, body in answers) // 1024} KiB compressed")
         status, headers, text = request("POST", f"{site}/api/v1/browser/accounts", GUEST | {"name": "Grace", "country": "GB"}, headers={"Origin": site})
         expect(status == 200 and "HttpOnly" in headers["Set-Cookie"], f"a browser that signs up is answered {status}: {text}")
         guest = json.loads(text)
@@ -637,7 +650,7 @@ class Demo:
         token_words = f"{binary} token --user {USER} --secret-file {self.cluster.directory}/token-secret"
         print(
             f"""
-All of it held. Open this, and watch:
+Every step passed. Open this, and watch:
 
     {SITE}      {GUEST['email']}, password “{GUEST['password']}”; or create an account
 
@@ -695,7 +708,7 @@ def main():
     signal.signal(signal.SIGINT, stop)
     taken = ports_in_use()
     if taken:
-        print(f"demo: something listens on {', '.join(taken)} already; stop it first", file=sys.stderr)
+        print(f"demo: {', '.join(taken)} already in use. Stop the program that listens there.", file=sys.stderr)
         return 1
     directory = Path(arguments.directory or tempfile.mkdtemp(prefix="marquee-demo-"))
     letters = directory / "letters"
@@ -707,7 +720,7 @@ def main():
         demo.run()
         status, is_failed = 0, False
         if arguments.check:
-            print(f"\ndemo: all {demo.steps} steps held", flush=True)
+            print(f"\ndemo: all {demo.steps} steps passed", flush=True)
         else:
             demo.leave_up()
     except StepFailed as failure:
