@@ -29,10 +29,13 @@ def recorded() -> set[str]:
 
 
 def command_names(cluster: Cluster) -> Iterator[str]:
-    for command in re.findall(r"^  marquee (\S+(?: \S+)?)  ", cluster.marquee("help"), re.MULTILINE):
+    # Older releases list every command without --all.
+    listing = cluster.marquee("help", "--all", check=False) or cluster.marquee("help")
+    for command in re.findall(r"^  marquee (\S+(?: \S+)?)  ", listing, re.MULTILINE):
         yield f"command {command}"
-        usage = re.search(rf"^usage: marquee {command}( .*)?$", cluster.marquee("help", *command.split()), re.MULTILINE)
-        for flag in re.findall(r"--[\w-]+", usage[0] if usage else ""):
+        # The help of `config` continues with that of `config check`.
+        usage = cluster.marquee("help", *command.split()).split("\nusage: ")[0]
+        for flag in re.findall(r"^  (--[\w-]+)", usage, re.MULTILINE):
             yield f"flag {command} {flag}"
 
 

@@ -74,7 +74,7 @@ def test_a_plan_is_paid_for_and_reaches_what_plays(directory):
         row = f"WHERE user_id = {events[0]['account']} AND kind = 'entry' AND n = 2"
         cqlsh(1, "-e", f"DELETE FROM marquee_strong.billing {row} IF EXISTS")
         found = cluster.run("billing", "audit", "--node", address(2))
-        expect(found.returncode == 1 and "ASTRAY" in found.stdout, found)
+        expect(found.returncode == 1 and "DISCREPANCY" in found.stdout, found)
 
 
 def reaches_streams(cluster, token):
@@ -110,8 +110,8 @@ def support_helps(cluster):
         return done.stdout + done.stderr
 
     for token, words, answer in [
-        (sam, ["refund", 1, "11.00", "--reason", "x"], "At most GBP 10.99 can be refunded"), (sam, ["refund", 1, "1,5", "--reason", "x"], "AMOUNT is"),
-        (sam, ["credit", "15", "--reason", "an outage"], "done"), (sam, ["refund", 1, "--reason", "charged in error"], "waits for somebody else"),
+        (sam, ["refund", 1, "11.00", "--reason", "x"], "At most GBP 10.99 can be refunded"), (sam, ["refund", 1, "1,5", "--reason", "x"], "AMOUNT must be"),
+        (sam, ["credit", "15", "--reason", "an outage"], "done"), (sam, ["refund", 1, "--reason", "charged in error"], "needs another staff member to run"),
         (sam, ["approve", 2], "A second person must approve"), (kim, ["approve", 2], "refund of GBP 10.99 of payment 1: done"),
         (kim, ["show"], "staff:sam  staff:kim"), (kim, ["why"], "GBP 15.99 less GBP 10.99"),
     ]:

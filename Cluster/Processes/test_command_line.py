@@ -29,22 +29,22 @@ def write_configuration(directory, **changes):
 def test_usage_errors_say_what_was_wrong(_directory):
     for words, part in [
         (["clutser", "up"], "unknown command clutser"),
-        (["cluster", "grow"], "unknown command cluster grow; after cluster stands one of: up, down, status"),
-        (["cluster"], "cluster wants a second word; after cluster stands one of: up, down, status"),
-        (["tablestats"], "nodetool's tablestats is here: curl http://127.0.0.1:10000/metrics"),
+        (["cluster", "grow"], "unknown command cluster grow; choose one of: up, down, status"),
+        (["cluster"], "cluster requires a subcommand; choose one of: up, down, status"),
+        (["tablestats"], "nodetool tablestats in Marquee: curl http://127.0.0.1:10000/metrics"),
         (["encode", __file__, "--video-id", "a/b"], "--video-id a/b: An ID must be 1 to 128 characters"),
         (["cluster", "up", "--node", "3"], "did you mean --nodes?"),
-        (["cluster", "up", "--nodes", "many"], "--nodes wants 1 to 9, not many"),
+        (["cluster", "up", "--nodes", "many"], "--nodes must be from 1 to 9, not many"),
         (["cluster", "kill"], "N is missing"),
         (["serve"], "--config FILE is missing"),
-        (["status", "--node", "somewhere"], "--node wants ADDRESS"),
+        (["status", "--node", "some where"], "--node must be HOST"),
     ]:
         status, _, error = marquee(*words)
         expect(status == 64 and part in error, f"marquee {' '.join(words)}: exit {status}, {error!r}")
 
 
 def test_help_names_every_command(_directory):
-    status, text, _ = marquee("help")
+    status, text, _ = marquee("help", "--all")
     expect(status == 0 and "marquee cluster up" in text and "marquee serve" in text, text)
     status, text, _ = marquee("help", "cluster", "up")
     expect(status == 0 and "--nodes N" in text, text)
@@ -59,7 +59,7 @@ def test_a_wrong_configuration_is_refused_by_line(directory):
     for changes, part in [
         ({"nun_tokens": 16}, "marquee.yaml:4: unknown key nun_tokens (did you mean num_tokens?)"),
         ({"cluster_name": None}, "marquee.yaml:1: the key cluster_name is missing"),
-        ({"num_tokens": "many"}, 'marquee.yaml:4: num_tokens wants a whole number, not "many"'),
+        ({"num_tokens": "many"}, 'marquee.yaml:4: num_tokens must be a whole number, not "many"'),
         ({"token_secret_file": "gone"}, "gone: open: No such file or directory"),
     ]:
         status, _, error = marquee("serve", "--config", write_configuration(directory, **changes))
@@ -101,7 +101,7 @@ def test_what_an_existing_cluster_cannot_take_is_refused(directory):
     with harness.running_cluster(directory) as cluster:
         words = ["--directory", str(cluster.directory)]
         status, _, error = marquee("cluster", "up", "--datacenters", "dc1:1", *words)
-        expect(status == 1 and "node 1 stands in datacenter datacenter1" in error, f"exit {status}, {error!r}")
+        expect(status == 1 and "node 1 is in datacenter datacenter1" in error, f"exit {status}, {error!r}")
         status, out, error = marquee("cluster", "up", "--datacenters", "datacenter1:1", *words)
         expect(status == 0, f"exit {status}, {out + error!r}")
         cluster.stop(1)
@@ -191,7 +191,7 @@ def test_a_cluster_is_paused_resumed_killed_and_started(directory):
         status, text, _ = marquee("cluster", "status", *words)
         expect(status == 1 and "stopped" in text, text)
         status, _, error = marquee("cluster", "kill", "2", *words)
-        expect(status == 1 and "does not run" in error, error)
+        expect(status == 1 and "is not running" in error, error)
         cluster.start(2)
         cluster.wait_for_views([1, 2], up=[1, 2])
         text = cluster.marquee("status", "--node", address(2))

@@ -53,7 +53,7 @@ def expect_whole(cluster, expected):
 
     def is_up_to_date():
         tables = cqlsh(1, "-e", "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'marquee'")
-        return "_format1" not in tables and "as this release needs them" in operate(
+        return "_format1" not in tables and "the schema is up to date" in operate(
             cluster, "schema", "apply", "--dry-run"
         )
 

@@ -35,10 +35,10 @@ KINDS = [
     ("log", "deleted", REFUSES, r"is not there, and MANIFEST-\d+ needs it", ALL_ROWS),
     ("log", "swapped", REFUSES, "is another log", ALL_ROWS),
     ("table", "flipped", SERVES, r"has a block that is not what was written, at byte \d+", "t.kv"),
-    ("table", "cut", REFUSES, r"has \d+ bytes, not \d+", "until other replicas"),
+    ("table", "cut", REFUSES, r"has \d+ bytes, not \d+", "rebuilt from other replicas"),
     ("table", "zeroed", SERVES, r"has a block that is not what was written, at byte \d+", "t.kv"),
-    ("table", "deleted", REFUSES, "is not there", "until other replicas"),
-    ("table", "swapped", REFUSES, r"has \d+ bytes, not \d+", "until other replicas"),
+    ("table", "deleted", REFUSES, "is not there", "rebuilt from other replicas"),
+    ("table", "swapped", REFUSES, r"has \d+ bytes, not \d+", "rebuilt from other replicas"),
 ]
 
 

@@ -27,10 +27,10 @@ def test_a_drill_keeps_to_its_blast_radius(directory):
             expect(done.returncode == 2 and reason in done.stderr, f"{done}")
 
         cqlsh(1, "-e", "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}")
-        refuses("thin has fewer than three copies")
+        refuses("thin has fewer than three replicas")
         cqlsh(1, "-e", "DROP KEYSPACE thin")
         with drilling(cluster, "--pause", "--seconds", "600", until="node 3: paused") as drill:
-            refuses("another drill runs")
+            refuses("another drill is running")
             drill.send_signal(signal.SIGINT)
             expect(drill.wait(120) == 130, f"on Ctrl-C it exits {drill.returncode}")
         expect("marquee_drill" not in cqlsh(3, "-e", "DESCRIBE KEYSPACES"), "its keyspace is left")
@@ -41,7 +41,7 @@ def test_a_drill_keeps_to_its_blast_radius(directory):
 def test_a_drill_finds_a_node_that_never_hints(directory):
     with running_cluster(directory, 3, lambda node: f"recovery: {{hinted_handoff_enabled: {str(node != 1).lower()}}}\n") as cluster:
         done = cluster.run("drill", "--seconds", 1, "--directory", cluster.directory)
-        expect(done.returncode == 1 and "BROKEN: node 3 " in done.stdout and "kept: 0 by node 1" in done.stdout, f"{done}")
+        expect(done.returncode == 1 and "BROKEN: node 3 " in done.stdout and "stored: 0 by node 1" in done.stdout, f"{done}")
 
 
 def test_a_drill_finds_a_replica_that_lied_about_what_it_stored(directory):

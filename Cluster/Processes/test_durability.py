@@ -158,7 +158,7 @@ def test_a_failed_sync_stops_the_node(directory):
                         writer.stop()
                     acknowledged = writer.acknowledged
                 expect(node.returncode == 1, f"{name}: the node exited {node.returncode}")
-                expect("storage failed; the node stops" in log.read_text(), f"{name}: {log.read_text()[-800:]}")
+                expect("storage failed; stopping the node" in log.read_text(), f"{name}: {log.read_text()[-800:]}")
                 expect("sync" in log.read_text().split("storage failed")[1], f"{name}: the log does not say what failed")
             finally:
                 if node.poll() is None:

@@ -96,9 +96,9 @@ def test_a_new_token_secret_signs_nobody_out(directory):
         def take(*secrets):
             file.write_text("\n".join(secrets) + "\n")
             for node in (1, 2, 3):
-                before = cluster.log_tail(node, 500).count("token secrets were read again")
+                before = cluster.log_tail(node, 500).count("reloaded the token secrets")
                 os.kill(cluster.pid(node), signal.SIGHUP)
-                wait_until(lambda: cluster.log_tail(node, 500).count("token secrets were read again") > before, 10, "it is read")
+                wait_until(lambda: cluster.log_tail(node, 500).count("reloaded the token secrets") > before, 10, "it is read")
 
         def statuses(of):
             return [ask(node, "GET", "/sessions", token=of["access_token"])[0] for node in (1, 2, 3)]

@@ -73,7 +73,7 @@ def test_machines_of_several_nodes(directory):
         before = first.pid(2)
         os.kill(before, signal.SIGKILL)
         wait_until(lambda: first.pid(2) != before and are_well(3)(), 60, "node 2 is back")
-        expect("marquee host up watches them already" in subprocess.run(
+        expect("marquee host up is already running" in subprocess.run(
             [str(MARQUEE), "host", "up", "--config", str(first.file)], capture_output=True, text=True, timeout=30).stderr,
             "a second watch is refused")
 

@@ -115,7 +115,7 @@ def test_a_jellyfin_library_moves_in(directory):
         film, series = library.ids(cluster.marquee(*words[1:], check=False))
         cluster.marquee("title", "edit", film, "--title", "Edited", *options)
         said = cluster.marquee(*words[1:], check=False)
-        expect("pictures sent: 0" in said and "queued: 0, and 2 before" in said, f"a third run says {said}")
+        expect("images uploaded: 0" in said and "queued: 0, already queued: 2" in said, f"a third run says {said}")
         wait_until(lambda: cluster.marquee("jobs", *options).split()[1::3] == ["published"] * 2, 120, "two jobs are published")
 
         def shown(video_id):

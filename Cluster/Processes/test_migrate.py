@@ -210,7 +210,7 @@ def test_a_keyspace_moves_in_while_it_is_written_to(directory):
         session.execute(*ways["remove all"](0))
         for _ in range(2):
             told = cluster.marquee(*words, seconds=900)
-            expect("2 are newer here and stay" in told and "both sides are equal" in told, told)
+            expect("2 are newer on the target and were kept" in told and "both sides are equal" in told, told)
         slots = {row.slot for row in here.execute("SELECT slot FROM moving.shelf WHERE owner = -99")}
         expect(slots == {"new", "bare"}, f"of our rows there are {slots}")
         expect(not here.execute("SELECT slot FROM moving.shelf WHERE owner = 0").all(), "a removed partition is here")

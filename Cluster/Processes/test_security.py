@@ -195,7 +195,7 @@ def test_one_authority_for_nodes_and_clients_is_warned_of(directory):
     files = both.issue("node", [address(1)])
     configuration = client_section(*files, both.certificate) + server_section(*files, both.certificate)
     with running_cluster(directory, 1, configuration) as cluster:
-        expect("can pass for a node" in cluster.log_tail(1, 200), "the log does not warn")
+        expect("can impersonate a node" in cluster.log_tail(1, 200), "the log does not warn")
 
 
 def test_a_renewed_certificate_is_used_without_a_restart(directory):
@@ -215,7 +215,7 @@ def test_a_renewed_certificate_is_used_without_a_restart(directory):
 
             certificate.write_text("no certificate at all\n")
             os.kill(cluster.pid(1), signal.SIGHUP)
-            wait_until(lambda: "cannot be used" in cluster.log_tail(1, 200), 5, "the log tells of the broken file")
+            wait_until(lambda: "cannot load the new certificate files" in cluster.log_tail(1, 200), 5, "the log tells of the broken file")
             expect(presented_serial() == renewed, "the broken file was taken")
             clients.issue("node", [address(1)])
             os.kill(cluster.pid(1), signal.SIGHUP)
@@ -307,13 +307,13 @@ def test_settings_that_do_not_fit_are_named_at_the_start(directory):
     cases = {
         "/no/such.pem": client_section("/no/such.pem", key),
         "key values mismatch": client_section(certificate, other_key),
-        "credentials_file is wanted": "authenticator: PasswordAuthenticator\n",
+        "credentials_file is required": "authenticator: PasswordAuthenticator\n",
         "/no/credentials": password_lines("/no/credentials"),
-        "client_encryption_options.private_key is wanted":
+        "client_encryption_options.private_key is required":
             f"client_encryption_options: {{enabled: true, certificate: {certificate}}}\n",
-        "client_encryption_options.optional wants false":
+        "client_encryption_options.optional must be false":
             "client_encryption_options: {enabled: true, optional: true}\n",
-        "server_encryption_options.internode_encryption wants one of none, all":
+        "server_encryption_options.internode_encryption must be one of none, all":
             "server_encryption_options: {internode_encryption: rack}\n",
     }
     for words, text in cases.items():

@@ -75,7 +75,7 @@ def test_stripe_takes_each_call(directory):
             load_schemas()
             wait_until(lambda: socket.socket().connect_ex(("127.0.0.1", 12111)) == 0, 30, "the mock listens")
             drive(cluster, relay)
-            expect("nothing is astray" in audit_at_rest(cluster), "something is astray")
+            expect("no discrepancies" in audit_at_rest(cluster), "something is astray")
     finally:
         mock.terminate()
         mock.wait()

@@ -128,4 +128,4 @@ def hold_promises(directory, workloads, minutes, configuration=""):
                 twin.wait()
         text = output.read_text()
         print(f"        {breaker.counts}\n" + "".join(f"        {line}\n" for line in text.splitlines()[-30:]), flush=True)
-        expect(twin.returncode == 0 and "all promises held" in text, f"seed {SEED}: {text[-3000:]}")
+        expect(twin.returncode == 0 and "all guarantees held" in text, f"seed {SEED}: {text[-3000:]}")

@@ -50,7 +50,7 @@ class Customer:
 def audit_at_rest(cluster):
     def report():
         text = cluster.marquee("billing", "audit", "--node", address(1))
-        return "under way" not in text and text
+        return "in progress" not in text and text
 
     return wait_until(report, 120, "nothing is under way")
 

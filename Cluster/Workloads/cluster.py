@@ -16,6 +16,10 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 TOOLS = ROOT / ".tools"
 MARQUEE = Path(os.environ.get("MARQUEE_BINARY", ROOT / ".build" / "release" / "marquee"))
 POLL_SECONDS = 0.1
+# A developer's own connection settings must never send a test or the demo to another cluster.
+for _name in ("NODE", "SECRET_FILE", "CA_FILE", "CERT_FILE", "KEY_FILE", "CQL_USER", "CQL_PASSWORD_FILE"):
+    os.environ.pop(f"MARQUEE_{_name}", None)
+os.environ["MARQUEE_CONTEXT"] = "none"
 # Node N of a test's cluster listens on NETWORK.N; another one lets clusters stand side by side.
 # The services' tables, as cqlsh loads them.
 SCHEMAS = [ROOT / "Cluster" / "schema" / name for name in ("marquee.cql", "strong.cql")]

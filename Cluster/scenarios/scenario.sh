@@ -5,6 +5,10 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$root/Tools/common.sh"
 [ -x "$root/.build/release/marquee" ] || fail "Tools/build makes the binary first"
 
+# A developer's own connection settings must never send a scenario to another cluster.
+unset MARQUEE_{NODE,SECRET_FILE,CA_FILE,CERT_FILE,KEY_FILE}
+export MARQUEE_CONTEXT=none
+
 ROWS=2000
 marquee() { "$root/.build/release/marquee" "$@"; }
 cqlsh() { "$tools/venv/bin/python" "$tools/venv/bin/cqlsh" 127.0.0.1 --request-timeout 30 "$@"; }

@@ -1,263 +1,312 @@
-# Node 2 of a cluster of 3, as `marquee cluster up` writes it. Yours to change.
+# Node 2 of a cluster of 3, written by `marquee cluster up`. You may edit this file.
 
-# The cluster's name. A node of another cluster is refused.
+# The cluster's name. Nodes with another name are rejected.
 cluster_name: marquee
 
-# The store's folder, for this node alone. A relative path begins at this file's folder.
+# This node's data directory. Relative paths start at this file's directory.
 data_directory: data
 
-# Uploads and published media. Empty: media, inside the data directory.
+# The directory for uploads and published media. If empty, media inside the data directory.
 media_directory: ""
 
-# Nodes that are asked first: the same list, in the same order, on every node, as ADDRESS or
-# ADDRESS:PORT. The first of them begins the cluster. Empty: this node is its own seed.
+# The nodes to contact first, as ADDRESS or ADDRESS:PORT. Use the same list in the same order on every
+# node: the first seed creates the cluster. If empty, this node is its own seed.
 seeds: [127.0.0.1, 127.0.0.2, 127.0.0.3]
 
-# Where the node stands.
+# The node's datacenter.
 datacenter: datacenter1
 
-# Copies stand in different racks where there are enough: a machine that runs several nodes is one.
+# The node's rack. Replicas are placed in different racks if possible, so give all nodes of one
+# machine the same rack.
 rack: rack1
 
-# Ranges of the ring this node takes. Fixed when its data directory is made.
+# The number of token ranges (vnodes) that this node owns. Fixed at its first start.
 num_tokens: 16
 
-# When a write is acknowledged. periodic: when the log has it; it is synced at most 100 ms later, so a
-# killed process loses nothing, a machine without power its last moments. group: when it is synced.
+# When a write is acknowledged. With periodic, once it is in the log, which is synced within 100 ms: a
+# process crash loses nothing, but a power loss can lose the last writes. With group, once the log is
+# synced.
 durability: periodic
 
-# A node uses one core. The addresses of all nodes of this machine: `marquee host up` runs one at each,
-# its folder in data_directory. Empty: one node, at listen.address.
+# The IP addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at
+# each, in a subdirectory of data_directory. If empty, there is one node, at listen.address.
 host_addresses: []
 
-# A file with the secret (at least 32 characters) that signs bearer tokens, the same on every node.
-# Further lines are secrets that are believed still; SIGHUP has it read again. Empty: the HTTP API
-# admits nobody. `marquee token` mints a token with it.
+# A file with the secret (at least 32 characters) that signs bearer tokens. Must be the same on every
+# node. Further lines are older secrets that are still accepted. Reloaded on SIGHUP. If empty, the
+# HTTP API accepts no tokens.
 token_secret_file: ../token-secret
 
-# A file with another secret, the same on every node: who does not know it is no node. Empty: who
-# reaches the internode port is one; it must be on loopback, or have server_encryption_options.
+# A file with a second secret, with which nodes authenticate each other. Must be the same on every
+# node. If empty, the internode port must be on loopback or use server_encryption_options.
 cluster_secret_file: ../cluster-secret
 
-# true: that port may be open with neither of them. Then its network alone keeps strangers out.
+# If true, the internode port may be reachable with neither a cluster secret nor TLS. Only the network
+# then keeps other clients from joining as nodes.
 trust_whoever_reaches_the_internode_port: false
 
-# In which country an IP address is: a file in MaxMind's format (.mmdb). A title that is not licensed
-# everywhere needs it. Empty: that of Debian's geoip-database, where it is installed.
+# A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If
+# empty, Debian's geoip-database is used if it is installed.
 country_database: ""
 
-# true: the node probes the store and the API once a second; `marquee canary` shows what it finds.
+# If true, the node probes the store and the API once a second. See `marquee canary`.
 canary: true
 
-# After an upgrade, the previous release can be put back until every node has run this one for so long.
-# Then the cluster's feature level rises. See `marquee help upgrade`.
+# After an upgrade, a rollback stays possible until every node has run the new release for this many
+# seconds. Then the cluster's feature level rises. See `marquee help upgrade`.
 feature_level_delay_s: 3600
 
-# Who may speak CQL. AllowAllAuthenticator: everybody. PasswordAuthenticator: who stands in
-# credentials_file. Without TLS passwords travel in the open.
+# CQL authentication. AllowAllAuthenticator accepts every client. PasswordAuthenticator requires a
+# login from credentials_file or a role. Without TLS, passwords are sent unencrypted.
 authenticator: AllowAllAuthenticator
 
-# Names and passwords, the same on every node; read again when it changes. `marquee credentials set NAME`
-# writes it. Roles that CREATE ROLE makes come in besides; `cassandra` makes the first.
+# CQL users and password hashes, written by `marquee credentials set NAME` and reloaded on change.
+# Must be the same on every node. Roles from CREATE ROLE can also log in; the user cassandra creates
+# the first.
 credentials_file: ""
 
-# What they may do. AllowAllAuthorizer: everything. CassandraAuthorizer: what GRANT says; the same on
-# every node.
+# CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and
+# REVOKE. Must be the same on every node.
 authorizer: AllowAllAuthorizer
 
-# Where the node listens. Each port must be free.
+# Addresses and ports. Every port must be free.
 listen:
-  # An IP address of this machine that drivers, players and the other nodes can reach: they are told it.
+  # The IP address that this node advertises to drivers, players and other nodes.
   address: 127.0.0.2
-  # Where a port listens, if elsewhere. 0.0.0.0: every IPv4 address there is; "::": every IPv6 one.
+  # The address that CQL binds to, if not listen.address. 0.0.0.0 is every IPv4 address, and "::" every
+  # IPv6 address.
   cql_address: ""
+  # The address that HTTP and HTTPS bind to, if not listen.address.
   http_address: ""
+  # The address that the internode port binds to, if not listen.address.
   internode_address: ""
+  # The address that the admin listener binds to, if not listen.address.
   admin_address: ""
-  # Cassandra drivers and cqlsh.
+  # The port for Cassandra drivers and cqlsh.
   cql_port: 9042
-  # The API and media.
+  # The port for the HTTP API, the viewer's pages and media.
   http_port: 8080
-  # The same under TLS, with the certificate of client_encryption_options; the same on every node.
-  # Then http_port is for nodes and operators alone: keep it from the public. 0: none.
+  # The same over TLS, with the certificate of client_encryption_options; 0 disables it. Must be the
+  # same on every node; commands expect 8443. Nodes still use http_port among themselves: keep that one
+  # private.
   https_port: 0
-  # The other nodes.
+  # The port for traffic between nodes.
   internode_port: 7000
-  # Metrics, health, status, ring: keep it from the public. Reading asks for nothing on
-  # loopback, and elsewhere for a token with the scope operations, as changes do (`marquee token`).
+  # The port for metrics, health checks and administration. Keep it private. Changes require a token
+  # (see `marquee help token`), and so do reads unless it listens on loopback.
   admin_port: 10000
-  # Names by which that port is asked, besides addresses and localhost: others are refused, so that no
-  # web page can have a browser ask it.
+  # Host names under which the admin listener may be reached, besides IP addresses and localhost. Other
+  # names are rejected, to prevent DNS rebinding.
   admin_names: []
-  # IP addresses of the proxies before http_port: what they say in X-Forwarded-For is where a client is.
-  # Without them all of a proxy's clients are one, with one client's limits.
+  # IP addresses of reverse proxies whose X-Forwarded-For header is trusted. Without this, all clients
+  # of a proxy share one client's limits.
   http_proxies: []
 
-# TLS for drivers and for https_port. Files are PEM and are read again when they change, and at SIGHUP;
-# relative paths begin at this file's folder.
+# TLS for CQL and for https_port. Files are PEM, and are reloaded when they change and on SIGHUP.
+# Relative paths start at this file's directory.
 client_encryption_options:
-  # Whether the CQL port speaks TLS, and nothing else.
+  # If true, the CQL port accepts only TLS.
   enabled: false
+  # Must be false: a port never accepts both TLS and plain connections.
   optional: false
-  # The node's certificate, then those that lead to its authority.
+  # The node's certificate, followed by any intermediate certificates.
   certificate: ""
-  # Its key, without a pass phrase.
+  # The certificate's private key, without a passphrase.
   private_key: ""
-  # The authorities whose clients are let in; for require_client_auth.
+  # The CAs that issue client certificates, for require_client_auth.
   ca: ""
-  # Whether a client must show a certificate.
+  # If true, CQL clients must present a certificate issued by ca.
   require_client_auth: false
 
-# TLS between nodes. Both sides show a certificate of the same authority, which should be another than
-# the drivers' one: whoever has such a certificate is believed to be a node.
-server_encryption_options:
-  # none or all; the same on every node.
-  internode_encryption: none
-  # The node's certificate, then those that lead to its authority.
+# TLS for the admin listener. The files may be those of client_encryption_options.
+admin_encryption_options:
+  # If true, the admin port accepts only HTTPS.
+  enabled: false
+  # Must be false: a port never accepts both TLS and plain connections.
+  optional: false
+  # The node's certificate, followed by any intermediate certificates.
   certificate: ""
-  # Its key, without a pass phrase.
+  # The certificate's private key, without a passphrase.
   private_key: ""
-  # The authority of the nodes' certificates.
+  # The CAs that issue client certificates, for require_client_auth.
   ca: ""
-  # Whether a node's certificate must name the address that it is reached at. One that also names host ids
-  # (URI:urn:uuid:HOST-ID, as marquee status shows them) is good for these alone.
+  # If true, clients must present a certificate issued by ca. `marquee host` and `marquee cluster`
+  # present the node's own certificate, so ca must cover that one too.
+  require_client_auth: false
+
+# Mutual TLS between nodes. Use a CA that issues no client certificates: any holder of one of its
+# certificates is trusted as a node.
+server_encryption_options:
+  # Either none or all. Must be the same on every node.
+  internode_encryption: none
+  # The node's certificate, followed by any intermediate certificates.
+  certificate: ""
+  # The certificate's private key, without a passphrase.
+  private_key: ""
+  # The CA that issues the nodes' certificates.
+  ca: ""
+  # If true, a node's certificate must list its IP address. A certificate that also lists host IDs
+  # (URI:urn:uuid:HOST-ID, see `marquee status`) is valid only for those.
   require_endpoint_verification: false
 
-# Budgets of memory.
+# The log, which is written to standard error.
+logging:
+  # The lowest level that is logged: debug, info, warning or error. The events serving and stopped are
+  # always logged.
+  level: info
+  # The format of each line: text (key=value pairs) or json (one object).
+  format: text
+
+# Memory budgets, in MiB.
 memory:
-  # What the store gathers before it writes a table; it holds two.
+  # The size of a memtable. There are at most two.
   write_buffer_mib: 4
-  # Blocks of tables, as read from disk.
+  # The cache of SSTable blocks.
   block_cache_mib: 32
-  # Merged rows. 0: none.
+  # The row cache; 0 disables it.
   row_cache_mib: 64
-  # Answers that may wait for one slow client before the node reads no more from it.
+  # Responses queued for one slow client before the node stops reading from it.
   connection_output_mib: 8
-  # Results of more than 64 KiB, being built or waiting for their clients. Over it the next ones wait.
+  # All results over 64 KiB that are being built or sent. Above this, further ones wait.
   results_mib: 96
-  # Prepared statements.
+  # The cache of prepared statements.
   prepared_statements_mib: 4
 
-# Over a limit a client is told so (OVERLOADED, 429) or waits; nothing grows.
+# At a limit, a client gets OVERLOADED or HTTP 429, or has to wait.
 limits:
-  # One CQL frame.
+  # The largest CQL frame.
   frame_mib: 16
-  # One statement's data.
+  # The largest mutation.
   mutation_mib: 16
-  # Connections of drivers.
+  # Open CQL connections.
   cql_connections: 4096
-  # Connections of players and API clients.
+  # Open HTTP connections.
   http_connections: 1024
-  # Requests a second that one account, or one address without a token, may make of the HTTP API.
+  # HTTP API requests per second for one account, or for one IP address without a token.
   http_requests_per_s: 100
-  # CQL requests under way on one connection.
+  # CQL requests in progress on one connection.
   requests_per_connection: 1024
-  # CQL requests under way on the node.
+  # CQL requests in progress on the node.
   requests_in_flight: 16384
-  # Rows of one page, whatever the driver asks for.
+  # Rows in one page, whatever page size the driver requests.
   page_rows: 10000
-  # Hints on disk for nodes that are down.
+  # Hints on disk for all nodes that are down.
   hints_mib: 256
-  # One uploaded clip.
+  # The largest uploaded source file.
   upload_mib: 16384
-  # Clips that wait on this node for one who uploads.
+  # The total size of one uploader's source files that are waiting on this node.
   uploads_mib: 131072
-  # Seconds for which players can fetch media after the last renewal of their stream.
+  # How many seconds media URLs stay valid after a stream's last renewal.
   media_pass_s: 600
 
 # How long a coordinator waits for replicas, in milliseconds.
 timeouts:
+  # The read timeout.
   read_ms: 5000
+  # The write timeout.
   write_ms: 2000
 
-# What is kept for nodes that are away, and how fast they get it, in cassandra.yaml's words.
+# Hinted handoff, the batch log, Paxos state and clock skew. Most names follow cassandra.yaml.
 recovery:
-  # Whether writes that a node misses are kept for it.
+  # If true, writes that a replica misses are stored as hints.
   hinted_handoff_enabled: true
-  # Nothing is kept for a node that is dead for longer.
+  # No hints are stored for a node that has been down for longer than this.
   max_hint_window_ms: 10800000
-  # Hints on disk for one node; limits.hints_mib bounds those for all.
+  # Hints on disk for one node. See also limits.hints_mib.
   max_hints_size_per_host_mib: 128
-  # KiB a second that a node which comes back gets, from all others together. 0: no bound.
+  # KiB per second of hints that a returning node receives from all others together; 0 is unlimited.
   hinted_handoff_throttle_kib: 1024
-  # Batches that are not done yet. Over it coordinators are told OVERLOADED.
+  # The size of the batch log. Above this, coordinators get OVERLOADED.
   batchlog_mib: 64
-  # KiB a second of batches whose coordinator died, from all nodes together. 0: no bound.
+  # KiB per second of batch log replay, for all nodes together; 0 is unlimited.
   batchlog_replay_throttle_kib: 1024
-  # What conditional writes agreed on is forgotten for partitions that nobody has changed for so long.
+  # The Paxos state of lightweight transactions is purged for partitions that have not changed for this
+  # long.
   paxos_purge_grace_period_s: 86400
-  # A node whose clock is further from most others' refuses writes that bring no timestamp. 0: never.
+  # A node whose clock differs from the majority's by more than this rejects writes without a timestamp;
+  # 0 disables the check.
   max_clock_skew_ms: 2000
 
-# How this node encodes.
+# Video encoding on this node.
 encoding:
-  # Absolute path. Empty: the one beside the marquee binary, else the system's.
+  # The absolute path of ffmpeg. If empty, the one from `marquee tools install`, next to the binary, or
+  # on the system.
   ffmpeg: ""
-  # The same for ffprobe.
+  # The absolute path of ffprobe, with the same default.
   ffprobe: ""
-  # The same for Shaka Packager, which encrypts.
+  # The absolute path of Shaka Packager, which encrypts, with the same default.
   packager: ""
-  # Chunks that this node works on at a time. 0: it takes none.
+  # How many chunks this node encodes at once; 0 disables encoding on it.
   workers: 1
-  # Cores that all of them may keep busy together. 0: one for each worker.
+  # How many cores all workers may use together; 0 means one per worker.
   threads: 0
-  # CPU time of one ffmpeg; after it the encode has failed.
+  # The CPU time limit of one ffmpeg run. An encode that exceeds it fails.
   cpu_seconds: 14400
-  # The profile of jobs made here that name none: per_shot_optimal, per_title or fixed_ladder.
+  # The default profile of jobs created on this node: per_shot_optimal, per_title or fixed_ladder.
   profile: per_shot_optimal
-  # The same for how hard the encoder works: veryfast, faster, medium or slow.
+  # The default encoder effort: veryfast, faster, medium or slow.
   preset: medium
-  # About so many seconds of a title are a chunk: what a worker takes, and what its death costs.
+  # The approximate length of a chunk in seconds: the unit of work, and the most that a worker's crash
+  # loses.
   chunk_s: 20
-  # Sound is brought to this loudness (EBU R 128), as far as its peaks allow.
+  # The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow.
   loudness_lufs: -23
 
-# How published files are kept.
+# Storage of published media.
 media:
-  # How often all files are read, at 16 MiB a second, and the damaged ones fetched anew.
+  # Seconds between scrubs, which read all published files at 16 MiB/s and repair damaged ones.
   scrub_s: 86400
-  # A bucket that has one more copy of every file, such as https://s3.example.org/BUCKET; the same on
-  # every node, and this cluster's alone. Empty: none.
+  # An S3 bucket for one more copy of every file, such as https://s3.example.org/BUCKET. Must be the
+  # same on every node and not shared with another cluster. If empty, none is used.
   s3_url: ""
+  # The bucket's region.
   s3_region: us-east-1
-  # One line: ACCESS_KEY:SECRET_KEY.
+  # A file with one line: ACCESS_KEY:SECRET_KEY.
   s3_credentials_file: ""
 
-# Widevine, PlayReady and FairPlay in ClearKey's place. The same on every node.
+# Widevine, PlayReady and FairPlay instead of ClearKey. Must be the same on every node.
 drm:
-  # Gives titles their keys, by CPIX (SPEKE 2.0). Empty: ClearKey.
+  # A CPIX (SPEKE 2.0) server that provides content keys. If empty, ClearKey is used.
   key_server_url: ""
-  # One line: the Authorization header for all of these servers.
+  # A file with one line: the Authorization header for all these servers.
   credentials_file: ""
-  # Licence servers. Each has to give no other key than the request's X-Key-Id.
+  # The Widevine licence server. Every licence server must issue only the key named in the request's
+  # X-Key-Id header.
   widevine_url: ""
+  # The PlayReady licence server.
   playready_url: ""
+  # The FairPlay licence server.
   fairplay_url: ""
+  # The URL of the FairPlay application certificate.
   fairplay_certificate_url: ""
 
-# Letters to customers: who forgets a password gets another by one. The same on every node.
+# Email to customers, such as password resets. Must be the same on every node.
 mail:
-  # smtp://HOST:PORT or smtps://HOST:PORT; file:FOLDER, an absolute path, to develop with. Empty: none
-  # are written.
+  # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. If
+  # empty, no email is sent.
   url: ""
-  # The sender's address.
+  # The sender's email address.
   from: ""
-  # Who logs in to the mail server; only over TLS. Empty: nobody.
+  # The SMTP user, who logs in only over TLS. If empty, there is no login.
   user: ""
+  # A file with the SMTP user's password.
   password_file: ""
-  # Where letters lead: SITE/password#CODE and SITE/address#CODE. Empty: they have codes alone.
+  # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain
+  # only the codes.
   site: ""
 
-# How plans are paid for. The same on every node.
+# Subscriptions and payments. Must be the same on every node.
 billing:
-  # none: every account has a plan for nothing. test: plans are sold, and no money moves. stripe: it does.
+  # With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments
+  # are real.
   provider: none
+  # The base URL of the Stripe API.
   url: "https://api.stripe.com"
-  # Stripe's secret key.
+  # A file with the Stripe secret key.
   key_file: ""
-  # The signing secret of Stripe's endpoint, which is to lead to /api/v1/billing/webhooks.
+  # A file with the signing secret of the Stripe webhook, which must point to /api/v1/billing/webhooks.
   webhook_secret_file: ""
-  # The company's other systems, with spaces between: each is sent every event of every account.
+  # Space-separated URLs that receive every billing event of every account.
   event_urls: ""
-  # What these events are signed with.
+  # A file with the secret that signs those events.
   event_secret_file: ""

@@ -2,6 +2,7 @@
 // line, a test, the simulator). Durations and sizes carry their unit in their names; every limit of the node that an
 // operator may want to change stands here, and nowhere else.
 
+import Base
 import Media
 import World
 
@@ -36,6 +37,16 @@ public struct Configuration: Hashable, Sendable {
     case allowAll = "AllowAllAuthenticator"
     /// Who has a name and a password in the credentials file.
     case password = "PasswordAuthenticator"
+  }
+
+  /// What the node's process writes to standard error.
+  public struct Logging: Hashable, Sendable {
+    public enum Format: String, CaseIterable, Sendable { case text, json }
+
+    public var level = LogLevel.info
+    public var format = Format.text
+
+    public init() {}
   }
 
   /// Where the node listens.
@@ -217,11 +228,14 @@ public struct Configuration: Hashable, Sendable {
   public var clientSecurity = WireSecurity.plain
   /// How connections to `listen.https` are.
   public var webSecurity = WireSecurity.plain
+  /// How connections to the admin listener are secured.
+  public var adminSecurity = WireSecurity.plain
   /// How connections between nodes are secured, both ways.
   public var internodeSecurity = WireSecurity.plain
   public var authentication = Authentication.allowAll
   /// The file that `Authentication.password` checks against; absolute.
   public var credentialsFile = ""
+  public var logging = Logging()
   public var memory = Memory()
   public var limits = Limits()
   public var timeouts = Timeouts()
@@ -232,8 +246,17 @@ public struct Configuration: Hashable, Sendable {
 
   /// Whether there are files of keys or passwords that may change while the node runs.
   public var isSecured: Bool {
-    [clientSecurity, webSecurity, internodeSecurity].contains { $0 != .plain } || authentication == .password
-      || !tokenSecret.isEmpty
+    [clientSecurity, webSecurity, adminSecurity, internodeSecurity].contains { $0 != .plain }
+      || authentication == .password || !tokenSecret.isEmpty
+  }
+
+  /// The nodes' CA file, if it is also the one for clients of CQL or of the admin listener.
+  public var authoritySharedWithClients: String? {
+    guard case .tls(let nodes) = internodeSecurity, !nodes.authorityFile.isEmpty else { return nil }
+    let isShared = [clientSecurity, adminSecurity].contains { security in
+      if case .tls(let clients) = security { clients.authorityFile == nodes.authorityFile } else { false }
+    }
+    return isShared ? nodes.authorityFile : nil
   }
 
   public init(clusterName: String, dataDirectory: String, mediaDirectory: String, listen: Listen, seeds: [Endpoint]) {

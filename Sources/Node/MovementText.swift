@@ -14,46 +14,44 @@ struct MovementText {
     self.snapshot = snapshot
   }
 
-  /// `127.0.0.4 joins; step 3 of 4: rows are fetched`.
+  /// `127.0.0.4 is joining; step 3 of 4: streaming data`.
   var step: String {
     let step =
       switch transition.step {
-      case .learning: "the nodes learn of it"
-      case .writing: "writes begin to go to the new places, too"
-      case .filling: "rows are fetched"
-      case .reading: "the new places are read"
+      case .learning: "announcing the change"
+      case .writing: "sending writes to the new replicas as well"
+      case .filling: "streaming data"
+      case .reading: "switching reads to the new replicas"
       }
     return "\(event); step \(transition.step.rawValue + 1) of 4: \(step)"
   }
 
-  /// `127.0.0.4 joins; it waits for 127.0.0.2, which does not answer`.
+  /// `127.0.0.4 is joining; waiting for 127.0.0.2, which is not responding`.
   func waiting(for member: AwaitedMember) -> String {
     let reason =
       switch member.reason {
-      case .away: "does not answer"
-      case .unaware: "does not know of this step yet"
-      case .fetching: "still fetches its rows"
-      case .handingOver: "still has what others lack"
+      case .away: "is not responding"
+      case .unaware: "has not seen this step yet"
+      case .fetching: "is still streaming data"
+      case .handingOver: "still has hints or media to hand off"
       }
     if movers == [member.hostID] { return "\(event); it \(reason)" }
-    let subject =
-      transition.isLost && transition.joining.isEmpty ? "that waits" : movers.count == 1 ? "it waits" : "they wait"
-    return "\(event); \(subject) for \(address(member.hostID)), which \(reason)"
+    return "\(event); waiting for \(address(member.hostID)), which \(reason)"
   }
 
   /// Who comes; else who goes. None where a keyspace's copies move.
   private var movers: [UUID] { transition.joining.isEmpty ? transition.leaving : transition.joining.map(\.hostID) }
 
   private var event: String {
-    if let respread = transition.respread { return "copies of keyspace \(respread.keyspace) move" }
+    if let respread = transition.respread { return "replicas of keyspace \(respread.keyspace) are moving" }
     let names = movers.map(address).sorted().joined(separator: ", ")
-    let isOne = movers.count == 1
+    let verb = movers.count == 1 ? "is" : "are"
     if transition.joining.isEmpty {
-      if transition.isLost { return "\(names) \(isOne ? "is" : "are") removed" }
-      return "\(names) \(isOne ? "leaves" : "leave")"
+      if transition.isLost { return "\(names) \(verb) being removed" }
+      return "\(names) \(verb) leaving"
     }
-    guard let old = transition.leaving.first else { return "\(names) \(isOne ? "joins" : "join")" }
-    return "\(names) takes the place of \(address(old))"
+    guard let old = transition.leaving.first else { return "\(names) \(verb) joining" }
+    return "\(names) is replacing \(address(old))"
   }
 
   private func address(_ hostID: UUID) -> String {

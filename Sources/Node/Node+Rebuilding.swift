@@ -34,10 +34,10 @@ extension Node {
   static func logDamage(of store: Store, to log: Logger) {
     store.onDamage = { damage in
       if damage.loss == .nothing {
-        log.warning("a file was not as the node left it", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
+        log.warning("recovered an incomplete or damaged file", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
       } else {
         log.error(
-          "a file is damaged; the rows that it has lost are quarantined",
+          "a file is damaged; the affected rows are quarantined",
           ["why": "\(damage)", "bytes": "\(damage.bytes)"])
       }
     }
@@ -50,7 +50,7 @@ extension Node {
       next = clock.now + .seconds(60)
       let away = metadata.snapshot.members.filter { !metadata.isAlive($0.hostID) }.map(\.address).sorted()
       log.warning(
-        "rebuilding waits: it needs all replicas",
+        "the rebuild is waiting for all replicas to be up",
         [
           "table": "\(table.keyspace).\(table.name)", "why": QueryFailure.request(failure).message,
           "away": away.joined(separator: " "),
@@ -67,9 +67,9 @@ extension Node {
       try serialReplica.forgetIfDamaged()
       try schemaOrderer.forgetLogIfDamaged()
       try store.changeGaps { $0.recordsAreMended() }
-      log.warning("records of this node's own were damaged: hints and batches that it kept for others may be lost")
+      log.warning("local system records were damaged; stored hints and batch log entries may be lost")
     } catch {
-      log.error("damaged records of this node's own cannot be replaced", ["why": "\(error)"])
+      log.error("cannot replace damaged local system records", ["why": "\(error)"])
     }
   }
 
@@ -84,7 +84,7 @@ extension Node {
     guard !shares.isEmpty else { return closeGaps(parts) }
     if rebuilding.basis == nil {
       log.warning(
-        "this node rebuilds quarantined rows from their other replicas",
+        "rebuilding quarantined rows from other replicas",
         ["tables": Self.names(parts.filter { $0.shares.contains { !$0.ranges.isEmpty } })])
     }
     rebuilding.basis = basis
@@ -140,7 +140,8 @@ extension Node {
       "damaged rows have no other replica; reads of them fail",
       [
         "tables": Self.names(gapsByTable().filter { !$0.sole.isEmpty }),
-        "advice": "to go on without them, stop the node and run `marquee storage salvage --accept-loss --config FILE`",
+        "advice":
+          "to continue without them, stop the node and run `marquee storage salvage --accept-loss --config FILE`",
       ])
   }
 

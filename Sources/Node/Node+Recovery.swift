@@ -35,7 +35,7 @@ extension Node {
     func tolerating(_ what: String, _ load: () throws(StorageFailure) -> Void) throws(NodeStartFailure) {
       do throws(StorageFailure) { try load() } catch {
         guard case .corrupt = error else { throw .storage(error) }
-        log.error("what is kept for others is damaged", ["what": what, "why": "\(error)"])
+        log.error("stored hints or batch log entries are damaged", ["what": what, "why": "\(error)"])
       }
     }
     try tolerating("hints", hints.load)
@@ -110,7 +110,7 @@ extension Node {
       try store.dropUnknown(upTo: schema.epoch, except: current)
       try serialReplica.dropUnknown(except: current)
     } catch {
-      log.error("rows of dropped tables cannot be looked for", ["failure": "\(error)"])
+      log.error("cannot scan for rows of dropped tables", ["failure": "\(error)"])
     }
     let table = { [metadata] incarnation in
       metadata.snapshot.schema.tables.first { $0.incarnation == incarnation }
@@ -121,7 +121,7 @@ extension Node {
     var lines = LineBound()
     store.onCorruption = { [log, clock = world.clock] failure in
       guard let unsaid = lines.pass(clock.now) else { return }
-      log.error("stored data are damaged; reads of them fail", ["why": "\(failure)", "unsaid": "\(unsaid)"])
+      log.error("stored data is damaged; reads of it fail", ["why": "\(failure)", "unsaid": "\(unsaid)"])
     }
   }
 

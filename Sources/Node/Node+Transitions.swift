@@ -23,7 +23,7 @@ extension Node {
       // What others do not keep for this node any more must outlive a power loss here.
       store.afterSync { [self] failure in
         if failure != nil { return fill() }
-        log.info("this node has its share of the rows", ["partitions": "\(filling.partitions)"])
+        log.info("finished streaming data to this node", ["partitions": "\(filling.partitions)"])
         membership.tell(loadBytes: loadBytes)
         schemaOrderer.isReady(since: transition.since)
       }
@@ -44,7 +44,7 @@ extension Node {
   }
 
   private var share: [Filling.Share] {
-    log.info("this node fetches its share of the rows")
+    log.info("streaming data to this node")
     return replicatedTables.flatMap { table, map, local in
       [false, true].map { isHeld in
         Filling.Share(
@@ -102,7 +102,7 @@ extension Node {
     if isRetired { return schemaOrderer.isReady(since: transition.since) }
     guard !isRetiring else { return }
     isRetiring = true
-    log.info("this node takes no more requests: it leaves")
+    log.info("leaving the cluster; no longer accepting requests")
     retireServices { [unowned self] in drain { [unowned self] in isRetired = true } }
   }
 

@@ -58,7 +58,7 @@ public final class Node {
   /// Why the others refuse this node, as last logged.
   private var lastRefusal: String?
   /// What keeps this node from joining.
-  var joinTrouble: String? { storageTrouble.map { "its storage takes no writes: \($0.reason)" } ?? lastRefusal }
+  var joinTrouble: String? { storageTrouble.map { "its storage is rejecting writes: \($0.reason)" } ?? lastRefusal }
   /// Whether a service has something that must go to others before this node leaves.
   var isOwing: () -> Bool = { false }
   /// Ends the services, as this node leaves.
@@ -252,7 +252,7 @@ public final class Node {
       }
     } catch {
       // Its keys stay and are not read any more: space is lost, nothing else.
-      log.error("a dropped table's rows cannot be deleted", ["failure": "\(error)"])
+      log.error("cannot delete the rows of a dropped table", ["failure": "\(error)"])
     }
     for event in SchemaChangeEvent.differences(from: old, to: new) { cql.publish(.schemaChange(event)) }
   }
@@ -318,9 +318,9 @@ public final class Node {
     guard trouble != storageTrouble else { return }
     storageTrouble = trouble
     if let trouble {
-      log.error("storage takes no writes", ["why": "\(trouble)"])
+      log.error("storage is rejecting writes", ["why": "\(trouble)"])
     } else {
-      log.info("storage takes writes again")
+      log.info("storage is accepting writes again")
       schemaOrderer.storesAgain()
     }
   }
@@ -330,8 +330,8 @@ public final class Node {
     let skew = refusedSkewMicroseconds
     guard isClockRefused != (skew != nil) else { return }
     isClockRefused = skew != nil
-    guard let skew else { return log.info("this node takes writes without a timestamp again") }
-    log.error("this node refuses writes without a timestamp: set its clock right", ["ahead_ms": "\(skew / 1_000)"])
+    guard let skew else { return log.info("accepting writes without a timestamp again") }
+    log.error("rejecting writes without a timestamp: correct this node's clock", ["ahead_ms": "\(skew / 1_000)"])
   }
 
   /// Why the node does not do all that it should.
@@ -370,7 +370,7 @@ public final class Node {
     peers.close()
     identity.copy()
     do throws(StorageFailure) { try store.close() } catch {
-      log.error("the store did not close well", ["failure": "\(error)"])
+      log.error("the store did not close cleanly", ["failure": "\(error)"])
     }
     completion()
   }
@@ -386,7 +386,7 @@ public final class Node {
       completion()
     }
     let deadline = world.timers.schedule(after: Self.drainTimeout) { [log] in
-      if !isDone { log.warning("connections are busy still; they are cut off") }
+      if !isDone { log.warning("closing connections that are still busy") }
       finish()
     }
     cql.drain { [world] in

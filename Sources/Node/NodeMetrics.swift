@@ -29,7 +29,7 @@ struct NodeMetrics {
 
   var text: String {
     var lines = MetricLines()
-    lines.info("build_info", "Always 1; what runs.", ["version": NodeServices.version])
+    lines.info("build_info", "Always 1; the label gives the version.", ["version": NodeServices.version])
     if let process = process() { Self.process(process, &lines) }
     requests(&lines)
     coordinator(&lines)
@@ -44,20 +44,22 @@ struct NodeMetrics {
   private func requests(_ lines: inout MetricLines) {
     let cql = node.cql.counters
     lines.gauge("cql_connections", "Open CQL connections.", cql.connectionsNow)
-    lines.gauge("cql_requests_in_flight", "CQL requests under way.", cql.inFlightNow)
+    lines.gauge("cql_requests_in_flight", "CQL requests in progress.", cql.inFlightNow)
     lines.counter("cql_connections_accepted_total", "CQL connections accepted.", cql.connectionsAccepted)
-    lines.counter("cql_connections_refused_total", "CQL connections over the limit.", cql.connectionsRefused)
     lines.counter(
-      "cql_authentication_failures_total", "Wrong passwords and unreadable credentials.", cql.authenticationFailures)
-    lines.counter("cql_corrupt_segments_total", "Segments of v5 that were damaged.", cql.corruptSegments)
-    lines.counter("cql_overloaded_total", "Requests refused as overloaded.", cql.overloaded)
+      "cql_connections_refused_total", "CQL connections refused because of the connection limit.",
+      cql.connectionsRefused)
+    lines.counter(
+      "cql_authentication_failures_total", "Failed CQL logins.", cql.authenticationFailures)
+    lines.counter("cql_corrupt_segments_total", "Corrupt protocol v5 segments received.", cql.corruptSegments)
+    lines.counter("cql_overloaded_total", "CQL requests rejected as overloaded.", cql.overloaded)
     lines.counter("cql_received_bytes_total", "Bytes received from CQL clients.", node.cql.traffic.receivedBytes)
     lines.counter("cql_sent_bytes_total", "Bytes sent to CQL clients.", node.cql.traffic.sentBytes)
-    lines.family("cql_requests_total", "counter", "Requests by opcode.")
+    lines.family("cql_requests_total", "counter", "CQL requests by opcode.")
     for opcode in Opcode.allCases where opcode.isRequest {
       lines.sample("cql_requests_total", labels: ["opcode": opcode.name], "\(cql.requests(opcode))")
     }
-    lines.family("cql_errors_total", "counter", "Errors by code.")
+    lines.family("cql_errors_total", "counter", "CQL errors by error code.")
     for (code, count) in cql.errors {
       let hex = String(code, radix: 16)
       let padded = "0x" + String(repeating: "0", count: max(0, 4 - hex.count)) + hex
@@ -69,7 +71,7 @@ struct NodeMetrics {
   /// From a request's arrival to its answer's departure, the services' own requests too.
   private func durations(_ lines: inout MetricLines) {
     let meter = node.engine.meter
-    lines.family("request_duration_seconds", "histogram", "CQL requests from arrival to answer, by how they ended.")
+    lines.family("request_duration_seconds", "histogram", "CQL request latency by operation and outcome.")
     var all = Distribution()
     for operation in RequestSubject.Operation.allCases {
       for outcome in RequestOutcome.allCases {
@@ -79,17 +81,18 @@ struct NodeMetrics {
           "request_duration_seconds", ["operation": operation.rawValue, "outcome": "\(outcome)"], distribution)
       }
     }
-    lines.summary("cql_latency_microseconds", "All CQL requests; prefer marquee_request_duration_seconds.", all)
+    lines.summary(
+      "cql_latency_microseconds", "Latency of all CQL requests; prefer marquee_request_duration_seconds.", all)
     for (outcome, name, help) in [
-      (RequestOutcome.timeout, "request_timeouts_total", "Requests that too few replicas answered in time."),
-      (.unavailable, "request_unavailables_total", "Requests for which too few replicas were up."),
+      (RequestOutcome.timeout, "request_timeouts_total", "Requests that timed out waiting for replicas."),
+      (.unavailable, "request_unavailables_total", "Requests rejected because too few replicas were up."),
     ] {
       lines.family(name, "counter", help)
       for operation in RequestSubject.Operation.allCases {
         lines.sample(name, labels: ["operation": operation.rawValue], "\(meter.distribution(operation, outcome).total)")
       }
     }
-    lines.family("table_request_duration_seconds", "histogram", "Requests that were answered, by table.")
+    lines.family("table_request_duration_seconds", "histogram", "Latency of successful requests by table.")
     for table in meter.byTable where table.answered.total > 0 {
       lines.histogram(
         "table_request_duration_seconds",
@@ -103,70 +106,74 @@ struct NodeMetrics {
     lines.counter("coordinator_writes_total", "Writes coordinated.", coordinator.writes)
     lines.counter("coordinator_reads_total", "Reads coordinated.", coordinator.reads)
     lines.counter(
-      "coordinator_serial_writes_total", "Writes that depended on what is there.", coordinator.serialWrites)
+      "coordinator_serial_writes_total", "Lightweight transactions (LWTs) coordinated.", coordinator.serialWrites)
     lines.counter("coordinator_serial_reads_total", "Reads at SERIAL and LOCAL_SERIAL.", coordinator.serialReads)
     lines.gauge(
-      "paxos_open_proposals", "Conditional writes that this node accepted and does not know decided.",
+      "paxos_open_proposals", "Paxos proposals that this node has accepted but not seen committed.",
       node.serialReplica.openCount)
-    lines.counter("coordinator_failures_total", "Requests that failed.", coordinator.failures)
-    lines.counter("coordinator_read_repairs_total", "Replicas repaired by a read.", coordinator.repairs)
-    lines.counter("coordinator_hints_total", "Replicas that a write missed and has a hint for.", coordinator.hints)
+    lines.counter("coordinator_failures_total", "Coordinated requests that failed.", coordinator.failures)
+    lines.counter("coordinator_read_repairs_total", "Replicas updated by read repair.", coordinator.repairs)
+    lines.counter("coordinator_hints_total", "Hints created for replicas that missed a write.", coordinator.hints)
     lines.counter(
-      "coordinator_digest_mismatches_total", "Reads whose replicas' digests differed.", coordinator.digestMismatches)
+      "coordinator_digest_mismatches_total", "Reads with a digest mismatch between replicas.",
+      coordinator.digestMismatches)
     lines.counter(
-      "coordinator_speculative_reads_total", "Replicas asked since others were slow.", coordinator.speculations)
+      "coordinator_speculative_reads_total", "Speculative reads sent because a replica was slow.",
+      coordinator.speculations)
     lines.counter(
-      "coordinator_short_reads_total", "Reads that end where a limit cut off a replica's answer.",
+      "coordinator_short_reads_total", "Short reads: a limit truncated a replica's response.",
       coordinator.shortReads)
-    lines.gauge("coordinator_in_flight", "Requests that wait for replicas.", node.coordinator.inFlight)
+    lines.gauge("coordinator_in_flight", "Requests waiting for replicas.", node.coordinator.inFlight)
   }
 
   private func storage(_ lines: inout MetricLines) {
     let store = node.store.metrics()
     lines.counter("storage_mutations_total", "Mutations applied.", store.mutations)
-    lines.counter("storage_reads_total", "Reads.", store.reads)
-    lines.counter("storage_cached_reads_total", "Reads answered by the cache of merged rows.", store.cachedReads)
-    lines.counter("storage_folds_total", "Rows whose versions were folded.", store.folds)
+    lines.counter("storage_reads_total", "Local storage reads.", store.reads)
+    lines.counter("storage_cached_reads_total", "Reads served from the row cache.", store.cachedReads)
+    lines.counter("storage_folds_total", "Rows whose versions were merged.", store.folds)
     lines.counter(
-      "storage_erasures_total", "Deleted partitions about people that have left the files.", store.erasures)
-    lines.counter("storage_commits_total", "Batches committed.", store.commits)
+      "storage_erasures_total", "Deleted partitions of personal data purged from disk.", store.erasures)
+    lines.counter("storage_commits_total", "Write batches committed.", store.commits)
     lines.counter("storage_committed_bytes_total", "Bytes committed.", store.committedBytes)
-    lines.counter("storage_deferred_commits_total", "Commits put off for compaction.", store.deferredCommits)
+    lines.counter("storage_deferred_commits_total", "Commits delayed by compaction.", store.deferredCommits)
     lines.counter("storage_failed_commits_total", "Commits that failed.", store.failedCommits)
-    lines.counter("storage_corruptions_total", "Corrupt data met.", store.corruptions)
+    lines.counter("storage_corruptions_total", "Times that corrupt data was detected.", store.corruptions)
     lines.counter(
-      "storage_damaged_rows_total", "Rows that cannot be read and were set aside.", store.damagedRows)
-    lines.counter("storage_damaged_tables_total", "Table files that had damaged blocks.", store.damagedTables)
-    lines.counter("storage_torn_tail_bytes_total", "Bytes cut off logs that a crash had torn.", store.tornTailBytes)
-    lines.counter("storage_scrubbed_bytes_total", "Bytes of table files that were checked.", store.scrubbedBytes)
+      "storage_damaged_rows_total", "Unreadable rows that were quarantined.", store.damagedRows)
+    lines.counter("storage_damaged_tables_total", "SSTables with damaged blocks.", store.damagedTables)
+    lines.counter(
+      "storage_torn_tail_bytes_total", "Bytes truncated from logs left incomplete by a crash.", store.tornTailBytes)
+    lines.counter("storage_scrubbed_bytes_total", "SSTable bytes verified by the scrubber.", store.scrubbedBytes)
     lines.gauge(
-      "storage_quarantined", "Whether rows are refused here since a file was damaged: worth an alert.",
+      "storage_quarantined", "1 if this node has quarantined rows after file damage. Alert on this.",
       node.store.hasGaps ? 1 : 0)
-    lines.counter("leveldb_writes_total", "Calls of Write.", store.databaseWrites)
-    lines.counter("leveldb_gets_total", "Calls of Get.", store.databaseGets)
-    lines.counter("leveldb_seeks_total", "Iterators' seeks.", store.databaseSeeks)
-    lines.counter("leveldb_steps_total", "Iterators' steps.", store.databaseSteps)
-    lines.counter("leveldb_log_syncs_total", "Syncs of the log.", store.logSyncs)
+    lines.counter("leveldb_writes_total", "LevelDB Write calls.", store.databaseWrites)
+    lines.counter("leveldb_gets_total", "LevelDB Get calls.", store.databaseGets)
+    lines.counter("leveldb_seeks_total", "LevelDB iterator seeks.", store.databaseSeeks)
+    lines.counter("leveldb_steps_total", "LevelDB iterator steps.", store.databaseSteps)
+    lines.counter("leveldb_log_syncs_total", "Syncs of the write-ahead log.", store.logSyncs)
     lines.counter("leveldb_slowdowns_total", "Writes that LevelDB slowed down.", store.slowdowns)
     let shape = node.store.shape()
-    lines.family("leveldb_files", "gauge", "Table files by level.")
+    lines.family("leveldb_files", "gauge", "SSTables by level.")
     for (level, count) in shape.filesAtLevel.enumerated() {
       lines.sample("leveldb_files", labels: ["level": "\(level)"], "\(count)")
     }
-    lines.gauge("leveldb_memory_bytes", "Block cache and memtables.", Int(clamping: shape.memoryBytes))
-    lines.gauge("storage_free_bytes", "Free space on the disk.", Int(clamping: shape.freeBytes))
     lines.gauge(
-      "compaction_debt_bytes", "About what LevelDB has over its levels' targets.",
+      "leveldb_memory_bytes", "Memory used by the block cache and memtables.", Int(clamping: shape.memoryBytes))
+    lines.gauge("storage_free_bytes", "Free space on the data disk.", Int(clamping: shape.freeBytes))
+    lines.gauge(
+      "compaction_debt_bytes", "Estimated bytes by which LevelDB's levels exceed their target sizes.",
       Int(clamping: shape.compactionDebtBytes))
-    lines.counter("leveldb_table_read_bytes_total", "Bytes read from table files.", store.tableReadBytes)
-    lines.counter("leveldb_log_bytes_total", "Bytes appended to the log.", store.logBytes)
+    lines.counter("leveldb_table_read_bytes_total", "Bytes read from SSTables.", store.tableReadBytes)
+    lines.counter("leveldb_log_bytes_total", "Bytes appended to the write-ahead log.", store.logBytes)
     lines.gauge(
-      "largest_partition_bytes", "About what this node has of the largest partition that its sample found.",
+      "largest_partition_bytes", "Estimated size of the largest sampled partition on this node.",
       Int(node.largestPartitionBytes))
   }
 
   private func tables(_ lines: inout MetricLines) {
-    lines.family("table_size_bytes", "gauge", "About what this node has of a table on disk.")
+    lines.family("table_size_bytes", "gauge", "Estimated disk space used by a table on this node.")
     for table in node.metadata.snapshot.schema.tables.prefix(Self.maxTables) {
       let bytes = node.store.approximateBytes(incarnation: table.incarnation)
       lines.sample("table_size_bytes", labels: ["keyspace": table.keyspace, "table": table.name], "\(bytes)")
@@ -178,17 +185,18 @@ struct NodeMetrics {
     lines.process("resident_memory_bytes", "gauge", "Resident memory.", "\(process.residentBytes)")
     lines.process("virtual_memory_bytes", "gauge", "Virtual memory.", "\(process.virtualBytes)")
     lines.process("open_fds", "gauge", "Open file descriptors.", "\(process.openFiles)")
-    lines.process("max_fds", "gauge", "File descriptors that may be open.", "\(process.maxOpenFiles)")
-    lines.process("start_time_seconds", "gauge", "Start, since the Unix epoch.", "\(process.startSeconds)")
+    lines.process("max_fds", "gauge", "Limit on open file descriptors.", "\(process.maxOpenFiles)")
+    lines.process(
+      "start_time_seconds", "gauge", "Start time of the process, as a Unix timestamp.", "\(process.startSeconds)")
   }
 
   private func cluster(_ lines: inout MetricLines) {
     let metadata = node.metadata
-    lines.gauge("cluster_members", "Members known.", metadata.snapshot.members.count)
+    lines.gauge("cluster_members", "Nodes in the cluster.", metadata.snapshot.members.count)
     lines.gauge(
-      "cluster_members_up", "Members that answer.",
+      "cluster_members_up", "Nodes that this node sees as up.",
       metadata.snapshot.members.count { metadata.isAlive($0.hostID) })
-    lines.family("peer_up", "gauge", "Whether another member answers, as this node sees it.")
+    lines.family("peer_up", "gauge", "1 if this node sees the peer as up.")
     for member in metadata.snapshot.members where member.hostID != metadata.snapshot.localHostID {
       lines.sample(
         "peer_up", labels: ["peer": member.address, "datacenter": member.datacenter],
@@ -199,77 +207,84 @@ struct NodeMetrics {
     lines.gauge(
       "feature_level_supported", "The newest feature level that this node supports.",
       Int(node.peers.supportedLevel.number))
-    lines.gauge("schema_epoch", "The schema's epoch.", Int(metadata.snapshot.schema.epoch))
+    lines.gauge("schema_epoch", "The schema epoch.", Int(metadata.snapshot.schema.epoch))
     lines.gauge(
-      "metadata_log_leader", "Whether this node leads the log of members and tables.",
+      "metadata_log_leader", "1 if this node is the Raft leader of the metadata log.",
       node.schemaOrderer.isLeader ? 1 : 0)
     lines.gauge(
-      "metadata_log_lost", "Whether that log was damaged here, and this node has no vote until it is taught it again.",
+      "metadata_log_lost", "1 if this node's metadata log was damaged; it cannot vote until the log is restored.",
       node.schemaOrderer.logStanding == .lost ? 1 : 0)
     lines.gauge("hints_waiting", "Hints on disk.", node.hints.count())
-    lines.counter("hints_kept_total", "Hints kept.", node.hints.counters.kept)
-    lines.counter("hints_handed_over_total", "Hints handed over.", node.hints.counters.handedOver)
-    lines.counter("hints_dropped_total", "Hints over the limit or too old.", node.hints.counters.dropped)
-    lines.gauge("hints_bytes", "Hints on disk, bytes.", node.hints.bytes)
-    lines.counter("hints_raw_bytes_total", "Hints kept, bytes before packing.", node.hints.counters.rawBytes)
-    lines.counter("hints_stored_bytes_total", "Hints kept, bytes on disk.", node.hints.counters.storedBytes)
+    lines.counter("hints_kept_total", "Hints stored.", node.hints.counters.kept)
+    lines.counter("hints_handed_over_total", "Hints delivered by hinted handoff.", node.hints.counters.handedOver)
+    lines.counter(
+      "hints_dropped_total", "Hints dropped because of the size limit or their age.", node.hints.counters.dropped)
+    lines.gauge("hints_bytes", "Size of the hints on disk.", node.hints.bytes)
+    lines.counter("hints_raw_bytes_total", "Bytes of hints stored, before compression.", node.hints.counters.rawBytes)
+    lines.counter(
+      "hints_stored_bytes_total", "Bytes of hints stored, after compression.", node.hints.counters.storedBytes)
     let batchlog = node.batchlog.counters
-    lines.gauge("batchlog_waiting", "Batches held for coordinators.", node.batchlog.count)
-    lines.gauge("batchlog_bytes", "Batches held, bytes on disk.", node.batchlog.bytes)
-    lines.counter("batchlog_stored_total", "Batches taken.", batchlog.stored)
-    lines.counter("batchlog_replayed_total", "Batches finished for coordinators that did not.", batchlog.replayed)
-    lines.counter("batchlog_refused_total", "Batches over a bound.", batchlog.refused)
+    lines.gauge("batchlog_waiting", "Batches in this node's batch log.", node.batchlog.count)
+    lines.gauge("batchlog_bytes", "Size of the batch log on disk.", node.batchlog.bytes)
+    lines.counter("batchlog_stored_total", "Batches written to the batch log.", batchlog.stored)
+    lines.counter(
+      "batchlog_replayed_total", "Batches replayed because their coordinator did not finish them.", batchlog.replayed)
+    lines.counter("batchlog_refused_total", "Batches rejected because the batch log was full.", batchlog.refused)
     lines.counter("coordinator_batches_total", "Logged batches coordinated.", node.coordinator.counters.batches)
     let peers = node.peers.counters
-    lines.gauge("peer_connections", "Connections to peers that stand.", node.peers.connectedCount)
+    lines.gauge("peer_connections", "Open connections to peers.", node.peers.connectedCount)
     lines.gauge("peer_queued_bytes", "Bytes waiting to be sent to peers.", node.peers.queuedBytes)
     lines.counter("peer_received_bytes_total", "Bytes received from peers.", node.peers.traffic.receivedBytes)
     lines.counter("peer_sent_bytes_total", "Bytes sent to peers.", node.peers.traffic.sentBytes)
     lines.counter("peer_requests_total", "Requests sent to peers.", peers.requestsSent)
     lines.counter("peer_requests_failed_total", "Requests to peers that failed.", peers.requestsFailed)
-    lines.counter("peer_forwards_total", "Writes sent once to another datacenter.", node.coordinator.counters.forwards)
     lines.counter(
-      "peer_forwards_served_total", "Writes of another datacenter passed on here.", node.replicaCalls.forwardsServed)
+      "peer_forwards_total", "Writes sent to another datacenter for forwarding.", node.coordinator.counters.forwards)
+    lines.counter(
+      "peer_forwards_served_total", "Writes from another datacenter that this node forwarded.",
+      node.replicaCalls.forwardsServed)
     lines.counter("peer_connections_lost_total", "Connections to peers lost.", peers.connectionsLost)
   }
 
   private func clocks(_ lines: inout MetricLines) {
     lines.family(
-      "clock_skew_seconds", "gauge", "How far a member's clock is ahead of the median, as this node sees it.")
+      "clock_skew_seconds", "gauge", "How far a node's clock is ahead of the median, as seen by this node.")
     for member in node.metadata.snapshot.members {
       guard let skew = node.membership.vitals.skewMicroseconds(of: member.hostID) else { continue }
       lines.sample("clock_skew_seconds", labels: ["member": member.address], "\(Double(skew) / 1_000_000)")
     }
     lines.counter(
-      "clock_refused_writes_total", "Writes refused since this node's clock was too far from the others'.",
+      "clock_refused_writes_total", "Writes rejected because of this node's clock skew.",
       node.engine.counters.refusedForSkew)
   }
 
   private func backgroundJobs(_ lines: inout MetricLines) {
     let jobs = node.world.jobs.all
     let lastSuccess = "background_job_last_success_timestamp_seconds"
-    lines.family(lastSuccess, "gauge", "When a background job last succeeded, since the Unix epoch; 0: not yet.")
+    lines.family(lastSuccess, "gauge", "Unix timestamp of a background job's last success; 0 if none yet.")
     for job in jobs { lines.sample(lastSuccess, labels: ["name": job.name], "\(job.lastSuccessSeconds)") }
-    lines.family("background_job_failures_total", "counter", "Rounds of a background job that failed.")
+    lines.family("background_job_failures_total", "counter", "Failed runs of a background job.")
     for job in jobs { lines.sample("background_job_failures_total", labels: ["name": job.name], "\(job.failures)") }
   }
 
   private func services(_ lines: inout MetricLines) {
     lines.gauge("http_connections", "Open HTTP connections.", web.openConnections)
     lines.counter("http_connections_accepted_total", "HTTP connections accepted.", web.counters.accepted)
-    lines.counter("http_connections_refused_total", "HTTP connections over the limit.", web.counters.refused)
     lines.counter(
-      "http_connections_evicted_total", "HTTP connections that asked nothing and made room.", web.counters.evicted)
-    lines.family("http_requests_total", "counter", "Requests by operation and status.")
+      "http_connections_refused_total", "HTTP connections refused because of the connection limit.",
+      web.counters.refused)
+    lines.counter(
+      "http_connections_evicted_total", "Idle HTTP connections closed to make room for new ones.", web.counters.evicted)
+    lines.family("http_requests_total", "counter", "HTTP requests by operation and status.")
     let byRoute = web.dispatcher.counters.byRoute.sorted {
       ($0.key.operation, $0.key.status) < ($1.key.operation, $1.key.status)
     }
     for (key, count) in byRoute {
       lines.sample("http_requests_total", labels: ["operation": key.operation, "status": "\(key.status)"], "\(count)")
     }
-    lines.counter("http_answered_bytes_total", "Bodies of answers.", web.dispatcher.counters.answeredBytes)
+    lines.counter("http_answered_bytes_total", "Bytes of HTTP response bodies.", web.dispatcher.counters.answeredBytes)
     lines.family(
-      "http_request_duration_seconds", "histogram", "From a request's head to its answer's, by operation.")
+      "http_request_duration_seconds", "histogram", "Time from request headers to response headers, by operation.")
     for (operation, distribution) in web.dispatcher.counters.durations {
       lines.histogram("http_request_duration_seconds", ["operation": operation], distribution, isCoarse: true)
     }

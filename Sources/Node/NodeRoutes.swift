@@ -47,7 +47,8 @@ enum NodeRoutes {
     var table = RouteTable([
       health(listener: .admin, operation: "adminHealth", trouble),
       Route(
-        .get, "/metrics", access: reading, listener: .admin, operation: "metrics", summary: "Prometheus' text format.",
+        .get, "/metrics", access: reading == .open ? .open : .scope("metrics"), listener: .admin, operation: "metrics",
+        summary: "Returns the metrics in the Prometheus text format. The scope operations includes the scope metrics.",
         answers: [(200, "Metrics.")], result: .binary
       ) { _ in
         WebResponse(200, contentType: "text/plain; version=0.0.4; charset=utf-8", bytes: [UInt8](metrics().utf8))
@@ -69,9 +70,10 @@ enum NodeRoutes {
   static func removeMembers(_ remove: @escaping ([UUID], @escaping (String?) -> Void) -> Void) -> Route {
     Route(
       .delete, "/members/{host_ids}", access: .operations, listener: .admin, operation: "removeMembers",
-      summary: "Has the node that is asked (local) leave the cluster, with those that are named, or dead ones alone.",
+      summary: "Decommissions this node (local, or a list of host IDs that includes it), or removes dead nodes.",
       answers: [
-        (202, "It begins; /ring says how far it is."), (400, "No host id."), (409, "It cannot leave; detail says why."),
+        (202, "The removal has started; /ring shows its progress."), (400, "A host ID is not valid."),
+        (409, "The node cannot leave; see detail."),
       ]
     ) { request in
       let hostIDs = try hostIDs(request)
@@ -85,8 +87,10 @@ enum NodeRoutes {
   static func tryRemoval(_ refusal: @escaping ([UUID]) -> String?) -> Route {
     Route(
       .get, "/members/{host_ids}", access: .open, listener: .admin, operation: "tryRemoval",
-      summary: "Whether DELETE would be refused now; nothing is changed.",
-      answers: [(204, "It would not."), (400, "No host id."), (409, "It would; detail says why.")]
+      summary: "Checks whether DELETE would be accepted, without changing anything.",
+      answers: [
+        (204, "It would be accepted."), (400, "A host ID is not valid."), (409, "It would be refused; see detail."),
+      ]
     ) { request in
       if let refusal = refusal(try hostIDs(request)) { throw staying(refusal) }
       return WebResponse(204)
@@ -97,10 +101,10 @@ enum NodeRoutes {
   static func abandonMembers(_ abandon: @escaping ([UUID], @escaping (String?) -> Void) -> Void) -> Route {
     Route(
       .delete, "/lost-members/{host_ids}", access: .operations, listener: .admin, operation: "abandonMembers",
-      summary: "Has dead members leave though fewer copies than wanted are left: what only they had is lost.",
+      summary: "Removes dead nodes even if too few replicas remain. Data that only they stored is lost.",
       answers: [
-        (202, "It begins; /ring says how far it is."), (400, "No host id."),
-        (409, "They cannot leave; detail says why."),
+        (202, "The removal has started; /ring shows its progress."), (400, "A host ID is not valid."),
+        (409, "The nodes cannot leave; see detail."),
       ]
     ) { request in
       let hostIDs = try hostIDs(request)
@@ -114,7 +118,7 @@ enum NodeRoutes {
     let names = (request.parameters["host_ids"] ?? "").split(separator: ",")
     let hostIDs = names.compactMap { UUID(String($0)) }
     guard names == ["local"] || !names.isEmpty && hostIDs.count == names.count else {
-      throw .badRequest("host ids are wanted, with commas between")
+      throw .badRequest("Expected a comma-separated list of host IDs.")
     }
     return hostIDs
   }
@@ -128,10 +132,10 @@ enum NodeRoutes {
   static func upgradeSchema(_ upgrade: @escaping () async throws(QueryFailure) -> SchemaUpgrade) -> Route {
     Route(
       .post, schemaPath, access: .operations, listener: .admin, operation: "upgradeSchema",
-      summary: "Makes the services' keyspace and tables, or adds what an older release's lack.",
+      summary: "Creates the services' keyspace and tables, or upgrades those of an older release.",
       answers: [
-        (200, "The statements that were run."), (409, "A table stands in the way; detail says how."),
-        (503, "Too few nodes answer."),
+        (200, "The statements that were run."), (409, "An existing table conflicts; see detail."),
+        (503, "Too few nodes are available."),
       ],
       result: .json([])
     ) { _ in
@@ -140,7 +144,7 @@ enum NodeRoutes {
         // Whoever orders changes had no majority.
         let isLate = error.code == QueryFailure.server("").code
         throw isLate
-          ? Problem(503, "schema", "Too few nodes answer", "\(error.message). Ask again when they do.")
+          ? Problem(503, "schema", "Too few nodes are available", "\(error.message). Retry when a majority is up.")
           : Problem(409, "schema", "The schema cannot be changed", error.message)
       }
       guard done.obstacles.isEmpty else {
@@ -156,8 +160,8 @@ enum NodeRoutes {
     let status = [RouteField("status", .string)]
     return Route(
       .get, "/health", access: .open, listener: listener, importance: .playback, operation: operation,
-      summary: "Whether the node serves.",
-      answers: [(200, "It does."), (503, "It starts or stops, or its storage takes no writes.")],
+      summary: "Reports whether the node is serving requests.",
+      answers: [(200, "The node is healthy."), (503, "The node is starting, stopping or rejecting writes.")],
       result: .json(status), failure: .json(status + [RouteField("why", .string, isRequired: false)])
     ) { _ in
       switch trouble() {

@@ -388,23 +388,23 @@ public final class NodeServices {
   ) -> [(path: String, operation: String, summary: String, make: () async throws -> JSON)] {
     [
       (
-        "/slow", "slow", "The last hour's slowest CQL requests, and the slowest traced ones with their traces.",
+        "/slow", "slow", "Lists the slowest CQL requests of the last hour, with traces where they were traced.",
         { [unowned node] in node.engine.meter.slowRequests }
       ),
       (
-        "/partitions", "partitions", "The busiest and the largest partitions among a sample of the requests.",
+        "/partitions", "partitions", "Lists the busiest and largest partitions in a sample of requests.",
         { [unowned node] in node.partitionReport }
       ),
       (
-        RingReport.path, "ring", "Who is in the cluster, who answers, and who holds which tokens.",
+        RingReport.path, "ring", "Lists the cluster's nodes with their status and tokens.",
         { [unowned node] in node.ringReport.json }
       ),
       (
-        NodeRoutes.schemaPath, "schema", "What the services' keyspace and tables lack, as CQL that adds it.",
+        NodeRoutes.schemaPath, "schema", "Returns the CQL statements that the services' schema still needs.",
         { try upgrader.plan().json }
       ),
       (
-        SecurityReview.path, "security", "What a stranger could do to this node as it is configured.",
+        SecurityReview.path, "security", "Reviews this node's configuration for security risks.",
         { [unowned node] in
           SecurityReview(node.configuration, areToolsConfined: options.tools.areConfined, tools: options.tools.check)
             .json
@@ -437,7 +437,7 @@ public final class NodeServices {
     do throws(WireFailure) {
       try api.listen(node.configuration.listen.http)
       if let https = node.configuration.listen.https { try api.listen(https, node.configuration.webSecurity) }
-      try admin.listen(node.configuration.listen.admin)
+      try admin.listen(node.configuration.listen.admin, node.configuration.adminSecurity)
     } catch { throw .wire(error) }
     for service in services { service.start() }
   }

@@ -13,7 +13,7 @@ extension Node {
     let busiest = partitions(coordinator.busiestPartitions)
     let largest = partitions(coordinator.mostWrittenPartitions).sorted { $0.bytes > $1.bytes }
     return .object([
-      "sampled": "One request of 16 is looked at; weights are estimates, and fade.",
+      "sampled": "One request in 16 is sampled; weights are estimates that decay over time.",
       "busiest": .array(busiest.map { $0.json(weight: "requests") }),
       "largest": .array(largest.map { $0.json(weight: "written_bytes") }),
     ])

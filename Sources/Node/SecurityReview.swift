@@ -38,26 +38,31 @@ public struct SecurityReview: Equatable, Sendable {
     look(at: "http", listen.http) {
       listen.https == nil
         ? (
-          .look, "tokens and films travel in the open",
-          "set listen.https_port, or put a proxy that speaks TLS before it"
+          .look, "tokens and media are sent unencrypted",
+          "set listen.https_port, or put a TLS proxy in front of it"
         )
-        : (.look, "it is open beside https_port", "let only nodes and operators reach it")
+        : (.look, "accepts plain HTTP as well as https_port", "restrict it to the other nodes with a firewall")
     }
     look(at: "internode", listen.internode) { Self.internode(configuration) }
     look(at: "admin", listen.admin) {
-      (.look, "operators' tokens travel in the open", "set listen.admin_address: 127.0.0.1")
+      configuration.adminSecurity == .plain
+        ? (
+          .look, "operators' tokens are sent unencrypted",
+          "enable admin_encryption_options, or set listen.admin_address: 127.0.0.1"
+        )
+        : (.good, "requires a token, over TLS", "")
     }
-    if case .tls(let clients) = configuration.clientSecurity, case .tls(let nodes) = configuration.internodeSecurity,
-      !clients.authorityFile.isEmpty, clients.authorityFile == nodes.authorityFile
-    {
-      add("certificates", (.open, "each client's passes for a node's", "set another ca in client_encryption_options"))
+    if configuration.authoritySharedWithClients != nil {
+      add(
+        "certificates",
+        (.open, "any client certificate is accepted as a node's", "give server_encryption_options a ca of its own"))
     }
     if configuration.billing.provider == .test {
-      add("billing", (.look, "anybody gets any plan for a test card", "set billing.provider: stripe"))
+      add("billing", (.look, "anyone can get any plan with a test card", "set billing.provider: stripe"))
     }
     if configuration.encoding.workers > 0, !areToolsConfined {
       let remedy = "use a kernel with Landlock (Linux 5.13), or set encoding.workers: 0"
-      add("ffmpeg", (.look, "a clip that takes it over can read the node's files", remedy))
+      add("ffmpeg", (.look, "a malicious source file could read the node's files", remedy))
     }
     if let problem = tools.encoderProblem {
       add("encoding", (.fail, problem, "\(ToolCheck.remedy), or set encoding.workers: 0"))
@@ -70,7 +75,7 @@ public struct SecurityReview: Equatable, Sendable {
 
   private mutating func look(at door: String, _ endpoint: Endpoint, _ answer: () -> Answer) {
     let isLoopback = InternetAddress.isLoopback(endpoint.host)
-    add("\(door) at \(endpoint)", isLoopback ? (.good, "only this machine reaches it", "") : answer())
+    add("\(door) at \(endpoint)", isLoopback ? (.good, "reachable only from this machine", "") : answer())
   }
 
   private mutating func add(_ subject: String, _ answer: Answer) {
@@ -79,26 +84,26 @@ public struct SecurityReview: Equatable, Sendable {
 
   private static func cql(_ configuration: Configuration) -> Answer {
     if case .tls(let settings) = configuration.clientSecurity {
-      if !settings.authorityFile.isEmpty { return (.good, "it asks for a certificate", "") }
-      if configuration.authentication == .password { return (.good, "it asks for a password, under TLS", "") }
+      if !settings.authorityFile.isEmpty { return (.good, "requires a client certificate", "") }
+      if configuration.authentication == .password { return (.good, "requires a password, over TLS", "") }
     }
     return configuration.authentication == .password
-      ? (.look, "passwords and rows travel in the open", "set client_encryption_options")
+      ? (.look, "passwords and data are sent unencrypted", "set client_encryption_options")
       : (
-        .open, "whoever reaches it reads and changes every table",
-        "set authenticator: PasswordAuthenticator, and credentials_file (marquee credentials set makes one)"
+        .open, "any client can read and change every table",
+        "set authenticator: PasswordAuthenticator and credentials_file (create it with marquee credentials set)"
       )
   }
 
   private static func internode(_ configuration: Configuration) -> Answer {
     if case .tls(let settings) = configuration.internodeSecurity {
       return settings.checksHost
-        ? (.good, "it asks for the certificate of the node that connects", "")
-        : (.look, "each node's certificate passes for any node's", "set require_endpoint_verification: true")
+        ? (.good, "requires the connecting node's own certificate", "")
+        : (.look, "any node's certificate can impersonate another node", "set require_endpoint_verification: true")
     }
     return configuration.clusterSecret.isEmpty
-      ? (.open, "whoever reaches it is a node", "set cluster_secret_file, the same on every node")
-      : (.look, "rows travel in the open between nodes", "set server_encryption_options")
+      ? (.open, "any client can join as a node", "set cluster_secret_file, the same on every node")
+      : (.look, "data is sent unencrypted between nodes", "set server_encryption_options")
   }
 
   // MARK: JSON

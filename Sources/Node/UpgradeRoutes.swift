@@ -10,10 +10,10 @@ import World
 struct UpgradeRoutes {
   private static let fields = [
     RouteField("level", .integer, "The cluster's feature level."),
-    RouteField("supported_level", .integer, "The newest level that the node that was asked supports."),
-    RouteField("wait_seconds", .integer, "For how much longer a delay or a hold keeps the level from rising."),
+    RouteField("supported_level", .integer, "The newest level that this node supports."),
+    RouteField("wait_seconds", .integer, "How much longer a delay or hold blocks the next level."),
     RouteField("waiting_node", .string, "The IP address of the node with that delay or hold."),
-    RouteField("obstacles", .array(of: .string), "The members that keep it from rising, each with the remedy."),
+    RouteField("obstacles", .array(of: .string), "The nodes that block the next level, each with a remedy."),
   ]
 
   unowned let node: Node
@@ -22,14 +22,16 @@ struct UpgradeRoutes {
     [
       Route(
         .get, "/upgrade", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
-        operation: "featureLevel", summary: "The cluster's feature level, and what keeps it from rising.",
+        operation: "featureLevel", summary: "Returns the cluster's feature level and what blocks the next one.",
         answers: [(200, "The level.")], result: .json(Self.fields)
       ) { _ in status },
       Route(
         .put, "/upgrade/hold", access: .operations, listener: .admin, operation: "holdFeatureLevel",
-        summary: "Keeps the feature level as it is for a while, so that the previous release can be put back.",
-        body: .json([RouteField("seconds", .integer, "From now on; 0 ends this node's hold.")]),
-        answers: [(200, "It is held."), (400, "The request is malformed."), (507, "The hold cannot be stored.")],
+        summary: "Holds the feature level for a time, so that a rollback to the previous release stays possible.",
+        body: .json([RouteField("seconds", .integer, "The duration from now; 0 ends this node's hold.")]),
+        answers: [
+          (200, "The level is held."), (400, "The request is malformed."), (507, "The hold cannot be stored."),
+        ],
         result: .json(Self.fields)
       ) { request in
         try hold(seconds: try request.json["seconds"].integer(in: 0...LevelRaiser.maxHoldSeconds))
@@ -37,8 +39,11 @@ struct UpgradeRoutes {
       },
       Route(
         .post, "/upgrade/finalize", access: .operations, listener: .admin, operation: "raiseFeatureLevel",
-        summary: "Raises the feature level now. The previous release cannot be put back afterwards.",
-        answers: [(200, "It is raised."), (409, "A member is down or too old."), (503, "Too few nodes answer.")],
+        summary: "Raises the feature level now. A rollback is not possible afterwards.",
+        answers: [
+          (200, "The level was raised."), (409, "A node is down or runs an older release."),
+          (503, "Too few nodes are available."),
+        ],
         result: .json(Self.fields)
       ) { _ in
         try await raise()
@@ -60,7 +65,7 @@ struct UpgradeRoutes {
 
   private func hold(seconds: Int64) throws(Problem) {
     do { try node.levelRaiser.hold(seconds: seconds) } catch {
-      throw Problem(507, "hold", "The hold cannot be stored", "Ask another node: \(error.reason).")
+      throw Problem(507, "hold", "The hold cannot be stored", "Try another node: \(error.reason).")
     }
   }
 
@@ -70,7 +75,8 @@ struct UpgradeRoutes {
     case .changed, .unchanged: return
     case .failed(let why): throw Problem(409, "level", "The feature level cannot rise", why)
     case .conflict, .noLeader, .undecided, .overloaded:
-      throw Problem(503, "level", "Too few nodes answer", "The level may still rise: see marquee upgrade status.")
+      throw Problem(
+        503, "level", "Too few nodes are available", "The level may still rise: see marquee upgrade status.")
     }
   }
 }

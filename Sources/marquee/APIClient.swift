@@ -8,32 +8,35 @@ struct APIClient {
   static let finalStatus: Int32 = 2
   private static let maxTries = 10
 
-  let node: Endpoint
+  let connection: Connection
   let identity: Identity
   private let scope: String
 
   /// - Parameters:
-  ///   - arguments: with `--node` and `--secret-file`.
+  ///   - arguments: with the connection options.
   ///   - scope: what its token is good for.
-  ///   - port: where `--node` names none.
-  init(_ arguments: Arguments, scope: String = "content", port: UInt16 = 8080) throws {
-    node = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: port, option: "--node")
-    identity = try Identity(arguments)
-    self.scope = scope
+  ///   - listener: the one that has the routes.
+  init(_ arguments: Arguments, scope: String = "content", listener: NodeListener = .api) throws {
+    let settings = try ConnectionSettings(arguments)
+    self.init(try settings.connection(to: listener), try settings.identity(), scope: scope)
   }
 
-  init(node: Endpoint, _ identity: Identity, scope: String) {
-    self.node = node
+  init(_ connection: Connection, _ identity: Identity, scope: String) {
+    self.connection = connection
     self.identity = identity
     self.scope = scope
   }
+
+  var node: Endpoint { connection.endpoint }
+
+  func url(_ path: String) -> String { connection.url(path) }
 
   func headers(_ world: World, type: String? = nil) -> [FetchHeader] {
     identity.headers(scope: scope, world) + (type.map { [FetchHeader("Content-Type", $0)] } ?? [])
   }
 
   func get(_ path: String, _ what: String, world: World) async throws -> JSON {
-    try await send(FetchRequest(.get, "http://\(node)\(path)", headers: headers(world)), what, world: world)
+    try await send(FetchRequest(.get, url(path), headers: headers(world)), what, world: world)
   }
 
   /// All published titles, page by page, in the order of their ids.
@@ -53,22 +56,23 @@ struct APIClient {
   func send(
     _ request: FetchRequest, _ what: String, world: World, progress: ((FetchProgress) -> Void)? = nil
   ) async throws -> JSON {
-    let response: FetchResponse
-    do {
-      response = try await world.fetch.send(request, progress: progress)
-    } catch {
-      throw CommandFailure("\(node): \(error)")
-    }
+    let response = try await connection.send(request, world: world, progress: progress)
     let json = try? JSON(parsing: response.body)
     guard !response.isSuccess else { return json ?? .null }
     // A problem document's words where there is one.
     let words = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }.joined(separator: ": ")
-    let advice = response.status == 401 ? " (\(identity.advice))" : ""
+    let advice = self.advice(status: response.status).map { " (\($0))" } ?? ""
     let isFinal = (400..<500).contains(response.status) && response.status != 429
     throw CommandFailure(
-      "\(node) refused \(what) with \(response.status)\(words.isEmpty ? "" : ": \(words)")\(advice)",
+      "\(node) rejected the request for \(what) with HTTP"
+        + " \(response.status)\(words.isEmpty ? "" : ": \(words)")\(advice)",
       status: isFinal ? Self.finalStatus : 1,
       problem: json?["type"]?.string?.split(separator: ":").last.map(String.init))
+  }
+
+  func advice(status: Int) -> String? {
+    if status == 401, !scope.isEmpty { return identity.advice }
+    return status == 404 || status == 405 ? connection.portAdvice : nil
   }
 
   /// The same for a request that does no harm twice: it is sent again while its node is away or busy.

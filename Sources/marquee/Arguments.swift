@@ -9,6 +9,9 @@ struct OptionRule {
   var value: String?
   var help: String
   var isRequired = false
+
+  /// `--nodes N`.
+  var synopsis: String { value.map { "\(name) \($0)" } ?? name }
 }
 
 /// What was wrong with the words given, for the person who gave them.
@@ -66,7 +69,7 @@ struct Arguments: Equatable {
       } else if let value = rest.popFirst() {
         result.options[name] = value
       } else {
-        throw UsageFailure(message: "\(name) wants a value: \(name) \(rule.value ?? "")")
+        throw UsageFailure(message: "\(name) requires a value: \(name) \(rule.value ?? "")")
       }
     }
     try result.check(positions: positions, rules: rules)
@@ -74,6 +77,7 @@ struct Arguments: Equatable {
   }
 
   private static func unknown(_ name: String, among rules: [OptionRule]) -> UsageFailure {
+    let name = String(name.prefix(100))
     let near = rules.map(\.name).min { distance($0, name) < distance($1, name) }
     let hint = near.map { distance($0, name) <= 3 ? " (did you mean \($0)?)" : "" } ?? ""
     return UsageFailure(message: "unknown option \(name)\(hint)")
@@ -82,7 +86,7 @@ struct Arguments: Equatable {
   private func check(positions: [String], rules: [OptionRule]) throws(UsageFailure) {
     let needed = positions.filter { !$0.hasPrefix("[") }
     if words.count < needed.count { throw UsageFailure(message: "\(needed[words.count]) is missing") }
-    if words.count > positions.count { throw UsageFailure(message: "unexpected word \(words[positions.count])") }
+    if words.count > positions.count { throw UsageFailure(message: "unexpected argument \(words[positions.count])") }
     for rule in rules where rule.isRequired && options[rule.name] == nil {
       throw UsageFailure(message: "\(rule.name) \(rule.value ?? "") is missing")
     }
@@ -106,7 +110,7 @@ struct Arguments: Equatable {
     -> Int
   {
     guard let value = Int(text), range.contains(value) else {
-      throw UsageFailure(message: "\(name) wants \(range.lowerBound) to \(range.upperBound), not \(text)")
+      throw UsageFailure(message: "\(name) must be from \(range.lowerBound) to \(range.upperBound), not \(text)")
     }
     return value
   }

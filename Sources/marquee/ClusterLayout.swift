@@ -120,7 +120,7 @@ struct ClusterLayout {
       file.seeds = peer.seeds.map { "\($0)" }
     }
     return file.rendered(heading: [
-      "Node \(node) of a cluster of \(datacenters.nodes), as `marquee cluster up` writes it. Yours to change."
+      "Node \(node) of a cluster of \(datacenters.nodes), written by `marquee cluster up`. You may edit this file."
     ])
   }
 

@@ -15,36 +15,37 @@ struct Command {
 
   var name: String { words.joined(separator: " ") }
 
+  /// Whether it takes all of `OptionRule.connection`.
+  var connects: Bool { OptionRule.connection.allSatisfy { shared in options.contains { $0.name == shared.name } } }
+
+  /// The options other than those that all connecting commands share.
+  var ownOptions: [OptionRule] {
+    connects ? options.filter { option in !OptionRule.connection.contains { $0.name == option.name } } : options
+  }
+
+  /// `marquee cluster kill N [--directory DIR]`.
+  var synopsis: String {
+    let flags = ownOptions.map { $0.isRequired ? $0.synopsis : "[\($0.synopsis)]" }
+    return (["marquee", name] + positions + flags + (connects ? ["[connection options]"] : [])).joined(separator: " ")
+  }
+
   var usage: String {
-    var text = "usage: marquee \(name)"
-    for position in positions { text += " \(position)" }
-    for option in options {
-      let word = option.value.map { "\(option.name) \($0)" } ?? option.name
-      text += option.isRequired ? " \(word)" : " [\(word)]"
-    }
-    text += "\n\n" + TextTable.wrapped("", summary)
-    if !options.isEmpty { text += "\n" }
-    let width = options.map { $0.name.count + ($0.value?.count ?? -1) + 1 }.max() ?? 0
-    for option in options {
-      let word = option.value.map { "\(option.name) \($0)" } ?? option.name
-      text += TextTable.wrapped("  \(word)\(String(repeating: " ", count: width - word.count))  ", option.help)
-    }
+    var text = "usage: \(synopsis)\n\n" + TextTable.wrapped("", summary)
+    if !ownOptions.isEmpty { text += "\n" + Self.list(ownOptions) }
     if !notes.isEmpty { text += "\n" }
     for line in notes.split(separator: "\n", omittingEmptySubsequences: false) where !notes.isEmpty {
       text += line.count <= TextTable.columns ? line + "\n" : TextTable.wrapped("", String(line))
     }
+    if connects {
+      text +=
+        "\nConnection options (also from MARQUEE_* variables or `marquee context`):\n"
+        + Self.list(OptionRule.connection)
+    }
     return text
   }
 
-  /// What `marquee` and `marquee help` print.
-  static var overview: String {
-    var text = "marquee: a streaming platform's store and services in one binary\n\n"
-    let width = all.map(\.name.count).max() ?? 0
-    for command in all {
-      let name = "  marquee \(command.name)\(String(repeating: " ", count: width - command.name.count))  "
-      text += TextTable.wrapped(name, command.summary)
-    }
-    return text + "\nmarquee help COMMAND says more about one.\n"
+  private static func list(_ options: [OptionRule]) -> String {
+    TextTable.definitions(options.map { ($0.synopsis, $0.help) })
   }
 
   /// The command that the words begin with, and the words left over.
@@ -57,11 +58,11 @@ struct Command {
 
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
-      + credentialsCommands + accountCommands
+      + contextCommands + credentialsCommands + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands
       + staffCommands + twinCommands + [drillCommand, sizeCommand]
-      + installCommands + otherCommands
+      + installCommands + otherCommands + helpCommands
   }
 }

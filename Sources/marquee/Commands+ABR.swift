@@ -5,35 +5,46 @@ import Base
 
 extension Command {
   static var abrCommand: Command {
-    Command(
-      words: ["abr", "simulate"], summary: "plays a title over recorded links by each rule of adaptation",
+    .reporting(
+      ["abr", "simulate"], "Compares adaptive bitrate rules on recorded network traces.",
       positions: ["TRACES", "SIZES"],
       options: [
-        OptionRule(name: "--rates", value: "N,N", help: "the rungs' kbit/s (default: 300,750,1200,1850,2850,4300)"),
-        OptionRule(name: "--seconds", value: "N", help: "how long a segment is (default: 4)"),
-        OptionRule(name: "--segments", value: "N", help: "how many are played at most (default: 48)"),
-        OptionRule(name: "--record", value: "FILE", help: "writes each decision of the player's own rule, as JSON"),
-      ]
+        OptionRule(
+          name: "--rates", value: "N,N",
+          help: "The renditions' bitrates in kbit/s (default: 300,750,1200,1850,2850,4300)."),
+        OptionRule(name: "--seconds", value: "N", help: "The segment duration (default: 4)."),
+        OptionRule(name: "--segments", value: "N", help: "The most segments to play (default: 48)."),
+        OptionRule(name: "--record", value: "FILE", help: "Writes each decision of Marquee's own rule as JSON."),
+      ],
+      notes:
+        "TRACES is a directory of files with a time in seconds and a rate in Mbit/s on each line. SIZES is a"
+        + " directory with a file for each rendition, with one segment size in bytes on each line."
     ) { arguments in
       let (rates, segments) = try title(arguments)
       let traces = try texts(in: arguments.words[0]).map { name, text in
-        guard let trace = Trace(text) else { throw CommandFailure("\(name) wants lines of rising seconds and Mbit/s") }
+        guard let trace = Trace(text) else {
+          throw CommandFailure("\(name): each line must have seconds (increasing) and Mbit/s")
+        }
         return trace
       }
-      let rows = try Rule.allCases.map { rule in
+      var rows = [["RULE", "QOE", "KBIT/S", "STALLED S", "CHANGES"]]
+      var rules: [JSON] = []
+      for rule in Rule.allCases {
         let all = traces.map { Viewing(rates: rates, segments: segments, over: $0, by: rule) }
         if rule == .marquee, let path = arguments.text("--record") { try Files.write(record(all).text, to: path) }
-        func mean(_ digits: Int, _ value: (Viewing) -> Double) -> String {
-          TextTable.number(all.reduce(0) { $0 + value($1) } / Double(all.count), digits: digits)
-        }
-        return [
-          rule.rawValue, mean(3, \.quality), mean(0, \.kbps), mean(2, \.stallSeconds), mean(1) { Double($0.changes) },
+        func mean(_ value: (Viewing) -> Double) -> Double { all.reduce(0) { $0 + value($1) } / Double(all.count) }
+        let figures: [(name: String, value: Double, digits: Int)] = [
+          ("qoe", mean(\.quality), 3), ("kbps", mean(\.kbps), 0), ("stall_seconds", mean(\.stallSeconds), 2),
+          ("changes", mean { Double($0.changes) }, 1),
         ]
+        rows.append([rule.rawValue] + figures.map { TextTable.number($0.value, digits: $0.digits) })
+        rules.append(
+          JSON.object(["rule": .string(rule.rawValue)]).adding(figures.map { JSON.Member($0.name, .number($0.value)) }))
       }
-      print(TextTable.lines([["RULE", "QOE", "KBIT/S", "STALLED S", "CHANGES"]] + rows).joined(separator: "\n"))
-      print(
-        "Means over \(traces.count) links. QoE is a segment's Mbit/s, less its change, less 4.3 for a second of stall.")
-      return 0
+      let note =
+        "Means over \(traces.count) traces. QoE is a segment's Mbit/s, minus its change, minus 4.3 per second of stall."
+      return CommandResult(
+        .object(["traces": .count(traces.count), "rules": .array(rules)]), lines: TextTable.lines(rows) + [note])
     }
   }
 
@@ -42,7 +53,7 @@ extension Command {
       Double($0) ?? 0
     }
     guard (1...8).contains(rates.count), rates == rates.sorted(), rates.allSatisfy((1...1e6).contains) else {
-      throw CommandFailure("--rates wants 1 to 8 numbers that rise, such as 300,750,1200")
+      throw CommandFailure("--rates must be 1 to 8 increasing numbers, such as 300,750,1200")
     }
     let sizes = try texts(in: arguments.words[1]).map {
       $1.split(whereSeparator: \.isWhitespace).map { Double($0) ?? 0 }
@@ -50,7 +61,7 @@ extension Command {
     let count = min(sizes.map(\.count).min() ?? 0, try arguments.integer("--segments", in: 2...100_000, default: 48))
     guard sizes.count == rates.count, count >= 2, sizes.joined().allSatisfy((1...1e9).contains) else {
       throw CommandFailure(
-        "\(arguments.words[1]) wants a file for each of \(rates.count) rates, with a segment's bytes a line")
+        "\(arguments.words[1]) must have a file for each of \(rates.count) rates, with one segment size per line")
     }
     let seconds = Double(try arguments.integer("--seconds", in: 1...30, default: 4))
     return (rates, (0..<count).map { at in Situation.Segment(seconds: seconds, bytes: sizes.map { $0[at] }) })
@@ -59,7 +70,7 @@ extension Command {
   /// In the order of their names.
   private static func texts(in folder: String) throws -> [(name: String, text: String)] {
     let paths = Files.names(in: folder).sorted().map { "\(folder)/\($0)" }
-    guard !paths.isEmpty else { throw CommandFailure("\(folder) is no folder with files") }
+    guard !paths.isEmpty else { throw CommandFailure("\(folder) is empty or not a directory") }
     return try paths.map { ($0, try Files.text($0)) }
   }
 

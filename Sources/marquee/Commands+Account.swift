@@ -7,51 +7,40 @@ import World
 extension Command {
   static var accountCommands: [Command] {
     [
-      Command(
-        words: ["account", "show"], summary: "an account's plan, its devices, and what plays on them",
-        positions: ["EMAIL"], options: [admin, secretFile],
-        run: {
-          print(AccountText.of(try ask(.get, "", $0)), terminator: "")
-          return 0
-        }),
-      Command(
-        words: ["account", "why"], summary: "what an account wanted to play, and why it was refused",
-        positions: ["EMAIL"], options: [admin, secretFile],
-        run: { arguments in
-          let userID = try ask(.get, "", arguments)["user_id"]?.string ?? ""
-          let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
-          print(AccountText.decisions(decisions["decisions"]?.array ?? []), terminator: "")
-          return 0
-        }),
-      Command(
-        words: ["account", "plan"], summary: "gives an account a plan: basic, standard or premium",
-        positions: ["EMAIL", "PLAN"], options: [admin, secretFile],
+      .remote(["account", "show"], "Shows an account's plan, devices and active streams.", positions: ["EMAIL"]) {
+        let account = try ask(.get, "", $0)
+        return CommandResult(account, AccountText.of(account))
+      },
+      .remote(
+        ["account", "why"], "Lists an account's playback requests and why any were denied.", positions: ["EMAIL"]
+      ) { arguments in
+        let userID = try ask(.get, "", arguments)["user_id"]?.string ?? ""
+        let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
+        return CommandResult(decisions, AccountText.decisions(decisions["decisions"]?.array ?? []))
+      },
+      .remote(
+        ["account", "plan"], "Sets an account's plan: basic, standard or premium.", positions: ["EMAIL", "PLAN"],
         notes:
-          "What plays goes on as it began. Where plans are sold it is refused: see marquee billing.",
-        run: { arguments in
-          let plan = JSON.object(["plan": .string(arguments.words[1])])
-          _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))
-          print("\(arguments.words[0]) has the plan \(arguments.words[1])")
-          return 0
-        }),
-      Command(
-        words: ["account", "sign-out"], summary: "signs all devices of an account out", positions: ["EMAIL"],
-        options: [admin, secretFile],
-        run: { arguments in
-          _ = try ask(.delete, "/sessions", arguments)
-          print(
-            "all devices of \(arguments.words[0]) are signed out: their tokens stop working within 2 seconds"
-          )
-          return 0
-        }),
-      Command(
-        words: ["account", "erase"], summary: "deletes an account and all that is known of its people, for good",
-        positions: ["EMAIL"], options: [admin, secretFile],
-        run: { arguments in
-          _ = try ask(.delete, "", arguments)
-          print("erased: \(arguments.words[0]); the nodes' files are rid of it within minutes")
-          return 0
-        }),
+          "Active streams are not affected. If billing is enabled, the subscription sets the plan and this command"
+          + " fails: see `marquee help billing`."
+      ) { arguments in
+        let plan = JSON.object(["plan": .string(arguments.words[1])])
+        _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))
+        return CommandResult(plan, "\(arguments.words[0]) has the plan \(arguments.words[1])")
+      },
+      .remote(["account", "sign-out"], "Signs out all devices of an account.", positions: ["EMAIL"]) { arguments in
+        _ = try ask(.delete, "/sessions", arguments)
+        return CommandResult(
+          .object(["signed_out": .string(arguments.words[0])]),
+          "all devices of \(arguments.words[0]) are signed out: their tokens stop working within 2 seconds")
+      },
+      .remote(["account", "erase"], "Permanently deletes an account and its personal data.", positions: ["EMAIL"]) {
+        arguments in
+        _ = try ask(.delete, "", arguments)
+        return CommandResult(
+          .object(["erased": .string(arguments.words[0])]),
+          "erased: \(arguments.words[0]); its data is purged from disk within minutes")
+      },
     ]
   }
 
@@ -68,9 +57,9 @@ extension Command {
     _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ what: String, scope: String = "operations",
     body: FetchBody = .none, isOnce: Bool = false
   ) throws -> JSON {
-    let client = try APIClient(arguments, scope: scope, port: 10_000)
+    let client = try APIClient(arguments, scope: scope, listener: .admin)
     return try RealLoop.run { world in
-      var request = FetchRequest(method, "http://\(client.node)\(path)", headers: client.headers(world), body: body)
+      var request = FetchRequest(method, client.url(path), headers: client.headers(world), body: body)
       guard isOnce else { return try await client.send(request, what, world: world) }
       request.headers.append(FetchHeader("Idempotency-Key", "\(world.entropy.uuid())"))
       return try await client.sendRetrying(request, what, world: world)
@@ -105,7 +94,7 @@ enum AccountText {
   }
 
   static func decisions(_ decisions: [JSON]) -> String {
-    if decisions.isEmpty { return "it has not wanted to play anything in the last 90 days\n" }
+    if decisions.isEmpty { return "no playback requests in the last 90 days\n" }
     let lines = TextTable.lines(
       decisions.map { decision in
         let time = CQLType.timestamp.text(of: Values.timestamp(milliseconds: decision["at_ms"]?.integer ?? 0))

@@ -6,49 +6,49 @@ import World
 
 extension Command {
   private static let reason = OptionRule(
-    name: "--reason", value: "TEXT", help: "for whoever asks later", isRequired: true)
+    name: "--reason", value: "TEXT", help: "The reason, for the audit trail.", isRequired: true)
   private static let fourEyes =
-    "Above the price book's approval_above, or 14 days, within 30 days it waits for somebody else's approval."
+    "Adjustments that total more than the price book's approval_above, or 14 days, within 30 days need another staff"
+    + " member's approval."
 
   static var billingCommands: [Command] {
     func command(
       _ word: String, _ summary: String, _ positions: [String] = [], _ options: [OptionRule] = [], notes: String = "",
-      _ run: @escaping (Customer) throws -> String
+      _ run: @escaping (Customer) throws -> CommandResult
     ) -> Command {
-      Command(
-        words: ["billing", word], summary: summary, positions: ["EMAIL"] + positions,
-        options: options + [admin, secretFile], notes: notes
-      ) {
-        print(try run(Customer($0)))
-        return 0
+      .remote(["billing", word], summary, positions: ["EMAIL"] + positions, options: options, notes: notes) {
+        try run(Customer($0))
       }
     }
-    let after = OptionRule(name: "--after", value: "N", help: "the last event that they have (default: none)")
+    let after = OptionRule(
+      name: "--after", value: "N", help: "Sends only events after this sequence number (default: all).")
     return [
       command(
-        "show", "an account's subscription, invoices and payments", notes: "A deleted account is named by its id."
+        "show", "Shows an account's subscription, invoices and payments.",
+        notes: "For a deleted account, pass its user ID instead of the email address."
       ) { try $0.overview() },
-      command("why", "what has happened to an account's billing, and why each amount was charged") { try $0.history() },
-      command("refund", "gives a payment back, or a part of it", ["PAYMENT", "[AMOUNT]"], [reason], notes: fourEyes) {
+      command("why", "Shows an account's billing history and explains each charge.") { try $0.history() },
+      command("refund", "Refunds all or part of a payment.", ["PAYMENT", "[AMOUNT]"], [reason], notes: fourEyes) {
         try $0.adjust(.refund)
       },
-      command("credit", "gives an account credit for its next invoices", ["AMOUNT"], [reason], notes: fourEyes) {
+      command("credit", "Credits an amount against future invoices.", ["AMOUNT"], [reason], notes: fourEyes) {
         try $0.adjust(.credit)
       },
-      command("extend", "gives a subscription more days", ["DAYS"], [reason], notes: fourEyes) {
+      command("extend", "Adds free days to a subscription.", ["DAYS"], [reason], notes: fourEyes) {
         try $0.adjust(.moreDays)
       },
-      command("approve", "lets somebody else's refund, credit or extension be made", ["ADJUSTMENT"]) {
+      command("approve", "Approves another staff member's refund, credit or extension.", ["ADJUSTMENT"]) {
         try $0.review(isApproved: true)
       },
-      command("reject", "refuses one that waits", ["ADJUSTMENT"]) { try $0.review(isApproved: false) },
-      command("replay", "sends an account's events to the company's other systems again", [], [after]) {
-        _ = try $0.ask(
-          .post, "/replays",
-          .object(["after": .integer(Int64(try $0.arguments.integer("--after", in: 0...Int.max, default: 0)))]))
-        return "they are sent again within seconds"
+      command("reject", "Rejects a pending refund, credit or extension.", ["ADJUSTMENT"]) {
+        try $0.review(isApproved: false)
       },
-      command("skip", "with the test provider: moves an account's calendar on", ["DAYS"]) { try $0.skip() },
+      command("replay", "Resends an account's events to billing.event_urls.", [], [after]) {
+        let body = JSON.object(["after": .count(try $0.arguments.integer("--after", in: 0...Int.max, default: 0))])
+        _ = try $0.ask(.post, "/replays", body)
+        return CommandResult(body, "the events will be resent within seconds")
+      },
+      command("skip", "Advances an account's calendar (test provider only).", ["DAYS"]) { try $0.skip() },
     ]
   }
 }
@@ -76,7 +76,7 @@ private struct Customer {
 
   // MARK: Reading
 
-  func overview() throws -> String {
+  func overview() throws -> CommandResult {
     let all = try ask(.get, "")
     let standing = all["account"].flatMap { Standing($0) } ?? Standing()
     let documents: [(place: Int, row: Document)] = list("documents", in: all)
@@ -99,7 +99,7 @@ private struct Customer {
       (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
     ]
     let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
-    return ([summary(standing)] + parts + adjustments(in: all)).joined(separator: "\n\n")
+    return CommandResult(all, ([summary(standing)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   /// A table, if there are any.
@@ -116,7 +116,7 @@ private struct Customer {
     if let one = standing.subscription, one.state != .cancelled {
       let next =
         one.state == .pastDue
-        ? "is tried again"
+        ? "payment is retried"
         : one.isEnding || one.state == .paused && one.isUnpaid ? "ends" : one.pauseMonths > 0 ? "pauses" : "renews"
       let smaller = one.nextPlan.map { " as \($0.rawValue)" } ?? ""
       words = [
@@ -134,19 +134,21 @@ private struct Customer {
     return "\(one.kind.rawValue) of \(amount)" + (one.payment.map { " of payment \($0)" } ?? "")
   }
 
-  func history() throws -> String {
+  func history() throws -> CommandResult {
     var events: [Event] = []
     while let more = try ask(.get, "/events?after=\(events.count)")["events"].flatMap({ [Event]($0) }), !more.isEmpty {
       events += more
     }
     let rows = zip(1..., events).map { ["\($0)", "\($1.day)", $1.type, $1.text] }
-    return ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: try ask(.get, ""))).joined(
-      separator: "\n\n")
+    let all = try ask(.get, "")
+    return CommandResult(
+      .object(["events": events.json, "adjustments": all["adjustments"] ?? .array([])]),
+      ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   // MARK: Changing
 
-  func adjust(_ kind: Adjustment.Kind) throws -> String {
+  func adjust(_ kind: Adjustment.Kind) throws -> CommandResult {
     let all = try ask(.get, "")
     let payment = kind == .refund ? try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) : nil
     let currency = payment.flatMap { all["payments"]?[$0 - 1]?["currency"] } ?? all["currency"]
@@ -161,23 +163,24 @@ private struct Customer {
     ])
     let answer = try ask(.post, "/adjustments", body)
     let (made, number) = (Adjustment(answer) ?? Adjustment(), answer["number"]?.integer ?? 0)
-    return "\(Self.words(made)): "
-      + (made.state == .waiting
-        ? "waits for somebody else's `marquee billing approve \(arguments.words[0]) \(number)`" : "done")
+    let pending = "needs another staff member to run `marquee billing approve \(arguments.words[0]) \(number)`"
+    return CommandResult(answer, "\(Self.words(made)): \(made.state == .waiting ? pending : "done")")
   }
 
-  func review(isApproved: Bool) throws -> String {
+  func review(isApproved: Bool) throws -> CommandResult {
     let number = try arguments.integer(word: 1, called: "ADJUSTMENT", in: 1...1_000_000)
-    let made =
-      Adjustment(try ask(.put, "/adjustments/\(number)", .object(["is_approved": .bool(isApproved)]))) ?? Adjustment()
-    return "\(Self.words(made)): \(made.state.rawValue)"
+    let answer = try ask(.put, "/adjustments/\(number)", .object(["is_approved": .bool(isApproved)]))
+    let made = Adjustment(answer) ?? Adjustment()
+    return CommandResult(answer, "\(Self.words(made)): \(made.state.rawValue)")
   }
 
-  func skip() throws -> String {
+  func skip() throws -> CommandResult {
     let days =
       try Int64(arguments.integer(word: 1, called: "DAYS", in: 1...3650))
       + (ask(.get, "")["account"]?["days_ahead"]?.integer ?? 0)
-    let today = try ask(.put, "/clock", .object(["days_ahead": .integer(days)]))["today"]?.string ?? ""
-    return "for \(arguments.words[0]) it is \(today); what is due happens within seconds"
+    let clock = try ask(.put, "/clock", .object(["days_ahead": .integer(days)]))
+    let today = clock["today"]?.string ?? ""
+    return CommandResult(
+      clock, "the date for \(arguments.words[0]) is now \(today); anything due is processed within seconds")
   }
 }

@@ -9,58 +9,53 @@ import Ring
 import World
 
 extension Command {
-  private static let reading = [
-    OptionRule(name: "--node", value: "HOST[:PORT]", help: "a node's CQL address (default: 127.0.0.1:9042)"),
-    OptionRule(name: "--user", value: "NAME", help: "who may read there, where passwords are asked for"),
-    OptionRule(name: "--password-file", value: "FILE", help: "that user's password"),
-  ]
+  private static let cqlLogin = [ConnectionSetting.user.option, ConnectionSetting.passwordFile.option]
 
   static var priceCommands: [Command] {
     [
-      Command(
-        words: ["billing", "prices"], summary: "prints the newest price book, or publishes one", positions: ["[FILE]"],
-        options: [admin, secretFile],
-        notes: "Amounts are minor units. A version holds from its day on, two days ahead at least, also for renewals.\n"
-          + "Cluster/schema/prices.json is an example, and the test provider's.",
-        run: prices),
-      Command(
-        words: ["billing", "promotion"], summary: "makes a code that takes so many percent off the first months",
+      .remote(
+        ["billing", "prices"], "Prints the newest price book, or publishes the one in FILE.", positions: ["[FILE]"],
+        notes:
+          "Amounts are in minor units, such as cents. A price book takes effect on its `from` day, which must be at"
+          + " least two days ahead, and also applies to renewals. With the test provider, this command prints an"
+          + " example.",
+        prices),
+      .remote(
+        ["billing", "promotion"], "Creates a code for a percentage off the first months.",
         positions: ["CODE", "PERCENT", "MONTHS"],
         options: [
-          OptionRule(name: "--until", value: "DAY", help: "the first day on which it is taken no more"), admin,
-          secretFile,
-        ],
-        run: { arguments in
-          let body = JSON.present([
-            "code": arguments.words[0].json,
-            "percent": Int64(try arguments.integer(word: 1, called: "PERCENT", in: 1...100)).json,
-            "months": Int64(try arguments.integer(word: 2, called: "MONTHS", in: 1...36)).json,
-            "until": arguments.text("--until")?.json,
-          ])
-          print(try billing(.post, "/promotions", arguments, body)["code"]?.string ?? "")
-          return 0
-        }),
-      Command(
-        words: ["billing", "gift"], summary: "makes a code that is worth an amount, once",
-        positions: ["AMOUNT", "CURRENCY"],
-        options: [admin, secretFile],
-        run: { arguments in
-          let body = JSON.object([
-            "amount": try amount(arguments.words[0], in: arguments.words[1]).json, "currency": arguments.words[1].json,
-          ])
-          print(try billing(.post, "/gifts", arguments, body)["code"]?.string ?? "")
-          return 0
-        }),
-      Command(
-        words: ["billing", "audit"], summary: "reads all books, and finds any cent astray", options: reading,
-        notes: "Billing may go on meanwhile. It fails where something is astray; what is under way is only counted.",
-        run: audit),
-      Command(
-        words: ["billing", "statement"], summary: "the ledger's accounts from a day until another",
-        positions: ["FROM", "UNTIL"], options: reading,
+          OptionRule(name: "--until", value: "DAY", help: "The first day on which the code is no longer accepted.")
+        ]
+      ) { arguments in
+        let body = JSON.present([
+          "code": arguments.words[0].json,
+          "percent": Int64(try arguments.integer(word: 1, called: "PERCENT", in: 1...100)).json,
+          "months": Int64(try arguments.integer(word: 2, called: "MONTHS", in: 1...36)).json,
+          "until": arguments.text("--until")?.json,
+        ])
+        let promotion = try billing(.post, "/promotions", arguments, body)
+        return CommandResult(promotion, promotion["code"]?.string ?? "")
+      },
+      .remote(["billing", "gift"], "Creates a single-use gift code.", positions: ["AMOUNT", "CURRENCY"]) { arguments in
+        let body = JSON.object([
+          "amount": try amount(arguments.words[0], in: arguments.words[1]).json, "currency": arguments.words[1].json,
+        ])
+        let gift = try billing(.post, "/gifts", arguments, body)
+        return CommandResult(gift, gift["code"]?.string ?? "")
+      },
+      .remote(
+        ["billing", "audit"], "Checks the whole ledger for discrepancies.", options: cqlLogin,
         notes:
-          "UNTIL is the day behind the last. Debits are above zero, and revenue is below: it is earned day by day.",
-        run: statement),
+          "Reads the billing tables over CQL, and is safe while billing is running. Exits with 1 if it finds a"
+          + " discrepancy; operations in progress are only listed.",
+        audit),
+      .remote(
+        ["billing", "statement"], "Shows the ledger's balances for a period.", positions: ["FROM", "UNTIL"],
+        options: cqlLogin,
+        notes:
+          "FROM and UNTIL are days such as 2026-12-01; UNTIL is exclusive. Debits are positive and revenue is"
+          + " negative. Revenue is recognized daily. Reads the billing tables over CQL.",
+        statement),
     ]
   }
 
@@ -69,41 +64,41 @@ extension Command {
   ) throws -> JSON {
     do {
       return try operate(
-        method, "/billing" + path, arguments, "it", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none,
+        method, "/billing" + path, arguments, "billing", scope: scope, body: body.map { .bytes($0.utf8) } ?? .none,
         isOnce: method == .post)
     } catch let failure as CommandFailure where failure.problem == "not-found" && !path.contains("adjustments") {
       throw CommandFailure(
-        "this node sells no plans\(path.hasSuffix("/clock") ? " by the test provider" : ""): see billing.provider"
+        "billing\(path.hasSuffix("/clock") ? " with the test provider" : "") is not enabled on this node; set"
+          + " billing.provider"
       )
     }
   }
 
   static func amount(_ text: String, in code: String) throws -> Int64 {
     guard let currency = Currency(code) else {
-      throw UsageFailure(message: "\(code) is no currency that is known here, such as EUR")
+      throw UsageFailure(message: "unknown currency \(code); use an ISO 4217 code such as EUR")
     }
     guard let amount = currency.amount(text), amount > 0 else {
       throw UsageFailure(
-        message: "AMOUNT is above zero and written as in \(Currency.text(1299, in: code)), without commas; not \(text)")
+        message:
+          "AMOUNT must be positive and written like \(Currency.text(1299, in: code)), without commas; not \(text)")
     }
     return amount
   }
 
-  private static func prices(_ arguments: Arguments) throws -> Int32 {
+  private static func prices(_ arguments: Arguments) throws -> CommandResult {
     guard let path = arguments.words.first else {
       guard let newest = try billing(.get, "/prices", arguments, nil)["versions"]?.array?.last else {
-        throw CommandFailure("no price book is published: marquee billing prices FILE")
+        throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
       }
-      print(newest.text)
-      return 0
+      return CommandResult(newest, newest.text)
     }
     let book: JSON
     do { book = try JSON(parsing: Files.read(path)) } catch let failure as JSONError {
       throw CommandFailure("\(path): \(failure)")
     }
     _ = try billing(.post, "/prices", arguments, book)
-    print("these prices hold from \(book["from"]?.string ?? "") on")
-    return 0
+    return CommandResult(book, "these prices take effect on \(book["from"]?.string ?? "")")
   }
 
   // MARK: Over CQL
@@ -113,10 +108,11 @@ extension Command {
     _ arguments: Arguments,
     _ body: @escaping ((String, _ isSerial: Bool, _ take: (JSON) -> Void) async throws -> Void) async throws -> Value
   ) throws -> Value {
-    let node = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 9042, option: "--node")
-    let credentials = try arguments.credentials("--user", "--password-file")
-    return try RealLoop.run { world in
-      let session = CQLSession(node, world: world, credentials: credentials)
+    let settings = try ConnectionSettings(arguments)
+    let connection = try settings.connection(to: .cql)
+    let credentials = try settings.cqlCredentials()
+    return try Connection.runCQL([connection]) { world in
+      let session = CQLSession(connection.endpoint, world: world, credentials: credentials)
       defer { session.close() }
       let peers = try await session.rows(
         "SELECT peer FROM system.peers", QueryParameters(consistency: Consistency.one.rawValue))
@@ -134,7 +130,7 @@ extension Command {
     }
   }
 
-  private static func audit(_ arguments: Arguments) throws -> Int32 {
+  private static func audit(_ arguments: Arguments) throws -> CommandResult {
     let audit = try overCQL(arguments) { read in
       try await BooksAudit { statement, isSerial in
         var rows: [JSON] = []
@@ -142,22 +138,30 @@ extension Command {
         return rows
       }
     }
-    print(
-      "\(audit.accounts) accounts, \(audit.documents) documents, \(audit.payments) payments, \(audit.entries) entries")
-    print("\(audit.confirmed) payments were held against the test provider's own record")
-    for (currency, sums) in audit.balances.sorted(by: { $0.key < $1.key }) {
-      print("the ledger sums to \(Currency.text(sums.values.reduce(0, &+), in: currency))")
+    var lines = [
+      "\(audit.accounts) accounts, \(audit.documents) documents, \(audit.payments) payments, \(audit.entries) entries",
+      "\(audit.confirmed) payments were compared with the test provider's records",
+    ]
+    let sums = audit.balances.map { (currency: $0.key, sum: $0.value.values.reduce(0, &+)) }.sorted {
+      $0.currency < $1.currency
     }
-    for text in audit.underWay.prefix(5) { print("under way: \(text)") }
-    if audit.underWay.count > 5 { print("and \(audit.underWay.count - 5) more that are under way") }
-    for problem in audit.problems.prefix(1000) { print("ASTRAY: \(problem)") }
-    print(audit.problems.isEmpty ? "nothing is astray" : "\(audit.problems.count) things are astray")
-    return audit.problems.isEmpty ? 0 : 1
+    lines += sums.map { "the ledger sums to \(Currency.text($0.sum, in: $0.currency))" }
+    lines += audit.underWay.prefix(5).map { "in progress: \($0)" }
+    if audit.underWay.count > 5 { lines.append("and \(audit.underWay.count - 5) more in progress") }
+    lines += audit.problems.prefix(1000).map { "DISCREPANCY: \($0)" }
+    lines.append(audit.problems.isEmpty ? "no discrepancies" : "discrepancies: \(audit.problems.count)")
+    let json = JSON.object([
+      "accounts": .count(audit.accounts), "documents": .count(audit.documents), "payments": .count(audit.payments),
+      "entries": .count(audit.entries), "confirmed_payments": .count(audit.confirmed),
+      "sums": .array(sums.map { .object(["currency": .string($0.currency), "sum": .integer($0.sum)]) }),
+      "in_progress": .strings(audit.underWay), "discrepancies": .strings(audit.problems),
+    ])
+    return CommandResult(json, lines: lines, status: audit.problems.isEmpty ? 0 : 1)
   }
 
-  private static func statement(_ arguments: Arguments) throws -> Int32 {
+  private static func statement(_ arguments: Arguments) throws -> CommandResult {
     guard let from = Day(arguments.words[0].json), let until = Day(arguments.words[1].json), from < until else {
-      throw UsageFailure(message: "FROM and UNTIL are days such as 2026-12-01 and 2027-01-01, the earlier first")
+      throw UsageFailure(message: "FROM and UNTIL must be days such as 2026-12-01 and 2027-01-01, the earlier first")
     }
     let statement = try overCQL(arguments) { read in
       var statement = Statement(from: from, until: until)
@@ -168,6 +172,7 @@ extension Command {
       return statement
     }
     var rows = [["ACCOUNT", "BEFORE \(from)", "CHANGE", "BEFORE \(until)"]]
+    var accounts: [JSON] = []
     for (currency, balances) in statement.balances.sorted(by: { $0.key < $1.key }) {
       let lines = LedgerAccount.allCases.compactMap { account in
         balances[account.rawValue].map { (account.rawValue, $0) }
@@ -175,11 +180,17 @@ extension Command {
       let sum = balances.values.reduce((opening: Int64(0), closing: Int64(0))) {
         ($0.opening &+ $1.opening, $0.closing &+ $1.closing)
       }
+      accounts += lines.map { name, balance in
+        .object([
+          "account": .string(name), "currency": .string(currency), "opening": .integer(balance.opening),
+          "change": .integer(balance.closing &- balance.opening), "closing": .integer(balance.closing),
+        ])
+      }
       for (name, (opening, closing)) in lines + [("sum", sum)] {
         rows.append([name] + [opening, closing &- opening, closing].map { Currency.text($0, in: currency) })
       }
     }
-    print(TextTable.lines(rows).joined(separator: "\n"))
-    return 0
+    return CommandResult(
+      .object(["from": from.json, "until": until.json, "accounts": .array(accounts)]), lines: TextTable.lines(rows))
   }
 }

@@ -8,54 +8,46 @@ import World
 
 extension Command {
   static let directory = OptionRule(
-    name: "--directory", value: "DIR", help: "the cluster's folder (default: .marquee in this folder)")
+    name: "--directory", value: "DIR", help: "The cluster's directory (default: .marquee).")
 
   static var clusterCommands: [Command] {
-    [
-      Command(
-        words: ["cluster", "up"], summary: "starts a cluster on loopback and waits until every node answers",
-        options: [
-          OptionRule(name: "--nodes", value: "N", help: "how many (default: those set up already, else 3)"),
-          OptionRule(name: "--datacenters", value: "LIST", help: "instead: nodes by datacenter, such as dc1:3,dc2:3"),
-          OptionRule(name: "--no-canary", help: "a new cluster's nodes do not probe themselves, as for a benchmark"),
-          OptionRule(name: "--billing", help: "a new cluster sells plans, by the test provider: no money moves"),
-          directory,
-        ],
+    func command(
+      _ word: String, _ summary: String, _ positions: [String] = [], _ options: [OptionRule] = [], notes: String = "",
+      _ run: @escaping (ClusterCommands) throws -> Void
+    ) -> Command {
+      .reporting(["cluster", word], summary, positions: positions, options: options + [directory], notes: notes) {
+        let cluster = ClusterCommands($0)
+        try run(cluster)
+        return CommandResult(cluster.processes(), "")
+      }
+    }
+    let upOptions = [
+      OptionRule(name: "--nodes", value: "N", help: "The number of nodes (default: the existing ones, or 3)."),
+      OptionRule(name: "--datacenters", value: "LIST", help: "Nodes by datacenter instead, such as dc1:3,dc2:3."),
+      OptionRule(name: "--no-canary", help: "Creates the cluster without self-probes, as for a benchmark."),
+      OptionRule(
+        name: "--billing", help: "Creates the cluster with billing by the test provider. No money is charged."),
+    ]
+    let replace = OptionRule(
+      name: "--replace", help: "For a node that lost its disk: streams its data from the others.")
+    let datacenter = OptionRule(name: "--datacenter", value: "NAME", help: "The node's datacenter (default: node 1's).")
+    return [
+      command(
+        "up", "Starts a cluster on loopback and waits until every node is ready.", [], upOptions,
         notes:
-          "Node N listens on 127.0.0.N: CQL 9042, HTTP 8080, internode 7000, admin 10000. Its files are in DIR/node-N.",
-        run: { try ClusterCommands($0).up() }),
-      Command(
-        words: ["cluster", "down"], summary: "stops every node (drains it first)", options: [directory],
-        run: { try ClusterCommands($0).down() }),
-      Command(
-        words: ["cluster", "status"], summary: "says of each node's process whether it runs and answers",
-        options: [directory], run: { try ClusterCommands($0).status() }),
-      Command(
-        words: ["cluster", "kill"], summary: "kills node N at once (SIGKILL)", positions: ["N"], options: [directory],
-        run: { try ClusterCommands($0).send(SIGKILL, done: "killed") }),
-      Command(
-        words: ["cluster", "pause"], summary: "freezes node N (SIGSTOP)", positions: ["N"], options: [directory],
-        run: { try ClusterCommands($0).send(SIGSTOP, done: "paused") }),
-      Command(
-        words: ["cluster", "resume"], summary: "lets a frozen node N go on (SIGCONT)", positions: ["N"],
-        options: [directory], run: { try ClusterCommands($0).send(SIGCONT, done: "resumed") }),
-      Command(
-        words: ["cluster", "stop"], summary: "stops node N (SIGTERM: it drains first)", positions: ["N"],
-        options: [directory], run: { try ClusterCommands($0).stopOne() }),
-      Command(
-        words: ["cluster", "start"], summary: "starts node N again and waits until it answers", positions: ["N"],
-        options: [
-          directory, OptionRule(name: "--replace", help: "its disk is new: it fetches what it had from the others"),
-        ], run: { try ClusterCommands($0).startOne() }),
-      Command(
-        words: ["cluster", "add"], summary: "starts one more node, which joins the others",
-        options: [
-          OptionRule(name: "--datacenter", value: "NAME", help: "where it stands (default: the first node's)"),
-          directory,
-        ], run: { try ClusterCommands($0).addOne() }),
-      Command(
-        words: ["cluster", "remove"], summary: "has node N leave the cluster, and removes its folder",
-        positions: ["N"], options: [directory], run: { try ClusterCommands($0).removeOne() }),
+          "Node N listens on 127.0.0.N: CQL 9042, HTTP 8080, internode 7000, admin 10000. Its files are in DIR/node-N."
+      ) { try $0.up() },
+      command("down", "Drains and stops every node.") { try $0.down() },
+      .reporting(["cluster", "status"], "Shows whether each node is running and responding.", options: [directory]) {
+        try ClusterCommands($0).status()
+      },
+      command("kill", "Kills node N (SIGKILL).", ["N"]) { try $0.send(SIGKILL, done: "killed") },
+      command("pause", "Pauses node N (SIGSTOP).", ["N"]) { try $0.send(SIGSTOP, done: "paused") },
+      command("resume", "Resumes a paused node N (SIGCONT).", ["N"]) { try $0.send(SIGCONT, done: "resumed") },
+      command("stop", "Drains and stops node N (SIGTERM).", ["N"]) { try $0.stopOne() },
+      command("start", "Starts node N and waits until it is ready.", ["N"], [replace]) { try $0.startOne() },
+      command("add", "Adds a node to the cluster.", [], [datacenter]) { try $0.addOne() },
+      command("remove", "Removes node N from the cluster and deletes its directory.", ["N"]) { try $0.removeOne() },
     ]
   }
 }
@@ -80,39 +72,40 @@ struct ClusterCommands {
   /// At once, also where a pipe stands behind: starting and stopping take their time.
   private func say(_ line: String) { Console.out(line + "\n") }
 
-  func up() throws -> Int32 {
+  func up() throws {
     let existing = layout.nodes
     let wanted = try datacenters(default: existing.isEmpty ? 3 : existing.count)
     guard wanted.nodes >= existing.count else {
       throw CommandFailure(
-        "\(layout.directory) holds \(existing.count) nodes; marquee cluster remove N makes it smaller")
+        "\(layout.directory) has \(existing.count) nodes; use marquee cluster remove N to shrink it")
     }
     let isGrowing = !existing.isEmpty && wanted.nodes > existing.count
     if isGrowing || arguments.has("--datacenters") { try checkPlaces(of: existing, in: wanted) }
-    return try isGrowing ? grow(existing, to: wanted) : start(existing + prepare(wanted, existing))
+    try isGrowing ? grow(existing, to: wanted) : start(existing + prepare(wanted, existing))
+    warnOfOtherNode()
   }
 
-  func addOne() throws -> Int32 {
+  func addOne() throws {
     let existing = try existingNodes()
     guard existing.count < ClusterLayout.maxNodes else {
-      throw CommandFailure("\(layout.directory) holds \(existing.count) nodes, and there can be no more")
+      throw CommandFailure("\(layout.directory) already has \(existing.count) nodes, which is the limit")
     }
     let peers = try existing.map { try configuration($0) }
     let place = arguments.text("--datacenter") ?? peers[0].datacenter
     guard let peer = peers.first(where: { $0.datacenter == place }) else {
       let places = Set(peers.map(\.datacenter)).sorted().joined(separator: ", ")
       throw CommandFailure(
-        "no node stands in datacenter \(place), but in \(places); marquee cluster up --datacenters makes a new one")
+        "there is no datacenter \(place), only \(places); add one with marquee cluster up --datacenters")
     }
-    return try grow(existing, to: .init(nodes: existing.count + 1), beside: peer)
+    try grow(existing, to: .init(nodes: existing.count + 1), beside: peer)
   }
 
   private func grow(
     _ existing: [Int], to wanted: ClusterLayout.Datacenters, beside peer: Configuration? = nil
-  ) throws -> Int32 {
+  ) throws {
     // Who comes fetches its share of the rows from those that are there.
-    let status = try start(existing)
-    return status == 0 ? try start(prepare(wanted, existing, beside: peer)) : status
+    try start(existing)
+    try start(prepare(wanted, existing, beside: peer))
   }
 
   /// Writes what new nodes need.
@@ -132,8 +125,8 @@ struct ClusterCommands {
       let place = try configuration(node).datacenter
       guard place == wanted.name(of: node) else {
         throw CommandFailure(
-          "node \(node) stands in datacenter \(place) and cannot move to \(wanted.name(of: node)): --datacenters names"
-            + " the datacenters as they are, and new ones behind them; another --directory makes another cluster")
+          "node \(node) is in datacenter \(place) and cannot move to \(wanted.name(of: node)); list the existing"
+            + " datacenters first in --datacenters, or create a new cluster with another --directory")
       }
     }
   }
@@ -142,101 +135,124 @@ struct ClusterCommands {
     guard let text = arguments.text("--datacenters") else {
       return .init(nodes: try arguments.integer("--nodes", in: 1...ClusterLayout.maxNodes, default: count))
     }
-    if arguments.has("--nodes") { throw UsageFailure(message: "--datacenters says how many nodes there are") }
+    if arguments.has("--nodes") { throw UsageFailure(message: "pass either --nodes or --datacenters, not both") }
     guard let datacenters = ClusterLayout.Datacenters(text) else {
       throw UsageFailure(
         message:
-          "--datacenters wants NAME:NODES with commas between, at most \(ClusterLayout.maxNodes) nodes, not \(text)")
+          "--datacenters must be NAME:NODES,... with at most \(ClusterLayout.maxNodes) nodes, not \(text)")
     }
     return datacenters
   }
 
-  func startOne() throws -> Int32 {
+  func startOne() throws {
     let node = try node()
     if layout.process(node).state != .stopped {
       // One that runs and may not join has nothing: it begins anew with its place.
-      guard arguments.has("--replace"), try isKeptOut(node) else { throw CommandFailure("node \(node) runs already") }
-      guard try stop([node]) == 0 else { return 1 }
+      guard arguments.has("--replace"), try isKeptOut(node) else {
+        throw CommandFailure("node \(node) is already running")
+      }
+      try stop([node])
     }
-    return try start([node])
+    try start([node])
   }
 
   private func isKeptOut(_ node: Int) throws -> Bool {
     let configuration = try configuration(node)
     return try RealLoop.run { world in
-      await Probe(world: world, secret: configuration.tokenSecret).ring(configuration.listen.admin)?.joinTrouble != nil
+      await Probe(world: world, secret: configuration.tokenSecret).ring(configuration.adminConnection)?.joinTrouble
+        != nil
     }
   }
 
   /// A node that runs hands its rows over; for one that does not, its peers do.
-  func removeOne() throws -> Int32 {
+  func removeOne() throws {
     let node = try node()
     guard layout.process(node).state != .paused else {
-      throw CommandFailure("node \(node) is paused: marquee cluster resume \(node) lets it go on, and then leave")
+      throw CommandFailure("node \(node) is paused; run marquee cluster resume \(node) first")
     }
     let others = layout.nodes.filter { $0 != node && layout.process($0).state == .running }
     let isRunning = layout.process(node).state == .running
-    guard let asked = isRunning ? node : others.first else { throw CommandFailure("no node runs that could be asked") }
-    let departure = try Departure(node: try configuration(asked).listen.admin, secretFile: layout.secretFile)
+    guard let asked = isRunning ? node : others.first else {
+      throw CommandFailure("no node is running; start the cluster with marquee cluster up")
+    }
+    var departure = try Departure(try configuration(asked))
+    for peer in try others.map(configuration) { departure.peers[peer.listen.address] = peer.adminConnection }
     let address = try configuration(node).listen.address
     // One that never got as far has only its folder.
     if try isRunning || departure.knows(address) {
-      let status = try isRunning ? departure.decommission() : departure.remove([address])
-      guard status == 0 else { return status }
+      say(try (isRunning ? departure.decommission() : departure.remove([address])).text)
     }
     try RealLoop.run { world in try await waitForEnd([node], world: world, deadline: Self.stopDeadline) }
     Files.removeFolder(layout.folder(node))
     say("node \(node): removed")
-    return 0
   }
 
-  func down() throws -> Int32 {
+  func down() throws {
     let running = layout.nodes.filter { layout.process($0).state != .stopped }
-    if running.isEmpty {
-      say("no node of \(layout.directory) runs")
-      return 0
-    }
-    return try stop(running)
+    if running.isEmpty { return say("no node of \(layout.directory) is running") }
+    try stop(running)
   }
 
-  func stopOne() throws -> Int32 {
+  func stopOne() throws {
     let node = try node()
-    guard layout.process(node).state != .stopped else { throw CommandFailure("node \(node) does not run") }
-    return try stop([node])
+    guard layout.process(node).state != .stopped else { throw CommandFailure("node \(node) is not running") }
+    try stop([node])
   }
 
-  func send(_ signal: Int32, done: String) throws -> Int32 {
+  func send(_ signal: Int32, done: String) throws {
     let node = try node()
-    guard layout.process(node).signal(signal) else { throw CommandFailure("node \(node) does not run") }
+    guard layout.process(node).signal(signal) else { throw CommandFailure("node \(node) is not running") }
     if signal == SIGKILL {
       // The next `start` must not find the old process's port still held.
       try RealLoop.run { world in try await waitForEnd([node], world: world, deadline: .seconds(10)) }
     }
     say("node \(node): \(done)")
-    return 0
   }
 
-  func status() throws -> Int32 {
+  func status() throws -> CommandResult {
     let nodes = try existingNodes()
     return try RealLoop.run { world in
-      var isAllWell = true
+      var statuses: [ServedNode.Status] = []
       for node in nodes {
         let configuration = try configuration(node)
         let probe = Probe(world: world, secret: configuration.tokenSecret)
-        let (words, isWell) = await layout.process(node).status(configuration, probe)
-        say("node \(node)  \(words)")
-        if !isWell { isAllWell = false }
+        var status = await layout.process(node).status(configuration, probe)
+        status.number = node
+        statuses.append(status)
       }
-      return isAllWell ? 0 : 1
+      return CommandResult(statuses)
     }
+  }
+
+  /// The nodes' processes as a command leaves them.
+  func processes() -> JSON {
+    let nodes = layout.nodes.map { node -> JSON in
+      let process = layout.process(node)
+      let state = process.state
+      let pid = state == .stopped ? nil : process.pid
+      return .object([
+        "node": .count(node), "address": .optional(try? configuration(node).listen.address),
+        "state": .string(state.rawValue),
+        "pid": pid.map { .integer(Int64($0)) } ?? .null, "log": .string(process.log),
+      ])
+    }
+    return .object(["directory": .string(layout.directory), "nodes": .array(nodes)])
+  }
+
+  /// Otherwise the commands that follow `cluster up` would silently go to another cluster.
+  private func warnOfOtherNode() {
+    guard let node = (try? ConnectionSettings(Arguments()))?.values[.node],
+      let address = try? NodeAddress(node.text, origin: node.origin), !InternetAddress.isLoopback(address.host)
+    else { return }
+    Marquee.complain("note: other commands go to \(node.text) (from \(node.origin)), not to this cluster")
   }
 
   private func node() throws -> Int {
     let node = try arguments.integer(word: 0, called: "N", in: 1...ClusterLayout.maxNodes)
     guard Files.exists(layout.configuration(node)) else {
       throw CommandFailure(
-        "\(layout.directory) has no node \(node); marquee cluster add makes the first that is missing, and what it says"
-          + " gives the node its rows back")
+        "\(layout.directory) has no node \(node); marquee cluster add recreates the first missing node"
+          + " and explains how to restore its data")
     }
     return node
   }
@@ -244,7 +260,7 @@ struct ClusterCommands {
   private func existingNodes() throws -> [Int] {
     let nodes = layout.nodes
     guard !nodes.isEmpty else {
-      throw CommandFailure("\(layout.directory) holds no cluster: marquee cluster up makes one")
+      throw CommandFailure("\(layout.directory) has no cluster; create one with marquee cluster up")
     }
     return nodes
   }
@@ -256,7 +272,7 @@ struct ClusterCommands {
   // MARK: - Starting
 
   /// Starts what does not run, and says of each node whether it answers.
-  private func start(_ nodes: [Int]) throws -> Int32 {
+  private func start(_ nodes: [Int]) throws {
     let configurations = try nodes.map { try configuration($0) }
     for node in nodes where layout.process(node).state == .stopped {
       try layout.process(node).start(
@@ -272,28 +288,30 @@ struct ClusterCommands {
           failures += 1
           say("node \(node): \(obstacle)\n  its log: \(layout.process(node).log)")
         } else {
-          say("node \(node): CQL \(listen.cql)  HTTP http://\(listen.http)  admin http://\(listen.admin)")
+          say(
+            "node \(node): CQL \(listen.cql)  HTTP http://\(listen.http)  admin"
+              + " \(configuration.adminConnection.url(""))"
+          )
         }
       }
       guard failures == 0 else {
         let all = "\(nodes.count) \(nodes.count == 1 ? "node" : "nodes")"
-        throw CommandFailure("\(failures) of \(all) did not come to serve")
+        throw CommandFailure("\(failures) of \(all) failed to start")
       }
       try await waitUntilAllSeeAll(probe: probe, deadline: deadline)
-      return 0
     }
   }
 
   /// Until every node that runs sees every node that runs as up: a schema change right after `up` reaches them all.
   private func waitUntilAllSeeAll(probe: Probe, deadline: Instant) async throws {
     let running = layout.nodes.filter { layout.process($0).state == .running }
-    let listens = try running.map { try configuration($0).listen }
-    let wanted = Set(listens.map(\.address))
+    let configurations = try running.map { try configuration($0) }
+    let wanted = Set(configurations.map(\.listen.address))
     var joining: Set<String> = []
     var notes = WaitingNotes()
-    for listen in listens {
+    for admin in configurations.map(\.adminConnection) {
       while true {
-        let report = await probe.ring(listen.admin)
+        let report = await probe.ring(admin)
         if report?.addressesUp.isSuperset(of: wanted) == true { break }
         for node in running where layout.process(node).state == .stopped {
           throw CommandFailure("node \(node) \(end(node))")
@@ -302,13 +320,13 @@ struct ClusterCommands {
         let trouble = report?.joinTrouble.map { "\n  it cannot join: \($0)" }
         let newcomers = trouble == nil ? report?.lines.filter { $0.state == .joining }.map(\.address) ?? [] : []
         for address in newcomers where joining.insert(address).inserted {
-          say("\(address) joins: it fetches its share of the rows")
+          say("\(address) is joining: streaming its share of the data")
         }
         if let report { notes.tell(report, probe.world) }
         // That takes as long as there is much.
         guard probe.world.clock.now < deadline || !newcomers.isEmpty else {
           throw CommandFailure(
-            (["\(listen.admin) does not see all of \(wanted.sorted().joined(separator: ", ")) up\(trouble ?? "")"]
+            (["\(admin.endpoint) does not see all of \(wanted.sorted().joined(separator: ", ")) up\(trouble ?? "")"]
               + (report?.seedTroubles ?? [])).joined(separator: "\n  seed "))
         }
         try await probe.world.spawner.sleep(Self.pollInterval)
@@ -326,22 +344,22 @@ struct ClusterCommands {
     while true {
       switch layout.process(node).state {
       case .stopped: return end(node)
-      case .paused: return "is paused; marquee cluster resume \(node) lets it go on"
+      case .paused: return "is paused; run marquee cluster resume \(node)"
       case .running: break
       }
       // Whoever else has these ports would answer too: what counts is whose data it has.
-      let report = await probe.ring(listen.admin)
+      let report = await probe.ring(configuration.adminConnection)
       if let trouble = report?.joinTrouble, probe.world.clock.now >= patience {
-        return "cannot join: \(trouble)\n  it runs and serves nobody; marquee cluster start \(node) --replace has it"
-          + " take a dead node's place"
+        return "cannot join: \(trouble)\n  it is running but not serving; to replace a dead node, run"
+          + " marquee cluster start \(node) --replace"
       }
       if report?.dataDirectory == configuration.dataDirectory,
-        await probe.isHealthy(listen.admin), await probe.answersHTTP(listen.http),
+        await probe.isHealthy(configuration.adminConnection), await probe.answersHTTP(listen.http),
         await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
       {
         return nil
       }
-      guard probe.world.clock.now < deadline else { return "does not answer after \(Self.startDeadline)" }
+      guard probe.world.clock.now < deadline else { return "is not ready after \(Self.startDeadline)" }
       try await probe.world.spawner.sleep(Self.pollInterval)
     }
   }
@@ -349,16 +367,16 @@ struct ClusterCommands {
   /// How a node ended, in the words of its log.
   private func end(_ node: Int) -> String {
     let process = layout.process(node)
-    let reason = process.reason ?? "its log ends so:\n\(process.logTail())"
+    let reason = process.reason ?? "the end of its log:\n\(process.logTail())"
     let hasLeft = reason.contains("\(NodeStartFailure.hasLeft)")
-    var cure = hasLeft ? "; marquee cluster remove \(node) removes its folder" : ""
-    if reason.contains("serve --replace") { cure = "; here that is marquee cluster start \(node) --replace" }
+    var cure = hasLeft ? "; delete its directory with marquee cluster remove \(node)" : ""
+    if reason.contains("serve --replace") { cure = "; in this cluster, run marquee cluster start \(node) --replace" }
     return "stopped: \(reason)\(cure)"
   }
 
   // MARK: - Stopping
 
-  private func stop(_ nodes: [Int]) throws -> Int32 {
+  private func stop(_ nodes: [Int]) throws {
     for node in nodes { layout.process(node).terminate() }
     return try RealLoop.run { world in
       do {
@@ -369,7 +387,6 @@ struct ClusterCommands {
         throw CommandFailure("nodes \(left) did not stop within \(Self.stopDeadline) and were killed")
       }
       say("stopped: \(nodes.map { "node \($0)" }.joined(separator: ", "))")
-      return 0
     }
   }
 

@@ -8,90 +8,71 @@ import Media
 import World
 
 extension Command {
-  static let node = OptionRule(
-    name: "--node", value: "ADDRESS", help: "the node, ADDRESS or ADDRESS:PORT (default: 127.0.0.1:8080)")
-
   private static let priority = OptionRule(
-    name: "--priority", value: "N", help: "0 (the default) to 9: the higher job's chunks are taken first")
+    name: "--priority", value: "N", help: "0 (default) to 9. Jobs with a higher priority are encoded first.")
   private static let recipeOptions = [
-    OptionRule(name: "--profile", value: "NAME", help: "per_shot_optimal; per_title or fixed_ladder to compare with"),
+    OptionRule(name: "--profile", value: "NAME", help: "One of per_shot_optimal (default), per_title or fixed_ladder."),
+    OptionRule(name: "--preset", value: "NAME", help: "Encoder effort: veryfast, faster, medium (default) or slow."),
+    OptionRule(name: "--codecs", value: "LIST", help: "Any of h264 (default), hevc and av1; each gets its own ladder."),
+    OptionRule(name: "--target-vmaf", value: "N", help: "Mean VMAF of the top rendition, 30 to 97 (default: 93)."),
+    OptionRule(name: "--floor-vmaf", value: "N", help: "Lowest VMAF of any shot in it (default: the target minus 5)."),
     OptionRule(
-      name: "--preset", value: "NAME", help: "the encoder's effort: veryfast, faster, medium (the default), slow"),
-    OptionRule(name: "--codecs", value: "LIST", help: "a ladder for each of h264 (the default), hevc, av1"),
-    OptionRule(name: "--target-vmaf", value: "N", help: "the top rung's mean, 30 to 97 (default: 93)"),
-    OptionRule(name: "--floor-vmaf", value: "N", help: "the least of any of its shots (default: 5 less)"),
-    OptionRule(
-      name: "--protection", value: "SCHEME", help: "cenc, cbcs or none (default: as the title is, a new one clear)"),
+      name: "--protection", value: "SCHEME",
+      help: "Encryption: cenc, cbcs or none (default: unchanged; none for a new title)."),
   ]
 
   static var jobCommands: [Command] {
     let states = [
-      ("pause", "paused", "gives out no more chunks of an encode job"),
-      ("resume", "running", "lets a paused job go on"),
-      ("cancel", "cancelled", "ends an encode job for good"),
+      ("pause", "paused", "Pauses an encode job after the chunks in progress."),
+      ("resume", "running", "Resumes a paused encode job."),
+      ("cancel", "cancelled", "Cancels an encode job."),
     ]
     return states.map { word, state, summary in
-      Command(
-        words: ["job", word], summary: summary, positions: ["JOB"], options: [node, secretFile],
-        run: { try change($0, .put, "steering", .object(["state": .string(state)])) })
+      Command.remote(["job", word], summary, positions: ["JOB"]) {
+        try change($0, .put, "steering", .object(["state": .string(state)]))
+      }
     } + [
-      Command(
-        words: ["job", "priority"], summary: "gives an encode job another priority, 0 to 9", positions: ["JOB", "N"],
-        options: [node, secretFile],
-        run: {
-          let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
-          return try change($0, .put, "steering", .object(["priority": .integer(Int64(priority))]))
-        })
+      .remote(["job", "priority"], "Sets an encode job's priority, from 0 to 9.", positions: ["JOB", "N"]) {
+        let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
+        return try change($0, .put, "steering", .object(["priority": .integer(Int64(priority))]))
+      }
     ]
   }
 
   static var contentCommands: [Command] {
     [
-      Command(
-        words: ["encode"],
-        summary: "uploads a clip (or names s3:sources/NAME), and waits until it is encoded and published",
-        positions: ["INPUT"],
+      .remote(
+        ["encode"], "Uploads a video and waits until it is encoded and published.", positions: ["INPUT"],
         options: [
-          OptionRule(name: "--video-id", value: "ID", help: "the title's id", isRequired: true),
-          OptionRule(name: "--title", value: "TEXT", help: "a new title's name (default: the clip's)"),
+          OptionRule(name: "--video-id", value: "ID", help: "The title's ID.", isRequired: true),
+          OptionRule(name: "--title", value: "TEXT", help: "The name of a new title (default: the file name)."),
           OptionRule(
-            name: "--quick-first", help: "publishes one fast rendition at once, then replaces it with the full ladder"),
+            name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
           priority,
-        ] + recipeOptions + [node, secretFile],
-        run: { try EncodeCommand($0).run() }),
-      Command(
-        words: ["jobs"], summary: "lists the newest encode jobs, with their remarks, and why those that failed did",
-        options: [node, secretFile],
-        run: { arguments in
-          let client = try APIClient(arguments)
-          let jobs = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0)["jobs"]?.array }
-          print(ContentText.jobs(jobs ?? []), terminator: "")
-          return 0
-        }),
-      Command(
-        words: ["overrule"], summary: "publishes an encode that its verdict holds back", positions: ["JOB"],
-        options: [
-          OptionRule(name: "--reason", value: "TEXT", help: "why it is good enough", isRequired: true), node,
-          secretFile,
-        ],
-        run: { try change($0, .post, "overruling", .object(["reason": .string($0.text("--reason") ?? "")])) }),
-      Command(
-        words: ["report"], summary: "says what a title's encode has saved, and where its report is", positions: ["ID"],
-        options: [
-          OptionRule(name: "--output", value: "FILE", help: "keeps the report's page there"), node, secretFile,
-        ],
-        run: report),
-      Command(
-        words: ["titles"], summary: "lists the titles that can be played", options: [node, secretFile],
-        run: { arguments in
-          let client = try APIClient(arguments)
-          print(ContentText.titles(try RealLoop.run { try await client.titles(world: $0) }), terminator: "")
-          return 0
-        }),
+        ] + recipeOptions,
+        notes: "INPUT is a local file, or s3:sources/NAME for a file in the cluster's bucket."
+      ) { try EncodeCommand($0).run() },
+      .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
+        let client = try APIClient(arguments)
+        let page = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0) }
+        return CommandResult(page, ContentText.jobs(page["jobs"]?.array ?? []))
+      },
+      .remote(
+        ["overrule"], "Publishes an encode that QC has put on hold.", positions: ["JOB"],
+        options: [OptionRule(name: "--reason", value: "TEXT", help: "Why the encode is acceptable.", isRequired: true)]
+      ) { try change($0, .post, "overruling", .object(["reason": .string($0.text("--reason") ?? "")])) },
+      .remote(
+        ["report"], "Shows a title's renditions, bitrate savings and report URL.", positions: ["ID"],
+        options: [OptionRule(name: "--output", value: "FILE", help: "Saves the HTML report to this file.")], report),
+      .remote(["titles"], "Lists the playable titles.") { arguments in
+        let client = try APIClient(arguments)
+        let titles = try RealLoop.run { try await client.titles(world: $0) }
+        return CommandResult(.object(["titles": .array(titles)]), ContentText.titles(titles))
+      },
     ] + jobCommands + [shotsCommand, abrCommand]
   }
 
-  private static func report(_ arguments: Arguments) throws -> Int32 {
+  private static func report(_ arguments: Arguments) throws -> CommandResult {
     let (client, id) = (try APIClient(arguments), arguments.words[0])
     if let problem = VideoID.problem(with: id) { throw UsageFailure(message: "\(id): \(problem)") }
     return try RealLoop.run { world in
@@ -99,30 +80,30 @@ extension Command {
       guard let page = title["report"]?["page_url"]?.string else {
         throw CommandFailure("\(id) was encoded by a release that wrote no reports; encode it again")
       }
-      print(ContentText.ladder(title).joined(separator: "\n"))
-      guard let file = arguments.text("--output") else { return 0 }
-      let answer = try await world.fetch.send(FetchRequest(.get, page, maxBodyBytes: 64 << 20))
-      guard answer.isSuccess else { throw CommandFailure("its page was answered with \(answer.status)") }
+      let lines = ContentText.ladder(title)
+      guard let file = arguments.text("--output") else { return CommandResult(title, lines: lines) }
+      let answer = try await client.connection.send(FetchRequest(.get, page, maxBodyBytes: 64 << 20), world: world)
+      guard answer.isSuccess else { throw CommandFailure("cannot download \(page): HTTP \(answer.status)") }
       try Files.write(String(decoding: answer.body, as: UTF8.self), to: Files.absolute(file), mode: 0o644)
-      print("its page is kept in \(file)")
-      return 0
+      return CommandResult(title, lines: lines + ["saved the report to \(file)"])
     }
   }
 
   /// Sends something to a part of a job, and shows the job.
   private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON) throws
-    -> Int32
+    -> CommandResult
   {
-    guard let id = UUID(arguments.words[0]) else { throw UsageFailure(message: "JOB is an id that marquee jobs lists") }
+    guard let id = UUID(arguments.words[0]) else {
+      throw UsageFailure(message: "JOB must be an ID from `marquee jobs`")
+    }
     let client = try APIClient(arguments)
     let job = try RealLoop.run { world in
       let request = FetchRequest(
-        method, "http://\(client.node)/api/v1/encodes/\(id)/\(part)",
+        method, client.url("/api/v1/encodes/\(id)/\(part)"),
         headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8))
-      return try await client.send(request, "it", world: world)
+      return try await client.send(request, "the job", world: world)
     }
-    print(ContentText.jobs([job]), terminator: "")
-    return 0
+    return CommandResult(job, ContentText.jobs([job]))
   }
 }
 
@@ -183,7 +164,7 @@ enum ContentText {
   }
 
   static func jobs(_ jobs: [JSON]) -> String {
-    if jobs.isEmpty { return "no jobs; marquee encode makes one\n" }
+    if jobs.isEmpty { return "no jobs; create one with marquee encode\n" }
     var text = ""
     for (job, line) in zip(
       jobs,
@@ -205,7 +186,7 @@ enum ContentText {
   }
 
   static func titles(_ titles: [JSON]) -> String {
-    if titles.isEmpty { return "no titles; marquee encode makes one\n" }
+    if titles.isEmpty { return "no titles; create one with marquee encode\n" }
     return titles.map { title in
       let name = "\(title["video_id"]?.string ?? "")  \(title["title"]?.string ?? "")"
       return "\(name)  \(minutes((title["duration_ms"]?.integer ?? 0) / 1000))\n"
@@ -217,7 +198,7 @@ enum ContentText {
   static func addresses(_ title: JSON) -> [String] {
     guard let hls = title["manifests"]?["hls"]?.string, let dash = title["manifests"]?["dash"]?.string,
       let path = hls.firstRange(of: MediaPath.published("").text)?.lowerBound
-    else { return ["no node that holds it is up"] }
+    else { return ["no node that stores it is up"] }
     var first = "page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])"
     if let scheme = title["drm"]?["scheme"]?.string, let url = title["drm"]?["license_url"]?.string {
       first = "encrypted (\(scheme)): a player needs the licence server \(url)"
@@ -261,7 +242,7 @@ private struct EncodeCommand {
       guard let text = arguments.text(name) else { return nil }
       let words = isList ? text.split(separator: ",").map(String.init) : [text]
       guard !words.isEmpty, words.allSatisfy(known.contains) else {
-        throw UsageFailure(message: "\(name) wants \(known.joined(separator: ", ")); not \(text)")
+        throw UsageFailure(message: "\(name) must be one of \(known.joined(separator: ", ")); not \(text)")
       }
       return isList ? .array(words.map(JSON.string)) : .string(text)
     }
@@ -280,7 +261,7 @@ private struct EncodeCommand {
     ])
   }
 
-  func run() throws -> Int32 {
+  func run() throws -> CommandResult {
     try RealLoop.run { world in
       let status = StatusLine()
       defer { status.finish() }
@@ -289,7 +270,7 @@ private struct EncodeCommand {
         where failure.problem == "busy"
       {}
       if (try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)) != nil {
-        status.say("\(videoID) is published already: this encode will take its place")
+        status.say("\(videoID) is already published: this encode will replace it")
       }
       let upload = sourceKey == nil ? world.entropy.uuid() : nil
       if let upload {
@@ -297,18 +278,18 @@ private struct EncodeCommand {
         try await self.upload(upload, world: world, status: status)
       }
       let (job, quickJob) = try await start(upload, world: world)
-      status.say("job \(job); it goes on if this command ends, until marquee job cancel")
+      status.say("job \(job); it continues if you exit; stop it with marquee job cancel")
       do {
         if let quickJob { try await waitUntilPlayable(quickJob, world: world, status: status) }
         try await wait(for: job, world: world, status: status)
       } catch let failure as CommandFailure {
-        let goesOn = "\n  job \(job) goes on without it: marquee jobs --node ANOTHER says how far it is"
+        let goesOn = "\n  job \(job) continues; follow it with marquee jobs --node ANOTHER"
         throw CommandFailure(failure.message + (failure.status == APIClient.finalStatus ? "" : goesOn))
       }
       status.say("published as \(videoID)")
       let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
       for line in ContentText.ladder(title) + ContentText.addresses(title) { status.say(line) }
-      return 0
+      return CommandResult(.object(["job_id": .string(job), "video_id": .string(videoID), "encoding": title]), "")
     }
   }
 
@@ -317,11 +298,11 @@ private struct EncodeCommand {
     var sent: Set<SubtitleTrack> = []
     for file in LibraryFolder(Files.folder(of: path)).subtitles[stem] ?? [] {
       guard let track = SubtitleTrack(tags: file.stem.dropFirst(stem.count)), sent.insert(track).inserted else {
-        status.say("\(file.path) is left out: give it a language of its own, as in \(stem).pt-BR.srt")
+        status.say("\(file.path) is skipped: give it a unique language tag, as in \(stem).pt-BR.srt")
         continue
       }
       let request = FetchRequest(
-        .put, "http://\(client.node)/api/v1/videos/\(videoID)/subtitles/\(track.name)",
+        .put, client.url("/api/v1/videos/\(videoID)/subtitles/\(track.name)"),
         headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: file.path))
       _ = try await client.sendRetrying(request, file.path, world: world)
       status.say("subtitles \(track.name) from \(file.path)")
@@ -332,7 +313,7 @@ private struct EncodeCommand {
   private func upload(_ id: UUID, world: World, status: StatusLine) async throws {
     func put(_ what: String, _ bytes: [UInt8], type: String) async throws {
       let request = FetchRequest(
-        .put, "http://\(client.node)\(MediaPath.upload("\(id)").text)/\(what)",
+        .put, client.url("\(MediaPath.upload("\(id)").text)/\(what)"),
         headers: client.headers(world, type: type),
         body: .bytes(bytes), timeout: nil, idleTimeout: .seconds(300))
       _ = try await client.sendRetrying(request, "the upload", world: world)
@@ -357,14 +338,14 @@ private struct EncodeCommand {
       "source_key": sourceKey.map(JSON.string),
     ]).adding(wishes.members ?? [])
     let request = FetchRequest(
-      .post, "http://\(client.node)/api/v1/encodes",
+      .post, client.url("/api/v1/encodes"),
       headers: client.headers(world, type: "application/json") + [
         FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")
       ],
       body: .bytes(body.utf8))
     let answer = try await client.sendRetrying(request, "the job", world: world)
     guard let job = answer["job_id"]?.string else {
-      throw CommandFailure("the node's answer names no job")
+      throw CommandFailure("the node's response has no job_id")
     }
     return (job, answer["quick_job_id"]?.string)
   }
@@ -400,18 +381,18 @@ private struct EncodeCommand {
   /// Shows a state; true when the title is published.
   private func report(_ job: JSON, status: StatusLine) throws -> Bool {
     guard let state = job["state"]?.string else {
-      throw CommandFailure("the node's answer names no state", status: APIClient.finalStatus)
+      throw CommandFailure("the node's response has no job state", status: APIClient.finalStatus)
     }
     if state == "failed" {
       throw CommandFailure(
         "\(path) was not encoded: \(job["reason"]?.string ?? "no reason was given")",
         status: APIClient.finalStatus)
     }
-    if state == "cancelled" { throw CommandFailure("its job was cancelled", status: APIClient.finalStatus) }
+    if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }
     if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
     if state == "held" {
       throw CommandFailure(
-        "\(path) is encoded, and held back. Send a better clip, or publish this one with\n"
+        "\(path) was encoded, but QC put it on hold. Upload a better source, or publish this one with\n"
           + "  marquee overrule \(job["job_id"]?.string ?? "") --reason TEXT", status: APIClient.finalStatus)
     }
     if state == "published" { return true }
@@ -447,7 +428,7 @@ final class StatusLine {
 
   func say(_ text: String) {
     finish()
-    Console.out("  \(text)\n")
+    Console.out("  \(text.escapingControls)\n")
   }
 
   func finish() {

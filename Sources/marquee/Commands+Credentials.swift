@@ -2,44 +2,43 @@
 // on standard input, never as a word of the command: words are seen by every user of the machine.
 
 import Access
+import Base
 
 extension Command {
   private static let file = OptionRule(
-    name: "--file", value: "FILE", help: "the credentials file (default: .marquee/credentials)")
+    name: "--file", value: "FILE", help: "The credentials file (default: .marquee/credentials).")
 
   static var credentialsCommands: [Command] {
     [
-      Command(
-        words: ["credentials", "set"], summary: "gives a user a password, read from standard input",
-        positions: ["NAME"],
+      .reporting(
+        ["credentials", "set"], "Sets a CQL user's password, read from standard input.", positions: ["NAME"],
         options: [file],
         notes:
-          "A password has at least 8 characters and is not the user's name. Nodes whose credentials_file it is take\n"
-          + "it within ten seconds, or at SIGHUP. The file holds no password, only what checks one (scrypt); keep it\n"
-          + "from others all the same. Users read the traces of their own statements; the user cassandra reads all.",
-        run: { arguments in
-          try change(arguments) { credentials, name throws(CommandFailure) in
-            let password = try password()
-            if let problem = Credentials.problem(withPassword: password, of: name) { throw CommandFailure(problem) }
-            guard let salt = try? Files.randomBytes(StoredPassword.saltBytes),
-              let stored = StoredPassword(password: password, salt: salt)
-            else { throw CommandFailure("no memory or no random numbers for a password") }
-            credentials.set(name, stored)
+          "A password must have at least 8 characters and differ from the user name. Nodes reload their"
+          + " credentials_file within ten seconds, or on SIGHUP. The file stores only scrypt hashes, but keep it"
+          + " private. Users can read the traces of their own statements; the user cassandra can read all."
+      ) { arguments in
+        try change(arguments) { credentials, name throws(CommandFailure) in
+          let password = try password()
+          if let problem = Credentials.problem(withPassword: password, of: name) { throw CommandFailure(problem) }
+          guard let salt = try? Files.randomBytes(StoredPassword.saltBytes),
+            let stored = StoredPassword(password: password, salt: salt)
+          else { throw CommandFailure("cannot hash the password: out of memory, or /dev/urandom is unreadable") }
+          credentials.set(name, stored)
+        }
+      },
+      .reporting(["credentials", "remove"], "Removes a CQL user.", positions: ["NAME"], options: [file]) { arguments in
+        try change(arguments) { credentials, name throws(CommandFailure) in
+          guard credentials.remove(name) else {
+            throw CommandFailure("there is no user \(name); see `marquee credentials list`")
           }
-        }),
-      Command(
-        words: ["credentials", "remove"], summary: "takes a user's password away", positions: ["NAME"], options: [file],
-        run: { arguments in
-          try change(arguments) { credentials, name throws(CommandFailure) in
-            guard credentials.remove(name) else { throw CommandFailure("there is no user \(name)") }
-          }
-        }),
-      Command(
-        words: ["credentials", "list"], summary: "prints the users' names", options: [file],
-        run: { arguments in
-          for name in try read(path(arguments)).users.keys.sorted() { print(name) }
-          return 0
-        }),
+        }
+      },
+      .reporting(["credentials", "list"], "Lists the CQL users in the credentials file.", options: [file]) {
+        arguments in
+        let names = try read(path(arguments)).users.keys.sorted()
+        return CommandResult(.object(["users": .strings(names)]), lines: names)
+      },
     ]
   }
 
@@ -57,7 +56,7 @@ extension Command {
 
   private static func change(
     _ arguments: Arguments, _ body: (inout Credentials, String) throws(CommandFailure) -> Void
-  ) throws -> Int32 {
+  ) throws -> CommandResult {
     let name = arguments.words[0]
     if let problem = Credentials.problem(withName: name) { throw UsageFailure(message: problem) }
     let path = path(arguments)
@@ -65,14 +64,14 @@ extension Command {
     try body(&credentials, name)
     try Files.makeFolders(Files.folder(of: path))
     try Files.write(credentials.text, to: path, mode: 0o600)
-    return 0
+    return CommandResult(.object(["users": .strings(credentials.users.keys.sorted())]), "")
   }
 
   static func password() throws(CommandFailure) -> [UInt8] {
     guard let line = Console.secretLine(prompt: "password: ", maxBytes: Credentials.maxPasswordBytes) else {
-      throw CommandFailure("a password has at most \(Credentials.maxPasswordBytes) bytes")
+      throw CommandFailure("the password must be at most \(Credentials.maxPasswordBytes) bytes")
     }
-    if line.isEmpty { throw CommandFailure("the password is empty: it is read from standard input") }
+    if line.isEmpty { throw CommandFailure("the password is empty; type it or pipe it to standard input") }
     return line
   }
 }

@@ -5,20 +5,20 @@ import Workloads
 
 extension Command {
   static var drillCommand: Command {
-    Command(
-      words: ["drill"], summary: "kills or pauses one node under a checker, and says what clients saw",
-      positions: ["[N]"],
+    .reporting(
+      ["drill"], "Kills or pauses one node under load and reports what clients saw.", positions: ["[N]"],
       options: [
-        OptionRule(name: "--pause", help: "freezes the node (SIGSTOP) instead of killing it (SIGKILL)"),
-        OptionRule(name: "--seconds", value: "S", help: "how long it stays away (default: 5)"), directory,
+        OptionRule(name: "--pause", help: "Pauses the node (SIGSTOP) instead of killing it (SIGKILL)."),
+        OptionRule(name: "--seconds", value: "S", help: "How long the node stays down (default: 5)."), directory,
       ],
-      notes: "N is a node of `marquee cluster` (default: the last). Nothing is done to a cluster that is not healthy,"
-        + " or has a keyspace with fewer than three copies. The node is brought back in any case, also on Ctrl-C."
-        + " Exits with 1 where something broke, and with 2 where it refuses.",
-      run: drill)
+      notes:
+        "N is a node of `marquee cluster` (default: the last). The drill refuses to run if the cluster is unhealthy"
+        + " or a keyspace has fewer than three replicas. The node is always brought back, even after Ctrl-C. Exits"
+        + " with 1 if a check fails, and with 2 if it refuses to run.",
+      drill)
   }
 
-  private static func drill(_ arguments: Arguments) throws -> Int32 {
+  private static func drill(_ arguments: Arguments) throws -> CommandResult {
     let layout = ClusterLayout(directory: Files.absolute(arguments.text("--directory") ?? ".marquee"))
     let seconds = try arguments.integer("--seconds", in: 1...600, default: 5)
     let nodes = try layout.nodes.map {
@@ -26,14 +26,14 @@ extension Command {
         number: $0, process: layout.process($0), configuration: try ConfigurationReader.load(layout.configuration($0)))
     }
     guard nodes.count >= 3 else {
-      throw Drill.refusal("it takes three nodes, and \(layout.directory) has \(nodes.count)")
+      throw Drill.refusal("a drill needs three nodes, and \(layout.directory) has \(nodes.count)")
     }
     let named = arguments.words.first
     guard let victim = nodes.lastIndex(where: { named == nil || named == "\($0.number)" }) else {
-      throw UsageFailure(message: "N wants one of \(layout.nodes), not \(named ?? "")")
+      throw UsageFailure(message: "N must be one of \(layout.nodes), not \(named ?? "")")
     }
     guard let lock = try FileLock(free: "\(layout.directory)/drill.lock") else {
-      throw Drill.refusal("another drill runs")
+      throw Drill.refusal("another drill is running")
     }
     defer { lock.release() }
     let fault = Drill.Fault(victim: victim, isPause: arguments.has("--pause"), seconds: seconds)
@@ -41,8 +41,7 @@ extension Command {
     let interrupt = { isInterrupted = true }
     return try RealLoop.run(onSignal: interrupt) { world in
       let report = try await Drill(nodes, fault, world: world, isInterrupted: { isInterrupted }).run()
-      Console.out(report.text)
-      return report.hasHeld ? 0 : 1
+      return CommandResult(report.json, report.text, status: report.hasHeld ? 0 : 1)
     }
   }
 }
@@ -58,6 +57,21 @@ struct DrillReport {
 
   var hasHeld: Bool { problems.isEmpty && clients.failed == 0 && clients.acknowledgedWrites > 0 }
 
+  var json: JSON {
+    let errors = clients.errors.sorted { $0.key < $1.key }.map {
+      JSON.object(["error": .string($0.key), "count": .integer(Int64($0.value))])
+    }
+    return .object([
+      "passed": .bool(hasHeld), "operations": .integer(Int64(clients.operations)),
+      "acknowledged_writes": .integer(Int64(clients.acknowledgedWrites)),
+      "unanswered_attempts": .integer(Int64(clients.unknown)), "errors": .array(errors),
+      "failed_after_retry": .integer(Int64(clients.failed)),
+      "slowest_ms": .integer(Int64(clients.slowestNanoseconds / 1_000_000)),
+      "hints_stored": .array(hintsKept.map { .object(["node": .count($0.node), "count": .count($0.count)]) }),
+      "violations": .strings(problems),
+    ])
+  }
+
   var text: String {
     let refusals = clients.errors.sorted { $0.key < $1.key }.map { ", \($0.value) answered \($0.key)" }.joined()
     let rows = [
@@ -65,18 +79,18 @@ struct DrillReport {
         "operations",
         "\(clients.operations), with \(clients.acknowledgedWrites) acknowledged writes",
       ],
-      ["tries that failed", "\(clients.unknown) unanswered\(refusals)"],
+      ["failed attempts", "\(clients.unknown) unanswered\(refusals)"],
       ["failed after retry", "\(clients.failed)"],
       ["slowest, with retries", "\(clients.slowestNanoseconds / 1_000_000) ms"],
     ]
     var lines = ["", "What clients saw"] + TextTable.lines(rows).map { "  \($0)" } + [""]
-    lines.append("Hints kept: " + hintsKept.map { "\($0.count) by node \($0.node)" }.joined(separator: ", "))
+    lines.append("Hints stored: " + hintsKept.map { "\($0.count) by node \($0.node)" }.joined(separator: ", "))
     lines += problems.prefix(Self.maxShown).map { "BROKEN: \($0)" }
     if problems.count > Self.maxShown { lines.append("and \(problems.count - Self.maxShown) more") }
     lines.append(
       hasHeld
         ? "Passed: no operation failed after retry, and nothing acknowledged was lost."
-        : "Failed: \(clients.failed) operations failed after retry, \(problems.count) promises were broken.")
+        : "Failed: \(clients.failed) operations failed after retry, \(problems.count) guarantees were violated.")
     return lines.map { $0 + "\n" }.joined()
   }
 }

@@ -6,51 +6,42 @@ import World
 extension Command {
   static var filterCommands: [Command] {
     [
-      Command(
-        words: ["filter", "list"], summary: "what is done to clients' requests, and to which",
-        options: [admin, secretFile],
-        run: { arguments in
-          let filters = try operate(.get, "/filters", arguments, "the filters")["filters"]?.array ?? []
-          print(filters.isEmpty ? "none" : filters.map(FilterText.line).joined(separator: "\n"))
-          return 0
-        }),
-      Command(
-        words: ["filter", "set"], summary: "has clients' requests blocked, delayed, failed or mirrored for a while",
+      .remote(["filter", "list"], "Lists the active request filters.") { arguments in
+        let all = try operate(.get, "/filters", arguments, "the filters")
+        let filters = all["filters"]?.array ?? []
+        return CommandResult(all, lines: filters.isEmpty ? ["none"] : filters.map(FilterText.line))
+      },
+      .remote(
+        ["filter", "set"], "Blocks, delays, fails or mirrors client requests for a time.",
         positions: ["NAME", "ACTION"],
         options: [
-          OptionRule(name: "--operation", value: "NAME", help: "as OpenAPI calls it, such as videos (default: all)"),
-          OptionRule(name: "--subject", value: "ID", help: "whose: an account's id (default: everybody's)"),
-          OptionRule(name: "--percent", value: "N", help: "of a hundred requests, so many (default: 100)"),
-          OptionRule(name: "--ms", value: "N", help: "how long delay holds a request up"),
-          OptionRule(name: "--status", value: "N", help: "what fail answers (default: 503)"),
-          OptionRule(name: "--to", value: "HOST:PORT", help: "where mirror sends copies"),
-          OptionRule(name: "--seconds", value: "N", help: "when it ends by itself (default: 3600)"),
-          admin, secretFile,
+          OptionRule(
+            name: "--operation", value: "NAME", help: "An OpenAPI operation ID, such as videos (default: all)."),
+          OptionRule(name: "--subject", value: "ID", help: "Only this account's requests (default: all)."),
+          OptionRule(name: "--percent", value: "N", help: "The percentage of requests affected (default: 100)."),
+          OptionRule(name: "--ms", value: "N", help: "For delay: the delay in milliseconds."),
+          OptionRule(name: "--status", value: "N", help: "For fail: the HTTP status (default: 503)."),
+          OptionRule(name: "--to", value: "HOST:PORT", help: "For mirror: where to send the copies."),
+          OptionRule(name: "--seconds", value: "N", help: "How long the filter lasts (default: 3600)."),
         ],
-        notes: "ACTION is block, delay, fail or mirror. Every node does it within 5 seconds.",
-        run: setFilter),
-      Command(
-        words: ["filter", "remove"], summary: "ends a filter", positions: ["NAME"], options: [admin, secretFile],
-        run: { arguments in
-          _ = try operate(.delete, "/filters/\(inPath(arguments.words[0]))", arguments, "the filter")
-          print("removed: \(arguments.words[0])")
-          return 0
-        }),
-      Command(
-        words: ["audit"], summary: "what staff have done, who, and when",
-        options: [
-          OptionRule(name: "--days-back", value: "N", help: "1 is yesterday (default: 0)"), admin, secretFile,
-        ],
-        run: { arguments in
-          let path = "/audit?days_back=\(arguments.text("--days-back") ?? "0")"
-          let changes = try operate(.get, path, arguments, "what was changed")["changes"]?.array ?? []
-          print(changes.isEmpty ? "nothing was changed" : FilterText.changes(changes))
-          return 0
-        }),
+        notes: "ACTION is block, delay, fail or mirror. Every node applies it within 5 seconds.", setFilter),
+      .remote(["filter", "remove"], "Removes a request filter.", positions: ["NAME"]) { arguments in
+        _ = try operate(.delete, "/filters/\(inPath(arguments.words[0]))", arguments, "the filter")
+        return CommandResult(.object(["removed": .string(arguments.words[0])]), "removed: \(arguments.words[0])")
+      },
+      .remote(
+        ["audit"], "Shows one day's audit trail of staff actions.",
+        options: [OptionRule(name: "--days-back", value: "N", help: "Which day: 0 is today (default), 1 is yesterday.")]
+      ) { arguments in
+        let path = "/audit?days_back=\(inPath(arguments.text("--days-back") ?? "0"))"
+        let trail = try operate(.get, path, arguments, "the audit trail")
+        let changes = trail["changes"]?.array ?? []
+        return CommandResult(trail, changes.isEmpty ? "nothing was changed" : FilterText.changes(changes))
+      },
     ]
   }
 
-  private static func setFilter(_ arguments: Arguments) throws -> Int32 {
+  private static func setFilter(_ arguments: Arguments) throws -> CommandResult {
     var members = [JSON.Member("action", .string(arguments.words[1]))]
     for (option, name) in [("--operation", "operation"), ("--subject", "subject"), ("--to", "target")] {
       if let text = arguments.text(option) { members.append(JSON.Member(name, .string(text))) }
@@ -59,17 +50,18 @@ extension Command {
       ("--percent", "percent"), ("--ms", "delay_ms"), ("--status", "status"), ("--seconds", "lasts_s"),
     ] {
       guard let text = arguments.text(option) else { continue }
-      guard let number = Int64(text) else { throw CommandFailure("\(option) wants a number, not \(text)") }
+      guard let number = Int64(text) else { throw CommandFailure("\(option) must be a whole number, not \(text)") }
       members.append(JSON.Member(name, .integer(number)))
     }
     for (action, option) in [("delay", "--ms"), ("mirror", "--to")]
     where arguments.words[1] == action && arguments.text(option) == nil {
-      throw CommandFailure("\(action) wants \(option)")
+      throw CommandFailure("\(action) requires \(option)")
     }
     let path = "/filters/\(inPath(arguments.words[0]))"
     _ = try operate(.put, path, arguments, "the filter", body: .bytes(JSON.object(members).utf8))
-    print("\(arguments.words[0]) holds on every node within 5 seconds")
-    return 0
+    return CommandResult(
+      JSON.object(["name": .string(arguments.words[0])]).adding(members),
+      "\(arguments.words[0]) takes effect on every node within 5 seconds")
   }
 }
 

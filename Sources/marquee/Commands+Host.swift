@@ -9,27 +9,30 @@ import World
 
 extension Command {
   private static let configuration = OptionRule(
-    name: "--config", value: "FILE", help: "the machine's configuration: host_addresses names its nodes",
+    name: "--config", value: "FILE", help: "The machine's configuration, with its nodes in host_addresses.",
     isRequired: true)
 
   static var hostCommands: [Command] {
     [
       Command(
-        words: ["host", "up"], summary: "runs this machine's nodes, and starts again who dies, until SIGTERM",
+        words: ["host", "up"], summary: "Runs this machine's nodes and restarts any that exit.",
         options: [configuration],
-        notes: "SIGTERM drains and stops them. One that was told to stop, or has left the cluster, stays down.",
+        notes:
+          "SIGTERM drains and stops them all. A node that was stopped deliberately, or has left the cluster, is not"
+          + " restarted.",
         run: { try HostCommands($0).up() }),
-      Command(
-        words: ["host", "status"], summary: "says of each of this machine's nodes whether it runs and answers",
-        options: [configuration], run: { try HostCommands($0).status() }),
-      Command(
-        words: ["host", "drain"],
-        summary: "has this machine's nodes leave the cluster together: others fetch their rows, then they stop",
-        options: [configuration, trialDeparture],
-        run: { try HostCommands($0).drain(isTrial: $0.has(trialDeparture.name)) }),
-      Command(
-        words: ["host", "down"], summary: "drains and stops this machine's nodes, and what watches them",
-        options: [configuration], run: { try HostCommands($0).down() }),
+      .reporting(
+        ["host", "status"], "Shows whether this machine's nodes are running and responding.", options: [configuration]
+      ) {
+        try HostCommands($0).status()
+      },
+      .reporting(
+        ["host", "drain"], "Decommissions all nodes of this machine together.",
+        options: [configuration, trialDeparture]
+      ) { try HostCommands($0).drain(isTrial: $0.has(trialDeparture.name)) },
+      .reporting(["host", "down"], "Stops this machine's nodes and their supervisor.", options: [configuration]) {
+        try HostCommands($0).down()
+      },
     ]
   }
 }
@@ -58,10 +61,10 @@ struct HostCommands {
     let path = Files.absolute(arguments.text("--config") ?? "")
     let file = try ConfigurationReader.read(try Files.read(path), path: path)
     guard !file.hostAddresses.isEmpty else {
-      throw CommandFailure("\(path) names no host_addresses: marquee serve runs its one node")
+      throw CommandFailure("\(path) has no host_addresses; run a single node with marquee serve")
     }
     guard Set(file.hostAddresses).count == file.hostAddresses.count else {
-      throw CommandFailure("\(path) names one of its host_addresses twice")
+      throw CommandFailure("\(path) lists an address twice in host_addresses")
     }
     folder = file.absolute(file.values.dataDirectory, in: Files.folder(of: path))
     nodes = try file.hostAddresses.map { address in
@@ -74,44 +77,43 @@ struct HostCommands {
 
   func up() throws -> Int32 {
     try Files.makeFolders(folder)
-    guard let lock = try FileLock(free: lockFile) else { throw CommandFailure("marquee host up watches them already") }
+    guard let lock = try FileLock(free: lockFile) else {
+      throw CommandFailure("marquee host up is already running for this configuration")
+    }
     defer { lock.release() }
     try Files.write("\(getpid())\n", to: watchFile)
     return HostWatch(nodes).run()
   }
 
-  func status() throws -> Int32 {
+  func status() throws -> CommandResult {
     try RealLoop.run { world in
-      var isAllWell = true
-      for node in nodes {
-        let (words, isWell) = await node.process.status(node.configuration, node.probe(world))
-        print(words)
-        if !isWell { isAllWell = false }
-      }
-      return isAllWell ? 0 : 1
+      var statuses: [ServedNode.Status] = []
+      for node in nodes { statuses.append(await node.process.status(node.configuration, node.probe(world))) }
+      return CommandResult(statuses)
     }
   }
 
   /// Together, so that no row goes from one of them to the next.
-  func drain(isTrial: Bool) throws -> Int32 {
+  func drain(isTrial: Bool) throws -> CommandResult {
     try RealLoop.run { world in
       let running = nodes.filter { $0.process.state == .running }
-      guard let first = running.first else { throw CommandFailure("none of this machine's nodes runs") }
-      let asked = first.configuration.listen.admin
-      guard let report = await first.probe(world).ring(asked) else { throw CommandFailure("\(asked) does not answer") }
+      guard let first = running.first else {
+        throw CommandFailure("no node of this machine is running; start them with marquee host up")
+      }
+      let departure = try Departure(first.configuration)
+      let report = try await departure.ring(world)
       let addresses = Set(running.map(\.address))
       let hosts = report.lines.filter { addresses.contains($0.address) && $0.isUp }.map(\.hostID)
-      let departure = try Departure(node: asked, secret: first.configuration.tokenSecret)
       if isTrial { return try await departure.tryOut(world, hosts, report) }
       try await departure.ask(world, hosts.joined(separator: ","))
-      Console.out("\(addresses.sorted().joined(separator: ", ")) leaving: others fetch their rows\n")
+      Console.out("\(addresses.sorted().joined(separator: ", ")) leaving: streaming data to the other nodes\n")
       var notes = WaitingNotes()
       for node in running {
         while node.process.state != .stopped {
           // One that does not answer is about to stop.
-          if let report = await node.probe(world).ring(node.configuration.listen.admin) {
+          if let report = await node.probe(world).ring(node.configuration.adminConnection) {
             guard report.lines.first(where: { $0.hostID == report.hostID })?.state != .normal else {
-              throw CommandFailure("\(node.address) leaves no more: the nodes' logs say why")
+              throw CommandFailure("\(node.address) is no longer leaving; see the nodes' logs")
             }
             notes.tell(report, world)
           }
@@ -119,11 +121,11 @@ struct HostCommands {
         }
         print("\(node.address) has left the cluster")
       }
-      return 0
+      return CommandResult(.object(["removed": .strings(running.map(\.address))]), "")
     }
   }
 
-  func down() throws -> Int32 {
+  func down() throws -> CommandResult {
     try RealLoop.run { world in
       let pid = (try? Files.text(watchFile))?.split(separator: "\n").first.flatMap { pid_t($0) }
       if let lock = Files.exists(lockFile) ? try FileLock(free: lockFile) : nil {
@@ -134,8 +136,8 @@ struct HostCommands {
       let deadline = world.clock.now + Self.stopDeadline
       for node in nodes { node.process.terminate() }
       for node in nodes { try await node.process.waitForEnd(world, until: deadline) }
-      print("stopped: \(nodes.map(\.address).joined(separator: ", "))")
-      return 0
+      let addresses = nodes.map(\.address)
+      return CommandResult(.object(["stopped": .strings(addresses)]), "stopped: \(addresses.joined(separator: ", "))")
     }
   }
 }
@@ -164,7 +166,7 @@ private final class HostWatch {
   private var isStopping = false
 
   init(_ nodes: [HostCommands.HostNode]) {
-    log = Logger(sink: LineLog(clock: loop))
+    log = LineLog.logger(clock: loop, nodes[0].configuration.logging)
     let now = loop.now
     watched = nodes.map { Watched(node: $0, due: $0.process.state == .stopped ? now : nil, started: now) }
   }
@@ -197,7 +199,8 @@ private final class HostWatch {
     guard let due = each.due else {
       if isStopping || node.process.hasEndedInOrder {
         each.isOver = true
-        return log.info("a node has stopped", ["node": node.address, "why": node.process.reason ?? "it was told to"])
+        return log.info(
+          "a node has stopped", ["node": node.address, "why": node.process.reason ?? "stopped on request"])
       }
       if now >= each.started + Self.trial { each.pause = Self.pauses.first }
       each.due = now + each.pause
@@ -211,7 +214,7 @@ private final class HostWatch {
     do {
       try node.process.start()
       log.info("a node was started", ["node": node.address])
-    } catch { log.error("a node cannot be started", ["node": node.address, "why": "\(error)"]) }
+    } catch { log.error("cannot start a node", ["node": node.address, "why": "\(error)"]) }
     each.due = nil
     each.started = now
   }

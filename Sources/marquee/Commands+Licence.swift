@@ -6,58 +6,55 @@ import World
 
 extension Command {
   private static let window = [
-    OptionRule(name: "--territories", value: "GB,IE", help: "countries, two letters each (default: everywhere)"),
-    OptionRule(name: "--plans", value: "LIST", help: "of basic, standard, premium (default: all)"),
-    OptionRule(name: "--from", value: "TIME", help: "such as 2026-12-24 or 2026-12-24T18:00Z (default: always)"),
-    OptionRule(name: "--until", value: "TIME", help: "the first moment behind it (default: for good)"),
-    admin, secretFile,
+    OptionRule(name: "--territories", value: "GB,IE", help: "Two-letter country codes (default: everywhere)."),
+    OptionRule(name: "--plans", value: "LIST", help: "Any of basic, standard and premium (default: all)."),
+    OptionRule(
+      name: "--from", value: "TIME", help: "The start, such as 2026-12-24 or 2026-12-24T18:00Z (default: none)."),
+    OptionRule(name: "--until", value: "TIME", help: "The end, exclusive (default: none)."),
   ]
 
   static var licenceCommands: [Command] {
     [
-      Command(
-        words: ["licence", "show"], summary: "where, when and on which plans a title may be shown",
-        positions: ["VIDEO_ID"], options: [admin, secretFile],
-        run: {
-          print(LicenceText.of(try licence(.get, "", $0)), terminator: "")
-          return 0
-        }),
-      Command(
-        words: ["licence", "add"], summary: "lets a title be shown in countries, for a time, on plans",
-        positions: ["VIDEO_ID"], options: window,
-        notes: "A title that has none may be shown everywhere; with the first it is shown where one admits it.",
-        run: { try add($0, isBlackout: false) }),
-      Command(
-        words: ["licence", "blackout"], summary: "forbids a title in countries, for a time, whatever else admits it",
-        positions: ["VIDEO_ID"], options: window, run: { try add($0, isBlackout: true) }),
-      Command(
-        words: ["licence", "remove"], summary: "takes a window or a blackout away, by its id",
-        positions: ["VIDEO_ID", "WINDOW_ID"], options: [admin, secretFile],
-        run: { arguments in
-          _ = try licence(.delete, "/windows/\(inPath(arguments.words[1]))", arguments)
-          print("removed from \(arguments.words[0]): \(arguments.words[1])")
-          return 0
-        }),
-      Command(
-        words: ["licence", "take-down"], summary: "has nobody begin a title any more, and those who play it end",
-        positions: ["VIDEO_ID"],
-        options: [
-          OptionRule(name: "--why", value: "TEXT", help: "for whoever asks later", isRequired: true), admin, secretFile,
-        ],
-        run: { arguments in
-          let why = JSON.object(["why": .string(arguments.text("--why") ?? "")])
-          _ = try licence(.put, "/take-down", arguments, body: .bytes(why.utf8))
-          print("\(arguments.words[0]) is taken down: it is begun nowhere; who plays it is at its end within minutes")
-          return 0
-        }),
-      Command(
-        words: ["licence", "restore"], summary: "undoes a take-down", positions: ["VIDEO_ID"],
-        options: [admin, secretFile],
-        run: { arguments in
-          _ = try licence(.delete, "/take-down", arguments)
-          print("\(arguments.words[0]) is shown again where its windows admit it")
-          return 0
-        }),
+      .remote(
+        ["licence", "show"], "Shows where, when and on which plans a title may be played.", positions: ["VIDEO_ID"]
+      ) {
+        let rights = try licence(.get, "", $0)
+        return CommandResult(rights, LicenceText.of(rights))
+      },
+      .remote(
+        ["licence", "add"], "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
+        options: window,
+        notes:
+          "A title without windows may be played everywhere. Once it has one, it may be played only where a window"
+          + " allows it."
+      ) { try add($0, isBlackout: false) },
+      .remote(
+        ["licence", "blackout"], "Adds a blackout, which overrides licence windows.", positions: ["VIDEO_ID"],
+        options: window
+      ) { try add($0, isBlackout: true) },
+      .remote(["licence", "remove"], "Removes a window or blackout by its ID.", positions: ["VIDEO_ID", "WINDOW_ID"]) {
+        arguments in
+        _ = try licence(.delete, "/windows/\(inPath(arguments.words[1]))", arguments)
+        return CommandResult(
+          .object(["video_id": .string(arguments.words[0]), "removed": .string(arguments.words[1])]),
+          "removed from \(arguments.words[0]): \(arguments.words[1])")
+      },
+      .remote(
+        ["licence", "take-down"], "Blocks a title everywhere and ends its active streams.", positions: ["VIDEO_ID"],
+        options: [OptionRule(name: "--why", value: "TEXT", help: "The reason, for the audit trail.", isRequired: true)]
+      ) { arguments in
+        let why = JSON.object(["why": .string(arguments.text("--why") ?? "")])
+        _ = try licence(.put, "/take-down", arguments, body: .bytes(why.utf8))
+        return CommandResult(
+          .object(["video_id": .string(arguments.words[0]), "is_taken_down": true]),
+          "\(arguments.words[0]) is taken down: new playbacks are denied, and active streams end within minutes")
+      },
+      .remote(["licence", "restore"], "Undoes a take-down.", positions: ["VIDEO_ID"]) { arguments in
+        _ = try licence(.delete, "/take-down", arguments)
+        return CommandResult(
+          .object(["video_id": .string(arguments.words[0]), "is_taken_down": false]),
+          "\(arguments.words[0]) can be played again where its windows allow it")
+      },
     ]
   }
 
@@ -73,11 +70,11 @@ extension Command {
     // 30 February would be taken for the 28th.
     guard let bytes = try? CQLType.timestamp.value(fromText: text), let time = Values.integer(bytes),
       Int(text) != nil || text.count > 10 || CQLType.timestamp.text(of: bytes).hasPrefix(text)
-    else { throw CommandFailure("\(option) wants a time such as 2026-12-24 or 2026-12-24T18:00Z, not \(text)") }
+    else { throw CommandFailure("\(option) must be a time such as 2026-12-24 or 2026-12-24T18:00Z, not \(text)") }
     return time
   }
 
-  private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> Int32 {
+  private static func add(_ arguments: Arguments, isBlackout: Bool) throws -> CommandResult {
     func list(_ option: String) -> JSON {
       .array((arguments.text(option) ?? "").split(separator: ",").map { .string(String($0)) })
     }
@@ -89,11 +86,11 @@ extension Command {
       if let time = try time(option, arguments) { members.append(JSON.Member(name, .integer(time))) }
     }
     let answer = try licence(.post, "/windows", arguments, body: .bytes(JSON.object(members).utf8))
-    print(answer["window_id"]?.string ?? "")
+    var lines = [answer["window_id"]?.string ?? ""]
     if answer["is_published"]?.bool == false {
-      print("(nothing is published as \(arguments.words[0]) yet)")
+      lines.append("(nothing is published as \(arguments.words[0]) yet)")
     }
-    return 0
+    return CommandResult(answer, lines: lines)
   }
 }
 

@@ -6,38 +6,38 @@ import Migration
 import World
 
 extension Command {
-  private static let cqlPort: UInt16 = 9042
-
   static var migrateCommands: [Command] {
     [
-      Command(
-        words: ["migrate"], summary: "copies keyspaces of a running Cassandra into a cluster",
+      .remote(
+        ["migrate"], "Copies keyspaces from a running Cassandra into Marquee.",
         options: [
+          OptionRule(name: "--from", value: "HOST", help: "A node of the source, as HOST[:PORT].", isRequired: true),
+          OptionRule(name: "--user", value: "NAME", help: "The CQL user on the source."),
+          OptionRule(name: "--password-file", value: "FILE", help: "That user's password."),
           OptionRule(
-            name: "--from", value: "HOST", help: "a node of the Cassandra, with its port", isRequired: true),
-          OptionRule(name: "--to", value: "HOST", help: "a node of the cluster here (default: 127.0.0.1)"),
-          OptionRule(name: "--keyspaces", value: "A,B", help: "only these (default: all but the system's)"),
-          OptionRule(name: "--user", value: "NAME", help: "who may read there"),
-          OptionRule(name: "--password-file", value: "FILE", help: "that user's password"),
-          OptionRule(name: "--to-user", value: "NAME", help: "who may write here, where passwords are asked for"),
-          OptionRule(name: "--to-password-file", value: "FILE", help: "that user's password"),
+            name: "--from-ca-file", value: "FILE", help: "The CA of the source's certificate. Turns TLS on for it."),
+          OptionRule(name: "--from-cert-file", value: "FILE", help: "A client certificate for the source."),
+          OptionRule(name: "--from-key-file", value: "FILE", help: "The private key of that certificate."),
+          OptionRule(name: "--to", value: "HOST", help: "A node of the target; the same as --node."),
+          OptionRule(name: "--to-user", value: "NAME", help: "The CQL user on the target."),
+          OptionRule(name: "--to-password-file", value: "FILE", help: "That user's password."),
+          OptionRule(name: "--to-ca-file", value: "FILE", help: "The CA of the target; the same as --ca-file."),
+          OptionRule(name: "--keyspaces", value: "A,B", help: "Only these keyspaces (default: all but the system's)."),
           OptionRule(
-            name: "--state", value: "FILE", help: "what is done so far (default: .marquee/migrate-HOST.json)"),
-          OptionRule(name: "--verify", help: "only compares both sides"),
+            name: "--state", value: "FILE", help: "Where progress is saved (default: .marquee/migrate-HOST.json)."),
+          OptionRule(name: "--verify", help: "Only compares the source and the target."),
         ],
         notes: """
-          The Cassandra may be in use meanwhile. Run it once to copy everything with its write times and times to \
-          live; then stop writing there and run the same command again: it carries what has changed since, deletions \
-          too, and says whether both sides are equal. From then on write here. Whatever ends a run, the next goes on.
-          What others have written here since the last run, or had here before the first, stays. Counters are not \
-          copied. Cassandra 5 is needed for tables with collections, 4 for others.
-          """,
-        run: { arguments in try MigrateCommand(arguments).run() })
-    ]
-  }
+          The source may stay in use. Run the command once to copy everything, with write times and TTLs. Then stop \
+          writing to the source and run it again: it copies what has changed, including deletions, and reports whether \
+          both sides are equal. An interrupted run resumes where it stopped.
 
-  fileprivate static func endpoint(_ arguments: Arguments, _ name: String) throws(UsageFailure) -> Endpoint {
-    try Endpoint.named(arguments.text(name) ?? "127.0.0.1", port: cqlPort, option: name)
+          Data written to the target by other clients is kept. Counters are not copied. Tables with collections need \
+          Cassandra 5; others need Cassandra 4. The connection options, MARQUEE_* variables and contexts apply to the \
+          target only.
+          """
+      ) { try MigrateCommand($0).run() }
+    ]
   }
 }
 
@@ -46,13 +46,28 @@ private struct MigrateCommand {
   private let options: MigrationOptions
   private let path: String
   private let state: MigrationState
+  private let connections: [Connection]
+
+  private static let sourceFlags: [ConnectionSetting: [String]] = [
+    .node: ["--from"], .caFile: ["--from-ca-file"], .certFile: ["--from-cert-file"], .keyFile: ["--from-key-file"],
+  ]
+  private static let targetFlags: [ConnectionSetting: [String]] = [
+    .node: ["--to", "--node"], .caFile: ["--to-ca-file", "--ca-file"], .user: ["--to-user"],
+    .passwordFile: ["--to-password-file"],
+  ]
 
   init(_ arguments: Arguments) throws {
-    var options = MigrationOptions(
-      source: try Command.endpoint(arguments, "--from"), target: try Command.endpoint(arguments, "--to"))
+    for flags in Self.targetFlags.values where flags.count(where: arguments.has) > 1 {
+      throw UsageFailure(message: "\(flags.joined(separator: " and ")) mean the same; pass only one")
+    }
+    let source = ConnectionSettings(
+      arguments, flags: { Self.sourceFlags[$0] ?? [$0.flag] }, variable: { _ in nil }, context: nil)
+    let target = try ConnectionSettings(arguments) { Self.targetFlags[$0] ?? [$0.flag] }
+    connections = try [source, target].map { try $0.connection(to: .cql) }
+    var options = MigrationOptions(source: connections[0].endpoint, target: connections[1].endpoint)
     options.keyspaces = (arguments.text("--keyspaces") ?? "").split(separator: ",").map(String.init)
-    options.credentials = try arguments.credentials("--user", "--password-file")
-    options.targetCredentials = try arguments.credentials("--to-user", "--to-password-file")
+    options.credentials = try source.cqlCredentials()
+    options.targetCredentials = try target.cqlCredentials()
     options.isOnlyCompared = arguments.has("--verify")
     self.options = options
     path = Files.absolute(arguments.text("--state") ?? ".marquee/migrate-\(options.source.host).json")
@@ -69,17 +84,21 @@ private struct MigrateCommand {
     }
     guard state.source == new.source, state.target == new.target else {
       throw CommandFailure(
-        "\(path) is about \(state.source) and \(state.target): name the same again, or another file with --state")
+        "\(path) belongs to a migration from \(state.source) to \(state.target); use those nodes, or another"
+          + " --state file"
+      )
     }
     return state
   }
 
-  func run() throws -> Int32 {
+  func run() throws -> CommandResult {
     try Files.makeFolders(Files.folder(of: path))
     // Two at once would each think the other's slices undone.
-    guard let lock = try FileLock(free: path + ".lock") else { throw CommandFailure("another run uses \(path)") }
+    guard let lock = try FileLock(free: path + ".lock") else {
+      throw CommandFailure("another migration is using \(path)")
+    }
     defer { lock.release() }
-    let result = try RealLoop.run { world in
+    let result = try Connection.runCQL(connections) { world in
       let line = MigrationLine(clock: world.clock)
       defer { line.finish() }
       let migration = Migration(
@@ -89,26 +108,42 @@ private struct MigrateCommand {
         }, tell: line.show)
       return try await migration.run()
     }
-    Console.out(MigrationText.summary(result, isOnlyCompared: options.isOnlyCompared))
-    return result.isEqual ? 0 : 1
+    return CommandResult(
+      MigrationText.json(result, isOnlyCompared: options.isOnlyCompared),
+      MigrationText.summary(result, isOnlyCompared: options.isOnlyCompared), status: result.isEqual ? 0 : 1)
   }
 }
 
 enum MigrationText {
+  static func json(_ result: MigrationResult, isOnlyCompared: Bool) -> JSON {
+    let tables = result.tables.map { table -> JSON in
+      .object([
+        "name": .string(table.name), "rows": .count(table.rows), "changed_rows": .count(table.changedRows),
+        "newer_rows": .count(table.newerRows), "differing_token_ranges": .strings(table.differing),
+      ])
+    }
+    let needsAnotherRun = result.isCopied && !isOnlyCompared
+    return .object([
+      "tables": .array(tables), "notes": .strings(result.notes), "needs_another_run": .bool(needsAnotherRun),
+      "is_equal": .bool(result.isEqual && !needsAnotherRun),
+    ])
+  }
+
   static func summary(_ result: MigrationResult, isOnlyCompared: Bool) -> String {
     var text = ""
     for table in result.tables {
       var parts = ["\(table.rows) rows"]
       if table.changedRows > 0 { parts.append("\(table.changedRows) \(isOnlyCompared ? "differ" : "had changed")") }
-      if table.newerRows > 0 { parts.append("\(table.newerRows) are newer here and stay") }
+      if table.newerRows > 0 { parts.append("\(table.newerRows) are newer on the target and were kept") }
       text += "\(table.name): \(parts.joined(separator: ", "))\n"
       for range in table.differing { text += "  differs in tokens \(range)\n" }
     }
     for note in result.notes { text += "note: \(note)\n" }
     if result.isCopied, !isOnlyCompared {
-      return text + "copied; once nobody writes there any more, run it again to carry what has changed since\n"
+      return text + "copied; stop writes to the source, then run this again to copy what has changed since\n"
     }
-    return text + (result.isEqual ? "both sides are equal\n" : "the sides differ: does somebody write there still?\n")
+    return text
+      + (result.isEqual ? "both sides are equal\n" : "the sides differ: stop writes to the source and run this again\n")
   }
 
   /// - Parameter seconds: since this run began.
@@ -152,20 +187,5 @@ private final class MigrationLine {
 
   func finish() {
     if Console.isTerminal { Console.out("\r\u{1B}[K") }
-  }
-}
-
-extension Arguments {
-  /// For CQL, by the names of two options.
-  func credentials(_ user: String, _ file: String) throws -> PlainCredentials? {
-    guard let name = text(user) else {
-      if has(file) { throw UsageFailure(message: "\(file) wants \(user) beside it") }
-      return nil
-    }
-    guard let path = text(file) else { throw UsageFailure(message: "\(user) wants \(file) beside it") }
-    try Files.checkSecret(path)
-    let line = try Files.read(path).prefix { $0 != 0x0A && $0 != 0x0D }
-    guard !line.isEmpty else { throw CommandFailure("\(path) holds no password") }
-    return PlainCredentials(name: name, password: Array(line))
   }
 }

@@ -1,19 +1,26 @@
-// `marquee serve` runs one node; `marquee config` prints a configuration to begin with.
+// `marquee serve` runs one node; `marquee config` prints a configuration to begin with, and checks one.
 
+import Base
 import Node
+
+extension OptionRule {
+  static let configuration = OptionRule(
+    name: "--config", value: "FILE", help: "The node's configuration file.", isRequired: true)
+  static let hostAddress = OptionRule(
+    name: "--address", value: "ADDRESS", help: "Which node is meant, if the file has host_addresses.")
+}
 
 extension Command {
   static var nodeCommands: [Command] {
     [
       Command(
-        words: ["serve"], summary: "runs one node until SIGTERM, which drains and stops it",
+        words: ["serve"], summary: "Runs one node in the foreground. SIGTERM drains and stops it.",
         options: [
-          OptionRule(name: "--config", value: "FILE", help: "the node's configuration", isRequired: true),
-          OptionRule(
-            name: "--replace", value: "NODE", help: "a new node takes a dead one's place: its host id or address"),
-          OptionRule(name: "--address", value: "ADDRESS", help: "which of the configuration's host_addresses it is"),
+          .configuration,
+          OptionRule(name: "--replace", value: "NODE", help: "Replaces the dead node with this host ID or IP address."),
+          .hostAddress,
         ],
-        notes: "`marquee config` prints a commented configuration to begin with.",
+        notes: "`marquee config` prints a commented configuration to start from.",
         run: { arguments in
           let path = Files.absolute(arguments.text("--config") ?? "")
           let address = arguments.text("--address")
@@ -23,12 +30,16 @@ extension Command {
             try ConfigurationReader.load(path, address: address)
           }
         }),
-      Command(
-        words: ["config"], summary: "prints a commented configuration with the defaults",
-        run: { _ in
-          print(ConfigurationFile.sample, terminator: "")
-          return 0
-        }),
+      .reporting(
+        ["config"], "Prints a commented configuration with the defaults.",
+        notes: "With --json, describes every key: its type, allowed values and default."
+      ) { _ in CommandResult(ConfigurationFile.defaults.keysJSON, ConfigurationFile.sample) },
+      .reporting(
+        ["config", "check"], "Validates a configuration file without starting a node.", positions: ["FILE"],
+        notes:
+          "Also loads the secrets, certificates and other files that it names, so run it as the node's user. It"
+          + " opens no port and changes nothing. Exits with 1 if there is a problem."
+      ) { ConfigurationCheck(path: Files.absolute($0.words[0])).result },
     ]
   }
 }
@@ -43,14 +54,20 @@ extension Arguments {
 extension ConfigurationFile {
   /// One node on a laptop: `Cluster/topologies/one-node.yaml`.
   static var sample: String {
+    defaults.rendered(heading: [
+      "A single node, with every key at its default. Only cluster_name, data_directory and listen.address are"
+        + " required.",
+      "Check this file with `marquee config check FILE`, and run it with `marquee serve --config FILE`.",
+    ])
+  }
+
+  /// With examples for the required keys.
+  static var defaults: ConfigurationFile {
     var file = ConfigurationFile()
     file.values.clusterName = "marquee"
     file.values.dataDirectory = "data"
     file.address = "127.0.0.1"
-    return file.rendered(heading: [
-      "One node. Every key stands here with its default; only cluster_name, data_directory and listen.address",
-      "must be there. Run it with `marquee serve --config FILE`.",
-    ])
+    return file
   }
 }
 
@@ -76,7 +93,10 @@ extension ConfigurationReader {
     var bytes = try Files.read(path)
     while let last = bytes.last, last == 0x0A || last == 0x0D || last == 0x20 { bytes.removeLast() }
     guard bytes.count >= minSecretCharacters else {
-      throw CommandFailure("\(path) holds \(bytes.count) characters; a secret has at least \(minSecretCharacters)")
+      throw CommandFailure(
+        "\(path) has \(bytes.count) characters, but a secret needs at least \(minSecretCharacters); create one with"
+          + " `openssl rand -hex 32`"
+      )
     }
     return bytes
   }
@@ -88,13 +108,14 @@ extension ConfigurationFile {
     guard let address else {
       guard hostAddresses.isEmpty else {
         throw CommandFailure(
-          "host_addresses names several nodes: marquee host up runs them, serve --address one of them")
+          "the file has host_addresses; run all its nodes with marquee host up, or choose one with --address")
       }
       return self
     }
-    guard hostAddresses.contains(address) else { throw CommandFailure("host_addresses does not name \(address)") }
+    guard hostAddresses.contains(address) else { throw CommandFailure("host_addresses does not list \(address)") }
     guard ownAddresses == ("", "", "", "") else {
-      throw CommandFailure("host_addresses names several nodes: listen.cql_address and its like are for one")
+      throw CommandFailure(
+        "listen.cql_address and the other listen.*_address keys cannot be combined with host_addresses; remove them")
     }
     var file = self
     file.hostAddresses = []

@@ -7,104 +7,98 @@ import Node
 import World
 
 extension Command {
-  static let admin = OptionRule(
-    name: "--node", value: "ADDRESS", help: "the node to ask, ADDRESS or ADDRESS:PORT (default: 127.0.0.1:10000)")
-
   static let trialDeparture = OptionRule(
-    name: "--dry-run", value: nil, help: "says whether it could, and who would own which share; changes nothing")
+    name: "--dry-run",
+    help: "Checks whether it is possible and shows the resulting ownership, without changing anything.")
 
   private static let force = OptionRule(
-    name: "--force", value: nil, help: "though too few copies are left: what only the lost nodes had is lost")
+    name: "--force", help: "Proceeds even if too few replicas remain. Data that only these nodes stored is lost.")
 
   static var operatorCommands: [Command] {
     [
-      Command(
-        words: ["status"], summary: "the cluster as one node sees it, one line a node (as nodetool status)",
-        options: [admin, secretFile], run: { try show($0) { $0.status } }),
-      Command(
-        words: ["ring"], summary: "the ring as one node sees it, one line a token (as nodetool ring)",
-        options: [admin, secretFile], run: { try show($0) { $0.ring } }),
-      Command(
-        words: ["doctor"], summary: "what a stranger could do to a node as it is configured, and what to set instead",
-        options: [
-          admin, secretFile,
-          OptionRule(name: "--security", value: nil, help: "looks at that alone, as it does without this"),
-        ],
-        notes: "Exits with 1 where a stranger gets in.", run: review),
-      Command(
-        words: ["canary"], summary: "what a node's probes have found since it started, and its error budget",
-        options: [admin, secretFile], notes: "Exits with 1 where a probe fails now, or has overspent its budget.",
-        run: canary),
-      Command(
-        words: ["schema", "apply"],
-        summary: "makes the services' keyspace and tables, or adds what an older release's lack",
-        options: [
-          admin, secretFile, OptionRule(name: "--dry-run", value: nil, help: "prints the statements and runs none"),
-        ],
-        notes: "They are those of the release that the node runs. Once the keyspace exists, the cluster adds missing"
-          + " tables and columns by itself; this command also resets the tables' options.",
-        run: applySchema),
-      Command(
-        words: ["decommission"], summary: "has a node leave the cluster: others fetch its rows, then it stops",
-        options: [admin, secretFile, trialDeparture],
-        notes: "Its clients are served until then, and its films are taken to others first.\n"
-          + "Its data directory is left as it is.",
-        run: { try Departure($0).decommission() }),
-      Command(
-        words: ["removenode"], summary: "has a dead node leave the cluster: others fetch its rows from its peers",
-        positions: ["NODE"], options: [admin, secretFile, trialDeparture, force],
+      .remote(["status"], "Shows each node's state, load and ownership, like nodetool status.") {
+        try show($0, \.status)
+      },
+      .remote(["ring"], "Shows the token ring, like nodetool ring.") { try show($0, \.ring) },
+      .remote(
+        ["doctor"], "Reviews a node's configuration for risks and suggests fixes.",
+        options: [OptionRule(name: "--security", help: "Runs the security review, which is also the default.")],
         notes:
-          "NODE is its host id or address, as marquee status shows it; several, with commas between, leave at once.\n"
-          + "--force is for a datacenter or most of the disks lost at once: name all nodes that are gone.",
-        run: { arguments in
-          try Departure(arguments).remove(
-            arguments.words[0].split(separator: ",").map(String.init), isForced: arguments.has(force.name))
-        }),
+          "GOOD needs no action. LOOK depends on your network or setup. OPEN means that an unauthenticated client"
+          + " can get in, and makes the exit status 1.",
+        review),
+      .remote(
+        ["canary"], "Shows the results of a node's self-probes and their error budgets.",
+        notes: "Exits with 1 if a probe is failing or has exceeded its error budget.", canary),
+      .remote(
+        ["schema", "apply"], "Creates the services' keyspace and tables, or upgrades them.",
+        options: [OptionRule(name: "--dry-run", help: "Prints the statements without running them.")],
+        notes:
+          "The schema is that of the release that the node runs. Once the keyspace exists, the cluster adds missing"
+          + " tables and columns automatically; this command also resets the tables' options.",
+        applySchema),
+      .remote(
+        ["decommission"], "Removes a live node: it streams its data to the others and stops.",
+        options: [trialDeparture],
+        notes:
+          "The node named by --node is the one that leaves. It serves clients until its rows and media have been"
+          + " copied. Its data directory is not deleted."
+      ) { try Departure($0).decommission() },
+      .remote(
+        ["removenode"], "Removes a dead node: its data is streamed from the other replicas.", positions: ["NODE"],
+        options: [trialDeparture, force],
+        notes:
+          "NODE is a host ID or IP address from `marquee status`, or a comma-separated list of them. Use --force"
+          + " after losing a datacenter or most disks at once, and name every lost node."
+      ) { arguments in
+        try Departure(arguments).remove(
+          arguments.words[0].split(separator: ",").map(String.init), isForced: arguments.has(force.name))
+      },
     ]
   }
 
-  private static func applySchema(_ arguments: Arguments) throws -> Int32 {
-    let client = try APIClient(arguments, scope: "operations", port: 10_000)
-    let isTrial = arguments.has("--dry-run")
-    let told = try RealLoop.run { world in
-      let url = "http://\(client.node)/schema"
-      return try await client.send(
-        FetchRequest(isTrial ? .get : .post, url, headers: client.headers(world)), "the schema", world: world)
+  private static func applySchema(_ arguments: Arguments) throws -> CommandResult {
+    let result = try operate(arguments.has("--dry-run") ? .get : .post, "/schema", arguments, "the schema")
+    let statements = (result["statements"]?.array ?? []).map { "\($0.string ?? "");" }
+    let obstacles = (result["obstacles"]?.array ?? []).compactMap(\.string)
+    guard obstacles.isEmpty else {
+      Marquee.complain("schema apply: cannot apply the schema: \(obstacles.joined(separator: "; "))")
+      return CommandResult(result, lines: statements, status: 1)
     }
-    for statement in told["statements"]?.array ?? [] { print("\(statement.string ?? "");") }
-    let obstacles = (told["obstacles"]?.array ?? []).compactMap(\.string)
-    guard obstacles.isEmpty else { throw CommandFailure("in the way: \(obstacles.joined(separator: "; "))") }
-    if told["statements"]?.array?.isEmpty ?? true { print("-- the services' tables are as this release needs them") }
-    return 0
+    return CommandResult(result, lines: statements.isEmpty ? ["-- the schema is up to date"] : statements)
   }
 
-  private static func show(_ arguments: Arguments, _ text: (RingText) -> String) throws -> Int32 {
+  private static func show(_ arguments: Arguments, _ text: (RingText) -> String) throws -> CommandResult {
     let report = try read(RingReport.path, arguments, RingReport.init)
-    print(text(RingText(report: report)), terminator: "")
-    return 0
+    let ring = RingText(report: report)
+    return CommandResult(ring.json, text(ring))
   }
 
-  private static func review(_ arguments: Arguments) throws -> Int32 {
-    let findings = try read(SecurityReview.path, arguments, SecurityReview.init).findings
+  private static func review(_ arguments: Arguments) throws -> CommandResult {
+    let (json, findings) = try read(SecurityReview.path, arguments) { json in
+      SecurityReview(json).map { (json, $0.findings) }
+    }
+    var text = ""
     for finding in findings {
       let state = finding.state.rawValue.uppercased()
       let head = state + String(repeating: " ", count: 6 - state.count)
-      print(TextTable.wrapped(head, "\(finding.subject): \(finding.text)"), terminator: "")
-      if !finding.remedy.isEmpty { print(TextTable.wrapped("      ", finding.remedy), terminator: "") }
+      text += TextTable.wrapped(head, "\(finding.subject): \(finding.text)")
+      if !finding.remedy.isEmpty { text += TextTable.wrapped("      ", finding.remedy) }
     }
-    return findings.contains { $0.state == .open || $0.state == .fail } ? 1 : 0
+    return CommandResult(json, text, status: findings.contains { $0.state == .open || $0.state == .fail } ? 1 : 0)
   }
 
-  private static func canary(_ arguments: Arguments) throws -> Int32 {
+  private static func canary(_ arguments: Arguments) throws -> CommandResult {
     let report = try read("/canary", arguments, missing: "has no canary: set canary: true in its configuration") { $0 }
     let probes = report["probes"]?.array ?? []
     let rows = probes.map { probe in
       ["name", "count", "failures", "budget_left", "state"].map { probe[$0]?.string ?? probe[$0]?.text ?? "" }
     }
-    print(report["objective"]?.string ?? "")
-    print(TextTable.lines([["Probe", "Made", "Failed", "Budget left", "Now"]] + rows).joined(separator: "\n"))
+    let table = TextTable.lines([["Probe", "Made", "Failed", "Budget left", "Now"]] + rows)
     let isFailing = probes.contains { $0["state"]?.string?.hasPrefix("fails") == true }
-    return isFailing || probes.contains { ($0["budget_left"]?.integer ?? 0) < 0 } ? 1 : 0
+    let isOverBudget = probes.contains { ($0["budget_left"]?.integer ?? 0) < 0 }
+    return CommandResult(
+      report, lines: [report["objective"]?.string ?? ""] + table, status: isFailing || isOverBudget ? 1 : 0)
   }
 
   /// What a node's admin endpoint has at a path.
@@ -112,35 +106,25 @@ extension Command {
   static func read<Report: Sendable>(
     _ path: String, _ arguments: Arguments, missing: String? = nil, _ report: @escaping (JSON) -> Report?
   ) throws -> Report {
-    let endpoint = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 10_000, option: "--node")
-    let identity = try reader(arguments, of: endpoint)
+    let settings = try ConnectionSettings(arguments)
+    let connection = try settings.connection(to: .admin)
+    let client = APIClient(connection, try settings.readingIdentity(for: connection), scope: "operations")
     return try RealLoop.run { world in
-      let headers = identity.headers(scope: "operations", world)
-      let response: FetchResponse
-      do {
-        response = try await world.fetch.send(FetchRequest(.get, "http://\(endpoint)\(path)", headers: headers))
-      } catch {
-        let hint = arguments.has("--node") ? "" : "; --node asks another node"
-        throw CommandFailure("\(endpoint) does not answer: \(error)\(hint)")
+      let request = FetchRequest(.get, client.url(path), headers: client.headers(world))
+      let response = try await connection.send(request, world: world)
+      if response.status == 404, let missing {
+        throw CommandFailure("\(client.node) \(connection.portAdvice.map { "has no \(path); \($0)" } ?? missing)")
       }
-      if response.status == 404, let missing { throw CommandFailure("\(endpoint) \(missing)") }
-      guard response.isSuccess, let json = try? JSON(parsing: response.body), let report = report(json) else {
-        let isRefused = response.status == 401 || response.status == 403
+      let json = try? JSON(parsing: response.body)
+      guard response.isSuccess, let report = json.flatMap(report) else {
+        let advice = client.advice(status: response.status) ?? json?["detail"]?.string
         throw CommandFailure(
-          "\(endpoint) answered \(response.status) for \(path)"
-            + (isRefused
-              ? ": --secret-file names the cluster's token secret (token_secret_file in each node's configuration)"
-              : ""))
+          "\(client.node) returned HTTP \(response.status) for \(path);"
+            + " \(advice ?? "check that this is a node's admin listener")"
+        )
       }
       return report
     }
-  }
-
-  /// A node on loopback is read without a token: there need not be a secret.
-  private static func reader(_ arguments: Arguments, of endpoint: Endpoint) throws -> Identity {
-    let mayDoWithout = InternetAddress.isLoopback(endpoint.host) || !Files.exists(usualSecretFile)
-    let isNamed = arguments.has("--secret-file") || Identity.staffToken != nil
-    return mayDoWithout && !isNamed ? .anonymous : try Identity(arguments)
   }
 }
 
@@ -152,39 +136,52 @@ struct Departure {
   /// Nobody is to leave: it is only said what would be.
   private var isTrial = false
 
-  /// - Parameter arguments: with `--node`, the admin endpoint that is asked, and `--secret-file`.
+  /// The admin listeners of other nodes by IP address, where their configurations are known.
+  var peers: [String: Connection] = [:]
+
+  /// - Parameter arguments: with the connection options of the node that is asked.
   init(_ arguments: Arguments) throws {
-    client = try APIClient(arguments, scope: "operations", port: 10_000)
+    client = try APIClient(arguments, scope: "operations", listener: .admin)
     isTrial = arguments.has(Command.trialDeparture.name)
   }
 
-  init(node: Endpoint, secretFile: String) throws {
-    client = APIClient(node: node, .secret(try Command.bearerTokens(secretFile: secretFile)), scope: "operations")
+  /// For a node on this machine.
+  init(_ configuration: Configuration) throws {
+    guard let tokens = BearerTokens(secret: configuration.tokenSecret) else {
+      throw CommandFailure("removing a node requires a token secret; set token_secret_file in its configuration")
+    }
+    client = APIClient(configuration.adminConnection, .secret(tokens), scope: "operations")
   }
 
-  init(node: Endpoint, secret: [UInt8]) throws {
-    guard let tokens = BearerTokens(secret: secret) else {
-      throw CommandFailure("the configuration names no token_secret_file: without it no node can be asked to leave")
+  /// - Throws: with the cause, where the node does not report its ring.
+  func ring(_ world: World) async throws -> RingReport {
+    guard let report = RingReport(try await client.get(RingReport.path, "the ring", world: world)) else {
+      throw CommandFailure("\(client.node) returned an invalid ring; check that this is a node's admin listener")
     }
-    client = APIClient(node: node, .secret(tokens), scope: "operations")
+    return report
+  }
+
+  static func result(removed addresses: [String]) -> CommandResult {
+    let text = "\(addresses.joined(separator: ", ")) \(addresses.count == 1 ? "has" : "have") left the cluster"
+    return CommandResult(.object(["removed": .strings(addresses)]), text)
   }
 
   /// The node that is asked.
-  func decommission() throws -> Int32 {
+  func decommission() throws -> CommandResult {
     try RealLoop.run { world in
       let probe = Probe(world: world, client.identity)
       if isTrial {
-        guard let report = await probe.ring(client.node) else { throw CommandFailure("\(client.node) does not answer") }
+        let report = try await ring(world)
         return try await tryOut(world, [report.hostID], report)
       }
       try await ask(world, "local")
       var last: RingReport?
       var notes = WaitingNotes()
-      while let report = await probe.ring(client.node) {
+      while let report = await probe.ring(client.connection) {
         guard let own = report.lines.first(where: { $0.state == .leaving && $0.hostID == report.hostID }) else {
-          throw CommandFailure("\(client.node) leaves no more: its log says why")
+          throw CommandFailure("\(client.node) is no longer leaving; see its log")
         }
-        if last == nil { Console.out("\(own.address) is leaving: others fetch its rows\n") }
+        if last == nil { Console.out("\(own.address) is leaving: streaming its data to the other nodes\n") }
         last = report
         notes.tell(report, world)
         try await world.spawner.sleep(Self.pollInterval)
@@ -192,69 +189,66 @@ struct Departure {
       // It has stopped. Whether that was the end, the others know.
       let leaving = last?.lines.first { $0.hostID == last?.hostID }
       for other in last?.lines ?? [] where other.isUp && other.hostID != leaving?.hostID {
-        guard let report = await probe.ring(Endpoint(other.address, client.node.port)) else { continue }
+        var sameSettings = client.connection
+        sameSettings.endpoint.host = other.address
+        guard let report = await probe.ring(peers[other.address] ?? sameSettings) else { continue }
         guard !report.lines.contains(where: { $0.hostID == leaving?.hostID }) else { break }
-        print("\(leaving?.address ?? client.node.host) has left the cluster")
-        return 0
+        return Self.result(removed: [leaving?.address ?? client.node.host])
       }
-      throw CommandFailure("\(client.node) does not answer, and has not left as far as others say: start it again")
+      throw CommandFailure(
+        "\(client.node) stopped responding, and no other node confirms that it has left; if `marquee status` on"
+          + " another node still lists it, start it again"
+      )
     }
   }
 
   /// Whether the node that is asked knows a member at an address.
   func knows(_ address: String) throws -> Bool {
-    try RealLoop.run { world in
-      guard let report = await Probe(world: world, client.identity).ring(client.node) else {
-        throw CommandFailure("\(client.node) does not answer")
-      }
-      return report.lines.contains { $0.address == address }
-    }
+    try RealLoop.run { world in try await ring(world).lines.contains { $0.address == address } }
   }
 
   /// - Parameters:
   ///   - names: dead nodes' host ids or addresses.
   ///   - isForced: they leave even where too few copies are left.
-  func remove(_ names: [String], isForced: Bool = false) throws -> Int32 {
+  func remove(_ names: [String], isForced: Bool = false) throws -> CommandResult {
     try RealLoop.run { world in
       let probe = Probe(world: world, client.identity)
-      guard let report = await probe.ring(client.node) else { throw CommandFailure("\(client.node) does not answer") }
+      let report = try await ring(world)
       let lines = try names.map { name in
         let found = report.lines.filter { $0.hostID == name || $0.address == name }
         guard let line = found.first(where: { !$0.isUp }) ?? found.first else {
-          throw CommandFailure("the cluster has no node \(name): marquee status lists them")
+          throw CommandFailure("the cluster has no node \(name); see `marquee status`")
         }
         return line
       }
       let hosts = lines.map(\.hostID)
       if isTrial { return try await tryOut(world, hosts, report) }
       try await ask(world, hosts.joined(separator: ","), under: isForced ? "lost-members" : "members")
-      let (subject, verb) = (
-        lines.map(\.address).joined(separator: ", "), lines.count == 1 ? ("is", "has") : ("are", "have")
-      )
-      Console.out("\(subject) \(verb.0) leaving: others fetch the rows\n")
+      let subject = lines.map(\.address).joined(separator: ", ")
+      Console.out("\(subject) \(lines.count == 1 ? "is" : "are") leaving: streaming data from the other replicas\n")
       var notes = WaitingNotes()
       while true {
-        guard let report = await probe.ring(client.node) else {
-          throw CommandFailure("\(client.node) does not answer any more; marquee status says who has left")
+        guard let report = await probe.ring(client.connection) else {
+          throw CommandFailure(
+            "\(client.node) stopped responding; run `marquee status` on another node to see the result")
         }
         let left = report.lines.filter { hosts.contains($0.hostID) }
         if left.isEmpty { break }
         if left.contains(where: { $0.state != .leaving }) {
-          throw CommandFailure("\(subject) did not leave: the nodes' logs say why")
+          throw CommandFailure("\(subject) did not leave; see the nodes' logs")
         }
         notes.tell(report, world)
         try await world.spawner.sleep(Self.pollInterval)
       }
-      print("\(subject) \(verb.1) left the cluster")
-      return 0
+      return Self.result(removed: lines.map(\.address))
     }
   }
 
   /// Says what each node would own without these, if they may leave now.
-  func tryOut(_ world: World, _ hosts: [String], _ report: RingReport) async throws -> Int32 {
+  func tryOut(_ world: World, _ hosts: [String], _ report: RingReport) async throws -> CommandResult {
     try await ask(world, hosts.joined(separator: ","), .get)
-    print(RingText(report: report).shares(without: Set(hosts)), terminator: "")
-    return 0
+    let ring = RingText(report: report)
+    return CommandResult(ring.sharesJSON(without: Set(hosts)), ring.shares(without: Set(hosts)))
   }
 
   /// - Parameters:
@@ -264,17 +258,7 @@ struct Departure {
   func ask(
     _ world: World, _ hosts: String, _ method: FetchMethod = .delete, under folder: String = "members"
   ) async throws {
-    let request = FetchRequest(method, "http://\(client.node)/\(folder)/\(hosts)", headers: client.headers(world))
-    _ = try await client.send(request, "the node's leaving", world: world)
-  }
-}
-
-extension Endpoint {
-  /// `ADDRESS` or `ADDRESS:PORT`.
-  static func named(_ text: String, port: UInt16, option: String) throws(UsageFailure) -> Endpoint {
-    if let endpoint = Endpoint(text) { return endpoint }
-    let isAddress = !text.isEmpty && text.utf8.allSatisfy { Hex.digit($0) != nil || $0 == 0x2E || $0 == 0x3A }
-    guard isAddress else { throw UsageFailure(message: "\(option) wants ADDRESS or ADDRESS:PORT, not \(text)") }
-    return Endpoint(text, port)
+    let request = FetchRequest(method, client.url("/\(folder)/\(hosts)"), headers: client.headers(world))
+    _ = try await client.send(request, "the removal", world: world)
   }
 }

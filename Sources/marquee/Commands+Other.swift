@@ -1,78 +1,76 @@
-// `marquee token`, `version`, `help`.
+// `marquee token`, `version`, `nodetool`.
 
 import Base
 import Crypto
 import World
 
 extension Command {
-  static var usualSecretFile: String { Files.absolute(".marquee/token-secret") }
-  static let secretFile = OptionRule(
-    name: "--secret-file", value: "FILE", help: "the cluster's token secret (default: .marquee/token-secret)")
+  private static let scopes = ["content", "support", "operations", "metrics"]
 
   static var otherCommands: [Command] {
     [
-      Command(
-        words: ["token"], summary: "mints a bearer token (HS256) for a user of the HTTP API",
+      .reporting(
+        ["token"], "Creates a bearer token (HS256) for the HTTP API or the admin listener.",
         options: [
-          OptionRule(name: "--user", value: "UUID", help: "whose token it is", isRequired: true), secretFile,
-          OptionRule(name: "--hours", value: "N", help: "how long it is good for (default: 24)"),
-          OptionRule(name: "--scope", value: "WORDS", help: "what it permits besides, such as content"),
+          OptionRule(name: "--user", value: "UUID", help: "The account that the token is for. Optional with --scope."),
+          OptionRule(
+            name: "--scope", value: "LIST", help: "What the token permits: \(scopes.joined(separator: ", "))."),
+          OptionRule(name: "--hours", value: "N", help: "How long the token is valid (default: 24)."),
+          ConnectionSetting.secretFile.option, .context,
         ],
-        run: token),
-      Command(
-        words: ["version"], summary: "prints the version, the commit, and the newest data format and feature level",
-        run: { _ in
-          print("marquee \(Marquee.version)")
-          print("commit \(Marquee.commit)")
-          print("format \(FeatureLevel.newest) (opens formats 1 to \(FeatureLevel.newest))")
-          print(
-            "level \(FeatureLevel.newest) (runs at feature levels \(FeatureLevel.initial) to \(FeatureLevel.newest))")
-          return 0
-        }),
-      Command(
-        words: ["nodetool"], summary: "says what one of nodetool's commands is called here", positions: ["[COMMAND]"],
-        notes: "Here, and what it is to nodetool:\n\n\(Nodetool.text.dropLast())",
-        run: { arguments in
-          guard let name = arguments.words.first else { return Marquee.help(["nodetool"]) }
-          guard let answer = Nodetool.answer(to: name) else {
-            throw CommandFailure("\(name) is none of the names that are known; marquee help nodetool lists them")
-          }
-          print(answer)
-          return 0
-        }),
-      Command(
-        words: ["help"], summary: "lists the commands, or says more about one", positions: ["[COMMAND]", "[WORD]"],
-        run: { Marquee.help($0.words) }),
+        notes:
+          "The scope metrics permits only GET /metrics. For Prometheus:\n  marquee token --scope metrics --hours"
+          + " 8760 > metrics-token",
+        token),
+      .reporting(["version"], "Prints the version, the commit, and the newest data format and feature level.") { _ in
+        let newest = FeatureLevel.newest
+        return CommandResult(
+          .object([
+            "version": .string(Marquee.version), "commit": .string(Marquee.commit),
+            "data_format": .integer(Int64(newest.number)), "feature_level": .integer(Int64(newest.number)),
+            "oldest_feature_level": .integer(Int64(FeatureLevel.initial.number)),
+          ]),
+          lines: [
+            "marquee \(Marquee.version)", "commit \(Marquee.commit)", "format \(newest) (opens formats 1 to \(newest))",
+            "level \(newest) (runs at feature levels \(FeatureLevel.initial) to \(newest))",
+          ])
+      },
+      .reporting(
+        ["nodetool"], "Shows the equivalent of a nodetool command.", positions: ["[COMMAND]"],
+        notes: "Each equivalent, followed by the nodetool commands that it replaces:\n\n\(Nodetool.text.dropLast())"
+      ) { arguments in
+        guard let name = arguments.words.first else { return CommandResult(Nodetool.json(of: nil), Nodetool.text) }
+        guard let answer = Nodetool.answer(to: name) else {
+          throw CommandFailure("unknown nodetool command \(name); see `marquee help nodetool`")
+        }
+        return CommandResult(Nodetool.json(of: name), answer)
+      },
     ]
   }
 
-  private static func token(_ arguments: Arguments) throws -> Int32 {
-    let text = arguments.text("--user") ?? ""
-    guard let user = UUID(text) else { throw UsageFailure(message: "--user wants a UUID, not \(text)") }
+  private static func token(_ arguments: Arguments) throws -> CommandResult {
+    let wanted = (arguments.text("--scope") ?? "").split { $0 == " " || $0 == "," }.map(String.init)
+    if let unknown = wanted.first(where: { !scopes.contains($0) }) {
+      throw UsageFailure(message: "unknown scope \(unknown); choose from: \(scopes.joined(separator: ", "))")
+    }
+    var subject = Identity.person
+    if let text = arguments.text("--user") {
+      guard let user = UUID(text) else { throw UsageFailure(message: "--user must be a UUID, not \(text)") }
+      subject = "\(user)"
+    } else if wanted.isEmpty {
+      throw UsageFailure(message: "pass --user UUID for a viewer's token, or --scope for a staff or metrics token")
+    }
     let hours = try arguments.integer("--hours", in: 1...24 * 366, default: 24)
-    let scopes = (arguments.text("--scope") ?? "").split(separator: " ").map(String.init)
-    let bearerTokens = try bearerTokens(arguments)
+    let bearerTokens = try BearerTokens(secretFile: ConnectionSettings(arguments).secretFile)
     let now = try RealLoop.run { world in world.clock.wallSeconds }
-    print(
-      bearerTokens.mint(
-        BearerClaims(
-          subject: "\(user)", audience: BearerTokens.apiAudience, issuedAt: now,
-          expiresAt: now + Int64(hours) * 3600, scopes: scopes)))
-    return 0
-  }
-
-  /// Mints under the secret that the words name.
-  static func bearerTokens(_ arguments: Arguments) throws -> BearerTokens {
-    try bearerTokens(secretFile: arguments.text("--secret-file").map(Files.absolute) ?? usualSecretFile)
-  }
-
-  static func bearerTokens(secretFile path: String) throws -> BearerTokens {
-    guard Files.exists(path) else {
-      throw CommandFailure("\(path) is not there: --secret-file names the token-secret in the cluster's directory")
-    }
-    guard let bearerTokens = BearerTokens(secret: try ConfigurationReader.secret(at: path)) else {
-      throw CommandFailure("\(path) is too short for a secret")
-    }
-    return bearerTokens
+    let expiry = now + Int64(hours) * 3600
+    let token = bearerTokens.mint(
+      BearerClaims(
+        subject: subject, audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: expiry, scopes: wanted))
+    return CommandResult(
+      .object([
+        "access_token": .string(token), "subject": .string(subject), "scopes": .strings(wanted),
+        "expires_at_ms": .integer(expiry * 1000),
+      ]), token)
   }
 }

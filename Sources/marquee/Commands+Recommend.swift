@@ -7,50 +7,49 @@ import World
 extension Command {
   static var recommendCommands: [Command] {
     [
-      Command(
-        words: ["recommend", "evaluate"], summary: "measures the recommender on viewings of which some are held back",
+      .reporting(
+        ["recommend", "evaluate"], "Measures the recommendation methods on held-out viewings.",
         options: [
-          OptionRule(name: "--train", value: "FILE", help: "viewings to learn from", isRequired: true),
-          OptionRule(name: "--test", value: "FILE", help: "viewings to be found", isRequired: true),
+          OptionRule(name: "--train", value: "FILE", help: "The viewings to train on.", isRequired: true),
+          OptionRule(name: "--test", value: "FILE", help: "The held-out viewings to predict.", isRequired: true),
           OptionRule(
             name: "--core", value: "N",
-            help: "how many of the most watched titles EASE solves together (default: \(EASESettings().coreTitles))"),
+            help: "How many of the most watched titles EASE solves together (default: \(EASESettings().coreTitles))."),
         ],
-        notes: """
-          A line is a profile and a title with a tab between, and may have a weight in a third column. Recall@20 and \
-          NDCG@10 are means over the test's profiles. What a profile has seen is never recommended to it. Then come \
-          the CPU seconds of the training, the microseconds of a median answer, and the recommender's megabytes.
-          """,
-        run: evaluateRecommender),
-      Command(
-        words: ["recommend", "status"], summary: "the recommender that nodes answer with, and how good it is",
-        options: [admin, secretFile],
-        run: { arguments in
-          print(describe(recommender: try operate(.get, "/recommender", arguments, "the recommender")))
-          return 0
-        }),
-      Command(
-        words: ["recommend", "train"], summary: "has a node learn from all viewings now, and waits for it",
-        options: [admin, secretFile],
-        notes: "Nodes train by themselves as viewings come; those that plain CQL has written, every six hours.",
-        run: trainRecommender),
+        notes:
+          "Each line has a profile, a title and optionally a weight, separated by tabs. Recall@20 and NDCG@10 are"
+          + " means over the test profiles. Titles that a profile has seen are never recommended to it. The other"
+          + " columns are the training's CPU seconds, the median latency in microseconds and the model's size in"
+          + " megabytes.",
+        evaluateRecommender),
+      .remote(["recommend", "status"], "Shows the current recommendation model and its accuracy.") { arguments in
+        let report = try operate(.get, "/recommender", arguments, "the recommender")
+        return CommandResult(report, describe(recommender: report))
+      },
+      .remote(
+        ["recommend", "train"], "Trains the recommendation model now and waits for the result.",
+        notes:
+          "Nodes also train automatically as viewings arrive. Viewings written directly over CQL are picked up every"
+          + " six hours.",
+        trainRecommender),
     ]
   }
 
-  private static func trainRecommender(_ arguments: Arguments) throws -> Int32 {
+  private static func trainRecommender(_ arguments: Arguments) throws -> CommandResult {
     _ = try operate(.post, "/recommender/training", arguments, "the training")
     for _ in 0..<3600 {
       try RealLoop.run { world in try await world.spawner.sleep(.milliseconds(500)) }
       let report = try operate(.get, "/recommender", arguments, "the recommender")
       if report["is_training"] == true { continue }
-      print(describe(recommender: report))
-      return 0
+      return CommandResult(report, describe(recommender: report))
     }
-    throw CommandFailure("it has not ended in half an hour; `marquee status` says whether most nodes are up")
+    throw CommandFailure("training did not finish in 30 minutes; check with `marquee status` that most nodes are up")
   }
 
   private static func describe(recommender report: JSON) -> String {
-    guard let version = report["version"]?.integer else { return "none yet: nodes train once something was watched" }
+    guard let version = report["version"]?.integer else {
+      return "no model yet: training starts once something has been watched"
+    }
     func number(_ name: String) -> Int64 { report[name]?.integer ?? 0 }
     let rows = (report["measures"]?.array ?? []).map { one in
       [one["method"]?.string ?? ""]
@@ -66,21 +65,25 @@ extension Command {
 
   private static let maxViewingBytes = 1 << 30
 
-  private static func evaluateRecommender(_ arguments: Arguments) throws -> Int32 {
+  private static func evaluateRecommender(_ arguments: Arguments) throws -> CommandResult {
     var ease = EASESettings()
     ease.coreTitles = try arguments.integer("--core", in: 1...32_768, default: ease.coreTitles)
     let split = RecommendSplit(train: try viewings(arguments, "--train"), test: try viewings(arguments, "--test"))
     let methods: [(String, Recommender.Method)] = [
       ("popularity", .popularity), ("neighbours", .neighbours(NeighbourSettings())), ("EASE", .ease(ease)),
     ]
-    let rows = try RealLoop.run { world in
+    let results = try RealLoop.run { world in
       methods.map { name, method in
-        [name] + split.evaluate(method, cpuSeconds: cpuSeconds) { world.clock.exactNow.nanoseconds }
+        (name, split.evaluate(method, cpuSeconds: cpuSeconds) { world.clock.exactNow.nanoseconds })
       }
     }
-    print("\(split.viewings) viewings of \(split.titles) titles by \(split.profiles) profiles")
-    for line in TextTable.lines([["method"] + RecommendSplit.columns] + rows) { print(line) }
-    return 0
+    let json = JSON.object([
+      "viewings": .count(split.viewings), "titles": .count(split.titles), "profiles": .count(split.profiles),
+      "methods": .array(results.map { JSON.object(["method": .string($0)]).adding($1.members) }),
+    ])
+    let table = TextTable.lines([["method"] + RecommendSplit.columns] + results.map { [$0] + $1.cells })
+    return CommandResult(
+      json, lines: ["\(split.viewings) viewings of \(split.titles) titles by \(split.profiles) profiles"] + table)
   }
 
   private static func viewings(_ arguments: Arguments, _ option: String) throws -> [RecommendSplit.Line] {
@@ -89,7 +92,7 @@ extension Command {
     do throws(BadLine) {
       return try RecommendSplit.lines(bytes)
     } catch {
-      throw CommandFailure("\(path): line \(error.number) is no profile and title with a tab between")
+      throw CommandFailure("\(path): line \(error.number) must have a profile and a title, separated by a tab")
     }
   }
 }

@@ -9,31 +9,30 @@ import World
 extension Command {
   static var searchCommands: [Command] {
     [
-      Command(
-        words: ["search-bench"], summary: "times queries over a catalogue in memory",
+      .reporting(
+        ["search-bench"], "Times search queries on an in-memory catalogue.",
         options: [
-          OptionRule(name: "--catalog", value: "FILE", help: "titles, one JSON object a line", isRequired: true),
-          OptionRule(name: "--queries", value: "FILE", help: "queries, one JSON object a line", isRequired: true),
+          OptionRule(name: "--catalog", value: "FILE", help: "The titles, as NDJSON.", isRequired: true),
+          OptionRule(name: "--queries", value: "FILE", help: "The queries, as NDJSON.", isRequired: true),
         ],
-        notes: """
-          A title has id, title, year, cast, genres and synopsis. A query has text, and may have limit, facets, and
-          complete: the last word is typed to its end. The first line of output is about the index; then comes one for
-          each query, with the microseconds of the fastest of three passes.
-          """,
-        run: searchBench)
+        notes:
+          "A title has id, title, year, cast, genres and synopsis. A query has text, and optionally limit, facets"
+          + " and complete (the last word is not a prefix). The first line of output describes the index. Each"
+          + " further line is one query, with the microseconds of the fastest of three passes.",
+        searchBench)
     ]
   }
 
   private static let maxCatalogBytes = 1 << 30
 
-  private static func searchBench(_ arguments: Arguments) throws -> Int32 {
+  private static func searchBench(_ arguments: Arguments) throws -> CommandResult {
     let titles = try jsonLines(arguments.text("--catalog") ?? "").map(SearchBench.document)
     let queries = try jsonLines(arguments.text("--queries") ?? "").map(SearchBench.query)
     let lines = try RealLoop.run { world in
       SearchBench.run(titles, queries, cpuSeconds: cpuSeconds) { world.clock.exactNow.nanoseconds }
     }
-    for line in lines { print(line.text) }
-    return 0
+    return CommandResult(
+      .object(["index": lines[0], "queries": .array(Array(lines.dropFirst()))]), lines: lines.map(\.text))
   }
 
   private static func jsonLines(_ path: String) throws -> [JSON] {

@@ -6,12 +6,9 @@ import World
 
 extension Command {
   static var shotsCommand: Command {
-    Command(
-      words: ["shots"], summary: "lists the cuts, dissolves and fades of a clip", positions: ["FILE"],
-      options: [
-        OptionRule(name: "--rate", value: "N", help: "about how many frames a second it has (default: 24)"),
-        OptionRule(name: "--json", help: "prints JSON"),
-      ]
+    .reporting(
+      ["shots"], "Lists the cuts, dissolves and fades in a video file.", positions: ["FILE"],
+      options: [OptionRule(name: "--rate", value: "N", help: "The video's approximate frame rate (default: 24).")]
     ) { arguments in
       let rate = try arguments.integer("--rate", in: 1...120, default: 24)
       let found = try shots(of: Files.absolute(arguments.words[0]), rate: Double(rate))
@@ -23,9 +20,8 @@ extension Command {
         found.transitions.map { ["frame \($0.frame)", ContentText.minutes(Int64($0.frame / rate)), $0.kind.rawValue] })
       let all =
         "\(found.transitions.count + 1) shots in \(found.frameCount) frames;"
-        + " an encode joins those under a second to others, and divides those over five"
-      print(arguments.has("--json") ? json.text : (lines + [all]).joined(separator: "\n"))
-      return 0
+        + " an encode merges shots shorter than one second and splits those longer than five"
+      return CommandResult(json, lines: lines + [all])
     }
   }
 

@@ -8,25 +8,27 @@ extension Command {
   static var simulatorCommands: [Command] {
     [
       Command(
-        words: ["sim"], summary: "simulates a cluster under faults and checks that nothing acknowledged is lost",
+        words: ["sim"], summary: "Simulates a cluster under faults and checks its guarantees.",
         options: [
-          OptionRule(name: "--seed", value: "S", help: "the first run's seed (default: 1)"),
-          OptionRule(name: "--runs", value: "N", help: "how many seeds in a row (default: 1)"),
-          OptionRule(name: "--minutes", value: "M", help: "instead: seeds in a row until so many minutes have passed"),
-          OptionRule(name: "--seeds", value: "FILE", help: "instead: the seeds in a file, one a line"),
-          OptionRule(name: "--jobs", value: "J", help: "processes side by side (default: 1)"),
-          OptionRule(name: "--workloads", value: "LIST", help: "these workloads alone, with commas between"),
-          OptionRule(name: "--faults", value: "LIST", help: "these faults alone, or `none`"),
-          OptionRule(name: "--levels", value: "MIX", help: "quorum, oneAndAll, local or any for all requests"),
-          OptionRule(name: "--joins", value: "N", help: "so many nodes join meanwhile"),
-          OptionRule(name: "--moves", value: "N", help: "so many nodes leave or lose their disks, and come back empty"),
-          OptionRule(name: "--respreads", value: "N", help: "so many times the tables get more copies or fewer"),
-          OptionRule(name: "--log", help: "prints what the nodes log, and the faults, with the virtual time"),
-          OptionRule(name: "--first-failure", help: "no further seed after one that failed"),
-          OptionRule(name: "--sometimes", help: "fails if a rare path was never reached, and counts them all"),
+          OptionRule(name: "--seed", value: "S", help: "The seed of the first run (default: 1)."),
+          OptionRule(name: "--runs", value: "N", help: "The number of consecutive seeds to run (default: 1)."),
+          OptionRule(name: "--minutes", value: "M", help: "Runs consecutive seeds for this long, instead of --runs."),
+          OptionRule(
+            name: "--seeds", value: "FILE", help: "Runs the seeds in this file, one per line, instead of --runs."),
+          OptionRule(name: "--jobs", value: "J", help: "The number of parallel processes (default: 1)."),
+          OptionRule(name: "--workloads", value: "LIST", help: "Runs only these workloads (comma-separated)."),
+          OptionRule(name: "--faults", value: "LIST", help: "Injects only these faults, or none."),
+          OptionRule(name: "--levels", value: "MIX", help: "The consistency levels: quorum, oneAndAll, local or any."),
+          OptionRule(name: "--joins", value: "N", help: "The number of nodes that join during a run."),
+          OptionRule(
+            name: "--moves", value: "N", help: "The number of nodes that leave or lose their disks, and return empty."),
+          OptionRule(name: "--respreads", value: "N", help: "The number of replication factor changes."),
+          OptionRule(name: "--log", help: "Prints the nodes' logs and the faults, in virtual time."),
+          OptionRule(name: "--first-failure", help: "Stops after the first seed that fails."),
+          OptionRule(name: "--sometimes", help: "Counts the rare code paths, and fails if one was never reached."),
         ],
         notes:
-          "A seed's run is the same each time, to the byte of every file; its line begins with one hash of it all.",
+          "A seed always gives the same run, down to the bytes of every file. Each run's line starts with its hash.",
         run: simulate)
     ]
   }
@@ -45,6 +47,6 @@ extension Command {
     unsafe setenv(name, "1", 1)
     var words = unsafe CommandLine.arguments.map { unsafe strdup($0) } + [nil]
     unsafe execv("/proc/self/exe", &words)
-    throw CommandFailure("cannot start itself again (errno \(errno))")
+    throw CommandFailure("cannot re-execute the binary (errno \(errno))")
   }
 }

@@ -1,35 +1,60 @@
 // `marquee size`: how large a cluster has to be.
 
+import Base
 import Sizing
 
 extension Command {
   static var sizeCommand: Command {
-    Command(
-      words: ["size"], summary: "the nodes, disk, CPU and network that so many subscribers need",
-      options: Assumption.allCases.map {
-        OptionRule(name: $0.option, value: "N", help: "\($0.meaning) (default: \($0.usual))")
-      }
-        + [
-          OptionRule(name: "--costs", value: "FILE", help: "from Tools/bench --services --output (default: built in)")
-        ],
-      notes: "Numbers may end in k, M, G, T or P.",
-      run: { arguments in
-        let costs = try Costs(arguments.text("--costs").map { try Files.read($0) } ?? Costs.builtIn)
-        var given: [Assumption: String] = [:]
-        for assumption in Assumption.allCases { given[assumption] = arguments.text(assumption.option) }
-        let size = try ClusterSize(costs, assuming: given)
-        print("Costs: \(costs.origin)\n")
-        printTable("Assumptions", Assumption.allCases.map { [$0.option, given[$0] ?? $0.usual, $0.meaning] })
-        printSize(size)
-        return 0
-      })
+    let assumptions = Assumption.allCases.map { assumption in
+      let meaning = assumption.meaning.prefix(1).uppercased() + assumption.meaning.dropFirst()
+      return OptionRule(name: assumption.option, value: "N", help: "\(meaning) (default: \(assumption.usual)).")
+    }
+    let costs = OptionRule(
+      name: "--costs", value: "FILE", help: "Measured costs from Tools/bench --services --output (default: built in).")
+    return .reporting(
+      ["size"], "Estimates the nodes, disk, CPU and network for a number of subscribers.",
+      options: assumptions + [costs], notes: "Numbers may end in k, M, G, T or P."
+    ) { arguments in
+      let costs = try Costs(arguments.text("--costs").map { try Files.read($0) } ?? Costs.builtIn)
+      var given: [Assumption: String] = [:]
+      for assumption in Assumption.allCases { given[assumption] = arguments.text(assumption.option) }
+      let size = try ClusterSize(costs, assuming: given)
+      let rows = Assumption.allCases.map { [$0.option, given[$0] ?? $0.usual, $0.meaning] }
+      let assumed = rows.map { JSON.object(["option": .string($0[0]), "value": .string($0[1])]) }
+      return CommandResult(
+        json(of: size).adding(JSON.members(["costs": .string(costs.origin), "assumptions": .array(assumed)])),
+        "Costs: \(costs.origin)\n\n" + table("Assumptions", rows) + text(of: size))
+    }
   }
 
-  private static func printTable(_ heading: String, _ rows: [[String]]) {
-    print(([heading] + TextTable.lines(rows)).joined(separator: "\n  ") + "\n")
+  private static func table(_ heading: String, _ rows: [[String]]) -> String {
+    ([heading] + TextTable.lines(rows)).joined(separator: "\n  ") + "\n\n"
   }
 
-  private static func printSize(_ size: ClusterSize) {
+  private static func json(of size: ClusterSize) -> JSON {
+    let loads = size.loads.map { load -> JSON in
+      .object([
+        "name": .string(load.name), "per_second": .number(load.perSecond), "cores": .number(load.cores),
+        "client_bits_per_second": .number(load.clientBitsPerSecond),
+        "internode_bits_per_second": .number(load.internodeBitsPerSecond),
+      ])
+    }
+    let needs = size.needs.map { need -> JSON in
+      .object([
+        "resource": .string(need.resource), "amount": .number(need.amount), "unit": .string(need.unit),
+        "nodes": .number(need.nodes),
+      ])
+    }
+    return .object([
+      "datacenters": .number(size.datacenters), "nodes_per_datacenter": .number(size.nodes),
+      "machines_per_datacenter": .number(size.machines), "peak_streams": .number(size.streams), "loads": .array(loads),
+      "needs": .array(needs), "media_bytes": .number(size.mediaBytes),
+      "media_bits_per_second": .number(size.mediaBitsPerSecond),
+      "origin_bits_per_second": .number(size.originBitsPerSecond),
+    ])
+  }
+
+  private static func text(of size: ClusterSize) -> String {
     func bits(_ value: Double) -> String { Quantity.text(value, "bit/s") }
     func whole(_ value: Double) -> String { Int(exactly: value).map { "\($0)" } ?? Quantity.text(value) }
     let loads = size.loads.map {
@@ -38,21 +63,23 @@ extension Command {
         bits($0.internodeBitsPerSecond),
       ]
     }
-    printTable(
-      "At the peak of \(Quantity.text(size.streams)) streams: all requests, and what they cost one datacenter",
-      [["", "A second", "Cores", "With clients", "Between nodes"]] + loads)
-    printTable(
+    var text = table(
+      "At the peak of \(Quantity.text(size.streams)) streams: total request rates and their cost per datacenter",
+      [["", "Per second", "Cores", "With clients", "Between nodes"]] + loads)
+    text += table(
       "One datacenter needs",
       size.needs.map { [$0.resource, Quantity.text($0.amount, $0.unit), "nodes: \(whole($0.nodes))"] })
     for paragraph in [
       "In all: \(whole(size.nodes * size.datacenters)) nodes on \(whole(size.machines * size.datacenters)) machines,"
         + " \(whole(size.nodes)) on \(whole(size.machines)) in each datacenter.",
-      "Media, besides: \(Quantity.text(size.mediaBytes, "B")) in two copies; \(bits(size.mediaBitsPerSecond)) to"
+      "Media, in addition: \(Quantity.text(size.mediaBytes, "B")) in two copies; \(bits(size.mediaBitsPerSecond)) to"
         + " viewers, \(bits(size.originBitsPerSecond)) of it from the origin.",
-      "This is a straight line from three nodes. Not counted: gossip, which grows with the cluster; sign-ins, encoding"
+      "This extrapolates linearly from three nodes. Not counted: gossip, which grows with the cluster; sign-ins,"
+        + " encoding"
         + " and training; rows other than viewings and titles.",
     ] {
-      print(TextTable.wrapped("", paragraph), terminator: "")
+      text += TextTable.wrapped("", paragraph)
     }
+    return text
   }
 }

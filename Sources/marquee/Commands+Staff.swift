@@ -6,58 +6,49 @@ import World
 extension Command {
   static var staffCommands: [Command] {
     [
-      Command(
-        words: ["staff", "add"], summary: "adds a member of staff, with a password read from standard input",
-        positions: ["NAME", "ROLES"], options: [admin, secretFile],
-        notes: "ROLES, with commas between: content (titles and encodes), support (customers' accounts), operator"
-          + " (the cluster, licences and staff). A member who is there already gets the new password and roles.",
-        run: { arguments in
-          let roles = arguments.words[1].split(separator: ",").map { JSON.string(String($0)) }
-          let body = JSON.object(["password": try passwordText(), "roles": .array(roles)])
-          _ = try operate(
-            .put, "/staff/\(inPath(arguments.words[0]))", arguments, "the member", body: .bytes(body.utf8))
-          print("\(arguments.words[0]) can sign in: \(arguments.words[1])")
-          return 0
-        }),
-      Command(
-        words: ["staff", "list"], summary: "the members of staff and their roles", options: [admin, secretFile],
-        run: { arguments in
-          let members = try operate(.get, "/staff", arguments, "the staff")["members"]?.array ?? []
-          let rows = members.map { member -> [String] in
-            let roles = member["roles"]?.array ?? []
-            return [member["name"]?.string ?? "", roles.compactMap(\.string).joined(separator: ",")]
-          }
-          print(rows.isEmpty ? "nobody" : TextTable.lines(rows).joined(separator: "\n"))
-          return 0
-        }),
-      Command(
-        words: ["staff", "remove"], summary: "removes a member of staff", positions: ["NAME"],
-        options: [admin, secretFile],
-        run: { arguments in
-          _ = try operate(.delete, "/staff/\(inPath(arguments.words[0]))", arguments, "the member")
-          print("removed: \(arguments.words[0]), whose token ends within 15 minutes")
-          return 0
-        }),
-      Command(
-        words: ["staff", "sign-in"], summary: "prints a token for 15 minutes, for a password read from standard input",
-        positions: ["NAME"],
-        options: [OptionRule(name: "--node", value: "ADDRESS", help: "the node to ask (default: 127.0.0.1:8080)")],
-        notes: "Commands use it in place of the token secret:\n  export MARQUEE_TOKEN=$(marquee staff sign-in NAME)",
-        run: signIn),
+      .remote(
+        ["staff", "add"], "Adds a staff member. Reads the password from standard input.", positions: ["NAME", "ROLES"],
+        notes:
+          "ROLES is a comma-separated list of content (titles and encodes), support (customer accounts) and operator"
+          + " (the cluster, licences and staff). An existing member gets the new password and roles."
+      ) { arguments in
+        let name = arguments.words[0]
+        let roles = JSON.strings(arguments.words[1].split(separator: ",").map(String.init))
+        let body = JSON.object(["password": try passwordText(), "roles": roles])
+        _ = try operate(.put, "/staff/\(inPath(name))", arguments, "the staff member", body: .bytes(body.utf8))
+        return CommandResult(
+          .object(["name": .string(name), "roles": roles]), "\(name) can sign in: \(arguments.words[1])")
+      },
+      .remote(["staff", "list"], "Lists the staff members and their roles.") { arguments in
+        let staff = try operate(.get, "/staff", arguments, "the staff list")
+        let rows = (staff["members"]?.array ?? []).map { member -> [String] in
+          let roles = member["roles"]?.array ?? []
+          return [member["name"]?.string ?? "", roles.compactMap(\.string).joined(separator: ",")]
+        }
+        return CommandResult(staff, lines: rows.isEmpty ? ["no staff members"] : TextTable.lines(rows))
+      },
+      .remote(["staff", "remove"], "Removes a staff member.", positions: ["NAME"]) { arguments in
+        let name = arguments.words[0]
+        _ = try operate(.delete, "/staff/\(inPath(name))", arguments, "the staff member")
+        return CommandResult(
+          .object(["removed": .string(name)]), "removed: \(name); their token expires within 15 minutes")
+      },
+      .remote(
+        ["staff", "sign-in"], "Prints a 15-minute token. Reads the password from standard input.", positions: ["NAME"],
+        notes: "Commands use it instead of the token secret:\n  export MARQUEE_TOKEN=$(marquee staff sign-in NAME)",
+        signIn),
     ]
   }
 
   private static func passwordText() throws -> JSON { .string(String(decoding: try password(), as: UTF8.self)) }
 
-  private static func signIn(_ arguments: Arguments) throws -> Int32 {
-    let node = try Endpoint.named(arguments.text("--node") ?? "127.0.0.1", port: 8080, option: "--node")
+  private static func signIn(_ arguments: Arguments) throws -> CommandResult {
+    let client = APIClient(try ConnectionSettings(arguments).connection(to: .api), .anonymous, scope: "")
     let body = JSON.object(["name": .string(arguments.words[0]), "password": try passwordText()])
     let request = FetchRequest(
-      .post, "http://\(node)/api/v1/staff/sessions", headers: [FetchHeader("Content-Type", "application/json")],
+      .post, client.url("/api/v1/staff/sessions"), headers: [FetchHeader("Content-Type", "application/json")],
       body: .bytes(body.utf8))
-    let client = APIClient(node: node, .anonymous, scope: "")
     let answer = try RealLoop.run { try await client.send(request, "the sign-in", world: $0) }
-    print(answer["access_token"]?.string ?? "")
-    return 0
+    return CommandResult(answer, answer["access_token"]?.string ?? "")
   }
 }

@@ -8,44 +8,45 @@ import Storage
 
 extension Command {
   static var storageCommands: [Command] {
-    let node = [
-      OptionRule(name: "--config", value: "FILE", help: "the node's configuration", isRequired: true),
-      OptionRule(name: "--address", value: "ADDRESS", help: "which of the configuration's host_addresses it is"),
-    ]
+    let node = [OptionRule.configuration, .hostAddress]
     return [
-      Command(
-        words: ["storage", "check"], summary: "reads all files of a stopped node, and says what is damaged",
-        options: node,
-        notes: "It changes nothing. The exit status is 1 where a file is damaged or rows are quarantined.",
-        run: { arguments in
-          let report = try StorageReport(arguments)
-          print(report.findings + report.lacking(acceptsLoss: false), terminator: "")
-          if report.isDamaged { print("\nNext: marquee storage salvage \(arguments.nodeOptions)") }
-          return report.isDamaged || !report.salvage.gaps.isEmpty ? 1 : 0
-        }),
-      Command(
-        words: ["storage", "salvage"], summary: "has a stopped node go on with what is left of damaged files",
+      .reporting(
+        ["storage", "check"], "Checks the data files of a stopped node for damage.", options: node,
+        notes: "Changes nothing. Exits with 1 if a file is damaged or rows are quarantined."
+      ) { arguments in
+        let report = try StorageReport(arguments)
+        let next = report.isDamaged ? "\nNext: marquee storage salvage \(arguments.nodeOptions)" : ""
+        return CommandResult(
+          report.json, report.findings + report.lacking(acceptsLoss: false) + next,
+          status: report.isDamaged || !report.salvage.gaps.isEmpty ? 1 : 0)
+      },
+      .reporting(
+        ["storage", "salvage"], "Recovers the readable data of a stopped node, so that it can start.",
         options: node + [
-          OptionRule(name: "--dry-run", help: "says what would be lost, and changes nothing"),
-          OptionRule(name: "--accept-loss", help: "rows that no other node has are served as they are"),
+          OptionRule(name: "--dry-run", help: "Shows what would be lost, without changing anything."),
+          OptionRule(
+            name: "--accept-loss", help: "Serves rows that have no other replica, even though some may be missing."),
         ],
-        notes: "When it starts again the node refuses the rows that it may lack, and fetches them from their other"
-          + " replicas. Where there is none, reads of them fail until --accept-loss. A damaged file is kept, with"
-          + " .damaged behind its name, until the node serves all its rows again."
-          + " Without its manifest or a log, all tables are written anew.",
-        run: { arguments in
-          var report = try StorageReport(arguments)
-          let acceptsLoss = arguments.has("--accept-loss")
-          print(report.findings + report.lacking(acceptsLoss: acceptsLoss), terminator: "")
-          guard report.isDamaged || acceptsLoss && !report.salvage.gaps.isEmpty else { return 0 }
-          guard !arguments.has("--dry-run") else {
-            print("\nNothing was changed (--dry-run).")
-            return 0
-          }
-          try report.salvage.run(acceptsLoss: acceptsLoss)
-          print("\nSalvaged. Start the node.")
-          return 0
-        }),
+        notes:
+          "On its next start the node quarantines the affected rows and streams them from other replicas. Without"
+          + " another replica, reads of them fail until you pass --accept-loss. A damaged file is kept with the"
+          + " suffix .damaged until the node serves all its rows again. If the manifest or a log is missing, all"
+          + " SSTables are rewritten."
+      ) { arguments in
+        var report = try StorageReport(arguments)
+        let acceptsLoss = arguments.has("--accept-loss")
+        let before = report.json
+        func result(isSalvaged: Bool, _ text: String) -> CommandResult {
+          CommandResult(before.adding([JSON.Member("is_salvaged", .bool(isSalvaged))]), text)
+        }
+        print(report.findings + report.lacking(acceptsLoss: acceptsLoss), terminator: "")
+        guard report.isDamaged || acceptsLoss && !report.salvage.gaps.isEmpty else {
+          return result(isSalvaged: false, "")
+        }
+        if arguments.has("--dry-run") { return result(isSalvaged: false, "\nNothing was changed (--dry-run).") }
+        try report.salvage.run(acceptsLoss: acceptsLoss)
+        return result(isSalvaged: true, "\nSalvaged. Start the node.")
+      },
     ]
   }
 }
@@ -64,7 +65,7 @@ private struct StorageReport {
       }
       salvage = found
     } catch {
-      if case .locked = error { throw CommandFailure("a node runs on \(directory): stop it first") }
+      if case .locked = error { throw CommandFailure("a node is running on \(directory): stop it first") }
       if case .io(let text) = error { throw CommandFailure(text) }
       throw error
     }
@@ -73,19 +74,39 @@ private struct StorageReport {
   /// A torn end is what any crash may leave.
   var isDamaged: Bool { salvage.damage.contains(where: \.needsSalvage) }
 
+  var json: JSON {
+    let damage = salvage.damage.map { damage -> JSON in
+      .object([
+        "description": .string("\(damage)"), "bytes": .integer(Int64(clamping: damage.bytes)),
+        "needs_salvage": .bool(damage.needsSalvage), "consequence": .string(Self.cost(of: damage)),
+      ])
+    }
+    let affected = (salvage.tables ?? []).filter { !salvage.gaps.tokens(incarnation: $0.table.incarnation).isEmpty }
+    let tables = affected.map { entry -> JSON in
+      .object([
+        "keyspace": .string(entry.table.keyspace), "table": .string(entry.table.name),
+        "has_other_replicas": .bool(entry.hasReplicas),
+      ])
+    }
+    return .object([
+      "data_directory": .string(directory), "is_damaged": .bool(isDamaged), "damage": .array(damage),
+      "is_quarantined": .bool(!salvage.gaps.isEmpty), "affected_tables": .array(tables),
+    ])
+  }
+
   var findings: String {
     let each = salvage.damage.map { "\($0)\n" + TextTable.wrapped("  ", Self.cost(of: $0)) }
-    return (isDamaged ? "" : "The files in \(directory) are sound.\n") + each.joined()
+    return (isDamaged ? "" : "The files in \(directory) are intact.\n") + each.joined()
   }
 
   private static func cost(of damage: FileDamage) -> String {
     let size = RingText.size(Int64(clamping: damage.bytes))
     return switch damage.loss {
-    case .nothing where damage.bytes > 0: "The node cuts off these \(size) by itself: they were never synced."
-    case .nothing: "It can be written anew: nothing is lost."
-    case .lastWrites: "This node loses its last writes, \(size) from there on."
+    case .nothing where damage.bytes > 0: "The node truncates these \(size) automatically: they were never synced."
+    case .nothing: "The file can be rebuilt: nothing is lost."
+    case .lastWrites: "This node loses its last writes: \(size) from that offset."
     case .keys: "This node loses \(size) of it."
-    case .unknown: "What can be read of tables and logs is kept, but any row may be missing."
+    case .unknown: "The readable parts of SSTables and logs are kept, but any row may be missing."
     }
   }
 
@@ -93,15 +114,15 @@ private struct StorageReport {
   func lacking(acceptsLoss: Bool) -> String {
     guard !salvage.gaps.isEmpty else { return "" }
     guard let tables = salvage.tables else {
-      return "\nThe node refuses rows until other replicas have brought them.\n"
+      return "\nRows are quarantined until they are rebuilt from other replicas.\n"
     }
     let shared = shares(of: tables.filter(\.hasReplicas).map(\.table))
     let sole = shares(of: tables.filter { !$0.hasReplicas }.map(\.table))
-    var text = shared.isEmpty ? "" : "\nRefused here until other replicas have brought them:\n\(shared)"
+    var text = shared.isEmpty ? "" : "\nQuarantined until they are rebuilt from other replicas:\n\(shared)"
     guard !sole.isEmpty else { return text }
     text +=
       acceptsLoss
-      ? "\nNo other node has these rows. They are served as they are, some missing or older:\n"
+      ? "\nNo other node has these rows. They are served as they are; some may be missing or stale:\n"
       : "\nNo other node has these rows. Reads of them fail, unless salvage is run with --accept-loss:\n"
     return text + sole
   }

@@ -2,6 +2,7 @@
 // (`Cluster/Processes/test_twin.py`).
 
 import Base
+import Crypto
 import Loop
 import Workloads
 import World
@@ -10,20 +11,22 @@ extension Command {
   static var twinCommands: [Command] {
     [
       Command(
-        words: ["twin"], summary: "holds a running cluster against the simulator's promises while it is broken",
+        words: ["twin"], summary: "Runs the simulator's workloads and checks against a real cluster.",
         options: [
-          OptionRule(name: "--hosts", value: "LIST", help: "the nodes' CQL addresses, as IP:PORT", isRequired: true),
-          OptionRule(name: "--seed", value: "S", help: "of what the clients choose (default: 1)"),
-          OptionRule(name: "--clients", value: "N", help: "clients at work (default: 8)"),
-          OptionRule(name: "--workloads", value: "LIST", help: "these workloads alone, with commas between"),
-          OptionRule(name: "--keyspace", value: "NAME", help: "made for it (default: twin)"),
-          OptionRule(name: "--clip", value: "FILE", help: "what the workload `encodes` uploads"), secretFile,
+          OptionRule(name: "--hosts", value: "LIST", help: "The nodes' CQL addresses, as IP:PORT.", isRequired: true),
+          OptionRule(name: "--seed", value: "S", help: "The seed of the clients' choices (default: 1)."),
+          OptionRule(name: "--clients", value: "N", help: "The number of clients (default: 8)."),
+          OptionRule(name: "--workloads", value: "LIST", help: "Runs only these workloads (comma-separated)."),
+          OptionRule(name: "--keyspace", value: "NAME", help: "The keyspace to create (default: twin)."),
+          OptionRule(name: "--clip", value: "FILE", help: "The video that the encodes workload uploads."),
+          OptionRule(name: "--secret-file", value: "FILE", help: "The token secret, for workloads that use HTTP."),
+          OptionRule(
+            name: "--ca-file", value: "FILE", help: "The CA of the nodes' certificates. Turns TLS on for CQL."),
         ],
-        notes: """
-          Works until SIGTERM, which says that all nodes are up again and have handed over their hints; then everything
-          is read and checked. Processes may be killed and links between nodes cut meanwhile, but the links from here to
-          the nodes must stay, and power must not be lost.
-          """,
+        notes:
+          "Runs until SIGTERM, then reads everything back and checks it. Send SIGTERM only when all nodes are up and"
+          + " hinted handoff has finished. While it runs you may kill processes and cut links between nodes, but"
+          + " not cut the links to this client or the power. It ignores contexts and MARQUEE_* variables.",
         run: twin)
     ]
   }
@@ -33,7 +36,13 @@ extension Command {
     defer { loop.shutDown() }
     let world = try loop.makeWorld(root: Files.absolute("."), workerThreads: 1)
     let seed = UInt64(try arguments.integer("--seed", in: 1...Int.max / 2, default: 1))
-    let run = TwinRun(loop: loop, world: world, options: try twinOptions(arguments), seed: seed)
+    let options = try twinOptions(arguments)
+    var tls: [Endpoint: TLSSettings] = [:]
+    if let authority = arguments.text("--ca-file").map(Files.absolute) {
+      _ = try Files.size(authority)
+      for node in options.nodes { tls[node.endpoint] = TLSSettings(authorityFile: authority, checksHost: true) }
+    }
+    let run = TwinRun(loop: loop, world: world.connecting(tls: tls), options: options, seed: seed)
     run.start()
     loop.onSignal(.terminate) { run.finish() }
     loop.onSignal(.interrupt) { loop.stop() }
@@ -58,7 +67,7 @@ extension Command {
     // The nodes' own timeouts are shorter; a node that is paused answers later.
     options.requestTimeout = .seconds(6)
     options.verifyAttempts = 10
-    if arguments.text("--secret-file") != nil { options.bearerTokens = try bearerTokens(arguments) }
+    options.bearerTokens = try arguments.text("--secret-file").map { try BearerTokens(secretFile: $0) }
     if let clip = arguments.text("--clip") { options.clip = try Files.read(clip, maxBytes: maxClipBytes) }
     if let list = arguments.text("--workloads") { options.workloads = list.split(separator: ",").map(String.init) }
     return options
@@ -84,7 +93,7 @@ private final class TwinRun {
   func start() {
     runner.setUp { [self] made in
       guard made else {
-        Console.error("the tables cannot be made\n")
+        Console.error("cannot create the tables; check that the nodes in --hosts are up\n")
         return loop.stop()
       }
       say("started")
@@ -128,7 +137,7 @@ private final class TwinRun {
       say("  answered \(count) times: \(name)")
     }
     for problem in runner.problems.prefix(20) { say("  BROKEN: \(problem)") }
-    say(runner.problems.isEmpty ? "all promises held" : "\(runner.problems.count) promises broken")
+    say(runner.problems.isEmpty ? "all guarantees held" : "\(runner.problems.count) guarantees violated")
     status = runner.problems.isEmpty ? 0 : 1
     loop.stop()
   }

@@ -6,68 +6,61 @@ import World
 extension Command {
   static var viewingCommands: [Command] {
     [
-      Command(
-        words: ["top"], summary: "the ten titles that are played most",
+      .remote(
+        ["top"], "Shows the ten most played titles.",
+        options: [OptionRule(name: "--country", value: "XX", help: "A country code such as GB (default: worldwide).")],
+        notes:
+          "An account's plays of a title count at most once an hour, and decay with a half-life of two days. Counts"
+          + " are exact up to 32,768 plays per hour and country; above that, the true count is within the margin."
+      ) { arguments in
+        let region = inPath(arguments.text("--country")?.uppercased() ?? "world")
+        let chart = try operate(.get, "/charts/\(region)", arguments, "the chart")
+        return CommandResult(chart, ViewingText.top(chart))
+      },
+      .remote(
+        ["quality"], "Shows playback quality as reported by players.",
         options: [
-          OptionRule(name: "--country", value: "XX", help: "such as GB (default: the world)"), admin, secretFile,
+          OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device or hour."),
+          OptionRule(name: "--hours", value: "N", help: "How many hours to look back (default: 24)."),
+          OptionRule(name: "--video-id", value: "ID", help: "Only this title."),
         ],
-        notes: "An account plays a title once an hour, and a play counts half after two days. Counts are exact up to"
-          + " 32,768 plays an hour in a country; beyond, the true one is within the margin.",
-        run: { arguments in
-          let region = inPath(arguments.text("--country")?.uppercased() ?? "world")
-          print(ViewingText.top(try operate(.get, "/charts/\(region)", arguments, "the chart")))
-          return 0
-        }),
-      Command(
-        words: ["quality"], summary: "how well titles play, by what players have told",
-        options: [
-          OptionRule(name: "--by", value: "WHAT", help: "title, region, device or hour (default: title)"),
-          OptionRule(name: "--hours", value: "N", help: "the last ones (default: 24)"),
-          OptionRule(name: "--video-id", value: "ID", help: "of this title alone"), admin, secretFile,
-        ],
-        notes: "The sums stand in marquee.playback_quality, some seconds behind the events.", run: quality),
-      Command(
-        words: ["experiment", "start"], summary: "shows a row of the home page to part of the profiles only",
+        notes: "The totals are stored in marquee.playback_quality, a few seconds after the events.", quality),
+      .remote(
+        ["experiment", "start"], "Starts an A/B test that shows a home page row to some profiles only.",
         positions: ["NAME", "ROW"],
         options: [
-          OptionRule(name: "--percent", value: "N", help: "so many have the row (default: 50)"), admin, secretFile,
+          OptionRule(name: "--percent", value: "N", help: "The percentage of profiles that see the row (default: 50).")
         ],
-        notes: "ROW is such as trending_now, because_you_watched or genre.",
-        run: { arguments in
-          let percent = try arguments.integer("--percent", in: 1...99, default: 50)
-          let body = JSON.object(["row": .string(arguments.words[1]), "percent": .integer(Int64(percent))])
-          _ = try operate(.put, "/experiments/\(inPath(arguments.words[0]))", arguments, "it", body: .bytes(body.utf8))
-          print("\(arguments.words[0]) runs on every node within 5 seconds")
-          return 0
-        }),
-      Command(
-        words: ["experiment", "list"], summary: "how many went on to play with each row, and without it",
-        options: [admin, secretFile],
-        run: { arguments in
-          print(ViewingText.experiments(try operate(.get, "/experiments", arguments, "the experiments")))
-          return 0
-        }),
-      Command(
-        words: ["experiment", "stop"], summary: "shows the row to all again, and forgets what was counted",
-        positions: ["NAME"], options: [admin, secretFile],
-        run: { arguments in
-          _ = try operate(.delete, "/experiments/\(inPath(arguments.words[0]))", arguments, "it")
-          print("stopped: \(arguments.words[0])")
-          return 0
-        }),
+        notes: "ROW is a row ID such as trending_now, because_you_watched or genre."
+      ) { arguments in
+        let name = arguments.words[0]
+        let percent = try arguments.integer("--percent", in: 1...99, default: 50)
+        let body = JSON.object(["row": .string(arguments.words[1]), "percent": .integer(Int64(percent))])
+        _ = try operate(.put, "/experiments/\(inPath(name))", arguments, "the experiment", body: .bytes(body.utf8))
+        return CommandResult(
+          body.adding([JSON.Member("name", .string(name))]), "\(name) starts on every node within 5 seconds")
+      },
+      .remote(["experiment", "list"], "Shows each A/B test's play rate with and without its row.") { arguments in
+        let experiments = try operate(.get, "/experiments", arguments, "the experiments")
+        return CommandResult(experiments, ViewingText.experiments(experiments))
+      },
+      .remote(["experiment", "stop"], "Ends an A/B test and discards its counts.", positions: ["NAME"]) { arguments in
+        _ = try operate(.delete, "/experiments/\(inPath(arguments.words[0]))", arguments, "the experiment")
+        return CommandResult(.object(["stopped": .string(arguments.words[0])]), "stopped: \(arguments.words[0])")
+      },
     ]
   }
 
-  private static func quality(_ arguments: Arguments) throws -> Int32 {
+  private static func quality(_ arguments: Arguments) throws -> CommandResult {
     let group = arguments.text("--by") ?? "title"
     guard ["title", "region", "device", "hour"].contains(group) else {
-      throw UsageFailure(message: "--by wants title, region, device or hour, not \(group)")
+      throw UsageFailure(message: "--by must be title, region, device or hour, not \(group)")
     }
     let hours = try arguments.integer("--hours", in: 1...168, default: 24)
     let title = arguments.text("--video-id").map { "&video_id=\(inPath($0))" } ?? ""
     let path = "/quality?by=\(group == "title" ? "video_id" : group)&hours=\(hours)\(title)"
-    print(ViewingText.quality(try operate(.get, path, arguments, "the sums"), by: group))
-    return 0
+    let totals = try operate(.get, path, arguments, "playback quality")
+    return CommandResult(totals, ViewingText.quality(totals, by: group))
   }
 }
 
@@ -77,7 +70,7 @@ private enum ViewingText {
       ["\(rank + 1)", TextTable.number(place["plays"]?.number), TextTable.number(place["margin"]?.number)]
         + ["video_id", "title"].map { place[$0]?.string ?? "" }
     }
-    return TextTable.text(["", "plays", "margin", "video_id", "title"], rows, orElse: "nothing was played lately")
+    return TextTable.text(["", "plays", "margin", "video_id", "title"], rows, orElse: "nothing was played recently")
   }
 
   static func quality(_ answer: JSON, by group: String) -> String {
@@ -93,7 +86,7 @@ private enum ViewingText {
       ]
     }
     let heads = [group, "starts", "start ms", "minutes", "kbps", "rebuffer %", "switches", "errors"]
-    return TextTable.text(heads, rows, orElse: "no player has told anything in these hours")
+    return TextTable.text(heads, rows, orElse: "no playback events in this period")
   }
 
   static func experiments(_ answer: JSON) -> String {
@@ -107,6 +100,7 @@ private enum ViewingText {
       return ["name", "row"].map { one[$0]?.string ?? "" } + arms
         + (arms.contains("0 of 0") ? ["-", "too early"] : [points, verdict])
     }
-    return TextTable.text(["name", "row", "played with it", "without", "points (95%)", ""], rows, orElse: "none runs")
+    return TextTable.text(
+      ["name", "row", "played with it", "without", "points (95%)", ""], rows, orElse: "no experiments are running")
   }
 }

@@ -10,7 +10,7 @@ import Base
 import Node
 import World
 
-/// `client_encryption_options`.
+/// `client_encryption_options` and `admin_encryption_options`.
 struct ClientEncryption: Equatable {
   var isEnabled = false
   var optional = "false"
@@ -35,15 +35,24 @@ extension ConfigurationKey {
     ConfigurationSection(
       name: "client_encryption_options",
       comment:
-        "TLS for drivers and for https_port. Files are PEM and are read again when they change, and at SIGHUP;\n"
-        + "relative paths begin at this file's folder.")
+        "TLS for CQL and for https_port. Files are PEM, and are reloaded when they change and on SIGHUP. Relative"
+        + " paths start at this file's directory."
+    )
+  }
+
+  static var adminEncryptionSection: ConfigurationSection {
+    ConfigurationSection(
+      name: "admin_encryption_options",
+      comment: "TLS for the admin listener. The files may be those of client_encryption_options.")
   }
 
   static var serverEncryptionSection: ConfigurationSection {
     ConfigurationSection(
       name: "server_encryption_options",
-      comment: "TLS between nodes. Both sides show a certificate of the same authority, which should be another than\n"
-        + "the drivers' one: whoever has such a certificate is believed to be a node.")
+      comment:
+        "Mutual TLS between nodes. Use a CA that issues no client certificates: any holder of one of its"
+        + " certificates is trusted as a node."
+    )
   }
 
   static var authentication: [ConfigurationKey] {
@@ -51,40 +60,65 @@ extension ConfigurationKey {
       ConfigurationKey(
         name: "authenticator",
         kind: .choice(\.authenticator, Configuration.Authentication.allCases.map(\.rawValue)),
-        comment: "Who may speak CQL. AllowAllAuthenticator: everybody. PasswordAuthenticator: who stands in\n"
-          + "credentials_file. Without TLS passwords travel in the open."),
+        comment:
+          "CQL authentication. AllowAllAuthenticator accepts every client. PasswordAuthenticator requires a login"
+          + " from credentials_file or a role. Without TLS, passwords are sent unencrypted."
+      ),
       ConfigurationKey(
         name: "credentials_file", kind: .text(\.credentialsFile),
         comment:
-          "Names and passwords, the same on every node; read again when it changes. `marquee credentials set NAME`\n"
-          + "writes it. Roles that CREATE ROLE makes come in besides; `cassandra` makes the first."),
+          "CQL users and password hashes, written by `marquee credentials set NAME` and reloaded on change. Must be"
+          + " the same on every node. Roles from CREATE ROLE can also log in; the user cassandra creates the first."
+      ),
       ConfigurationKey(
         name: "authorizer", kind: .choice(\.authorizer, Configuration.Authorization.allCases.map(\.rawValue)),
-        comment: "What they may do. AllowAllAuthorizer: everything. CassandraAuthorizer: what GRANT says; the same on\n"
-          + "every node."),
+        comment:
+          "CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and REVOKE."
+          + " Must be the same on every node."
+      ),
     ]
   }
 
   static var clientEncryption: [ConfigurationKey] {
-    let section = clientEncryptionSection.name
+    listenerEncryption(
+      clientEncryptionSection.name, \.clientEncryption, enabled: "If true, the CQL port accepts only TLS.",
+      clientAuth: "If true, CQL clients must present a certificate issued by ca.")
+  }
+
+  static var adminEncryption: [ConfigurationKey] {
+    listenerEncryption(
+      adminEncryptionSection.name, \.adminEncryption, enabled: "If true, the admin port accepts only HTTPS.",
+      clientAuth:
+        "If true, clients must present a certificate issued by ca. `marquee host` and `marquee cluster` present the"
+        + " node's own certificate, so ca must cover that one too."
+    )
+  }
+
+  /// - Parameters:
+  ///   - enabled: the comment of that key.
+  ///   - clientAuth: that of `require_client_auth`.
+  private static func listenerEncryption(
+    _ section: String, _ options: WritableKeyPath<ConfigurationFile, ClientEncryption>, enabled: String,
+    clientAuth: String
+  ) -> [ConfigurationKey] {
+    func key(_ name: String, _ kind: Kind, _ comment: String) -> ConfigurationKey {
+      ConfigurationKey(section: section, name: name, kind: kind, comment: comment)
+    }
     return [
-      ConfigurationKey(
-        section: section, name: "enabled", kind: .flag(\.clientEncryption.isEnabled),
-        comment: "Whether the CQL port speaks TLS, and nothing else."),
-      ConfigurationKey(
-        section: section, name: "optional", kind: .choice(\.clientEncryption.optional, ["false"]), comment: ""),
-      ConfigurationKey(
-        section: section, name: "certificate", kind: .text(\.clientEncryption.certificate),
-        comment: "The node's certificate, then those that lead to its authority."),
-      ConfigurationKey(
-        section: section, name: "private_key", kind: .text(\.clientEncryption.privateKey),
-        comment: "Its key, without a pass phrase."),
-      ConfigurationKey(
-        section: section, name: "ca", kind: .text(\.clientEncryption.authority),
-        comment: "The authorities whose clients are let in; for require_client_auth."),
-      ConfigurationKey(
-        section: section, name: "require_client_auth", kind: .flag(\.clientEncryption.requiresClientCertificate),
-        comment: "Whether a client must show a certificate."),
+      key("enabled", .flag(options.appending(path: \.isEnabled)), enabled),
+      key(
+        "optional", .choice(options.appending(path: \.optional), ["false"]),
+        "Must be false: a port never accepts both TLS and plain connections."),
+      key(
+        "certificate", .text(options.appending(path: \.certificate)),
+        "The node's certificate, followed by any intermediate certificates."),
+      key(
+        "private_key", .text(options.appending(path: \.privateKey)),
+        "The certificate's private key, without a passphrase."),
+      key(
+        "ca", .text(options.appending(path: \.authority)),
+        "The CAs that issue client certificates, for require_client_auth."),
+      key("require_client_auth", .flag(options.appending(path: \.requiresClientCertificate)), clientAuth),
     ]
   }
 
@@ -93,21 +127,22 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: section, name: "internode_encryption", kind: .choice(\.serverEncryption.mode, ServerEncryption.modes),
-        comment: "none or all; the same on every node."),
+        comment: "Either none or all. Must be the same on every node."),
       ConfigurationKey(
         section: section, name: "certificate", kind: .text(\.serverEncryption.certificate),
-        comment: "The node's certificate, then those that lead to its authority."),
+        comment: "The node's certificate, followed by any intermediate certificates."),
       ConfigurationKey(
         section: section, name: "private_key", kind: .text(\.serverEncryption.privateKey),
-        comment: "Its key, without a pass phrase."),
+        comment: "The certificate's private key, without a passphrase."),
       ConfigurationKey(
         section: section, name: "ca", kind: .text(\.serverEncryption.authority),
-        comment: "The authority of the nodes' certificates."),
+        comment: "The CA that issues the nodes' certificates."),
       ConfigurationKey(
         section: section, name: "require_endpoint_verification", kind: .flag(\.serverEncryption.checksHost),
         comment:
-          "Whether a node's certificate must name the address that it is reached at. One that also names host ids\n"
-          + "(URI:urn:uuid:HOST-ID, as marquee status shows them) is good for these alone."),
+          "If true, a node's certificate must list its IP address. A certificate that also lists host IDs"
+          + " (URI:urn:uuid:HOST-ID, see `marquee status`) is valid only for those."
+      ),
     ]
   }
 }
@@ -117,7 +152,7 @@ extension ConfigurationFile {
   var securityProblems: [(section: String?, message: String)] {
     var problems: [(section: String?, message: String)] = []
     func need(_ section: ConfigurationSection, _ name: String, _ value: String, _ why: String) {
-      if value.isEmpty { problems.append((section.name, "\(section.name).\(name) is wanted where \(why)")) }
+      if value.isEmpty { problems.append((section.name, "\(section.name).\(name) is required when \(why)")) }
     }
     let client = ConfigurationKey.clientEncryptionSection
     for (isWanted, why) in [(clientEncryption.isEnabled, "enabled is true"), (ports.https != 0, "https_port is set")]
@@ -130,6 +165,14 @@ extension ConfigurationFile {
         need(client, "ca", clientEncryption.authority, "require_client_auth is true")
       }
     }
+    if adminEncryption.isEnabled {
+      let admin = ConfigurationKey.adminEncryptionSection
+      need(admin, "certificate", adminEncryption.certificate, "enabled is true")
+      need(admin, "private_key", adminEncryption.privateKey, "enabled is true")
+      if adminEncryption.requiresClientCertificate {
+        need(admin, "ca", adminEncryption.authority, "require_client_auth is true")
+      }
+    }
     let server = ConfigurationKey.serverEncryptionSection
     if serverEncryption.mode != "none" {
       need(server, "certificate", serverEncryption.certificate, "internode_encryption is all")
@@ -137,19 +180,19 @@ extension ConfigurationFile {
       need(server, "ca", serverEncryption.authority, "internode_encryption is all")
     }
     if authenticator == Configuration.Authentication.password.rawValue, credentialsFile.isEmpty {
-      problems.append((nil, "credentials_file is wanted where authenticator is \(authenticator)"))
+      problems.append((nil, "credentials_file is required when authenticator is \(authenticator)"))
     }
     if authorizer == Configuration.Authorization.roles.rawValue,
       authenticator == Configuration.Authentication.allowAll.rawValue
     {
-      problems.append((nil, "authenticator PasswordAuthenticator is wanted where authorizer is \(authorizer)"))
+      problems.append((nil, "authenticator must be PasswordAuthenticator when authorizer is \(authorizer)"))
     }
     let internode = hostAddresses + [ownAddresses.internode.isEmpty ? address : ownAddresses.internode]
     if let open = internode.first(where: { !$0.isEmpty && !InternetAddress.isLoopback($0) }),
       serverEncryption.mode == "none", clusterSecretFile.isEmpty, !trustsWhoeverReachesInternode
     {
-      let what = "whoever reaches \(open) would be a node of the cluster"
-      let remedy = "name a cluster_secret_file, the same on every node, or set server_encryption_options"
+      let what = "any client that reaches \(open) could join the cluster as a node"
+      let remedy = "set cluster_secret_file, the same on every node, or server_encryption_options"
       problems.append(("listen", "\(what): \(remedy)"))
     }
     return problems
@@ -164,6 +207,12 @@ extension ConfigurationFile {
     if ports.https != 0 { result.webSecurity = .tls(clients) }
     if clientEncryption.requiresClientCertificate { clients.authorityFile = path(clientEncryption.authority) }
     if clientEncryption.isEnabled { result.clientSecurity = .tls(clients) }
+    if adminEncryption.isEnabled {
+      result.adminSecurity = .tls(
+        TLSSettings(
+          certificateFile: path(adminEncryption.certificate), privateKeyFile: path(adminEncryption.privateKey),
+          authorityFile: adminEncryption.requiresClientCertificate ? path(adminEncryption.authority) : ""))
+    }
     if serverEncryption.mode != "none" {
       result.internodeSecurity = .tls(
         TLSSettings(

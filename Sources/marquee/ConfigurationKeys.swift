@@ -24,6 +24,7 @@ struct ConfigurationFile: Equatable {
   var authorizer = Configuration.Authorization.allowAll.rawValue
   var credentialsFile = ""
   var clientEncryption = ClientEncryption()
+  var adminEncryption = ClientEncryption()
   var serverEncryption = ServerEncryption()
   /// Its listen addresses, seeds and media folder are filled in when the whole file was read.
   var values = Configuration(
@@ -41,7 +42,7 @@ struct ConfigurationFile: Equatable {
       && left.authenticator == right.authenticator && left.authorizer == right.authorizer
       && left.credentialsFile == right.credentialsFile
       && left.clientEncryption == right.clientEncryption && left.serverEncryption == right.serverEncryption
-      && left.values == right.values
+      && left.adminEncryption == right.adminEncryption && left.values == right.values
   }
 }
 
@@ -87,21 +88,21 @@ extension ConfigurationKey {
   static var sections: [ConfigurationSection] {
     [
       ConfigurationSection(
-        name: "listen", comment: "Where the node listens. Each port must be free."),
-      clientEncryptionSection, serverEncryptionSection,
-      ConfigurationSection(name: "memory", comment: "Budgets of memory."),
+        name: "listen", comment: "Addresses and ports. Every port must be free."),
+      clientEncryptionSection, adminEncryptionSection, serverEncryptionSection, loggingSection,
+      ConfigurationSection(name: "memory", comment: "Memory budgets, in MiB."),
       ConfigurationSection(
-        name: "limits", comment: "Over a limit a client is told so (OVERLOADED, 429) or waits; nothing grows."),
+        name: "limits", comment: "At a limit, a client gets OVERLOADED or HTTP 429, or has to wait."),
       ConfigurationSection(name: "timeouts", comment: "How long a coordinator waits for replicas, in milliseconds."),
       recoverySection,
-      ConfigurationSection(name: "encoding", comment: "How this node encodes."),
-      ConfigurationSection(name: "media", comment: "How published files are kept."),
+      ConfigurationSection(name: "encoding", comment: "Video encoding on this node."),
+      ConfigurationSection(name: "media", comment: "Storage of published media."),
       ConfigurationSection(
-        name: "drm", comment: "Widevine, PlayReady and FairPlay in ClearKey's place. The same on every node."),
+        name: "drm", comment: "Widevine, PlayReady and FairPlay instead of ClearKey. Must be the same on every node."),
       ConfigurationSection(
         name: "mail",
-        comment: "Letters to customers: who forgets a password gets another by one. The same on every node."),
-      ConfigurationSection(name: "billing", comment: "How plans are paid for. The same on every node."),
+        comment: "Email to customers, such as password resets. Must be the same on every node."),
+      ConfigurationSection(name: "billing", comment: "Subscriptions and payments. Must be the same on every node."),
     ]
   }
 
@@ -110,7 +111,8 @@ extension ConfigurationKey {
 
   /// In the order of the file.
   static var all: [ConfigurationKey] {
-    top + listen + clientEncryption + serverEncryption + memory + limits + timeouts + recovery + encoding + media
+    top + listen + clientEncryption + adminEncryption + serverEncryption + logging + memory + limits + timeouts
+      + recovery + encoding + media
       + drm + mail + billing
   }
 
@@ -118,59 +120,76 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         name: "cluster_name", kind: .text(\.values.clusterName), isRequired: true,
-        comment: "The cluster's name. A node of another cluster is refused."),
+        comment: "The cluster's name. Nodes with another name are rejected."),
       ConfigurationKey(
         name: "data_directory", kind: .text(\.values.dataDirectory), isRequired: true,
-        comment: "The store's folder, for this node alone. A relative path begins at this file's folder."),
+        comment: "This node's data directory. Relative paths start at this file's directory."),
       ConfigurationKey(
         name: "media_directory", kind: .text(\.mediaDirectory),
-        comment: "Uploads and published media. Empty: media, inside the data directory."),
+        comment: "The directory for uploads and published media. If empty, media inside the data directory."),
       ConfigurationKey(
         name: "seeds", kind: .addresses(\.seeds),
         comment:
-          "Nodes that are asked first: the same list, in the same order, on every node, as ADDRESS or\n"
-          + "ADDRESS:PORT. The first of them begins the cluster. Empty: this node is its own seed."),
-      ConfigurationKey(name: "datacenter", kind: .text(\.values.datacenter), comment: "Where the node stands."),
+          "The nodes to contact first, as ADDRESS or ADDRESS:PORT. Use the same list in the same order on every"
+          + " node: the first seed creates the cluster. If empty, this node is its own seed."
+      ),
+      ConfigurationKey(name: "datacenter", kind: .text(\.values.datacenter), comment: "The node's datacenter."),
       ConfigurationKey(
         name: "rack", kind: .text(\.values.rack),
-        comment: "Copies stand in different racks where there are enough: a machine that runs several nodes is one."),
+        comment:
+          "The node's rack. Replicas are placed in different racks if possible, so give all nodes of one machine the"
+          + " same rack."
+      ),
       ConfigurationKey(
         name: "num_tokens", kind: .integer(\.values.tokenCount, 1...256),
-        comment: "Ranges of the ring this node takes. Fixed when its data directory is made."),
+        comment: "The number of token ranges (vnodes) that this node owns. Fixed at its first start."),
       ConfigurationKey(
         name: "durability", kind: .durability,
         comment:
-          "When a write is acknowledged. periodic: when the log has it; it is synced at most 100 ms later, so a\n"
-          + "killed process loses nothing, a machine without power its last moments. group: when it is synced."),
+          "When a write is acknowledged. With periodic, once it is in the log, which is synced within 100 ms: a"
+          + " process crash loses nothing, but a power loss can lose the last writes. With group, once the log is"
+          + " synced."
+      ),
       ConfigurationKey(
         name: "host_addresses", kind: .addresses(\.hostAddresses),
         comment:
-          "A node uses one core. The addresses of all nodes of this machine: `marquee host up` runs one at each,\n"
-          + "its folder in data_directory. Empty: one node, at listen.address."),
+          "The IP addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at each, in"
+          + " a subdirectory of data_directory. If empty, there is one node, at listen.address."
+      ),
       ConfigurationKey(
         name: "token_secret_file", kind: .text(\.tokenSecretFile),
-        comment: "A file with the secret (at least 32 characters) that signs bearer tokens, the same on every node.\n"
-          + "Further lines are secrets that are believed still; SIGHUP has it read again. Empty: the HTTP API\n"
-          + "admits nobody. `marquee token` mints a token with it."),
+        comment:
+          "A file with the secret (at least 32 characters) that signs bearer tokens. Must be the same on every node."
+          + " Further lines are older secrets that are still accepted. Reloaded on SIGHUP. If empty, the HTTP API"
+          + " accepts no tokens."
+      ),
       ConfigurationKey(
         name: "cluster_secret_file", kind: .text(\.clusterSecretFile),
-        comment: "A file with another secret, the same on every node: who does not know it is no node. Empty: who\n"
-          + "reaches the internode port is one; it must be on loopback, or have server_encryption_options."),
+        comment:
+          "A file with a second secret, with which nodes authenticate each other. Must be the same on every node. If"
+          + " empty, the internode port must be on loopback or use server_encryption_options."
+      ),
       ConfigurationKey(
         name: "trust_whoever_reaches_the_internode_port", kind: .flag(\.trustsWhoeverReachesInternode),
-        comment: "true: that port may be open with neither of them. Then its network alone keeps strangers out."),
+        comment:
+          "If true, the internode port may be reachable with neither a cluster secret nor TLS. Only the network then"
+          + " keeps other clients from joining as nodes."
+      ),
       ConfigurationKey(
         name: "country_database", kind: .text(\.values.countryDatabase),
-        comment: "In which country an IP address is: a file in MaxMind's format (.mmdb). A title that is not licensed\n"
-          + "everywhere needs it. Empty: that of Debian's geoip-database, where it is installed."),
+        comment:
+          "A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If"
+          + " empty, Debian's geoip-database is used if it is installed."
+      ),
       ConfigurationKey(
         name: "canary", kind: .flag(\.values.hasCanary),
-        comment: "true: the node probes the store and the API once a second; `marquee canary` shows what it finds."),
+        comment: "If true, the node probes the store and the API once a second. See `marquee canary`."),
       ConfigurationKey(
         name: "feature_level_delay_s", kind: .integer(\.values.featureLevelDelaySeconds, 0...366 * 86_400),
         comment:
-          "After an upgrade, the previous release can be put back until every node has run this one for so long.\n"
-          + "Then the cluster's feature level rises. See `marquee help upgrade`."),
+          "After an upgrade, a rollback stays possible until every node has run the new release for this many"
+          + " seconds. Then the cluster's feature level rises. See `marquee help upgrade`."
+      ),
     ] + authentication
   }
 
@@ -179,42 +198,58 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: "listen", name: "address", kind: .address(\.address), isRequired: true,
-        comment: "An IP address of this machine that drivers, players and the other nodes can reach: they are told it."
+        comment: "The IP address that this node advertises to drivers, players and other nodes."
       ),
       ConfigurationKey(
         section: "listen", name: "cql_address", kind: .address(\.ownAddresses.cql),
-        comment: "Where a port listens, if elsewhere. 0.0.0.0: every IPv4 address there is; \"::\": every IPv6 one."),
-      ConfigurationKey(
-        section: "listen", name: "http_address", kind: .address(\.ownAddresses.http), comment: ""),
-      ConfigurationKey(
-        section: "listen", name: "internode_address", kind: .address(\.ownAddresses.internode), comment: ""),
-      ConfigurationKey(
-        section: "listen", name: "admin_address", kind: .address(\.ownAddresses.admin), comment: ""),
-      ConfigurationKey(
-        section: "listen", name: "cql_port", kind: .integer(\.ports.cql, ports), comment: "Cassandra drivers and cqlsh."
+        comment:
+          "The address that CQL binds to, if not listen.address. 0.0.0.0 is every IPv4 address, and \"::\" every"
+          + " IPv6 address."
       ),
       ConfigurationKey(
-        section: "listen", name: "http_port", kind: .integer(\.ports.http, ports), comment: "The API and media."),
+        section: "listen", name: "http_address", kind: .address(\.ownAddresses.http),
+        comment: "The address that HTTP and HTTPS bind to, if not listen.address."),
+      ConfigurationKey(
+        section: "listen", name: "internode_address", kind: .address(\.ownAddresses.internode),
+        comment: "The address that the internode port binds to, if not listen.address."),
+      ConfigurationKey(
+        section: "listen", name: "admin_address", kind: .address(\.ownAddresses.admin),
+        comment: "The address that the admin listener binds to, if not listen.address."),
+      ConfigurationKey(
+        section: "listen", name: "cql_port", kind: .integer(\.ports.cql, ports),
+        comment: "The port for Cassandra drivers and cqlsh."
+      ),
+      ConfigurationKey(
+        section: "listen", name: "http_port", kind: .integer(\.ports.http, ports),
+        comment: "The port for the HTTP API, the viewer's pages and media."),
       ConfigurationKey(
         section: "listen", name: "https_port", kind: .integer(\.ports.https, 0...65535),
-        comment: "The same under TLS, with the certificate of client_encryption_options; the same on every node.\n"
-          + "Then http_port is for nodes and operators alone: keep it from the public. 0: none."),
+        comment:
+          "The same over TLS, with the certificate of client_encryption_options; 0 disables it. Must be the same on"
+          + " every node; commands expect 8443. Nodes still use http_port among themselves: keep that one private."
+      ),
       ConfigurationKey(
-        section: "listen", name: "internode_port", kind: .integer(\.ports.internode, ports), comment: "The other nodes."
+        section: "listen", name: "internode_port", kind: .integer(\.ports.internode, ports),
+        comment: "The port for traffic between nodes."
       ),
       ConfigurationKey(
         section: "listen", name: "admin_port", kind: .integer(\.ports.admin, ports),
-        comment: "Metrics, health, status, ring: keep it from the public. Reading asks for nothing on\n"
-          + "loopback, and elsewhere for a token with the scope operations, as changes do (`marquee token`)."),
+        comment:
+          "The port for metrics, health checks and administration. Keep it private. Changes require a token (see"
+          + " `marquee help token`), and so do reads unless it listens on loopback."
+      ),
       ConfigurationKey(
         section: "listen", name: "admin_names", kind: .names(\.adminNames),
-        comment: "Names by which that port is asked, besides addresses and localhost: others are refused, so that no\n"
-          + "web page can have a browser ask it."),
+        comment:
+          "Host names under which the admin listener may be reached, besides IP addresses and localhost. Other names"
+          + " are rejected, to prevent DNS rebinding."
+      ),
       ConfigurationKey(
         section: "listen", name: "http_proxies", kind: .names(\.httpProxies),
         comment:
-          "IP addresses of the proxies before http_port: what they say in X-Forwarded-For is where a client is.\n"
-          + "Without them all of a proxy's clients are one, with one client's limits."),
+          "IP addresses of reverse proxies whose X-Forwarded-For header is trusted. Without this, all clients of a"
+          + " proxy share one client's limits."
+      ),
     ]
   }
 
@@ -223,23 +258,23 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: "memory", name: "write_buffer_mib", kind: .mebibytes(\.values.memory.writeBufferBytes, sizes),
-        comment: "What the store gathers before it writes a table; it holds two."),
+        comment: "The size of a memtable. There are at most two."),
       ConfigurationKey(
         section: "memory", name: "block_cache_mib", kind: .mebibytes(\.values.memory.blockCacheBytes, sizes),
-        comment: "Blocks of tables, as read from disk."),
+        comment: "The cache of SSTable blocks."),
       ConfigurationKey(
         section: "memory", name: "row_cache_mib", kind: .mebibytes(\.values.memory.rowCacheBytes, 0...1 << 20),
-        comment: "Merged rows. 0: none."),
+        comment: "The row cache; 0 disables it."),
       ConfigurationKey(
         section: "memory", name: "connection_output_mib",
         kind: .mebibytes(\.values.memory.connectionOutputBytes, sizes),
-        comment: "Answers that may wait for one slow client before the node reads no more from it."),
+        comment: "Responses queued for one slow client before the node stops reading from it."),
       ConfigurationKey(
         section: "memory", name: "results_mib", kind: .mebibytes(\.values.memory.resultBytes, sizes),
-        comment: "Results of more than 64 KiB, being built or waiting for their clients. Over it the next ones wait."),
+        comment: "All results over 64 KiB that are being built or sent. Above this, further ones wait."),
       ConfigurationKey(
         section: "memory", name: "prepared_statements_mib",
-        kind: .mebibytes(\.values.memory.preparedStatementBytes, sizes), comment: "Prepared statements."),
+        kind: .mebibytes(\.values.memory.preparedStatementBytes, sizes), comment: "The cache of prepared statements."),
     ]
   }
 
@@ -247,39 +282,39 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         section: "limits", name: "frame_mib", kind: .mebibytes(\.values.limits.frameBytes, 1...256),
-        comment: "One CQL frame."),
+        comment: "The largest CQL frame."),
       ConfigurationKey(
         section: "limits", name: "mutation_mib", kind: .mebibytes(\.values.limits.mutationBytes, 1...128),
-        comment: "One statement's data."),
+        comment: "The largest mutation."),
       ConfigurationKey(
         section: "limits", name: "cql_connections", kind: .integer(\.values.limits.cqlConnections, 1...100_000),
-        comment: "Connections of drivers."),
+        comment: "Open CQL connections."),
       ConfigurationKey(
         section: "limits", name: "http_connections", kind: .integer(\.values.limits.httpConnections, 1...100_000),
-        comment: "Connections of players and API clients."),
+        comment: "Open HTTP connections."),
       ConfigurationKey(
         section: "limits", name: "http_requests_per_s",
         kind: .integer(\.values.limits.httpRequestsPerSecond, 1...1 << 20),
-        comment: "Requests a second that one account, or one address without a token, may make of the HTTP API."),
+        comment: "HTTP API requests per second for one account, or for one IP address without a token."),
       ConfigurationKey(
         section: "limits", name: "requests_per_connection",
         kind: .integer(\.values.limits.requestsPerConnection, 1...32_768),
-        comment: "CQL requests under way on one connection."),
+        comment: "CQL requests in progress on one connection."),
       ConfigurationKey(
         section: "limits", name: "requests_in_flight", kind: .integer(\.values.limits.requestsInFlight, 1...1_000_000),
-        comment: "CQL requests under way on the node."),
+        comment: "CQL requests in progress on the node."),
       ConfigurationKey(
         section: "limits", name: "page_rows", kind: .integer(\.values.limits.pageRows, 1...1_000_000),
-        comment: "Rows of one page, whatever the driver asks for."),
+        comment: "Rows in one page, whatever page size the driver requests."),
       ConfigurationKey(
         section: "limits", name: "hints_mib", kind: .mebibytes(\.values.limits.hintBytes, 1...1 << 20),
-        comment: "Hints on disk for nodes that are down."),
+        comment: "Hints on disk for all nodes that are down."),
       ConfigurationKey(
         section: "limits", name: "upload_mib", kind: .mebibytes(\.values.limits.uploadBytes, 1...1 << 24),
-        comment: "One uploaded clip."),
+        comment: "The largest uploaded source file."),
       ConfigurationKey(
         section: "limits", name: "uploads_mib", kind: .mebibytes(\.values.limits.uploadsBytes, 1...1 << 24),
-        comment: "Clips that wait on this node for one who uploads."),
+        comment: "The total size of one uploader's source files that are waiting on this node."),
     ]
   }
 
@@ -288,11 +323,13 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: "limits", name: "media_pass_s", kind: .integer(\.values.limits.mediaPassSeconds, 5...86_400),
-        comment: "Seconds for which players can fetch media after the last renewal of their stream."),
+        comment: "How many seconds media URLs stay valid after a stream's last renewal."),
       ConfigurationKey(
-        section: "timeouts", name: "read_ms", kind: .integer(\.values.timeouts.readMilliseconds, range), comment: ""),
+        section: "timeouts", name: "read_ms", kind: .integer(\.values.timeouts.readMilliseconds, range),
+        comment: "The read timeout."),
       ConfigurationKey(
-        section: "timeouts", name: "write_ms", kind: .integer(\.values.timeouts.writeMilliseconds, range), comment: ""),
+        section: "timeouts", name: "write_ms", kind: .integer(\.values.timeouts.writeMilliseconds, range),
+        comment: "The write timeout."),
     ]
   }
 
@@ -300,15 +337,18 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         section: "media", name: "scrub_s", kind: .integer(\.values.media.scrubSeconds, 1...31_536_000),
-        comment: "How often all files are read, at 16 MiB a second, and the damaged ones fetched anew."),
+        comment: "Seconds between scrubs, which read all published files at 16 MiB/s and repair damaged ones."),
       ConfigurationKey(
         section: "media", name: "s3_url", kind: .text(\.values.media.bucketURL),
-        comment: "A bucket that has one more copy of every file, such as https://s3.example.org/BUCKET; the same on\n"
-          + "every node, and this cluster's alone. Empty: none."),
-      ConfigurationKey(section: "media", name: "s3_region", kind: .text(\.values.media.region), comment: ""),
+        comment:
+          "An S3 bucket for one more copy of every file, such as https://s3.example.org/BUCKET. Must be the same on"
+          + " every node and not shared with another cluster. If empty, none is used."
+      ),
+      ConfigurationKey(
+        section: "media", name: "s3_region", kind: .text(\.values.media.region), comment: "The bucket's region."),
       ConfigurationKey(
         section: "media", name: "s3_credentials_file", kind: .text(\.values.media.credentialsFile),
-        comment: "One line: ACCESS_KEY:SECRET_KEY."),
+        comment: "A file with one line: ACCESS_KEY:SECRET_KEY."),
     ]
   }
 
@@ -316,17 +356,25 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         section: "drm", name: "key_server_url", kind: .text(\.values.drm.keyServerURL),
-        comment: "Gives titles their keys, by CPIX (SPEKE 2.0). Empty: ClearKey."),
+        comment: "A CPIX (SPEKE 2.0) server that provides content keys. If empty, ClearKey is used."),
       ConfigurationKey(
         section: "drm", name: "credentials_file", kind: .text(\.values.drm.credentialsFile),
-        comment: "One line: the Authorization header for all of these servers."),
+        comment: "A file with one line: the Authorization header for all these servers."),
       ConfigurationKey(
         section: "drm", name: "widevine_url", kind: .text(\.values.drm.widevineURL),
-        comment: "Licence servers. Each has to give no other key than the request's X-Key-Id."),
-      ConfigurationKey(section: "drm", name: "playready_url", kind: .text(\.values.drm.playReadyURL), comment: ""),
-      ConfigurationKey(section: "drm", name: "fairplay_url", kind: .text(\.values.drm.fairPlayURL), comment: ""),
+        comment:
+          "The Widevine licence server. Every licence server must issue only the key named in the request's X-Key-Id"
+          + " header."
+      ),
       ConfigurationKey(
-        section: "drm", name: "fairplay_certificate_url", kind: .text(\.values.drm.certificateURL), comment: ""),
+        section: "drm", name: "playready_url", kind: .text(\.values.drm.playReadyURL),
+        comment: "The PlayReady licence server."),
+      ConfigurationKey(
+        section: "drm", name: "fairplay_url", kind: .text(\.values.drm.fairPlayURL),
+        comment: "The FairPlay licence server."),
+      ConfigurationKey(
+        section: "drm", name: "fairplay_certificate_url", kind: .text(\.values.drm.certificateURL),
+        comment: "The URL of the FairPlay application certificate."),
     ]
   }
 
@@ -336,19 +384,23 @@ extension ConfigurationKey {
         section: "billing", name: "provider",
         kind: .choice(\.values.billing.providerName, Configuration.Billing.Provider.allCases.map(\.rawValue)),
         comment:
-          "none: every account has a plan for nothing. test: plans are sold, and no money moves. stripe: it does."),
-      ConfigurationKey(section: "billing", name: "url", kind: .text(\.values.billing.url), comment: ""),
+          "With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments"
+          + " are real."
+      ),
       ConfigurationKey(
-        section: "billing", name: "key_file", kind: .text(\.values.billing.keyFile), comment: "Stripe's secret key."),
+        section: "billing", name: "url", kind: .text(\.values.billing.url), comment: "The base URL of the Stripe API."),
+      ConfigurationKey(
+        section: "billing", name: "key_file", kind: .text(\.values.billing.keyFile),
+        comment: "A file with the Stripe secret key."),
       ConfigurationKey(
         section: "billing", name: "webhook_secret_file", kind: .text(\.values.billing.webhookSecretFile),
-        comment: "The signing secret of Stripe's endpoint, which is to lead to /api/v1/billing/webhooks."),
+        comment: "A file with the signing secret of the Stripe webhook, which must point to /api/v1/billing/webhooks."),
       ConfigurationKey(
         section: "billing", name: "event_urls", kind: .text(\.values.billing.eventURLs),
-        comment: "The company's other systems, with spaces between: each is sent every event of every account."),
+        comment: "Space-separated URLs that receive every billing event of every account."),
       ConfigurationKey(
         section: "billing", name: "event_secret_file", kind: .text(\.values.billing.eventSecretFile),
-        comment: "What these events are signed with."),
+        comment: "A file with the secret that signs those events."),
     ]
   }
 
@@ -356,18 +408,24 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         section: "mail", name: "url", kind: .text(\.values.mail.url),
-        comment: "smtp://HOST:PORT or smtps://HOST:PORT; file:FOLDER, an absolute path, to develop with. Empty: none\n"
-          + "are written."),
+        comment:
+          "The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. If empty,"
+          + " no email is sent."
+      ),
       ConfigurationKey(
-        section: "mail", name: "from", kind: .text(\.values.mail.sender), comment: "The sender's address."),
+        section: "mail", name: "from", kind: .text(\.values.mail.sender), comment: "The sender's email address."),
       ConfigurationKey(
         section: "mail", name: "user", kind: .text(\.values.mail.user),
-        comment: "Who logs in to the mail server; only over TLS. Empty: nobody."),
+        comment: "The SMTP user, who logs in only over TLS. If empty, there is no login."),
       ConfigurationKey(
-        section: "mail", name: "password_file", kind: .text(\.values.mail.passwordFile), comment: ""),
+        section: "mail", name: "password_file", kind: .text(\.values.mail.passwordFile),
+        comment: "A file with the SMTP user's password."),
       ConfigurationKey(
         section: "mail", name: "site", kind: .text(\.values.mail.site),
-        comment: "Where letters lead: SITE/password#CODE and SITE/address#CODE. Empty: they have codes alone."),
+        comment:
+          "The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain only"
+          + " the codes."
+      ),
     ]
   }
 
@@ -375,37 +433,41 @@ extension ConfigurationKey {
     [
       ConfigurationKey(
         section: "encoding", name: "ffmpeg", kind: .text(\.values.encoding.ffmpegPath),
-        comment: "Absolute path. Empty: the one beside the marquee binary, else the system's."),
+        comment:
+          "The absolute path of ffmpeg. If empty, the one from `marquee tools install`, next to the binary, or on"
+          + " the system."
+      ),
       ConfigurationKey(
         section: "encoding", name: "ffprobe", kind: .text(\.values.encoding.ffprobePath),
-        comment: "The same for ffprobe."),
+        comment: "The absolute path of ffprobe, with the same default."),
       ConfigurationKey(
         section: "encoding", name: "packager", kind: .text(\.values.encoding.packagerPath),
-        comment: "The same for Shaka Packager, which encrypts."),
+        comment: "The absolute path of Shaka Packager, which encrypts, with the same default."),
       ConfigurationKey(
         section: "encoding", name: "workers", kind: .integer(\.values.encoding.workers, 0...256),
-        comment: "Chunks that this node works on at a time. 0: it takes none."),
+        comment: "How many chunks this node encodes at once; 0 disables encoding on it."),
       ConfigurationKey(
         section: "encoding", name: "threads", kind: .integer(\.values.encoding.threads, 0...1024),
-        comment: "Cores that all of them may keep busy together. 0: one for each worker."),
+        comment: "How many cores all workers may use together; 0 means one per worker."),
       ConfigurationKey(
         section: "encoding", name: "cpu_seconds", kind: .integer(\.values.encoding.cpuSeconds, 1...10_000_000),
-        comment: "CPU time of one ffmpeg; after it the encode has failed."),
+        comment: "The CPU time limit of one ffmpeg run. An encode that exceeds it fails."),
       ConfigurationKey(
         section: "encoding", name: "profile",
         kind: .choice(\.values.encoding.profile, Recipe.Profile.allCases.map(\.rawValue)),
-        comment: "The profile of jobs made here that name none: per_shot_optimal, per_title or fixed_ladder."),
+        comment: "The default profile of jobs created on this node: per_shot_optimal, per_title or fixed_ladder."),
       ConfigurationKey(
         section: "encoding", name: "preset",
         kind: .choice(\.values.encoding.preset, Recipe.Preset.allCases.map(\.rawValue)),
-        comment: "The same for how hard the encoder works: veryfast, faster, medium or slow."),
+        comment: "The default encoder effort: veryfast, faster, medium or slow."),
       ConfigurationKey(
         section: "encoding", name: "chunk_s", kind: .integer(\.values.encoding.chunkSeconds, Recipe.chunkRange),
-        comment: "About so many seconds of a title are a chunk: what a worker takes, and what its death costs."),
+        comment:
+          "The approximate length of a chunk in seconds: the unit of work, and the most that a worker's crash loses."),
       ConfigurationKey(
         section: "encoding", name: "loudness_lufs",
         kind: .integer(\.values.encoding.loudnessLUFS, Recipe.loudnessRange),
-        comment: "Sound is brought to this loudness (EBU R 128), as far as its peaks allow."),
+        comment: "The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow."),
     ]
   }
 }

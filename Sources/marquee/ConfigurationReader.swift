@@ -29,7 +29,7 @@ struct ConfigurationReader {
     var reader = ConfigurationReader()
     do throws(YAMLFailure) {
       guard let node = try YAMLReader.read(bytes) else {
-        throw YAMLFailure(line: 1, message: "the file is empty; `marquee config` prints one to begin with")
+        throw YAMLFailure(line: 1, message: "the file is empty; `marquee config` prints one to start from")
       }
       reader.top(node)
     } catch {
@@ -47,7 +47,7 @@ struct ConfigurationReader {
 
   private mutating func top(_ node: YAMLNode) {
     guard case .mapping(let entries) = node.content else {
-      return problem(node.line, "keys with values are wanted, as in `cluster_name: marquee`")
+      return problem(node.line, "expected keys with values, such as `cluster_name: marquee`")
     }
     let sections = Set(ConfigurationKey.sections.map(\.name))
     var seen: Set<String> = []
@@ -58,7 +58,7 @@ struct ConfigurationReader {
         continue
       }
       guard case .mapping(let children) = entry.value.content else {
-        problem(entry.line, "\(entry.key) holds keys of its own, each on a line below it")
+        problem(entry.line, "\(entry.key) is a section; put its keys on indented lines below it")
         continue
       }
       for child in children { take(child, section: entry.key) }
@@ -91,7 +91,9 @@ struct ConfigurationReader {
   }
 
   private func hint(_ name: String) -> String {
-    if let elsewhere = ConfigurationKey.all.first(where: { $0.name == name }) { return " (there is \(elsewhere.path))" }
+    if let elsewhere = ConfigurationKey.all.first(where: { $0.name == name }) {
+      return " (did you mean \(elsewhere.path)?)"
+    }
     let near = ConfigurationKey.all.min { distance($0.name, name) < distance($1.name, name) }
     guard let near, distance(near.name, name) <= 3 else { return "" }
     return " (did you mean \(near.path)?)"
@@ -101,18 +103,18 @@ struct ConfigurationReader {
     let line = entry.value.line
     switch key.kind {
     case .text(let path):
-      guard let text = scalar(entry.value) else { return problem(line, "\(key.path) wants text") }
+      guard let text = scalar(entry.value) else { return problem(line, "\(key.path) must be a string") }
       if key.isRequired, text.isEmpty { return problem(line, "\(key.path) is empty") }
       file[keyPath: path] = text
     case .address(let path): file[keyPath: path] = address(entry.value, of: key) ?? ""
     case .flag(let path):
       guard case .scalar(let text, isPlain: true) = entry.value.content, let value = Bool(text) else {
-        return problem(line, "\(key.path) wants true or false")
+        return problem(line, "\(key.path) must be true or false")
       }
       file[keyPath: path] = value
     case .choice(let path, let names):
       guard let text = scalar(entry.value), names.contains(text) else {
-        return problem(line, "\(key.path) wants \(names.count > 1 ? "one of " : "")\(names.joined(separator: ", "))")
+        return problem(line, "\(key.path) must be \(names.count > 1 ? "one of " : "")\(names.joined(separator: ", "))")
       }
       file[keyPath: path] = text
     case .integer(let path, let range):
@@ -123,22 +125,22 @@ struct ConfigurationReader {
       file[keyPath: path] = value << 20
     case .addresses(let path):
       guard case .sequence(let items) = entry.value.content else {
-        return problem(line, "\(key.path) wants a list, as in [127.0.0.1, 127.0.0.2]")
+        return problem(line, "\(key.path) must be a list, such as [127.0.0.1, 127.0.0.2]")
       }
       file[keyPath: path] = items.compactMap { item in
         if let text = scalar(item), Self.isReachable(Endpoint(text)?.host ?? text) { return text }
-        problem(item.line, "\(key.path) wants addresses, as in 127.0.0.1 or 127.0.0.1:7000")
+        problem(item.line, "\(key.path) must list IP addresses, such as 127.0.0.1 or 127.0.0.1:7000")
         return nil
       }
     case .names(let path):
       guard case .sequence(let items) = entry.value.content, let names = Optional(items.compactMap(scalar)),
         names.count == items.count, !names.contains("")
-      else { return problem(line, "\(key.path) wants a list of names, as in [node1.example]") }
+      else { return problem(line, "\(key.path) must be a list of names, such as [node1.example]") }
       file[keyPath: path] = names
     case .durability:
       let names = Configuration.Durability.allCases.map(\.rawValue)
       guard let value = scalar(entry.value).flatMap(Configuration.Durability.init(rawValue:)) else {
-        return problem(line, "\(key.path) wants one of \(names.joined(separator: ", "))")
+        return problem(line, "\(key.path) must be one of \(names.joined(separator: ", "))")
       }
       file.values.durability = value
     }
@@ -154,12 +156,12 @@ struct ConfigurationReader {
     if let text, key.isRequired ? Self.isReachable(text) : text.isEmpty || InternetAddress.bytes(text) != nil {
       return text
     }
-    var wanted = "\(key.path) wants an IP address"
-    if key.isRequired { wanted += " that others can reach" }
+    var wanted = "\(key.path) must be an IP address"
+    if key.isRequired { wanted += " that other machines can reach" }
     if let text {
       wanted += ", not \(text)"
       if InternetAddress.isUnspecified(text) {
-        wanted += ": set one of this machine's here, and cql_address, http_address, … to \(text)"
+        wanted += "; to listen on all addresses, set cql_address, http_address and the like to \(text)"
       }
     }
     problem(node.line, wanted)
@@ -168,11 +170,11 @@ struct ConfigurationReader {
 
   private mutating func integer(_ node: YAMLNode, range: ClosedRange<Int>, key: ConfigurationKey) -> Int? {
     guard case .scalar(let text, isPlain: true) = node.content, let value = Int(text) else {
-      problem(node.line, "\(key.path) wants a whole number\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
+      problem(node.line, "\(key.path) must be a whole number\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
       return nil
     }
     guard range.contains(value) else {
-      problem(node.line, "\(key.path) wants \(range.lowerBound) to \(range.upperBound), not \(value)")
+      problem(node.line, "\(key.path) must be from \(range.lowerBound) to \(range.upperBound), not \(value)")
       return nil
     }
     return value

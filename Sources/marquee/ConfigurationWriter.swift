@@ -1,6 +1,9 @@
 // A configuration file as a person would write it: every key with the words above it. `cluster up` writes one for each
 // node, and `Cluster/topologies` holds what it writes (a test compares them).
 
+import Base
+import Node
+
 extension ConfigurationFile {
   /// The whole file.
   /// - Parameter heading: comment lines at its top, without their `#`.
@@ -8,18 +11,46 @@ extension ConfigurationFile {
     var text = heading.map { $0.isEmpty ? "#\n" : "# \($0)\n" }.joined()
     for key in ConfigurationKey.all where key.section == nil { text += "\n" + rendered(key, indent: "") }
     for section in ConfigurationKey.sections {
-      text += "\n" + section.comment.split(separator: "\n").map { "# \($0)\n" }.joined() + "\(section.name):\n"
+      text += "\n" + Self.comment(section.comment, indent: "") + "\(section.name):\n"
       for key in ConfigurationKey.all where key.section == section.name { text += rendered(key, indent: "  ") }
     }
     return text
   }
 
   private func rendered(_ key: ConfigurationKey, indent: String) -> String {
-    var text = ""
-    if !key.comment.isEmpty {
-      for line in key.comment.split(separator: "\n") { text += "\(indent)# \(line)\n" }
+    Self.comment(key.comment, indent: indent) + "\(indent)\(key.name): \(rendered(key.kind))\n"
+  }
+
+  private static func comment(_ text: String, indent: String) -> String {
+    TextTable.wrapped("", text, columns: 100).split(separator: "\n").map { "\(indent)# \($0)\n" }.joined()
+  }
+
+  /// Every section and key, with this file's values as the defaults.
+  var keysJSON: JSON {
+    let sections = ConfigurationKey.sections.map {
+      JSON.object(["name": .string($0.name), "description": .string($0.comment)])
     }
-    return text + "\(indent)\(key.name): \(rendered(key.kind))\n"
+    let keys = ConfigurationKey.all.map { key -> JSON in
+      .object([
+        "section": .optional(key.section), "name": .string(key.name), "accepts": .string(Self.accepted(key.kind)),
+        "is_required": .bool(key.isRequired), "default": .optional(key.isRequired ? nil : rendered(key.kind)),
+        "description": .string(key.comment),
+      ])
+    }
+    return .object(["sections": .array(sections), "keys": .array(keys)])
+  }
+
+  private static func accepted(_ kind: ConfigurationKey.Kind) -> String {
+    switch kind {
+    case .flag: "true, false"
+    case .choice(_, let names): names.joined(separator: ", ")
+    case .text: "string"
+    case .integer(_, let range), .mebibytes(_, let range): "\(range.lowerBound) to \(range.upperBound)"
+    case .address: "IP address"
+    case .addresses: "list of IP addresses"
+    case .names: "list of strings"
+    case .durability: Configuration.Durability.allCases.map(\.rawValue).joined(separator: ", ")
+    }
   }
 
   private func rendered(_ kind: ConfigurationKey.Kind) -> String {

@@ -51,7 +51,8 @@ struct Drill {
     options.requestTimeout = .seconds(3)
     options.tries = 4
     options.verifyAttempts = 3
-    runner = WorkloadRunner(world: world, options: options, seed: world.entropy.next())
+    runner = WorkloadRunner(
+      world: world.connecting(nodes.map(\.configuration.cqlConnection)), options: options, seed: world.entropy.next())
   }
 
   static func refusal(_ reason: String) -> CommandFailure { CommandFailure("nothing was done: \(reason)", status: 2) }
@@ -62,8 +63,8 @@ struct Drill {
     try await checkBlastRadius()
     say(
       "Blast radius: node \(victim.number) of \(nodes.count) (\(victim.configuration.listen.address)) for"
-        + " \(fault.seconds) s; its clients must turn to others. The drill writes to \(runner.options.keyspace) alone,"
-        + " and drops it in the end.")
+        + " \(fault.seconds) s; its clients must fail over. The drill writes only to \(runner.options.keyspace),"
+        + " and drops that keyspace at the end.")
     // A drill that was killed has left its rows.
     _ = await runner.tearDown()
     let outcome: Result<DrillReport, any Error>
@@ -75,15 +76,14 @@ struct Drill {
   // MARK: Health
 
   private func checkBlastRadius() async throws {
-    for node in nodes
-    where node.configuration.authentication == .password || node.configuration.clientSecurity != .plain {
-      throw Self.refusal("node \(node.number) wants a password or TLS, and the drill's clients have neither")
+    for node in nodes where node.configuration.authentication == .password {
+      throw Self.refusal("node \(node.number) requires a CQL password, and the drill's clients cannot log in")
     }
     if let trouble = await trouble() { throw Self.refusal(trouble) }
-    if let backlog = await backlog() { throw Self.refusal("\(backlog); try again when they are handed over") }
+    if let backlog = await backlog() { throw Self.refusal("\(backlog); try again when hinted handoff has finished") }
     guard let copies = await runner.copiesByKeyspace() else { throw Self.refusal("the keyspaces cannot be read") }
     if let thin = copies.filter({ $0.value < 3 }).keys.min() {
-      throw Self.refusal("the keyspace \(thin) has fewer than three copies, and would lose its quorum")
+      throw Self.refusal("the keyspace \(thin) has fewer than three replicas and would lose its quorum")
     }
   }
 
@@ -91,7 +91,7 @@ struct Drill {
   private func trouble() async -> String? {
     for node in nodes where node.process.state != .running { return "node \(node.number) is \(node.process.state)" }
     for node in nodes {
-      let admin = node.configuration.listen.admin
+      let admin = node.configuration.adminConnection
       guard await probe.isHealthy(admin), let ring = await probe.ring(admin) else {
         return "node \(node.number) is not healthy"
       }
@@ -113,14 +113,16 @@ struct Drill {
 
   private func metric(_ name: String) async -> [Int] {
     var values: [Int] = []
-    for node in nodes { values.append(await probe.metric(name, node.configuration.listen.admin) ?? 0) }
+    for node in nodes { values.append(await probe.metric(name, node.configuration.adminConnection) ?? 0) }
     return values
   }
 
   // MARK: The fault
 
   private func exercise() async throws -> DrillReport {
-    guard await suspend({ runner.setUp(completion: $0) }) else { throw Self.refusal("its tables cannot be made") }
+    guard await suspend({ runner.setUp(completion: $0) }) else {
+      throw Self.refusal("cannot create the drill's tables")
+    }
     let hintsBefore = await metric("hints_kept_total")
     say("\(runner.options.clients) clients write, read and compare-and-set at QUORUM")
     runner.start()
@@ -129,7 +131,7 @@ struct Drill {
     var problems = try await breakAndMend()
     try await rest(Self.margin)
     runner.stop()
-    _ = try await wait { runner.isIdle ? nil : "clients are at work" }
+    _ = try await wait { runner.isIdle ? nil : "clients are still running" }
     let clients = runner.counters
     if problems.isEmpty { problems = try await check() }
     let hints = zip(await metric("hints_kept_total"), hintsBefore).map { $0 - $1 }
@@ -172,7 +174,7 @@ struct Drill {
     while world.clock.now < end {
       if isInterrupted() { throw CommandFailure("interrupted; nothing was checked", status: 130) }
       for node in nodes where node.number != victim.number && node.process.state == .stopped {
-        throw CommandFailure("called off: node \(node.number) has stopped, too")
+        throw CommandFailure("aborted: node \(node.number) has stopped as well")
       }
       try await world.spawner.sleep(Self.pollInterval)
     }

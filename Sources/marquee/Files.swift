@@ -90,7 +90,7 @@ enum Files {
   /// - Throws: where others can read or change a file that holds a secret; what is not there is its reader's to miss.
   static func checkSecret(_ path: String) throws(CommandFailure) {
     guard strangersRights(path) == 0 else {
-      throw CommandFailure("others can read or change \(path), which holds a secret: chmod 600 \(path)")
+      throw CommandFailure("other users can read or change the secret file \(path): chmod 600 \(path)")
     }
   }
 

@@ -2,7 +2,6 @@
 
 import Base
 import Crypto
-import Glibc
 import World
 
 enum Identity {
@@ -14,32 +13,18 @@ enum Identity {
 
   private static let commandSeconds: Int64 = 24 * 3600
 
-  /// By `--secret-file`; else by `MARQUEE_TOKEN`; else by the secret in its usual place.
-  init(_ arguments: Arguments) throws {
-    if !arguments.has("--secret-file"), let token = Self.staffToken {
-      self = .token(token)
-    } else {
-      self = .secret(try Command.bearerTokens(arguments))
-    }
-  }
-
   /// Empty after a sign-in that failed: that is refused, rather than done with the secret under another name.
-  static var staffToken: String? { variable("MARQUEE_TOKEN") }
-
-  private static func variable(_ name: String) -> String? {
-    guard let value = unsafe getenv(name) else { return nil }
-    return unsafe String(cString: value)
-  }
+  static var staffToken: String? { ProcessEnvironment.value("MARQUEE_TOKEN") }
 
   /// Who types, as far as the system says it: whoever has the secret could say anything.
-  private static var person: String {
-    ["SUDO_USER", "USER", "LOGNAME"].compactMap(variable).first { !$0.isEmpty } ?? "marquee"
+  static var person: String {
+    ["SUDO_USER", "USER", "LOGNAME"].compactMap(ProcessEnvironment.nonEmpty).first ?? "marquee"
   }
 
   /// What to do when a node does not believe it.
   var advice: String {
-    if case .token = self { return "marquee staff sign-in prints a new MARQUEE_TOKEN" }
-    return "--secret-file names the cluster's, DIR/token-secret"
+    if case .token = self { return "get a new MARQUEE_TOKEN with marquee staff sign-in" }
+    return "pass the cluster's token secret (the nodes' token_secret_file) with --secret-file"
   }
 
   func headers(scope: String, _ world: World) -> [FetchHeader] {
@@ -53,5 +38,18 @@ enum Identity {
         expiresAt: now + Self.commandSeconds, scopes: [scope])
       return [FetchHeader("Authorization", "Bearer \(tokens.mint(claims))")]
     }
+  }
+}
+
+extension BearerTokens {
+  init(secretFile path: String) throws {
+    guard Files.exists(path) else {
+      throw CommandFailure(
+        "\(path) does not exist; name the cluster's token secret with --secret-file, MARQUEE_SECRET_FILE or a context")
+    }
+    guard let tokens = BearerTokens(secret: try ConfigurationReader.secret(at: path)) else {
+      throw CommandFailure("a secret in \(path) is too short; each line must have at least 32 characters")
+    }
+    self = tokens
   }
 }

@@ -71,10 +71,12 @@ struct Library {
     throws(LibraryProblem)
   {
     if file.stem.contains(/(?i)[ ._-](cd|dvd|dis[ck]|part|pt)[0-9]$/) {
-      throw LibraryProblem(path: file.path, why: "it is a part of a film: join the parts into one file")
+      throw LibraryProblem(path: file.path, why: "multi-part videos are not supported: join the parts into one file")
     }
     if let episode = EpisodeName(file.stem) { return try add(episode, file, in: folder, series: series) }
-    guard series == nil else { throw LibraryProblem(path: file.path, why: "name an episode as in S01E02") }
+    guard series == nil else {
+      throw LibraryProblem(path: file.path, why: "no episode number in the file name: add one such as S01E02")
+    }
     try addFilm(file, in: folder)
   }
 
@@ -112,14 +114,15 @@ struct Library {
     _ video: LibraryVideo, _ file: LibraryFile, in folder: LibraryFolder, to title: LibraryTitle
   ) throws(LibraryProblem) {
     if let other = titlesByID[title.id]?.videos.first(where: { $0.id == video.id }) {
-      throw LibraryProblem(path: file.path, why: "it is another version of \(other.path), which is taken")
+      throw LibraryProblem(path: file.path, why: "skipped: it is another version of \(other.path)")
     }
     var video = video
     for subtitles in folder.subtitles[file.stem] ?? [] {
       guard let track = SubtitleTrack(tags: subtitles.stem.dropFirst(file.stem.count)),
         !video.subtitles.contains(where: { $0.track == track })
       else {
-        problems.append(LibraryProblem(path: subtitles.path, why: "another file has the same language and kind"))
+        problems.append(
+          LibraryProblem(path: subtitles.path, why: "skipped: another subtitle file has the same language and kind"))
         continue
       }
       video.subtitles.append((track, subtitles.path))

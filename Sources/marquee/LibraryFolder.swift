@@ -62,7 +62,7 @@ struct LibraryFolder {
       // The longest name wins: Rocky.II.en.srt is not Rocky's.
       let beginnings = sequence(first: file.stem) { stem in stem.lastIndex(of: ".").map { String(stem[..<$0]) } }
       guard let stem = beginnings.first(where: stems.contains) else {
-        refuse(file.path, "no film beside it has this name: call it FILM.LANGUAGE.\(file.ending)")
+        refuse(file.path, "no video in this folder has a matching name: rename it to VIDEO.LANGUAGE.\(file.ending)")
         continue
       }
       subtitles[stem, default: []].append(file)
@@ -74,13 +74,13 @@ struct LibraryFolder {
     switch Files.type(of: file.path) {
     case S_IFDIR: if !Self.extrasFolders.contains(name.lowercased()) { folders.append(file.path) }
     case S_IFREG where Self.refusedEndings.contains(file.ending):
-      refuse(file.path, "discs, streams and subtitles that are pictures are not taken: convert it")
+      refuse(file.path, "disc images, .strm files and image-based subtitles are not supported: convert it")
     case S_IFREG where Self.videoEndings.contains(file.ending):
       let extra = /(?i)(^|[-._])(trailer|sample)$|-(featurette|behindthescenes|deleted|interview|extra)$/
       if !file.stem.contains(extra) { videos.append(file) }
     case S_IFREG: files[name.lowercased()] = file
-    case S_IFLNK: refuse(file.path, "links are not followed: put the file itself here")
-    case nil: refuse(file.path, "it cannot be looked at: is its name UTF-8?")
+    case S_IFLNK: refuse(file.path, "symbolic links are not followed: put the file itself here")
+    case nil: refuse(file.path, "cannot read its metadata: check that its name is valid UTF-8")
     default: refuse(file.path, "it is not a regular file")
     }
   }
@@ -94,7 +94,7 @@ struct LibraryFolder {
   func nfo(_ stems: [String]) throws(LibraryProblem) -> NFO {
     guard let file = stems.compactMap({ files["\($0.lowercased()).nfo"] }).first else { return NFO() }
     do { return try NFO(Files.read(file.path, maxBytes: NFO.maxBytes)) } catch {
-      throw LibraryProblem(path: file.path, why: "\(error); its title is left out")
+      throw LibraryProblem(path: file.path, why: "\(error); its title is skipped")
     }
   }
 

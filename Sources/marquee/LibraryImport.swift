@@ -18,7 +18,8 @@ final class LibraryImport {
   private let status = StatusLine()
   /// The newest job of each upload, by the upload's id.
   private var jobs: [String: JSON] = [:]
-  private var counts = (pictures: 0, queued: 0, known: 0, problems: 0)
+  private var counts = (pictures: 0, queued: 0, known: 0)
+  private var problems: [JSON] = []
 
   private init(client: APIClient, world: World, replaces: Bool) {
     self.client = client
@@ -26,17 +27,19 @@ final class LibraryImport {
     self.replaces = replaces
   }
 
-  static func run(_ folder: String, _ arguments: Arguments) throws -> Int32 {
-    guard Files.isFolder(folder) else { throw CommandFailure("\(folder) is not a folder that can be read") }
+  static func run(_ folder: String, _ arguments: Arguments) throws -> CommandResult {
+    guard Files.isFolder(folder) else { throw CommandFailure("\(folder) is not a readable directory") }
     let client = try APIClient(arguments)
     let library = Library(Files.absolute(folder))
-    if library.titles.isEmpty, library.problems.isEmpty { throw CommandFailure("there are no films in \(folder)") }
+    if library.titles.isEmpty, library.problems.isEmpty {
+      throw CommandFailure("there are no video files in \(folder)")
+    }
     return try RealLoop.run { world in
       try await LibraryImport(client: client, world: world, replaces: arguments.has("--replace")).run(library)
     }
   }
 
-  private func run(_ library: Library) async throws -> Int32 {
+  private func run(_ library: Library) async throws -> CommandResult {
     defer { status.finish() }
     for problem in library.problems { report(problem.path, problem.why) }
     try await readJobs()
@@ -50,9 +53,15 @@ final class LibraryImport {
       }
     }
     status.finish()
-    print("titles in the catalogue: \(taken); pictures sent: \(counts.pictures); problems: \(counts.problems)")
-    print("videos queued: \(counts.queued), and \(counts.known) before; marquee jobs says how far they are")
-    return counts.problems > 0 ? 1 : 0
+    return CommandResult(
+      .object([
+        "imported": .count(taken), "images_uploaded": .count(counts.pictures), "videos_queued": .count(counts.queued),
+        "videos_already_queued": .count(counts.known), "problems": .array(problems),
+      ]),
+      lines: [
+        "titles in the catalogue: \(taken); images uploaded: \(counts.pictures); problems: \(problems.count)",
+        "videos queued: \(counts.queued), already queued: \(counts.known); see marquee jobs for progress",
+      ], status: problems.isEmpty ? 0 : 1)
   }
 
   private func take(_ title: LibraryTitle) async throws {
@@ -65,7 +74,7 @@ final class LibraryImport {
     for (kind, file) in title.artwork.sorted(by: { $0.key < $1.key }) {
       try await reporting(file) {
         let answer = try await send(
-          .put, "\(path)/artwork/\(kind)", "the picture", body: body(file),
+          .put, "\(path)/artwork/\(kind)", "the image", body: body(file),
           headers: replaces ? [] : [FetchHeader("If-None-Match", "*")], passing: "precondition")
         if answer != nil { counts.pictures += 1 }
       }
@@ -95,7 +104,7 @@ final class LibraryImport {
         return
       }
       guard replaces else {
-        return report(video.path, "it was not encoded: \(job["reason"]?.string ?? ""); --replace tries again")
+        return report(video.path, "its encode failed: \(job["reason"]?.string ?? ""); retry with --replace")
       }
     }
     for (track, file) in video.subtitles {
@@ -115,7 +124,7 @@ final class LibraryImport {
     var mayGetRoom = true
     while true {
       do {
-        try await send(.put, MediaPath.upload(id).text, "the film", body: body(video.path), passing: "upload-there") {
+        try await send(.put, MediaPath.upload(id).text, "the upload", body: body(video.path), passing: "upload-there") {
           guard $0.sentTotalBytes > 0 else { return }
           self.status.show("  uploading \(video.id)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
         }
@@ -124,7 +133,7 @@ final class LibraryImport {
         try await readJobs()
         mayGetRoom = jobs.values.contains { !ContentText.isOver($0) }
         guard mayGetRoom else { continue }
-        status.show("  \(video.id) waits for encodes to make room on \(client.node)", percent: 0)
+        status.show("  \(video.id) is waiting for encodes to free upload space on \(client.node)", percent: 0)
         try await world.spawner.sleep(Self.roomPause)
       }
     }
@@ -157,7 +166,7 @@ final class LibraryImport {
   ) async throws -> JSON? {
     let type = if case .file = body { "application/octet-stream" } else { "application/json" }
     let request = FetchRequest(
-      method, "http://\(client.node)\(path)", headers: client.headers(world, type: type) + headers, body: body,
+      method, client.url(path), headers: client.headers(world, type: type) + headers, body: body,
       timeout: nil)
     do {
       return try await client.sendRetrying(request, what, world: world, progress: progress)
@@ -176,7 +185,7 @@ final class LibraryImport {
   }
 
   private func report(_ path: String, _ why: String) {
-    counts.problems += 1
+    problems.append(.object(["path": .string(path), "why": .string(why)]))
     status.finish()
     Console.error("\(path): \(why)".singleLine + "\n")
   }

@@ -3,26 +3,50 @@
 import Base
 import Data
 import Glibc
+import Node
 import World
 
-/// Lines of `key=value` on standard error: time, level, event, then its facts.
+/// One line for each event on standard error: time, level, event, then its facts.
 final class LineLog: LogSink {
-  private let clock: any Clock
+  /// Written at every level: `ServedNode` tells by them whether a node crashed or was stopped.
+  private static let lifecycleEvents = ["serving", "stopped"]
 
-  init(clock: any Clock) { self.clock = clock }
+  private let clock: any Clock
+  private let settings: Configuration.Logging
+
+  private init(clock: any Clock, _ settings: Configuration.Logging) {
+    self.clock = clock
+    self.settings = settings
+  }
+
+  static func logger(clock: any Clock, _ settings: Configuration.Logging) -> Logger {
+    Logger(sink: LineLog(clock: clock, settings), minimum: min(settings.level, .info))
+  }
 
   func write(level: LogLevel, event: String, facts: [(String, String)]) {
+    guard level >= settings.level || Self.lifecycleEvents.contains(event) else { return }
     let time = CivilTime.timestampText(milliseconds: clock.wallMicroseconds / 1000, separator: "T")
-    let line = LogLine.text([("time", time), ("level", "\(level)"), ("event", event)] + facts) + "\n"
-    let bytes = Array(line.utf8)
+    let all = [("time", time), ("level", "\(level)"), ("event", event)] + facts
+    let bytes = Array(((settings.format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n").utf8)
     _ = unsafe bytes.withUnsafeBytes { unsafe Glibc.write(STDERR_FILENO, $0.baseAddress, $0.count) }
   }
 }
 
-/// A line of a node's log: `key=value`, a value that is no plain word as a JSON string.
+/// A line of a node's log: a JSON object, or `key=value` pairs in which values that are not plain words are quoted.
 enum LogLine {
   static func text(_ facts: [(key: String, value: String)]) -> String {
     facts.map { "\($0.key)=\(quoted($0.value))" }.joined(separator: " ")
+  }
+
+  /// Keys are in snake case and unique: a repeated one gets an underscore at its end.
+  static func json(_ facts: [(key: String, value: String)]) -> String {
+    var seen: Set<String> = []
+    let members = facts.map { fact in
+      var key = fact.key.replacing(" ", with: "_")
+      while !seen.insert(key).inserted { key += "_" }
+      return JSON.Member(key, .string(fact.value))
+    }
+    return JSON.object(members).text
   }
 
   private static func quoted(_ text: String) -> String {
@@ -35,6 +59,10 @@ enum LogLine {
   /// Empty for a line of another kind.
   static func facts(of line: Substring) -> [String: String] {
     var facts: [String: String] = [:]
+    if line.first == "{" {
+      for member in (try? JSON(parsing: Array(line.utf8)))?.members ?? [] { facts[member.key] = member.value.string }
+      return facts
+    }
     var rest = line
     while let equals = rest.firstIndex(of: "=") {
       let key = String(rest[..<equals])

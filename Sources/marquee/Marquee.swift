@@ -22,7 +22,7 @@ struct Marquee {
   /// Runs a command by its words and returns the exit status.
   static func run(_ words: [String]) -> Int32 {
     guard let first = words.first else {
-      print(Command.overview, terminator: "")
+      print(Help.overview, terminator: "")
       return usageStatus
     }
     if first == ToolProcess.word { return ToolProcess.run(Array(words.dropFirst())) }
@@ -38,7 +38,7 @@ struct Marquee {
       return try command.run(arguments)
     } catch let failure as UsageFailure {
       complain("\(command.name): \(failure.message)")
-      complain("marquee help \(command.name) says what it takes")
+      complain("run `marquee help \(command.name)` for usage")
       return usageStatus
     } catch let failure as CommandFailure {
       complain("\(command.name): \(failure.message)")
@@ -51,22 +51,23 @@ struct Marquee {
 
   /// What to say of words that are no command: what there is instead.
   static func unknown(_ words: [String]) -> String {
+    let words = words.map { String($0.prefix(100)) }
     let given = words.prefix { !$0.hasPrefix("-") }.prefix(2).joined(separator: " ")
     let group = Command.all.filter { $0.words.count > 1 && $0.words.first == words.first }
     if let name = words.first, !group.isEmpty {
-      let wrong = given == name ? "\(name) wants a second word" : "unknown command \(given)"
-      return "\(wrong); after \(name) stands one of: \(group.map { $0.words[1] }.joined(separator: ", "))"
+      let wrong = given == name ? "\(name) requires a subcommand" : "unknown command \(given)"
+      return "\(wrong); choose one of: \(group.map { $0.words[1] }.joined(separator: ", "))"
     }
     if let answer = words.first.flatMap(Nodetool.answer) { return answer }
     let near = Command.all.map(\.name).min { distance($0, given) < distance($1, given) }
     let hint = near.map { distance($0, given) <= 2 ? " (did you mean \($0)?)" : "" } ?? ""
-    return "unknown command \(words.first ?? "")\(hint); marquee help lists them"
+    return "unknown command \(words.first ?? "")\(hint); see `marquee help`"
   }
 
   /// The overview, a command's usage, or that of each command of a group.
   static func help(_ words: [String]) -> Int32 {
     if words.isEmpty {
-      print(Command.overview, terminator: "")
+      print(Help.overview, terminator: "")
       return 0
     }
     // A command's name may come as one word.
@@ -82,6 +83,6 @@ struct Marquee {
 
   /// One line on standard error.
   static func complain(_ message: String) {
-    Console.error("marquee: \(message)\n")
+    Console.error("marquee: \(message.escapingControls)\n")
   }
 }

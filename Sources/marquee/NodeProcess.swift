@@ -30,12 +30,13 @@ enum NodeProcess {
     let encoding = withCheckedTools(encodingOptions(configuration))
     let loop = Loop()
     defer { loop.shutDown() }
-    let log = Logger(sink: LineLog(clock: loop))
+    let log = LineLog.logger(clock: loop, configuration.logging)
     do {
       return try serve(OpenFiles.fit(configuration, log: log), encoding, reread, loop: loop, log: log)
     } catch NodeStartFailure.storage(.needsSalvage(let damage)) {
-      let advice = "`marquee storage check \(options)` says what can be kept, and `marquee storage salvage \(options)`"
-      log.error("cannot start", ["why": "\(damage). \(advice) has the node go on with that"])
+      let advice =
+        "Run `marquee storage check \(options)` to see what can be kept, then `marquee storage salvage \(options)`"
+      log.error("cannot start", ["why": "\(damage). \(advice)"])
       return 1
     } catch {
       log.error("cannot start", ["why": "\(error)"])
@@ -54,7 +55,7 @@ enum NodeProcess {
     warn(of: encoding.tools.check, log: log)
     try Files.makeFolders(configuration.dataDirectory)
     if Files.strangersRights(configuration.dataDirectory) != 0 {
-      log.warning("others can look into the data directory: chmod 700", ["path": configuration.dataDirectory])
+      log.warning("other users can access the data directory: chmod 700", ["path": configuration.dataDirectory])
     }
     let store = Store(
       home: .directory(configuration.dataDirectory), options: configuration.storeOptions, timers: loop,
@@ -62,7 +63,7 @@ enum NodeProcess {
     var status: Int32 = 0
     store.onFatal = { failure in
       // What is on disk is unknown: going on could acknowledge what is lost.
-      log.error("storage failed; the node stops", ["why": "\(failure)"])
+      log.error("storage failed; stopping the node", ["why": "\(failure)"])
       status = 1
       loop.stop()
     }
@@ -104,31 +105,49 @@ enum NodeProcess {
         world.wire.reloadSecurity()
         authenticator?.reload()
         let secrets = (try? reread())?.tokenSecret ?? []
-        if !secrets.isEmpty, services.take(tokenSecrets: secrets) { log.info("the token secrets were read again") }
+        if !secrets.isEmpty, services.take(tokenSecrets: secrets) { log.info("reloaded the token secrets") }
       }
     }
     loop.run()
     return status
   }
 
+  /// The steps of a start that read only the configuration and the files that it names, for `marquee config check`.
+  static func checks(_ configuration: Configuration, loop: Loop, log: Logger) -> [() throws -> Void] {
+    func world() throws -> World { try loop.makeWorld(root: "/", workerThreads: 1) }
+    var steps: [() throws -> Void] = secretFiles(configuration).map { path in { try Files.checkSecret(path) } }
+    for settings in tlsSettings(configuration) { steps.append { try Wires(loop: loop, logger: log).check(settings) } }
+    return steps + [
+      { _ = try authenticator(configuration, world: world(), log: log) },
+      { _ = try countries(configuration) },
+      { _ = try mailer(configuration, loop: loop, world: world()) },
+      { _ = try bucket(configuration.media, world()) },
+      { _ = try keyServer(configuration.drm, loop: loop) },
+      { try checkBilling(configuration.billing) },
+      { warnOfSharedAuthority(configuration, log: log) },
+    ]
+  }
+
+  private static func tlsSettings(_ configuration: Configuration) -> [TLSSettings] {
+    [
+      configuration.clientSecurity, configuration.webSecurity, configuration.adminSecurity,
+      configuration.internodeSecurity,
+    ]
+    .compactMap { if case .tls(let settings) = $0 { settings } else { nil } }
+  }
+
   /// Besides the token secret, which was read with the configuration.
   private static func secretFiles(_ configuration: Configuration) -> [String] {
-    let keys = [
-      configuration.clientSecurity, configuration.webSecurity, configuration.internodeSecurity,
-    ].compactMap { security in
-      if case .tls(let settings) = security { settings.privateKeyFile } else { nil }
-    }
+    let keys = tlsSettings(configuration).map(\.privateKeyFile)
     return keys + (configuration.authentication == .password ? [configuration.credentialsFile] : [])
   }
 
   /// Whoever has a certificate of the nodes' authority is believed to be a node: clients should have another.
   private static func warnOfSharedAuthority(_ configuration: Configuration, log: Logger) {
-    guard case .tls(let clients) = configuration.clientSecurity, case .tls(let nodes) = configuration.internodeSecurity,
-      !clients.authorityFile.isEmpty, clients.authorityFile == nodes.authorityFile
-    else { return }
+    guard let authority = configuration.authoritySharedWithClients else { return }
     log.warning(
-      "clients have certificates of the nodes' authority: each of them can pass for a node",
-      ["ca": nodes.authorityFile])
+      "clients and nodes share a CA, so any client can impersonate a node: use separate CAs",
+      ["ca": authority])
   }
 
   /// Nil where no letters are written.
@@ -136,13 +155,13 @@ enum NodeProcess {
     let mail = configuration.mail
     if mail.url.isEmpty { return nil }
     guard ["smtp://", "smtps://", "file:/"].contains(where: mail.url.hasPrefix) else {
-      throw CommandFailure("mail.url wants smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
+      throw CommandFailure("mail.url must be smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
     }
     if mail.url.hasPrefix("file:"), !Files.isFolder(String(mail.url.dropFirst("file:".count))) {
-      throw CommandFailure("mail.url: there is no folder \(mail.url.dropFirst("file:".count))")
+      throw CommandFailure("mail.url: there is no directory \(mail.url.dropFirst("file:".count))")
     }
     guard mail.sender.contains("@") else {
-      throw CommandFailure("mail.from wants the sender's address, such as marquee@example.org")
+      throw CommandFailure("mail.from must be an email address, such as marquee@example.org")
     }
     var settings = MailSettings(url: mail.url, sender: mail.sender)
     settings.user = mail.user
@@ -155,7 +174,7 @@ enum NodeProcess {
     let path = configuration.countryDatabase
     let database = CountryDatabase(path: path.isEmpty ? CountryDatabase.usual : path)
     guard path.isEmpty || database != nil else {
-      throw CommandFailure("country_database: \(path) is no database of countries, or cannot be read")
+      throw CommandFailure("country_database: \(path) is unreadable or not a country database")
     }
     return database
   }
@@ -235,27 +254,34 @@ enum NodeProcess {
     }
   }
 
-  private static func billing(of node: Node, _ billing: Configuration.Billing, loop: Loop) throws -> BillingOptions? {
-    guard billing.provider != .none else { return nil }
-    func secret(_ file: String, _ name: String) throws -> String {
-      guard case let line = try secretLine(file), line.utf8.count >= 16 else {
-        throw CommandFailure("billing.\(name) wants a file with a secret of 16 characters or more")
-      }
-      return line
-    }
+  private static func checkBilling(_ billing: Configuration.Billing) throws {
+    guard billing.provider != .none else { return }
     let urls = billing.eventURLs.split(separator: " ").map(String.init)
     for url in urls + [billing.url] where !url.hasPrefix("http://") && !url.hasPrefix("https://") {
-      throw CommandFailure("billing wants addresses such as https://HOST/PATH, not \(url)")
+      throw CommandFailure("billing.url and billing.event_urls must be URLs such as https://HOST/PATH, not \(url)")
     }
+    var files = urls.isEmpty ? [] : [(billing.eventSecretFile, "event_secret_file")]
+    if billing.provider == .stripe {
+      files = [(billing.keyFile, "key_file"), (billing.webhookSecretFile, "webhook_secret_file")] + files
+    }
+    for (file, key) in files where try secretLine(file).utf8.count < 16 {
+      throw CommandFailure("billing.\(key) must name a file with a secret of at least 16 characters")
+    }
+  }
+
+  private static func billing(of node: Node, _ billing: Configuration.Billing, loop: Loop) throws -> BillingOptions? {
+    guard billing.provider != .none else { return nil }
+    try checkBilling(billing)
+    let urls = billing.eventURLs.split(separator: " ").map(String.init)
     var options = node.testBilling
     if billing.provider == .stripe {
       options.provider = Stripe(
-        url: billing.url, key: try secret(billing.keyFile, "key_file"),
-        webhookSecret: Array(try secret(billing.webhookSecretFile, "webhook_secret_file").utf8),
+        url: billing.url, key: try secretLine(billing.keyFile),
+        webhookSecret: Array(try secretLine(billing.webhookSecretFile).utf8),
         fetch: CurlFetch(loop: loop, threads: 32), clock: node.world.clock)
     }
     if !urls.isEmpty {
-      let key = Array(try secret(billing.eventSecretFile, "event_secret_file").utf8)
+      let key = Array(try secretLine(billing.eventSecretFile).utf8)
       options.events = (urls, key, CurlFetch(loop: loop, threads: 16))
     }
     return options
@@ -268,7 +294,9 @@ enum NodeProcess {
     let urls = [drm.keyServerURL] + servers.values + (servers[.fairplay] == nil ? [] : [drm.certificateURL])
     guard !servers.isEmpty, urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
       throw CommandFailure(
-        "drm wants https://... for key_server_url, for a licence server at least, and for FairPlay's certificate")
+        "drm requires https:// URLs in key_server_url, in at least one licence server key, and with FairPlay in"
+          + " fairplay_certificate_url"
+      )
     }
     return KeyServer(
       keysURL: drm.keyServerURL, authorization: try secretLine(drm.credentialsFile), licenceURLs: servers,
@@ -285,10 +313,12 @@ enum NodeProcess {
   private static func bucket(_ media: Configuration.Media, _ world: World) throws -> Bucket? {
     if media.bucketURL.isEmpty { return nil }
     guard ["http://", "https://"].contains(where: media.bucketURL.hasPrefix), !media.credentialsFile.isEmpty else {
-      throw CommandFailure("media.s3_url wants https://HOST/BUCKET, and media.s3_credentials_file beside it")
+      throw CommandFailure("media.s3_url must be https://HOST/BUCKET, and requires media.s3_credentials_file")
     }
     let line = try secretLine(media.credentialsFile)
-    guard line.contains(":") else { throw CommandFailure("\(media.credentialsFile) wants ACCESS_KEY:SECRET_KEY") }
+    guard line.contains(":") else {
+      throw CommandFailure("\(media.credentialsFile) must contain ACCESS_KEY:SECRET_KEY")
+    }
     return Bucket(world: world, url: media.bucketURL, signing: FetchSigning(region: media.region, credentials: line))
   }
 }

@@ -1,10 +1,12 @@
 // For who comes from Cassandra: what nodetool's commands are called here. A name that Marquee does not have answers
 // with the command that does the same, or says that nothing does yet.
 
+import Base
+
 /// One of nodetool's commands, or several that have one answer.
 struct NodetoolRow {
   var names: [String]
-  /// What to do instead, to be read behind "here it is".
+  /// What to do instead, or why nothing is needed or possible.
   var ours: String
 
   init(_ names: String, _ ours: String) {
@@ -15,7 +17,7 @@ struct NodetoolRow {
 
 enum Nodetool {
   private static let metrics = "curl http://127.0.0.1:10000/metrics"
-  private static let notYet = "not there yet"
+  private static let notYet = "not implemented yet"
 
   static let rows = [
     NodetoolRow("status info gossipinfo describecluster", "marquee status"),
@@ -23,15 +25,16 @@ enum Nodetool {
     NodetoolRow("version", "marquee version"),
     NodetoolRow("help", "marquee help"),
     NodetoolRow("drain stopdaemon", "marquee cluster stop N, or SIGTERM"),
-    NodetoolRow("reloadssl", "SIGHUP; done by itself too"),
+    NodetoolRow("reloadssl", "automatic, or send SIGHUP"),
     NodetoolRow("tablestats cfstats tablehistograms cfhistograms toppartitions", metrics),
     NodetoolRow("proxyhistograms tpstats netstats gcstats clientstats", metrics),
     NodetoolRow("compactionstats compactionhistory statushandoff", metrics),
-    NodetoolRow("compact flush cleanup garbagecollect", "done by itself"),
+    NodetoolRow("compact flush cleanup", "automatic"),
+    NodetoolRow("garbagecollect", "not implemented: tombstones are never purged"),
     NodetoolRow("decommission", "marquee decommission"),
     NodetoolRow("removenode assassinate", "marquee removenode"),
     NodetoolRow("bootstrap", "marquee cluster add"),
-    NodetoolRow("rebuild", "ALTER KEYSPACE: new copies are filled by themselves"),
+    NodetoolRow("rebuild", "ALTER KEYSPACE streams to the new replicas"),
     NodetoolRow("repair move", notYet),
     NodetoolRow("snapshot listsnapshots clearsnapshot import refresh", notYet),
     NodetoolRow("settraceprobability getendpoints truncatehints scrub verify", notYet),
@@ -39,15 +42,19 @@ enum Nodetool {
 
   /// What to say to who asks for one of nodetool's commands; nil for other words.
   static func answer(to name: String) -> String? {
-    rows.first { $0.names.contains(name) }.map { "nodetool's \(name) is here: \($0.ours)" }
+    rows.first { $0.names.contains(name) }.map { "nodetool \(name) in Marquee: \($0.ours)" }
   }
 
   /// What is here, each with what it is called there.
-  static var text: String {
-    let width = rows.map(\.ours.count).max() ?? 0
-    return rows.map { row in
-      let head = "  \(row.ours)\(String(repeating: " ", count: width - row.ours.count))  "
-      return TextTable.wrapped(head, row.names.joined(separator: ", "))
-    }.joined()
+  static var text: String { TextTable.definitions(rows.map { ($0.ours, $0.names.joined(separator: ", ")) }) }
+
+  /// - Parameter name: nil for all commands.
+  static func json(of name: String?) -> JSON {
+    let entries = rows.flatMap { row in
+      row.names.filter { name == nil || $0 == name }.map {
+        JSON.object(["name": .string($0), "equivalent": .string(row.ours)])
+      }
+    }
+    return .object(["commands": .array(entries)])
   }
 }

@@ -19,7 +19,7 @@ enum OpenFiles {
     fitted.limits.fit(descriptors: allowed)
     if fitted != configuration {
       log.warning(
-        "fewer files may be open than the configured connections need (ulimit -Hn): fewer are admitted",
+        "the open file limit is too low, so connection limits were reduced: raise ulimit -Hn",
         [
           "allowed": "\(allowed)", "wanted": "\(configuration.limits.descriptors)",
           "cql_connections": "\(fitted.limits.cqlConnections)", "http_connections": "\(fitted.limits.httpConnections)",

@@ -85,35 +85,33 @@ struct Probe {
 
   /// Whether anything at all comes back from the HTTP address.
   func answersHTTP(_ endpoint: Endpoint) async -> Bool {
-    await status("http://\(endpoint)/health") != nil
+    await get("/health", Connection(endpoint: endpoint, listener: .api)) != nil
   }
 
   /// Whether the admin endpoint says that the node is well.
-  func isHealthy(_ endpoint: Endpoint) async -> Bool {
-    await status("http://\(endpoint)/health") == 200
+  func isHealthy(_ admin: Connection) async -> Bool {
+    await get("/health", admin)?.status == 200
   }
 
   /// The cluster as the node sees it; nil if it does not answer.
-  func ring(_ admin: Endpoint) async -> RingReport? {
+  func ring(_ admin: Connection) async -> RingReport? {
     let headers = identity.headers(scope: "operations", world)
-    guard let response = await get("http://\(admin)\(RingReport.path)", headers), response.isSuccess,
+    guard let response = await get(RingReport.path, admin, headers), response.isSuccess,
       let json = try? JSON(parsing: response.body)
     else { return nil }
     return RingReport(json)
   }
 
   /// One of the node's metrics that has no labels; nil if it does not answer.
-  func metric(_ name: String, _ admin: Endpoint) async -> Int? {
-    let body = await get("http://\(admin)/metrics", identity.headers(scope: "operations", world))?.body ?? []
+  func metric(_ name: String, _ admin: Connection) async -> Int? {
+    let body = await get("/metrics", admin, identity.headers(scope: "metrics", world))?.body ?? []
     let head = "marquee_\(name) ".utf8
     let line = body.split(separator: UInt8(ascii: "\n")).first { $0.starts(with: head) }
     return line.flatMap { Int(String(decoding: $0.dropFirst(head.count), as: UTF8.self)) }
   }
 
-  private func status(_ url: String) async -> Int? { await get(url)?.status }
-
-  private func get(_ url: String, _ headers: [FetchHeader] = []) async -> FetchResponse? {
-    try? await world.fetch.send(
-      FetchRequest(.get, url, headers: headers, connectTimeout: .seconds(1), timeout: .seconds(2)))
+  private func get(_ path: String, _ connection: Connection, _ headers: [FetchHeader] = []) async -> FetchResponse? {
+    try? await connection.fetch(world).send(
+      FetchRequest(.get, connection.url(path), headers: headers, connectTimeout: .seconds(1), timeout: .seconds(2)))
   }
 }

@@ -69,7 +69,7 @@ struct RecommendSplit {
   /// What `columns` names, for one method.
   func evaluate(
     _ method: Recommender.Method, cpuSeconds: () -> Double, nanoseconds: () -> Int64
-  ) -> [String] {
+  ) -> Figures {
     let start = cpuSeconds()
     let recommender = Recommender(train, by: method)
     let seconds = cpuSeconds() - start
@@ -82,11 +82,31 @@ struct RecommendSplit {
       evaluation.add(recommended: found.map(\.id), watched: profile.hidden)
     }
     let middle = times.isEmpty ? 0 : times.sorted()[times.count / 2]
-    return [
-      TextTable.number(evaluation.recall, digits: 4), TextTable.number(evaluation.gain, digits: 4),
-      TextTable.number(seconds, digits: 2),
-      "\(middle / 1000)", TextTable.number(Double(recommender.encoded.count) / 1e6, digits: 1),
-    ]
+    return Figures(
+      recall: evaluation.recall, gain: evaluation.gain, cpuSeconds: seconds, medianMicroseconds: middle / 1000,
+      bytes: recommender.encoded.count)
   }
 
+  struct Figures {
+    var recall: Double
+    var gain: Double
+    var cpuSeconds: Double
+    var medianMicroseconds: Int64
+    var bytes: Int
+
+    /// In the order of `columns`.
+    var cells: [String] {
+      [
+        TextTable.number(recall, digits: 4), TextTable.number(gain, digits: 4), TextTable.number(cpuSeconds, digits: 2),
+        "\(medianMicroseconds)", TextTable.number(Double(bytes) / 1e6, digits: 1),
+      ]
+    }
+
+    var members: [JSON.Member] {
+      JSON.members([
+        "recall_at_20": .number(recall), "ndcg_at_10": .number(gain), "cpu_seconds": .number(cpuSeconds),
+        "median_us": .integer(medianMicroseconds), "bytes": .count(bytes),
+      ])
+    }
+  }
 }

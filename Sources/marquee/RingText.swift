@@ -1,5 +1,6 @@
 // The ring in text, as an operator knows it from nodetool: `status` one line a node, `ring` one line a token.
 
+import Base
 import Node
 
 struct RingText {
@@ -23,11 +24,23 @@ struct RingText {
     return shares
   }
 
+  /// The report, with each node's ownership.
+  var json: JSON {
+    let owned = ownership
+    let all = report.json
+    let nodes = zip(report.lines, all["nodes"]?.array ?? []).map { line, node in
+      node.adding([JSON.Member("owns_percent", .number(owned[line.address] ?? 0))])
+    }
+    return JSON.object((all.members ?? []).filter { $0.key != "nodes" }).adding([
+      JSON.Member("nodes", .array(nodes)), JSON.Member("warnings", .strings(report.lines.flatMap(warnings(about:)))),
+    ])
+  }
+
   var status: String {
     let owned = ownership
     var text = ""
     if !report.seedTroubles.isEmpty {
-      text += "This node cannot speak with these seeds:\n"
+      text += "This node cannot connect to these seeds:\n"
       text += report.seedTroubles.map { "  \($0)\n" }.joined() + "\n"
     }
     if let trouble = report.joinTrouble { text += TextTable.wrapped("", "This node cannot join: \(trouble)") + "\n" }
@@ -59,18 +72,18 @@ struct RingText {
       warnings.append("the clock of \(line.address) is \(seconds) \(skew > 0 ? "ahead of" : "behind") the others'.")
     }
     if line.isClockRefused {
-      warnings.append("\(line.address) refuses writes without a timestamp until the clocks agree.")
+      warnings.append("\(line.address) rejects writes without a timestamp until the clocks agree.")
     }
     let away = report.lines.filter { !$0.isUp }.map(\.address).joined(separator: ", ")
-    let damaged = "\(line.address) had a damaged file, and refuses the rows that it may lack"
+    let damaged = "\(line.address) had a damaged file and has quarantined the affected rows"
     switch line.rows {
     case .whole: break
-    case .rebuilding where away.isEmpty: warnings.append("\(damaged) while it reads them from their other replicas.")
+    case .rebuilding where away.isEmpty: warnings.append("\(damaged) while it rebuilds them from other replicas.")
     case .rebuilding:
       warnings.append("\(damaged). It needs all their replicas to rebuild them: start, replace or remove \(away).")
     case .lost:
       warnings.append(
-        "\(damaged). No other node has them. To go on without them, stop it and run marquee storage salvage"
+        "\(damaged). No other node has them. To continue without them, stop it and run marquee storage salvage"
           + " --accept-loss --config FILE.")
     }
     return warnings
@@ -89,6 +102,20 @@ struct RingText {
       ]
     }
     return Self.table([["Datacenter", "Address", "Owns", "Would own"]] + rows)
+  }
+
+  func sharesJSON(without leaving: Set<String>) -> JSON {
+    let now = ownership
+    let then = Self.ownership(report.lines.filter { !leaving.contains($0.hostID) })
+    let nodes = report.lines.map { line -> JSON in
+      let isLeaving = leaving.contains(line.hostID)
+      return .object([
+        "datacenter": .string(line.datacenter), "address": .string(line.address), "is_leaving": .bool(isLeaving),
+        "owns_percent": .number(now[line.address] ?? 0),
+        "would_own_percent": .number(isLeaving ? 0 : then[line.address] ?? 0),
+      ])
+    }
+    return .object(["nodes": .array(nodes)])
   }
 
   var ring: String {
@@ -153,7 +180,7 @@ enum TextTable {
   static let columns = 80
 
   /// A text behind its head, in lines that fit a terminal.
-  static func wrapped(_ head: String, _ text: String) -> String {
+  static func wrapped(_ head: String, _ text: String, columns: Int = columns) -> String {
     var lines = [head]
     for word in text.split(separator: " ") {
       let isFirst = lines[lines.count - 1].count <= head.count
@@ -164,6 +191,13 @@ enum TextTable {
       }
     }
     return lines.map { $0 + "\n" }.joined()
+  }
+
+  /// Indented terms, each with its wrapped description.
+  static func definitions(_ rows: [(term: String, text: String)], width: Int? = nil) -> String {
+    let width = width ?? rows.map(\.term.count).max() ?? 0
+    return rows.map { wrapped("  \($0.term)\(String(repeating: " ", count: width - $0.term.count))  ", $0.text) }
+      .joined()
   }
 
   /// Columns as wide as their widest cell, two spaces between.

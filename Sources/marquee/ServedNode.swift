@@ -70,7 +70,7 @@ struct ServedNode {
   /// Waits until it has stopped.
   func waitForEnd(_ world: World, until deadline: Instant) async throws {
     while state != .stopped {
-      guard world.clock.now < deadline else { throw CommandFailure("the node of \(folder) does not end") }
+      guard world.clock.now < deadline else { throw CommandFailure("the node in \(folder) did not stop; see \(log)") }
       try await world.spawner.sleep(Self.pollInterval)
     }
     Files.remove(pidFile)
@@ -103,22 +103,59 @@ struct ServedNode {
     return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
   }
 
-  // MARK: A line for a person
+  // MARK: Its status
 
-  /// Whether it runs and answers, in words, and whether all is well.
-  func status(_ configuration: Configuration, _ probe: Probe) async -> (words: String, isWell: Bool) {
-    let listen = configuration.listen
-    let state = state
-    var words = "\(listen.address)  \(state.rawValue)"
-    if let pid, state != .stopped { words += "  pid \(pid)" }
-    guard state == .running else {
-      if state == .stopped, let reason { words += "  \(reason)" }
-      return (words, false)
+  /// Whether a node runs and answers.
+  struct Status {
+    /// In a `marquee cluster`.
+    var number: Int?
+    var address: String
+    var state: State
+    var pid: pid_t?
+    /// Why it has stopped.
+    var reason: String?
+    var answersCQL = false
+    var answersHTTP = false
+    var seedTroubles: [String] = []
+
+    var isHealthy: Bool { answersCQL && answersHTTP }
+
+    var text: String {
+      var words = [number.map { "node \($0)" }, address, state.rawValue, pid.map { "pid \($0)" }, reason].compactMap(
+        \.self)
+      if state == .running {
+        words.append("CQL \(answersCQL ? "answers" : "does not answer")")
+        words.append("HTTP \(answersHTTP ? "answers" : "does not answer")")
+      }
+      return words.joined(separator: "  ") + seedTroubles.map { "\n  seed \($0)" }.joined()
     }
-    let cql = await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
-    let http = await probe.answersHTTP(listen.http)
-    words += "  CQL \(cql ? "answers" : "does not answer")  HTTP \(http ? "answers" : "does not answer")"
-    for trouble in await probe.ring(listen.admin)?.seedTroubles ?? [] { words += "\n  seed \(trouble)" }
-    return (words, cql && http)
+
+    var json: JSON {
+      .present([
+        "node": number.map(JSON.count), "address": .string(address), "state": .string(state.rawValue),
+        "pid": pid.map { .integer(Int64($0)) } ?? JSON.null, "reason": .optional(reason),
+        "answers_cql": .bool(answersCQL), "answers_http": .bool(answersHTTP), "seed_troubles": .strings(seedTroubles),
+      ])
+    }
+  }
+
+  func status(_ configuration: Configuration, _ probe: Probe) async -> Status {
+    let listen = configuration.listen
+    var status = Status(address: listen.address, state: state)
+    if status.state == .stopped { status.reason = reason } else { status.pid = pid }
+    guard status.state == .running else { return status }
+    status.answersCQL = await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
+    status.answersHTTP = await probe.answersHTTP(listen.http)
+    status.seedTroubles = await probe.ring(configuration.adminConnection)?.seedTroubles ?? []
+    return status
+  }
+}
+
+extension CommandResult {
+  init(_ statuses: [ServedNode.Status]) {
+    let isHealthy = statuses.allSatisfy(\.isHealthy)
+    self.init(
+      .object(["is_healthy": .bool(isHealthy), "nodes": .array(statuses.map(\.json))]), lines: statuses.map(\.text),
+      status: isHealthy ? 0 : 1)
   }
 }

@@ -53,7 +53,9 @@ struct SimulatorRuns {
       overrides.append(("\(name) \(value)", apply))
     }
     func known<Value>(_ name: String, _ kind: String, _ value: Value?, _ all: [String]) throws -> Value {
-      guard let value else { throw UsageFailure(message: "no \(kind) \(name): \(all.joined(separator: ", "))") }
+      guard let value else {
+        throw UsageFailure(message: "unknown \(kind) \(name); choose from: \(all.joined(separator: ", "))")
+      }
       return value
     }
     if let list = arguments.text("--workloads") {
@@ -145,7 +147,8 @@ struct SimulatorRuns {
 
   /// - Parameter taken: how often each rare path was; nil if nobody asked.
   private static func finish(ran: Int, failed: Int, taken: [String: UInt64]?) -> Int32 {
-    print("\(ran - failed) runs held, \(failed) failed; commit \(Marquee.commit); repeat one: marquee sim --seed SEED")
+    print(
+      "\(ran - failed) runs passed, \(failed) failed; commit \(Marquee.commit); repeat one: marquee sim --seed SEED")
     guard let taken else { return failed == 0 ? 0 : 1 }
     let paths = rarePaths(known: buildLines(".sometimes") ?? [], taken: taken)
     for line in paths.lines { print("  \(line)") }
@@ -175,7 +178,7 @@ struct SimulatorRuns {
     var pipes: [UnsafeMutablePointer<FILE>] = unsafe []
     for job in 0..<jobs {
       guard let pipe = unsafe popen("\(strideVariable)=\(job)/\(jobs) \(command)", "r") else {
-        throw CommandFailure("cannot start itself again (errno \(errno))")
+        throw CommandFailure("cannot re-execute the binary (errno \(errno))")
       }
       unsafe pipes.append(pipe)
     }

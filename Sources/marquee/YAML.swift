@@ -58,7 +58,7 @@ struct YAMLReader {
       switch event {
       case .documentStart:
         documents += 1
-        guard documents == 1 else { throw YAMLFailure(line: line, message: "a second document; one is wanted") }
+        guard documents == 1 else { throw YAMLFailure(line: line, message: "only one YAML document is allowed") }
         reader.at += 1
         node = try reader.node(depth: 0)
       default:
@@ -98,10 +98,10 @@ struct YAMLReader {
       if case .mappingEnd = events[at].event { break }
       let keyNode = try node(depth: depth + 1)
       guard case .scalar(let key, _) = keyNode.content else {
-        throw YAMLFailure(line: keyNode.line, message: "a key must be a word")
+        throw YAMLFailure(line: keyNode.line, message: "a key must be a string")
       }
       if let first = entries.first(where: { $0.key == key }) {
-        throw YAMLFailure(line: keyNode.line, message: "\(key) stands on line \(first.line) already")
+        throw YAMLFailure(line: keyNode.line, message: "\(key) is already set on line \(first.line)")
       }
       entries.append(YAMLEntry(key: key, line: keyNode.line, value: try node(depth: depth + 1)))
     }
@@ -113,7 +113,7 @@ struct YAMLReader {
   private static func scan(_ bytes: [UInt8]) throws(YAMLFailure) -> [(event: Event, line: Int)] {
     var parser = unsafe yaml_parser_t()
     guard unsafe yaml_parser_initialize(&parser) == 1 else {
-      throw YAMLFailure(line: 1, message: "no memory to read it")
+      throw YAMLFailure(line: 1, message: "out of memory")
     }
     defer { unsafe yaml_parser_delete(&parser) }
     let result: Result<[(event: Event, line: Int)], YAMLFailure> = unsafe bytes.withUnsafeBufferPointer { buffer in
@@ -129,7 +129,7 @@ struct YAMLReader {
       var event = unsafe yaml_event_t()
       guard unsafe yaml_parser_parse(&parser, &event) == 1 else {
         let line = unsafe Int(parser.problem_mark.line) + 1
-        let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "not readable as YAML"
+        let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "invalid YAML"
         throw YAMLFailure(line: line, message: problem)
       }
       defer { unsafe yaml_event_delete(&event) }
@@ -144,13 +144,13 @@ struct YAMLReader {
     switch unsafe event.type {
     case YAML_SCALAR_EVENT:
       let scalar = unsafe event.data.scalar
-      guard unsafe scalar.anchor == nil else { throw YAMLFailure(line: line, message: "anchors (&) are not used here") }
-      guard unsafe scalar.tag == nil else { throw YAMLFailure(line: line, message: "tags (!) are not used here") }
+      guard unsafe scalar.anchor == nil else { throw YAMLFailure(line: line, message: "anchors (&) are not supported") }
+      guard unsafe scalar.tag == nil else { throw YAMLFailure(line: line, message: "tags (!) are not supported") }
       let text = unsafe UnsafeBufferPointer(start: scalar.value, count: scalar.length)
       let isPlain = unsafe scalar.style == YAML_PLAIN_SCALAR_STYLE
       return .scalar(unsafe String(decoding: text, as: UTF8.self), isPlain: isPlain)
     case YAML_ALIAS_EVENT:
-      throw YAMLFailure(line: line, message: "aliases (*) are not used here")
+      throw YAMLFailure(line: line, message: "aliases (*) are not supported")
     case YAML_SEQUENCE_START_EVENT: return .sequenceStart
     case YAML_SEQUENCE_END_EVENT: return .sequenceEnd
     case YAML_MAPPING_START_EVENT: return .mappingStart

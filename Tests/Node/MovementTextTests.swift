@@ -27,34 +27,34 @@ import Testing
   private static func ids(_ numbers: UInt64...) -> [UUID] { numbers.map { member($0).hostID } }
 
   @Test(arguments: [
-    (Transition(joining: [member(4)], since: 1), "127.0.0.4 joins; it waits"),
-    (Transition(joining: [member(4), member(5)], since: 1), "127.0.0.4, 127.0.0.5 join; they wait"),
-    (Transition(leaving: ids(3), since: 1), "127.0.0.3 leaves; it waits"),
-    (Transition(leaving: ids(1, 3), since: 1), "127.0.0.1, 127.0.0.3 leave; they wait"),
-    (Transition(leaving: ids(3), isLost: true, since: 1), "127.0.0.3 is removed; that waits"),
+    (Transition(joining: [member(4)], since: 1), "127.0.0.4 is joining; waiting"),
+    (Transition(joining: [member(4), member(5)], since: 1), "127.0.0.4, 127.0.0.5 are joining; waiting"),
+    (Transition(leaving: ids(3), since: 1), "127.0.0.3 is leaving; waiting"),
+    (Transition(leaving: ids(1, 3), since: 1), "127.0.0.1, 127.0.0.3 are leaving; waiting"),
+    (Transition(leaving: ids(3), isLost: true, since: 1), "127.0.0.3 is being removed; waiting"),
     (
       Transition(joining: [member(4)], leaving: ids(3), isLost: true, since: 1),
-      "127.0.0.4 takes the place of 127.0.0.3; it waits"
+      "127.0.0.4 is replacing 127.0.0.3; waiting"
     ),
     (
       Transition(Transition.Respread(keyspace: "k", before: .simple(1)), since: 1),
-      "copies of keyspace k move; they wait"
+      "replicas of keyspace k are moving; waiting"
     ),
   ]) func aSentenceSaysWhoWaitsForWhom(transition: Transition, beginning: String) {
     let away = AwaitedMember(hostID: Self.member(2).hostID, reason: .away)
-    #expect(Self.text(transition).waiting(for: away) == "\(beginning) for 127.0.0.2, which does not answer")
+    #expect(Self.text(transition).waiting(for: away) == "\(beginning) for 127.0.0.2, which is not responding")
   }
 
   @Test func whoWaitsForNobodyElseIsNamedOnce() {
     let text = Self.text(Transition(joining: [Self.member(4)], since: 1))
     let own = AwaitedMember(hostID: Self.member(4).hostID, reason: .fetching)
-    #expect(text.waiting(for: own) == "127.0.0.4 joins; it still fetches its rows")
+    #expect(text.waiting(for: own) == "127.0.0.4 is joining; it is still streaming data")
   }
 
   @Test func theStepIsNamed() throws {
     let learning = Transition(joining: [Self.member(4)], since: 1)
-    #expect(Self.text(learning).step == "127.0.0.4 joins; step 1 of 4: the nodes learn of it")
+    #expect(Self.text(learning).step == "127.0.0.4 is joining; step 1 of 4: announcing the change")
     let filling = try #require(learning.next(since: 2)?.next(since: 3))
-    #expect(Self.text(filling).step == "127.0.0.4 joins; step 3 of 4: rows are fetched")
+    #expect(Self.text(filling).step == "127.0.0.4 is joining; step 3 of 4: streaming data")
   }
 }

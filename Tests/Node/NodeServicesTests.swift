@@ -159,6 +159,8 @@ private final class OneProfile: StatementRunner {
       #expect(try operators.get(path, "Authorization: Bearer \(operators.token())").status == 403)
       let token = operators.token(subject: "prometheus", scopes: ["operations"])
       #expect(try operators.get(path, "Authorization: Bearer \(token)").status == 200)
+      let scraper = operators.token(subject: "prometheus", scopes: ["metrics"])
+      #expect(try operators.get(path, "Authorization: Bearer \(scraper)").status == (path == "/metrics" ? 200 : 403))
     }
   }
 }

@@ -23,6 +23,8 @@ import World
     #expect(states { $0.listen.cql.host = "127.0.0.1" } == [.good, .look, .open, .look])
     #expect(states { $0.authentication = .password } == [.look, .look, .open, .look])
     #expect(states { $0.clientSecurity = tls } == [.good, .look, .open, .look])
+    #expect(states { $0.adminSecurity = tls } == [.open, .look, .open, .good])
+    #expect(states { ($0.adminSecurity, $0.internodeSecurity) = (tls, tls) } == [.open, .look, .look, .good, .open])
     #expect(states { $0.clusterSecret = [1] } == [.open, .look, .look, .look])
     #expect(states { $0.internodeSecurity = tls } == [.open, .look, .look, .look])
     #expect(

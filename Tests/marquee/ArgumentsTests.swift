@@ -36,10 +36,10 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
     ("--node 3", "unknown option --node (did you mean --nodes?)"),
     ("--something 3", "unknown option --something"),
     ("-n 3", "unknown option -n"),
-    ("--nodes", "--nodes wants a value: --nodes N"),
+    ("--nodes", "--nodes requires a value: --nodes N"),
     ("--force=1", "--force takes no value"),
     ("--nodes 1 --nodes 2", "--nodes is given twice"),
-    ("a b", "unexpected word b"),
+    ("a b", "unexpected argument b"),
     ("--force", "A is missing"),
   ]
 
@@ -50,18 +50,18 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
 
   @Test func numbersHaveRanges() throws {
     let arguments = try parse("--nodes 12")
-    #expect(throws: UsageFailure(message: "--nodes wants 1 to 9, not 12")) {
+    #expect(throws: UsageFailure(message: "--nodes must be from 1 to 9, not 12")) {
       try arguments.integer("--nodes", in: 1...9, default: 3)
     }
     #expect(try arguments.integer("--config", in: 1...9, default: 3) == 3)
   }
 
   static let unknown: [(words: String, message: String)] = [
-    ("clutser up", "unknown command clutser (did you mean cluster up?); marquee help lists them"),
-    ("credentials drop x", "unknown command credentials drop; after credentials stands one of: set, remove, list"),
-    ("credentials --file x", "credentials wants a second word; after credentials stands one of: set, remove, list"),
-    ("repair", "nodetool's repair is here: not there yet"),
-    ("something", "unknown command something; marquee help lists them"),
+    ("clutser up", "unknown command clutser (did you mean cluster up?); see `marquee help`"),
+    ("credentials drop x", "unknown command credentials drop; choose one of: set, remove, list"),
+    ("credentials --file x", "credentials requires a subcommand; choose one of: set, remove, list"),
+    ("repair", "nodetool repair in Marquee: not implemented yet"),
+    ("something", "unknown command something; see `marquee help`"),
   ]
 
   @Test(arguments: unknown) func whatIsNoCommandGetsTheNearestOne(_ row: (words: String, message: String)) {
@@ -77,7 +77,7 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
   }
 
   @Test func listsFitATerminal() {
-    for text in [Command.overview, Nodetool.text] + Command.all.map({ $0.usage }) {
+    for text in [Help.overview, Help.all, Nodetool.text] + Command.all.map({ $0.usage }) {
       for line in text.split(separator: "\n") where !line.hasPrefix("usage: ") { #expect(line.count <= 80, "\(line)") }
     }
   }
@@ -86,7 +86,9 @@ private func refusal(_ words: String, positions: [String] = []) -> String? {
     for command in Command.all {
       #expect(Command.find(command.words + ["x"])?.command.name == command.name)
       #expect(command.usage.hasPrefix("usage: marquee \(command.name)"))
-      #expect(Command.overview.contains("marquee \(command.name) "))
+      #expect(Help.all.contains("marquee \(command.name) "))
+      #expect(Help.groups.flatMap(\.topics).count { $0.words.contains(command.words[0]) } == 1, "\(command.name)")
+      #expect(Set(command.options.map(\.name)).count == command.options.count, "\(command.name)")
     }
     #expect(Set(Command.all.map(\.name)).count == Command.all.count)
     #expect(Command.find(["nothing"]) == nil)

@@ -52,6 +52,9 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     file.tokenSecretFile = "-secret"
     file.clusterSecretFile = "~"
     file.trustsWhoeverReachesInternode = true
+    file.adminEncryption.authority = "ca.pem"
+    file.logLevel = "warning"
+    file.logFormat = "json"
     file.values.durability = .group
     file.values.tokenCount = 256
     file.values.memory.rowCacheBytes = 0
@@ -114,48 +117,48 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   /// What is added to the least file, and what is said about it.
   static let refused: [(added: String, problem: String)] = [
     ("nun_tokens: 3\n", "5: unknown key nun_tokens (did you mean num_tokens?)"),
-    ("cql_port: 3\n", "5: unknown key cql_port (there is listen.cql_port)"),
+    ("cql_port: 3\n", "5: unknown key cql_port (did you mean listen.cql_port?)"),
     ("compaction_throughput: 3\n", "5: unknown key compaction_throughput"),
     ("limits:\n  fame_mib: 3\n", "6: unknown key limits.fame_mib (did you mean limits.frame_mib?)"),
-    ("num_tokens: many\n", "5: num_tokens wants a whole number, not \"many\""),
-    ("num_tokens: '3'\n", "5: num_tokens wants a whole number, not \"3\""),
-    ("num_tokens: [3]\n", "5: num_tokens wants a whole number"),
-    ("num_tokens: 0\n", "5: num_tokens wants 1 to 256, not 0"),
-    ("  cql_port: 70000\n", "5: listen.cql_port wants 1 to 65535, not 70000"),
-    ("durability: always\n", "5: durability wants one of periodic, group"),
-    ("seeds: 127.0.0.1\n", "5: seeds wants a list, as in [127.0.0.1, 127.0.0.2]"),
-    ("  admin_names: [a, []]\n", "5: listen.admin_names wants a list of names, as in [node1.example]"),
-    ("seeds:\n  - 127.0.0.1\n  - []\n", "7: seeds wants addresses, as in 127.0.0.1 or 127.0.0.1:7000"),
-    ("memory: 3\n", "5: memory holds keys of its own, each on a line below it"),
-    ("rack: {a: b}\n", "5: rack wants text"),
-    ("data_directory: other\n", "5: data_directory stands on line 2 already"),
-    ("rack: &a b\n", "5: anchors (&) are not used here"),
-    ("rack: *a\n", "5: aliases (*) are not used here"),
-    ("rack: !!str a\n", "5: tags (!) are not used here"),
-    ("---\nrack: a\n", "5: a second document; one is wanted"),
+    ("num_tokens: many\n", "5: num_tokens must be a whole number, not \"many\""),
+    ("num_tokens: '3'\n", "5: num_tokens must be a whole number, not \"3\""),
+    ("num_tokens: [3]\n", "5: num_tokens must be a whole number"),
+    ("num_tokens: 0\n", "5: num_tokens must be from 1 to 256, not 0"),
+    ("  cql_port: 70000\n", "5: listen.cql_port must be from 1 to 65535, not 70000"),
+    ("durability: always\n", "5: durability must be one of periodic, group"),
+    ("seeds: 127.0.0.1\n", "5: seeds must be a list, such as [127.0.0.1, 127.0.0.2]"),
+    ("  admin_names: [a, []]\n", "5: listen.admin_names must be a list of names, such as [node1.example]"),
+    ("seeds:\n  - 127.0.0.1\n  - []\n", "7: seeds must list IP addresses, such as 127.0.0.1 or 127.0.0.1:7000"),
+    ("memory: 3\n", "5: memory is a section; put its keys on indented lines below it"),
+    ("rack: {a: b}\n", "5: rack must be a string"),
+    ("data_directory: other\n", "5: data_directory is already set on line 2"),
+    ("rack: &a b\n", "5: anchors (&) are not supported"),
+    ("rack: *a\n", "5: aliases (*) are not supported"),
+    ("rack: !!str a\n", "5: tags (!) are not supported"),
+    ("---\nrack: a\n", "5: only one YAML document is allowed"),
     ("rack: [[[[[[[[[[1]]]]]]]]]]\n", "5: nested deeper than 8"),
-    ("authenticator: Kerberos\n", "5: authenticator wants one of AllowAllAuthenticator, PasswordAuthenticator"),
+    ("authenticator: Kerberos\n", "5: authenticator must be one of AllowAllAuthenticator, PasswordAuthenticator"),
     (
       "authenticator: PasswordAuthenticator\n",
-      "5: credentials_file is wanted where authenticator is PasswordAuthenticator"
+      "5: credentials_file is required when authenticator is PasswordAuthenticator"
     ),
-    ("client_encryption_options:\n  enabled: yes\n", "6: client_encryption_options.enabled wants true or false"),
+    ("client_encryption_options:\n  enabled: yes\n", "6: client_encryption_options.enabled must be true or false"),
     (
       "client_encryption_options: {enabled: true, certificate: a}\n",
-      "5: client_encryption_options.private_key is wanted where enabled is true"
+      "5: client_encryption_options.private_key is required when enabled is true"
     ),
-    ("client_encryption_options: {optional: true}\n", "5: client_encryption_options.optional wants false"),
+    ("client_encryption_options: {optional: true}\n", "5: client_encryption_options.optional must be false"),
     (
       "client_encryption_options: {enabled: true, certificate: a, private_key: b, require_client_auth: true}\n",
-      "5: client_encryption_options.ca is wanted where require_client_auth is true"
+      "5: client_encryption_options.ca is required when require_client_auth is true"
     ),
     (
       "server_encryption_options: {internode_encryption: dc}\n",
-      "5: server_encryption_options.internode_encryption wants one of none, all"
+      "5: server_encryption_options.internode_encryption must be one of none, all"
     ),
     (
       "server_encryption_options: {internode_encryption: all, certificate: a, private_key: b}\n",
-      "5: server_encryption_options.ca is wanted where internode_encryption is all"
+      "5: server_encryption_options.ca is required when internode_encryption is all"
     ),
   ]
 
@@ -167,11 +170,11 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   @Test(arguments: ["0.0.0.0", "::", "0:0::0", "node1.example", "127.0.0.1:9042", "127.0.0"])
   func anAddressThatNobodyCanReachIsRefused(address: String) {
     let found = problems("cluster_name: film\ndata_directory: data\nlisten:\n  address: '\(address)'\n")
-    #expect(found.count == 1 && found.allSatisfy { $0.hasPrefix("4: listen.address wants ") })
+    #expect(found.count == 1 && found.allSatisfy { $0.hasPrefix("4: listen.address must be ") })
     let isEverywhere = address.allSatisfy { "0:.".contains($0) }
     #expect(found.allSatisfy { $0.contains("cql_address") } == isEverywhere)
     for key in ["seeds", "host_addresses"] where !address.contains("9042") {
-      #expect(problems(least + "\(key): ['\(address)']\n").first?.hasPrefix("5: \(key) wants addresses") == true)
+      #expect(problems(least + "\(key): ['\(address)']\n").first?.hasPrefix("5: \(key) must list IP addresses") == true)
     }
   }
 
@@ -185,7 +188,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(configuration.listen.internode == Endpoint("127.0.0.1", 7000))
     #expect(configuration.listen.admin == Endpoint("127.0.0.8", 10000))
     #expect(configuration.seeds == [Endpoint("127.0.0.1", 7000)])
-    #expect(problems(least + "  admin_address: here\n") == ["5: listen.admin_address wants an IP address, not here"])
+    #expect(problems(least + "  admin_address: here\n") == ["5: listen.admin_address must be an IP address, not here"])
     let several = try read(least + "  cql_address: 0.0.0.0\nhost_addresses: [10.0.0.1]\n" + secret)
     #expect(throws: CommandFailure.self) { try several.ofNode(at: "10.0.0.1") }
   }
@@ -194,7 +197,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   @Test func anOpenInternodePortIsGuarded() throws {
     let open = "  internode_address: 10.0.0.1\n"
     #expect(problems(least + open).count == 1)
-    #expect(problems(least + open).first?.hasPrefix("3: whoever reaches 10.0.0.1 would be a node") == true)
+    #expect(problems(least + open).first?.hasPrefix("3: any client that reaches 10.0.0.1 could join") == true)
     #expect(problems(least + "host_addresses: [127.0.0.1, 10.0.0.2]\n").first?.contains("reaches 10.0.0.2") == true)
     for guardian in [secret, "trust_whoever_reaches_the_internode_port: true\n"] {
       #expect(problems(least + open + guardian).isEmpty)
@@ -216,7 +219,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   @Test func whatIsNoYAMLIsRefused() {
     #expect(problems("").count == 1)
     #expect(problems("# only a comment\n").count == 1)
-    #expect(problems("just words") == ["1: keys with values are wanted, as in `cluster_name: marquee`"])
+    #expect(problems("just words") == ["1: expected keys with values, such as `cluster_name: marquee`"])
     #expect(problems("a: b\n c: [d\n").first?.hasPrefix("2: ") == true)
     #expect(problems("a: \u{0}\n").count == 1)
     #expect(problems("a: \"\\uD800\"\n").count == 1)

@@ -15,6 +15,13 @@ import Testing
     for length in 0..<line.count { _ = LogLine.facts(of: line.prefix(length)) }
   }
 
+  @Test func jsonLinesHaveUniqueKeysAndAreReadBack() {
+    let line = LogLine.json([("level", "info"), ("days left", "3"), ("level", "a\nb")])
+    #expect(!line.contains("\n"))
+    #expect(LogLine.facts(of: line[...]) == ["level": "info", "days_left": "3", "level_": "a\nb"])
+    #expect(LogLine.facts(of: line.dropLast()) == [:])
+  }
+
   @Test func otherLinesHaveNone() {
     #expect(LogLine.facts(of: "Fatal error: no") == [:])
     #expect(LogLine.facts(of: "") == [:])

@@ -19,6 +19,6 @@ import Testing
     let split = RecommendSplit(train: train, test: try RecommendSplit.lines(Array("1\t2\n".utf8)))
     #expect(split.viewings == 3 && split.titles == 3 && split.profiles == 3)
     let figures = split.evaluate(.popularity, cpuSeconds: { 0 }, nanoseconds: { 0 })
-    #expect(figures == ["1.0000", "1.0000", "0.00", "0", "0.0"])
+    #expect(figures.cells == ["1.0000", "1.0000", "0.00", "0", "0.0"])
   }
 }

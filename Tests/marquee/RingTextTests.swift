@@ -59,7 +59,7 @@ private let report = RingReport(
     alone.seedTroubles = ["127.0.0.9:7000: gone"]
     #expect(
       RingText(report: alone).status.hasPrefix(
-        "This node cannot speak with these seeds:\n  127.0.0.9:7000: gone\n\nDatacenter: "))
+        "This node cannot connect to these seeds:\n  127.0.0.9:7000: gone\n\nDatacenter: "))
   }
 
   @Test func whoIsWaitedForStandsUnderTheTable() {

@@ -31,7 +31,7 @@ public final class Children: Processes {
     let texts = arguments + command.environment.flatMap { [$0.key, $0.value] } + [command.workingDirectory ?? "/"]
     guard !texts.contains(where: { $0.utf8.contains(0) }) else { throw .invalidCommand("a NUL byte") }
     guard !command.environment.keys.contains(where: { $0.isEmpty || $0.contains("=") }) else {
-      throw .invalidCommand("a variable's name")
+      throw .invalidCommand("an invalid environment variable name")
     }
     guard let program = Self.program(name) else { throw .notExecutable(name) }
     running += 1

@@ -19,16 +19,27 @@ public final class CurlFetch: Fetch {
 
   private let loop: Loop
   private let pool: ThreadPool
+  /// Nil: https servers are verified against the system's authorities.
+  private let tls: TLSSettings?
 
   /// - Parameter threads: as many requests run at once.
   public init(loop: Loop, threads: Int = 4) {
     self.loop = loop
     pool = ThreadPool(threads: threads, maxQueued: Self.maxWaiting)
-    let transfers = transfers
-    loop.whenShutDown { [pool] in
+    tls = nil
+    transfers = Transfers()
+    loop.whenShutDown { [pool, transfers] in
       for transfer in transfers.all.values { transfer.cancel() }
       pool.stop()
     }
+  }
+
+  /// A client on the threads of another, with its own TLS files.
+  init(sharing other: CurlFetch, tls: TLSSettings) {
+    loop = other.loop
+    pool = other.pool
+    transfers = other.transfers
+    self.tls = tls
   }
 
   /// Those under way, so that the loop's end can cancel them.
@@ -36,7 +47,7 @@ public final class CurlFetch: Fetch {
     var all: [ObjectIdentifier: Transfer] = [:]
   }
 
-  private let transfers = Transfers()
+  private let transfers: Transfers
 
   @discardableResult
   public func start(
@@ -57,8 +68,8 @@ public final class CurlFetch: Fetch {
     }
     let shared = transfer.shared
     if let progressNumber { shared.reportProgress.put { mailbox.post(progressNumber) } }
-    let isQueued = pool.submit {
-      shared.result.put(CurlRequest(request, shared).run())
+    let isQueued = pool.submit { [tls] in
+      shared.result.put(CurlRequest(request, shared, tls: tls).run())
       mailbox.post(number)
     }
     if !isQueued {
@@ -94,6 +105,7 @@ private final class Transfer: FetchTransfer {
 
   private let request: FetchRequest
   private let shared: SharedTransfer
+  private let tls: TLSSettings?
   private var headers: [FetchHeader] = []
   private var headerBytes = 0
   private var body: [UInt8] = []
@@ -106,7 +118,8 @@ private final class Transfer: FetchTransfer {
   private var lastReport = 0
   private let report: (@Sendable () -> Void)?
 
-  init(_ request: FetchRequest, _ shared: SharedTransfer) {
+  init(_ request: FetchRequest, _ shared: SharedTransfer, tls: TLSSettings?) {
+    self.tls = tls
     self.request = request
     self.shared = shared
     guard let handle = unsafe curl_easy_init() else { preconditionFailure("curl_easy_init failed") }
@@ -194,6 +207,7 @@ private final class Transfer: FetchTransfer {
       unsafe ccurl_set_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(signing.region):s3")
       unsafe ccurl_set_text(handle, CURLOPT_USERPWD, signing.credentials)
     }
+    if let tls { setOptions(tls) }
     unsafe ccurl_set_text(handle, CURLOPT_PROXY, "")
     set(CURLOPT_NOSIGNAL, 1)
     set(CURLOPT_FOLLOWLOCATION, 0)
@@ -219,6 +233,19 @@ private final class Transfer: FetchTransfer {
     unsafe ccurl_set_bytes(
       handle, CURLOPT_HEADERFUNCTION, { unsafe CurlRequest.of($3).header($0, $1 * $2) }, CURLOPT_HEADERDATA, me)
     unsafe ccurl_set_progress(handle, { unsafe CurlRequest.of($0).moved($1, $2, $3, $4) }, me)
+  }
+
+  private func setOptions(_ tls: TLSSettings) {
+    if !tls.authorityFile.isEmpty {
+      unsafe ccurl_set_text(handle, CURLOPT_CAINFO, tls.authorityFile)
+      // Otherwise the system's authorities would be trusted as well.
+      unsafe ccurl_set_text(handle, CURLOPT_CAPATH, nil)
+    }
+    if !tls.certificateFile.isEmpty {
+      unsafe ccurl_set_text(handle, CURLOPT_SSLCERT, tls.certificateFile)
+      unsafe ccurl_set_text(handle, CURLOPT_SSLKEY, tls.privateKeyFile)
+    }
+    set(CURLOPT_SSL_VERIFYHOST, tls.checksHost ? 2 : 0)
   }
 
   /// At least 1: to libcurl 0 means for ever.
@@ -282,7 +309,7 @@ private final class Transfer: FetchTransfer {
     guard let bytes = unsafe bytes else { return 0 }
     headerBytes += count
     if headerBytes > Self.maxHeaderBytes {
-      failure = .broken("the answer's head is longer than \(Self.maxHeaderBytes) bytes")
+      failure = .broken("the response headers are longer than \(Self.maxHeaderBytes) bytes")
       return 0
     }
     let line = unsafe String(decoding: UnsafeRawBufferPointer(start: bytes, count: count), as: UTF8.self)

@@ -44,7 +44,7 @@ public final class CurlMailer: Mailer {
         : SMTPTransfer(message).run(settings, to: letter.recipient)
     }
     do throws(WorkersRefused) { try workers.run(work, completion: completion) } catch {
-      completion(MailFailure("too many letters are waiting"))
+      completion(MailFailure("too many emails are queued"))
     }
   }
 
@@ -82,7 +82,9 @@ private final class SMTPTransfer {
   init(_ message: [UInt8]) { self.message = message }
 
   func run(_ settings: MailSettings, to recipient: String) -> MailFailure? {
-    guard ccurl_start() == 0, let handle = unsafe curl_easy_init() else { return MailFailure("libcurl does not start") }
+    guard ccurl_start() == 0, let handle = unsafe curl_easy_init() else {
+      return MailFailure("cannot initialize libcurl")
+    }
     defer { unsafe curl_easy_cleanup(handle) }
     let recipients = unsafe curl_slist_append(nil, recipient)
     defer { unsafe curl_slist_free_all(recipients) }

@@ -82,19 +82,19 @@ import World
 
   private static func useCertificate(_ settings: TLSSettings, _ context: OpaquePointer) throws(Failure) {
     guard unsafe SSL_CTX_use_certificate_chain_file(context, settings.certificateFile) == 1 else {
-      throw failure("the certificate \(settings.certificateFile) cannot be used")
+      throw failure("cannot load the certificate \(settings.certificateFile)")
     }
     guard unsafe SSL_CTX_use_PrivateKey_file(context, settings.privateKeyFile, SSL_FILETYPE_PEM) == 1 else {
-      throw failure("the private key \(settings.privateKeyFile) cannot be used with \(settings.certificateFile)")
+      throw failure("cannot use the private key \(settings.privateKeyFile) with \(settings.certificateFile)")
     }
     guard unsafe SSL_CTX_check_private_key(context) == 1 else {
-      throw failure("the private key \(settings.privateKeyFile) is not that of \(settings.certificateFile)")
+      throw failure("the private key \(settings.privateKeyFile) does not match \(settings.certificateFile)")
     }
   }
 
   private static func useAuthority(_ file: String, _ context: OpaquePointer) throws(Failure) {
     guard unsafe SSL_CTX_load_verify_file(context, file) == 1 else {
-      throw failure("the authority's certificate \(file) cannot be used")
+      throw failure("cannot load the CA certificate \(file)")
     }
     // Said to clients, so that those with several certificates choose the right one.
     if let names = unsafe SSL_load_client_CA_file(file) { unsafe SSL_CTX_set_client_CA_list(context, names) }
@@ -146,7 +146,7 @@ final class TLSContexts {
     do throws(TLSContext.Failure) {
       let context = try TLSContext(settings)
       contexts[settings] = context
-      say("a certificate is in use", context)
+      say("loaded a certificate", context)
       if looking == nil { looking = loop.every(Self.lookInterval) { [weak self] in self?.reload() } }
       return context
     } catch {
@@ -157,9 +157,9 @@ final class TLSContexts {
   func reload() {
     for context in contexts.values {
       do throws(TLSContext.Failure) {
-        if try context.reload() { say("a new certificate is in use", context) }
+        if try context.reload() { say("loaded a new certificate", context) }
       } catch {
-        logger.error("new certificate files cannot be used; the old ones stay", ["why": error.message])
+        logger.error("cannot load the new certificate files; keeping the old ones", ["why": error.message])
       }
     }
   }
@@ -168,7 +168,8 @@ final class TLSContexts {
     guard let (serial, daysLeft) = context.certificate else { return }
     let level: LogLevel = daysLeft < Self.warnDays ? .warning : .info
     logger.log(
-      level, event, ["file": context.settings.certificateFile, "serial": serial, "days left": "\(daysLeft)"])
+      level, level == .warning ? "\(event) that expires soon or has expired; renew it" : event,
+      ["file": context.settings.certificateFile, "serial": serial, "days left": "\(daysLeft)"])
   }
 
   func warn(_ event: String, _ why: String, with peer: Endpoint) {

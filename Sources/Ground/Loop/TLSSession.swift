@@ -49,6 +49,21 @@ import World
 
   deinit { unsafe SSL_free(ssl) }
 
+  /// Verifies a server as libcurl does, so that a command trusts the same servers over CQL and HTTP: by host name or IP
+  /// address, and with any certificate of the authority file as a trust anchor, also one that is not a root.
+  func expect(server: String, checksHost: Bool) {
+    let parameters = unsafe SSL_get0_param(ssl)
+    unsafe X509_VERIFY_PARAM_set_flags(parameters, UInt(X509_V_FLAG_PARTIAL_CHAIN))
+    let isName = InternetAddress.bytes(server) == nil
+    if isName {
+      var name = Array(server.utf8CString)
+      _ = unsafe SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, Int(TLSEXT_NAMETYPE_host_name), &name)
+    }
+    guard checksHost else { return }
+    let isSet = unsafe isName ? SSL_set1_host(ssl, server) : X509_VERIFY_PARAM_set1_ip_asc(parameters, server)
+    if isSet != 1 { unnameableHost = server }
+  }
+
   /// Takes bytes from the peer.
   func feed(_ bytes: RawSpan) {
     let count = unsafe bytes.withUnsafeBytes { unsafe BIO_write(incoming, $0.baseAddress, Int32($0.count)) }
@@ -56,7 +71,7 @@ import World
   }
 
   func handshake() -> Progress {
-    if let unnameableHost { return .failed("no certificate can name \(unnameableHost)") }
+    if let unnameableHost { return .failed("cannot verify a certificate for the host \(unnameableHost)") }
     ERR_clear_error()
     let result = unsafe SSL_do_handshake(ssl)
     if result == 1 { return .done }
@@ -139,7 +154,7 @@ import World
     let error = unsafe cssl_take_error()
     // Where nobody looks at the certificate its faults are not the reason.
     if verified != Int(X509_V_OK), unsafe SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE {
-      return "the peer's certificate is refused: \(unsafe String(cString: X509_verify_cert_error_string(verified)))"
+      return "the peer's certificate was rejected: \(unsafe String(cString: X509_verify_cert_error_string(verified)))"
     }
     return unsafe error.map { unsafe String(cString: $0) } ?? "the connection ended"
   }

@@ -55,11 +55,14 @@ import World
   private var failure: WireFailure?
   private var loop: Loop { socket.loop }
 
-  init(_ socket: SocketStream, context: TLSContext, isServer: Bool, contexts: TLSContexts) {
+  /// - Parameter server: see `TLSSession.expect(server:checksHost:)`.
+  init(_ socket: SocketStream, context: TLSContext, isServer: Bool, contexts: TLSContexts, server: String? = nil) {
     self.socket = socket
     self.contexts = contexts
     self.isServer = isServer
-    session = TLSSession(context, isServer: isServer, host: context.settings.checksHost ? socket.peer.host : nil)
+    let checksHost = context.settings.checksHost
+    session = TLSSession(context, isServer: isServer, host: checksHost && server == nil ? socket.peer.host : nil)
+    if let server { session.expect(server: server, checksHost: checksHost) }
     // The end of the peer's bytes is looked at here.
     socket.allowsHalfOpen = true
   }
@@ -118,7 +121,7 @@ import World
     var isWhole = true
     socket.withOutput { isWhole = session.write(output.bytes, to: &$0) }
     if output.count > SocketStream.maxKeptBufferBytes { output = ByteWriter() } else { output.removeAll() }
-    if !isWhole { fail(.security("the session is broken")) }
+    if !isWhole { fail(.security("cannot encrypt: the TLS session has failed")) }
   }
 
   private func drainSession() {
@@ -254,7 +257,7 @@ import World
   /// The peer's socket sends no more.
   func ended() {
     switch phase {
-    case .handshaking: refuse("the peer ended the connection during the handshake")
+    case .handshaking: refuse("the peer closed the connection during the handshake")
     case .open:
       if allowsHalfOpen, !hasPeerEnded { fail(.reset) } else { endOfInput() }
     case .connecting, .ending, .closed: return

@@ -47,6 +47,9 @@ public final class Wires: Wire {
 
   public func reloadSecurity() { contexts.reload() }
 
+  /// Loads the files of these settings, as listening or connecting would.
+  public func check(_ settings: TLSSettings) throws(WireFailure) { _ = try contexts.context(settings) }
+
   private func listenPlain(
     _ endpoint: Endpoint, accept: @escaping (SocketStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
@@ -62,6 +65,13 @@ public final class Wires: Wire {
 
   public func connect(
     to endpoint: Endpoint, security: WireSecurity, handler: any StreamHandler, timeout: Duration
+  ) -> any ByteStream {
+    connect(to: endpoint, security: security, server: nil, handler: handler, timeout: timeout)
+  }
+
+  /// - Parameter server: for the command line, the host name or IP address as the user gave it.
+  func connect(
+    to endpoint: Endpoint, security: WireSecurity, server: String?, handler: any StreamHandler, timeout: Duration
   ) -> any ByteStream {
     var context: TLSContext?
     if case .tls(let settings) = security {
@@ -79,7 +89,7 @@ public final class Wires: Wire {
       stream.startConnecting(handler, timeout: timeout)
       return stream
     }
-    let secured = TLSStream(stream, context: context, isServer: false, contexts: contexts)
+    let secured = TLSStream(stream, context: context, isServer: false, contexts: contexts, server: server)
     secured.handler = handler
     stream.startConnecting(secured, timeout: timeout)
     return secured

@@ -228,7 +228,7 @@ import Testing
     let gone = bench.cluster.hosts[2]
     gone.kill()
     bench.cluster.run(seconds: 20)
-    let line = "\(newcomer.address) joins; it waits for \(gone.address), which does not answer"
+    let line = "\(newcomer.address) is joining; waiting for \(gone.address), which is not responding"
     for index in [0, 1, 3] {
       #expect(bench.cluster.hosts[index].node?.ringReport.waits.contains(line) ?? false, "node \(index + 1)")
     }

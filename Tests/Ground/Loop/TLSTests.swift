@@ -446,7 +446,7 @@ private func withBench(_ body: (Bench) throws -> Void) throws {
       bench.wires.reloadSecurity()
       #expect(
         bench.log.lines.contains {
-          $0.hasPrefix("error") && $0.contains("is not that of") || $0.contains("cannot be used with")
+          $0.hasPrefix("error") && $0.contains("does not match") || $0.contains("cannot use the private key")
         })
       let during = Recorder()
       _ = bench.wires.connect(to: listener.local, security: identity.client, handler: during, timeout: .seconds(5))
@@ -455,7 +455,7 @@ private func withBench(_ body: (Bench) throws -> Void) throws {
 
       rename(identity.key + ".next", identity.key)
       bench.wires.reloadSecurity()
-      #expect(bench.log.lines.contains { $0.contains("a new certificate is in use") && $0.contains(Self.hex(serial)) })
+      #expect(bench.log.lines.contains { $0.contains("loaded a new certificate") && $0.contains(Self.hex(serial)) })
       let lines = bench.log.lines.count
       bench.wires.reloadSecurity()
       #expect(bench.log.lines.count == lines, "nothing changed")
@@ -480,7 +480,7 @@ private func withBench(_ body: (Bench) throws -> Void) throws {
       #expect(refusal(TLSSettings(certificateFile: a.certificate, privateKeyFile: b.key)).contains(b.key))
       #expect(
         refusal(TLSSettings(certificateFile: a.certificate, privateKeyFile: a.key, authorityFile: a.key))
-          .contains("authority"))
+          .contains("CA certificate"))
       #expect(refusal(TLSSettings()).contains("needs a certificate"))
     }
   }

@@ -1,0 +1,139 @@
+"""Generates the reference pages for commands, configuration and metrics from the binary. Tools/references runs it."""
+
+import json
+import re
+import socket
+import sys
+import tempfile
+from collections.abc import Iterable
+from itertools import groupby
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+
+from cluster import ROOT, Cluster, address, request, wait_until
+
+DOCS = ROOT / "Cluster" / "docs"
+NOTICE = "Generated from the binary by `Tools/references`; do not edit."
+# A QUERY frame of protocol v4 before STARTUP, which is answered with an error.
+EARLY_QUERY = bytes([4, 0, 0, 0, 7, 0, 0, 0, 0])
+
+
+def table(heads: list[str], rows: Iterable[list[str]]) -> str:
+    lines = [heads, ["---"] * len(heads), *rows]
+    return "\n".join("| " + " | ".join(cell.replace("|", "\\|") for cell in line) + " |" for line in lines)
+
+
+def page(title: str, blocks: list[str]) -> str:
+    return "\n\n".join([f"# {title}", NOTICE, *blocks]) + "\n"
+
+
+def option_table(options: list[dict[str, Any]]) -> str:
+    rows = (["`" + " ".join(filter(None, [one["name"], one["value"]])) + "`", one["help"]] for one in options)
+    return table(["Option", "Meaning"], rows)
+
+
+def note_blocks(notes: str) -> Iterable[str]:
+    """Indented lines are examples, and become code blocks."""
+    for is_code, group in groupby(filter(None, notes.splitlines()), lambda line: line.startswith("  ")):
+        lines = list(group)
+        yield "\n".join(f"  {line}" for line in lines) if is_code else "\n\n".join(lines)
+
+
+def commands_page(listing: dict[str, Any]) -> str:
+    groups = {title: list(commands) for title, commands in groupby(listing["commands"], lambda one: one["group"])}
+    links = (
+        [title, ", ".join(f"[{one['name']}](#marquee-{one['name'].replace(' ', '-')})" for one in commands)]
+        for title, commands in groups.items()
+    )
+    blocks = [
+        table(["Task", "Commands"], links),
+        "## Connection options",
+        "Commands that talk to a node take these. See [Using the command line](command-line.md), also for `--json`.",
+        option_table(listing["connection_options"]),
+    ]
+    for title, commands in groups.items():
+        blocks.append(f"## {title}")
+        for command in commands:
+            blocks += [f"### marquee {command['name']}", command["summary"], f"    {command['usage']}"]
+            if options := [option for option in command["options"] if option["name"] != "--json"]:
+                blocks.append(option_table(options))
+            blocks += note_blocks(command["notes"])
+    return page("Command reference", blocks)
+
+
+def configuration_page(listing: dict[str, Any]) -> str:
+    def keys(section: str | None) -> str:
+        rows = (
+            [f"`{key['name']}`", "required" if key["is_required"] else f"`{key['default']}`", *describe(key)]
+            for key in listing["keys"]
+            if key["section"] == section
+        )
+        return table(["Key", "Default", "Values", "Meaning"], rows)
+
+    def describe(key: dict[str, Any]) -> list[str]:
+        return [key["accepts"], key["description"]]
+
+    blocks = [
+        "A node reads one YAML file. `marquee config` prints one with every default, and `marquee config check FILE`\n"
+        "validates it. A changed key takes effect when the node restarts.",
+        "## Top-level keys",
+        keys(None),
+    ]
+    for section in listing["sections"]:
+        blocks += [f"## {section['name']}", section["description"], keys(section["name"])]
+    return page("Configuration reference", blocks)
+
+
+def metric_rows() -> list[list[str]]:
+    """Empty until every metric has a sample, since only samples show the labels."""
+    rows = []
+    for family in request("GET", f"http://{address(1)}:10000/metrics")[2].decode().split("# HELP ")[1:]:
+        head, kind, *samples = family.splitlines()
+        if not samples:
+            return []
+        name, meaning = head.split(" ", 1)
+        labels = {label for sample in samples for label in re.findall(r'[{,](\w+)="', sample)} - {"le", "quantile"}
+        rows.append([f"`{name}`", kind.split()[-1], ", ".join(f"`{label}`" for label in sorted(labels)), meaning])
+    return sorted(rows, key=lambda row: row[0].strip("`"))
+
+
+def metrics_page(cluster: Cluster) -> str:
+    try:
+        cluster.up()
+        secret = cluster.directory / "token-secret"
+        cluster.marquee("schema", "apply", "--context", "none", "--node", address(1), "--secret-file", secret)
+        with socket.create_connection((address(1), 9042), timeout=30) as connection:
+            connection.sendall(EARLY_QUERY)
+            connection.recv(1)
+        rows = wait_until(metric_rows, 60, "every metric has a sample")
+    finally:
+        cluster.down()
+    introduction = (
+        "Each node serves its own metrics at `GET /metrics` on the admin port (10000), in the Prometheus text format.\n"
+        "Unless that listener is on loopback, a scraper needs a token from `marquee token --scope metrics`.\n"
+        "The `marquee_billing_*` and `marquee_canary_*` metrics exist only where billing or the canary is enabled."
+    )
+    return page("Metrics reference", [introduction, table(["Metric", "Type", "Labels", "Meaning"], rows)])
+
+
+def pages(directory: Path) -> dict[Path, str]:
+    """Two nodes, so that the metrics about peers have samples."""
+    cluster = Cluster(directory / "cluster", 2, "canary: true\nbilling: {provider: test}\n")
+    return {
+        DOCS / "reference-commands.md": commands_page(json.loads(cluster.marquee("help", "--json"))),
+        DOCS / "reference-configuration.md": configuration_page(json.loads(cluster.marquee("config", "--json"))),
+        DOCS / "reference-metrics.md": metrics_page(cluster),
+    }
+
+
+def main() -> None:
+    with tempfile.TemporaryDirectory() as directory:
+        for path, text in pages(Path(directory)).items():
+            path.write_text(text)
+            print(f"wrote {path.relative_to(ROOT)}")
+
+
+if __name__ == "__main__":
+    main()
