@@ -1,5 +1,80 @@
-// Commands that set a machine up.
+// Commands that set a machine up: `marquee tools install` and `marquee init`.
 
 extension Command {
-  static var installCommands: [Command] { [] }
+  private static let defaultDirectory = "marquee-cluster"
+  private static let defaultDataDirectory = "/var/lib/marquee/data"
+
+  static var installCommands: [Command] { [toolsInstallCommand, initCommand] }
+
+  private static var toolsInstallCommand: Command {
+    Command(
+      words: ["tools", "install"], summary: "Installs the ffmpeg, ffprobe and packager that encoding needs.",
+      options: [
+        OptionRule(name: "--from", value: "DIR", help: "copy the three programs from this folder, without a network"),
+        OptionRule(name: "--unpinned", help: "with --from: accept your own builds, whatever their hashes"),
+      ],
+      notes: "Downloads pinned builds through pip's configured index and checks their SHA-256. They are for x86-64. "
+        + "On other architectures use --from, which then checks no hashes.\n\n"
+        + "For PREFIX/bin/marquee the tools go to PREFIX/lib/marquee/tools, if you may write there. Otherwise they go "
+        + "to ~/.local/share/marquee/tools. If anything fails, the installed tools are left as they were."
+    ) { arguments in
+      let source = arguments.text("--from").map(Files.absolute)
+      try ToolInstaller(source: source, isUnpinned: arguments.has("--unpinned")).run()
+      return 0
+    }
+  }
+
+  private static var initCommand: Command {
+    Command(
+      words: ["init"], summary: "Writes a production cluster's configurations, secrets and certificates.",
+      options: [
+        OptionRule(name: "--hosts", value: "LIST", help: "IP addresses, separated by commas", isRequired: true),
+        OptionRule(name: "--directory", value: "DIR", help: "the folder to create (default: \(defaultDirectory))"),
+        OptionRule(name: "--names", value: "LIST", help: "DNS names by which clients reach the nodes"),
+        OptionRule(name: "--cluster-name", value: "NAME", help: "the cluster's name (default: marquee)"),
+        OptionRule(
+          name: "--data-directory", value: "DIR", help: "where each host keeps data (default: \(defaultDataDirectory))"),
+        OptionRule(
+          name: "--from", value: "DIR",
+          help: "an existing cluster's operator folder, to add hosts or renew their certificates"),
+      ],
+      notes: "Writes a folder for each host, and the folder `operator`, which alone has the CA keys. The nodes use TLS "
+        + "and require CQL passwords. Nothing is overwritten.\n\n"
+        + "A host is ADDRESS, or ADDRESS+ADDRESS for several nodes on one machine. "
+        + "Append @DATACENTER to each host for several datacenters: 10.0.0.1@paris,10.1.0.1@oslo.",
+      run: initialize)
+  }
+
+  private static func initialize(_ arguments: Arguments) throws -> Int32 {
+    for option in ["--cluster-name", "--data-directory"] where arguments.has(option) && arguments.has("--from") {
+      throw UsageFailure(message: "\(option) cannot be used with --from, which takes it from template.yaml")
+    }
+    let files = ClusterFiles(
+      hosts: try HostPlan.parse(arguments.text("--hosts") ?? ""),
+      names: try arguments.text("--names").map(HostPlan.parseNames) ?? [],
+      clusterName: arguments.text("--cluster-name") ?? "marquee",
+      dataDirectory: try folder(arguments, "--data-directory") ?? defaultDataDirectory,
+      existing: try folder(arguments, "--from").map(Files.absolute))
+    guard HostPlan.isLabel(files.clusterName, punctuation: "-_. ") else {
+      throw UsageFailure(message: "--cluster-name takes 1 to 63 letters, digits, spaces, dots, - or _")
+    }
+    let directory = try folder(arguments, "--directory") ?? defaultDirectory
+    try files.write(to: Files.absolute(directory))
+    for host in files.hosts { print("\(directory)/\(host.name): copy its files to /etc/marquee on that host") }
+    if files.existing == nil { print("\(directory)/operator: CA keys and secrets; back it up, and copy it to no node") }
+    print("The hosts' certificates expire in \(CertificateAuthority.certificateDays) days.")
+    return 0
+  }
+
+  /// An option's path, without trailing slashes.
+  private static func folder(_ arguments: Arguments, _ option: String) throws(UsageFailure) -> String? {
+    guard var path = arguments.text(option) else { return nil }
+    guard (1...1024).contains(path.utf8.count), !path.unicodeScalars.contains(where: isControl) else {
+      throw UsageFailure(message: "\(option) takes a path of 1 to 1024 bytes, without control characters")
+    }
+    while path.count > 1, path.hasSuffix("/") { path.removeLast() }
+    return path
+  }
+
+  private static func isControl(_ scalar: Unicode.Scalar) -> Bool { scalar.properties.generalCategory == .control }
 }

@@ -1,0 +1,137 @@
+"""`marquee init`: its files, and a cluster that runs from them as Cluster/docs/deploying.md describes."""
+
+import json
+import os
+import re
+import subprocess
+from contextlib import ExitStack, contextmanager
+
+import pytest
+from cluster import MARQUEE, TOOLS, address, wait_until
+
+HOSTS = [address(node) for node in (1, 2, 3)]
+
+
+def marquee(directory, *words, status=0, **variables):
+    """Runs the binary with a home of its own; `status` None accepts any exit status."""
+    environment = {"PATH": os.environ["PATH"], "HOME": directory, **variables}
+    done = subprocess.run(
+        [MARQUEE, *words], cwd=directory, env=environment, capture_output=True, text=True, timeout=600
+    )
+    assert status in (None, done.returncode), done.stdout + done.stderr
+    return done.stderr if status else done.stdout
+
+
+def contents(folder):
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def setting(folder, key):
+    return re.search(rf"^ *{key}: (.*)", (folder / "marquee.yaml").read_text(), re.MULTILINE)[1]
+
+
+def is_signed(certificate, authority, *checks):
+    command = ["openssl", "verify", "-x509_strict", "-CAfile", authority, *checks, certificate]
+    return subprocess.run(command, capture_output=True).returncode == 0
+
+
+@contextmanager
+def node(folder):
+    log = folder / "node.log"
+    with log.open("wb") as output:
+        process = subprocess.Popen([MARQUEE, "serve", "--config", folder / "marquee.yaml"], stderr=output)
+    try:
+        yield
+    except Exception:
+        print(f"-- {log}\n{log.read_text()[-3000:]}")
+        raise
+    finally:
+        process.kill()
+        process.wait()
+
+
+def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
+    hosts = "10.0.0.1+10.0.0.11@paris,10.0.0.2@paris,10.0.0.3@paris,fd00::1@oslo"
+    marquee(directory, "init", "--hosts", hosts, "--names", "tv.example.org")
+    cluster = directory / "marquee-cluster"
+    operator = cluster / "operator"
+    assert sorted(os.listdir(cluster)) == ["10.0.0.1", "10.0.0.2", "10.0.0.3", "fd00::1", "operator"]
+    assert [path for path in [cluster, *cluster.rglob("*")] if path.stat().st_mode & 0o077] == []
+    files = contents(cluster)
+    keys = [text for path, text in files.items() if path.suffix == ".key"]
+    assert len(set(keys)) == len(keys) == 2 * 4 + 2
+    for name in ("ca.key", "internode-ca.key", "cql-password"):
+        assert sum((operator / name).read_bytes().strip() in text for text in files.values()) == 1
+
+    first = cluster / "10.0.0.1"
+    assert is_signed(first / "server.pem", operator / "ca.pem", "-verify_ip", "10.0.0.11")
+    assert is_signed(first / "server.pem", operator / "ca.pem", "-verify_hostname", "tv.example.org")
+    assert not is_signed(first / "server.pem", operator / "internode-ca.pem")
+    assert is_signed(first / "internode.pem", first / "internode-ca.pem", "-purpose", "sslclient")
+    assert not is_signed(first / "internode.pem", first / "internode-ca.pem", "-verify_ip", "10.0.0.2")
+    assert setting(first, "host_addresses") == "[10.0.0.1, 10.0.0.11]"
+    assert setting(first, "seeds") == '[10.0.0.1, "fd00::1", 10.0.0.2]'
+    assert setting(first, "rack") != setting(cluster / "10.0.0.2", "rack")
+    assert setting(cluster / "fd00::1", "datacenter") == "oslo"
+
+    assert "never overwrites" in marquee(directory, "init", "--hosts", hosts, status=1)
+    marquee(directory, "init", "--hosts", "10.0.0.4", "--from", operator, "--directory", "more")
+    assert contents(cluster) == files
+    assert os.listdir(directory / "more") == ["10.0.0.4"]
+    added = directory / "more/10.0.0.4"
+    assert is_signed(added / "server.pem", operator / "ca.pem", "-verify_hostname", "tv.example.org")
+    assert setting(added, "seeds") == setting(first, "seeds")
+    assert (added / "token-secret").read_bytes() == (first / "token-secret").read_bytes()
+
+
+@pytest.mark.parametrize(
+    ("options", "status", "words"),
+    [
+        (["--hosts", "db1.example.org"], 64, "--names"),
+        (["--hosts", "10.0.0.1,,10.0.0.2"], 64, "IP address"),
+        (["--hosts", "0.0.0.0"], 64, "IP address"),
+        (["--hosts", "\x1b[2J"], 64, "IP address"),
+        (["--hosts", "fd00::1,fd00:0::1"], 64, "twice"),
+        (["--hosts", "10.0.0.1@paris,10.0.0.2"], 64, "on every host"),
+        (["--hosts", "10.0.0.1", "--names", "a,IP:10.0.0.2"], 64, "DNS names"),
+        (["--hosts", "10.0.0.1", "--cluster-name", "a/CN=b"], 64, "letters"),
+        (["--hosts", "10.0.0.1", "--from", "nowhere"], 1, "operator"),
+        (["--hosts", "10.0.0.1", "--directory", "no/where"], 1, "--directory"),
+        (["--hosts", "10.0.0.1"], 1, "openssl was not found"),
+    ],
+)
+def test_bad_input_to_init_writes_nothing(directory, options, status, words):
+    message = marquee(directory, "init", *options, status=status, PATH=directory)
+    assert words in message
+    assert "\x1b" not in message
+    assert os.listdir(directory) == []
+
+
+def test_three_nodes_from_init_work_with_tls_and_passwords(directory):
+    marquee(directory, "init", "--hosts", ",".join(HOSTS), "--data-directory", "data")
+    cluster = directory / "marquee-cluster"
+    operator = cluster / "operator"
+    options = ["--node", HOSTS[0], "--secret-file", operator / "token-secret", "--ca-file", operator / "ca.pem"]
+    options += ["--user", "cassandra", "--password-file", operator / "cql-password"]
+    marquee(directory, "context", "set", "production", *options)
+    marquee(directory, "context", "use", "production")
+    clip = directory / "clip.mp4"
+    subprocess.run([TOOLS / "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=s=160x90:d=1", clip], check=True)
+
+    def are_up():
+        nodes = json.loads(marquee(directory, "status", "--json", status=None) or "{}").get("nodes", [])
+        return sorted(one["address"] for one in nodes if (one["status"], one["state"]) == ("up", "normal")) == HOSTS
+
+    with ExitStack() as nodes:
+        for host in HOSTS:
+            nodes.enter_context(node(cluster / host))
+        wait_until(are_up, 120, "three nodes are up")
+        marquee(directory, "doctor")
+        marquee(directory, "schema", "apply")
+        marquee(directory, "encode", clip, "--title", "Clip", "--video-id", "clip", "--profile", "fixed_ladder")
+        assert "Clip" in marquee(directory, "title", "show", "clip")
+        marquee(directory, "billing", "audit")
+
+        wrong = operator / "cluster-secret"
+        assert "password" in marquee(directory, "billing", "audit", "--password-file", wrong, status=1)
+        assert "certificate" in marquee(directory, "status", "--ca-file", operator / "internode-ca.pem", status=1)

@@ -1,0 +1,130 @@
+// What `marquee init` writes. It is assembled in a staging folder, which gets its final name when it is complete.
+//
+//   DIRECTORY/operator/   the CAs with their keys, the secrets, the first CQL password, template.yaml
+//   DIRECTORY/ADDRESS/    one host's marquee.yaml, secrets and certificates, for its /etc/marquee
+
+import Access
+import Base
+import Glibc
+import Node
+
+struct ClusterFiles {
+  static let superuser = "cassandra"
+  private static let template = "template.yaml"
+  /// The operator's files that every host gets too.
+  private static let shared = ["token-secret", "cluster-secret", "credentials", "internode-ca.pem"]
+
+  var hosts: [HostPlan]
+  /// DNS names by which clients reach the nodes.
+  var names: [String]
+  var clusterName: String
+  var dataDirectory: String
+  /// The operator's folder of a cluster that exists; nil for a new cluster.
+  var existing: String?
+
+  func write(to directory: String) throws {
+    guard Files.type(of: directory) == nil else {
+      throw CommandFailure("\(directory) exists, and init never overwrites. Name a new folder with --directory.")
+    }
+    let staging = "\(directory).partial-\(Hex.encode(try Files.randomBytes(4)))"
+    do {
+      try ProgramRunner.with { runner in
+        try Files.makeNewFolder(staging, mode: 0o700)
+        defer { Files.removeFolder(staging) }
+        try await fill(staging, runner)
+        try Files.move(staging, to: directory)
+      }
+    } catch let failure as FileFailure {
+      throw CommandFailure(
+        "cannot write \(directory): \(Files.reason(failure.number)). Name another place with --directory.")
+    }
+  }
+
+  private func fill(_ directory: String, _ runner: ProgramRunner) async throws {
+    let operatorFolder = existing ?? "\(directory)/operator"
+    // Two CAs: any certificate of the internode CA admits its holder as a node.
+    let clients = CertificateAuthority(runner: runner, stem: "\(operatorFolder)/ca")
+    let internode = CertificateAuthority(runner: runner, stem: "\(operatorFolder)/internode-ca")
+    if existing == nil {
+      try Files.makeNewFolder(operatorFolder, mode: 0o700)
+      try writeSecretsAndTemplate(to: operatorFolder)
+      try await clients.create(name: "\(clusterName.prefix(50)) CA")
+      try await internode.create(name: "\(clusterName.prefix(50)) internode CA")
+    }
+    let template = try readTemplate(in: operatorFolder)
+    for host in hosts {
+      let folder = "\(directory)/\(host.name)"
+      try Files.makeNewFolder(folder, mode: 0o700)
+      for name in Self.shared {
+        try Files.write(try Files.text("\(operatorFolder)/\(name)"), to: "\(folder)/\(name)", mode: 0o600)
+      }
+      let file = configuration(of: host, template: template)
+      let heading = ["Host \(host.name), written by `marquee init`. Relative paths begin at this file's folder."]
+      try Files.write(file.rendered(heading: heading), to: "\(folder)/marquee.yaml", mode: 0o600)
+      try await clients.issue(
+        "\(folder)/server", addresses: host.addresses, names: file.adminNames, usage: "serverAuth")
+      try await internode.issue("\(folder)/internode", addresses: host.addresses, usage: "serverAuth,clientAuth")
+    }
+  }
+
+  private func writeSecretsAndTemplate(to folder: String) throws {
+    func put(_ text: String, _ name: String) throws { try Files.write(text, to: "\(folder)/\(name)", mode: 0o600) }
+    for name in ["token-secret", "cluster-secret"] { try put(Hex.encode(try Files.randomBytes(32)) + "\n", name) }
+    let password = Hex.encode(try Files.randomBytes(16))
+    let salt = try Files.randomBytes(StoredPassword.saltBytes)
+    guard let stored = StoredPassword(password: Array(password.utf8), salt: salt) else {
+      throw CommandFailure("there is too little memory to hash a password. Free some, and try again.")
+    }
+    var credentials = Credentials()
+    credentials.set(Self.superuser, stored)
+    try put(credentials.text, "credentials")
+    try put(password + "\n", "cql-password")
+    let heading = ["`marquee init --from` copies this file for each host, and sets its address, datacenter and rack."]
+    try put(newTemplate.rendered(heading: heading), Self.template)
+  }
+
+  private func readTemplate(in folder: String) throws -> ConfigurationFile {
+    for name in Self.shared + [Self.template, "ca.pem", "ca.key", "internode-ca.key"] {
+      guard (try? Files.size("\(folder)/\(name)")) != nil, (try? Files.read("\(folder)/\(name)")) != nil else {
+        throw CommandFailure("cannot read \(folder)/\(name). --from needs the folder `operator` of the first init.")
+      }
+    }
+    let path = "\(folder)/\(Self.template)"
+    return try ConfigurationReader.read(try Files.read(path), path: path)
+  }
+
+  private var newTemplate: ConfigurationFile {
+    var file = ConfigurationFile()
+    file.values.clusterName = clusterName
+    file.values.dataDirectory = dataDirectory
+    file.values.hasCanary = true
+    file.seeds = HostPlan.seeds(of: hosts)
+    file.address = hosts[0].name
+    if let datacenter = hosts[0].datacenter { file.values.datacenter = datacenter }
+    if hosts.contains(where: { $0.addresses.count > 1 }) { file.hostAddresses = hosts[0].addresses }
+    file.adminNames = names
+    file.ports.https = 8443
+    file.tokenSecretFile = "token-secret"
+    file.clusterSecretFile = "cluster-secret"
+    file.authenticator = Configuration.Authentication.password.rawValue
+    file.authorizer = Configuration.Authorization.roles.rawValue
+    file.credentialsFile = "credentials"
+    file.clientEncryption = ClientEncryption(isEnabled: true, certificate: "server.pem", privateKey: "server.key")
+    file.adminEncryption = file.clientEncryption
+    file.serverEncryption = ServerEncryption(
+      mode: "all", certificate: "internode.pem", privateKey: "internode.key", authority: "internode-ca.pem",
+      checksHost: true)
+    return file
+  }
+
+  private func configuration(of host: HostPlan, template: ConfigurationFile) -> ConfigurationFile {
+    var file = template
+    file.address = host.name
+    file.hostAddresses = host.addresses.count > 1 ? host.addresses : []
+    file.adminNames += names.filter { !template.adminNames.contains($0) }
+    if let datacenter = host.datacenter { file.values.datacenter = datacenter }
+    // Nodes that share a machine fail together, so in such a cluster each machine is a rack.
+    if !template.hostAddresses.isEmpty || !file.hostAddresses.isEmpty { file.values.rack = "host-\(host.name)" }
+    return file
+  }
+}
