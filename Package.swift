@@ -302,7 +302,7 @@ where isTested(name) {
   targets.append(
     .executableTarget(
       name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name),
-      // Fewer microseconds and bytes than the C library's allocator (Sources/README.md, "Decided by measuring").
+      // Fewer microseconds and bytes than the C library's allocator (Cluster/docs/design.md, "Dependencies").
       linkerSettings: name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
   targets.append(
     .testTarget(

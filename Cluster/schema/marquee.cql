@@ -6,7 +6,7 @@
 CREATE KEYSPACE IF NOT EXISTS marquee WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
 USE marquee;
 
--- The core, exactly as the product promises it.
+-- The core tables, whose layout is fixed (Cluster/docs/cql.md, "Core tables").
 CREATE TABLE IF NOT EXISTS users (user_id UUID, email TEXT, subscription TEXT, country TEXT, created_at TIMESTAMP, PRIMARY KEY (user_id));
 CREATE TABLE IF NOT EXISTS profiles (user_id UUID, profile_id UUID, name TEXT, avatar_url TEXT, maturity_level TEXT, language TEXT,
   PRIMARY KEY (user_id, profile_id));

@@ -2,7 +2,7 @@
 
 import Base
 
-/// Lines of the format, every name with the product's before it, but for those of the process.
+/// Lines of the format, every name with `marquee_` before it, but for those of the process.
 struct MetricLines {
   private(set) var text = ""
 

@@ -1,5 +1,5 @@
-// Who has an account, and who is signed in. All of it is in the strong column of the product's table: without a quorum
-// it refuses. Profiles, which are in the other one: Profiles.swift.
+// Who has an account, and who is signed in. All of it is strong data (Cluster/docs/design.md, "Strong and available
+// data"): without a quorum it refuses. Profiles, which are available data: Profiles.swift.
 
 import Access
 import Base

@@ -1,5 +1,5 @@
-// A title as editors send it, and as it stands in the store: what the product promises in `videos` and `episodes`, the
-// rest as JSON in `publications`.
+// A title as editors send it, and as it stands in the store: the columns of `videos` and `episodes`
+// (Cluster/docs/cql.md, "Core tables"), the rest as JSON in `publications`.
 
 import Base
 import Titles

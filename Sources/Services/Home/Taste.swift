@@ -31,7 +31,7 @@ struct Taste: Equatable {
     let reads = [
       "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks"
         + " WHERE profile_id = ? LIMIT 5000",
-      // Other systems write the product's table alone.
+      // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
       "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
         + " FROM marquee.viewing_history WHERE profile_id = ? LIMIT 20",
     ].map { SimpleStatement($0, [.uuid(profileID)]) }

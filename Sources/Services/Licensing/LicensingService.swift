@@ -1,5 +1,5 @@
-// The rights of titles. They are in the strong column of the product's table: each answer is a serial read, so that
-// what was taken down is begun nowhere any more, and without a quorum nothing is.
+// The rights of titles. They are strong data (Cluster/docs/design.md, "Strong and available data"): each answer is a
+// serial read, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
 
 import Base
 import Query

@@ -1,9 +1,9 @@
 // Starting to play, and remembering where one stopped. A manifest request asks what title an id belongs to, then reads
 // its bookmark and its encode; the frame has read the profile before. Positions: PlaybackService+Positions.swift.
 //
-// All but the plan, the licence and the count of streams is in the available column of the product's table: it answers
-// as long as one replica does (see `AvailableSession`). It writes bookmarks, viewing_history and playback_decisions and
-// no other table.
+// All but the plan, the licence and the count of streams is available data (Cluster/docs/design.md, "Strong and
+// available data"): it answers as long as one replica does (see `AvailableSession`). It writes bookmarks,
+// viewing_history and playback_decisions and no other table.
 
 import Base
 import Media
@@ -236,7 +236,7 @@ public final class PlaybackService {
     return .object(["titles": .array(titles)])
   }
 
-  /// How a title is encoded, as the product shows it: `video_id`, `encoding_profile`, `variants`, `audio_tracks`,
+  /// How a title is encoded, as the API shows it: `video_id`, `encoding_profile`, `variants`, `audio_tracks`,
   /// `subtitle_tracks`; `manifests` and the variants' manifest URLs on a live holder.
   func encoding(_ videoID: String, reached: Arrival) async throws -> JSON {
     let rows = try await session.execute(

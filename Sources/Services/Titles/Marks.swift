@@ -1,6 +1,6 @@
 // What a profile has said of titles: its list, its thumbs, and what it does not want to go on with.
 //
-// The product's `my_list` has the time in its key, so two nodes that add one title write two rows, and a node that is
+// The table `my_list` has the time in its key, so two nodes that add one title write two rows, and a node that is
 // cut off cannot delete a row that it has never seen. So a removal also leaves its time with the title, and a list is
 // what was added since, each title once.
 

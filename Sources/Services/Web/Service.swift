@@ -50,7 +50,7 @@ extension Service {
 
 /// A number that goes up and down; only up, where its name ends in `_total`.
 public struct ServiceGauge {
-  /// As Prometheus has it, without the product's name.
+  /// As Prometheus has it, without the prefix `marquee_`.
   public var name: String
   public var help: String
   public var value: Int

@@ -1,6 +1,6 @@
 // One node's storage: mutations in, one LevelDB write a tick, reads that merge versions.
 //
-// The shape (architecture.md, "How a node runs" 2 and 4, "Durability"): `apply` only appends to the pending batch;
+// The shape (Cluster/docs/design.md, "How a node runs", "Durability"): `apply` only appends to the pending batch;
 // the tick's end commits it with one write and settles its ticket. LevelDB is called on the loop's thread, so before
 // a write that would wait the commit is put off and new work is refused (`admission`). Syncing happens beside the
 // loop: `periodic` settles a ticket once the log has it and asks for a sync at most every 100 ms; `group` settles it

@@ -1,0 +1,217 @@
+"""The Markdown files: their links, their sizes, the names that they mention, and the commands that a new user types."""
+
+import json
+import os
+import re
+import subprocess
+from collections import Counter
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from cluster import MARQUEE, ROOT, TOOLS, Cluster
+from library import CLIPS, ffmpeg
+
+FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
+SPAN = re.compile(r"`([^`]+)`")
+# `marquee` where a shell would run it, and its arguments up to the end of the command.
+INVOCATION = re.compile(
+    r"(?:^|[|;&(]|\$ |sudo (?:-u \w+ )?(?!-)|(?:release|bin)/)\s*(?:\w+=\S+ )*marquee +([^|;&)#`<>\n]*)", re.MULTILINE
+)
+FLAG = re.compile(r"(?<![\w-])--[a-z][\w-]*")
+# Lines of the shell blocks that are not run here: CI runs them by itself, or they install on the machine.
+RUN_BY_CI = re.compile(r"Tools/(setup|build|test|demo|package)( +#.*)?")
+INSTALLS = re.compile(r"sudo (apt install|marquee tools install) .*")
+
+
+@dataclass
+class Page:
+    path: Path
+    text: str
+
+    @property
+    def prose(self):
+        return FENCE.sub("", self.text)
+
+    @property
+    def spans(self):
+        return [" ".join(span.split()) for span in SPAN.findall(self.prose)]
+
+    def blocks(self, *languages):
+        return [body for language, body in FENCE.findall(self.text) if language in languages]
+
+    @property
+    def links(self):
+        return re.findall(r"\]\(([^)\s]+)\)", SPAN.sub("", self.prose))
+
+    @property
+    def anchors(self):
+        """As GitHub derives them from the headings."""
+        seen = Counter()
+        anchors = set()
+        for heading in re.findall(r"^#+ (.*)$", self.prose, re.MULTILINE):
+            slug = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+            anchors.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
+            seen[slug] += 1
+        return anchors
+
+    @property
+    def invocations(self):
+        """The words after each `marquee`, without quoted text."""
+        blocks = [block.replace("\\\n", " ") for block in self.blocks("sh", "bash", "console", "")]
+        found = [rest for code in blocks + self.spans for rest in INVOCATION.findall(code)]
+        return [re.sub(r"\"[^\"]*\"|'[^']*'", "TEXT", rest).split() for rest in found]
+
+
+def read(path):
+    return Page(path, path.read_text())
+
+
+def pages():
+    folders = ("Cluster", "Sources", "Tests", "Tools")
+    return [read(ROOT / "README.md"), *(read(path) for name in folders for path in sorted((ROOT / name).rglob("*.md")))]
+
+
+def assert_no_problems(check):
+    problems = [f"{page.path.relative_to(ROOT)}: {problem}" for page in pages() for problem in check(page)]
+    assert not problems, "\n".join(problems)
+
+
+def broken_links(page):
+    for link in page.links:
+        if re.match(r"[a-z]+:", link):
+            continue
+        name, _, anchor = link.partition("#")
+        target = (page.path.parent / name).resolve() if name else page.path
+        if not target.exists() or not target.is_relative_to(ROOT):
+            yield f"{link}: no such file"
+        elif anchor and anchor not in read(target).anchors:
+            yield f"{link}: no such heading"
+
+
+def missing_paths(page):
+    for span in page.spans:
+        path = re.match(r"(Cluster|Sources|Tests|Tools)/[\w./+-]*(?= |$)", span)
+        if path and not (ROOT / path[0]).exists():
+            yield f"{path[0]}: no such file"
+
+
+@pytest.fixture
+def commands():
+    """The flags of each command, by its words."""
+    listing = json.loads(subprocess.run([MARQUEE, "help", "--json"], capture_output=True, check=True).stdout)
+    flags = {}
+    for command in listing["commands"]:
+        options = command["options"] + (listing["connection_options"] if command["connects"] else [])
+        flags[tuple(command["name"].split())] = {"--help", *(option["name"] for option in options)}
+    return flags
+
+
+def unknown_commands(page, commands):
+    for words in page.invocations:
+        # A placeholder such as COMMAND, or a flag, ends the name.
+        name = tuple(re.match(r"([a-z][a-z-]*( |$)){0,2}", " ".join(words))[0].split())
+        matches = [known for known in (name, name[:1]) if known in commands]
+        matches = matches[:1] or [known for known in commands if known[: len(name)] == name]
+        if not matches:
+            yield f"marquee {' '.join(name)}: no such command"
+            continue
+        flags = {"--version"}.union(*(commands[known] for known in matches))
+        for flag in FLAG.findall(" ".join(words)):
+            if flag not in flags:
+                yield f"marquee {' '.join(name)}: no flag {flag}"
+
+
+def test_every_link_and_path_leads_somewhere():
+    assert_no_problems(broken_links)
+    assert_no_problems(missing_paths)
+
+
+def test_the_readme_links_every_page_of_the_manual():
+    linked = {link.partition("#")[0] for link in read(ROOT / "README.md").links}
+    manual = {str(path.relative_to(ROOT)) for path in (ROOT / "Cluster" / "docs").glob("*.md")}
+    assert manual - linked == set()
+
+
+def test_the_readmes_stay_short():
+    assert (ROOT / "README.md").stat().st_size <= 7_000
+    assert (ROOT / "Sources" / "README.md").stat().st_size <= 20_000
+
+
+def test_every_command_and_flag_exists(commands):
+    assert_no_problems(lambda page: unknown_commands(page, commands))
+
+
+def test_every_metric_in_the_runbook_exists():
+    released = (ROOT / "Cluster" / "Compatibility" / "released-names.txt").read_text().splitlines()
+    mentioned = set(re.findall(r"marquee_\w+", read(ROOT / "Cluster" / "docs" / "runbook.md").text))
+    mentioned.discard("marquee_strong")  # A keyspace.
+    assert mentioned
+    assert {name for name in mentioned if f"metric {name}" not in released} == set()
+
+
+def test_the_checks_find_mistakes(commands):
+    text = """
+[fine](Cluster/README.md#the-simulator), [a](nowhere.md), [b](Cluster/README.md#nothing), `Tools/nothing --help`,
+`marquee cluster`, `marquee cluster explode`, `marquee explode`, `GRANT ALL ON KEYSPACE marquee TO app`
+```sh
+id=$(marquee token --user ID --minutes 1) # --comment
+sudo -u marquee marquee encode film.mkv --title "A --title" \\
+  --fast
+```
+"""
+    page = Page(ROOT / "README.md", text)
+    assert [*broken_links(page), *missing_paths(page), *unknown_commands(page, commands)] == [
+        "nowhere.md: no such file",
+        "Cluster/README.md#nothing: no such heading",
+        "Tools/nothing: no such file",
+        "marquee token: no flag --minutes",
+        "marquee encode: no flag --fast",
+        "marquee cluster explode: no such command",
+        "marquee explode: no such command",
+    ]
+
+
+def make_checkout(directory):
+    """What the commands use of a checkout, with a tiny video in place of the sample."""
+    links = {
+        "Cluster": ROOT / "Cluster",
+        "Tools": ROOT / "Tools",
+        ".build/release": MARQUEE.parent,
+        ".tools/venv": TOOLS / "venv",
+    }
+    for name, target in links.items():
+        (directory / name).parent.mkdir(exist_ok=True)
+        (directory / name).symlink_to(target)
+    clip = directory / ".tools" / "clips" / "bigbuckbunny.mp4"
+    clip.parent.mkdir()
+    ffmpeg("-i", CLIPS / clip.name, "-t", 1, "-s", "160x90", "-preset", "ultrafast", clip)
+
+
+def test_the_commands_of_the_readme_and_the_quick_start_run(directory):
+    guides = [read(ROOT / "README.md"), read(ROOT / "Cluster" / "docs" / "quick-start.md")]
+    lines = [line for page in guides for block in page.blocks("sh") for line in block.splitlines()]
+    for script in filter(RUN_BY_CI.fullmatch, lines):
+        assert os.access(ROOT / script.split()[0], os.X_OK), script
+    lines = [line for line in lines if not RUN_BY_CI.fullmatch(line) and not INSTALLS.fullmatch(line)]
+    assert not any("sudo" in line for line in lines)
+    make_checkout(directory)
+    # No saved context, token or proxy of the caller's.
+    environment = {"PATH": os.environ["PATH"], "HOME": str(directory)}
+    try:
+        done = subprocess.run(
+            ["bash", "-euxo", "pipefail", "-c", "\n".join(lines)],
+            cwd=directory,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=600,
+        )
+    finally:
+        Cluster(directory / ".marquee").down()
+    assert done.returncode == 0, f"{done.stdout[-2000:]}\n{done.stderr[-3000:]}"
+    assert "#EXT-X-STREAM-INF" in done.stdout
+    for page in guides:
+        for shown in page.blocks("text"):
+            assert shown in done.stdout
