@@ -393,7 +393,7 @@ int32_t mq_db_read_file(mq_db* handle, const char* name, mq_bytes* bytes) {
   if (error == ENOENT) return mq_not_found;
   if (error != 0) return handle->Code(handle->env->Fail("read " + directory.PathOf(name), error));
   if (!marquee::IsSealed(handle->value)) {
-    handle->message = directory.PathOf(name) + " is not what was written";
+    handle->message = directory.PathOf(name) + " is corrupt";
     return mq_corruption;
   }
   *bytes = ToBytes(Slice(handle->value.data(), handle->value.size() - 4));

@@ -37,7 +37,7 @@ Damage TornTail(const std::string& file, const LogContents& contents, uint64_t s
 Damage Broken(const std::string& file, const LogContents& contents, uint64_t size, uint64_t synced) {
   bool isCut = size < synced && !contents.hasHole;
   uint64_t lost = std::max(size, synced) - contents.readableBytes;
-  if (!isCut) return Whole(file, "has a record that is not what was written", mq_loss_unknown, contents.goodEnd, lost);
+  if (!isCut) return Whole(file, "has a corrupt record", mq_loss_unknown, contents.goodEnd, lost);
   std::string what = "has " + std::to_string(size) + " of the " + std::to_string(synced) + " bytes that were synced";
   return Whole(file, what, mq_loss_unknown, 0, lost);
 }
@@ -95,7 +95,7 @@ int Inspection::ChooseManifest() {
   manifestNumber_ = named;
   if (named != 0 && named >= known && (named == known || manifests_.count(named) > 0)) return 0;
   manifestNumber_ = manifests_.count(known) > 0 || manifests_.empty() ? known : *manifests_.rbegin();
-  std::string what = !directory_.files->Exists(directory_.PathOf(kCurrent)) ? "is not there"
+  std::string what = !directory_.files->Exists(directory_.PathOf(kCurrent)) ? "is missing"
                      : named == 0 ? "names no manifest"
                                   : "names " + ManifestName(named) + ", which is not the last one";
   found.push_back(Whole(kCurrent, what, mq_loss_none));
@@ -115,7 +115,7 @@ int Inspection::CheckManifest(bool* isReadable) {
   uint64_t synced = state_ && state_->manifest == manifestNumber_ ? state_->manifestBytes : 0;
   bool isTorn = contents.goodEnd < bytes.size();
   if (manifests_.count(manifestNumber_) == 0) {
-    found.push_back(Whole(manifestNumber_ == 0 ? "MANIFEST" : name, "is not there", mq_loss_unknown, 0, synced));
+    found.push_back(Whole(manifestNumber_ == 0 ? "MANIFEST" : name, "is missing", mq_loss_unknown, 0, synced));
   } else if (contents.goodEnd < synced || (contents.hasHole && synced == 0) ||
              !ReadManifest(contents.records, &manifest_) || (isTorn && !IsAllThere())) {
     found.push_back(Broken(name, contents, bytes.size(), synced));
@@ -135,7 +135,7 @@ int Inspection::CheckLog(uint64_t number) {
   LastState::Log synced = state_ && state_->logs.count(number) > 0 ? state_->logs[number] : LastState::Log();
   if (logs_.count(number) == 0) {
     found.push_back(
-        Whole(name, "is not there, and " + ManifestName(manifestNumber_) + " needs it", mq_loss_unknown, 0, synced.bytes));
+        Whole(name, "is missing, and " + ManifestName(manifestNumber_) + " needs it", mq_loss_unknown, 0, synced.bytes));
   } else if (synced.bytes > 0 && contents.goodEnd > 0 && NumberAt(bytes, 0) != synced.head) {
     found.push_back(Whole(name, "is another log than was written under this name", mq_loss_unknown, 0, synced.bytes));
     found.back().isForeign = true;

@@ -221,7 +221,7 @@ Status ShimEnv::NewRandomAccessFile(const std::string& path, leveldb::RandomAcce
   if (error == ENOENT) {
     // "Not found" would pass for the answer about a key.
     TableIsRead(TableNumber(path));
-    return Status::Corruption("a table is not there");
+    return Status::Corruption("a table is missing");
   }
   if (error != 0) return Fail("open " + path, error);
   *result = new RandomAccess(this, path, std::move(file));

@@ -101,7 +101,7 @@ void FindHoles(WatchedTable* watched, const TableFile& table, std::vector<TableH
     if (seen < watched->damaged.size()) {
       uint64_t offset = watched->damaged[seen].offset;
       uint64_t bytes = watched->damaged.back().offset + watched->damaged.back().bytes - offset;
-      holes->push_back({"has a block that is not what was written", offset, bytes, before, std::string(key)});
+      holes->push_back({"has a corrupt block", offset, bytes, before, std::string(key)});
       seen = watched->damaged.size();
     }
     if (!iterator->Valid()) return;
@@ -114,7 +114,7 @@ void FindHoles(WatchedTable* watched, const TableFile& table, std::vector<TableH
 int CheckTableSize(const Directory& directory, uint64_t number, const TableFile& table, std::vector<TableHole>* holes) {
   uint64_t bytes = 0;
   int error = directory.files->Size(directory.PathOf(TableName(number)), &bytes);
-  if (error == ENOENT) holes->push_back(Whole(table, "is not there"));
+  if (error == ENOENT) holes->push_back(Whole(table, "is missing"));
   if (error == 0 && bytes != table.bytes) {
     holes->push_back(Whole(table, "has " + std::to_string(bytes) + " bytes, not " + std::to_string(table.bytes)));
   }

@@ -18,7 +18,9 @@ struct ImportReport {
   mutating func refuse(_ line: Int, _ problem: Problem) {
     refusedCount += 1
     guard problems.count < Self.maxProblems else { return }
-    problems.append((line, (problem.pointer.map { "\($0): " } ?? "") + problem.text))
+    // The title of a bad request, "The request is malformed", adds nothing to its detail.
+    let text = problem.name == "request" ? problem.detail : problem.text
+    problems.append((line, (problem.pointer.map { "\($0): " } ?? "") + text))
   }
 
   var json: JSON {

@@ -13,7 +13,7 @@ public struct Problem: Error, Equatable, Sendable {
   public var name: String
   public var title: String
   /// What was wrong this time; empty where the title says it all.
-  var detail: String
+  public var detail: String
   /// The member of the request's JSON that is meant, as a JSON pointer (RFC 6901).
   public var pointer: String?
   /// Seconds after which trying again makes sense.

@@ -139,11 +139,11 @@ extension Database {
   /// - Parameter wasWritten: the file is known to have been there.
   /// - Returns: where the file itself is damaged that too; then anything may be lost.
   func readGaps(wasWritten: Bool = false) throws(StorageFailure) -> (gaps: Gaps, damage: FileDamage?) {
-    var what = "is not what was written"
+    var what = "is corrupt"
     do throws(StorageFailure) {
       let bytes = try readFile(Gaps.fileName)
       if bytes == nil, !wasWritten { return (Gaps(), nil) }
-      if bytes == nil { what = "is not there" }
+      if bytes == nil { what = "is missing" }
       if let read = try? bytes?.withReader({ (reader: inout ByteReader) in try Gaps(from: &reader) }) {
         return (read, nil)
       }

@@ -124,7 +124,7 @@ import Testing
     let path = try file(machine, part).path
     machine.disk.remove(path)
     let image = machine.disk.image
-    #expect(refusal(machine)?.hasPrefix("\(path) is not there") == true)
+    #expect(refusal(machine)?.hasPrefix("\(path) is missing") == true)
     #expect(machine.disk.image == image)
     try salvage(machine)
     #expect((expectRightOrRefused(machine) == 0) == (part == "CURRENT"))
@@ -211,7 +211,7 @@ import Testing
     machine.timers.advance(.seconds(2))
     machine.store.endTick()
     #expect(expectRightOrRefused(machine) == Self.rows)
-    #expect(machine.fatal?.description.contains("is not there") == true)
+    #expect(machine.fatal?.description.contains("is missing") == true)
   }
 
   @Test(arguments: [true, false]) func gapsOutliveDamageToTheirOwnFile(isDeleted: Bool) throws {
