@@ -59,6 +59,7 @@ class Page:
     def invocations(self):
         """The words after each `marquee`, without quoted text."""
         blocks = [block.replace("\\\n", " ") for block in self.blocks("sh", "bash", "console", "")]
+        blocks += re.findall(r"^    (.*)", self.prose.replace("\\\n", " "), re.MULTILINE)
         found = [rest for code in blocks + self.spans for rest in INVOCATION.findall(code)]
         return [re.sub(r"\"[^\"]*\"|'[^']*'", "TEXT", rest).split() for rest in found]
 
@@ -159,6 +160,8 @@ id=$(marquee token --user ID --minutes 1) # --comment
 sudo -u marquee marquee encode film.mkv --title "A --title" \\
   --fast
 ```
+
+    marquee status --loud
 """
     page = Page(ROOT / "README.md", text)
     assert [*broken_links(page), *missing_paths(page), *unknown_commands(page, commands)] == [
@@ -167,6 +170,7 @@ sudo -u marquee marquee encode film.mkv --title "A --title" \\
         "Tools/nothing: no such file",
         "marquee token: no flag --minutes",
         "marquee encode: no flag --fast",
+        "marquee status: no flag --loud",
         "marquee cluster explode: no such command",
         "marquee explode: no such command",
     ]

@@ -19,7 +19,7 @@ def marquee(directory, *words, status=0, **variables):
         [MARQUEE, *words], cwd=directory, env=environment, capture_output=True, text=True, timeout=600
     )
     assert status in (None, done.returncode), done.stdout + done.stderr
-    return done.stderr if status else done.stdout
+    return done.stdout + done.stderr if status else done.stdout
 
 
 def contents(folder):
@@ -83,6 +83,11 @@ def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
     assert setting(added, "seeds") == setting(first, "seeds")
     assert (added / "token-secret").read_bytes() == (first / "token-secret").read_bytes()
 
+    marquee(directory, "config", "check", added / "marquee.yaml")
+    for name in ("internode.pem", "internode.key"):
+        (added / name).write_bytes((first / name).read_bytes())
+    assert "issued for another host" in marquee(directory, "config", "check", added / "marquee.yaml", status=1)
+
 
 @pytest.mark.parametrize(
     ("options", "status", "words"),
@@ -134,4 +139,4 @@ def test_three_nodes_from_init_work_with_tls_and_passwords(directory):
 
         wrong = operator / "cluster-secret"
         assert "password" in marquee(directory, "billing", "audit", "--password-file", wrong, status=1)
-        assert "certificate" in marquee(directory, "status", "--ca-file", operator / "internode-ca.pem", status=1)
+        assert "certificate" in marquee(directory, "status", "--ca-file", operator / "internode-ca.pem", status=2)

@@ -10,8 +10,8 @@ extension Command {
     Command(
       words: ["tools", "install"], summary: "Installs the ffmpeg, ffprobe and packager that encoding needs.",
       options: [
-        OptionRule(name: "--from", value: "DIR", help: "copy the three programs from this folder, without a network"),
-        OptionRule(name: "--unpinned", help: "with --from: accept your own builds, whatever their hashes"),
+        OptionRule(name: "--from", value: "DIR", help: "Copies the programs from this folder instead."),
+        OptionRule(name: "--unpinned", help: "With --from: accepts your own builds, whatever their hashes."),
       ],
       notes: "Downloads pinned builds through pip's configured index and checks their SHA-256. They are for x86-64. "
         + "On other architectures use --from, which then checks no hashes.\n\n"
@@ -28,15 +28,16 @@ extension Command {
     Command(
       words: ["init"], summary: "Writes a production cluster's configurations, secrets and certificates.",
       options: [
-        OptionRule(name: "--hosts", value: "LIST", help: "IP addresses, separated by commas", isRequired: true),
-        OptionRule(name: "--directory", value: "DIR", help: "the folder to create (default: \(defaultDirectory))"),
-        OptionRule(name: "--names", value: "LIST", help: "DNS names by which clients reach the nodes"),
-        OptionRule(name: "--cluster-name", value: "NAME", help: "the cluster's name (default: marquee)"),
+        OptionRule(name: "--hosts", value: "LIST", help: "IP addresses, separated by commas.", isRequired: true),
+        OptionRule(name: "--directory", value: "DIR", help: "The folder to create (default: \(defaultDirectory))."),
+        OptionRule(name: "--names", value: "LIST", help: "DNS names by which clients reach the nodes."),
+        OptionRule(name: "--cluster-name", value: "NAME", help: "The cluster's name (default: marquee)."),
         OptionRule(
-          name: "--data-directory", value: "DIR", help: "where each host keeps data (default: \(defaultDataDirectory))"),
+          name: "--data-directory", value: "DIR", help: "Where each host keeps data (default: \(defaultDataDirectory))."
+        ),
         OptionRule(
           name: "--from", value: "DIR",
-          help: "an existing cluster's operator folder, to add hosts or renew their certificates"),
+          help: "An existing cluster's operator folder, to add hosts or renew their certificates."),
       ],
       notes: "Writes a folder for each host, and the folder `operator`, which alone has the CA keys. The nodes use TLS "
         + "and require CQL passwords. Nothing is overwritten.\n\n"

@@ -119,6 +119,7 @@ enum NodeProcess {
     for settings in tlsSettings(configuration) { steps.append { try Wires(loop: loop, logger: log).check(settings) } }
     return steps + [
       { _ = try authenticator(configuration, world: world(), log: log) },
+      { try configuration.checkInternodeCertificate() },
       { _ = try countries(configuration) },
       { _ = try mailer(configuration, loop: loop, world: world()) },
       { _ = try bucket(configuration.media, world()) },
