@@ -80,7 +80,12 @@ def test_a_wrong_clock_is_told_and_loses_no_write(directory):
                 skew(cluster, clock, seconds, register)
                 victim.execute("UPDATE t.kv USING TIMESTAMP 1 SET v = 'its own' WHERE k = 1")
                 victim.execute("UPDATE t.kv SET v = 'decided' WHERE k = 0 IF EXISTS")
+                recoveries = {node: cluster.log_tail(node, 10_000).count("back in sync") for node in sessions}
                 set_clock(clock, 0)
+                # A node compares the clocks once a second. If it missed this moment, the next skew would be no news.
+                wait_until(
+                    lambda: all(cluster.log_tail(node, 10_000).count("back in sync") > count for node, count in recoveries.items()),
+                    30, "all nodes log the recovery")
                 wait_until(lambda: all(register.round()), 30, "the node gives timestamps again")
                 wait_until(lambda: "clock" not in cluster.marquee("status"), 30, "status warns no more")
             print(f"        {register.count} writes, {register.refused} refused, none lost", flush=True)
