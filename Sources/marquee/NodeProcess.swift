@@ -76,6 +76,8 @@ enum NodeProcess {
       mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
       keyServer: try keyServer(configuration.drm, loop: loop),
       billing: try billing(of: node, configuration.billing, loop: loop), process: { process.figures })
+    // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
+    let stop = stopOnSignals(node, services, loop: loop, log: log)
     do {
       try services.start()
       try node.start()
@@ -83,7 +85,6 @@ enum NodeProcess {
       try store.close()
       throw error
     }
-    let stop = stopOnSignals(node, services, loop: loop, log: log)
     let refuse = { (failure: NodeStartFailure) in
       if status == 0 { log.error("cannot start", ["why": "\(failure)"]) }
       status = 1
