@@ -92,9 +92,9 @@ class Store:
         return self.cluster.metrics(self.node)[QUARANTINED] == 1
 
 
-def write(opened, rows, label):
+def write(opened, rows, label, keys=None):
     """Half of the rows anew, and as many more."""
-    keys = range(max(0, len(rows) - ROWS // 2), len(rows) + ROWS // 2)
+    keys = keys or range(max(0, len(rows) - ROWS // 2), len(rows) + ROWS // 2)
     fresh = {k: f"{label} {os.urandom(100).hex()}" for k in keys}
     execute_concurrent_with_args(opened, opened.prepare("INSERT INTO t.kv (k, v) VALUES (?, ?)"), fresh.items())
     rows.update(fresh)
@@ -176,8 +176,8 @@ def test_damaged_rows_without_a_replica_fail_until_their_loss_is_accepted(direct
         store, rows = Store(cluster, 1), {}
         with session() as opened:
             make_table(opened)
-            for _ in range(6):
-                write(opened, rows, "only")
+            # Each row once: the sweeper merges a row's versions into a new entry, which the damage would not reach.
+            write(opened, rows, "only", range(3 * ROWS))
         expect("stop it first" in store.command("check")[1], "a running node's files are checked")
         cluster.stop(1)
         cluster.start(1)
