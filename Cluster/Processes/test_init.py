@@ -22,6 +22,10 @@ def marquee(directory, *words, status=0, **variables):
     return done.stdout + done.stderr if status else done.stdout
 
 
+def names_in(folder):
+    return sorted(path.name for path in folder.iterdir())
+
+
 def contents(folder):
     return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
@@ -55,7 +59,7 @@ def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
     marquee(directory, "init", "--hosts", hosts, "--names", "tv.example.org")
     cluster = directory / "marquee-cluster"
     operator = cluster / "operator"
-    assert sorted(os.listdir(cluster)) == ["10.0.0.1", "10.0.0.2", "10.0.0.3", "fd00::1", "operator"]
+    assert names_in(cluster) == ["10.0.0.1", "10.0.0.2", "10.0.0.3", "fd00::1", "operator"]
     assert [path for path in [cluster, *cluster.rglob("*")] if path.stat().st_mode & 0o077] == []
     files = contents(cluster)
     keys = [text for path, text in files.items() if path.suffix == ".key"]
@@ -77,7 +81,7 @@ def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
     assert "never overwrites" in marquee(directory, "init", "--hosts", hosts, status=1)
     marquee(directory, "init", "--hosts", "10.0.0.4", "--from", operator, "--directory", "more")
     assert contents(cluster) == files
-    assert os.listdir(directory / "more") == ["10.0.0.4"]
+    assert names_in(directory / "more") == ["10.0.0.4"]
     added = directory / "more/10.0.0.4"
     assert is_signed(added / "server.pem", operator / "ca.pem", "-verify_hostname", "tv.example.org")
     assert setting(added, "seeds") == setting(first, "seeds")
@@ -109,7 +113,7 @@ def test_bad_input_to_init_writes_nothing(directory, options, status, words):
     message = marquee(directory, "init", *options, status=status, PATH=directory)
     assert words in message
     assert "\x1b" not in message
-    assert os.listdir(directory) == []
+    assert names_in(directory) == []
 
 
 def test_three_nodes_from_init_work_with_tls_and_passwords(directory):

@@ -45,6 +45,10 @@ class Installation:
         return {path: path.stat().st_ino for path in self.directory.rglob("*") if path.is_file()}
 
 
+def names_in(folder):
+    return sorted(path.name for path in folder.iterdir())
+
+
 def own_builds(directory, filters="libvmaf"):
     """Scripts that answer as the tools do when they are asked for their version and features."""
     folder = directory / "own"
@@ -60,7 +64,7 @@ def test_pinned_tools_are_installed_from_a_folder_and_used(directory):
     (installation.binary.parent / "ffmpeg").symlink_to("/bin/false")
     done = installation.run("tools", "install", "--from", TOOLS)
     assert (done.returncode, done.stderr) == (0, "")
-    assert os.listdir(installation.tools.parent) == ["tools"]
+    assert names_in(installation.tools.parent) == ["tools"]
     for path in [installation.tools.parent, installation.tools, *(installation.tools / name for name in NAMES)]:
         assert path.stat().st_mode & 0o777 == 0o755
     assert "120 frames" in installation.run("shots", TOOLS / "clips/carphone_pristine.mp4").stdout
@@ -82,7 +86,7 @@ def test_own_builds_go_to_the_users_folder_if_they_work(directory):
     for _ in range(2):
         done = installation.run("tools", "install", "--from", own_builds(directory), "--unpinned")
         assert (done.returncode, done.stderr) == (0, "")
-        assert sorted(os.listdir(directory / "home/.local/share/marquee/tools")) == NAMES
+        assert names_in(directory / "home/.local/share/marquee/tools") == NAMES
 
 
 def test_a_download_with_a_wrong_hash_is_refused(directory):
