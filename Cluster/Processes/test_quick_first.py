@@ -14,13 +14,14 @@ from titles import Title, beeps, ffmpeg, flashes
 
 def test_the_ladder_replaces_the_quick_rendition_under_a_viewer(directory):
     clip = directory / "clip.mp4"
-    ffmpeg(*flashes(2, "1280x720", "5"), *beeps(2), "-preset", "ultrafast", clip)
+    ffmpeg(*flashes(2, "960x540", "5"), *beeps(2), "-preset", "ultrafast", clip)
     with harness.running_cluster(directory) as cluster:
         load_schema()
         full = Title(cluster, clip, "film", quick_first=True, protection="cenc")
         full.ask("PUT", f"encodes/{full.id}/steering", {"state": "paused"})
         quick = copy.copy(full)
         quick.id = full.job()["quick_job_id"]
+        expect(quick.encoding()["encoding_profile"] == "quick", "clients cannot tell that more is to come")
         variants = quick.encoding()["variants"]
         expect([(one["resolution"], one["protection"]) for one in variants] == [("480p", "cenc")], variants)
         watched = tracks(cluster, "film")
@@ -64,3 +65,12 @@ def test_a_node_with_unfit_tools_takes_no_encode(directory, key, tool, cause):
             "no jobs" in cluster.marquee("jobs", "--secret-file", cluster.directory / "token-secret").lower(),
             "a job exists",
         )
+
+
+def test_encryption_is_refused_without_a_packager(directory):
+    with harness.running_cluster(directory, configuration="encoding: {packager: /nowhere/packager}\n") as cluster:
+        load_schema()
+        clip = TOOLS / "clips" / "carphone_pristine.mp4"
+        secret = cluster.directory / "token-secret"
+        done = cluster.run("encode", clip, "--video-id", "film", "--protection", "cenc", "--secret-file", secret)
+        expect(done.returncode == 1 and "/nowhere/packager" in done.stderr and "tools install" in done.stderr, done)

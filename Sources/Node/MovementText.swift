@@ -51,7 +51,7 @@ struct MovementText {
       return "\(names) \(verb) leaving"
     }
     guard let old = transition.leaving.first else { return "\(names) \(verb) joining" }
-    return "\(names) is replacing \(address(old))"
+    return names == address(old) ? "\(names) is being rebuilt" : "\(names) is replacing \(address(old))"
   }
 
   private func address(_ hostID: UUID) -> String {

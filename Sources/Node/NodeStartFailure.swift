@@ -16,6 +16,8 @@ public enum NodeStartFailure: Error, CustomStringConvertible {
     switch self {
     case .identity(let failure): failure.description
     case .storage(let failure): failure.description
+    case .wire(.addressInUse(let endpoint)):
+      "address in use: \(endpoint); stop the program that has this port, or change the port under listen"
     case .wire(let failure): failure.description
     }
   }

@@ -284,7 +284,7 @@ struct ClusterCommands {
       var failures = 0
       for (node, configuration) in zip(nodes, configurations) {
         let listen = configuration.listen
-        if let obstacle = try await waitForAnswer(node, configuration, probe: probe, deadline: deadline) {
+        if let obstacle = try await waitForAnswer(node, among: nodes, configuration, probe: probe, deadline: deadline) {
           failures += 1
           say("node \(node): \(obstacle)\n  its log: \(layout.process(node).log)")
         } else {
@@ -336,7 +336,7 @@ struct ClusterCommands {
 
   /// Nil once the node answers; else what keeps it from that.
   private func waitForAnswer(
-    _ node: Int, _ configuration: Configuration, probe: Probe, deadline: Instant
+    _ node: Int, among started: [Int], _ configuration: Configuration, probe: Probe, deadline: Instant
   ) async throws -> String? {
     let listen = configuration.listen
     // Who it waits for may be starting itself.
@@ -358,6 +358,9 @@ struct ClusterCommands {
         await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
       {
         return nil
+      }
+      if probe.world.clock.now >= patience, let dead = started.first(where: { layout.process($0).state == .stopped }) {
+        return "is running but not ready, and node \(dead) has stopped; fix that and run marquee cluster up again"
       }
       guard probe.world.clock.now < deadline else { return "is not ready after \(Self.startDeadline)" }
       try await probe.world.spawner.sleep(Self.pollInterval)

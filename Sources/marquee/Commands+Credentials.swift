@@ -72,6 +72,6 @@ extension Command {
       throw CommandFailure("the password must be at most \(Credentials.maxPasswordBytes) bytes")
     }
     if line.isEmpty { throw CommandFailure("the password is empty; type it or pipe it to standard input") }
-    return line
+    return try Password.text(of: line)
   }
 }

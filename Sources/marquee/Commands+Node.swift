@@ -1,6 +1,7 @@
 // `marquee serve` runs one node; `marquee config` prints a configuration to begin with, and checks one.
 
 import Base
+import Crypto
 import Node
 
 extension OptionRule {
@@ -83,6 +84,11 @@ extension ConfigurationReader {
       name.isEmpty ? [] : try Self.secret(at: file.absolute(name, in: folder))
     }
     var configuration = try file.resolved(folder: folder, secret: secret(file.tokenSecretFile))
+    if !configuration.tokenSecret.isEmpty, BearerTokens(secret: configuration.tokenSecret) == nil {
+      throw CommandFailure(
+        "token_secret_file: \(file.tokenSecretFile) has no usable secret. Save it as UTF-8, with at least"
+          + " \(minSecretCharacters) characters on each line")
+    }
     configuration.clusterSecret = try secret(file.clusterSecretFile)
     return configuration
   }

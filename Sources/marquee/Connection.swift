@@ -48,7 +48,8 @@ struct Connection {
     guard let origin = origins.node else {
       return "check that the node is running\(port), or choose another with \(origins.nodeFlag)"
     }
-    return "check that the node is running\(port), and its address in \(origin)"
+    return
+      "check that the node is running\(port), and its address in \(origin), or ask another with \(origins.nodeFlag)"
   }
 
   /// Nil unless the port is the default of another listener.

@@ -193,6 +193,6 @@ struct ConnectionSettings {
     try Files.checkSecret(path)
     let line = try Files.read(path, maxBytes: Self.maxPasswordFileBytes).prefix { $0 != 0x0A && $0 != 0x0D }
     guard !line.isEmpty else { throw CommandFailure("\(path) has no password; put it on the first line") }
-    return PlainCredentials(name: name, password: Array(line))
+    return PlainCredentials(name: name, password: try Password.text(of: Array(line)))
   }
 }

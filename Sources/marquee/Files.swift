@@ -111,6 +111,7 @@ enum Files {
       guard count > 0 else {
         let number = errno
         close(descriptor)
+        remove(partial)
         throw FileFailure(partial, "write", number)
       }
       written += count

@@ -40,7 +40,7 @@ enum Help {
       title: "Operate a cluster",
       topics: [
         Topic("status ring", "Show the nodes and their tokens"),
-        Topic("doctor canary", "Check a node's security and health"),
+        Topic("doctor canary", "Review a node's setup; show its self-probes"),
         Topic("schema upgrade", "Apply the schema; manage a rolling upgrade"),
         Topic("decommission removenode", "Remove a live node, or a dead one"),
         Topic("storage", "Check or salvage a stopped node's data"),

@@ -35,9 +35,11 @@ enum Nodetool {
     NodetoolRow("removenode assassinate", "marquee removenode"),
     NodetoolRow("bootstrap", "marquee cluster add"),
     NodetoolRow("rebuild", "ALTER KEYSPACE streams to the new replicas"),
-    NodetoolRow("repair move", notYet),
+    NodetoolRow("repair", "not implemented; rebuild with serve --replace"),
+    NodetoolRow("scrub verify", "automatic, or marquee storage check"),
+    NodetoolRow("move", notYet),
     NodetoolRow("snapshot listsnapshots clearsnapshot import refresh", notYet),
-    NodetoolRow("settraceprobability getendpoints truncatehints scrub verify", notYet),
+    NodetoolRow("settraceprobability getendpoints truncatehints", notYet),
   ]
 
   /// What to say to who asks for one of nodetool's commands; nil for other words.

@@ -169,7 +169,7 @@ final class TLSContexts {
     let level: LogLevel = daysLeft < Self.warnDays ? .warning : .info
     logger.log(
       level, level == .warning ? "\(event) that expires soon or has expired; renew it" : event,
-      ["file": context.settings.certificateFile, "serial": serial, "days left": "\(daysLeft)"])
+      ["file": context.settings.certificateFile, "serial": serial, "days_left": "\(daysLeft)"])
   }
 
   func warn(_ event: String, _ why: String, with peer: Endpoint) {

@@ -189,14 +189,19 @@ public final class EncodingService {
     do { status = try await world.disk.status("\(paths.uploads)/\(uploadID)") } catch { status = nil }
     guard sourceKey != nil || status?.isDirectory == false else { throw .noUpload }
     if directory.members().contains(where: { $0.hostID == localHostID && $0.isLeaving }) { throw .leaving }
-    if recipe?.isQuickFirst == true, directory.featureLevel < .three {
+    var recipe = recipe ?? self.recipe
+    if recipe.isQuickFirst, directory.featureLevel < .three {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: directory.featureLevel))
     }
-    try await checkEncoders()
+    try await checkEncoders(for: recipe)
+    do throws(QueryFailure) {
+      // A title with a ladder is playable already.
+      if recipe.isQuickFirst, try await store.published(videoID)?.isQuick == false { recipe.isQuickFirst = false }
+    } catch { throw .store(error) }
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: localHostID,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      sourceKey: sourceKey, recipe: recipe ?? self.recipe, priority: priority)
+      sourceKey: sourceKey, recipe: recipe, priority: priority)
     do throws(QueryFailure) {
       try await store.insert(job)
       if let quick = job.quickJob { try await store.insert(quick) }
@@ -206,12 +211,14 @@ public final class EncodingService {
   }
 
   /// Refuses where the nodes that are meant to encode all have unfit tools. Without any such node, a job waits for one.
-  private func checkEncoders() async throws(EncodingFailure) {
-    guard worker.slots == 0 else { return }
-    let workers: [WorkerRecord]
-    do throws(QueryFailure) { workers = try await store.workers() } catch { throw .store(error) }
-    guard workers.allSatisfy({ $0.slots == 0 }), !workers.isEmpty || tools.check.encoderProblem != nil else { return }
-    throw .noEncoder(tools.check.encoderProblem)
+  private func checkEncoders(for recipe: Recipe) async throws(EncodingFailure) {
+    let problem = tools.check.encoderProblem ?? (recipe.protection == nil ? nil : tools.check.packagerProblem)
+    guard worker.slots == 0 || problem != nil else { return }
+    let others: [WorkerRecord]
+    do throws(QueryFailure) { others = try await store.workers().filter { $0.id != localHostID } } catch {
+      throw .store(error)
+    }
+    if others.allSatisfy({ $0.slots == 0 }), !others.isEmpty || problem != nil { throw .noEncoder(problem) }
   }
 
   /// How far a job is.

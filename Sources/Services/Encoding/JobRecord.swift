@@ -134,8 +134,7 @@ public struct JobRecord: Hashable, Sendable {
 
   public static let priorities = 0...9
 
-  /// The job that publishes a quick encode of the same source first. It is dated a millisecond earlier, so this job's
-  /// title replaces its title, and never the other way round.
+  /// The job that publishes a quick encode of the same source first. Its id is derived, so no row has to link the two.
   var quickJob: JobRecord? {
     guard recipe.isQuickFirst else { return nil }
     let quickID = UUID(high: TimeUUIDs.first(atMilliseconds: createdAt - 1).high, low: id.low ^ id.high >> 32)

@@ -292,11 +292,19 @@ final class JobStore {
     return (try? JSON(parsing: variants ?? ""))?[0]?["protection"]?.string.flatMap(Recipe.Protection.init)
   }
 
-  /// Whether a later job has published the same title.
+  /// The title's published encode: whether it is a quick one, and when its job was made, in Unix milliseconds.
+  func published(_ videoID: String) async throws(QueryFailure) -> (isQuick: Bool, createdAt: Int64)? {
+    let text = "SELECT job_id, encoding_profile FROM marquee.encodes WHERE video_id = ?"
+    guard let row = try await session.execute(text, [.text(videoID)]).first else { return nil }
+    let job: UUID? = try row.optional("job_id")
+    let profile: String? = try row.optional("encoding_profile")
+    return (profile == Publication.quickProfile, job.flatMap { TimeUUIDs.milliseconds(of: $0) } ?? .min)
+  }
+
+  /// Whether the title's published encode is to stay. A full encode beats a quick one; among equals the later job wins.
   func isOutdated(_ job: JobRecord) async throws(QueryFailure) -> Bool {
-    let rows = try await session.execute("SELECT job_id FROM marquee.encodes WHERE video_id = ?", [.text(job.videoID)])
-    let other: UUID? = try rows.first?.optional("job_id")
-    return other.flatMap { TimeUUIDs.milliseconds(of: $0) } ?? .min > job.createdAt
+    guard let other = try await published(job.videoID) else { return false }
+    return other.isQuick == job.recipe.isQuick ? other.createdAt > job.createdAt : job.recipe.isQuick
   }
 
   private func end(_ task: TaskID, as state: TaskState, rank: Int64) async throws(QueryFailure) {

@@ -28,6 +28,9 @@ struct Publication: Sendable {
   /// `page` and `shots`, which are files, and `summary`.
   var report = JSON.object([])
 
+  /// The `profile` of a quick encode.
+  static let quickProfile = "quick"
+
   /// The files that name all others.
   var roots: [PublishedFile] { Self.roots([dashPath, hlsPath, trickPlayPath], report: report) }
 
@@ -78,7 +81,7 @@ extension Publication {
     _ title: PublishedTitle, _ recipe: Recipe, manifests: [PublishedFile], report: Report, documents: [PublishedFile]
   ) {
     (dashPath, hlsPath) = (manifests[manifests.count - 2].name, manifests[manifests.count - 1].name)
-    profile = recipe.profile.rawValue
+    profile = recipe.isQuick ? Self.quickProfile : recipe.profile.rawValue
     self.report = .object([
       "shots": .string(documents[0].name), "page": .string(documents[1].name), "summary": .string(report.summary),
     ])

@@ -3,7 +3,7 @@
 import World
 
 public struct ToolCheck: Hashable, Sendable {
-  public static let remedy = "Run marquee tools install, then restart the node"
+  public static let remedy = "Run marquee tools install (or correct the paths under encoding), then restart the node"
 
   /// Why nothing can be encoded.
   public var encoderProblem: String?

@@ -59,6 +59,23 @@ extension Bed {
     #expect(bed.seams.files == ["uploads/\(upload)"])
   }
 
+  @Test func aQuickEncodeNeverDisplacesALadder() throws {
+    func publish(_ job: JobRecord, as profile: String) {
+      let insert = "INSERT INTO marquee.encodes (video_id, job_id, encoding_profile)"
+      #expect(bed.store.error("\(insert) VALUES ('film', \(job.id), '\(profile)')").isEmpty)
+    }
+    let older = try bed.job(bed.encode(), "job_id")
+    bed.pass(1)
+    let newerQuick = try bed.job(bed.encode(quickFirst), "quick_job_id")
+    publish(newerQuick, as: "quick")
+    #expect(try !bed.run { try await bed.service.store.isOutdated(older) })
+    bed.pass(1)
+    publish(older, as: "per_shot_optimal")
+    #expect(try bed.run { try await bed.service.store.isOutdated(newerQuick) })
+    let again = try bed.encode(quickFirst)
+    #expect(again.status == 202 && again.json?["quick_job_id"] == nil)
+  }
+
   @Test func itWaitsForItsFeatureLevel() throws {
     bed.members.featureLevel = .initial
     #expect(try bed.encode(quickFirst).problem == "level")
