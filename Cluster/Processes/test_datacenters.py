@@ -106,16 +106,22 @@ def each_write_crosses_once(cluster, home):
     """A write at EACH_QUORUM: two messages at home, one to dc2, which one of its replicas passes on."""
     sent = total(cluster, "marquee_peer_forwards_total", [1])
     served = {node: cluster.metrics(node)["marquee_peer_forwards_served_total"] for node in THERE}
-    requests = total(cluster, "marquee_peer_requests_total", [1])
     for key in range(WRITES):
         write(home, "EACH_QUORUM", key)
     sent = total(cluster, "marquee_peer_forwards_total", [1]) - sent
-    requests = total(cluster, "marquee_peer_requests_total", [1]) - requests
     expect(sent == WRITES, f"{WRITES} writes crossed {sent:.0f} times")
-    expect(requests == 3 * WRITES, f"{WRITES} writes are {requests:.0f} requests to peers, not three each")
     share = {node: cluster.metrics(node)["marquee_peer_forwards_served_total"] - served[node] for node in THERE}
     expect(sum(share.values()) == WRITES, f"passed on: {share}")
     expect(all(count > 0 for count in share.values()), f"replicas do not take turns: {share}")
+
+    def requests_of(key):
+        before = total(cluster, "marquee_peer_requests_total", [1])
+        write(home, "EACH_QUORUM", key)
+        return total(cluster, "marquee_peer_requests_total", [1]) - before
+
+    # Once a second a node also asks its peers for their clocks, so a write that coincides with that is counted again.
+    for key in range(WRITES):
+        wait_until(lambda: requests_of(key) == 3, 10, f"the write of key {key} is three requests to peers")
 
 
 def alone(cluster, home):
