@@ -48,7 +48,7 @@ def operate(cluster, *words):
     return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
 
 
-def expect_whole(cluster, expected):
+def expect_whole(cluster, expected, number):
     """With no manual step, the rows and jobs are there, the title plays and resumes, and the queued job is done."""
 
     def is_up_to_date():
@@ -65,6 +65,9 @@ def expect_whole(cluster, expected):
         assert expected["rows"][query], query
         assert [row for row in rows if row.get("video_id") != repr("queued")] == expected["rows"][query], query
     for job in expected["jobs"]:
+        # Format 2 stores a failure's code and details. The sentence for the code is the running release's.
+        if number == 2 and "reason" in job:
+            job["reason"] = job["reason"].replace("the clip cannot be read: ", "the source cannot be read: ")
         assert job.items() <= call("GET", f"encodes/{job['job_id']}", token=editor).items()
     wish = {"video_id": VIDEO, "profile_id": PROFILE, "device": {"type": "web"}}
     manifest = call("POST", "playback/manifest", wish, cluster.token(ADA))
@@ -80,7 +83,7 @@ def sign_in(email_address, password=PASSWORD):
 
 def test_format_1_opens_and_its_users_become_accounts(directory):
     with opened(directory, 1) as (cluster, expected):
-        expect_whole(cluster, expected)
+        expect_whole(cluster, expected, 1)
         assert "at feature level 3" in operate(cluster, "upgrade", "status")
         # Knowing an address gives neither its user nor a second one.
         assert ask(1, "POST", "/accounts", {"email": "ada@example.org", "password": PASSWORD})[0] == 409
@@ -110,7 +113,7 @@ def reset_code(folder):
 
 def test_format_2_opens_and_its_level_is_held_and_raised(directory):
     with opened(directory, 2) as (cluster, expected):
-        expect_whole(cluster, expected)
+        expect_whole(cluster, expected, 2)
         assert "access_token" in sign_in(data_formats.ACCOUNT["email"], data_formats.ACCOUNT["password"])[1]
         assert "at feature level 2" in operate(cluster, "upgrade", "hold", "--hours", 48, "--node", address(2))
         wait_until(lambda: "in 48 h" in operate(cluster, "upgrade", "status"), 20, "node 1 hears of the hold")

@@ -170,7 +170,8 @@ class Showcase:
         """Every title decodes to its end. The shortest full encode is waited for; the tour checks the longest."""
         for video_id in self.jobs:
             manifest = wait_until(lambda name=video_id: self.manifest(name), 30, f"{video_id} plays")
-            play = [TOOLS / "ffmpeg", "-v", "error", "-xerror", "-i", manifest["manifests"]["hls"], "-f", "null", "-"]
+            url = manifest["manifests"]["hls"]
+            play = [str(TOOLS / "ffmpeg"), "-v", "error", "-xerror", "-i", url, "-f", "null", "-"]
             done = subprocess.run(play, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
             expect(done.returncode == 0, f"{video_id} does not play: {done.stderr}")
         for video_id in self.jobs.keys() - {"carphone"}:
