@@ -121,7 +121,7 @@ extension Node {
     var lines = LineBound()
     store.onCorruption = { [log, clock = world.clock] failure in
       guard let unsaid = lines.pass(clock.now) else { return }
-      log.error("stored data is damaged; reads of it fail", ["why": "\(failure)", "unsaid": "\(unsaid)"])
+      log.error("stored data is damaged; reads of it fail", ["why": "\(failure)", "suppressed": "\(unsaid)"])
     }
   }
 

@@ -174,7 +174,7 @@ final class TLSContexts {
 
   func warn(_ event: String, _ why: String, with peer: Endpoint) {
     guard let unsaid = warnings.pass(loop.now) else { return }
-    logger.warning(event, ["why": why, "with": "\(peer)", "unsaid": "\(unsaid)"])
+    logger.warning(event, ["why": why, "with": "\(peer)", "suppressed": "\(unsaid)"])
   }
 }
 

@@ -532,7 +532,7 @@ public final class SchemaOrderer: SchemaChanger {
       return schema
     } catch {
       guard let unsaid = unreadable.pass(world.clock.now) else { return nil }
-      log.error("another node's schema cannot be read", ["failure": "\(error)", "unsaid": "\(unsaid)"])
+      log.error("another node's schema cannot be read", ["failure": "\(error)", "suppressed": "\(unsaid)"])
       return nil
     }
   }

@@ -65,7 +65,7 @@ final class PeerListener {
 
   func warn(_ event: String, why: String, from address: String) {
     guard let unsaid = warnings.pass(peers.world.clock.now) else { return }
-    peers.logger.warning(event, ["why": why, "from": address, "unsaid": "\(unsaid)"])
+    peers.logger.warning(event, ["why": why, "from": address, "suppressed": "\(unsaid)"])
   }
 
   func ended(_ connection: PeerInbound) {
