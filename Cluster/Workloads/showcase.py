@@ -14,7 +14,6 @@ import sys
 import tempfile
 import time
 import webbrowser
-from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -107,6 +106,11 @@ class Showcase:
 
     def encode(self, video_id: str, clip: Path) -> None:
         self.jobs[video_id] = encodes.begin(self.cluster, clip, video_id, quick_first=True, preset="veryfast")
+        # A small machine's cores go to the quick renditions of all titles first.
+        self.steer(video_id, "paused")
+
+    def steer(self, video_id: str, state: str) -> None:
+        encodes.ask(self.cluster, "PUT", f"encodes/{self.jobs[video_id]}/steering", {"state": state})
 
     def sign_up(self) -> None:
         status, _, body = request("POST", f"{SITE}/api/v1/accounts", GUEST | {"name": "Grace", "country": "GB"})
@@ -123,7 +127,7 @@ class Showcase:
         question = wanted | {"profile_id": profile["profile_id"], "device": {"type": "web"}}
         status, _, body = request("POST", f"{SITE}/api/v1/playback/manifest", question, token=self.token)
         if status != 200:
-            self.job(self.jobs[video_id])
+            self.job(self.job(self.jobs[video_id])["quick_job_id"])  # Raises if it has failed.
             return None
         manifest: Json = json.loads(body)
         request("DELETE", f"{SITE}/api/v1/streams/{manifest['playback_session_id']}", token=self.token)
@@ -163,7 +167,9 @@ class Showcase:
         quick = {video_id: self.job(job_id)["quick_job_id"] for video_id, job_id in later}
         self.follow(quick, "is playable", QUICK_SECONDS)
 
-    def follow_full_encodes(self, video_ids: Iterable[str]) -> None:
+    def follow_full_encodes(self, video_ids: list[str]) -> None:
+        for video_id in video_ids:
+            self.steer(video_id, "running")
         self.follow({name: self.jobs[name] for name in video_ids}, "has its per-shot ladder", FULL_SECONDS)
 
     def check(self) -> None:
@@ -174,9 +180,6 @@ class Showcase:
             play = [str(TOOLS / "ffmpeg"), "-v", "error", "-xerror", "-i", url, "-f", "null", "-"]
             done = subprocess.run(play, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
             expect(done.returncode == 0, f"{video_id} does not play: {done.stderr}")
-        for video_id in self.jobs.keys() - {"carphone"}:
-            if self.job(self.jobs[video_id])["state"] != "published":
-                encodes.ask(self.cluster, "PUT", f"encodes/{self.jobs[video_id]}/steering", {"state": "paused"})
         self.follow_full_encodes(["carphone"])
         profile = encodes.ask(self.cluster, "GET", "videos/carphone/encoding")["encoding_profile"]
         expect(profile == "per_shot_optimal", f"the quick rendition was replaced by {profile}")
@@ -196,7 +199,7 @@ Ctrl-C stops the nodes and removes their data.
 """,
             flush=True,
         )
-        self.follow_full_encodes(self.jobs)
+        self.follow_full_encodes(list(self.jobs))
         signal.pause()
 
 
