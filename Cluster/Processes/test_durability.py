@@ -108,7 +108,8 @@ def test_kill_minus_nine_under_load_loses_nothing_with_group_syncs(directory):
 
 
 def test_writes_wait_for_a_slow_sync_together_and_reads_do_not(directory):
-    with running_cluster(directory, configuration=GROUP) as nodes, session() as opened:
+    # A write that just misses a sync waits for two, which is all of the default timeout.
+    with running_cluster(directory, configuration=GROUP + "timeouts: {write_ms: 10000}\n") as nodes, session() as opened:
         make_table(opened)
         opened.execute("INSERT INTO t.kv (k, v) VALUES (-1, 'there')")
         insert = opened.prepare("INSERT INTO t.kv (k, v) VALUES (?, 'x')")
