@@ -400,12 +400,18 @@ int32_t mq_db_read_file(mq_db* handle, const char* name, mq_bytes* bytes) {
   return mq_ok;
 }
 
-int32_t mq_db_write_file(mq_db* handle, const char* name, const uint8_t* bytes, size_t count, bool isSynced) {
+int32_t mq_db_write_file(mq_db* handle, const char* name, const uint8_t* bytes, size_t count) {
   marquee::Directory directory = handle->env->directory();
   std::string sealed = ToSlice(bytes, count).ToString();
   marquee::Seal(&sealed);
-  int error = handle->env->killed() ? EIO : directory.Replace(name, sealed, isSynced);
+  int error = handle->env->killed() ? EIO : directory.Replace(name, sealed);
   return handle->Code(error == 0 ? Status::OK() : handle->env->Fail("write " + directory.PathOf(name), error), true);
+}
+
+void mq_db_write_file_later(mq_db* handle, const char* name, const uint8_t* bytes, size_t count) {
+  std::string sealed = ToSlice(bytes, count).ToString();
+  marquee::Seal(&sealed);
+  handle->env->ReplaceLater(name, std::move(sealed));
 }
 
 mq_batch* mq_batch_new(void) { return new mq_batch(); }

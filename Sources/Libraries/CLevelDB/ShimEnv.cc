@@ -453,6 +453,25 @@ void ShimEnv::RequestSync() {
   if (!simulated_) wake_.notify_one();
 }
 
+void ShimEnv::ReplaceLater(const std::string& name, std::string bytes) {
+  std::lock_guard<std::mutex> guard(mutex_);
+  replacements_[name] = std::move(bytes);
+}
+
+void ShimEnv::ReplaceFiles() {
+  std::map<std::string, std::string> due;
+  {
+    std::lock_guard<std::mutex> guard(mutex_);
+    due.swap(replacements_);
+  }
+  for (auto& [name, bytes] : due) {
+    if (killed_ || syncFailed || directory().Replace(name, bytes) == 0) continue;
+    // Newer bytes for this name, if there are any, stay in place.
+    std::lock_guard<std::mutex> guard(mutex_);
+    replacements_.emplace(name, std::move(bytes));
+  }
+}
+
 void ShimEnv::RunSync() {
   {
     std::lock_guard<std::mutex> guard(mutex_);
@@ -461,6 +480,7 @@ void ShimEnv::RunSync() {
   }
   if (killed_) return;
   event_(SyncAll() == 0 ? 1 : 3);
+  ReplaceFiles();
 }
 
 int ShimEnv::SyncAll() {
@@ -513,6 +533,7 @@ void ShimEnv::SyncLoop() {
     guard.unlock();
     int error = SyncAll();
     event_(error == 0 ? 1 : 3);
+    ReplaceFiles();
     guard.lock();
     if (error != 0) return;
   }
@@ -536,6 +557,7 @@ int ShimEnv::StopSyncThread() {
   if (killed_ || syncFailed) return 0;
   int error = SyncAll();
   if (error == 0) (void)lastState_.Sync();
+  ReplaceFiles();
   return error;
 }
 

@@ -14,6 +14,7 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <set>
 #include <thread>
@@ -75,6 +76,8 @@ class ShimEnv final : public leveldb::EnvWrapper {
   /// The last write failed: if its append did, the log is cut back to its good part.
   void WriteFailed();
   void RequestSync();
+  /// Replaces a file after the next requested sync.
+  void ReplaceLater(const std::string& name, std::string bytes);
   /// Simulated: does what was requested.
   void RunSync();
   /// Syncs all that is written by now, on the calling thread. Returns an errno.
@@ -115,6 +118,7 @@ class ShimEnv final : public leveldb::EnvWrapper {
 
  private:
   void SyncLoop();
+  void ReplaceFiles();
 
   Files* const files_;
   const std::string directory_;
@@ -138,6 +142,8 @@ class ShimEnv final : public leveldb::EnvWrapper {
   /// Sticky: an append failed since the database was opened.
   int appendError_ = 0;
   std::vector<std::shared_ptr<Log>> logs_;
+  /// The files that wait for `ReplaceFiles`, by name.
+  std::map<std::string, std::string> replacements_;
   /// Logs that exist: more than one means that a memtable waits for its flush.
   std::set<std::string> liveLogs_;
 

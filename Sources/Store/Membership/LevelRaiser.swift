@@ -66,7 +66,7 @@ public final class LevelRaiser {
   /// - Throws: `diskFull`, `io`.
   public func hold(seconds: Int64) throws(StorageFailure) {
     let until = orderer.world.clock.wallSeconds + seconds
-    try store.keepBeside(Self.holdName, Array("\(until)".utf8), isSynced: true)
+    try store.keepBeside(Self.holdName, Array("\(until)".utf8))
     heldUntil = until
   }
 

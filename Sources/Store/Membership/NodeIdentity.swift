@@ -83,7 +83,7 @@ public final class NodeIdentity {
       try store.persistLocal(Self.key, record.encoded)
     } catch { throw .storage(error) }
     store.willCommit.append { [weak self] in self?.writeIfChanged() }
-    copy()
+    isCopied = (try? store.keepBeside(Self.copyName, record.encoded)) != nil
   }
 
   /// Nil for a node that has never run.
@@ -100,8 +100,11 @@ public final class NodeIdentity {
     return newest
   }
 
-  /// Brings the copy up to date; now and then. Where that fails, it is tried again next time.
-  public func copy() { isCopied = isCopied || (try? store.keepBeside(Self.copyName, record.encoded)) != nil }
+  /// Brings the copy up to date in the background. Call it now and then.
+  public func copy() {
+    if !isCopied { store.keepBesideLater(Self.copyName, record.encoded) }
+    isCopied = true
+  }
 
   /// The store may have lost it.
   /// - Throws: why the store takes no writes.

@@ -214,8 +214,12 @@ enum WritePressure: Int32 {
     return unsafe Self.copied(bytes)
   }
 
-  func writeFile(_ name: String, _ bytes: [UInt8], isSynced: Bool) throws(StorageFailure) {
-    try check(unsafe mq_db_write_file(handle, name, bytes, bytes.count, isSynced))
+  func writeFile(_ name: String, _ bytes: [UInt8]) throws(StorageFailure) {
+    try check(unsafe mq_db_write_file(handle, name, bytes, bytes.count))
+  }
+
+  func writeFileLater(_ name: String, _ bytes: [UInt8]) {
+    unsafe mq_db_write_file_later(handle, name, bytes, bytes.count)
   }
 
   private static func copied(_ bytes: mq_bytes) -> [UInt8] {

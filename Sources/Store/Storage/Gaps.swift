@@ -162,5 +162,5 @@ extension Database {
     return (gaps, FileDamage(path: "\(directory)/\(Gaps.fileName)", what: what, offset: 0, bytes: 0, loss: .unknown))
   }
 
-  func write(_ gaps: Gaps) throws(StorageFailure) { try writeFile(Gaps.fileName, gaps.encoded, isSynced: true) }
+  func write(_ gaps: Gaps) throws(StorageFailure) { try writeFile(Gaps.fileName, gaps.encoded) }
 }

@@ -49,11 +49,17 @@ extension Store {
     try putLocal(Self.gapsMark, [])
   }
 
-  /// Keeps a small file beside the database, which damage of that does not take away. Unless it is synced, a loss of
-  /// power may.
+  /// Keeps a small file beside the database, which damage of that does not take away. Blocks until it is on disk.
   /// - Throws: `diskFull`, `io`.
-  public func keepBeside(_ name: String, _ bytes: [UInt8], isSynced: Bool = false) throws(StorageFailure) {
-    try database.writeFile(name, bytes, isSynced: isSynced)
+  public func keepBeside(_ name: String, _ bytes: [UInt8]) throws(StorageFailure) {
+    try database.writeFile(name, bytes)
+  }
+
+  /// The same without blocking. The old file stays whole until the new one is on disk.
+  public func keepBesideLater(_ name: String, _ bytes: [UInt8]) {
+    guard !isClosed else { return }
+    database.writeFileLater(name, bytes)
+    requestSync()
   }
 
   /// Nil where there is none that can be read.

@@ -27,6 +27,6 @@ extension Store {
   /// - Throws: `diskFull`, `io`.
   public func markFormat(of level: FeatureLevel) throws(StorageFailure) {
     guard level > .initial, (database.format ?? 0) < Int(level.number) else { return }
-    try database.writeFile(Database.formatName, Array("\(level)\n".utf8), isSynced: true)
+    try database.writeFile(Database.formatName, Array("\(level)\n".utf8))
   }
 }

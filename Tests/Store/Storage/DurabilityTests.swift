@@ -51,6 +51,19 @@ import Testing
     #expect(try found(machine) == Set(0..<5))
   }
 
+  @Test(arguments: [(0, "old"), (150, "new")])
+  func aFileWrittenInTheBackgroundIsWholeAfterAPowerLoss(milliseconds: Int, expected: String) throws {
+    let machine = try Machine()
+    try machine.store.keepBeside("NODE", Array("old".utf8))
+    machine.store.keepBesideLater("NODE", Array("new".utf8))
+    _ = try write(machine, 1)
+    if milliseconds > 0 { machine.timers.advance(.milliseconds(milliseconds)) }
+    machine.store.kill()
+    machine.disk.losePower()
+    try machine.restart()
+    #expect(machine.store.keptBeside("NODE") == Array(expected.utf8))
+  }
+
   @Test func groupSettlesOnceItIsSynced() throws {
     let machine = try Machine(group())
     let ticket = try write(machine, 1)

@@ -200,8 +200,10 @@ uint64_t mq_db_newest_log(mq_db *db);
 
 /// A small file of the caller's beside LevelDB's, with a checksum; valid until the next get.
 int32_t mq_db_read_file(mq_db *db, const char *name, mq_bytes *bytes);
-/// Replaces it as a whole. Unless it `is_synced` a loss of power may leave it damaged.
-int32_t mq_db_write_file(mq_db *db, const char *name, const uint8_t *bytes, size_t count, bool is_synced);
+/// Replaces it as a whole. It is on disk when this returns.
+int32_t mq_db_write_file(mq_db *db, const char *name, const uint8_t *bytes, size_t count);
+/// The same on the sync thread, after the next sync of the log. A failed write is tried again after each sync.
+void mq_db_write_file_later(mq_db *db, const char *name, const uint8_t *bytes, size_t count);
 
 mq_batch *mq_batch_new(void);
 void mq_batch_free(mq_batch *batch);
