@@ -69,6 +69,7 @@ let rooms: [Room] =
       Room(name: "Crypto", imports: ["Base", "COpenSSL"]),
       Room(name: "Codec", imports: ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
       Room(name: "XML", imports: ["CExpat"]),
+      Room(name: "Text", imports: ["CUchardet"]),
       Room(name: "Loop", imports: ["Base", "World", "CUV", "CCurl", "COpenSSL"]),
     ])
   + floor(
@@ -234,7 +235,7 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -250,6 +251,7 @@ let libraries: [Target] = [
     name: "CZstd", path: "Sources/Libraries/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
   .systemLibrary(
     name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
+  .systemLibrary(name: "CUchardet", path: "Sources/Libraries/CUchardet", providers: [.apt(["libuchardet-dev"])]),
   .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CCommit", path: "Sources/Libraries/CCommit"),

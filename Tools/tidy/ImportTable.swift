@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite", "CCommit",
+  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -54,6 +54,7 @@ let importTable: [RoomRule] =
       RoomRule("Crypto", ["Base", "COpenSSL"], system: ["Synchronization"]),
       RoomRule("Codec", ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
       RoomRule("XML", ["CExpat"]),
+      RoomRule("Text", ["CUchardet"]),
       RoomRule("Loop", ["Base", "World", "CUV", "CCurl", "COpenSSL"], system: ["Glibc", "Synchronization"]),
     ])
   + floor(
@@ -162,7 +163,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]
