@@ -131,6 +131,7 @@ let rooms: [Room] =
       Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
       Room(name: "KeyServer", imports: ["World", "Crypto", "XML", "Media"]),
+      Room(name: "Subtitles", imports: ["Text"]),
       Room(name: "Hull", tests: ["Base"]),
       Room(name: "Report", imports: ["Base", "Crypto", "Media"]),
       Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
@@ -147,7 +148,7 @@ let rooms: [Room] =
         name: "Encoding",
         imports: [
           "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
-          "KeyServer",
+          "KeyServer", "Subtitles",
         ],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(

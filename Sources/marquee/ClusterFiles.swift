@@ -90,7 +90,7 @@ struct ClusterFiles {
       }
     }
     let path = "\(folder)/\(Self.template)"
-    return try ConfigurationReader.read(try Files.read(path), path: path)
+    return try ConfigurationReader.read(file: path)
   }
 
   private var newTemplate: ConfigurationFile {

@@ -92,7 +92,7 @@ struct ClusterLayout {
     }
     // Where the others have no cluster's secret, a new one has none either.
     let other = try self.nodes.first.map {
-      try ConfigurationReader.read(Files.read(configuration($0)), path: configuration($0))
+      try ConfigurationReader.read(file: configuration($0))
     }
     let isProven = other?.clusterSecretFile.isEmpty != true
     for node in nodes {

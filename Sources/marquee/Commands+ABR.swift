@@ -17,16 +17,12 @@ extension Command {
         OptionRule(name: "--record", value: "FILE", help: "Writes each decision of Marquee's own rule as JSON."),
       ],
       notes:
-        "TRACES is a directory of files with a time in seconds and a rate in Mbit/s on each line. SIZES is a"
-        + " directory with a file for each rendition, with one segment size in bytes on each line."
+        "TRACES is a file, or a directory of files, with a time in seconds and a rate in Mbit/s on each line,"
+        + " separated by spaces, tabs, commas or semicolons. A header may name other units, such as ms or kbit/s."
+        + " SIZES is a directory with a file for each rendition, with one segment size in bytes on each line."
     ) { arguments in
       let (rates, segments) = try title(arguments)
-      let traces = try texts(in: arguments.words[0]).map { name, text in
-        guard let trace = Trace(text) else {
-          throw CommandFailure("\(name): each line must have seconds (increasing) and Mbit/s")
-        }
-        return trace
-      }
+      let traces = try files(at: arguments.words[0], Trace.init)
       var rows = [["RULE", "QOE", "KBIT/S", "STALLED S", "CHANGES"]]
       var rules: [JSON] = []
       for rule in Rule.allCases {
@@ -55,11 +51,10 @@ extension Command {
     guard (1...8).contains(rates.count), rates == rates.sorted(), rates.allSatisfy((1...1e6).contains) else {
       throw CommandFailure("--rates must be 1 to 8 increasing numbers, such as 300,750,1200")
     }
-    let sizes = try texts(in: arguments.words[1]).map {
-      $1.split(whereSeparator: \.isWhitespace).map { Double($0) ?? 0 }
-    }
+    // Names such as 300, 750 and 1200 do not sort by rate, but the renditions' sizes do.
+    let sizes = try files(at: arguments.words[1], SegmentSizes.init).sorted { $0.mean < $1.mean }.map(\.bytes)
     let count = min(sizes.map(\.count).min() ?? 0, try arguments.integer("--segments", in: 2...100_000, default: 48))
-    guard sizes.count == rates.count, count >= 2, sizes.joined().allSatisfy((1...1e9).contains) else {
+    guard sizes.count == rates.count, count >= 2 else {
       throw CommandFailure(
         "\(arguments.words[1]) must have a file for each of \(rates.count) rates, with one segment size per line")
     }
@@ -67,11 +62,16 @@ extension Command {
     return (rates, (0..<count).map { at in Situation.Segment(seconds: seconds, bytes: sizes.map { $0[at] }) })
   }
 
-  /// In the order of their names.
-  private static func texts(in folder: String) throws -> [(name: String, text: String)] {
-    let paths = Files.names(in: folder).sorted().map { "\(folder)/\($0)" }
-    guard !paths.isEmpty else { throw CommandFailure("\(folder) is empty or not a directory") }
-    return try paths.map { ($0, try Files.text($0)) }
+  /// Reads one file, or those of a directory in the order of their names, without what file managers leave there.
+  private static func files<Content>(at path: String, _ parse: (String) throws -> Content) throws -> [Content] {
+    let names = Files.names(in: path).filter { !$0.hasPrefix(".") && !["Thumbs.db", "desktop.ini"].contains($0) }
+    let paths = Files.isFolder(path) ? names.map { "\(path)/\($0)" } : [path]
+    guard !paths.isEmpty else { throw CommandFailure("\(path) has no files") }
+    return try paths.map { path in
+      do { return try parse(Files.decodedText(path).text) } catch let failure as TraceFailure {
+        throw CommandFailure("\(path): \(failure)")
+      }
+    }
   }
 
   private static func record(_ viewings: [Viewing]) -> JSON {

@@ -301,11 +301,12 @@ private struct EncodeCommand {
         status.say("\(file.path) is skipped: give it a unique language tag, as in \(stem).pt-BR.srt")
         continue
       }
+      let note = try track.encodingNote(ofFile: file.path)
       let request = FetchRequest(
         .put, client.url("/api/v1/videos/\(videoID)/subtitles/\(track.name)"),
         headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: file.path))
       _ = try await client.sendRetrying(request, file.path, world: world)
-      status.say("subtitles \(track.name) from \(file.path)")
+      status.say("subtitles \(track.name) from \(file.path)" + (note.map { ": \($0)" } ?? ""))
     }
   }
 
@@ -428,7 +429,7 @@ final class StatusLine {
 
   func say(_ text: String) {
     finish()
-    Console.out("  \(text.escapingControls)\n")
+    Console.out("  \(text)\n")
   }
 
   func finish() {

@@ -48,7 +48,7 @@ extension Command {
 
   private static func read(_ path: String) throws -> Credentials {
     do {
-      return try Credentials(try Files.read(path, maxBytes: Credentials.maxFileBytes))
+      return try Credentials(try Files.unmarked(path, maxBytes: Credentials.maxFileBytes))
     } catch let failure as CredentialsFailure {
       throw CommandFailure("\(path): \(failure)")
     }

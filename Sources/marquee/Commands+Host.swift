@@ -59,7 +59,7 @@ struct HostCommands {
 
   init(_ arguments: Arguments) throws {
     let path = Files.absolute(arguments.text("--config") ?? "")
-    let file = try ConfigurationReader.read(try Files.read(path), path: path)
+    let file = try ConfigurationReader.read(file: path)
     guard !file.hostAddresses.isEmpty else {
       throw CommandFailure("\(path) has no host_addresses; run a single node with marquee serve")
     }

@@ -26,6 +26,7 @@ extension Command {
           let path = Files.absolute(arguments.text("--config") ?? "")
           let address = arguments.text("--address")
           var configuration = try ConfigurationReader.load(path, address: address)
+          if let note = ConfigurationReader.encodingNote(ofFile: path) { Marquee.complain("warning: \(note)") }
           configuration.replacedNode = arguments.text("--replace")
           return NodeProcess.run(configuration, options: arguments.nodeOptions) {
             try ConfigurationReader.load(path, address: address)
@@ -73,38 +74,22 @@ extension ConfigurationFile {
 }
 
 extension ConfigurationReader {
-  private static let minSecretCharacters = 32
-
   /// Reads a file and the secret it names.
   /// - Parameter address: of the node that is meant, where the file is about all of a machine.
   static func load(_ path: String, address: String? = nil) throws -> Configuration {
-    let file = try read(try Files.read(path), path: path).ofNode(at: address)
+    let file = try read(file: path).ofNode(at: address)
     let folder = Files.folder(of: path)
-    func secret(_ name: String) throws -> [UInt8] {
-      name.isEmpty ? [] : try Self.secret(at: file.absolute(name, in: folder))
+    func secret(_ name: String, _ read: (String) throws -> [UInt8]) throws -> [UInt8] {
+      name.isEmpty ? [] : try read(file.absolute(name, in: folder))
     }
-    var configuration = try file.resolved(folder: folder, secret: secret(file.tokenSecretFile))
+    var configuration = try file.resolved(folder: folder, secret: secret(file.tokenSecretFile, SecretFile.tokenKeys))
     if !configuration.tokenSecret.isEmpty, BearerTokens(secret: configuration.tokenSecret) == nil {
       throw CommandFailure(
         "token_secret_file: \(file.tokenSecretFile) has no usable secret. Save it as UTF-8, with at least"
-          + " \(minSecretCharacters) characters on each line")
+          + " \(SecretFile.minKeyCharacters) characters on each line")
     }
-    configuration.clusterSecret = try secret(file.clusterSecretFile)
+    configuration.clusterSecret = try secret(file.clusterSecretFile, SecretFile.key)
     return configuration
-  }
-
-  /// A secret file's text without the line's end.
-  static func secret(at path: String) throws -> [UInt8] {
-    try Files.checkSecret(path)
-    var bytes = try Files.read(path)
-    while let last = bytes.last, last == 0x0A || last == 0x0D || last == 0x20 { bytes.removeLast() }
-    guard bytes.count >= minSecretCharacters else {
-      throw CommandFailure(
-        "\(path) has \(bytes.count) characters, but a secret needs at least \(minSecretCharacters); create one with"
-          + " `openssl rand -hex 32`"
-      )
-    }
-    return bytes
   }
 }
 

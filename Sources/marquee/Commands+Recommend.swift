@@ -88,7 +88,7 @@ extension Command {
 
   private static func viewings(_ arguments: Arguments, _ option: String) throws -> [RecommendSplit.Line] {
     let path = arguments.text(option) ?? ""
-    let bytes = try Files.read(path, maxBytes: maxViewingBytes)
+    let bytes = try Files.unmarked(path, maxBytes: maxViewingBytes)
     do throws(BadLine) {
       return try RecommendSplit.lines(bytes)
     } catch {

@@ -15,7 +15,7 @@ extension Command {
       ["size"], "Estimates the nodes, disk, CPU and network for a number of subscribers.",
       options: assumptions + [costs], notes: "Numbers may end in k, M, G, T or P."
     ) { arguments in
-      let costs = try Costs(arguments.text("--costs").map { try Files.read($0) } ?? Costs.builtIn)
+      let costs = try Costs(arguments.text("--costs").map { try Files.unmarked($0) } ?? Costs.builtIn)
       var given: [Assumption: String] = [:]
       for assumption in Assumption.allCases { given[assumption] = arguments.text(assumption.option) }
       let size = try ClusterSize(costs, assuming: given)

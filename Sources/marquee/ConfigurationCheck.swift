@@ -3,6 +3,7 @@
 import Base
 import Loop
 import Node
+import Text
 import World
 
 struct ConfigurationCheck {
@@ -14,7 +15,8 @@ struct ConfigurationCheck {
   init(path: String) {
     self.path = path
     do {
-      let file = try ConfigurationReader.read(try Files.read(path), path: path)
+      let file = try ConfigurationReader.read(file: path)
+      if let note = ConfigurationReader.encodingNote(ofFile: path) { warnings.lines.append(note) }
       if Set(file.hostAddresses).count < file.hostAddresses.count { add("host_addresses lists an address twice") }
       // The nodes of one machine differ only in their addresses and directories.
       check(try ConfigurationReader.load(path, address: file.hostAddresses.first))
@@ -31,6 +33,13 @@ struct ConfigurationCheck {
 
   private mutating func check(_ configuration: Configuration) {
     checkPorts(configuration.listen)
+    let secrets = [
+      ("token_secret_file", configuration.tokenSecret), ("cluster_secret_file", configuration.clusterSecret),
+    ]
+    for (key, secret) in secrets where DecodedText.isMarked(secret) {
+      warnings.lines.append(
+        "\(key) starts with a byte order mark, which is part of the secret; every copy must have it")
+    }
     let loop = Loop()
     defer { loop.shutDown() }
     let log = Logger(sink: warnings, minimum: .warning)
@@ -71,7 +80,7 @@ struct ConfigurationCheck {
 
 /// Collects what a node would log as warnings when it starts.
 private final class WarningList: LogSink {
-  private(set) var lines: [String] = []
+  var lines: [String] = []
 
   func write(level: LogLevel, event: String, facts: [(String, String)]) {
     let line = "\(event) (\(facts.map { "\($0.0): \($0.1)" }.joined(separator: ", ")))"

@@ -3,6 +3,7 @@
 
 import Base
 import Node
+import Text
 import World
 
 /// What is wrong with a file, line by line.
@@ -21,14 +22,33 @@ struct ConfigurationFailure: Error, Equatable, CustomStringConvertible {
 
 /// Reads one file's bytes.
 struct ConfigurationReader {
+  private static let maxFileBytes = 1 << 20
+  private static let maxProblems = 50
+  private static let flags = ["true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false]
+
   private var file = ConfigurationFile()
   private var problems: [ConfigurationFailure.Problem] = []
 
+  static func read(file path: String) throws -> ConfigurationFile {
+    try read(Files.read(path, maxBytes: maxFileBytes), path: path)
+  }
+
+  /// Says so if the file's encoding has to be guessed.
+  static func encodingNote(ofFile path: String) -> String? {
+    // A pipe can be read only once.
+    guard (try? Files.size(path)) != nil else { return nil }
+    return (try? Files.decodedText(path, maxBytes: maxFileBytes))?.guessNote.map { "\(path): \($0)" }
+  }
+
   /// The keys of the file, checked one by one; addresses are not resolved yet.
   static func read(_ bytes: [UInt8], path: String) throws(ConfigurationFailure) -> ConfigurationFile {
+    let text: String
+    do { text = try DecodedText(bytes).text } catch {
+      throw ConfigurationFailure(path: path, problems: [.init(line: 1, message: error.description)])
+    }
     var reader = ConfigurationReader()
     do throws(YAMLFailure) {
-      guard let node = try YAMLReader.read(bytes) else {
+      guard let node = try YAMLReader.read(text) else {
         throw YAMLFailure(line: 1, message: "the file is empty; `marquee config` prints one to start from")
       }
       reader.top(node)
@@ -42,7 +62,9 @@ struct ConfigurationReader {
   }
 
   private mutating func problem(_ line: Int, _ message: String) {
-    problems.append(.init(line: line, message: message))
+    guard problems.count <= Self.maxProblems else { return }
+    let isLast = problems.count == Self.maxProblems
+    problems.append(.init(line: line, message: isLast ? "further problems are not listed" : message))
   }
 
   private mutating func top(_ node: YAMLNode) {
@@ -57,7 +79,9 @@ struct ConfigurationReader {
         seen.insert(entry.key)
         continue
       }
-      guard case .mapping(let children) = entry.value.content else {
+      // A section whose keys are all commented out.
+      let content = entry.value.isEmpty ? .mapping([]) : entry.value.content
+      guard case .mapping(let children) = content else {
         problem(entry.line, "\(entry.key) is a section; put its keys on indented lines below it")
         continue
       }
@@ -83,9 +107,10 @@ struct ConfigurationReader {
 
   private mutating func take(_ entry: YAMLEntry, section: String?) {
     guard let key = ConfigurationKey.all.first(where: { $0.section == section && $0.name == entry.key }) else {
-      let name = section.map { "\($0).\(entry.key)" } ?? entry.key
-      if ConfigurationKey.retired.contains(name) { return }
-      return problem(entry.line, "unknown key \(name)\(hint(entry.key))")
+      let given = String(entry.key.unicodeScalars.prefix(100))
+      let name = section.map { "\($0).\(given)" } ?? given
+      if ConfigurationKey.retired.contains(name) || problems.count > Self.maxProblems { return }
+      return problem(entry.line, "unknown key \(name)\(hint(given))")
     }
     set(key, from: entry)
   }
@@ -94,9 +119,11 @@ struct ConfigurationReader {
     if let elsewhere = ConfigurationKey.all.first(where: { $0.name == name }) {
       return " (did you mean \(elsewhere.path)?)"
     }
-    let near = ConfigurationKey.all.min { distance($0.name, name) < distance($1.name, name) }
-    guard let near, distance(near.name, name) <= 3 else { return "" }
-    return " (did you mean \(near.path)?)"
+    if name.contains("\u{A0}") { return " (it contains a no-break space; type a normal one)" }
+    let similar = ConfigurationKey.all.filter { abs($0.name.count - name.count) <= 3 }
+    let near = similar.map { (key: $0, edits: distance($0.name, name.lowercased())) }.min { $0.edits < $1.edits }
+    guard let near, near.edits <= 3 else { return "" }
+    return " (did you mean \(near.key.path)?)"
   }
 
   private mutating func set(_ key: ConfigurationKey, from entry: YAMLEntry) {
@@ -108,7 +135,7 @@ struct ConfigurationReader {
       file[keyPath: path] = text
     case .address(let path): file[keyPath: path] = address(entry.value, of: key) ?? ""
     case .flag(let path):
-      guard case .scalar(let text, isPlain: true) = entry.value.content, let value = Bool(text) else {
+      guard case .scalar(let text, isPlain: true) = entry.value.content, let value = Self.flags[text] else {
         return problem(line, "\(key.path) must be true or false")
       }
       file[keyPath: path] = value

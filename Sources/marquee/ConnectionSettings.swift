@@ -77,7 +77,6 @@ struct ConnectionSettings {
 
   private static let systemAuthorities = "/etc/ssl/certs/ca-certificates.crt"
   private static let maxPEMBytes: Int64 = 4 << 20
-  private static let maxPasswordFileBytes = 1 << 16
 
   private(set) var values: [ConnectionSetting: Value] = [:]
   private let flags: (ConnectionSetting) -> [String]
@@ -190,9 +189,8 @@ struct ConnectionSettings {
   func cqlCredentials() throws -> PlainCredentials? {
     try requireTogether(.user, .passwordFile)
     guard let name = values[.user]?.text, let path = path(.passwordFile) else { return nil }
-    try Files.checkSecret(path)
-    let line = try Files.read(path, maxBytes: Self.maxPasswordFileBytes).prefix { $0 != 0x0A && $0 != 0x0D }
+    let line = try SecretFile.firstLine(at: path)
     guard !line.isEmpty else { throw CommandFailure("\(path) has no password; put it on the first line") }
-    return PlainCredentials(name: name, password: try Password.text(of: Array(line)))
+    return PlainCredentials(name: name, password: line)
   }
 }

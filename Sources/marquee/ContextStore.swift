@@ -41,7 +41,7 @@ struct ContextStore {
 
   static func load() throws -> ContextStore {
     guard let path, Files.exists(path) else { return ContextStore() }
-    let bytes = try Files.read(path, maxBytes: maxFileBytes)
+    let bytes = try Files.unmarked(path, maxBytes: maxFileBytes)
     let damaged = CommandFailure("\(path) is not a valid contexts file; fix or delete it, or pass --context none")
     guard let json = try? JSON(parsing: bytes), let entries = json["contexts"]?.array else { throw damaged }
     var store = ContextStore()

@@ -9,6 +9,8 @@ struct FileFailure: Error, CustomStringConvertible {
   var path: String
   var call: String
   var number: Int32
+  /// The limit that the file exceeds, if that is the cause.
+  var maxBytes: Int?
 
   init(_ path: String, _ call: String, _ number: Int32 = errno) {
     self.path = path
@@ -16,7 +18,19 @@ struct FileFailure: Error, CustomStringConvertible {
     self.number = number
   }
 
-  var description: String { "\(path): \(call): \(Files.reason(number))" }
+  init(_ path: String, exceeds maxBytes: Int) {
+    self.init(path, "read", EFBIG)
+    self.maxBytes = maxBytes
+  }
+
+  /// The cause, without the path.
+  var reason: String {
+    guard let maxBytes else { return Files.reason(number) }
+    let limit = RingText.size(Int64(maxBytes)).replacing(".0 ", with: " ")
+    return "the file is larger than the limit of \(limit); check that it is the right file, or make it smaller"
+  }
+
+  var description: String { maxBytes == nil ? "\(path): \(call): \(reason)" : "\(path): \(reason)" }
 }
 
 enum Files {
@@ -41,20 +55,27 @@ enum Files {
 
   static func exists(_ path: String) -> Bool { unsafe access(path, F_OK) == 0 }
 
-  /// The whole file.
-  static func read(_ path: String, maxBytes: Int = 16 << 20) throws(FileFailure) -> [UInt8] {
+  /// The limit for a file that has none of its own.
+  static let defaultMaxBytes = 16 << 20
+
+  /// The whole file. A regular file over the limit is refused unread, a pipe when it reaches the limit.
+  static func read(_ path: String, maxBytes: Int = defaultMaxBytes) throws(FileFailure) -> [UInt8] {
     let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw FileFailure(path, "open") }
     defer { close(descriptor) }
+    var status = stat()
+    let size = unsafe fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? Int(status.st_size) : 0
+    guard size <= maxBytes else { throw FileFailure(path, exceeds: maxBytes) }
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(size)
     var piece = [UInt8](repeating: 0, count: 1 << 16)
     while true {
       let count = unsafe Glibc.read(descriptor, &piece, piece.count)
       if count < 0, errno == EINTR { continue }
       guard count >= 0 else { throw FileFailure(path, "read") }
       if count == 0 { return bytes }
+      guard bytes.count + count <= maxBytes else { throw FileFailure(path, exceeds: maxBytes) }
       bytes += piece[..<count]
-      guard bytes.count <= maxBytes else { throw FileFailure(path, "read", EFBIG) }
     }
   }
 
@@ -75,6 +96,7 @@ enum Files {
     return Array(bytes[..<count])
   }
 
+  /// A file that Marquee or the kernel wrote. For a user's file, use `decodedText`.
   static func text(_ path: String) throws(FileFailure) -> String {
     String(decoding: try read(path), as: UTF8.self)
   }
@@ -217,60 +239,6 @@ struct FileLock {
   }
 
   func release() { close(descriptor) }
-}
-
-/// What a person sees.
-enum Console {
-  /// Whether standard output is a terminal: progress is redrawn there, and said line by line elsewhere.
-  static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
-
-  /// The first line of standard input, without its end; not shown where it is typed. Nil where it is too long.
-  static func secretLine(prompt: String, maxBytes: Int) -> [UInt8]? {
-    var before = termios()
-    let isTyped = unsafe tcgetattr(STDIN_FILENO, &before) == 0
-    if isTyped {
-      error(prompt)
-      var silent = before
-      silent.c_lflag &= ~tcflag_t(ECHO)
-      unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent)
-    }
-    defer {
-      if isTyped {
-        unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &before)
-        error("\n")
-      }
-    }
-    var line: [UInt8] = []
-    var byte: UInt8 = 0
-    while unsafe read(STDIN_FILENO, &byte, 1) == 1, byte != 0x0A {
-      line.append(byte)
-      if line.count > maxBytes { return nil }
-    }
-    if line.last == 0x0D { line.removeLast() }
-    return line
-  }
-
-  static func error(_ text: String) {
-    put(text, to: STDERR_FILENO)
-  }
-
-  /// At once, without waiting for a line's end.
-  static func out(_ text: String) {
-    put(text, to: STDOUT_FILENO)
-  }
-
-  private static func put(_ text: String, to descriptor: Int32) {
-    let bytes = Array(text.utf8)
-    var written = 0
-    while written < bytes.count {
-      let count = unsafe bytes.withUnsafeBytes { buffer in
-        unsafe Glibc.write(descriptor, buffer.baseAddress.map { unsafe $0 + written }, buffer.count - written)
-      }
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { return }
-      written += count
-    }
-  }
 }
 
 /// A process of its own session, which outlives this one.

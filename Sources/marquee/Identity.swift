@@ -24,7 +24,9 @@ enum Identity {
   /// What to do when a node does not believe it.
   var advice: String {
     if case .token = self { return "get a new MARQUEE_TOKEN with marquee staff sign-in" }
-    return "pass the cluster's token secret (the nodes' token_secret_file) with --secret-file"
+    return
+      "pass the cluster's token secret (the nodes' token_secret_file) with --secret-file; it must be an exact copy,"
+      + " without a byte order mark that an editor added"
   }
 
   func headers(scope: String, _ world: World) -> [FetchHeader] {
@@ -47,7 +49,7 @@ extension BearerTokens {
       throw CommandFailure(
         "\(path) does not exist; name the cluster's token secret with --secret-file, MARQUEE_SECRET_FILE or a context")
     }
-    guard let tokens = BearerTokens(secret: try ConfigurationReader.secret(at: path)) else {
+    guard let tokens = BearerTokens(secret: try SecretFile.tokenKeys(at: path)) else {
       throw CommandFailure("a secret in \(path) is too short; each line must have at least 32 characters")
     }
     self = tokens

@@ -1,7 +1,6 @@
 // Starts a repair or a compaction on a node, and shows its progress on standard error until it ends.
 
 import Base
-import Glibc
 import World
 
 /// What a node reports about a job.
@@ -63,7 +62,7 @@ struct JobWatch<Report: JobReport> {
   }
 
   private func follow(_ first: Report) async throws -> Report {
-    let isTerminal = isatty(STDERR_FILENO) == 1
+    let isTerminal = Console.isErrorTerminal
     defer { if isTerminal { Console.error("\r\u{1B}[K") } }
     var report = first
     var pause = Duration.milliseconds(10)

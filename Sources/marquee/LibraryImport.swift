@@ -109,6 +109,7 @@ final class LibraryImport {
     }
     for (track, file) in video.subtitles {
       try await reporting(file) {
+        if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
         try await send(.put, "/api/v1/videos/\(video.id)/subtitles/\(track.name)", "the subtitles", body: body(file))
       }
     }
@@ -178,7 +179,7 @@ final class LibraryImport {
   /// What is wrong with a file is told, and the rest goes on. A node that stays away ends the run.
   private func reporting(_ path: String, _ body: () async throws -> Void) async throws {
     do { try await body() } catch let failure as FileFailure {
-      report(path, Files.reason(failure.number))
+      report(path, failure.reason)
     } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
       report(path, failure.message)
     }

@@ -2,7 +2,6 @@
 
 import Base
 import Data
-import Glibc
 import Node
 import World
 
@@ -27,8 +26,7 @@ final class LineLog: LogSink {
     guard level >= settings.level || Self.lifecycleEvents.contains(event) else { return }
     let time = CivilTime.timestampText(milliseconds: clock.wallMicroseconds / 1000, separator: "T")
     let all = [("time", time), ("level", "\(level)"), ("event", event)] + facts
-    let bytes = Array(((settings.format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n").utf8)
-    _ = unsafe bytes.withUnsafeBytes { unsafe Glibc.write(STDERR_FILENO, $0.baseAddress, $0.count) }
+    Console.error((settings.format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n")
   }
 }
 

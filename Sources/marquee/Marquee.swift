@@ -83,6 +83,6 @@ struct Marquee {
 
   /// One line on standard error.
   static func complain(_ message: String) {
-    Console.error("marquee: \(message.escapingControls)\n")
+    Console.error("marquee: \(message)\n")
   }
 }

@@ -189,9 +189,8 @@ enum NodeProcess {
     let path = configuration.credentialsFile
     let maxBytes = Credentials.maxFileBytes
     do {
-      return try PasswordAuthenticator(file: Files.read(path, maxBytes: maxBytes), world: world, logger: log) {
-        Result { () throws(FileFailure) in try Files.read(path, maxBytes: maxBytes) }
-          .mapError { CredentialsFailure(line: 0, $0.description) }
+      return try PasswordAuthenticator(file: Files.unmarked(path, maxBytes: maxBytes), world: world, logger: log) {
+        Result { try Files.unmarked(path, maxBytes: maxBytes) }.mapError { CredentialsFailure(line: 0, "\($0)") }
       }
     } catch let failure as CredentialsFailure {
       throw CommandFailure("\(path): \(failure)")
@@ -283,7 +282,7 @@ enum NodeProcess {
         fetch: CurlFetch(loop: loop, threads: 32), clock: node.world.clock)
     }
     if !urls.isEmpty {
-      let key = Array(try secretLine(billing.eventSecretFile).utf8)
+      let key = try SecretFile.eventKey(at: billing.eventSecretFile)
       options.events = (urls, key, CurlFetch(loop: loop, threads: 16))
     }
     return options
@@ -308,8 +307,7 @@ enum NodeProcess {
   /// The first one of a file that is nobody else's; empty where none is named.
   private static func secretLine(_ path: String) throws -> String {
     if path.isEmpty { return "" }
-    try Files.checkSecret(path)
-    return String(try Files.text(path).prefix { !$0.isNewline })
+    return String(decoding: try SecretFile.firstLine(at: path), as: UTF8.self)
   }
 
   private static func bucket(_ media: Configuration.Media, _ world: World) throws -> Bucket? {

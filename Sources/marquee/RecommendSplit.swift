@@ -54,6 +54,7 @@ struct RecommendSplit {
   static func lines(_ bytes: [UInt8]) throws(BadLine) -> [Line] {
     var lines: [Line] = []
     for (index, line) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
+      let line = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
       if line.isEmpty { continue }
       let words = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
         String(decoding: $0, as: UTF8.self)

@@ -2,6 +2,7 @@
 
 import Base
 import Node
+import Text
 
 struct RingText {
   var report: RingReport
@@ -205,6 +206,8 @@ enum TextTable {
   /// Columns as wide as their widest cell, two spaces between.
   static func lines(_ rows: [[String]]) -> [String] {
     guard let columns = rows.first?.count else { return [] }
+    // A line break in a cell could pass for another row.
+    let rows = rows.map { $0.map(\.escapingControlsAndLayout) }
     let widths = (0..<columns).map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { cells in
       // Empty cells at the end leave no blanks.

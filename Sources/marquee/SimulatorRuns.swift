@@ -35,7 +35,7 @@ struct SimulatorRuns {
     offset = parts.first ?? 0
     stride = max(1, parts.last ?? 1)
     if let path = arguments.text("--seeds") {
-      let lines = try Files.text(path).split(separator: "\n")
+      let lines = try Files.decodedText(path).text.split(whereSeparator: \.isNewline)
       extent = .seeds(lines.compactMap { UInt64($0.prefix { $0 != " " && $0 != "#" }) })
     } else if arguments.has("--minutes") {
       extent = .untilSeconds(60 * (try arguments.integer("--minutes", in: 1...100_000, default: 1)))
@@ -133,7 +133,6 @@ struct SimulatorRuns {
     for override in overrides { override.apply(&swarm) }
     // A run that traps leaves its seed behind.
     print("seed \(seed)", terminator: " ")
-    fflush(nil)
     let report = SimulationRun(seed: seed, swarm: swarm, log: printsLog ? { print($0) } : nil).run()
     print(report.text)
     for problem in report.problems.prefix(10) { print("  \(problem)") }
@@ -141,7 +140,6 @@ struct SimulatorRuns {
       let again = (["marquee sim --seed \(seed)"] + overrides.map(\.option)).joined(separator: " ")
       print("  FAILED at commit \(Marquee.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
     }
-    fflush(nil)
     return report
   }
 
@@ -200,7 +198,6 @@ struct SimulatorRuns {
           failed += bad
         } else {
           print(line)
-          fflush(nil)
         }
       }
     }

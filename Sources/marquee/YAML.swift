@@ -14,6 +14,9 @@ struct YAMLNode: Equatable {
   }
   var line: Int
   var content: Content
+
+  /// Whether nothing at all is written.
+  var isEmpty: Bool { content == .scalar("", isPlain: true) }
 }
 
 /// A key of a mapping with its line and value.
@@ -32,7 +35,7 @@ struct YAMLFailure: Error, Equatable {
 /// Reads one document.
 struct YAMLReader {
   static let maxDepth = 8
-  static let maxFileBytes = 1 << 20
+  private static let maxEvents = 10_000
 
   private enum Event {
     case scalar(String, isPlain: Bool)
@@ -45,9 +48,11 @@ struct YAMLReader {
 
   /// - Returns: nil for an empty file.
   /// - Throws: a failure with its line.
-  static func read(_ bytes: [UInt8]) throws(YAMLFailure) -> YAMLNode? {
-    guard bytes.count <= maxFileBytes else {
-      throw YAMLFailure(line: 1, message: "the file is longer than \(maxFileBytes) bytes")
+  static func read(_ text: String) throws(YAMLFailure) -> YAMLNode? {
+    let bytes = Array(text.utf8)
+    // libyaml compares each directive with all earlier ones before it reports any event.
+    guard bytes.count(where: { $0 == UInt8(ascii: "%") }) <= maxEvents else {
+      throw YAMLFailure(line: 1, message: "more than \(maxEvents) directives or other percent signs")
     }
     var reader = YAMLReader()
     reader.events = try scan(bytes)
@@ -60,20 +65,18 @@ struct YAMLReader {
         documents += 1
         guard documents == 1 else { throw YAMLFailure(line: line, message: "only one YAML document is allowed") }
         reader.at += 1
-        node = try reader.node(depth: 0)
+        node = try reader.node()
       default:
         reader.at += 1
       }
     }
-    if case .scalar("", isPlain: true) = node?.content { return nil }
-    return node
+    return node?.isEmpty == true ? nil : node
   }
 
-  private mutating func node(depth: Int) throws(YAMLFailure) -> YAMLNode {
+  private mutating func node() throws(YAMLFailure) -> YAMLNode {
     guard at < events.count else { throw YAMLFailure(line: 1, message: "the file ends too early") }
     let (event, line) = events[at]
     at += 1
-    guard depth < Self.maxDepth else { throw YAMLFailure(line: line, message: "nested deeper than \(Self.maxDepth)") }
     switch event {
     case .scalar(let text, let isPlain):
       return YAMLNode(line: line, content: .scalar(text, isPlain: isPlain))
@@ -81,35 +84,37 @@ struct YAMLReader {
       var items: [YAMLNode] = []
       while at < events.count {
         if case .sequenceEnd = events[at].event { break }
-        items.append(try node(depth: depth + 1))
+        items.append(try node())
       }
       at += 1
       return YAMLNode(line: line, content: .sequence(items))
     case .mappingStart:
-      return YAMLNode(line: line, content: .mapping(try entries(depth: depth)))
+      return YAMLNode(line: line, content: .mapping(try entries()))
     default:
       throw YAMLFailure(line: line, message: "a value is missing")
     }
   }
 
-  private mutating func entries(depth: Int) throws(YAMLFailure) -> [YAMLEntry] {
+  private mutating func entries() throws(YAMLFailure) -> [YAMLEntry] {
     var entries: [YAMLEntry] = []
+    var lines: [String: Int] = [:]
     while at < events.count {
       if case .mappingEnd = events[at].event { break }
-      let keyNode = try node(depth: depth + 1)
+      let keyNode = try node()
       guard case .scalar(let key, _) = keyNode.content else {
         throw YAMLFailure(line: keyNode.line, message: "a key must be a string")
       }
-      if let first = entries.first(where: { $0.key == key }) {
-        throw YAMLFailure(line: keyNode.line, message: "\(key) is already set on line \(first.line)")
+      if let first = lines.updateValue(keyNode.line, forKey: key) {
+        throw YAMLFailure(line: keyNode.line, message: "\(key.prefix(100)) is already set on line \(first)")
       }
-      entries.append(YAMLEntry(key: key, line: keyNode.line, value: try node(depth: depth + 1)))
+      entries.append(YAMLEntry(key: key, line: keyNode.line, value: try node()))
     }
     at += 1
     return entries
   }
 
-  /// Every event of the stream, copied out of libyaml's memory.
+  /// Every event of the stream, copied out of libyaml's memory. The limits apply here, because libyaml's time grows
+  /// with the square of the depth.
   private static func scan(_ bytes: [UInt8]) throws(YAMLFailure) -> [(event: Event, line: Int)] {
     var parser = unsafe yaml_parser_t()
     guard unsafe yaml_parser_initialize(&parser) == 1 else {
@@ -118,26 +123,47 @@ struct YAMLReader {
     defer { unsafe yaml_parser_delete(&parser) }
     let result: Result<[(event: Event, line: Int)], YAMLFailure> = unsafe bytes.withUnsafeBufferPointer { buffer in
       unsafe yaml_parser_set_input_string(&parser, buffer.baseAddress, buffer.count)
-      do throws(YAMLFailure) { return .success(try unsafe events(of: &parser)) } catch { return .failure(error) }
+      do throws(YAMLFailure) { return .success(try unsafe events(of: &parser, in: bytes)) } catch {
+        return .failure(error)
+      }
     }
     return try result.get()
   }
 
-  private static func events(of parser: inout yaml_parser_t) throws(YAMLFailure) -> [(event: Event, line: Int)] {
+  private static func events(
+    of parser: inout yaml_parser_t, in bytes: [UInt8]
+  ) throws(YAMLFailure) -> [(event: Event, line: Int)] {
     var events: [(event: Event, line: Int)] = []
+    var depth = 0
     while true {
       var event = unsafe yaml_event_t()
-      guard unsafe yaml_parser_parse(&parser, &event) == 1 else {
-        let line = unsafe Int(parser.problem_mark.line) + 1
-        let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "invalid YAML"
-        throw YAMLFailure(line: line, message: problem)
-      }
+      guard unsafe yaml_parser_parse(&parser, &event) == 1 else { throw unsafe failure(of: parser, in: bytes) }
       defer { unsafe yaml_event_delete(&event) }
       let line = unsafe Int(event.start_mark.line) + 1
       let read = try unsafe translate(event, line: line)
       events.append((read, line))
-      if case .streamEnd = read { return events }
+      switch read {
+      case .streamEnd: return events
+      case .sequenceStart, .mappingStart: depth += 1
+      case .sequenceEnd, .mappingEnd: depth -= 1
+      default: break
+      }
+      guard depth <= maxDepth else { throw YAMLFailure(line: line, message: "nested deeper than \(maxDepth)") }
+      guard events.count <= maxEvents else {
+        throw YAMLFailure(line: line, message: "more than the limit of \(maxEvents) keys and values")
+      }
     }
+  }
+
+  private static func failure(of parser: yaml_parser_t, in bytes: [UInt8]) -> YAMLFailure {
+    let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "invalid YAML"
+    let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+    // An invalid character has an offset, but no line.
+    let offset = unsafe parser.problem_offset
+    let index =
+      unsafe parser.error == YAML_READER_ERROR ? lines.count { $0.endIndex < offset } : parser.problem_mark.line
+    let hasTab = index < lines.count && lines[index].drop { $0 == 0x20 }.first == 0x09
+    return YAMLFailure(line: index + 1, message: hasTab ? "YAML does not allow tabs here; indent with spaces" : problem)
   }
 
   private static func translate(_ event: yaml_event_t, line: Int) throws(YAMLFailure) -> Event {

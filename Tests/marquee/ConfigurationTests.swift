@@ -228,6 +228,31 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
       problems("cluster_name: ''\ndata_directory: b\nlisten: {address: '::1'}\n") == ["1: cluster_name is empty"])
   }
 
+  @Test func filesAreReadAsEditorsSaveThem() throws {
+    let text = "# für Zoë\n" + least + "rack: Cinéma\n"
+    let windows = text.replacing("\n", with: "\r\n")
+    let utf16 = windows.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+    let latin1 = windows.unicodeScalars.map { UInt8($0.value) }
+    for bytes in [[0xEF, 0xBB, 0xBF] + windows.utf8, [0xFF, 0xFE] + utf16, utf16, latin1] {
+      #expect(try ConfigurationReader.read(bytes, path: "node.yaml") == read(text))
+    }
+    #expect(try read(least + "memory:\n  # block_cache_mib: 32\n") == read(least))
+    #expect(try read(least + "canary: True\n") == read(least + "canary: true\n"))
+    #expect(
+      problems(least + "memory:\n\trow_cache_mib: 1\n") == ["6: YAML does not allow tabs here; indent with spaces"])
+    #expect(problems(least + "rack: a\u{1B}\n") == ["5: control characters are not allowed"])
+  }
+
+  @Test func oversizeFilesAreRefusedAtTheLimit() {
+    // The brackets are never closed: a reader that went on to the end would complain of that.
+    #expect(problems("a: " + String(repeating: "[", count: 100_000)) == ["1: nested deeper than 8"])
+    let keys = (0..<6000).map { "k\($0): 1\n" }
+    #expect(problems(keys.joined()) == ["4999: more than the limit of 10000 keys and values"])
+    #expect(problems(least + keys.prefix(1000).joined()).last == "55: further problems are not listed")
+    #expect(problems("a: &a [x, x]\nb: &b [*a, *a]\nc: [*b, *b]\n") == ["2: aliases (*) are not supported"])
+    #expect(problems((0..<10_001).map { "%TAG !t\($0)! x\n" }.joined()).first?.contains("directives") == true)
+  }
+
   @Test func whatIsNoYAMLIsRefused() {
     #expect(problems("").count == 1)
     #expect(problems("# only a comment\n").count == 1)

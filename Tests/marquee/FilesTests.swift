@@ -36,6 +36,43 @@ import Testing
     }
   }
 
+  @Test func anOversizeFileIsRefusedWithItsLimit() throws {
+    try withFolder { folder in
+      try Files.write("", to: "\(folder)/sparse")
+      try #require(truncate("\(folder)/sparse", 1 << 36) == 0)
+      for path in ["\(folder)/sparse", "/dev/zero"] {
+        let failure = #expect(throws: FileFailure.self) { try Files.read(path, maxBytes: 1 << 20) }
+        #expect(failure?.description.hasPrefix("\(path): the file is larger than the limit of 1 MiB") == true)
+      }
+    }
+  }
+
+  @Test func secretsSavedOnWindows() throws {
+    try withFolder { folder in
+      let path = "\(folder)/secret"
+      func save(_ bytes: [UInt8]) throws {
+        let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+        defer { close(descriptor) }
+        try #require(write(descriptor, bytes, bytes.count) == bytes.count)
+      }
+      let secret = Array(String(repeating: "s", count: 32).utf8)
+      let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
+      try save(mark + secret + [0x0D, 0x0A])
+      #expect(try SecretFile.firstLine(at: path) == secret)
+      // Keys that work keep their bytes.
+      for read in [SecretFile.key, SecretFile.tokenKeys, SecretFile.eventKey] {
+        #expect(try read(path) == mark + secret)
+      }
+      let utf16 = [0xFF, 0xFE] + (secret + [0x0D, 0x0A]).flatMap { [$0, 0] }
+      try save(utf16)
+      #expect(try SecretFile.firstLine(at: path) == secret)
+      #expect(try SecretFile.tokenKeys(at: path) == secret)
+      #expect(try SecretFile.key(at: path) == utf16)
+      try save(secret + [0xE9, 0x20, 0x0A])
+      #expect(try SecretFile.firstLine(at: path) == secret + [0xE9, 0x20])
+    }
+  }
+
   @Test(arguments: [(0o600, true), (0o400, true), (0o644, false), (0o604, false), (0o602, false), (0o620, false)])
   func aSecretThatOthersCanReadOrWriteIsRefused(mode: Int, isTaken: Bool) throws {
     try withFolder("secret-\(mode)") { folder in
@@ -43,7 +80,7 @@ import Testing
       try Files.write(String(repeating: "s", count: 32) + "\n", to: path)
       try #require(chmod(path, mode_t(mode)) == 0)
       do {
-        #expect(try ConfigurationReader.secret(at: path).count == 32)
+        #expect(try SecretFile.key(at: path).count == 32)
         #expect(isTaken)
       } catch {
         #expect(!isTaken)

@@ -5,7 +5,7 @@ import Testing
 @Suite struct RecommendSplitTests {
   @Test func linesAreProfilesAndTitles() throws {
     #expect(
-      try RecommendSplit.lines(Array("1\t20\n2\t3\t0.5\n".utf8)) == [
+      try RecommendSplit.lines(Array("1\t20\r\n2\t3\t0.5\r\n".utf8)) == [
         RecommendSplit.Line(profile: "1", title: "20"), RecommendSplit.Line(profile: "2", title: "3", weight: 0.5),
       ])
     for (text, number) in [("1 2", 1), ("1\t2\n\t3", 2), ("1\t2\n1\t2\tx", 2), ("1\t2\t3\t4", 1)] {

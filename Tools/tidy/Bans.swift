@@ -48,6 +48,13 @@ let houseBans: [Ban] = [
     // The command line speaks to a person, and so does a simulated run's log.
     allowed: ["Sources/marquee/", "Cluster/Simulator/SimulatedLog.swift"]),
   Ban(
+    name: "unescaped output",
+    patterns: [
+      "Swift.print", "debugPrint(", "dump(", "puts(", "fputs(", "putchar(", "fwrite(", "vprintf(", "perror(", "stdout",
+      "stderr", "write(STDOUT_FILENO", "write(STDERR_FILENO",
+    ].map(Ban.Pattern.text),
+    advice: "write through Console, which escapes control characters", folders: ["Sources/marquee/"]),
+  Ban(
     name: "a task of Dispatch's pool",
     patterns: [.text("Task {"), .text("Task{"), .text("Task("), .text("Task.detached")],
     advice: "start it through World's Spawner, which keeps it on the loop's thread", folders: nodeFolders + ["Tests/"],

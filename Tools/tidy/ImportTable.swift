@@ -99,6 +99,7 @@ let importTable: [RoomRule] =
       RoomRule("Titles", ["Base", "World", "HTTP", "Query", "Web"]),
       RoomRule("Media", ["Base", "World", "Crypto"], system: ["Glibc"]),
       RoomRule("KeyServer", ["World", "Crypto", "XML", "Media"]),
+      RoomRule("Subtitles", ["Text"]),
       RoomRule("Hull", [], system: ["Glibc"]),
       RoomRule("Report", ["Base", "Crypto", "Media"], system: ["Glibc"]),
       RoomRule("MediaStore", ["Base", "World", "Codec", "Crypto", "HTTP", "Media"]),
@@ -109,7 +110,7 @@ let importTable: [RoomRule] =
         "Encoding",
         [
           "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
-          "KeyServer",
+          "KeyServer", "Subtitles",
         ]),
       RoomRule("Delivery", ["Base", "World", "Media", "MediaStore", "KeyServer", "Web", "Crypto", "HTTP"]),
       RoomRule("Artwork", ["Base", "Crypto", "HTTP", "Query", "Media", "Web"]),

@@ -8,14 +8,16 @@ public struct TextFailure: Error, Equatable, CustomStringConvertible {
 /// A file's text without its byte order mark. Line ends are left as they are.
 public struct DecodedText: Equatable, Sendable {
   public let text: String
-  /// The encoding's name, as iconv knows it.
+  /// The encoding's name, as iconv knows it. A guess of UTF-8 means that stray bytes were read in a legacy encoding.
   public let encoding: String
   /// Whether the encoding is a statistical guess, which the user should be told about.
   public let isGuessed: Bool
 
   /// A byte order mark decides, then `encoding`. Otherwise the text is UTF-16 or UTF-8 if it looks so, or a guess.
-  /// - Parameter encoding: the encoding that the user or the file's own header names.
-  public init(_ bytes: [UInt8], encoding: String? = nil) throws(TextFailure) {
+  /// - Parameters:
+  ///   - encoding: the encoding that the user or the file's own header names.
+  ///   - language: the text's BCP 47 tag, if it is known. It makes a guess more reliable.
+  public init(_ bytes: [UInt8], encoding: String? = nil, language: String? = nil) throws(TextFailure) {
     if let mark = Self.marks.first(where: { bytes.starts(with: $0.bytes) }) {
       try self.init(bytes.dropFirst(mark.bytes.count), as: mark.encoding)
     } else if let encoding = encoding ?? Self.unmarkedUTF16(bytes) {
@@ -25,9 +27,13 @@ public struct DecodedText: Equatable, Sendable {
     } else if let text = String(validating: bytes, as: UTF8.self) {
       self.init(text: text, encoding: "UTF-8", isGuessed: false)
     } else {
-      try self.init(bytes[...], as: Charsets.guess(bytes) ?? "WINDOWS-1252", isGuessed: true)
+      let guess = try EncodingGuess(bytes, language: language.flatMap(WrittenLanguage.init)).decode(bytes)
+      self.init(text: guess.text, encoding: guess.encoding, isGuessed: true)
     }
   }
+
+  /// Whether the bytes start with a byte order mark.
+  public static func isMarked(_ bytes: [UInt8]) -> Bool { marks.contains { bytes.starts(with: $0.bytes) } }
 
   private init(text: String, encoding: String, isGuessed: Bool) {
     self.text = text
@@ -35,8 +41,8 @@ public struct DecodedText: Equatable, Sendable {
     self.isGuessed = isGuessed
   }
 
-  private init(_ bytes: ArraySlice<UInt8>, as encoding: String, isGuessed: Bool = false) throws(TextFailure) {
-    self.init(text: try Charsets.convert(bytes, from: encoding), encoding: encoding, isGuessed: isGuessed)
+  private init(_ bytes: ArraySlice<UInt8>, as encoding: String) throws(TextFailure) {
+    self.init(text: try Charsets.convert(bytes, from: encoding), encoding: encoding, isGuessed: false)
   }
 
   /// UTF-32's little-endian mark starts with UTF-16's, so it comes first.

@@ -7,21 +7,21 @@ public struct Trace: Sendable {
   private var stretches: [(seconds: Double, bytesPerSecond: Double)] = []
   private var (place, into) = (0, 0.0)
 
-  /// Nil where it is not lines of seconds that rise and Mbit/s, each of which has held since the line before; or where
-  /// less than a kilobit a second gets through.
-  public init?(_ text: String) {
-    let lines = text.split(whereSeparator: \.isNewline).map {
-      $0.split(whereSeparator: \.isWhitespace).map { Double($0) }
-    }
-    for (before, line) in zip(lines, lines.dropFirst()) {
-      guard before.count == 2, line.count == 2, let start = before[0], let end = line[0], let rate = line[1],
-        (0...1e6).contains(end - start), (0...1e6).contains(rate)
-      else { return nil }
-      stretches.append((end - start, rate * 125_000 * 0.95))
+  /// - Parameter text: a table of times and rates (`TraceTable`). Each rate has held since the line before.
+  public init(_ text: String) throws(TraceFailure) {
+    let samples = try TraceTable(text).samples()
+    for (before, sample) in zip(samples, samples.dropFirst()) {
+      guard (0...1e6).contains(sample.seconds - before.seconds) else {
+        throw TraceFailure(line: sample.line, "times must increase, by at most a million seconds")
+      }
+      guard (0...1e6).contains(sample.megabits) else {
+        throw TraceFailure(line: sample.line, "the rate must be from 0 to a million Mbit/s")
+      }
+      stretches.append((sample.seconds - before.seconds, sample.megabits * 125_000 * 0.95))
     }
     let seconds = stretches.reduce(0) { $0 + $1.seconds }
     guard seconds >= 1, stretches.reduce(0, { $0 + $1.seconds * $1.bytesPerSecond }) >= 125 * seconds else {
-      return nil
+      throw TraceFailure(line: nil, "a trace must last at least a second, at a mean rate of at least 1 kbit/s")
     }
   }
 

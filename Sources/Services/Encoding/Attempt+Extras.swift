@@ -8,6 +8,8 @@ import World
 
 extension Attempt {
   private static let maxImageBytes = 16 << 20
+  /// ASS with fonts and drawings is much larger than its text.
+  private static let maxExtractedSubtitleBytes = 32 << 20
   private static let maxTries = 4
   private static let retryPause = Duration.seconds(5)
 
@@ -24,15 +26,25 @@ extension Attempt {
     let own = plan.source.subtitles.filter { text in !published.contains { $0.track == text.track } }
     guard !own.isEmpty, try await extractSubtitles(plan, input) else { return published }
     for text in own {
-      let bytes = try await contents(of: text.file, maxBytes: SubtitleTrack.maxBytes)
-      guard let bytes, bytes.contains(" --> ".utf8) else {
-        remarks.append(Remark(.leftOut, .look, "subtitles \(text.track.name) were left out: empty or over 2 MiB"))
-        continue
-      }
-      let file = try await publish(bytes, PublishedFile.subtitlesType)
+      guard let webVTT = try await webVTT(of: text) else { continue }
+      let file = try await publish(webVTT, PublishedFile.subtitlesType)
       published.append(PublishedSubtitles(name: file.name, track: text.track))
     }
     return published
+  }
+
+  /// Nil, with a QC finding, if the extracted track cannot be published.
+  private func webVTT(of source: SubtitleSource) async throws -> String? {
+    var reason = "over 2 MiB"
+    if let bytes = try await contents(of: source.file, maxBytes: Self.maxExtractedSubtitleBytes) {
+      switch try await retrying({ try await service.subtitles.read(bytes, as: source.track) }) {
+      case .success(let file) where file.webVTT.utf8.count <= SubtitleTrack.maxBytes: return file.webVTT
+      case .success: break
+      case .failure(let failure): reason = failure.description
+      }
+    }
+    remarks.append(Remark(.leftOut, .look, "subtitles \(source.track.name) were left out: \(reason)"))
+    return nil
   }
 
   /// - Returns: whether their files are written.

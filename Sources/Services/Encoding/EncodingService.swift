@@ -112,8 +112,7 @@ public final class EncodingService {
     store = JobStore(session: session, clock: world.clock)
     store.fewNodes = { directory.members().count < directory.replicationFactor ? directory.members().count : nil }
     subtitles = SubtitleFiles(
-      session: AvailableSession(session: session, clock: world.clock),
-      converter: Converter(world: world, tools: options.tools, work: options.paths.work))
+      session: AvailableSession(session: session, clock: world.clock), workers: world.workers)
     worker = WorkerCore(slots: options.tools.check.encoderProblem == nil ? options.workers : 0)
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,

@@ -3,16 +3,26 @@
 
 import Media
 import Query
+import Subtitles
 import Web
+import World
 
 /// Loop-bound.
-struct SubtitleFiles {
+final class SubtitleFiles {
+  /// Each holds a file in memory.
+  private static let maxUploads = 4
   private static let maxTracks = 64
   private static let path = "/api/v1/videos/{video_id}/subtitles/{track}"
   private static let row = "marquee.subtitles WHERE video_id = ? AND track = ?"
 
-  let session: AvailableSession
-  let converter: Converter
+  private let session: AvailableSession
+  private let workers: any Workers
+  private var uploads = 0
+
+  init(session: AvailableSession, workers: any Workers) {
+    self.session = session
+    self.workers = workers
+  }
 
   func tracks(of id: String) async throws(QueryFailure) -> [SubtitleTrack] {
     let rows = try await session.execute(
@@ -26,23 +36,44 @@ struct SubtitleFiles {
       .optional("webvtt")
   }
 
-  private func put(_ file: [UInt8], as track: SubtitleTrack, of id: String) async throws {
+  /// Converts a file on a worker thread.
+  func read(
+    _ bytes: [UInt8], as track: SubtitleTrack, encoding: String? = nil
+  ) async throws(WorkersRefused) -> Result<SubtitleFile, SubtitleFailure> {
+    try await workers.run {
+      Result { () throws(SubtitleFailure) in try SubtitleFile(bytes, language: track.language, encoding: encoding) }
+    }
+  }
+
+  private func put(_ request: WebRequest) async throws -> WebResponse {
+    let (id, track) = try Self.named(by: request)
+    let encoding = try request.query.optional("encoding")?.text(maxBytes: 40)
+    let busy = Problem.busy("Other subtitles are being converted.")
+    guard uploads < Self.maxUploads else { throw busy }
+    uploads += 1
+    defer { uploads -= 1 }
+    let bytes = try await request.body.collect(maxBytes: SubtitleTrack.maxBytes)
     guard try await tracks(of: id).count(where: { $0 != track }) < Self.maxTracks else {
       throw Problem(
         409, "subtitle-tracks", "Too many subtitle tracks",
         "A title can have at most \(Self.maxTracks). Remove one first.")
     }
-    let unreadable = Problem(
-      422, "not-subtitles", "The subtitles cannot be read",
-      "Send a UTF-8 SubRip, ASS or WebVTT file with at least one cue.")
-    let text: String
-    do {
-      text = String(decoding: try await converter.convert(file, track.conversion(of: file))[0], as: UTF8.self)
-    } catch is ConversionFailure { throw unreadable }
-    guard text.contains(" --> ") else { throw unreadable }
+    guard let result = try? await read(bytes, as: track, encoding: encoding) else { throw busy }
+    let file = try result.mapError { Self.unreadable($0.description) }.get()
+    guard file.webVTT.utf8.count <= SubtitleTrack.maxBytes else {
+      throw Self.unreadable("as WebVTT, the file is larger than the limit of 2 MiB")
+    }
     _ = try await session.execute(
       "INSERT INTO marquee.subtitles (video_id, track, webvtt) VALUES (?, ?, ?)",
-      [.text(id), .text(track.name), .text(text)])
+      [.text(id), .text(track.name), .text(file.webVTT)])
+    var response = WebResponse(204)
+    if let guess = file.guessedEncoding { response.head.add("Guessed-Encoding", guess) }
+    return response
+  }
+
+  private static func unreadable(_ reason: String) -> Problem {
+    Problem(
+      422, "not-subtitles", "The subtitles cannot be read", reason.prefix(1).uppercased() + reason.dropFirst() + ".")
   }
 
   var routes: [Route] {
@@ -51,20 +82,19 @@ struct SubtitleFiles {
         .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",
         summary: "Uploads a SubRip, ASS or WebVTT file as a subtitle track, such as en, en.forced or pt-BR.sdh.",
         body: .binary,
+        query: [
+          RouteField(
+            "encoding", .string, isRequired: false,
+            "The file's character encoding, such as windows-1251. Default: detected.")
+        ],
         answers: [
-          (204, "Stored. The title's next encode publishes the track."),
+          (204, "Stored for the title's next encode. A Guessed-Encoding header names an encoding that was guessed."),
           (400, "The video ID or the track name is invalid."),
           (409, "The title has too many subtitle tracks."), (413, "The file is larger than 2 MiB."),
           (422, "The file cannot be read as subtitles."),
           (503, "Too many uploads at once, or too few nodes are up."),
         ]
-      ) { request in
-        let (id, track) = try Self.named(by: request)
-        try await converter.admit(or: Problem.busy("Other subtitles are being converted.")) {
-          try await put(request.body.collect(maxBytes: SubtitleTrack.maxBytes), as: track, of: id)
-        }
-        return WebResponse(204)
-      },
+      ) { try await self.put($0) },
       Route(
         .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a subtitle track.",
         answers: [
@@ -73,7 +103,7 @@ struct SubtitleFiles {
         ]
       ) { request in
         let (id, track) = try Self.named(by: request)
-        _ = try await session.execute("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
+        _ = try await self.session.execute("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
         return WebResponse(204)
       },
     ]

@@ -32,7 +32,7 @@ extension EncodePlan {
 
   /// The run that writes the `file` of each of the source's subtitles into `directory`.
   public func subtitlesCommand(_ tools: MediaTools, input: String, directory: String) -> ProcessCommand {
-    let outputs = source.subtitles.flatMap { ["-map", "0:\($0.index)", "-f", "webvtt", $0.file] }
+    let outputs = source.subtitles.flatMap { ["-map", "0:\($0.index)"] + $0.outputOptions + [$0.file] }
     return tools.command(
       tools.quietFFmpeg + ["-max_error_rate", "1"] + tools.input(input) + outputs, clip: input,
       directory: directory, cpuSeconds: budgetSeconds)

@@ -50,7 +50,11 @@ public struct SubtitleSource: Hashable, Sendable {
   let index: Int
   public let track: SubtitleTrack
   /// Into which `EncodePlan.subtitlesCommand` writes them.
-  public var file: String { "s\(index).vtt" }
+  public var file: String { "s\(index).txt" }
+  /// The format that they are copied in. Nil for those that are converted to SubRip.
+  private let ownFormat: String?
+  /// ffmpeg's WebVTT encoder does not escape text, so `SubtitleFile` does that conversion.
+  var outputOptions: [String] { ["-c:s", ownFormat == nil ? "srt" : "copy", "-f", ownFormat ?? "srt"] }
 
   /// Nil where they are no text.
   init?(ffprobe stream: JSON) {
@@ -60,7 +64,9 @@ public struct SubtitleSource: Hashable, Sendable {
       let track = SubtitleTrack(language: stream["tags"]?["language"]?.string ?? "", kind: kind)
         ?? SubtitleTrack(language: "und", kind: kind)
     else { return nil }
-    (self.index, self.track) = (index, track)
+    self.index = index
+    self.track = track
+    ownFormat = ["subrip": "srt", "ass": "ass", "webvtt": "webvtt"][stream["codec_name"]?.string ?? ""]
   }
 }
 

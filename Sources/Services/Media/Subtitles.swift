@@ -13,12 +13,6 @@ public struct SubtitleTrack: Hashable, Sendable {
 
   /// The limit for a file as it is sent, and as WebVTT.
   public static let maxBytes = 2 << 20
-  /// Windows' code pages by language; the others had 1252.
-  private static let codePages = [
-    (1250, "bs cs hr hu pl ro sk sl sq"), (1251, "be bg mk ru uk"), (1253, "el"), (1254, "tr"), (1255, "he"),
-    (1256, "ar fa ur"), (1257, "et lt lv"), (1258, "vi"), (874, "th"), (932, "ja"), (950, "zh-tw zh-hk zh-hant"),
-    (936, "zh"), (949, "ko"),
-  ]
 
   /// BCP 47, in lower case.
   public let language: String
@@ -40,20 +34,6 @@ public struct SubtitleTrack: Hashable, Sendable {
     let parts = name.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let kind = parts.count == 2 ? Kind(rawValue: parts[1]) : .full else { return nil }
     self.init(language: parts[0], kind: kind)
-  }
-
-  /// From SubRip, ASS or WebVTT to WebVTT. A file that is not Unicode is read in its language's code page.
-  public func conversion(of file: [UInt8]) -> Conversion {
-    let isUnicode =
-      file.starts(with: [0xFF, 0xFE]) || file.starts(with: [0xFE, 0xFF])
-      || String(validating: file, as: UTF8.self) != nil
-    return Conversion(
-      formats: "srt,ass,webvtt", inputOptions: ["-xerror"] + (isUnicode ? [] : ["-sub_charenc", "CP\(codePage)"]),
-      outputs: [(["-map", "0:s:0", "-f", "webvtt"], "output")], maxOutputBytes: Self.maxBytes)
-  }
-
-  private var codePage: Int {
-    Self.codePages.first { $0.1.split(separator: " ").contains { "\(language)-".hasPrefix("\($0)-") } }?.0 ?? 1252
   }
 }
 

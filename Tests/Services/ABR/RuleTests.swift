@@ -32,15 +32,15 @@ import Testing
   @Test func aViewingIsReckonedAsByHand() throws {
     // 95 kB/s: the first segment's wait does not count, and the second takes 1.58 s and a round trip.
     let viewing = Viewing(
-      rates: Self.rates, segments: Self.segments(2), over: try #require(Trace("0 9\n1 0.8")), by: .reference)
+      rates: Self.rates, segments: Self.segments(2), over: try Trace("0 9\n1 0.8"), by: .reference)
     #expect(viewing.kbps == 300 && viewing.stallSeconds == 0 && abs(viewing.quality - (0.3 - 0.45)) < 1e-9)
     let starved = Viewing(
-      rates: Self.rates, segments: Self.segments(2), over: try #require(Trace("0 9\n1 0.2")), by: .reference)
+      rates: Self.rates, segments: Self.segments(2), over: try Trace("0 9\n1 0.2"), by: .reference)
     #expect(abs(starved.stallSeconds - (150_000 / 23_750.0 + 0.08 - 4)) < 1e-9)
   }
 
   @Test func thePlayersRuleBeatsTheReferenceOnALinkThatChanges() throws {
-    let trace = try #require(Trace("0 0\n30 3\n50 0.8\n90 2\n100 0.4"))
+    let trace = try Trace("0 0\n30 3\n50 0.8\n90 2\n100 0.4")
     let quality = [Rule.marquee, .reference, .bola].map {
       Viewing(rates: Self.rates, segments: Self.segments(48), over: trace, by: $0).quality
     }
@@ -48,5 +48,5 @@ import Testing
   }
 
   @Test(arguments: ["", "0 1", "0 1\n1 0", "1 1\n0 1", "0 1\n1 nan", "0 1\n1 x", "0 1\n1 1 1", "0 1\n1e-9 1"])
-  func aTraceThatWouldNeverEndIsRefused(text: String) { #expect(Trace(text) == nil) }
+  func aTraceThatWouldNeverEndIsRefused(text: String) { #expect(throws: TraceFailure.self) { try Trace(text) } }
 }

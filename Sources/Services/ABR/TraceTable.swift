@@ -1,0 +1,133 @@
+// Reads the numbers of a network trace, as loggers and spreadsheets write them.
+
+/// Why a file is not a trace or a list of segment sizes.
+public struct TraceFailure: Error, Equatable, CustomStringConvertible {
+  public let description: String
+
+  init(line: Int?, _ message: String) { description = line.map { "line \($0): \(message)" } ?? message }
+}
+
+/// A line that is not blank.
+struct TableLine {
+  private static let separators: [Character] = [";", "\t", "|", " ", ","]
+
+  let number: Int
+  /// Without `#`, and without a comment at its end.
+  let text: Substring
+  let isComment: Bool
+
+  static func all(in text: String) -> [TableLine] {
+    text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated().compactMap { index, line in
+      let isComment = line.first { !$0.isWhitespace } == "#"
+      let content = isComment ? line.drop { $0 == "#" || $0.isWhitespace } : line.prefix { $0 != "#" }
+      let isBlank = content.allSatisfy { $0.isWhitespace || $0 == "\"" || separators.contains($0) }
+      return isBlank ? nil : TableLine(number: index + 1, text: content, isComment: isComment)
+    }
+  }
+
+  /// The separator that splits the line into the most numbers.
+  var separator: Character {
+    func count(_ separator: Character) -> Int { cells(separator).count { Self.number($0) != nil } }
+    // In `0, 1.5` the space is only padding, and in `0,5 1,5` the commas are decimal marks.
+    if text.contains(", ") || text.contains(" ,"), !text.contains(where: { ";\t|".contains($0) }) { return "," }
+    return Self.separators.first { count($0) >= 2 } ?? Self.separators.first { cells($0).count >= 2 } ?? " "
+  }
+
+  /// Whether it is a row of data. A title such as `Trip 3 of 12` is not.
+  var hasNumbers: Bool {
+    let cells = cells(separator)
+    let count = cells.count { Self.number($0) != nil }
+    return !isComment && count >= 2 && (separator != " " || count == cells.count)
+  }
+
+  /// Without quotes and padding, and without empty cells at the end. A space stands for any run of white space.
+  func cells(_ separator: Character) -> [Substring] {
+    var isQuoted = false
+    let isSpaced = separator == " "
+    let parts = text.split(omittingEmptySubsequences: isSpaced) { character in
+      if character == "\"" { isQuoted.toggle() }
+      return !isQuoted && (isSpaced ? character.isWhitespace : character == separator)
+    }
+    var cells = parts.map { part in
+      var cell = part.drop { $0.isWhitespace || $0 == "\"" }
+      while let last = cell.last, last.isWhitespace || last == "\"" { cell.removeLast() }
+      return cell
+    }
+    while cells.last?.isEmpty == true { cells.removeLast() }
+    return cells
+  }
+
+  /// With a decimal point or a decimal comma.
+  static func number(_ cell: Substring) -> Double? {
+    guard cell.utf8.allSatisfy({ "0123456789.,+-eE".utf8.contains($0) }) else { return nil }
+    return Double(String(cell.map { $0 == "," ? "." : $0 }))
+  }
+
+  /// Whether the mark in a number could separate thousands, as in `1,234`.
+  static func mayBeGrouped(_ cell: Substring) -> Bool {
+    let groups = cell.split { $0 == "," || $0 == "." }
+    return groups.count == 2 && groups[0].count <= 3 && groups[0].first != "0" && groups[1].count == 3
+  }
+}
+
+/// Two columns, time and rate, or more under a header that names these two. Titles may precede them.
+struct TraceTable {
+  struct Sample {
+    let line: Int
+    let seconds: Double
+    /// Mbit/s.
+    let megabits: Double
+  }
+
+  private static let maxHeadLines = 100
+
+  private let rows: [(line: Int, cells: [Substring])]
+  private let columns: TraceColumns
+
+  init(_ text: String) throws(TraceFailure) {
+    let lines = TableLine.all(in: text)
+    guard let first = lines.prefix(Self.maxHeadLines).firstIndex(where: \.hasNumbers) else {
+      throw TraceFailure(line: lines.first?.number, "expected lines with a time in seconds and a rate in Mbit/s")
+    }
+    let separator = lines[first].separator
+    let head = lines[..<first]
+    // A damaged first row is not a header.
+    if let last = head.last(where: { !$0.isComment }), last.text.contains(where: \.isNumber),
+      last.cells(separator).first.flatMap(TableLine.number) != nil || last.text.count(where: \.isLetter) < 4
+    {
+      throw TraceFailure(line: last.number, "expected a time and a rate, not \"\(last.text.prefix(40))\"")
+    }
+    rows = lines[first...].filter { !$0.isComment }.map { ($0.number, $0.cells(separator)) }
+    columns = try TraceColumns(head: head, separator: separator, firstRow: rows[0].cells, line: rows[0].line)
+  }
+
+  func samples() throws(TraceFailure) -> [Sample] {
+    let times = try values(columns.time)
+    let rates = try values(columns.rate)
+    return rows.indices.map { Sample(line: rows[$0].line, seconds: times[$0], megabits: rates[$0]) }
+  }
+
+  private func values(_ column: TraceColumns.Column) throws(TraceFailure) -> [Double] {
+    var values: [Double] = []
+    var marked: [(line: Int, cell: Substring)] = []
+    for (line, cells) in rows {
+      guard cells.count <= columns.count else {
+        throw TraceFailure(line: line, "expected \(columns.count) columns, not \(cells.count)")
+      }
+      let cell = column.index < cells.count ? cells[column.index] : ""
+      guard let value = TableLine.number(cell) else {
+        throw TraceFailure(line: line, "the \(column.name) must be a number, not \"\(cell.prefix(40))\"")
+      }
+      values.append(value * column.scale)
+      if cell.contains(",") || cell.contains(".") { marked.append((line, cell)) }
+    }
+    let commas = marked.filter { $0.cell.contains(",") }
+    // Small units make thousands likely, and so do decimal points in other rows.
+    let isDoubtful =
+      commas.count < marked.count || (column.scale < 0.01 && commas.allSatisfy { TableLine.mayBeGrouped($0.cell) })
+    if isDoubtful, let (line, cell) = commas.first(where: { TableLine.mayBeGrouped($0.cell) }) {
+      throw TraceFailure(line: line, "\(cell) is ambiguous; write numbers without thousands separators")
+    }
+    return values
+  }
+}

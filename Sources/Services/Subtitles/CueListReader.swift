@@ -1,0 +1,103 @@
+// Reads SubRip and WebVTT. Cues are found by their timing lines, not by blank lines and numbers, which real files often
+// lack or have too many of. A timing line that cannot be read is an error, so that no cue is lost silently.
+
+struct CueListReader {
+  private static let arrowParts = ["-", "–", "—", " ", "\t", "\u{A0}"]
+  private static let settingNames = ["line", "position", "size", "align", "vertical"]
+  private static let blockNames = ["NOTE", "STYLE", "REGION", "WEBVTT"]
+
+  private let isWebVTT: Bool
+  private var cues: [Cue] = []
+  /// The lines since the last timing line.
+  private var pending: [Line] = []
+  /// Whether the first cue has a number.
+  private var isNumbered = false
+
+  private init(isWebVTT: Bool) { self.isWebVTT = isWebVTT }
+
+  static func cues(_ lines: [Line]) throws(SubtitleFailure) -> [Cue] {
+    var reader = CueListReader(isWebVTT: lines.first { !$0.isBlank }?.bytes.starts(with: "WEBVTT".utf8) == true)
+    var isInComment = false
+    for line in lines {
+      if let cue = timing(line.bytes) {
+        reader.removeIdentifier()
+        reader.finishCue()
+        reader.cues.append(cue)
+        isInComment = false
+        continue
+      }
+      isInComment = !line.isBlank && (isInComment || reader.startsComment(line))
+      if isInComment { continue }
+      guard !reader.isMeantAsTiming(line) else {
+        throw SubtitleFailure(
+          line, "has no valid times: \"\(line.bytes.text.prefix(60))\"; write them as 00:01:02,500 --> 00:01:04,000")
+      }
+      reader.pending.append(line)
+    }
+    reader.finishCue()
+    return reader.cues
+  }
+
+  private static func timing(_ line: Bytes) -> Cue? {
+    var rest = line
+    guard let first = rest.first, first.isDigit || first == UInt8(ascii: "-"), let start = CueTime.take(from: &rest)
+    else { return nil }
+    while rest.skip(anyOf: arrowParts) {}
+    guard rest.skip(anyOf: [">", "&gt;", "→"]), let end = CueTime.take(from: &rest) else { return nil }
+    _ = rest.skip("\u{A0}")
+    let words = rest.split(whereSeparator: \.isSpace)
+    // What follows the times must be settings or SubRip's coordinates. Dialogue there would be lost.
+    guard rest.first?.isSpace != false, words.allSatisfy({ $0.contains(UInt8(ascii: ":")) }) else { return nil }
+    return Cue(start: start, end: end, settings: words.filter(isSetting).map { " " + $0.text }.joined())
+  }
+
+  private static func isSetting(_ word: Bytes) -> Bool {
+    var value = word
+    let name = value.take(while: \.isLetter).text
+    return settingNames.contains(name) && value.skip(":") && !value.isEmpty
+      && value.allSatisfy { $0.isLetter || $0.isDigit || "%.,-".utf8.contains($0) }
+  }
+
+  /// Whether the line opens a block of WebVTT that is not a cue.
+  private func startsComment(_ line: Line) -> Bool {
+    guard isWebVTT, pending.last?.isBlank ?? cues.isEmpty else { return false }
+    return Self.blockNames.contains(line.bytes.prefix { !$0.isSpace }.text)
+  }
+
+  private func isMeantAsTiming(_ line: Line) -> Bool {
+    let colons = line.bytes.count { $0 == UInt8(ascii: ":") }
+    let digits = line.bytes.count(where: \.isDigit)
+    let hasArrow = line.bytes.indices.contains { line.bytes[$0...].starts(with: "-->".utf8) }
+    if hasArrow, digits >= 10 { return true }
+    let startsCue = pending.last.map { $0.isBlank || $0.isNumber } ?? cues.isEmpty
+    guard startsCue, line.bytes.first?.isDigit == true else { return false }
+    return hasArrow || (colons >= 2 && digits >= 8 && (!cues.isEmpty || pending.last?.isNumber == true))
+  }
+
+  /// Removes the next cue's number or name from the end of the pending lines, but not a number that is dialogue.
+  private mutating func removeIdentifier() {
+    guard let index = pending.lastIndex(where: { !$0.isBlank }) else { return }
+    if cues.isEmpty { isNumbered = pending[index].isNumber }
+    let touchesTiming = index == pending.count - 1
+    let followsBlank = index > 0 && pending[index - 1].isBlank
+    let followsText = pending[..<index].contains { !$0.isBlank }
+    let isIdentifier =
+      if pending[index].isNumber, isNumbered {
+        touchesTiming || (followsBlank && followsText)
+      } else {
+        (isWebVTT || pending[index].isNumber) && touchesTiming && followsBlank
+      }
+    if isIdentifier { pending.remove(at: index) }
+  }
+
+  private mutating func finishCue() {
+    defer { pending = [] }
+    guard !cues.isEmpty else { return }
+    var text = CueText()
+    for line in pending {
+      text.append(markup: line.bytes, isWebVTT: isWebVTT)
+      text.breakLine()
+    }
+    cues[cues.count - 1].text = text.finish()
+  }
+}

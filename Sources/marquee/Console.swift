@@ -1,0 +1,91 @@
+// The one place that writes to standard output and standard error. Control characters in titles, file names and other
+// data are escaped here, so no caller has to.
+
+import Glibc
+import Text
+
+/// Text that is safe for a terminal. Only a string literal can hold an escape sequence; what it interpolates is data.
+struct TerminalText: ExpressibleByStringInterpolation {
+  struct StringInterpolation: StringInterpolationProtocol {
+    fileprivate var safe = ""
+
+    init(literalCapacity: Int, interpolationCount: Int) {}
+    mutating func appendLiteral(_ literal: StaticString) { safe += literal.description }
+    mutating func appendInterpolation(_ value: some Any) { safe += String(describing: value).escapingControls }
+  }
+
+  let safe: String
+
+  init(_ data: String) { safe = data.escapingControls }
+  init(stringLiteral literal: StaticString) { safe = literal.description }
+  init(stringInterpolation: StringInterpolation) { safe = stringInterpolation.safe }
+}
+
+/// Replaces the standard library's `print` in this module.
+func print(_ item: Any = "", terminator: String = "\n") {
+  Console.out(String(describing: item) + terminator)
+}
+
+enum Console {
+  /// Whether standard output is a terminal: progress is redrawn there, and printed line by line elsewhere.
+  static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
+  static var isErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
+
+  /// Writes at once, without waiting for a line end.
+  static func out(_ text: TerminalText) { put(text, to: STDOUT_FILENO) }
+  static func error(_ text: TerminalText) { put(text, to: STDERR_FILENO) }
+
+  // A literal must go to the functions above, although its default type is `String`.
+  @_disfavoredOverload static func out(_ data: String) { out(TerminalText(data)) }
+  @_disfavoredOverload static func error(_ data: String) { error(TerminalText(data)) }
+
+  /// Sends to standard error what `body` writes to standard output.
+  static func divertingOutput<Value>(_ body: () throws -> Value) rethrows -> Value {
+    let output = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)
+    dup2(STDERR_FILENO, STDOUT_FILENO)
+    defer {
+      dup2(output, STDOUT_FILENO)
+      close(output)
+    }
+    return try body()
+  }
+
+  /// The first line of standard input, without its end; not shown where it is typed. Nil where it is too long.
+  static func secretLine(prompt: String, maxBytes: Int) -> [UInt8]? {
+    var before = termios()
+    let isTyped = unsafe tcgetattr(STDIN_FILENO, &before) == 0
+    if isTyped {
+      error(prompt)
+      var silent = before
+      silent.c_lflag &= ~tcflag_t(ECHO)
+      unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent)
+    }
+    defer {
+      if isTyped {
+        unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &before)
+        error("\n")
+      }
+    }
+    var line: [UInt8] = []
+    var byte: UInt8 = 0
+    while unsafe read(STDIN_FILENO, &byte, 1) == 1, byte != 0x0A {
+      line.append(byte)
+      if line.count > maxBytes { return nil }
+    }
+    if line.last == 0x0D { line.removeLast() }
+    return line
+  }
+
+  private static func put(_ text: TerminalText, to descriptor: Int32) {
+    let bytes = Array(text.safe.utf8)
+    var written = 0
+    while written < bytes.count {
+      let count = unsafe bytes.withUnsafeBytes { buffer in
+        unsafe Glibc.write(descriptor, buffer.baseAddress.map { unsafe $0 + written }, buffer.count - written)
+      }
+      if count < 0, errno == EINTR { continue }
+      guard count > 0 else { return }
+      written += count
+    }
+  }
+}

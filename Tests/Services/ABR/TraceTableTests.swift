@@ -1,0 +1,38 @@
+// Traces as loggers and spreadsheets write them.
+
+import Testing
+
+@testable import ABR
+
+@Suite struct TraceTableTests {
+  @Test(arguments: [
+    "0 1\n2.5 1.25", "0,1\r\n2.5,1.25\r\n", "0, 1\n2.5, 1.25", "0;1\n2,5;1,25\n;\n", "0\t1\r2,5\t1,25", "0 1\n2,5 1,25",
+    "\"0\",\"1\"\n\"2,5\",\"1,25\"", "Trip 3 of 12\n45 min ride\n\n0 1\n  \n# tunnel\n2.5 1.25 # out",
+    "sep=;\nZeit;Rate\n0;1;\n2,5;1,25;", "time (ms) rate (kbit/s)\n0 1000\n2500 1250",
+    "timeMs,bps\n0,1e6\n2500,1250000",
+    "# time_ms kB/s\n0 125\n2500 156.25", "time,rate\nms,kbps\n0,1000\n2500,1250", ",0,1\n,2.5,1.25",
+    "Mbps,cell,time\n1,a,0\n1.25,b,2.5", "time in ms rate in kbps\n0 1000\n2500 1250",
+  ])
+  func everyFormGivesTheSameSamples(text: String) throws {
+    let values = try TraceTable(text).samples().flatMap { [$0.seconds, $0.megabits] }
+    #expect(values.map { ($0 * 1e6).rounded() / 1e6 } == [0, 1, 2.5, 1.25])
+  }
+
+  @Test(arguments: [
+    ("0 1\n\n5 x1", "line 3: the rate must be a number"), ("0 x1\n5 1\n9 1", "line 1: expected a time"),
+    ("0 1\n5 1\n4 1", "line 3: times must increase"), ("0,1\n5,1,25", "line 2: expected 2 columns"),
+    ("0,0,1,25\n5,0,1,25", "line 1: found 4 columns"), ("s;kbps\n0;900\n5;1,250", "line 3: 1,250 is ambiguous"),
+    ("0 1.5\n5 1,250", "line 2: 1,250 is ambiguous"), ("0,1\n5,", "line 2: the rate must be a number"),
+  ])
+  func aBadLineIsNamed(text: String, message: String) {
+    let failure = #expect(throws: TraceFailure.self) { try Trace(text) }
+    #expect(failure?.description.hasPrefix(message) == true)
+  }
+
+  @Test func segmentSizesAreWholeNumbers() throws {
+    #expect(try SegmentSizes("bytes\r\n100\r\n\"200\"\r\n\r\n300 400").bytes == [100, 200, 300, 400])
+    for text in ["1\n450.000", "1\n450,000", "x1\n2", "1\n0"] {
+      #expect(throws: TraceFailure.self) { try SegmentSizes(text) }
+    }
+  }
+}
