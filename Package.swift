@@ -70,6 +70,7 @@ let rooms: [Room] =
       Room(name: "Codec", imports: ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
       Room(name: "XML", imports: ["CExpat"]),
       Room(name: "Text", imports: ["CUchardet"]),
+      Room(name: "Records", imports: ["Base", "Text", "CCSV", "CExpat", "CZip"]),
       Room(name: "Loop", imports: ["Base", "World", "CUV", "CCurl", "COpenSSL"]),
     ])
   + floor(
@@ -176,6 +177,7 @@ let rooms: [Room] =
       Room(
         name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+      Room(name: "CatalogFiles", imports: ["Base", "Records", "Data", "Titles", "Web", "Catalog"]),
       Room(
         name: "Lists", imports: ["Base", "World", "Query", "Titles", "Web"],
         tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
@@ -220,7 +222,7 @@ let rooms: [Room] =
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
         "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py", "showcase.py",
-        "bars.py", "bulk_data.py", "dropping.py", "repair.py", "soak.py", "soak_plot.py",
+        "bars.py", "bulk_data.py", "dropping.py", "repair.py", "soak.py", "soak_plot.py", "catalog_scale.py",
       ]),
     Room(
       name: "Simulator",
@@ -236,7 +238,7 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -253,6 +255,8 @@ let libraries: [Target] = [
   .systemLibrary(
     name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
   .systemLibrary(name: "CUchardet", path: "Sources/Libraries/CUchardet", providers: [.apt(["libuchardet-dev"])]),
+  .systemLibrary(name: "CCSV", path: "Sources/Libraries/CCSV", providers: [.apt(["libcsv-dev"])]),
+  .systemLibrary(name: "CZip", path: "Sources/Libraries/CZip", providers: [.apt(["libzip-dev"])]),
   .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CCommit", path: "Sources/Libraries/CCommit"),

@@ -1,5 +1,6 @@
 """The catalogue on real nodes: titles are imported while nodes die, every node finds all of them, and the last one goes on."""
 import json
+import re
 import subprocess
 import time
 
@@ -50,6 +51,47 @@ def test_a_catalogue_is_imported_while_nodes_die(directory):
             lambda: (answer := search(3, device, profile, "q=zanzibar"))[0] == 200 and answer, 30, "the last node answers")
         expect(headers["Consistency"].startswith("one"), f"it says that it is {headers['Consistency']}")
         expect(json.loads(body)["titles"][0]["title"] == "Zanzibar", f"it finds {body}")
+
+
+def test_a_spreadsheet_is_checked_imported_and_exported(directory):
+    file = directory / "films.csv"
+    rows = [
+        "Autumn catalogue;;;;", "ID;Title;Year;Genres;Remarks", "ete;\"Été; à Zürich\";1931;Drama, War;seen",
+        "sum;=1+1;1958;;", *(f"bad-{number};Bad;soon;;" for number in range(50)),
+    ]
+    file.write_bytes("\r\n".join(rows).encode("cp1252"))
+    with running_cluster(directory) as cluster:
+        node = ["--node", address(1), "--secret-file", cluster.directory / "token-secret"]
+        cluster.marquee("schema", "apply", *node)
+
+        def exported():
+            return {title["video_id"]: title for title in json.loads(cluster.marquee("export", "--json", *node))["titles"]}
+
+        checked = cluster.run("import", file, "--dry-run", *node)
+        assert re.search(r"Year +release_year +1931\n", checked.stdout) and "2 titles would be" in checked.stdout, checked
+        assert cluster.run("import", "--jellyfin", directory, "--dry-run", *node).returncode == 64
+        assert exported() == {}
+
+        done = cluster.run("import", file, *node)
+        assert (done.returncode, done.stdout) == (1, "2 titles were imported; 50 lines were refused\n"), done
+        assert done.stderr.count("Remarks") == 1 and done.stderr.count("error:") == 1, done
+        assert "films.csv:5: " in done.stderr and "50 times" in done.stderr, done
+        assert exported()["ete"]["title"] == "Été; à Zürich" and exported()["ete"]["genres"] == ["Drama", "War"]
+
+        # Only a node knows that an episode belongs to another series. Its refusal names the file's line.
+        episodes = [{"season_number": 1, "episode_number": 1, "episode_id": "pilot", "title": "Pilot \x9b"}]
+        series = [json.dumps({"id": name, "title": name, "type": "series", "episodes": episodes}) for name in "ab"]
+        (directory / "series.json").write_text("[\n\n" + ",\n".join(series) + "]")
+        done = cluster.run("import", directory / "series.json", "--json", *node)
+        assert [problem["line"] for problem in json.loads(done.stdout)["problems"]] == [4], done
+
+        before = exported()
+        table = cluster.marquee("export", "--format", "csv", *node)
+        assert "\"'=1+1\"" in table and "\x9b" not in table
+        for name in before:
+            cluster.marquee("title", "edit", name, "--title", "Changed", *node)
+        cluster.marquee("import", "/dev/stdin", *node, typed=table)
+        assert exported() == before
 
 
 def rebuilds(cluster, device, profile):

@@ -1,7 +1,7 @@
 // `marquee title` and `marquee import`: what content teams do to the catalogue.
 
 import Base
-import Glibc
+import CatalogFiles
 import World
 
 extension Command {
@@ -28,8 +28,8 @@ extension Command {
           "New playbacks are denied, but active streams continue. To end those too, use `marquee licence take-down`."
       ) { try edit($0, adding: [JSON.Member("state", "withdrawn")]) },
       .remote(
-        ["import"], "Imports titles from an NDJSON file or a Jellyfin library.", positions: ["[FILE]"],
-        options: [
+        ["import"], "Imports titles from a catalogue file or a Jellyfin library.", positions: ["[FILE]"],
+        options: CatalogImport.options + [
           OptionRule(
             name: "--jellyfin", value: "DIR",
             help: "A library of films and series with NFO files, artwork and subtitles."),
@@ -37,16 +37,21 @@ extension Command {
             name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
         ],
         notes:
-          "FILE has one JSON object per line, with the fields that `marquee title show` prints; video_id and title"
-          + " are required. It replaces existing titles. A library import adds what is missing and queues new or"
-          + " changed videos for encoding. Both are safe to run again.",
+          "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
+          + " `marquee title show` prints, or common names such as id and year; video_id and title are required. It"
+          + " replaces existing titles. A library import adds what is missing and queues new or changed videos for"
+          + " encoding. Both are safe to run again.",
         importTitles),
     ] + archiveCommands
   }
 
   private static var archiveCommands: [Command] {
     [
-      .remote(["export"], "Prints all titles as NDJSON, in the format that import reads.", exportTitles),
+      .remote(
+        ["export"], "Prints all titles, in a format that import reads.",
+        options: [OptionRule(name: "--format", value: "FORMAT", help: "Either ndjson (default) or csv.")],
+        notes: "In CSV, text that a spreadsheet would run as a formula starts with an apostrophe. Import removes it.",
+        exportTitles),
       .remote(["title", "versions"], "Lists a title's versions with their time and editor.", positions: ["VIDEO_ID"]) {
         arguments in
         let history = try title(.get, arguments, at: "/versions")
@@ -74,16 +79,24 @@ extension Command {
   }
 
   private static func exportTitles(_ arguments: Arguments) throws -> CommandResult {
-    let client = try APIClient(arguments)
     let isOneDocument = arguments.has(OptionRule.json.name)
+    let format = arguments.text("--format")
+    guard [nil, "ndjson", "csv"].contains(format) else { throw UsageFailure(message: "--format must be ndjson or csv") }
+    guard format == nil || !isOneDocument else { throw UsageFailure(message: "pass either --format or --json") }
+    let client = try APIClient(arguments)
     return try RealLoop.run { world in
       var titles: [JSON] = []
       var query: String? = ""
       while let next = query {
         let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
         let page = try await client.sendRetrying(request, "the titles", world: world)
+        if format == "csv", next.isEmpty { print(CatalogCSV.header) }
         for title in page["titles"]?.array ?? [] {
-          if isOneDocument { titles.append(title) } else { print(title.text.escapingControls) }
+          if isOneDocument {
+            titles.append(title)
+          } else {
+            print(format == "csv" ? CatalogCSV.row(title) : title.text.escapingControls)
+          }
         }
         query = page["next_cursor"]?.string.map { "?cursor=\($0)" }
       }
@@ -93,8 +106,12 @@ extension Command {
 
   private static func importTitles(_ arguments: Arguments) throws -> CommandResult {
     switch (arguments.words.first, arguments.text("--jellyfin")) {
-    case (.some, nil): return try ImportCommand(arguments).run()
-    case (nil, let folder?): return try LibraryImport.run(folder, arguments)
+    case (.some, nil): return try CatalogImport(arguments).run()
+    case (nil, let folder?):
+      if let option = CatalogImport.options.first(where: { arguments.has($0.name) }) {
+        throw UsageFailure(message: "\(option.name) applies to FILE, not to --jellyfin")
+      }
+      return try LibraryImport.run(folder, arguments)
     default: throw UsageFailure(message: "pass either FILE or --jellyfin DIR")
     }
   }
@@ -153,58 +170,5 @@ extension Command {
     let names = Set(changes.map(\.key))
     _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
     return changed(arguments, outcome: known.isEmpty ? "added" : "changed")
-  }
-}
-
-/// Sends a file's lines in pieces, and a piece again where its node dies.
-private struct ImportCommand {
-  private static let pieceBytes = 1 << 20
-  private static let maxFileBytes = 1 << 30
-
-  private let path: String
-  private let client: APIClient
-
-  init(_ arguments: Arguments) throws {
-    path = arguments.words[0]
-    client = try APIClient(arguments)
-  }
-
-  func run() throws -> CommandResult {
-    let bytes = try Files.read(path, maxBytes: Self.maxFileBytes)
-    var (start, lines, imported, refused) = (0, 0, 0, 0)
-    var problems: [JSON] = []
-    while start < bytes.count {
-      // A piece ends where a line does.
-      let least = min(start + Self.pieceBytes, bytes.count)
-      let end = bytes[least...].firstIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? bytes.count
-      let piece = Array(bytes[start..<end])
-      let report = try send(piece)
-      imported += Int(report["imported"]?.integer ?? 0)
-      refused += Int(report["refused"]?.integer ?? 0)
-      for problem in report["problems"]?.array ?? [] {
-        let line = lines + Int(problem["line"]?.integer ?? 0)
-        let why = problem["why"]?.string ?? ""
-        Console.error("\(path):\(line): \(why)\n".escapingControls)
-        problems.append(.object(["line": .count(line), "why": .string(why)]))
-      }
-      lines += piece.count { $0 == UInt8(ascii: "\n") }
-      start = end
-      if isatty(STDERR_FILENO) == 1 { Console.error("\r\(start * 100 / bytes.count)%  \(imported) titles") }
-    }
-    if isatty(STDERR_FILENO) == 1 { Console.error("\n") }
-    return CommandResult(
-      .object(["imported": .count(imported), "refused": .count(refused), "problems": .array(problems)]),
-      "\(imported) titles were imported" + (refused > 0 ? "; \(refused) lines were refused" : ""),
-      status: refused > 0 ? 1 : 0)
-  }
-
-  private func send(_ piece: [UInt8]) throws -> JSON {
-    try RealLoop.run { world in
-      let request = FetchRequest(
-        .post, client.url("/api/v1/catalog/import"),
-        headers: client.headers(world, type: "application/x-ndjson"), body: .bytes(piece), timeout: .seconds(120))
-      // What was taken is taken again: nothing is there twice.
-      return try await client.sendRetrying(request, "the titles", world: world)
-    }
   }
 }

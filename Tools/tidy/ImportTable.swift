@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet",
+  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -55,6 +55,7 @@ let importTable: [RoomRule] =
       RoomRule("Codec", ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
       RoomRule("XML", ["CExpat"]),
       RoomRule("Text", ["CUchardet"]),
+      RoomRule("Records", ["Base", "Text", "CCSV", "CExpat", "CZip"], system: ["Glibc"]),
       RoomRule("Loop", ["Base", "World", "CUV", "CCurl", "COpenSSL"], system: ["Glibc", "Synchronization"]),
     ])
   + floor(
@@ -125,6 +126,7 @@ let importTable: [RoomRule] =
       RoomRule("Pages", ["Base", "CSite", "CZ", "HTTP", "Web"]),
       RoomRule("Recommend", ["Base", "Codec"], system: ["Glibc"]),
       RoomRule("Catalog", ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"]),
+      RoomRule("CatalogFiles", ["Base", "Records", "Data", "Titles", "Web", "Catalog"]),
       RoomRule("Lists", ["Base", "World", "Query", "Titles", "Web"]),
       RoomRule("Events", ["Base", "World", "Codec", "Crypto", "Query", "Titles", "Web"], system: ["Glibc"]),
       RoomRule("Training", ["Base", "World", "Query", "Recommend", "Titles", "Web"]),
@@ -164,7 +166,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -57,8 +57,13 @@ extension Title {
     }
   }
 
+  /// A line of an import. Unknown fields are refused.
+  public init(importing json: JSON) throws(Problem) {
+    try self.init(RequestValue(json).object(of: Self.fields.map(\.name)))
+  }
+
   /// What is asked of new titles besides. Those in the store are read without it.
-  func checkNames() throws(Problem) {
+  public func checkNames() throws(Problem) {
     // Swift takes two spellings of é for one text, the store does not; and paths have words of their own.
     for id in [id] + episodes.map(\.id)
     where !id.allSatisfy({ $0.isASCII && $0 != "/" && $0 != "\\" }) || [".", "..", "changes", "import"].contains(id) {

@@ -107,6 +107,6 @@ struct TitleImport {
     // Editors on Windows begin a file with a byte order mark.
     let text = Array(line.dropFirst(line.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
     do { json = try JSON(parsing: text) } catch { throw .badRequest("The line is not JSON: \(error).") }
-    return (try Title(RequestValue(json).object(of: Title.fields.map(\.name))), json["state"]?.string != nil)
+    return (try Title(importing: json), json["state"]?.string != nil)
   }
 }

@@ -1,0 +1,200 @@
+// JSON records in the layouts that exports have: one object a line, an array, an array inside an object, or indented
+// objects one after another. This file only finds where each record ends; Base's parser reads it.
+
+import Base
+
+struct JSONRecords {
+  private static let openBrace = UInt8(ascii: "{")
+  private static let closeBrace = UInt8(ascii: "}")
+  private static let openBracket = UInt8(ascii: "[")
+  private static let closeBracket = UInt8(ascii: "]")
+  private static let quote = UInt8(ascii: "\"")
+  private static let comma = UInt8(ascii: ",")
+  private static let tooLong = "is longer than the limit of \(Limits.text(Limits.objectBytes))."
+
+  let stream: TextStream
+  let layout: RecordLayout
+  let warnings: Findings
+
+  /// Whether the text is JSON, even if its first lines are damaged.
+  static func recognizes(_ head: [UInt8]) -> Bool {
+    let lines = firstLines(head).map { $0.lazy.filter { $0 > 0x20 }.prefix(2) }.map(Array.init)
+    let starts = ["{", "{}", "[", "[]", "[{", "[["].map { Array($0.utf8) }
+    return lines.first.map(starts.contains) == true || lines.contains([openBrace, quote])
+  }
+
+  /// - Returns: the format's name.
+  func read(_ each: (Record) throws -> Void) throws -> String {
+    let lines = Self.firstLines(stream.head)
+    let probe = JSONRecords(stream: try TextStream(stream.head, encoding: "UTF-8"), layout: layout, warnings: warnings)
+    let isWrapped = probe.startsWithWrapper()
+    let first = lines.first?.filter { $0 > 0x20 } ?? []
+    let isIndented = !first.suffix(2).contains(Self.closeBrace) && lines.count > 1 && lines[1].first != Self.openBrace
+    guard isWrapped || first.first == Self.openBracket || (first.first == Self.openBrace && isIndented) else {
+      try readLines(each)
+      return "JSON Lines"
+    }
+    while let byte = try nextToken() {
+      if byte == Self.openBracket {
+        try readArray(each)
+      } else if byte == Self.openBrace, isWrapped {
+        try readWrapper(each)
+      } else {
+        try readRecord(each)
+      }
+    }
+    return "JSON"
+  }
+
+  private static func firstLines(_ head: [UInt8]) -> [ArraySlice<UInt8>] {
+    Array(head.split(separator: 0x0A, maxSplits: Limits.headRows).filter { !isIgnored($0) }.prefix(5))
+  }
+
+  /// Blank lines, comments and Markdown's code fences.
+  private static func isIgnored(_ line: ArraySlice<UInt8>) -> Bool {
+    let text = line.drop { $0 <= 0x20 }
+    return text.isEmpty || ["//", "#", "```"].contains { text.starts(with: $0.utf8) }
+  }
+
+  private func readLines(_ each: (Record) throws -> Void) throws {
+    while let line = try stream.nextLine(maxBytes: Limits.objectBytes) {
+      guard var bytes = line.bytes else {
+        try each(Record(line: line.number, problem: "The line \(Self.tooLong)"))
+        continue
+      }
+      // Files that were joined have a byte order mark each.
+      if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { bytes.removeFirst(3) }
+      while let last = bytes.last, last <= 0x20 || last == Self.comma { bytes.removeLast() }
+      if !Self.isIgnored(bytes[...]) { try each(Self.record(bytes, line: line.number)) }
+    }
+  }
+
+  private static func record(_ bytes: [UInt8], line: Int) -> Record {
+    do {
+      guard let members = try JSON(parsing: bytes).members else {
+        return Record(line: line, problem: "Expected a JSON object, in braces.")
+      }
+      guard members.count <= Limits.columns else {
+        return Record(line: line, problem: "The object has more than the limit of \(Limits.columns) fields.")
+      }
+      return Record(line: line, names: members.map(\.key), cells: members.map { .value($0.value) })
+    } catch {
+      let faultLine = line + bytes.prefix(error.offset).count { $0 == 0x0A }
+      return Record(line: faultLine, problem: "Invalid JSON: \(error.reason.shortened).")
+    }
+  }
+
+  private func readRecord(_ each: (Record) throws -> Void) throws {
+    let line = stream.line
+    try each(Self.record(try value(), line: line))
+  }
+
+  private func readArray(_ each: (Record) throws -> Void) throws {
+    stream.advance()
+    while try hasMore(before: Self.closeBracket) { try readRecord(each) }
+  }
+
+  /// Whether the first object holds a list of records and is not one itself. The text may end anywhere inside it.
+  private func startsWithWrapper() -> Bool {
+    guard (try? nextToken()) == Self.openBrace else { return false }
+    stream.advance()
+    var names: [String] = []
+    var hasList = false
+    while (try? hasMore(before: Self.closeBrace)) == true, let name = try? memberName() {
+      names.append(name)
+      if (try? isList(name)) == true { hasList = true }
+      guard (try? value()) != nil else { break }
+    }
+    return hasList && !layout.isHeader(names)
+  }
+
+  private func readWrapper(_ each: (Record) throws -> Void) throws {
+    stream.advance()
+    while try hasMore(before: Self.closeBrace) {
+      let name = try memberName()
+      if try isList(name) {
+        try readArray(each)
+      } else {
+        warnings.add("The top-level field \"\(name.shortened)\" is ignored.", line: stream.line)
+        _ = try value()
+      }
+    }
+  }
+
+  private func isList(_ name: String) throws -> Bool {
+    try nextToken() == Self.openBracket && layout.listNames.contains(name.lowercased())
+  }
+
+  private func memberName() throws -> String {
+    let line = stream.line
+    guard let name = (try? JSON(parsing: try value()))?.string, try nextToken() == UInt8(ascii: ":") else {
+      throw RecordFailure("Invalid JSON: expected a name in double quotes and a colon.", line: line)
+    }
+    stream.advance()
+    return name
+  }
+
+  private func hasMore(before end: UInt8) throws -> Bool {
+    guard let byte = try nextToken() else { throw truncated(line: stream.line) }
+    if byte == end { stream.advance() }
+    return byte != end
+  }
+
+  /// The next byte that is not white space, a comma or part of an ignored line.
+  private func nextToken() throws -> UInt8? {
+    while let byte = try stream.peek() {
+      if "/#`".utf8.contains(byte) {
+        let line = try stream.nextLine(maxBytes: Limits.objectBytes)
+        guard let text = line?.bytes, Self.isIgnored(text[...]) else {
+          throw RecordFailure("Invalid JSON: unexpected character.", line: line?.number)
+        }
+      } else if byte <= 0x20 || byte == Self.comma {
+        stream.advance()
+      } else {
+        return byte
+      }
+    }
+    return nil
+  }
+
+  /// The text of the next value. It takes at least one byte.
+  private func value() throws -> [UInt8] {
+    let line = stream.line
+    var bytes: [UInt8] = []
+    var depth = 0
+    var isInString = false
+    var isEscaped = false
+    while let byte = try stream.peek() {
+      let isBare = depth == 0 && !isInString && !bytes.isEmpty
+      if isBare, ",]}\n".utf8.contains(byte) { return bytes }
+      guard bytes.count < Limits.objectBytes else { throw RecordFailure("The value \(Self.tooLong)", line: line) }
+      guard !isInString || byte != 0x0A else {
+        throw RecordFailure("Invalid JSON: a string is not closed. Write a line break as \\n.", line: stream.line)
+      }
+      bytes.append(byte)
+      stream.advance()
+      if isEscaped {
+        isEscaped = false
+      } else if byte == Self.quote {
+        isInString.toggle()
+        if !isInString, depth == 0 { return bytes }
+      } else if isInString {
+        isEscaped = byte == UInt8(ascii: "\\")
+      } else if byte == Self.openBrace || byte == Self.openBracket {
+        depth += 1
+        guard depth <= JSON.maxDepth else {
+          throw RecordFailure("Invalid JSON: nested deeper than \(JSON.maxDepth).", line: line)
+        }
+      } else if byte == Self.closeBrace || byte == Self.closeBracket {
+        depth -= 1
+        if depth <= 0 { return bytes }
+      }
+    }
+    guard depth == 0, !isInString else { throw truncated(line: line) }
+    return bytes
+  }
+
+  private func truncated(line: Int) -> RecordFailure {
+    RecordFailure("Invalid JSON: the file ends before a closing bracket or brace. Is it complete?", line: line)
+  }
+}

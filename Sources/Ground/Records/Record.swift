@@ -1,0 +1,55 @@
+// What every reader of this module yields, whatever the file's format.
+
+import Base
+
+public enum Cell: Equatable, Sendable {
+  /// An empty cell is `.null`.
+  case value(JSON)
+  /// A workbook's date, since 1970. Workbooks have no time zones.
+  case date(milliseconds: Int64)
+  /// A workbook's time without a date.
+  case duration(milliseconds: Int64)
+  /// What the cell is instead of a value, such as "a spreadsheet error (#N/A)".
+  case unreadable(String)
+
+  static let empty = Cell.value(.null)
+
+  var text: String? {
+    guard case .value(let value) = self else { return nil }
+    return value.string
+  }
+}
+
+/// A row of a table, or a JSON object.
+public struct Record: Equatable, Sendable {
+  /// The line on which it starts, or its row in a workbook.
+  public var line: Int
+  /// One for each cell.
+  public var names: [String] = []
+  public var cells: [Cell] = []
+  /// Why it has no cells. The records after it can still be read.
+  public var problem: String?
+}
+
+/// Why the rest of a file cannot be read.
+public struct RecordFailure: Error, Equatable {
+  public var line: Int?
+  public var message: String
+
+  public init(_ message: String, line: Int? = nil) {
+    self.message = message
+    self.line = line
+  }
+}
+
+enum Limits {
+  static let fileBytes = 1 << 30
+  static let objectBytes = 1 << 20
+  /// A row may hold the JSON of a whole object, with every quote doubled.
+  static let rowBytes = 2 << 20
+  static let columns = 1000
+  /// The header is among a table's first rows.
+  static let headRows = 100
+
+  static func text(_ bytes: Int) -> String { bytes >= 1 << 30 ? "\(bytes >> 30) GiB" : "\(bytes >> 20) MiB" }
+}

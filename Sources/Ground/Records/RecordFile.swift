@@ -1,0 +1,72 @@
+// Reads a user's file of records: CSV, TSV, an xlsx workbook, JSON or JSON Lines. The content decides the format, not
+// the name. Records are passed on as they are read, so memory does not grow with the file, except for a workbook's
+// shared strings.
+
+/// How to find the records in a file.
+public struct RecordLayout {
+  var isHeader: ([String]) -> Bool
+  var headerAdvice: String
+  var listNames: Set<String>
+
+  /// - Parameters:
+  ///   - headerAdvice: what to tell a user whose table has no header.
+  ///   - listNames: in lower case, the fields of a top-level JSON object that may hold the array of records.
+  ///   - isHeader: whether these are the column names of a record.
+  public init(headerAdvice: String, listNames: Set<String>, isHeader: @escaping ([String]) -> Bool) {
+    self.headerAdvice = headerAdvice
+    self.listNames = listNames
+    self.isHeader = isHeader
+  }
+}
+
+public struct RecordFile {
+  private static let unpack = "The file is compressed. Unpack it first."
+  private static let otherFormats: [(start: [UInt8], advice: String)] = [
+    ([0x1F, 0x8B], unpack), ([0x28, 0xB5, 0x2F, 0xFD], unpack), ([0xFD, 0x37, 0x7A, 0x58], unpack),
+    (Array("BZh9".utf8), unpack), ([0x37, 0x7A, 0xBC, 0xAF], unpack),
+    ([0xD0, 0xCF, 0x11, 0xE0], "The file is an old (.xls) or password-protected workbook. Save it as .xlsx or CSV."),
+    (Array("%PDF".utf8), "The file is a PDF. Save the table as .xlsx or CSV."),
+    (Array("<?xml".utf8), "The file is XML. Save the table as .xlsx or CSV."),
+  ]
+
+  private let path: String
+  private let encoding: String?
+  private let sheet: String?
+
+  /// - Parameters:
+  ///   - encoding: for text without a byte order mark. Nil: it is detected.
+  ///   - sheet: for a workbook. Nil: the first visible one that has a header.
+  public init(_ path: String, encoding: String? = nil, sheet: String? = nil) {
+    self.path = path
+    self.encoding = encoding
+    self.sheet = sheet
+  }
+
+  /// - Returns: how the file was read, such as "JSON Lines (UTF-8)".
+  /// - Throws: `RecordFailure`, or what `each` throws.
+  public func read(_ layout: RecordLayout, warnings: Findings, each: (Record) throws -> Void) throws -> String {
+    let file = try InputFile(path)
+    let block = try file.block()
+    if block.starts(with: [0x50, 0x4B, 0x03, 0x04]) {
+      let workbook = try Workbook(ZipArchive(path, size: file.size))
+      return try WorkbookRecords(workbook: workbook, layout: layout, warnings: warnings).read(sheet: sheet, each)
+    }
+    if let other = Self.otherFormats.first(where: { block.starts(with: $0.start) }) {
+      throw RecordFailure(other.advice)
+    }
+    guard sheet == nil else { throw RecordFailure("--sheet applies only to .xlsx workbooks.") }
+    let stream = try TextStream(block, rest: file, encoding: encoding)
+    defer {
+      if stream.decoder.isGuessed, let guess = stream.decoder.encoding {
+        warnings.add("The file is not UTF-8, and is read as \(guess). If letters look wrong, pass --encoding.")
+      }
+    }
+    let format: String
+    if JSONRecords.recognizes(stream.head) {
+      format = try JSONRecords(stream: stream, layout: layout, warnings: warnings).read(each)
+    } else {
+      format = try CSVRecords(stream: stream, layout: layout, warnings: warnings).read(each)
+    }
+    return "\(format) (\(stream.decoder.encoding ?? "UTF-8"))"
+  }
+}

@@ -1,0 +1,103 @@
+// Reads a catalogue file into titles in the form that `POST /api/v1/catalog/import` takes. It applies a node's own
+// checks, so a dry run needs no cluster.
+
+import Base
+import Catalog
+import Records
+import Titles
+import Web
+
+public final class CatalogReader {
+  public struct Entry {
+    public var line: Int
+    /// One line of JSON, without its end.
+    public var utf8: [UInt8]
+  }
+
+  /// As many as a node's in-memory catalogue holds.
+  private static let maxRecords = 1_000_000
+  private static let maxTitleBytes = 1 << 20
+  private static let maxProblems = 1000
+  private static let listNames: Set = [
+    "titles", "movies", "films", "shows", "series", "items", "data", "results", "records", "rows", "catalog",
+    "catalogue", "videos",
+  ]
+
+  public let warnings = Findings()
+  public let refusals = Findings()
+  /// The first refusals, one by one.
+  public private(set) var problems: [(line: Int, why: String)] = []
+  private let mapping: ColumnMapping
+  private let columns: Columns
+  private var ids: Set<String> = []
+  private var recordCount = 0
+
+  public init(_ mapping: ColumnMapping) {
+    self.mapping = mapping
+    columns = Columns(mapping, warnings: warnings)
+  }
+
+  public var columnUses: [ColumnUse] { columns.uses }
+
+  /// - Returns: how the file was read.
+  /// - Throws: `RecordFailure`, or what `each` throws.
+  public func read(_ file: RecordFile, each: (Entry) throws -> Void) throws -> String {
+    let layout = RecordLayout(
+      headerAdvice: "The header needs a column video_id (or id) and a column title. For other names, pass"
+        + " --columns NAME=video_id,NAME=title.", listNames: Self.listNames, isHeader: mapping.isHeader)
+    let format = try file.read(layout, warnings: warnings) { record in
+      recordCount += 1
+      guard recordCount <= Self.maxRecords else {
+        throw RecordFailure("The file has more than the limit of \(Self.maxRecords) titles.", line: record.line)
+      }
+      if let entry = entry(record) { try each(entry) }
+    }
+    if recordCount == 0 { warnings.add("The file has no titles.") } else { columns.finish() }
+    return format
+  }
+
+  public func refuse(line: Int, _ message: String, example: String? = nil) {
+    refusals.add(message, line: line, example: example)
+    if problems.count < Self.maxProblems { problems.append((line, message)) }
+  }
+
+  private func entry(_ record: Record) -> Entry? {
+    do throws(Refusal) {
+      let json = try TitleBuilder(columns: columns, warnings: warnings).title(record)
+      let title = try Self.checked(json)
+      let utf8 = json.utf8
+      guard utf8.count <= Self.maxTitleBytes else { throw Refusal("As JSON, the title is over the limit of 1 MiB.") }
+      if !ids.insert(title.id).inserted {
+        warnings.add("An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
+      }
+      for rating in Set(title.ratings.values).union(title.rating.map { [$0] } ?? []).sorted() {
+        if let warning = Self.warning(aboutRating: rating) { warnings.add(warning, line: record.line) }
+      }
+      return Entry(line: record.line, utf8: utf8)
+    } catch {
+      refuse(line: record.line, error.message, example: error.example)
+      return nil
+    }
+  }
+
+  private static func warning(aboutRating rating: String) -> String? {
+    guard Maturity(rating: rating) == .adult else { return nil }
+    return "The rating \"\(rating.shortened)\" is for adults or is not understood. Only adult profiles see the title."
+  }
+
+  private static func checked(_ json: JSON) throws(Refusal) -> Title {
+    do {
+      let title = try Title(importing: json)
+      try title.checkNames()
+      return title
+    } catch {
+      let steps = (error.pointer ?? "").split(separator: "/")
+      let value = steps.reduce(json as JSON?) { value, step in Int(step).flatMap { value?[$0] } ?? value?[String(step)] }
+      // Without positions and IDs, the message is the same for every title that has the fault.
+      let field = steps.filter { Int($0) == nil }.joined(separator: ".").shortened
+      let id = json["video_id"]?.string ?? ""
+      let detail = error.detail.hasPrefix("\(id) is not") ? "It" + error.detail.dropFirst(id.count) : error.detail
+      throw Refusal("\(field): \(detail)", example: value.flatMap { Cell.value($0).shown })
+    }
+  }
+}

@@ -1,0 +1,203 @@
+// Converts one cell to the JSON that a title's field takes. Ranges and lengths are checked afterwards, by the same code
+// that checks a title on a node.
+
+import Base
+import Data
+import Records
+
+extension Cell {
+  /// For messages; nil if the cell is empty.
+  var shown: String? {
+    switch self {
+    case .value(.null), .value(.array([])), .value(.object([])): nil
+    case .value(.string(let text)): text.withoutPadding.isEmpty ? nil : text
+    case .value(let json): json.text
+    case .date(let milliseconds): CivilTime.timestampText(milliseconds: milliseconds)
+    case .duration(let milliseconds): "\(milliseconds) ms"
+    case .unreadable(let what): what
+    }
+  }
+}
+
+struct CellReader {
+  /// What a cell should have held.
+  struct Mismatch: Error {
+    var message: String
+  }
+
+  private static let missing: Set = ["n/a", "na", "nan", "null", "none", "unknown", "tbd", "tba", "-", "–", "—", "?"]
+  private static let types = [
+    "movie": "movie movies film films feature featurefilm short shortfilm tvmovie tvspecial video documentary",
+    "series": "series serie série show shows tv tvshow tvseries miniseries tvminiseries",
+  ]
+  private static let states = ["draft": "draft unpublished", "live": "live published", "withdrawn": "withdrawn"]
+  /// Where a column names no unit, a larger number is more likely seconds.
+  private static let maxVagueMinutes = 600.0
+
+  let target: Target
+  let cell: Cell
+  /// Takes a warning about the cell.
+  let warn: (String) -> Void
+
+  /// Whether a text stands for no value, in a column that is not free text.
+  static func isMissing(_ text: String) -> Bool { text.utf8.count <= 7 && missing.contains(text.lowercased()) }
+
+  /// - Returns: nil for an empty cell.
+  func value() throws(Mismatch) -> JSON? {
+    if case .unreadable = cell { throw Mismatch(message: "The cell has no usable value.") }
+    guard cell.shown != nil else { return nil }
+    switch target.field {
+    case .id: return .string(try identifier())
+    case .title: return .string(Self.oneLine(try text()))
+    case .synopsis: return .string(Self.prose(try text()))
+    case .rating: return .string(try rating())
+    case .ratings where !target.path.isEmpty: return .string(try rating())
+    case .translations where !target.path.isEmpty: return .string(Self.prose(try text()))
+    default: break
+    }
+    if let word, Self.isMissing(word) { return nil }
+    switch target.field {
+    case .type: return try keyword(Self.types)
+    case .state: return try keyword(Self.states)
+    case .year: return try year()
+    case .milliseconds: return try duration(unit: 1)
+    case .seconds: return try duration(unit: 1000)
+    case .minutes: return try duration(unit: 60_000)
+    case .popularity: return try wholeNumber("Expected a whole number from 0 to 1000.")
+    case .liveFrom: return try time()
+    case .genres, .cast: return try list()
+    default: return target.path.isEmpty ? try structure() : .string(try text().withoutPadding)
+    }
+  }
+
+  private var json: JSON? {
+    guard case .value(let json) = cell else { return nil }
+    return json
+  }
+
+  private var word: String? { json?.string?.withoutPadding }
+  private var number: Double? { json?.number ?? word.flatMap(TypedNumber.value) }
+
+  private func text() throws(Mismatch) -> String {
+    switch json {
+    case .string(let text)?: return text
+    case .integer(let number)?: return String(number)
+    case .number(let number)?: return Int32(exactly: number).map { String($0) } ?? String(number)
+    case nil: throw Mismatch(message: "The spreadsheet made it a date or a time. Format the column as text.")
+    default: throw Mismatch(message: "Expected text.")
+    }
+  }
+
+  /// Line breaks and tabs become spaces, and the NUL padding of fixed-width exports is removed.
+  private static func oneLine(_ text: String) -> String {
+    guard !text.allBytes({ $0 >= 0x20 }) else { return text }
+    return text.withoutPadding.split { $0.isNewline || $0 == "\t" }.map(\.withoutPadding).joined(separator: " ")
+  }
+
+  private static func prose(_ text: String) -> String {
+    guard !text.allBytes({ $0 >= 0x20 || $0 == 0x0A || $0 == 0x09 }) else { return text }
+    return String(text.withoutPadding.map { $0.isNewline ? "\n" : $0 })
+  }
+
+  private func identifier() throws(Mismatch) -> String {
+    let id = try text().withoutPadding
+    guard Int64(id) == nil, id.first?.isNumber == true, TypedNumber.value(id) != nil else { return id }
+    guard !id.lowercased().contains("e+") else {
+      throw Mismatch(message: "A spreadsheet has rounded the ID. Format the column as text and enter it again.")
+    }
+    if id.hasSuffix(".0") { warn("The ID looks like a reformatted number, and is used as it is written.") }
+    return id
+  }
+
+  /// A score of 8 must not be read as the age 8, which would show the title to children.
+  private func rating() throws(Mismatch) -> String {
+    let text = Self.oneLine(try text())
+    let score = json?.number ?? TypedNumber.value(text.prefix { $0 != "/" && $0 != "%" }.withoutPadding)
+    guard target.isVague, let score else { return text }
+    guard (11...21).contains(score), score == score.rounded(), !text.contains("%") else {
+      throw Mismatch(message: "The value may be a score. If it is an age, map the column to maturity_rating.")
+    }
+    return text
+  }
+
+  private func keyword(_ spellings: [String: String]) throws(Mismatch) -> JSON {
+    let key = Field.key(TypedNumber.narrowed(try text().shortened))[...]
+    guard let found = spellings.first(where: { $0.value.split(separator: " ").contains(key) }) else {
+      throw Mismatch(message: "Expected one of: \(spellings.keys.sorted().joined(separator: ", ")).")
+    }
+    return .string(found.key)
+  }
+
+  private func wholeNumber(_ expectation: String) throws(Mismatch) -> JSON {
+    guard let whole = number.flatMap({ Int64(exactly: $0) }) else { throw Mismatch(message: expectation) }
+    return .integer(whole)
+  }
+
+  /// A date in any order, or a span such as 2008–2013, gives its first four-digit number.
+  private func year() throws(Mismatch) -> JSON? {
+    if case .date(let milliseconds) = cell {
+      let days = CivilTime.floorDivide(milliseconds, by: CivilTime.millisecondsPerDay).quotient
+      // A year that was typed into a cell formatted as a date is a day of 1904 to 1906.
+      if (-23_769...(-23_369)).contains(days) { warn("The date may be a year in a cell that is formatted as a date.") }
+      return .integer(CivilTime.date(days: days).year)
+    }
+    if number == 0 { return nil }
+    let runs = TypedNumber.narrowed(word?.shortened ?? "").split { !$0.isNumber }
+    if number == nil, let year = runs.first(where: { $0.count == 4 }).flatMap({ Int64($0) }) { return .integer(year) }
+    return try wholeNumber("Expected a year of four digits.")
+  }
+
+  private func duration(unit: Double) throws(Mismatch) -> JSON? {
+    if case .duration(let milliseconds) = cell { return milliseconds == 0 ? nil : .integer(milliseconds) }
+    var milliseconds = word.flatMap(TypedNumber.milliseconds)
+    if milliseconds == nil, let number {
+      guard unit == 1 || word.map(TypedNumber.isAmbiguous) != true else {
+        throw Mismatch(message: "The number may have decimals or thousands. Write it without a thousands separator.")
+      }
+      guard !target.isVague || number <= Self.maxVagueMinutes else {
+        throw Mismatch(message: "The unit is not clear. Map the column to duration_minutes, _seconds or _ms.")
+      }
+      if target.isVague { warn("Numbers without a unit are read as minutes.") }
+      milliseconds = number * unit
+    }
+    guard let whole = milliseconds.flatMap({ Int64(exactly: $0.rounded()) }) else {
+      throw Mismatch(message: "Expected a number, or a running time such as 90 min or 1:30:00.")
+    }
+    return whole == 0 ? nil : .integer(whole)
+  }
+
+  private func time() throws(Mismatch) -> JSON {
+    if case .date(let milliseconds) = cell { return .integer(milliseconds) }
+    let expectation = "Expected milliseconds since 1970, or a time such as 2026-12-24T18:00Z."
+    if let number {
+      if number > 0, number < 1e11 { warn("As milliseconds, the time is before 1974, so the title is live at once.") }
+      return try wholeNumber(expectation)
+    }
+    let date = word?.prefix(10).split(separator: "-").compactMap { Int64($0) } ?? []
+    guard let word, date.count == 3, date[0] >= 1970, CivilTime.isValid(year: date[0], month: date[1], day: date[2]),
+      let milliseconds = (try? CQLType.timestamp.value(fromText: word)).flatMap({ Values.integer($0) })
+    else { throw Mismatch(message: expectation) }
+    return .integer(milliseconds)
+  }
+
+  private func list() throws(Mismatch) -> JSON {
+    var names: [JSON] = []
+    let items = if let items = json?.array { items } else { TypedList.items(try text().withoutPadding) }
+    for item in items {
+      // TMDB and Jellyfin list objects that have a name.
+      let name = item["name"] ?? item["Name"] ?? item
+      guard Cell.value(name).shown != nil else { continue }
+      names.append(.string(Self.oneLine(try CellReader(target: target, cell: .value(name), warn: warn).text())))
+    }
+    return .array(names)
+  }
+
+  private func structure() throws(Mismatch) -> JSON {
+    let isList = target.field == .episodes || target.field == .markers
+    let found = word.flatMap(TypedList.json) ?? json
+    guard let found, isList ? found.array != nil : found.members != nil else {
+      throw Mismatch(message: "Expected a JSON \(isList ? "array" : "object"), as `marquee export` writes it.")
+    }
+    return found
+  }
+}

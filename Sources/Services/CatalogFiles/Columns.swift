@@ -1,0 +1,120 @@
+// Decides which field each column of a catalogue fills, and remembers that for the report.
+
+import Records
+
+/// How a column, or a key of the JSON records, was understood.
+public struct ColumnUse: Equatable, Sendable {
+  public var name: String
+  /// Nil if it is ignored.
+  public var field: String?
+  /// The first value that is not empty.
+  public var example: String?
+}
+
+/// The user's own choices, such as `Nr=video_id,Score=ignore`.
+public struct ColumnMapping {
+  private static let ignore = "ignore"
+
+  /// By `Field.key`; a nil target ignores the column.
+  fileprivate var targets: [String: Target?] = [:]
+
+  public init(_ text: String = "") throws(RecordFailure) {
+    for pair in text.split(separator: ",") {
+      let sides = pair.split(separator: "=").map(\.withoutPadding)
+      guard sides.count == 2, sides[1] == Self.ignore || Target.named(sides[1]) != nil else {
+        let fields = Field.allCases.map(\.rawValue).joined(separator: ", ")
+        throw RecordFailure("expected COLUMN=FIELD, not \(pair); FIELD is \(Self.ignore) or one of \(fields)")
+      }
+      targets.updateValue(Target.named(sides[1]), forKey: Self.key(sides[0]))
+    }
+  }
+
+  /// A name such as "#" has no letters.
+  fileprivate static func key(_ name: String) -> String { Field.key(name).isEmpty ? name : Field.key(name) }
+
+  func target(of name: String) -> Target? { targets[Self.key(name)] ?? Target.guessed(from: name.withoutPadding) }
+
+  func isHeader(_ names: [String]) -> Bool {
+    let fields = names.compactMap { target(of: $0)?.field }
+    return fields.contains(.id) && fields.contains(.title)
+  }
+}
+
+final class Columns {
+  struct Plan {
+    /// For each name; nil where the column is ignored.
+    var targets: [Target?] = []
+    /// For each name, its index in `uses`.
+    var uses: [Int?] = []
+    var problem: String?
+  }
+
+  private static let maxUses = 1000
+  private static let maxPlans = 64
+
+  private(set) var uses: [ColumnUse] = []
+  private let mapping: ColumnMapping
+  private let warnings: Findings
+  private var indexes: [String: Int] = [:]
+  /// A table has one set of names, but JSON records may each have their own.
+  private var plans: [[String]: Plan] = [:]
+
+  init(_ mapping: ColumnMapping, warnings: Findings) {
+    self.mapping = mapping
+    self.warnings = warnings
+  }
+
+  func plan(for names: [String]) -> Plan {
+    if let plan = plans[names] { return plan }
+    let wanted = names.map(mapping.target)
+    var best: [[String]: Int] = [:]
+    var plan = Plan()
+    for case (let index, let target?) in wanted.enumerated() {
+      let rank = best[target.slot].flatMap { wanted[$0]?.rank } ?? .max
+      if target.rank < rank { best[target.slot] = index }
+    }
+    for (index, name) in names.enumerated() {
+      var target = wanted[index]
+      if let own = target, let other = best[own.slot], other != index {
+        if wanted[other]?.rank != own.rank {
+          target = nil
+        } else if !own.field.isList {
+          plan.problem = "The columns \"\(names[other].shortened)\" and \"\(name.shortened)\" are both \(own.name). Rename one."
+        }
+      }
+      plan.targets.append(target)
+      plan.uses.append(note(name, field: target?.name))
+    }
+    if plans.count == Self.maxPlans { plans = [:] }
+    plans[names] = plan
+    return plan
+  }
+
+  /// - Returns: the column's index in `uses`.
+  @discardableResult
+  func note(_ name: String, field: String?) -> Int? {
+    let name = name.shortened
+    let key = "\(name)=\(field ?? "")"
+    if indexes[key] == nil, uses.count < Self.maxUses {
+      indexes[key] = uses.count
+      uses.append(ColumnUse(name: name, field: field))
+    }
+    return indexes[key]
+  }
+
+  func noteExample(_ cell: Cell, of use: Int?) {
+    if let use, uses[use].example == nil { uses[use].example = cell.shown?.shortened }
+  }
+
+  /// Reports, once, the columns whose values were not imported and the choices that matched no column.
+  func finish() {
+    let ignored = uses.filter { $0.field == nil && $0.example != nil && mapping.targets[ColumnMapping.key($0.name)] == nil }
+    if !ignored.isEmpty {
+      let names = ignored.map { "\"\($0.name)\"" }.joined(separator: ", ")
+      warnings.add("Ignored columns: \(names). To import one, pass --columns COLUMN=FIELD.")
+    }
+    for key in Set(mapping.targets.keys).subtracting(uses.map { ColumnMapping.key($0.name) }).sorted() {
+      warnings.add("--columns names \"\(key)\", but the file has no such column.")
+    }
+  }
+}

@@ -1,0 +1,125 @@
+// Builds a title's JSON from a record's cells.
+
+import Base
+import Records
+
+struct TitleBuilder {
+  /// A larger object is passed on as it is, and refused by the title's checks.
+  private static let maxMembers = 1000
+  private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
+  private static let nestedNames: [Field: [String]] = [
+    .episodes: ["season_number", "episode_number", "episode_id", "title", "synopsis", "duration_ms"],
+    .markers: ["kind", "from_ms", "to_ms", "episode_id"], .translations: ["title", "synopsis"],
+  ]
+  private static let nestedAliases = [
+    "season": "season_number", "episode": "episode_number", "number": "episode_number", "id": "episode_id",
+    "videoid": "episode_id", "name": "title", "description": "synopsis", "overview": "synopsis", "plot": "synopsis",
+  ]
+
+  let columns: Columns
+  let warnings: Findings
+
+  func title(_ record: Record) throws(Refusal) -> JSON {
+    if let problem = record.problem { throw Refusal(problem) }
+    let plan = columns.plan(for: record.names)
+    for (cell, use) in zip(record.cells, plan.uses) { columns.noteExample(cell, of: use) }
+    if let problem = plan.problem { throw Refusal(problem) }
+    var title = JSON.object([])
+    for (index, cell) in record.cells.enumerated() {
+      guard let target = plan.targets[index] else { continue }
+      func described(_ message: String) -> String { "Column \"\(record.names[index].shortened)\": \(message)" }
+      let reader = CellReader(target: target, cell: cell) { message in
+        warnings.add(described(message), line: record.line, example: cell.shown)
+      }
+      do {
+        guard let value = try reader.value() else { continue }
+        title = Self.merging(target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
+      } catch {
+        guard target.isVague || Self.isOtherKind(cell, target) else {
+          throw Refusal(described(error.message), example: cell.shown)
+        }
+        reader.warn("\(error.message) The value is left out.")
+      }
+    }
+    for field in [Field.id, .title] where title[field.member] == nil {
+      guard plan.targets.contains(where: { $0?.field == field }) else {
+        throw Refusal("\(field.member) is missing. If it has another name, pass --columns NAME=\(field.member).")
+      }
+      throw Refusal("\(field.member) is empty, but every title needs one.")
+    }
+    return title
+  }
+
+  /// Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
+  private static func isOtherKind(_ cell: Cell, _ target: Target) -> Bool {
+    [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil
+  }
+
+  /// Lists from several columns are joined, and so are the fields of objects.
+  private static func merging(_ value: JSON, at path: ArraySlice<String>, _ old: JSON?) -> JSON {
+    guard let name = path.first else {
+      if let items = old?.array, let more = value.array { return .array(items + more) }
+      guard let old, let members = value.members, members.count <= maxMembers else { return value }
+      return members.reduce(old) { merging($1.value, at: [$1.key], $0) }
+    }
+    var members = old?.members ?? []
+    if let index = members.firstIndex(where: { $0.key == name }) {
+      members[index].value = merging(value, at: path.dropFirst(), members[index].value)
+    } else {
+      members.append(JSON.Member(name, merging(value, at: path.dropFirst(), nil)))
+    }
+    return .object(members)
+  }
+
+  /// Applies the rules for columns inside episodes, markers, translations, ratings and artwork.
+  private func cleaned(_ value: JSON, of field: Field) -> JSON {
+    switch field {
+    case .episodes, .markers: return .array((value.array ?? []).map { nested($0, in: field) })
+    case .translations, .ratings, .artwork:
+      let members = (value.members ?? []).filter { Cell.value($0.value).shown != nil }.map { member in
+        JSON.Member(member.key, field == .translations ? nested(member.value, in: field) : Self.text(member.value))
+      }
+      return .object(members)
+    default: return value
+    }
+  }
+
+  private func nested(_ object: JSON, in field: Field) -> JSON {
+    guard let members = object.members, members.count <= Self.maxMembers, let known = Self.nestedNames[field] else { return object }
+    var result: [JSON.Member] = []
+    for member in members where Cell.value(member.value).shown != nil {
+      var name: String? = member.key
+      if !known.contains(member.key) {
+        let key = Field.key(member.key)
+        name = known.first { Field.key($0) == key } ?? Self.nestedAliases[key]
+      }
+      guard let name, known.contains(name), name == member.key || object[name] == nil,
+        !result.contains(where: { $0.key == name })
+      else {
+        columns.noteExample(.value(member.value), of: columns.note("\(field.rawValue).\(member.key)", field: nil))
+        continue
+      }
+      result.append(JSON.Member(name, Self.nestedValue(member.value, named: name)))
+    }
+    return .object(result)
+  }
+
+  private static func nestedValue(_ value: JSON, named name: String) -> JSON {
+    guard nestedNumbers.contains(name) else { return text(value) }
+    let number = value.number ?? value.string.flatMap { TypedNumber.value($0.withoutPadding) }
+    return number.flatMap { Int64(exactly: $0) }.map(JSON.integer) ?? value
+  }
+
+  private static func text(_ value: JSON) -> JSON { value.integer.map { .string(String($0)) } ?? value }
+}
+
+/// Why a record is not imported.
+struct Refusal: Error {
+  var message: String
+  var example: String?
+
+  init(_ message: String, example: String? = nil) {
+    self.message = message
+    self.example = example
+  }
+}

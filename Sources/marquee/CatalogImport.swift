@@ -1,0 +1,142 @@
+// `marquee import FILE`: sends a catalogue's titles in batches as they are read, and reports how it was understood.
+
+import Base
+import CatalogFiles
+import Glibc
+import Records
+import World
+
+final class CatalogImport {
+  static let options = [
+    OptionRule(name: "--dry-run", help: "Checks FILE and shows how its columns are understood. Imports nothing."),
+    OptionRule(name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Nr=video_id,Score=ignore."),
+    OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first that has titles)."),
+    OptionRule(name: "--encoding", value: "NAME", help: "FILE's encoding, such as WINDOWS-1252 (default: detected)."),
+  ]
+  private static let batchBytes = 1 << 20
+  private static let maxSamples = 3
+
+  private let path: String
+  private let file: RecordFile
+  private let reader: CatalogReader
+  /// Nil in a dry run.
+  private let client: APIClient?
+  private let showsProgress = isatty(STDERR_FILENO) == 1
+  private var batch: [UInt8] = []
+  /// For each title of the batch, its line in the file.
+  private var batchLines: [Int] = []
+  private var samples: [JSON] = []
+  private var importedCount = 0
+
+  init(_ arguments: Arguments) throws {
+    path = arguments.words[0]
+    file = RecordFile(path, encoding: arguments.text("--encoding"), sheet: arguments.text("--sheet"))
+    do {
+      reader = CatalogReader(try ColumnMapping(arguments.text("--columns") ?? ""))
+    } catch {
+      throw UsageFailure(message: "--columns: \(error.message)")
+    }
+    client = arguments.has("--dry-run") ? nil : try APIClient(arguments)
+  }
+
+  func run() throws -> CommandResult {
+    defer { printFindings() }
+    do {
+      let format = try reader.read(file, each: take)
+      try sendBatch()
+      return result(format: format)
+    } catch let failure as RecordFailure {
+      let done = client == nil || importedCount == 0 ? "Nothing was" : "\(importedCount) titles before that were"
+      throw CommandFailure("\(place(failure.line)): \(failure.message) \(done) imported.")
+    }
+  }
+
+  private func take(_ entry: CatalogReader.Entry) throws {
+    guard client != nil else {
+      if samples.count < Self.maxSamples { samples.append(try JSON(parsing: entry.utf8)) }
+      importedCount += 1
+      return
+    }
+    batch += entry.utf8
+    batch.append(0x0A)
+    batchLines.append(entry.line)
+    if batch.count >= Self.batchBytes { try sendBatch() }
+  }
+
+  /// A batch is sent again if its node dies, which is safe because titles are replaced.
+  private func sendBatch() throws {
+    guard let client, !batch.isEmpty else { return }
+    let report = try RealLoop.run { [batch] world in
+      let request = FetchRequest(
+        .post, client.url("/api/v1/catalog/import"), headers: client.headers(world, type: "application/x-ndjson"),
+        body: .bytes(batch), timeout: .seconds(120))
+      return try await client.sendRetrying(request, "the titles", world: world)
+    }
+    importedCount += Int(report["imported"]?.integer ?? 0)
+    let problems = report["problems"]?.array ?? []
+    for problem in problems {
+      let index = Int(problem["line"]?.integer ?? 1) - 1
+      reader.refuse(line: batchLines.indices.contains(index) ? batchLines[index] : 0, problem["why"]?.string ?? "")
+    }
+    // A node names only its first refusals.
+    for _ in stride(from: problems.count, to: Int(report["refused"]?.integer ?? 0), by: 1) {
+      reader.refusals.add("The node refused more titles than it lists. Fix those above and import again.")
+    }
+    batch = []
+    batchLines = []
+    if showsProgress { Console.error("\(importedCount) titles\r") }
+  }
+
+  private func place(_ line: Int?) -> String { line.map { "\(path):\($0)" } ?? path }
+
+  private func printFindings() {
+    for (label, findings) in [("warning", reader.warnings), ("error", reader.refusals)] {
+      for group in findings.groups {
+        var text = "\(place(group.lines.first)): \(label): \(group.message)"
+        if let example = group.example { text += " Found: \(example)" }
+        if group.count > 1 {
+          let lines = group.lines.map(String.init) + (group.count > group.lines.count ? ["..."] : [])
+          text += " (\(group.count) times" + (group.lines.isEmpty ? ")" : ": lines \(lines.joined(separator: ", ")))")
+        }
+        Console.error("\(text)\n".escapingControls)
+      }
+    }
+  }
+
+  private func result(format: String) -> CommandResult {
+    let refusedCount = reader.refusals.groups.reduce(0) { $0 + $1.count }
+    let columns = reader.columnUses.map {
+      JSON.object(["name": .string($0.name), "field": .optional($0.field), "example": .optional($0.example)])
+    }
+    let json = JSON.present([
+      "imported": .count(client == nil ? 0 : importedCount), "valid": client == nil ? .count(importedCount) : nil,
+      "refused": .count(refusedCount),
+      "problems": .array(reader.problems.map { .object(["line": .count($0.line), "why": .string($0.why)]) }),
+      "errors": Self.json(reader.refusals), "warnings": Self.json(reader.warnings), "format": .string(format),
+      "columns": .array(columns), "first_titles": client == nil ? .array(samples) : nil,
+    ])
+    var lines: [String] = []
+    if client == nil {
+      let rows = reader.columnUses.map { [$0.name, $0.field ?? "(ignored)", $0.example ?? ""] }
+      lines = ["Read as \(format).", ""] + TextTable.lines([["column", "field", "first value"]] + rows) + [""]
+      if !samples.isEmpty { lines += ["The first titles:"] + samples.map(\.text) + [""] }
+    }
+    func outcome(_ count: Int, _ noun: String) -> String {
+      let past = count == 1 ? "was" : "were"
+      return "\(TextTable.counted(Int64(count), noun)) \(client == nil ? "would be" : past)"
+    }
+    let refused = refusedCount > 0 ? "; \(outcome(refusedCount, "line")) refused" : ""
+    lines.append("\(outcome(importedCount, "title")) imported\(refused)")
+    return CommandResult(json, lines: lines, status: refusedCount > 0 ? 1 : 0)
+  }
+
+  private static func json(_ findings: Findings) -> JSON {
+    .array(
+      findings.groups.map {
+        .object([
+          "message": .string($0.message), "count": .count($0.count), "lines": .array($0.lines.map(JSON.count)),
+          "example": .optional($0.example),
+        ])
+      })
+  }
+}

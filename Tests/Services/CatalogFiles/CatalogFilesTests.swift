@@ -1,0 +1,129 @@
+// Catalogues with other people's column names and values, and our own export.
+
+import Base
+import Catalog
+import Glibc
+import Records
+import Testing
+import Titles
+
+@testable import CatalogFiles
+
+private struct Reading {
+  let reader: CatalogReader
+  var titles: [JSON] = []
+
+  var warnings: [String] { reader.warnings.groups.map(\.message) }
+  var refusals: [Findings.Group] { reader.refusals.groups }
+
+  init(_ lines: String..., columns: String = "") throws {
+    var template = Array("/tmp/marquee-catalog-XXXXXX".utf8CString)
+    let descriptor = mkstemp(&template)
+    defer { close(descriptor) }
+    let path = String(decoding: template.dropLast().map { UInt8($0) }, as: UTF8.self)
+    defer { unlink(path) }
+    let bytes = Array(lines.joined(separator: "\n").utf8)
+    try #require(write(descriptor, bytes, bytes.count) == bytes.count)
+    reader = CatalogReader(try ColumnMapping(columns))
+    var found: [JSON] = []
+    _ = try reader.read(RecordFile(path)) { found.append(try JSON(parsing: $0.utf8)) }
+    titles = found
+  }
+}
+
+@Suite struct CatalogFilesTests {
+  @Test func commonNamesAndEmptyValuesAreUnderstood() throws {
+    let line = #"{"id":0,"title":1917,"year":"2019","synopsis":"","genres":"","thumbnail":"https://a/b","w":3,"h":4}"#
+    let reading = try Reading(line, line.replacing(":0", with: ":1"))
+    #expect(
+      reading.titles.first?.text
+        == #"{"video_id":"0","title":"1917","release_year":2019,"artwork":{"thumbnail":"https://a/b"}}"#)
+    #expect(reading.reader.warnings.groups.map(\.count) == [1] && reading.warnings[0].contains(#""w", "h""#))
+    #expect(reading.reader.columnUses[2] == ColumnUse(name: "year", field: "release_year", example: "2019"))
+  }
+
+  @Test(arguments: [
+    ("Release Year", "1927.0", "1927"), ("year", "1.927", "1927"), ("Jahr", "１９２７", "1927"),
+    ("release_date", "10/01/1927", "1927"), ("year", "2008–2013", "2008"), ("year", "n/a", nil),
+    ("duration_ms", "5,400,000", "5400000"), ("duration_ms", "5.4E+06", "5400000"), ("Runtime (min)", "92,5", "5550000"),
+    ("duration", "1h 30m", "5400000"), ("duration", "PT1H30M", "5400000"), ("length", "1:30:00", "5400000"),
+    ("duration", "90 min.", "5400000"), ("type", "TV Show", #""series""#), ("Status", "Published", #""live""#),
+    ("rating", "PG-13", #""PG-13""#), ("rating", "12", #""12""#), ("maturity_rating", "6", #""6""#),
+    ("genre", "Drama|War", #"["Drama","War"]"#), ("actors", "Lon Chaney, Jr., Ann", #"["Lon Chaney, Jr.","Ann"]"#),
+    ("cast", #"['O\'Neil', "D'Arcy"]"#, #"["O'Neil","D'Arcy"]"#), ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#),
+    ("live_from", "1970-01-02T01:00+01:00", "86400000"), ("ratings.de", "FSK 6", #"{"DE":"FSK 6"}"#),
+  ] as [(String, String, String?)])
+  func valuesAreReadAsTyped(column: String, cell: String, wanted: String?) throws {
+    let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
+    #expect(reading.titles.map { $0.members?.dropFirst(2).first?.value.text } == [wanted])
+    #expect(reading.warnings.isEmpty)
+  }
+
+  @Test(arguments: [
+    ("rating", "8"), ("rating", "7.8"), ("rating", "8/10"), ("duration", "5400"), ("duration", "1:30"),
+    ("duration", "2 Seasons"), ("status", "Released"), ("episodes", "24"),
+  ])
+  func ambiguousValuesAreLeftOutWithAWarning(column: String, cell: String) throws {
+    let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
+    #expect(reading.titles.map(\.members?.count) == [2] && reading.reader.warnings.groups.map(\.example) == [cell])
+  }
+
+  @Test(arguments: [
+    ("year", "27"), ("year", "1927.5"), ("duration_seconds", "5.400"), ("duration_ms", "1e999"), ("state", "soon"),
+    ("synopsis", "#REF!"), ("live_from", "2026-02-30"), ("video_id", "1.23457E+11"), ("Title", "B"),
+    ("poster", "javascript:x"),
+  ])
+  func wrongValuesRefuseTheTitle(column: String, cell: String) throws {
+    let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
+    #expect(reading.titles.isEmpty && reading.refusals.map(\.lines) == [[2]])
+  }
+
+  @Test func repeatedErrorsAreSummarised() throws {
+    let rows = (0..<300).map { "a/\($0),A,\nb\($0),B,\($0 + 1)" }.joined(separator: "\n")
+    let reading = try Reading("id,title,year", rows, "c,C,1999", "c,D,1999")
+    #expect(reading.refusals.map(\.count) == [300, 300] && reading.refusals.map(\.example) == ["a/0", "1"])
+    #expect(reading.refusals[0].lines == [2, 4, 6, 8, 10] && reading.titles.count == 2)
+    #expect(reading.warnings.map { $0.contains("same ID") } == [true])
+  }
+
+  @Test func ratingsThatAreNotUnderstoodAreNamed() throws {
+    let reading = try Reading("id,title,mpaa,ratings.DE", "a,A,Family,FSK 6", "b,B,PG,Jugend", "c,C,Family,")
+    #expect(reading.reader.warnings.groups.map(\.lines) == [[2, 4], [3]])
+    #expect(reading.warnings[0].contains("\"Family\"") && reading.warnings[1].contains("\"Jugend\""))
+  }
+
+  @Test func theBestColumnWinsUnlessTheUserChooses() throws {
+    let header = "name,id,video_id,title,Genre 1,Genre 2,Nr"
+    #expect(
+      try Reading(header, "N,1,a,T,War,Drama,7").titles.first?.text
+        == #"{"video_id":"a","title":"T","genres":["War","Drama"]}"#)
+    let chosen = try Reading(header, "N,1,a,T,,,7", columns: "nr=video_id,Title=ignore,Typo=cast")
+    #expect(chosen.titles.first?.text == #"{"video_id":"7","title":"N"}"#)
+    #expect(chosen.warnings.last?.contains("typo") == true)
+    #expect(throws: RecordFailure.self) { try ColumnMapping("a=colour") }
+  }
+
+  @Test func episodesAreReadLikeColumns() throws {
+    let reading = try Reading(
+      #"{"id":"s","title":"S","type":"series","episodes":[{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#)
+    #expect(
+      reading.titles.first?["episodes"]?.text
+        == #"[{"season_number":1,"episode_number":2,"episode_id":"3","title":"4"}]"#)
+    #expect(reading.warnings.map { $0.contains("episodes.x") } == [true])
+  }
+
+  @Test func anExportImportsUnchanged() throws {
+    let titles = try [
+      #"{"video_id":"-007","title":"=cmd|' /C calc'!A0","synopsis":" a\n\t\"b\"\u009b ","genres":["N/A"],"#
+        + #""cast":["Keaton, Buster","a;b"],"maturity_rating":"6","release_year":1927,"duration_ms":5400,"#
+        + #""state":"draft","live_from_ms":1798000000000,"popularity":1000,"artwork":{"poster":"/a_x0080_"}}"#,
+      #"{"video_id":"s","title":"NULL","type":"series","genres":["War","@home"],"cast":["Davis, Sammy"],"#
+        + #""ratings":{"DE":"6"},"translations":{"de":{"title":"'S'"}},"#
+        + #""markers":[{"kind":"intro","from_ms":0,"to_ms":9}],"#
+        + #""episodes":[{"season_number":0,"episode_number":1,"episode_id":"e","title":"+1"}]}"#,
+    ].map { try JSON(parsing: $0) }
+    let reading = try Reading(CatalogCSV.header, titles.map(CatalogCSV.row).joined(separator: "\n"))
+    #expect(try reading.titles.map { try Title(importing: $0) } == titles.map { try Title(importing: $0) })
+    #expect(reading.warnings.isEmpty)
+  }
+}
