@@ -170,6 +170,7 @@ let rooms: [Room] =
         imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
         tests: ["Access", "Checkers", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: [], tests: ["Base"]),
+      Room(name: "MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"]),
       Room(name: "Shots"),
       Room(name: "ABR"),
       Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
@@ -218,7 +219,7 @@ let rooms: [Room] =
       path: "Cluster/Workloads",
       exclude: [
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
-        "increments.py", "library.py",
+        "increments.py", "library.py", "importing.py",
         "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
         "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py", "showcase.py",
@@ -238,7 +239,7 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles", "MediaLibrary",
 ]
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
@@ -260,6 +261,7 @@ let libraries: [Target] = [
   .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CCommit", path: "Sources/Libraries/CCommit"),
+  .target(name: "CISOCodes", path: "Sources/Libraries/CISOCodes"),
   .target(name: "CZones", path: "Sources/Libraries/CZones"),
   .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(

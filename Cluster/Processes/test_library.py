@@ -1,5 +1,6 @@
 """A Jellyfin library moves in, and the real ffmpeg makes artwork, subtitles and thumbnails that reach a viewer."""
 import json
+import os
 import re
 import struct
 import subprocess
@@ -42,7 +43,7 @@ def add_oddities(film, secret):
     """Returns what is to be said of each bad file."""
     (film / "Bikes.rus.forced.srt").write_bytes(SUBRIP.format("Осторожно").encode("cp1251"))
     (film / "Bikes.en.sdh.vtt").write_text(f"WEBVTT\n\n00:01.000 --> 00:03.000\n{FILE_NAME}\n")
-    ffmpeg("-i", "-", film / "Bikes.de.ass", given=SUBRIP.format("Räder").encode())
+    ffmpeg("-i", "-", film / "Bikes.German.ass", given=SUBRIP.format("Räder").encode())
     (film / "Bikes.fr.srt").write_text(f"ffconcat version 1.0\nfile {secret}\n")
     (film / "Bikes.it.srt").symlink_to(secret)
     (film / "fanart.png").write_bytes(png(16_000))
@@ -51,7 +52,7 @@ def add_oddities(film, secret):
     (film.parent / "Evil\x1b[2J.mkv").write_text("no film")
     (film.parent / "Evil\x1b[2J.nfo").write_text(f'<!DOCTYPE m [<!ENTITY a SYSTEM "{secret}">]><movie><title>&a;</title></movie>')
     return {"fr.srt": "cannot be read", "it.srt": "links are not", "fanart.png": "too large", "thumb.png": "cannot be read",
-            "logo.png": "not an image", "Evil [2J.nfo": "DOCTYPE"}
+            "logo.png": "not an image", "[2J.nfo": "DOCTYPE"}
 
 
 def manifest(node, video_id, token):
@@ -96,6 +97,37 @@ def check_artwork(node, film, series):
         found, pixels = grey(image)
         expect(found == size and sum(pixels) > 50 * len(pixels), f"{path} is {found}, as bright as {sum(pixels) // len(pixels)}")
         expect(request("GET", url, headers={"Accept": accept, "If-None-Match": headers["ETag"]})[0] == 304, f"{path} is sent twice")
+
+
+def test_a_dry_run_shows_how_a_library_is_understood(directory):
+    root = directory / "library"
+    (root / "Tides").mkdir(parents=True)
+    for name in ("01 - Ebb.mkv", "02 - Flood.mkv", "02 - Flood.Danish.srt"):
+        (root / "Tides" / name).write_text("no film")
+    with (root / "Tides" / "raw.xyz").open("wb") as large:
+        large.truncate(32 << 20)
+
+    def preview(*options):
+        words = [MARQUEE, "import", "--jellyfin", root, "--dry-run", "--json", *options]
+        done = subprocess.run(words, capture_output=True, text=True, timeout=30)
+        return done.returncode, json.loads(done.stdout), done.stderr
+
+    status, found, told = preview()
+    assert status == 1 and not found["titles"] and "pass --kind shows" in told
+    status, found, told = preview("--kind", "shows")
+    series, = found["titles"]
+    assert status == 0 and [episode["title"] for episode in series["episodes"]] == ["Ebb", "Flood"]
+    assert [video["subtitles"] for video in series["videos"] if "Flood" in video["path"]] == [["da"]]
+    assert "raw.xyz: skipped" in told
+
+    (root / "loop").symlink_to(root)
+    os.mkfifo(root / "pipe.nfo")
+    with (root / "Tides" / "tvshow.nfo").open("wb") as large:
+        large.truncate(500 << 20)
+    status, found, told = preview("--kind", "shows")
+    assert status == 1 and not found["titles"]
+    for message in ("loop: symbolic links", "pipe.nfo: it is not a regular", "tvshow.nfo: it is larger than"):
+        assert message in told
 
 
 def test_a_jellyfin_library_moves_in(directory):

@@ -35,6 +35,7 @@ extension Command {
             help: "A library of films and series with NFO files, artwork and subtitles."),
           OptionRule(
             name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
+          LibraryImport.kindOption, OptionRule(name: "--dry-run", help: "Shows how a library is understood."),
         ],
         notes:
           "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"

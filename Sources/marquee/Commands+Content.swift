@@ -5,6 +5,7 @@ import Base
 import Crypto
 import Encoding
 import Media
+import MediaLibrary
 import World
 
 extension Command {
@@ -295,12 +296,10 @@ private struct EncodeCommand {
 
   /// Those that lie beside the clip, such as `film.en.srt`.
   private func sendSubtitles(world: World, status: StatusLine) async throws {
-    var sent: Set<SubtitleTrack> = []
-    for file in LibraryFolder(Files.folder(of: path)).subtitles[stem] ?? [] {
-      guard let track = SubtitleTrack(tags: file.stem.dropFirst(stem.count)), sent.insert(track).inserted else {
-        status.say("\(file.path) is skipped: give it a unique language tag, as in \(stem).pt-BR.srt")
-        continue
-      }
+    let found = Library.subtitles(ofVideo: stem, in: Files.folder(of: path), on: LocalDisk())
+    for message in found.messages { status.say("\(message.path): \(message.why)") }
+    for file in found.tracks {
+      let track = file.track
       let note = try track.encodingNote(ofFile: file.path)
       let request = FetchRequest(
         .put, client.url("/api/v1/videos/\(videoID)/subtitles/\(track.name)"),

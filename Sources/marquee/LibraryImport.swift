@@ -4,10 +4,15 @@
 import Base
 import Crypto
 import Media
+import MediaLibrary
 import World
 
 /// One run. Loop-bound.
 final class LibraryImport {
+  static let kindOption = OptionRule(
+    name: "--kind", value: "KIND",
+    help: "What the library holds: films or shows (default: decided for each file).")
+
   /// So much of a film's end, with its size, tells it from another: reading a library whole would take hours.
   private static let fingerprintBytes = 64 << 10
   private static let roomPause = Duration.seconds(10)
@@ -20,6 +25,8 @@ final class LibraryImport {
   private var jobs: [String: JSON] = [:]
   private var counts = (pictures: 0, queued: 0, known: 0)
   private var problems: [JSON] = []
+  /// The ids that an earlier release may have given the titles, by their present ids.
+  private var formerIDs: [String: String] = [:]
 
   private init(client: APIClient, world: World, replaces: Bool) {
     self.client = client
@@ -29,11 +36,19 @@ final class LibraryImport {
 
   static func run(_ folder: String, _ arguments: Arguments) throws -> CommandResult {
     guard Files.isFolder(folder) else { throw CommandFailure("\(folder) is not a readable directory") }
-    let client = try APIClient(arguments)
-    let library = Library(Files.absolute(folder))
-    if library.titles.isEmpty, library.problems.isEmpty {
-      throw CommandFailure("there are no video files in \(folder)")
+    let kind = try arguments.text(kindOption.name).map { text in
+      guard let kind = Library.Kind(rawValue: text) else {
+        throw UsageFailure(message: "--kind must be films or shows, not \(text)")
+      }
+      return kind
     }
+    let client = arguments.has("--dry-run") ? nil : try APIClient(arguments)
+    let library = Library(Files.absolute(folder), kind: kind, on: LocalDisk())
+    for message in library.notes + library.problems { Console.error("\(message.path): \(message.why)\n") }
+    if library.titles.isEmpty, library.problems.isEmpty {
+      throw CommandFailure("there are no video files to import in \(folder)")
+    }
+    guard let client else { return library.preview }
     return try RealLoop.run { world in
       try await LibraryImport(client: client, world: world, replaces: arguments.has("--replace")).run(library)
     }
@@ -41,7 +56,8 @@ final class LibraryImport {
 
   private func run(_ library: Library) async throws -> CommandResult {
     defer { status.finish() }
-    for problem in library.problems { report(problem.path, problem.why) }
+    problems = library.problems.map(\.json)
+    formerIDs = library.formerIDs()
     try await readJobs()
     let titles = library.titles
     var taken = 0
@@ -57,6 +73,7 @@ final class LibraryImport {
       .object([
         "imported": .count(taken), "images_uploaded": .count(counts.pictures), "videos_queued": .count(counts.queued),
         "videos_already_queued": .count(counts.known), "problems": .array(problems),
+        "notes": .array(library.notes.map(\.json)),
       ]),
       lines: [
         "titles in the catalogue: \(taken); images uploaded: \(counts.pictures); problems: \(problems.count)",
@@ -65,8 +82,13 @@ final class LibraryImport {
   }
 
   private func take(_ title: LibraryTitle) async throws {
+    var title = title
+    var known = try await send(.get, "/api/v1/catalog/\(title.id)", "the title", passing: "no-title")
+    if known == nil, let former = formerIDs[title.id] {
+      known = try await send(.get, "/api/v1/catalog/\(former)", "the title", passing: "no-title")
+      if known != nil { title.id = former }
+    }
     let path = "/api/v1/catalog/\(title.id)"
-    let known = try await send(.get, path, "the title", passing: "no-title")
     let merged = title.merged(with: known, replaces: replaces)
     if merged.members?.contains(where: { known?[$0.key] != $0.value }) == true {
       try await send(.put, path, "the title", body: .bytes(merged.utf8))
@@ -81,7 +103,8 @@ final class LibraryImport {
     }
     for video in title.videos {
       // With a name an episode would become a title of its own.
-      try await reporting(video.path) { try await queue(video, name: video.episode == nil ? merged["title"] : nil) }
+      let name = video.episode == nil ? merged["title"] : nil
+      try await reporting(video.path) { try await queue(video, id: title.id(of: video), name: name) }
     }
   }
 
@@ -96,8 +119,8 @@ final class LibraryImport {
     }
   }
 
-  private func queue(_ video: LibraryVideo, name: JSON?) async throws {
-    let upload = try Self.uploadID(video)
+  private func queue(_ video: LibraryVideo, id: String, name: JSON?) async throws {
+    let upload = try Self.uploadID(video, id: id)
     if let job = jobs[upload] {
       guard job["state"] == "failed" else {
         counts.known += 1
@@ -107,46 +130,49 @@ final class LibraryImport {
         return report(video.path, "its encode failed: \(job["reason"]?.string ?? ""); retry with --replace")
       }
     }
-    for (track, file) in video.subtitles {
+    for subtitles in video.subtitles {
+      let track = subtitles.track
+      let file = subtitles.path
       try await reporting(file) {
         if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
-        try await send(.put, "/api/v1/videos/\(video.id)/subtitles/\(track.name)", "the subtitles", body: body(file))
+        try await send(.put, "/api/v1/videos/\(id)/subtitles/\(track.name)", "the subtitles", body: body(file))
       }
     }
-    try await self.upload(video, as: upload)
-    let job = JSON.object(JSON.members(["video_id": .string(video.id), "upload_id": .string(upload), "title": name]))
+    try await self.upload(video.path, of: id, as: upload)
+    let job = JSON.present(["video_id": .string(id), "upload_id": .string(upload), "title": name])
     let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?["job_id"]?.string ?? ""))
     try await send(.post, "/api/v1/encodes", "the job", body: .bytes(job.utf8), headers: [key])
     counts.queued += 1
   }
 
   /// A library is larger than a node's room for clips: it waits while encodes make room.
-  private func upload(_ video: LibraryVideo, as id: String) async throws {
+  private func upload(_ file: String, of video: String, as id: String) async throws {
     var mayGetRoom = true
     while true {
       do {
-        try await send(.put, MediaPath.upload(id).text, "the upload", body: body(video.path), passing: "upload-there") {
+        try await send(.put, MediaPath.upload(id).text, "the upload", body: body(file), passing: "upload-there") {
           guard $0.sentTotalBytes > 0 else { return }
-          self.status.show("  uploading \(video.id)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
+          self.status.show("  uploading \(video)", percent: Int($0.sentBytes * 100 / $0.sentTotalBytes))
         }
         return
       } catch let failure as CommandFailure where mayGetRoom && ["quota", "disk-full"].contains(failure.problem) {
         try await readJobs()
         mayGetRoom = jobs.values.contains { !ContentText.isOver($0) }
         guard mayGetRoom else { continue }
-        status.show("  \(video.id) is waiting for encodes to free upload space on \(client.node)", percent: 0)
+        status.show("  \(video) is waiting for encodes to free upload space on \(client.node)", percent: 0)
         try await world.spawner.sleep(Self.roomPause)
       }
     }
   }
 
   /// Another one when the film or its subtitles change.
-  private static func uploadID(_ video: LibraryVideo) throws -> String {
+  private static func uploadID(_ video: LibraryVideo, id: String) throws -> String {
     var hash = SHA256()
-    hash.update(Array("\(video.id) \(try Files.size(video.path))".utf8))
+    hash.update(Array("\(id) \(try Files.size(video.path))".utf8))
     hash.update(try Files.tail(video.path, maxBytes: fingerprintBytes))
-    for (track, file) in video.subtitles {
-      hash.update(Array(track.name.utf8) + ((try? Files.read(file, maxBytes: SubtitleTrack.maxBytes)) ?? []))
+    for subtitles in video.subtitles {
+      let content = (try? Files.read(subtitles.path, maxBytes: SubtitleTrack.maxBytes)) ?? []
+      hash.update(Array(subtitles.track.name.utf8) + content)
     }
     return UUID(bytes: Array(hash.finish().prefix(16)))?.description ?? ""
   }
@@ -188,6 +214,6 @@ final class LibraryImport {
   private func report(_ path: String, _ why: String) {
     problems.append(.object(["path": .string(path), "why": .string(why)]))
     status.finish()
-    Console.error("\(path): \(why)".singleLine + "\n")
+    Console.error("\(path): \(why)\n")
   }
 }

@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip",
+  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip", "CISOCodes",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -121,6 +121,7 @@ let importTable: [RoomRule] =
       RoomRule("Receipts", ["Base", "CHaru", "Ledger"]),
       RoomRule("Billing", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"]),
       RoomRule("Search", [], system: ["Glibc"]),
+      RoomRule("MediaLibrary", ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"], system: ["Glibc"]),
       RoomRule("Shots"),
       RoomRule("ABR", [], system: ["Glibc"]),
       RoomRule("Pages", ["Base", "CSite", "CZ", "HTTP", "Web"]),
@@ -166,7 +167,7 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles", "MediaLibrary",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

@@ -101,7 +101,9 @@ final class TitleSearch {
 extension SearchDocument {
   /// - Parameter played: 0 to 1.
   fileprivate init(_ title: Title, played: Double) {
-    let mildest = title.ratings.values.reduce(Maturity(rating: title.rating)) { min($0, Maturity(rating: $1)) }
+    let mildest = title.ratings.reduce(Maturity(rating: title.rating)) { mildest, rating in
+      min(mildest, Maturity(rating: rating.value, country: rating.key))
+    }
     let told = Double(title.popularity) / 1000
     self.init(
       id: title.id, title: title.title,

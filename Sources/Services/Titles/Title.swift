@@ -84,7 +84,9 @@ public struct Title: Hashable, Sendable {
   /// Whether its rating admits the viewer in each country in which he may be.
   public func suits(_ viewer: Viewer) -> Bool {
     guard !viewer.countries.isEmpty else { return Maturity(rating: rating) <= viewer.maturity }
-    return viewer.countries.allSatisfy { Maturity(rating: ratings[$0] ?? rating) <= viewer.maturity }
+    return viewer.countries.allSatisfy { country in
+      (ratings[country].map { Maturity(rating: $0, country: country) } ?? Maturity(rating: rating)) <= viewer.maturity
+    }
   }
 
   /// In a language that it has, else as it is.

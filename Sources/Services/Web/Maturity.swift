@@ -17,51 +17,61 @@ public enum Maturity: Int, Comparable, Sendable {
   }
 
   /// The lowest level that a rating allows: by its name, or by the age in it (FSK 12, PG-13, 16+).
-  public init(rating: String?) {
+  public init(rating: String?) { self.init(rating: rating, country: nil) }
+
+  /// - Parameter country: the code of the country whose board gave the rating, unless the rating names one itself.
+  public init(rating: String?, country: String?) {
     guard let rating, !rating.allSatisfy(\.isWhitespace) else {
       self = .teen
       return
     }
-    let text = rating.uppercased().drop(while: \.isWhitespace)
-    self = Self.understood(text) ?? Self.withoutCountry(text).flatMap(Self.understood) ?? .adult
+    self = Maturity(understanding: rating, country: country) ?? .adult
   }
 
-  /// What follows a country's code, as in US-PG and DE:FSK 6.
-  private static func withoutCountry(_ text: Substring) -> Substring? {
+  /// Nil for a rating that is not understood.
+  public init?(understanding rating: String, country: String?) {
+    let text = rating.uppercased().drop(while: \.isWhitespace)
+    let prefixed = Self.country(of: text).flatMap { Self.understood(text.dropFirst(3), country: $0) }
+    guard let level = prefixed ?? Self.understood(text, country: country) else { return nil }
+    self = level
+  }
+
+  /// The code that a rating starts with, as in US-PG and DE:FSK 6.
+  private static func country(of text: Substring) -> String? {
     let code = text.prefix(2)
-    guard code.allSatisfy({ $0.isASCII && $0.isLetter }), !adultCodes.contains(code),
-      let separator = text.dropFirst(2).first, separator == ":" || separator == "-"
+    guard let separator = text.dropFirst(2).first, separator == ":" || separator == "-",
+      code.allSatisfy({ $0.isASCII && $0.isLetter }), !ratingCodes.contains(code)
     else { return nil }
-    return text.dropFirst(3)
+    return code == "UK" ? "GB" : String(code)
   }
 
   /// Ratings that look like a country's code.
-  private static let adultCodes: Set<Substring> = ["AO", "MA", "NC", "NR", "UR", "XX"]
+  private static let ratingCodes: Set<Substring> = ["AO", "MA", "NC", "NR", "PG", "RP", "TV", "UR", "XX"]
 
-  /// Ratings without an age, by their words.
-  private static let names: [String: Maturity] = [
-    "G": .kids, "PG": .kids, "U": .kids, "ALL": .kids, "KIDS": .kids, "TV Y": .kids, "TV G": .kids, "TV PG": .kids,
-    "TEEN": .teen,
-  ]
-
-  /// Words that come with an age and leave its meaning as it is: TV-Y7-FV, FSK ab 12, VM14, 12A, M/6.
-  private static let ageWords: Set<Substring> = [
-    "A", "AB", "AGE", "AGES", "ANS", "ÅR", "B", "FREIGEGEBEN", "FSK", "FV", "JAHREN", "K", "M", "PG", "TV", "U", "UA",
-    "USK", "VM", "Y", "YEARS", "D", "DL", "DLS", "DLSV", "DLV", "L", "LS", "LSV", "LV", "S", "SV", "V",
-  ]
+  /// Words that come with an age and leave its meaning as it is: TV-Y7-FV, FSK ab 12, VM14, 12A, M/6, Från 11 år.
+  private static let ageWords = Set(
+    """
+    A AB AGE AGES AND ANNI ANOS ANS AÑOS AP AUX ÅR B DE E FIG FREIGEGEBEN FRÅN FSK FV I IM INTERDIT JAAR JAHRE JAHREN K \
+    LAT M MG MOINS N OD OVER P PG SAM TE TV U UA UP USK VM Y YEARS Б 세 이상 관람가 세이상관람가
+    """.split(separator: " "))
 
   /// Words that mean adults unless a teenager's age follows: R-13, MA15+.
-  private static let restrictedWords: Set<Substring> = ["R", "MA", "NC"]
+  private static let restrictedWords: Set<Substring> = ["R", "RP", "MA", "NC", "X"]
 
-  private static func understood(_ text: Substring) -> Maturity? {
-    guard text.allSatisfy({ $0.isLetter || $0.isNumber || $0.isWhitespace || "-+/_".contains($0) }) else { return nil }
+  /// The content descriptors of American television, as in TV-14-DLV.
+  private static func isDescriptor(_ word: Substring) -> Bool { word.count <= 4 && word.allSatisfy("DLSV".contains) }
+
+  private static func understood(_ text: Substring, country: String?) -> Maturity? {
+    var parts = text.split { $0.isWhitespace || "-–+/_.".contains($0) }.filter { $0 != "RATED" }
+    while parts.count > 2, parts[0] == "TV", parts.last.map(isDescriptor) == true { parts.removeLast() }
+    if let level = RatingBoards.level(of: parts.joined(separator: " "), country: country) { return level }
+    guard parts.allSatisfy({ $0.allSatisfy { $0.isLetter || $0.isNumber } }) else { return nil }
     let words = text.split { !$0.isLetter }.filter { $0 != "RATED" }
     let numbers = text.split { !$0.isNumber }
-    guard let number = numbers.first else { return names[words.joined(separator: " ")] }
-    guard numbers.count == 1, let age = Int(number),
-      words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) })
+    guard numbers.count == 1, let age = Int(numbers[0]), age <= 21,
+      words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) || isDescriptor($0) })
     else { return nil }
-    if age >= 16 { return .adult }
+    if age >= 16 || words.contains("X") { return .adult }
     if age >= 10 { return .teen }
     return words.contains(where: restrictedWords.contains) ? .adult : .kids
   }

@@ -23,6 +23,23 @@ import Web
     #expect(Maturity(rating: rating) == .kids)
   }
 
+  @Test(arguments: [
+    (Maturity.kids, ["GB-U", "UK:Uc", "NL:AL", "AL", "CA-C", "FR:Tous publics", "MX-A", "ES-A", "BR-L", "PL:b.o."]),
+    (
+      .kids, ["TV-PG-DLV", "US-TV-Y7", "SE:Från 7 år", "TR:Genel İzleyici Kitlesi", "ZA-7-9PG", "DE:FSK o.Al.", "IT-T"]
+    ),
+    (.teen, ["MX-B", "BG-C", "AU-M", "AU-PG", "IN-UA", "IN:U/A 13+", "LT:N-13", "RO:AP-12", "HK-IIB", "FR:-12"]),
+    (.adult, ["IN-A", "CA-A", "MX-C", "NZ-M", "IN-S", "HK-III", "TV-MA-L", "GB-R18", "ZA-X18", "NC-17", "PT-P"]),
+  ])
+  func aBoardsNamesAreUnderstood(level: Maturity, ratings: [String]) {
+    for rating in ratings { #expect(Maturity(understanding: rating, country: nil) == level, "\(rating)") }
+  }
+
+  @Test func aLetterNeedsItsCountry() {
+    #expect(Maturity(understanding: "A", country: nil) == nil && Maturity(rating: "A") == .adult)
+    #expect(Maturity(rating: "A", country: "ES") == .kids && Maturity(rating: "IN:A", country: "ES") == .adult)
+  }
+
   @Test(arguments: [nil, "", " "])
   func aMissingRatingIsKeptFromChildrenOnly(rating: String?) {
     #expect(Maturity(rating: rating) == .teen)
