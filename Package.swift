@@ -71,6 +71,7 @@ let rooms: [Room] =
       Room(name: "XML", imports: ["CExpat"]),
       Room(name: "Text", imports: ["CUchardet"]),
       Room(name: "Records", imports: ["Base", "Text", "CCSV", "CExpat", "CZip"]),
+      Room(name: "ICU", imports: ["CICU"]),
       Room(name: "Loop", imports: ["Base", "World", "CUV", "CCurl", "COpenSSL"]),
     ])
   + floor(
@@ -137,7 +138,7 @@ let rooms: [Room] =
       Room(name: "Report", imports: ["Base", "Crypto", "Media"]),
       Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
       Room(
-        name: "Accounts", imports: ["Base", "World", "Crypto", "Access", "Query", "Web"],
+        name: "Accounts", imports: ["Base", "World", "Crypto", "ICU", "Access", "Query", "Web"],
         tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(
         name: "Licensing", imports: ["Base", "CCountries", "World", "Query", "Titles", "Web"],
@@ -169,7 +170,7 @@ let rooms: [Room] =
         name: "Billing",
         imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
         tests: ["Access", "Checkers", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(name: "Search", imports: [], tests: ["Base"]),
+      Room(name: "Search", imports: ["ICU"], tests: ["Base"]),
       Room(name: "MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"]),
       Room(name: "Shots"),
       Room(name: "ABR"),
@@ -258,6 +259,7 @@ let libraries: [Target] = [
   .systemLibrary(name: "CUchardet", path: "Sources/Libraries/CUchardet", providers: [.apt(["libuchardet-dev"])]),
   .systemLibrary(name: "CCSV", path: "Sources/Libraries/CCSV", providers: [.apt(["libcsv-dev"])]),
   .systemLibrary(name: "CZip", path: "Sources/Libraries/CZip", providers: [.apt(["libzip-dev"])]),
+  .systemLibrary(name: "CICU", path: "Sources/Libraries/CICU", providers: [.apt(["libicu-dev"])]),
   .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CCommit", path: "Sources/Libraries/CCommit"),

@@ -1,8 +1,9 @@
 """What searching the catalogue costs and finds: seeded queries of each kind over real titles, for `Tools/bench --search`.
 
 A kind's bars are its p99 in milliseconds (engine time, one thread, the fastest of three passes a query) and how often the
-title that was meant is among the first results; titles that read alike count as one. With --peers tantivy answers the
-same queries in turns with Marquee, and Xapian counts the titles that hold a phrase.
+title that was meant is among the first results; titles that read alike count as one. The first 30, 60 and 80% of
+every title are typed too, and there only the film itself counts. With --peers tantivy answers the same queries in turns
+with Marquee, and Xapian counts the titles that hold a phrase.
 """
 import argparse
 import json
@@ -28,6 +29,8 @@ BARS = {
     "one typo": (2, 10, 0.99),
     "facets": (0.5, None, None),
 }
+# percent of a title's characters typed: how often the film is among the first ten results, at least
+TYPED_BARS = {30: 0.0, 60: 0.93, 80: 0.0}
 
 
 def words_of(text):
@@ -149,6 +152,14 @@ class Marquee:
         return answers
 
 
+def found_when_typed(marquee: Marquee, films: list[dict], percent: int) -> float:
+    """The share of all films that are among the first ten results for the start of their title, rounded down."""
+    starts = [film["title"][: max(1, len(film["title"]) * percent // 100)].rstrip() for film in films]
+    texts = sorted(set(starts))
+    answers = dict(zip(texts, marquee.answers([{"text": text} for text in texts])))
+    return sum(str(film["id"]) in answers[start]["ids"] for film, start in zip(films, starts)) / len(films)
+
+
 def show(figures):
     print(f"{'':16} {'p50 ms':>8} {'p99 ms':>8} {'s@1':>6} {'s@10':>6}")
     for kind, one in figures.items():
@@ -246,6 +257,9 @@ def main():
             f"(seed {arguments.seed})"
         )
         show(figures)
+        typed = {percent: found_when_typed(marquee, films, percent) for percent in TYPED_BARS}
+        for percent, share in typed.items():
+            print(f"first {percent}% of every title: the film is in the first ten {share:.1%} of the time")
         ratios, different = None, None
         if arguments.peers:
             ratios = beside_tantivy(marquee, films, asked, titles, arguments.rounds)
@@ -256,9 +270,14 @@ def main():
             one | answer | {"rank": rank(answer, one, titles), "titles": [titles[found] for found in answer["ids"]]}
             for one, answer in zip(asked, answers)
         ]
-        all_figures = {"index": index, "figures": figures, "ratios": ratios, "answers": answers}
+        all_figures = {"index": index, "figures": figures, "typed": typed, "ratios": ratios, "answers": answers}
         arguments.output.write_text(json.dumps(all_figures, indent=1) + "\n")
     found = failures(index, figures)
+    found += [
+        f"first {percent}% of every title: success@10 is {typed[percent]:.3f}, less than {least}"
+        for percent, least in TYPED_BARS.items()
+        if typed[percent] < least
+    ]
     found += [f'"{phrase}": {ours} titles, by Xapian {theirs}' for phrase, ours, theirs in different or []]
     for failure in found:
         print(f"bench: {failure}", file=sys.stderr)

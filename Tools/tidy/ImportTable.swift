@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip", "CISOCodes",
+  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip", "CISOCodes", "CICU",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -56,6 +56,7 @@ let importTable: [RoomRule] =
       RoomRule("XML", ["CExpat"]),
       RoomRule("Text", ["CUchardet"]),
       RoomRule("Records", ["Base", "Text", "CCSV", "CExpat", "CZip"], system: ["Glibc"]),
+      RoomRule("ICU", ["CICU"]),
       RoomRule("Loop", ["Base", "World", "CUV", "CCurl", "COpenSSL"], system: ["Glibc", "Synchronization"]),
     ])
   + floor(
@@ -104,7 +105,7 @@ let importTable: [RoomRule] =
       RoomRule("Hull", [], system: ["Glibc"]),
       RoomRule("Report", ["Base", "Crypto", "Media"], system: ["Glibc"]),
       RoomRule("MediaStore", ["Base", "World", "Codec", "Crypto", "HTTP", "Media"]),
-      RoomRule("Accounts", ["Base", "World", "Crypto", "Access", "Query", "Web"]),
+      RoomRule("Accounts", ["Base", "World", "Crypto", "ICU", "Access", "Query", "Web"]),
       RoomRule("Licensing", ["Base", "CCountries", "World", "Query", "Titles", "Web"]),
       RoomRule("Playback", ["Base", "World", "Query", "Media", "Titles", "Web"]),
       RoomRule(
@@ -120,7 +121,7 @@ let importTable: [RoomRule] =
       RoomRule("Payments", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"]),
       RoomRule("Receipts", ["Base", "CHaru", "Ledger"]),
       RoomRule("Billing", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"]),
-      RoomRule("Search", [], system: ["Glibc"]),
+      RoomRule("Search", ["ICU"], system: ["Glibc", "Synchronization"]),
       RoomRule("MediaLibrary", ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"], system: ["Glibc"]),
       RoomRule("Shots"),
       RoomRule("ABR", [], system: ["Glibc"]),

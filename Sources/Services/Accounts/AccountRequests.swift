@@ -89,16 +89,15 @@ struct SignedIn {
 
 extension RequestValue {
   func email() throws(Problem) -> EmailAddress {
-    guard let email = EmailAddress(try text()) else {
-      throw refused(
-        "Expected an email address such as ada@example.org. Write a non-ASCII domain in its xn-- (Punycode) form.")
+    guard let email = json.string.flatMap(EmailAddress.init) else {
+      throw refused("Expected an email address such as ada@example.org, with only ASCII characters before the @.")
     }
     return email
   }
 
   func newPassword(of email: EmailAddress?) throws(Problem) -> String {
     let password = try text(maxBytes: Credentials.maxPasswordBytes)
-    let problem = Credentials.problem(withPassword: [UInt8](password.utf8), of: email?.text ?? "")
+    let problem = Credentials.problem(withPassword: TypedPassword(password).normal, of: email?.text ?? "")
     if let problem { throw refused("\(problem).") }
     return password
   }

@@ -261,17 +261,26 @@ public final class AccountService {
   // MARK: Passwords
 
   func hashed(_ password: String, from place: String) async throws -> String {
+    let typed = TypedPassword(password)
+    let normal = try await hash(typed.normal, salt: nil, from: place)
+    if typed.bytes == typed.normal { return normal.text }
+    return try await hash(typed.bytes, salt: normal.asSalt, from: place).text
+  }
+
+  private func hash(_ password: [UInt8], salt: [UInt8]?, from place: String) async throws -> StoredPassword {
     let result: Result<StoredPassword, LoginRefusal> = await suspend { resume in
-      checker.hash([UInt8](password.utf8), from: place, completion: resume)
+      checker.hash(password, salt: salt, from: place, completion: resume)
     }
-    return try result.get().text
+    return try result.get()
   }
 
   func isRight(_ password: String, of name: [UInt8], from place: String, _ stored: String?) async throws -> Bool {
     let stored = try stored.map { text throws(CredentialsFailure) in try StoredPassword(text) }
+    let typed = TypedPassword(password)
     let result: Result<Bool, LoginRefusal> = await suspend { resume in
       checker.check(
-        [UInt8](password.utf8), of: Hex.encode(name), from: place, against: stored, completion: resume)
+        typed.bytes, or: typed.alternatives, of: Hex.encode(name), from: place, against: stored?.inSalt ?? stored,
+        completion: resume)
     }
     return try result.get()
   }

@@ -1,18 +1,24 @@
 // E-mail addresses as accounts are found by: one spelling each.
 
 import Base
+import ICU
 
-/// An address in lower case.
+/// An address in lower-case ASCII, with an internationalised domain in its `xn--` form. Accounts are stored and looked
+/// up by this form alone, so a mailbox has one account however it is typed.
 struct EmailAddress: Equatable, Sendable {
   /// RFC 5321, section 4.5.3.1, and what a mailbox leaves of it.
   private static let maxBytes = 254
   private static let maxLocalBytes = 64
+  private static let maxTypedBytes = 1024
 
   let text: String
 
-  /// Nil for what is none. Letters beyond ASCII are refused: some look like others, and two accounts' owners could not
-  /// tell their addresses apart. A domain that has such letters is written in its `xn--` form.
-  init?(_ text: String) {
+  /// Nil if it is not an address. Letters beyond ASCII are refused before the "@": many mail servers cannot deliver to
+  /// them, and no standard says which of their spellings are the same mailbox.
+  init?(_ typed: String) {
+    guard typed.utf8.count <= Self.maxTypedBytes, let text = Self.ascii(typed.withoutSurroundingSpace) else {
+      return nil
+    }
     let parts = text.split(separator: "@", omittingEmptySubsequences: false)
     let isPlain = text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !#"<>()[]\\,;:""#.utf8.contains($0) }
     guard parts.count == 2, isPlain, text.utf8.count <= Self.maxBytes, (1...Self.maxLocalBytes).contains(parts[0].count)
@@ -22,5 +28,13 @@ struct EmailAddress: Equatable, Sendable {
       return nil
     }
     self.text = text.lowercased()
+  }
+
+  /// Narrows full-width characters, and encodes the domain. An ASCII domain is taken as it is, even if IDNA forbids it.
+  private static func ascii(_ typed: String) -> String? {
+    let parts = NormalForm.nfkc(typed).unicodeScalars.split(separator: "@", omittingEmptySubsequences: false)
+    guard parts.count == 2 else { return nil }
+    let domain = parts[1].allSatisfy(\.isASCII) ? String(parts[1]) : DomainName.ascii(String(parts[1]))
+    return domain.map { "\(String(parts[0]))@\($0)" }
   }
 }

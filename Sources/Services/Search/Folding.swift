@@ -1,75 +1,95 @@
-// Which letters count as the same: case, diacritics and full-width forms are folded, so that who types "senor" finds
-// "Señor". Letters of the Latin blocks stand in two tables, made from Unicode's canonical decompositions; what these
-// do not decompose (ø, ł) is written as its readers would without their keyboard.
+// Which characters count as the same in a search. ICU's data decides: case, width and compatibility forms
+// (NFKC_Casefold), optional marks (combining classes), Latin letters that do not decompose ("ø"), and traditional
+// Chinese. The tables here add only the habits of typists that Unicode does not record.
 
-enum Folding {
-  /// U+00C0 to U+024F, one byte a letter. A digit stands for one of `pairs`; a dot for what is left as it is.
-  private static let latin = Array(
-    """
-    aaaaaa1ceeeeiiiidnooooo.ouuuuy32aaaaaa1ceeeeiiiidnooooo.ouuuuy3yaaaaaaccccccccdd\
-    ddeeeeeeeeeegggggggghhhhiiiiiiiiii55jjkkkllllll..llnnnnnnnnnoooooo44rrrrrrssssss\
-    ssttttttuuuuuuuuuuuuwwyyyzzzzzzsbbbb...ccdddd.eeeff....ikkll..n.oo..pp.....ttt.u\
-    u..yyzz........w....666777888aaiioouuuuuuuuuueaaaa11ggggkkoooo..j666gg.wnnaa11oo\
-    aaaaeeeeiiiioooorrrruuuusstt..hhnd....aaeeooooooooyylntj...ccl.sz..bu.eejj..rryy
-    """.utf8)
-  /// U+1E00 to U+1EFF.
-  private static let latinAdditional = Array(
-    """
-    aabbbbbbccddddddddddeeeeeeeeeeffgghhhhhhhhhhiiiikkkkkkllllllllmmmmmmnnnnnnnnoooo\
-    oooopppprrrrrrrrssssssssssttttttttuuuuuuuuuuvvvvwwwwwwwwwwxxxxyyzzzzzzhtwy.s..2.\
-    aaaaaaaaaaaaaaaaaaaaaaaaeeeeeeeeeeeeeeeeiiiioooooooooooooooooooooooouuuuuuuuuuuu\
-    uuyyyyyyyy......
-    """.utf8)
-  private static let pairs = ["ae", "ss", "th", "oe", "ij", "dz", "lj", "nj"].map { Array($0.utf8) }
-  /// Greek vowels without their accents, and the one form of sigma.
-  private static let greek: [UInt32: UInt32] = [
-    0x3AC: 0x3B1, 0x3AD: 0x3B5, 0x3AE: 0x3B7, 0x3AF: 0x3B9, 0x3CC: 0x3BF, 0x3CD: 0x3C5, 0x3CE: 0x3C9, 0x3CA: 0x3B9,
-    0x3CB: 0x3C5, 0x390: 0x3B9, 0x3B0: 0x3C5, 0x3C2: 0x3C3,
+import ICU
+import Synchronization
+
+/// Folds one scalar at a time, and remembers the results.
+struct Folding {
+  /// Shared by the threads that build segments and the one that searches.
+  static let shared = Mutex(Folding())
+
+  /// Only assigned scalars are kept, which bounds it.
+  private var known: [Unicode.Scalar: String] = [:]
+  private lazy var latinToASCII = Transliterator("Latin-ASCII")
+  private lazy var simplifiedChinese = Transliterator("Traditional-Simplified")
+
+  /// Lower-case letters and digits for a part of a word, ASCII punctuation or a space for a separator, and nothing for
+  /// what is ignored.
+  mutating func fold(_ scalar: Unicode.Scalar) -> String {
+    if let folded = known[scalar] { return folded }
+    let category = scalar.properties.generalCategory
+    if category == .unassigned || category == .privateUse { return " " }
+    let folded = Self.punctuation[scalar] ?? compute(scalar, category)
+    known[scalar] = folded
+    return folded
+  }
+
+  private mutating func compute(_ scalar: Unicode.Scalar, _ category: Unicode.GeneralCategory) -> String {
+    // NFKC would make letters of "™", and a space and an accent of "¨".
+    if category == .otherSymbol || category == .currencySymbol || category == .modifierSymbol { return " " }
+    let parts = NormalForm.nfd(NormalForm.nfkcCasefold(String(scalar))).unicodeScalars
+    let folded = NormalForm.nfc(parts.map { foldDecomposed($0) }.joined())
+    // "8½", "Alien³" and "RockyⅡ" end in a word of their own.
+    let isNumeral = category == .otherNumber || category == .letterNumber
+    return isNumeral && folded.utf8.allSatisfy({ $0 < 0x80 }) ? " \(folded) " : folded
+  }
+
+  private mutating func foldDecomposed(_ scalar: Unicode.Scalar) -> String {
+    if scalar.isASCII { return String(scalar) }
+    if let replacement = Self.punctuation[scalar] ?? Self.letters[scalar] { return replacement }
+    let properties = scalar.properties
+    switch properties.generalCategory {
+    case .nonspacingMark, .spacingMark: return Self.isOptional(properties.canonicalCombiningClass) ? "" : String(scalar)
+    case .enclosingMark: return ""
+    case .decimalNumber: return "\(Int(properties.numericValue ?? 0))"
+    case .dashPunctuation: return "-"
+    default: break
+    }
+    guard properties.isAlphabetic else { return " " }
+    if scalar.isLatin { return latinToASCII(String(scalar)).lowercased() }
+    if properties.isIdeographic { return simplifiedChinese(String(scalar)) }
+    let kana = Self.hiragana(scalar)
+    return Self.letters[kana] ?? String(kana)
+  }
+
+  /// Accents, Arabic and Hebrew vowel marks, the Indic nukta and Thai tones are optional. Indic, Thai, Lao and Tibetan
+  /// vowels, the virama and the voicing marks of kana are part of the spelling.
+  private static func isOptional(_ combiningClass: Unicode.CanonicalCombiningClass) -> Bool {
+    switch combiningClass.rawValue {
+    case 0, 8, 9, 84...103, 118, 129...132: false
+    default: true
+    }
+  }
+
+  /// Both syllabaries are encoded in the same order.
+  private static func hiragana(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
+    switch scalar {
+    case "ァ"..."ヶ", "ヽ": Unicode.Scalar(scalar.value - 0x60) ?? scalar
+    default: scalar
+    }
+  }
+
+  private static let punctuation: [Unicode.Scalar: String] = [
+    "’": "'", "‘": "'", "´": "'", "ʻ": "'", "ʼ": "'", "\u{5F3}": "'",
+    "·": "-",  // WALL·E
+    "\u{200B}": " ",  // zero-width space
+    "\u{200C}": "-",  // Persian's half space, for which people also type a space or nothing
+    "゛": "\u{3099}", "゜": "\u{309A}",
   ]
 
-  /// Appends the folded letters of a scalar beyond ASCII. False where it is no part of a word.
-  static func append(_ scalar: UInt32, to word: inout [UInt8]) -> Bool {
-    switch scalar {
-    case 0xC0...0x24F where latin[Int(scalar) - 0xC0] != UInt8(ascii: "."):
-      appendLatin(latin[Int(scalar) - 0xC0], to: &word)
-    case 0x1E00...0x1EFF where latinAdditional[Int(scalar) - 0x1E00] != UInt8(ascii: "."):
-      appendLatin(latinAdditional[Int(scalar) - 0x1E00], to: &word)
-    case 0x300...0x36F: break  // An accent of its own: the letter before it has been written.
-    case 0xFF10...0xFF19: word.append(UInt8(scalar - 0xFF10) + UInt8(ascii: "0"))
-    case 0xFF21...0xFF3A: word.append(UInt8(scalar - 0xFF21) + UInt8(ascii: "a"))
-    case 0xFF41...0xFF5A: word.append(UInt8(scalar - 0xFF41) + UInt8(ascii: "a"))
-    default: return appendOther(scalar, to: &word)
-    }
-    return true
-  }
-
-  private static func appendLatin(_ letter: UInt8, to word: inout [UInt8]) {
-    if letter >= UInt8(ascii: "a") {
-      word.append(letter)
-    } else {
-      word.append(contentsOf: pairs[Int(letter - UInt8(ascii: "1"))])
-    }
-  }
-
-  private static func appendOther(_ value: UInt32, to word: inout [UInt8]) -> Bool {
-    guard let scalar = Unicode.Scalar(value),
-      scalar.properties.isAlphabetic || scalar.properties.generalCategory == .decimalNumber
-    else { return false }
-    for lower in scalar.properties.lowercaseMapping.unicodeScalars {
-      let known = greek[lower.value] ?? (lower.value == 0x451 ? 0x435 : lower.value)  // ё is often written е.
-      if let folded = Unicode.Scalar(known) { word.append(contentsOf: UTF8.encode(folded) ?? .init()) }
-    }
-    return true
-  }
-
-  /// Whether words of its script are written without spaces between them: they are indexed as pairs.
-  static func isUnspaced(_ scalar: UInt32) -> Bool {
-    switch scalar {
-    case 0x0E00...0x0EFF, 0x3040...0x30FA, 0x30FC...0x30FF, 0x3400...0x4DBF, 0x4E00...0x9FFF, 0xAC00...0xD7AF,
-      0xF900...0xFAFF,
-      0x2_0000...0x3_FFFF:
-      true
-    default: false
-    }
-  }
+  /// Letters that are commonly typed as another.
+  private static let letters: [Unicode.Scalar: String] = [
+    "ə": "e", "ǝ": "e",
+    // Small kana
+    "ぁ": "あ", "ぃ": "い", "ぅ": "う", "ぇ": "え", "ぉ": "お", "っ": "つ", "ゃ": "や", "ゅ": "ゆ", "ょ": "よ", "ゎ": "わ",
+    "ゕ": "か", "ゖ": "け",
+    // Arabic: tatweel, alef wasla, alef maksura, teh marbuta; Persian and Urdu forms of yeh, kaf and heh
+    "\u{640}": "", "\u{671}": "\u{627}", "\u{649}": "\u{64A}", "\u{629}": "\u{647}",
+    "\u{6CC}": "\u{64A}", "\u{6A9}": "\u{643}", "\u{6C1}": "\u{647}", "\u{6D5}": "\u{647}",
+    // Hebrew: final forms; Yiddish ligatures
+    "\u{5DA}": "\u{5DB}", "\u{5DD}": "\u{5DE}", "\u{5DF}": "\u{5E0}", "\u{5E3}": "\u{5E4}", "\u{5E5}": "\u{5E6}",
+    "\u{5F0}": "\u{5D5}\u{5D5}", "\u{5F1}": "\u{5D5}\u{5D9}", "\u{5F2}": "\u{5D9}\u{5D9}",
+  ]
 }

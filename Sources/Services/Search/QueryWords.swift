@@ -7,9 +7,21 @@ struct QueryWord: Equatable {
   var isPrefix = false
   /// Whether it stands in quotes: then it is meant as it is spelt.
   var isQuoted = false
+  /// The same number written the other way: "ii" for "2".
+  var numeral: [UInt8]?
 }
 
 struct QueryWords {
+  /// Sequels are numbered either way. "I" is left out, since it is usually the pronoun.
+  private static let numerals: [[UInt8]: [UInt8]] = {
+    var numerals: [[UInt8]: [UInt8]] = [:]
+    for (number, roman) in zip(2..., "ii iii iv v vi vii viii ix x xi xii xiii".split(separator: " ")) {
+      numerals[Array("\(number)".utf8)] = Array(roman.utf8)
+      numerals[Array(roman.utf8)] = Array("\(number)".utf8)
+    }
+    return numerals
+  }()
+
   /// Each once, in the order of the text.
   var words: [QueryWord] = []
   /// Numbers of words that must follow one another.
@@ -32,8 +44,9 @@ struct QueryWords {
     var phrase: [Int] = []
     while words.count < SearchLimits.maxQueryWords, tokens.next() {
       if tokens.isTail { continue }
-      let isLast = isOpen && !isQuoted && tokens.source.upperBound == part.count
-      let word = QueryWord(text: tokens.word, isPrefix: isLast || tokens.isLone, isQuoted: isQuoted)
+      let isLast = isOpen && !isQuoted && tokens.isAtEnd
+      var word = QueryWord(text: tokens.word, isPrefix: isLast || tokens.isLone, isQuoted: isQuoted)
+      if !isQuoted, !words.isEmpty { word.numeral = Self.numerals[word.text] }
       if let known = words.firstIndex(where: { $0.text == word.text }) {
         words[known].isPrefix = words[known].isPrefix && word.isPrefix
         words[known].isQuoted = words[known].isQuoted || isQuoted

@@ -52,11 +52,15 @@ enum Ranking {
   static let titleBehindArticle: UInt8 = 240
   /// Its title begins with the query, by the share of the title that is typed.
   static let titleStart: UInt8 = 100
+  /// What the words count as in a title that begins with the query. Their own score would reorder such titles by what
+  /// says nothing about which is meant: whether the last word is complete, and how often the synopsis repeats it.
+  static let wordsOfTitleStart: UInt8 = 160
   /// It is the most popular of all.
   static let popularity: UInt8 = 40
 
   // How much a word counts that is not the query's own, in 256ths.
 
   static let prefixWeight = 200
+  static let numeralWeight = 240
   static func similarWeight(edits: Int) -> Int { edits == 1 ? 180 : 120 }
 }

@@ -57,6 +57,10 @@ extension SearchSegment {
     var found = Alternatives()
     add(word, in: .names, to: &found)
     if reach != .names { add(word, in: .synopses, to: &found) }
+    if let index = word.numeral.flatMap(names.words.index) {
+      let range = names.range(words: index..<index + 1)
+      found.add(Run(part: .names, range: range, weight: Ranking.numeralWeight, isOfWord: false))
+    }
     for one in similar {
       let range = names.range(words: one.index..<one.index + 1)
       found.add(Run(part: .names, range: range, weight: Ranking.similarWeight(edits: one.edits), isOfWord: false))

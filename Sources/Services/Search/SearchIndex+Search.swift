@@ -15,9 +15,17 @@ extension SearchIndex {
     results.facets = query.countsFacets ? run.facets ?? SearchFacets() : nil
     results.isPartial = run.matches.isCut
     results.work = run.matches.work
-    results.correction = run.meant.map { String(decoding: $0, as: UTF8.self) }
+    results.correction = run.meant.map { spelling(of: $0, best: run.found.first, words.words) }
     matches = run.matches
     return results
+  }
+
+  /// Beyond the Latin script, folded words are not how anybody writes. The title that they found is offered instead.
+  private func spelling(of key: [UInt8], best: Found?, _ words: [QueryWord]) -> String {
+    if key.contains(where: { $0 >= 0x80 }), let hit = best.map({ hit($0, words) }), !hit.highlights.isEmpty {
+      return hit.title
+    }
+    return String(decoding: key, as: UTF8.self)
   }
 
   private func hit(_ found: Found, _ words: [QueryWord]) -> SearchHit {
@@ -40,16 +48,18 @@ enum Highlights {
       let isMarked = words.indices.contains { index in
         let word = words[index]
         if word.isPrefix ? tokens.word.starts(with: word.text) : tokens.word == word.text { return true }
+        if tokens.word == word.numeral { return true }
         if let short = tokens.shortName, short.elementsEqual(word.text) { return true }
         let edits = Spelling.maxEdits(word.text.count)
         guard allowsEdits, edits > 0, !word.isQuoted else { return false }
         return distances[index].measure(tokens.word, 0..<tokens.word.count, max: edits) <= edits
       }
       guard isMarked else { continue }
-      if let last = found.last, last.upperBound > tokens.source.lowerBound {
-        found[found.count - 1] = last.lowerBound..<tokens.source.upperBound
+      let source = tokens.source
+      if let last = found.last, last.upperBound > source.lowerBound {
+        found[found.count - 1] = last.lowerBound..<source.upperBound
       } else {
-        found.append(tokens.source)
+        found.append(source)
       }
     }
     return found

@@ -125,13 +125,16 @@ struct SearchRun {
     let (documents, scores, facts) = (matches.documents, matches.scores, segments[place].segment.facts)
     let bonuses = reach == .names || reach == .similar ? titleStarts[place].bonuses : []
     let popularity = Int32(most) * Int32(Ranking.popularity)
+    let wordsOfStart = Int32(most) * Int32(Ranking.wordsOfTitleStart)
     let filter = filters[place]
     let isFiltered = filtersAll || filter.admitsAll
     var (least, lastTie) = (selection.least, selection.lastTie(in: place))
     for index in documents.indices {
       let document = Int(documents[index])
-      var score = scores[index] + (Int32(facts[document].popularity) * popularity) >> 8
-      if !bonuses.isEmpty { score += Int32(bonuses[document]) * Int32(most) }
+      let bonus = bonuses.isEmpty ? 0 : bonuses[document]
+      let isStart = bonus > 0 && bonus <= Ranking.titleStart
+      var score = (isStart ? wordsOfStart : scores[index]) + Int32(bonus) * Int32(most)
+      score += (Int32(facts[document].popularity) * popularity) >> 8
       guard score > least || score == least && document < lastTie else { continue }
       guard isFiltered || filter.admits(document), before.isEmpty || !before.contains(place << 16 | document)
       else { continue }

@@ -62,16 +62,18 @@ private struct SegmentBuilder {
     let start = position
     var before: [UInt8] = []
     var end = 0
+    var wasLone = false
     while position < SearchLimits.maxDocumentWords, tokens.next() {
       add(tokens.word, at: position, of: document)
       if isName {
         if let short = tokens.shortName { add(Array(short), at: position, of: document) }
-        if end > 0, tokens.source.lowerBound == end + 1, tokens.isByte(UInt8(ascii: "-"), at: end) {
-          let joined = (before + tokens.word).prefix(SearchLimits.maxWordBytes)
+        if let rest = tokens.continuation(after: end, isLone: wasLone) {
+          let joined = (before + rest).prefix(SearchLimits.maxWordBytes)
           add(Array(joined), at: position - 1, of: document)
         }
         before = tokens.word
-        end = tokens.source.upperBound
+        end = tokens.range.upperBound
+        wasLone = tokens.isLone
       }
       position += 1
     }

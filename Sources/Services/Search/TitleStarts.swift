@@ -14,20 +14,23 @@ struct TitleStarts {
       guard !ranks.isEmpty else { continue }
       if bonuses.isEmpty { bonuses = [UInt8](repeating: 0, count: segment.count) }
       let whole = article.isEmpty ? Ranking.wholeTitle : Ranking.titleBehindArticle
-      lay(
-        ranks, of: segment.order, typedBytes: article.count + key.count, whole: whole,
-        start: isGuess ? 0 : Ranking.titleStart)
+      let start = isGuess ? 0 : Ranking.titleStart
+      lay(ranks, of: segment.order, typedBytes: key.count, articleBytes: article.count, whole: whole, start: start)
     }
   }
 
-  /// Titles that are typed in full get `whole`, others the share of `start` that is typed.
-  private mutating func lay(_ ranks: Range<Int>, of order: TitleOrder, typedBytes: Int, whole: UInt8, start: UInt8) {
+  /// Titles that are typed in full get `whole`, others the share of `start` that is typed. An article that was left
+  /// out is not typed.
+  private mutating func lay(
+    _ ranks: Range<Int>, of order: TitleOrder, typedBytes: Int, articleBytes: Int, whole: UInt8, start: UInt8
+  ) {
     let (documents, inverses) = (order.documents, Self.inverses)
     let typed = Int(start) * min(typedBytes, inverses.count - 1)
     var bonuses = bonuses.mutableSpan
     for rank in ranks {
       let length = order.keys.length(rank)
-      let bonus = length == typedBytes ? whole : UInt8((typed * inverses[min(length, inverses.count - 1)]) >> 16)
+      let share = UInt8((typed * inverses[min(length, inverses.count - 1)]) >> 16)
+      let bonus = length == articleBytes + typedBytes ? whole : share
       let document = Int(documents[rank])
       bonuses[document] = max(bonuses[document], bonus)
     }

@@ -2,8 +2,13 @@
 // the dots of initials ("E.T." is "et"); "&" is "and". Scripts without spaces give one pair of characters after the
 // other, and the last character alone, so that each character begins a word and a search by prefix finds it.
 
+import ICU
+
 /// Walks through the words of a text.
 struct Tokenizer {
+  private static let arabicArticle = Array("\u{627}\u{644}".utf8)
+
+  private let folded: FoldedText
   private let text: [UInt8]
   private var at = 0
   private var isAfterUnspaced = false
@@ -11,24 +16,41 @@ struct Tokenizer {
   private(set) var word: [UInt8] = []
   /// Which of the word's bytes an apostrophe stood before.
   private var apostrophe = 0
-  /// Where it stands in the text, in bytes.
-  private(set) var source = 0..<0
+  /// Where it is in the folded text, in bytes.
+  private(set) var range = 0..<0
   /// Whether it is one character of an unspaced script, with none behind it.
   private(set) var isLone = false
   /// Whether that character is also in the pair before it.
   private(set) var isTail = false
 
   init(_ text: some Sequence<UInt8>) {
-    self.text = Array(text)
+    folded = FoldedText(text)
+    self.text = folded.bytes
     word.reserveCapacity(SearchLimits.maxWordBytes)
   }
 
   init(_ text: String) { self.init(text.utf8) }
 
-  func isByte(_ byte: UInt8, at index: Int) -> Bool { text[index] == byte }
+  /// Where the word is in the original text, in bytes.
+  var source: Range<Int> { folded.original(range) }
+  /// Whether nothing follows the word, not even a space.
+  var isAtEnd: Bool { range.upperBound == text.count }
 
-  /// What else a name is called: "schindler" for "Schindler's", "hara" for "O'Hara".
+  /// What the word before this one, which ended at `end`, is also written together with: the rest of "Spider-Man", or
+  /// in an unspaced script the character behind a space or a dot.
+  func continuation(after end: Int, isLone: Bool) -> ArraySlice<UInt8>? {
+    guard end > 0, range.lowerBound == end + 1 else { return nil }
+    let length = isLone ? unspacedLength(at: range.lowerBound) : 0
+    if length > 0 { return word[..<length] }
+    return text[end] == UInt8(ascii: "-") ? word[...] : nil
+  }
+
+  /// What else a name is called: "schindler" for "Schindler's", "hara" for "O'Hara", an Arabic word without its
+  /// article.
   var shortName: ArraySlice<UInt8>? {
+    if word.count >= 2 * Self.arabicArticle.count, word[0] >= 0x80, word.starts(with: Self.arabicArticle) {
+      return word[Self.arabicArticle.count...]
+    }
     guard apostrophe > 0, apostrophe < word.count else { return nil }
     if word[apostrophe...].elementsEqual("s".utf8) { return word[..<apostrophe] }
     return apostrophe <= 2 && word.count - apostrophe > 2 ? word[apostrophe...] : nil
@@ -44,31 +66,25 @@ struct Tokenizer {
       let start = at
       let byte = text[at]
       if byte < 0x80 {
-        if Self.folded(byte) != 0 { return finishWord(from: start) }
+        if Self.lowercased(byte) != 0 { return finishWord(from: start) }
         at += 1
         isAfterUnspaced = false
         if byte == UInt8(ascii: "&") {
           word.append(contentsOf: [UInt8(ascii: "a"), UInt8(ascii: "n"), UInt8(ascii: "d")])
-          source = start..<at
+          range = start..<at
           return true
         }
         continue
       }
-      let (scalar, length) = scalar(at: at)
-      if Folding.isUnspaced(scalar) { return finishPair(scalar, length) }
-      if Folding.append(scalar, to: &word), !word.isEmpty {
-        word.removeAll(keepingCapacity: true)
-        return finishWord(from: start)
-      }
-      at += length
-      isAfterUnspaced = false
+      let length = unspacedLength(at: at)
+      return length > 0 ? finishPair(length) : finishWord(from: start)
     }
     return false
   }
 
   /// A letter or digit of ASCII in lower case; 0 for any other byte.
   @inline(__always)
-  private static func folded(_ byte: UInt8) -> UInt8 {
+  private static func lowercased(_ byte: UInt8) -> UInt8 {
     let lower = byte | 0x20
     if lower >= UInt8(ascii: "a") && lower <= UInt8(ascii: "z") { return lower }
     return byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9") ? byte : 0
@@ -80,7 +96,7 @@ struct Tokenizer {
     while at < text.count {
       let byte = text[at]
       if byte < 0x80 {
-        let letter = Self.folded(byte)
+        let letter = Self.lowercased(byte)
         if letter != 0 {
           word.append(letter)
         } else if byte == UInt8(ascii: "'") {
@@ -93,14 +109,14 @@ struct Tokenizer {
         }
         at += 1
       } else {
-        let (scalar, length) = scalar(at: at)
-        let isApostrophe = scalar == 0x2019 || scalar == 0x2BB || scalar == 0x2BC
-        guard isApostrophe || !Folding.isUnspaced(scalar) && Folding.append(scalar, to: &word) else { break }
-        if isApostrophe { apostrophe = word.count }
-        at += length
+        guard unspacedLength(at: at) == 0 else { break }
+        repeat {
+          word.append(text[at])
+          at += 1
+        } while at < text.count && UTF8.isContinuation(text[at])
       }
     }
-    source = start..<at
+    range = start..<at
     if word.count > SearchLimits.maxWordBytes { word.removeLast(word.count - SearchLimits.maxWordBytes) }
     return true
   }
@@ -108,37 +124,26 @@ struct Tokenizer {
   /// Whether a dot stands behind one letter, and before one or none: "S.W.A.T.", but not "Mr.Smith".
   private func isDotOfInitials(_ partStart: Int) -> Bool {
     guard text[at] == UInt8(ascii: "."), at == partStart + 1, at + 1 < text.count else { return false }
-    return Self.folded(text[at - 1]) > UInt8(ascii: "9") && Self.folded(text[at + 1]) > UInt8(ascii: "9")
-      && (at + 2 == text.count || Self.folded(text[at + 2]) == 0)
+    return Self.lowercased(text[at - 1]) > UInt8(ascii: "9") && Self.lowercased(text[at + 1]) > UInt8(ascii: "9")
+      && (at + 2 == text.count || Self.lowercased(text[at + 2]) == 0)
   }
 
-  private mutating func finishPair(_ scalar: UInt32, _ length: Int) -> Bool {
-    let start = at
-    _ = Folding.append(scalar, to: &word)
-    if word.isEmpty { word.append(contentsOf: text[at..<at + length]) }
+  private mutating func finishPair(_ length: Int) -> Bool {
+    let secondLength = unspacedLength(at: at + length)
+    range = at..<at + length + secondLength
+    word.append(contentsOf: text[range])
     at += length
-    source = start..<at
-    isLone = true
-    isTail = isAfterUnspaced
+    isLone = secondLength == 0
+    isTail = isLone && isAfterUnspaced
     isAfterUnspaced = true
-    guard at < text.count, text[at] >= 0x80 else { return true }
-    let (second, secondLength) = self.scalar(at: at)
-    guard Folding.isUnspaced(second) else { return true }
-    if !Folding.append(second, to: &word) { word.append(contentsOf: text[at..<at + secondLength]) }
-    source = start..<at + secondLength
-    isLone = false
-    isTail = false
     return true
   }
 
-  /// The scalar that begins at `index`, and its bytes. Texts are valid UTF-8; what is not is a scalar of no word.
-  private func scalar(at index: Int) -> (value: UInt32, length: Int) {
-    let lead = text[index]
-    let length = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2
-    guard lead >= 0xC0, index + length <= text.count else { return (0, 1) }
-    var value = UInt32(lead) & (0x7F >> UInt32(length))
-    for byte in text[index + 1..<index + length] { value = value << 6 | UInt32(byte & 0x3F) }
-    return (value, length)
+  /// The bytes of the character at `index` if its script is written without spaces, and otherwise 0.
+  private func unspacedLength(at index: Int) -> Int {
+    guard index < text.count, text[index] >= 0xE0 else { return 0 }
+    let (scalar, length) = text.scalar(at: index)
+    return scalar.breaksWithoutSpaces ? length : 0
   }
 }
 

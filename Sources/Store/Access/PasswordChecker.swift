@@ -43,7 +43,8 @@ public final class PasswordChecker {
   private struct Check {
     var digest: [UInt8]
     var client: LoginClient
-    var password: [UInt8]
+    /// The password and its alternatives.
+    var forms: [[UInt8]]
     var stored: StoredPassword
     /// Nobody's password is checked, so that a stranger's name takes as long.
     var isDecoy: Bool
@@ -92,13 +93,14 @@ public final class PasswordChecker {
 
   /// Whether a password is right.
   /// - Parameters:
+  ///   - alternatives: other forms of it, tried in turn as part of the same attempt. They must depend on it alone.
   ///   - place: where it comes from, as far as the client cannot choose. Clients of one place share its turns.
   ///   - stored: nil where nobody has this name.
   ///   - isCurrent: whether `stored` is still what it is to be checked against.
   ///   - completion: runs on the loop, once, possibly within the call.
   public func check(
-    _ password: [UInt8], of name: String, from place: String, against stored: StoredPassword?,
-    isCurrent: @escaping () -> Bool = { true }, completion: @escaping Completion
+    _ password: [UInt8], or alternatives: [[UInt8]] = [], of name: String, from place: String,
+    against stored: StoredPassword?, isCurrent: @escaping () -> Bool = { true }, completion: @escaping Completion
   ) {
     let client = LoginClient(name: name, place: place)
     let now = world.clock.now
@@ -107,8 +109,8 @@ public final class PasswordChecker {
     var costly = decoy
     costly.parameters = decoyParameters
     let check = Check(
-      digest: digest(name, password, stored ?? decoy), client: client, password: password, stored: stored ?? costly,
-      isDecoy: stored == nil, isCurrent: isCurrent)
+      digest: digest(name, password, stored ?? decoy), client: client, forms: [password] + alternatives,
+      stored: stored ?? costly, isDecoy: stored == nil, isCurrent: isCurrent)
     if isRemembered(check) {
       counters.succeeded += 1
       queue.checked(client, isRight: true, now: now)
@@ -125,10 +127,12 @@ public final class PasswordChecker {
   }
 
   /// Makes what a new password is checked against.
+  /// - Parameter salt: nil for a random one.
   public func hash(
-    _ password: [UInt8], from place: String, completion: @escaping (Result<StoredPassword, LoginRefusal>) -> Void
+    _ password: [UInt8], salt: [UInt8]? = nil, from place: String,
+    completion: @escaping (Result<StoredPassword, LoginRefusal>) -> Void
   ) {
-    let work = Work.hash(password, salt: Self.random(StoredPassword.saltBytes, world), completion)
+    let work = Work.hash(password, salt: salt ?? Self.random(StoredPassword.saltBytes, world), completion)
     let client = LoginClient(name: "", place: place)
     if let refusal = queue.append(work, of: client, now: world.clock.now) {
       counters.overloaded += 1
@@ -169,8 +173,9 @@ public final class PasswordChecker {
     if let refusal { return refuse(check, refusal) }
     // Found right for another place meanwhile.
     if isRemembered(check) { return finish(check, isRight: true) }
-    let (password, stored) = (check.password, check.stored)
-    let matches: @Sendable () -> Bool = { stored.matches(password) }
+    let matches: @Sendable () -> Bool = { [forms = check.forms, stored = check.stored] in
+      forms.contains(where: stored.matches)
+    }
     start(matches) { [self] isRight in
       if let isRight { finish(check, isRight: isRight && !check.isDecoy) } else { refuse(check, .full) }
     }

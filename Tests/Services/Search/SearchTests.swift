@@ -66,6 +66,34 @@ private func found(_ text: String, isComplete: Bool = false, in documents: [Sear
       ])
   }
 
+  /// Neither a last word that happens to be complete nor a synopsis that repeats it says which title is being typed.
+  @Test func titlesThatBeginSoAreNotReorderedByTheirWords() {
+    let documents = [
+      SearchDocument(id: "long", title: "Car Wash Blues", synopsis: "A car, a car and a car."),
+      SearchDocument(id: "inside", title: "Red Car", synopsis: "A car."),
+      SearchDocument(id: "article", title: "The Carts"), SearchDocument(id: "short", title: "Cargo"),
+    ]
+    #expect(found("car", in: documents).filter { $0 != "inside" } == ["short", "article", "long"])
+    #expect(found("car", in: documents).first == "short")
+  }
+
+  @Test func aPopularTitleWithTheWordComesBeforeUnwatchedOnesThatBeginSo() {
+    let documents = [
+      SearchDocument(id: "a", title: "Mandolin"), SearchDocument(id: "b", title: "Iron Man", popularity: 1),
+    ]
+    #expect(found("man", in: documents) == ["b", "a"])
+  }
+
+  @Test func sequelsAreFoundByEitherNumeral() {
+    let documents = [
+      SearchDocument(id: "late", title: "Rocky Balboa", year: 2006), SearchDocument(id: "two", title: "Rocky II"),
+      SearchDocument(id: "three", title: "Rocky 3"),
+    ]
+    #expect(found("rocky 2", in: documents).first == "two" && found("rocky iii", in: documents) == ["three"])
+    #expect(index(documents).search(SearchQuery("rocky 2")).hits.first?.highlights == [0..<5, 6..<8])
+    #expect(found("\"rocky 2\"", in: documents).isEmpty)
+  }
+
   @Test func theYearTellsTitlesApart() {
     let films = [1984, 1960, 2021].map { SearchDocument(id: "\($0)", title: "Dune", year: $0) }
     #expect(found("dune 2021", in: films) == ["2021"] && found("dune 19", in: films) == ["1960", "1984"])

@@ -16,8 +16,8 @@ private func words(_ text: String) -> [String] {
     ("2.0", "2 0"),
     ("J.Edgar", "j edgar"), ("Fast & Furious", "fast and furious"), ("Æon Flux", "aeon flux"), ("Straße", "strasse"),
     ("Łódź", "lodz"), ("Phở Việt", "pho viet"), ("e\u{301}te\u{301}", "ete"), ("Ελλάς", "ελλασ"), ("Ёлки", "елки"),
-    ("８½", "8"), ("M*A*S*H", "m a s h"), ("  –…!", ""), ("", ""), ("東京 2020", "東京 京 2020"), ("カメラ・男", "カメ メラ ラ 男"),
-    ("AKB東京", "akb 東京 京"), ("\u{301}", ""),
+    ("８½", "8 1 2"), ("M*A*S*H", "m a s h"), ("  –…!", ""), ("", ""), ("東京 2020", "东京 京 2020"), ("カメラ・男", "かめ めら ら 男"),
+    ("AKB東京", "akb 东京 京"), ("\u{301}", ""),
   ])
   func wordsOf(_ text: String, _ expected: String) {
     #expect(words(text).joined(separator: " ") == expected)
