@@ -257,6 +257,9 @@ private struct AuditedAccount {
         "payment \(place) is not its invoice's total")
       expect(paid.count { $0.number("invoice") == invoice } == 1, "invoice \(invoice) is paid twice")
       expect(refunded <= payment.number("amount"), "more is refunded than payment \(place) has")
+      expect(
+        payment["dispute"] == "lost" || payment.number("reclaimed") == 0,
+        "credit is withheld for payment \(place), which was not charged back")
     }
     // Another provider's record is out of reach.
     guard records.contains(where: { $0.text("id").hasPrefix("cs_") }) else { return }

@@ -22,14 +22,14 @@ MOCK = "http://127.0.0.1:12111"
 SECRET = "whsec_the_endpoints_own_secret"
 CALLS = {
     "POST customers", "DELETE customers/ID", "POST checkout/sessions", "GET checkout/sessions/ID", "POST payment_intents", "GET payment_intents",
-    "GET payment_intents/ID", "POST payment_intents/ID/cancel", "GET refunds", "POST refunds", "GET disputes/ID",
+    "GET payment_intents/ID", "POST payment_intents/ID/confirm", "POST payment_intents/ID/cancel", "GET refunds", "POST refunds", "GET disputes/ID",
 }
 
 
 class Relay:
     def __init__(self):
         self.calls, self.refused, self.intents = set(), [], {}
-        # What the next payment comes to; None: it is made, and its answer lost.
+        # What the next payment comes to; None: it is created, and the answer is lost.
         self.status = "succeeded"
 
     def __call__(self, call, body):
@@ -45,12 +45,13 @@ class Relay:
         if name == "POST payment_intents":
             reference = dict(urllib.parse.parse_qsl(body.decode()))["metadata[reference]"]
             answer = self.intents.setdefault(reference, answer | {
-                "status": self.status or "succeeded", "metadata": {"reference": reference}, "next_action": {"redirect_to_url": {"url": "https://bank.example"}}})
+                "status": "requires_confirmation", "metadata": {"reference": reference}, "next_action": {"redirect_to_url": {"url": "https://bank.example"}}})
             if not self.status:
                 return 500, b""
         elif "payment_intents/" in name:
             answer = next(one for one in self.intents.values() if one["id"] in path)
-            answer["status"] = "canceled" if name.endswith("cancel") else answer["status"]
+            statuses = {"cancel": "canceled", "confirm": self.status or "succeeded"}
+            answer["status"] = statuses.get(path.split("/")[-1], answer["status"])
         else:
             answer |= {"GET checkout/sessions/ID": {"status": "complete"}, "GET payment_intents": {"data": list(self.intents.values())},
                        "GET disputes/ID": {"status": "needs_response", "payment_intent": [None, *self.intents.values()][-1]}}.get(name, {})

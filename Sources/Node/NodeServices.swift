@@ -245,6 +245,7 @@ public final class NodeServices {
     guard var options = parts.billing else { return [] }
     let test = options.provider as? TestProvider
     (options.mailer, options.site) = (parts.mailer, parts.site)
+    options.featureLevel = { [directory = parts.directory] in directory.featureLevel }
     options.examplePrices = test == nil ? nil : try? JSON(parsing: ServicesSchema.examplePrices)
     let billing = BillingService(
       session: QuorumSession(session: parts.session.acting(for: .service("billing")), isAlone: parts.isAlone),

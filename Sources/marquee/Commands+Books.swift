@@ -15,6 +15,10 @@ extension Command {
     [
       .remote(
         ["billing", "prices"], "Prints the newest price book, or publishes the one in FILE.", positions: ["[FILE]"],
+        options: [
+          OptionRule(name: "--dry-run", help: "Shows how FILE is understood, without publishing it."),
+          OptionRule(name: "--encoding", value: "NAME", help: "The encoding of FILE (default: detected)."),
+        ],
         notes:
           "Amounts are in minor units, such as cents. A price book takes effect on its `from` day, which must be at"
           + " least two days ahead, and also applies to renewals. With the test provider, this command prints an"
@@ -93,12 +97,15 @@ extension Command {
       }
       return CommandResult(newest, newest.text)
     }
-    let book: JSON
-    do { book = try JSON(parsing: Files.read(path)) } catch let failure as JSONError {
-      throw CommandFailure("\(path): \(failure)")
+    let file = try PriceBookFile(path: path, encoding: arguments.text("--encoding"))
+    if let encoding = file.guessedEncoding {
+      Console.error("the file is not UTF-8 and was read as \(encoding); if names look wrong, set --encoding\n")
     }
-    _ = try billing(.post, "/prices", arguments, book)
-    return CommandResult(book, "these prices take effect on \(book["from"]?.string ?? "")")
+    let isDryRun = arguments.has("--dry-run")
+    if !isDryRun { _ = try billing(.post, "/prices", arguments, file.json) }
+    let verb = isDryRun ? "would take" : "take"
+    return CommandResult(
+      file.json, lines: TextTable.lines(file.version.summary) + ["these prices \(verb) effect on \(file.version.from)"])
   }
 
   // MARK: Over CQL

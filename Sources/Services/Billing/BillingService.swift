@@ -20,17 +20,19 @@ public struct BillingOptions {
   public var mailer: (any Mailer)?
   /// Where letters lead.
   public var site = ""
+  /// The cluster's. Nothing is written that nodes of that level cannot read.
+  public var featureLevel: () -> FeatureLevel = { .initial }
 
   public init(provider: any PaymentProvider) { self.provider = provider }
 }
 
 /// Loop-bound.
 public final class BillingService {
-  /// A payment of which nothing is known for so long is looked for before it is asked for again, and one that waits for
-  /// its customer is given up.
+  /// A payment of which nothing is known for so long is looked for before it is asked for again, and a purchase that is
+  /// still not complete is given up.
   private static let patienceMilliseconds: Int64 = 3_600_000
   /// Steps of one account at once; the schedule goes on from there.
-  private static let maxSteps = 6
+  private static let maxSteps = 8
 
   let store: BillingStore
   let codes: Codes
@@ -40,6 +42,7 @@ public final class BillingService {
   let bearerTokens: BearerTokens?
   let world: World
   let logger: Logger
+  let featureLevel: () -> FeatureLevel
   private let numbers: InvoiceNumbers
   private let subscribers: [Subscriber]
   private(set) var schedule: Schedule?
@@ -61,6 +64,7 @@ public final class BillingService {
     }
     let customer = options.mailer.map { [Subscriber.customer($0, site: options.site, session: session, clock: clock)] }
     hasSystems = systems != nil
+    featureLevel = options.featureLevel
     subscribers = (systems ?? []) + (customer ?? [])
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices), clock: clock,
@@ -72,6 +76,11 @@ public final class BillingService {
   }
 
   func count(_ metric: String, _ label: String) { counts[metric, default: [:]][label, default: 0] += 1 }
+
+  func report(_ failure: ProviderFailure, of account: UUID) {
+    count("provider_failures", "")
+    logger.warning("a call to the payment provider failed", ["account": "\(account)", "why": "\(failure)"])
+  }
 
   // MARK: Money
 
@@ -98,9 +107,7 @@ public final class BillingService {
       do {
         guard try await step(&record) || hasMoved else { return }
       } catch let failure as ProviderFailure {
-        count("provider_failures", "")
-        return logger.warning(
-          "a call to the payment provider failed", ["account": "\(record.id)", "why": "\(failure)"])
+        return report(failure, of: record.id)
       }
     }
   }
@@ -114,31 +121,47 @@ public final class BillingService {
     }
     if let place = books.pending, let payment = books.payments.last {
       let outcome = try await outcome(of: payment, Reference(record.id, payment: place), books.standing)
+      if let message = outcome.providerMessage { report(ProviderFailure(message), of: record.id) }
       if try await store.change(&record, { $0.books.take(outcome, ofPayment: place) }) {
         if outcome.state != .pending { count("payments", outcome.state.rawValue) }
         return true
       }
     }
-    guard let (place, number) = books.pendingRefund, let payment = books.payments[place: place],
-      let refund = payment.refunds[place: number]
-    else { return false }
-    let reference = Reference(record.id, payment: place, refund: number)
-    let outcome = try await provider.refund(refund.amount, of: payment.providerID ?? "", reference)
-    return try await store.change(&record) { $0.books.take(outcome, ofRefund: number, of: place) }
+    return try await stepRefunds(&record)
+  }
+
+  /// A refund that is slow, or that the provider rejects, does not hold up the others.
+  private func stepRefunds(_ record: inout BillingRecord) async throws -> Bool {
+    var firstFailure: ProviderFailure?
+    for (place, number) in record.books.pendingRefunds {
+      guard let payment = record.books.payments[place: place], let refund = payment.refunds[place: number] else {
+        continue
+      }
+      do {
+        let reference = Reference(record.id, payment: place, refund: number)
+        let outcome = try await provider.refund(refund.amount, of: payment, reference)
+        if try await store.change(&record, { $0.books.take(outcome, ofRefund: number, of: place) }) { return true }
+      } catch let failure as ProviderFailure { firstFailure = firstFailure ?? failure }
+    }
+    if let firstFailure { throw firstFailure }
+    return false
   }
 
   private func outcome(of payment: Payment, _ reference: Reference, _ standing: Standing) async throws -> Outcome {
     let isOld = payment.beganMilliseconds + Self.patienceMilliseconds < world.clock.wallMilliseconds
+    // A customer who has left is not charged for a purchase that they began.
+    let isGivenUp = standing.isErased || (isOld && (payment.returnURL != nil || payment.actionURL != nil))
     if let id = payment.providerID {
-      let isGivenUp = payment.actionURL != nil && (isOld || standing.isErased)
-      return isGivenUp ? try await provider.cancel(payment: id) : try await provider.payment(id)
+      return isGivenUp ? try await provider.cancel(payment: id) : try await provider.resume(payment, id: id, reference)
     }
     // After an outage the provider may have forgotten the key, and would charge again.
     if isOld || standing.isErased, let found = try await provider.find(reference, customer: standing.customerID ?? "") {
       return found
     }
-    // Who is gone is not charged; for a while a request may still be on its way.
-    if standing.isErased { return Outcome(isOld ? .failed : .pending, id: nil, failure: isOld ? "abandoned" : nil) }
+    // For a while a request may still be on its way.
+    if isGivenUp {
+      return isOld ? Outcome(.failed, id: nil, failure: FailureCode.abandoned) : Outcome(.pending, id: nil)
+    }
     return try await provider.charge(payment, reference, customer: standing.customerID ?? "")
   }
 
@@ -254,7 +277,8 @@ extension BillingService: Service {
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {
     let books = try await store.read(person.userID).books
     let all = JSON.object([
-      "account": books.standing.json, "documents": books.documents.json, "payments": books.payments.json,
+      "account": books.standing.json, "documents": books.documents.json,
+      "payments": books.payments.map(\.forCustomer).json,
     ])
     return [JSON.Member("billing", all)]
   }

@@ -177,7 +177,7 @@ final class BillingStore {
   /// Whether somebody outside its partition has yet to hear or to answer.
   func hasTasks(_ record: BillingRecord) -> Bool {
     let (books, standing) = (record.books, record.books.standing)
-    return books.pending != nil || books.pendingRefund != nil || standing.claim != nil || standing.mustEnd != nil
+    return books.pending != nil || !books.pendingRefunds.isEmpty || standing.claim != nil || standing.mustEnd != nil
       || books.documents.contains { $0.serial == nil } || record.tasks.mirroredStamp < record.tasks.planStamp
       || standing.isErased && standing.customerID != nil
       || subscribers.contains { record.tasks.told[$0, default: 0] < standing.events }

@@ -66,7 +66,8 @@ extension BillingService {
         try await self.act(on: &record) { try $0.pay(returnURL: url) }
       },
       change(
-        .delete, "/payments", "abandonPayment", "Cancels a payment that is waiting for authentication.", nil, abandon),
+        .delete, "/payments", "abandonPayment", "Cancels a payment that the customer began and that is still pending.",
+        nil, abandon),
       change(
         .post, "/refresh", "refreshBilling",
         "Fetches the latest state from the payment provider. Call it on return from the provider's page.",
@@ -109,14 +110,17 @@ extension BillingService {
       var record = try await self.own(request)
       let before = record.books.payments.count
       // While the provider is away one can still cancel.
-      do { try await self.takeCard(&record) } catch is ProviderFailure { self.count("provider_failures", "") }
+      do { try await self.takeCard(&record) } catch let failure as ProviderFailure {
+        self.report(failure, of: record.id)
+      }
       try await handle(request, &record)
       if record.books.payments.count > before, let last = record.books.payments.last, last.state == .failed,
-        last.returnURL != nil
+        last.returnURL != nil, last.failure != FailureCode.tooSmall
       {
+        guard last.failure != FailureCode.providerError else { throw ProviderFailure(last.failure ?? "") }
         throw Problem(
           402, "declined", "The card payment failed",
-          "Nothing was charged (\(last.failure ?? "declined")). Try another card.")
+          "Nothing was charged (\(last.forCustomer.failure ?? "declined")). Try another card.")
       }
       return WebResponse(record.books.pending == nil ? 200 : 202, json: try Overview(record.books, nil).json)
     }
@@ -157,8 +161,8 @@ extension BillingService {
   }
 
   private func abandon(_ request: WebRequest, _ record: inout BillingRecord) async throws {
-    guard let place = record.books.pending, let payment = record.books.payments.last, payment.actionURL != nil,
-      let id = payment.providerID
+    guard let place = record.books.pending, let payment = record.books.payments.last,
+      payment.returnURL != nil || payment.actionURL != nil, let id = payment.providerID
     else { return }
     let outcome = try await provider.cancel(payment: id)
     try await act(on: &record) { $0.take(outcome, ofPayment: place) }
@@ -184,17 +188,23 @@ extension BillingService {
     try moved.countWish(weight: Self.setupWeight)
     moved.move(to: country)
     let currency = try moved.requireMarket().currency.code
-    var customer = record.books.standing.customerID ?? ""
-    if customer.isEmpty { customer = try await provider.makeCustomer(for: record.id) }
-    let setup = try await provider.beginSetup(for: record.id, customer: customer, currency: currency, returnURL: url)
+    let known = record.books.standing.customerID
+    let setup: CardSetup
+    do {
+      setup = try await provider.beginSetup(for: record.id, customer: known, currency: currency, returnURL: url)
+    } catch {
+      report(error, of: record.id)
+      throw error
+    }
     try await store.change(&record) {
       // A card is its customer's, and another request may have made another one.
-      guard [nil, customer].contains($0.books.standing.customerID) else {
+      guard [nil, known, setup.customer].contains($0.books.standing.customerID) else {
         throw Problem.busy("Another card setup ran at the same time. Try again.")
       }
       $0.books.move(to: country)
       try $0.books.countWish(weight: Self.setupWeight)
-      $0.books.standing.customerID = customer
+      if $0.books.standing.customerID != setup.customer { $0.books.standing.card = nil }
+      $0.books.standing.customerID = setup.customer
       if !$0.books.standing.isErased { $0.books.standing.setupID = setup.id }
     }
     return WebResponse(201, json: .object(["url": .string(setup.url)]))

@@ -57,7 +57,9 @@ struct Overview {
     let plans = subscription?.state == .pastDue ? [] : Plan.allCases
     let offers = try market.map { market in try plans.map { try Self.offer($0, promotion, books, market) } }
     let card = standing.card.map { JSON.object($0.json.members?.filter { $0.key != "id" } ?? []) }
-    let payment = books.payments.last.map {
+    // An amount that was too small to charge is carried over, which is no failure to the customer.
+    let last = books.payments.last.flatMap { $0.failure == FailureCode.tooSmall ? nil : $0.forCustomer }
+    let payment = last.map {
       JSON.present(["state": $0.state.json, "action_url": $0.actionURL?.json, "failure": $0.failure?.json])
     }
     json = .present([

@@ -43,10 +43,18 @@ final class Prices {
     return book
   }
 
-  /// - Throws: 400 where it is no price book; 409 where it would change what somebody may have been told.
-  func publish(_ value: RequestValue) async throws {
-    let (from, published) = (try PriceBook.Version(value).from, try await versions())
-    guard !published.contains(value.json) else { return }
+  /// - Throws: 400 where it is no price book; 409 where it would change what somebody may have been told, or a node of
+  ///   the cluster's level could not read it.
+  func publish(_ book: JSON, at level: FeatureLevel) async throws {
+    let value = RequestValue(PriceBook.normalized(book))
+    let version = try PriceBook.Version(value)
+    if level < .three, let feature = version.level3Feature {
+      let refusal = FeatureLevel.three.refusal(of: feature, at: level)
+      throw Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
+    }
+    let from = version.from
+    let published = try await versions()
+    guard !published.contains(where: { PriceBook.normalized($0) == value.json }) else { return }
     // The day after tomorrow by Greenwich has begun nowhere yet.
     let first = Day(atMilliseconds: clock.wallMilliseconds) + 2
     guard published.isEmpty || from >= first, published.count < Self.maxVersions,

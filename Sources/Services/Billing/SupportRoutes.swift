@@ -138,9 +138,9 @@ extension BillingService {
         [
           RouteField("from", .string, format: "date"), RouteField("sellers", .object([])),
           RouteField("markets", .array(of: .object([]))),
-        ]
+        ], maxBodyBytes: PriceBook.maxBytes
       ) { request in
-        try await self.store.prices.publish(request.json)
+        try await self.store.prices.publish(request.json.json, at: self.featureLevel())
         return .object([])
       },
       operate(
@@ -173,10 +173,11 @@ extension BillingService {
 
   private func operate(
     _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
-    _ handle: @escaping (WebRequest) async throws -> JSON
+    maxBodyBytes: Int = WebRequest.maxJSONBytes, _ handle: @escaping (WebRequest) async throws -> JSON
   ) -> Route {
     Route(
-      method, "/billing" + path, access: .operations, listener: .admin, operation: operation, summary: summary,
+      method, "/billing" + path, access: .operations, listener: .admin, maxBodyBytes: UInt64(maxBodyBytes),
+      operation: operation, summary: summary,
       body: body.map(RouteBody.json) ?? .none,
       answers: [(200, "The request succeeded."), Self.malformed, Self.unsuited, Self.noQuorum], result: .json([])
     ) { WebResponse(json: try await handle($0)) }

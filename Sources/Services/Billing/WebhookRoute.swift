@@ -64,11 +64,10 @@ extension BillingService {
       guard payment.state != .pending else { throw ProviderFailure("the disputed payment is still pending") }
       guard payment.providerID == dispute.paymentID else { throw Self.unknown }
       guard let state = dispute.state else { return .ignored }
-      let before = payment.dispute
-      try await act(on: &record) {
-        $0.take(state, ofPayment: reference.payment, amount: dispute.amount, fee: dispute.fee)
-      }
-      return record.books.payments[place: reference.payment]?.dispute == before ? .repeated : .applied
+      // A node of level 2 would drop the record of later fees, and they would be booked again.
+      let fees = featureLevel() >= .three ? dispute.fees : Array(dispute.fees.prefix(1))
+      try await act(on: &record) { $0.take(state, ofPayment: reference.payment, amount: dispute.amount, fees: fees) }
+      return record.books.payments[place: reference.payment] == payment ? .repeated : .applied
     }
   }
 
@@ -78,7 +77,7 @@ extension BillingService {
     guard let number = reference.refund, let payment = record.books.payments[place: reference.payment],
       let refund = payment.refunds[place: number], refund.state == .succeeded
     else { return outcome }
-    let now = try await provider.refund(refund.amount, of: payment.providerID ?? "", reference)
+    let now = try await provider.refund(refund.amount, of: payment, reference)
     if try await store.change(&record, { $0.books.take(now, ofRefund: number, of: reference.payment) }) {
       outcome = .applied
     }

@@ -10,6 +10,8 @@ public struct Outcome: Equatable, Sendable {
   public var id: String?
   public var actionURL: String?
   public var failure: String?
+  /// For the operator's log, where the failure is `FailureCode.providerError`.
+  public var providerMessage: String?
   /// What it has kept; it may settle in another currency.
   public var fee: Fee?
 
@@ -31,9 +33,6 @@ extension Payment {
 }
 
 extension Books {
-  /// Days from each failed try to the next; after the last the subscription is paused. They count from the try, so an
-  /// outage takes none of the grace.
-  private static let retryDays: [Int64] = [1, 2, 4]
   /// Nobody tries stolen cards out here, and an account's rows stay few enough to be read at once.
   private static let maxPaymentsADay = 12
   private static let maxRows = 2000
@@ -43,7 +42,10 @@ extension Books {
 
   func checkRoom() throws(Problem) {
     let since = nowMilliseconds - 86_400_000
-    let lately = payments.count { $0.returnURL != nil && $0.state == .failed && $0.beganMilliseconds > since }
+    let lately = payments.count {
+      $0.returnURL != nil && $0.state == .failed && $0.beganMilliseconds > since
+        && ![FailureCode.providerError, FailureCode.tooSmall].contains($0.failure)
+    }
     guard lately < Self.maxPaymentsADay, documents.count + payments.count < Self.maxRows else { throw .tooManyOrders }
   }
 
@@ -72,6 +74,7 @@ extension Books {
     guard let place = standing.subscription?.firstDocument, let invoice = documents[place: place] else { return }
     if toCharge(for: invoice) == 0 { return markPaid(place) }
     guard standing.card != nil else { return missed("The account has no card") }
+    if returnURL == nil, let hardDecline { return missed(hardDecline.failureText) }
     charge(for: invoice, place: place, returnURL: returnURL)
   }
 
@@ -86,10 +89,17 @@ extension Books {
   /// Books what has become of a payment.
   public mutating func take(_ outcome: Outcome, ofPayment place: Int64) {
     guard pending == place, var payment = payments[place: place] else { return }
-    (payment.state, payment.failure) = (outcome.state, outcome.failure)
-    (payment.providerID, payment.actionURL) = (outcome.id ?? payment.providerID, outcome.actionURL)
-    let order = standing.order
-    if outcome.state == .succeeded, let order, let invoice = order.invoice {
+    // Once a payment has an ID, only that can charge, and only its outcome counts.
+    guard payment.providerID == nil || payment.providerID == outcome.id else { return }
+    let wasWaitingForCustomer = payment.actionURL != nil
+    payment.state = outcome.state
+    payment.failure = outcome.failure
+    payment.providerID = outcome.id
+    payment.actionURL = outcome.actionURL
+    let isTooSmall = outcome.failure == FailureCode.tooSmall
+    if outcome.state == .succeeded || (isTooSmall && !standing.isErased), let order = standing.order,
+      let invoice = order.invoice
+    {
       fulfil(order)
       payment.invoice = issue(invoice)
     }
@@ -100,14 +110,17 @@ extension Books {
       markPaid(invoice, by: place)
       if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
       if standing.isErased { beginRefund(payment.amount, of: place, why: "Refund after account deletion") }
-      return
-    }
-    let why =
-      "The payment of \(Currency.text(payment.amount, in: payment.currency)) failed (\(outcome.failure ?? "declined"))"
-    if payment.returnURL == nil {
-      missed(why, payment: place)
+    } else if isTooSmall, let invoice = payment.invoice {
+      markPaid(invoice)
+    } else if payment.returnURL != nil {
+      tell("payment.failed", payment.failureText + ".", payment: place)
+    } else if outcome.failure == FailureCode.providerError
+      || (outcome.failure == FailureCode.abandoned && !wasWaitingForCustomer)
+    {
+      // No bank has declined it.
+      retry(afterDays: 1)
     } else {
-      tell("payment.failed", why + ".", payment: place)
+      missed(payment.failureText, payment: place)
     }
   }
 
@@ -122,27 +135,10 @@ extension Books {
       (subscription.state, subscription.isUnpaid, subscription.nextDay) = (.active, false, subscription.until)
       standing.subscription = subscription
     }
-    let text = "\(Currency.text(document.total, in: document.currency)) was paid: \(document.lines.first?.text ?? "")."
+    let isCarried = place == nil && standing.credit[document.currency, default: 0] < 0
+    let verb = isCarried ? "is settled with your next payment" : "was paid"
+    let text = "\(Currency.text(document.total, in: document.currency)) \(verb): \(document.lines.first?.text ?? "")."
     tell("invoice.paid", text, document: invoice, payment: place)
-  }
-
-  /// Dunning.
-  private mutating func missed(_ why: String, payment: Int64? = nil) {
-    guard var subscription = standing.subscription else { return }
-    subscription.failures += 1
-    if subscription.isEnding { standing.mustEnd = "It was cancelled." }
-    if let days = Self.retryDays[place: subscription.failures] {
-      (subscription.state, subscription.nextDay) = (.pastDue, today + days)
-      standing.subscription = subscription
-      return tell("invoice.past_due", "\(why). We will try again on \(subscription.nextDay).", payment: payment)
-    }
-    (subscription.state, subscription.nextDay) = (.paused, today + Self.lapseDays)
-    standing.subscription = subscription
-    waiveUnpaid()
-    tell(
-      "subscription.paused",
-      "\(why). The subscription is paused, and ends on \(subscription.nextDay) unless a plan is chosen.",
-      payment: payment)
   }
 
   // MARK: Cards and gifts
@@ -179,11 +175,11 @@ extension Books {
 
   // MARK: Refunds and disputes
 
-  /// The first one that is under way.
-  public var pendingRefund: (payment: Int64, refund: Int64)? {
-    payments.indices.lazy.compactMap { [payments] place in
-      payments[place].refunds.firstIndex { $0.state == .pending }.map { (Int64(place) + 1, Int64($0) + 1) }
-    }.first
+  /// Those that are under way, the oldest payment's first.
+  public var pendingRefunds: [(payment: Int64, refund: Int64)] {
+    zip(Int64(1)..., payments).flatMap { place, payment in
+      zip(Int64(1)..., payment.refunds).filter { $1.state == .pending }.map { number, _ in (place, number) }
+    }
   }
 
   mutating func beginRefund(_ amount: Int64, of place: Int64, why: String) {
@@ -212,22 +208,35 @@ extension Books {
     reclaimCredit(of: place)
   }
 
-  /// A dispute only goes forward, so what is heard of it may come in any order.
-  public mutating func take(_ dispute: Payment.Dispute, ofPayment place: Int64, amount: Int64, fee: Fee?) {
+  /// A dispute only goes forward, from open to lost to won, so what is heard of it may come in any order.
+  /// - Parameter fees: all that it has cost so far, oldest first. A fee that was returned is negative.
+  public mutating func take(_ dispute: Payment.Dispute, ofPayment place: Int64, amount: Int64, fees: [Fee]) {
     guard var payment = payments[place: place], payment.state == .succeeded else { return }
     let about = "payment \(place)"
     if payment.dispute == nil {
-      (payment.dispute, payment.disputedAmount) = (.open, amount)
+      payment.dispute = .open
+      payment.disputedAmount = amount
+      payment.disputeFees = 0
       book(about, in: payment.currency, (.disputes, .provider, amount))
-      if let fee { book(about, in: fee.currency, (.fees, .provider, fee.amount)) }
       tell("dispute.opened", "The bank charged back \(Currency.text(amount, in: payment.currency)).", payment: place)
     }
-    if payment.dispute == .open, dispute != .open {
+    if dispute != payment.dispute, dispute != .open, payment.dispute != .won {
       payment.dispute = dispute
-      if dispute == .won { book(about, in: payment.currency, (.provider, .disputes, payment.disputedAmount)) }
+      if dispute == .won {
+        // After a late win, the customer also gets back the credit that the loss took.
+        book(
+          about, in: payment.currency, (.provider, .disputes, payment.disputedAmount),
+          (.disputes, .credits, payment.reclaimed))
+        payment.reclaimed = 0
+      }
       let isThisPeriods = standing.plan != nil && payment.invoice ?? 0 >= standing.subscription?.firstDocument ?? 0
       if dispute == .lost, isThisPeriods { standing.mustEnd = "Its payment was charged back." }
       tell("dispute.\(dispute.rawValue)", "The dispute was \(dispute.rawValue).", payment: place)
+    }
+    if dispute == payment.dispute, let first = fees.first {
+      let total = fees.filter { $0.currency == first.currency }.reduce(0) { $0 + $1.amount }
+      book(about, in: first.currency, (.fees, .provider, total - (payment.disputeFees ?? first.amount)))
+      payment.disputeFees = total
     }
     payments[Int(place) - 1] = payment
     reclaimCredit(of: place)

@@ -2,30 +2,32 @@
 
 /// One that prices may be in.
 public struct Currency: Equatable, Sendable {
-  /// No price, gift or credit has more minor units; it is Stripe's bound, too.
-  public static let maxAmount: Int64 = 99_999_999
+  /// No price, gift or credit has more minor units; it is Stripe's limit for cards, too.
+  public static let maxAmount: Int64 = 999_999_999_999
   /// ISO 4217's three letters.
   public let code: String
   /// Decimals of its minor unit.
   let digits: Int
   /// What is paid is a multiple of it.
-  let step: Int64
-  /// Cards are charged no less: about half a dollar, below which providers refuse.
-  let least: Int64
+  var step: Int64
+  /// A smaller amount is not charged, but carried over. The provider may refuse more: see `FailureCode.tooSmall`.
+  var least: Int64
+  /// A lower price is taken for a mistake.
+  var minPrice: Int64
 
-  /// Nil for a code that is not known here.
+  /// Nil for a code that is not a currency of ISO 4217.
   public init?(_ code: String) {
-    guard let rule = Self.rules.first(where: { $0.codes.contains(Substring(code)) }) else { return nil }
-    (self.code, digits, step, least) = (code, rule.digits, rule.step, rule.least)
+    guard let known = Self.byCode[code] else { return nil }
+    self = known
   }
 
-  private static let rules: [(codes: [Substring], digits: Int, step: Int64, least: Int64)] = [
-    ("AUD CAD CHF EUR GBP NZD SGD USD", 2, 1, 50), ("AED BRL DKK HKD ILS MYR PLN RON SAR", 2, 1, 500),
-    ("CZK EGP INR MXN NOK PHP SEK THB TRY ZAR", 2, 1, 6000), ("HUF TWD", 2, 100, 25_000), ("ARS NGN", 2, 1, 100_000),
-    ("COP", 2, 1, 300_000), ("IDR", 2, 100, 1_000_000), ("JPY", 0, 1, 50), ("CLP KRW", 0, 1, 900),
-    ("VND", 0, 1, 15_000),
-    ("BHD JOD KWD OMR", 3, 10, 200),
-  ].map { ($0.0.split(separator: " "), $0.1, $0.2, $0.3) }
+  init(code: String, digits: Int) {
+    self.code = code
+    self.digits = digits
+    step = digits == 3 ? 10 : 1
+    least = digits == 3 ? 200 : 50
+    minPrice = least
+  }
 
   /// `amount · part / whole`, rounded down: what a customer pays for a part is never more than its share.
   func share(of amount: Int64, _ part: Int64, in whole: Int64) -> Int64 {

@@ -20,21 +20,22 @@ public struct Seller: StoredObject, Sendable {
 
 public struct Tax: StoredObject, Sendable {
   public var name = ""
-  /// Hundredths of a percent.
-  public var basisPoints: Int64 = 0
+  public var rate = TaxRate()
+  /// Hundredths of a percent, rounded down.
+  public var basisPoints: Int64 { rate.millionths / 100 }
   /// Whether prices have it in them.
   public var isIncluded = true
 
   public init() {}
   public mutating func list(_ member: inout Members) {
     member("name", &name)
-    member("basis_points", &basisPoints)
+    member("basis_points", &rate)
     member("is_included", &isIncluded)
   }
 
   /// What is paid for a price, and how much of that is tax.
   func on(_ price: Int64, _ currency: Currency) -> (total: Int64, tax: Int64) {
-    let tax = currency.nearestShare(of: price, basisPoints, in: isIncluded ? 10_000 + basisPoints : 10_000)
+    let tax = currency.nearestShare(of: price, rate.millionths, in: TaxRate.whole + (isIncluded ? rate.millionths : 0))
     return (isIncluded ? price : price + tax, tax)
   }
 }
@@ -50,14 +51,14 @@ public struct Market {
   let approvalAbove: Int64
   /// The day from which its version holds.
   let version: Day
-  private let prices: [Int64]
+  let prices: [Int64]
 
   /// For a month.
   public func price(of plan: Plan) -> Int64 { prices[plan.rank] }
 
   fileprivate init(_ value: RequestValue, sellers: [Seller], version: Day) throws(Problem) {
     guard let currency = Currency(try value["currency"].text()) else {
-      throw value["currency"].refused("Unsupported currency. Use an ISO 4217 code, such as EUR.")
+      throw value["currency"].refused("Unknown currency. Use an ISO 4217 code, such as EUR.")
     }
     guard let zone = TimeZone(named: try value["zone"].text()) else {
       throw value["zone"].refused("Expected a time zone name, such as Europe/Berlin.")
@@ -67,16 +68,15 @@ public struct Market {
     seller = sellers.first { $0.id == id } ?? Seller()
     var tax = Tax()
     if let named = try value.optional("tax")?.object(of: ["name", "basis_points", "is_included"]) {
-      (tax.name, tax.isIncluded) = try (named["name"].text(maxBytes: 32), named["is_included"].boolean())
-      tax.basisPoints = try named["basis_points"].integer(in: 0...5000)
+      (tax.name, tax.isIncluded) = try (named["name"].text(maxBytes: 120), named["is_included"].boolean())
+      tax.rate = try named["basis_points"].taxRate()
     }
     self.tax = tax
     var prices: [Int64] = []
     for name in Plan.names {
       // With its tax it stays within what a card can be charged; a larger plan costs more.
-      let least = min(prices.last.map { $0 + 1 } ?? currency.least, Currency.maxAmount / 2)
-      prices.append(
-        try value["prices"].object(of: Plan.names)[name].amount(in: currency, least...Currency.maxAmount / 2))
+      let least = min(prices.last.map { $0 + 1 } ?? currency.minPrice, Currency.maxAmount / 2)
+      prices.append(try value["prices"].object(of: Plan.names)[name].price(in: currency, atLeast: least))
     }
     self.prices = prices
     trialDays = try value.optional("trial_days")?.integer(in: 0...90) ?? 0
@@ -90,19 +90,23 @@ public struct PriceBook {
     public let from: Day
     /// By country.
     fileprivate var markets: [String: Market] = [:]
+    /// In the book's order.
+    private(set) var listed: [(countries: [String], market: Market)] = []
+    private(set) var sellers: [Seller] = []
 
     /// - Parameter value: as `Cluster/schema/prices.json` shows it.
     /// - Throws: 400, with the member that is wrong.
     public init(_ value: RequestValue) throws(Problem) {
       from = try value.object(of: ["from", "sellers", "markets"])["from"].day()
-      var sellers: [Seller] = []
       for (id, named) in try value["sellers"].members() {
         guard id.utf8.count <= 8, id.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
           throw named.refused("A seller ID must be at most 8 capital letters. It is the prefix of its invoice numbers.")
         }
         var seller = Seller()
-        (seller.id, seller.name) = try (id, named.object(of: ["name", "address", "tax_id"])["name"].text(maxBytes: 60))
-        (seller.address, seller.taxID) = try (named["address"].text(maxBytes: 90), named["tax_id"].text(maxBytes: 40))
+        seller.id = id
+        seller.name = try named.object(of: ["name", "address", "tax_id"])["name"].text(maxBytes: 360)
+        seller.address = try named["address"].text(maxBytes: 600)
+        seller.taxID = try named["tax_id"].text(maxBytes: 120)
         sellers.append(seller)
       }
       let names = ["countries", "currency", "zone", "seller", "tax", "prices", "trial_days", "approval_above"]
@@ -112,9 +116,13 @@ public struct PriceBook {
         where markets.updateValue(market, forKey: try country.country()) != nil {
           throw country.refused("This country is listed twice.")
         }
+        listed.append((try item["countries"].texts(max: 300), market))
       }
     }
   }
+
+  /// The limit of one version, as JSON.
+  public static let maxBytes = 512 << 10
 
   /// The oldest first.
   public let versions: [Version]
@@ -146,6 +154,28 @@ extension RequestValue {
   public func day() throws(Problem) -> Day {
     guard let day = Day(.string(try text())) else { throw refused("Expected a date, such as 2026-12-26.") }
     return day
+  }
+
+  fileprivate func taxRate() throws(Problem) -> TaxRate {
+    // A fraction below 1% is far more likely a percentage in the wrong unit, such as 7.25.
+    guard let rate = TaxRate(json), rate.millionths <= TaxRate.whole / 2,
+      rate.isWholeBasisPoints || rate.millionths > TaxRate.whole / 100
+    else {
+      throw refused(
+        "Expected hundredths of a percent from 0 to 5000, such as 1900 for 19% or 887.5 for 8.875%. A rate above 1%"
+          + " may have two decimals.")
+    }
+    return rate
+  }
+
+  fileprivate func price(in currency: Currency, atLeast least: Int64) throws(Problem) -> Int64 {
+    let range = least...Currency.maxAmount / 2
+    guard let price = json.integer, range.contains(price) else {
+      throw refused(
+        "Expected an integer from \(least) to \(range.upperBound), without a decimal point. Prices are in minor units"
+          + " (\(least) is \(Currency.text(least, in: currency.code))), and a larger plan must cost more.")
+    }
+    return try amount(in: currency, range)
   }
 
   /// Minor units that can be paid in a currency.

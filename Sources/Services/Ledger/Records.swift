@@ -100,12 +100,14 @@ public struct Payment: StoredObject, Sendable {
   public var providerID: String?
   /// The bank's page, while it waits for a second factor.
   public var actionURL: String?
-  /// The provider's word for why it failed.
+  /// The provider's word for why it failed, or a `FailureCode`.
   public var failure: String?
   public var refunds: [Refund] = []
   public var dispute: Dispute?
   /// What the bank has taken back, and the credit that was taken from the customer for it.
   var disputedAmount: Int64 = 0, reclaimed: Int64 = 0
+  /// The dispute's fees that are booked. Feature level 2 books the first fee without recording it here.
+  var disputeFees: Int64?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -124,6 +126,7 @@ public struct Payment: StoredObject, Sendable {
     member("dispute", &dispute)
     member("disputed_amount", &disputedAmount)
     member("reclaimed", &reclaimed)
+    member("dispute_fees", &disputeFees)
   }
 }
 

@@ -41,30 +41,39 @@ public struct Dispute: Sendable {
   /// Nil while the bank only asks, and has taken nothing.
   public var state: Payment.Dispute?
   public var amount: Int64
-  public var fee: Fee?
+  /// Oldest first.
+  public var fees: [Fee]
+}
+
+/// A page on which a customer gives a card.
+public struct CardSetup: Sendable {
+  public var id: String
+  public var url: String
+  public var customer: String
 }
 
 /// Loop-bound. Every call may fail after it has done its work.
 public protocol PaymentProvider: AnyObject {
   /// What it signs its webhooks with.
   var webhookSecret: [UInt8] { get }
-  func makeCustomer(for account: UUID) async throws(ProviderFailure) -> String
   /// With its cards; may be asked again.
   func removeCustomer(_ id: String) async throws(ProviderFailure)
-  /// A page on which the customer gives a card.
+  /// Makes a new customer if the account has none, or the provider does not know the one that it has.
   func beginSetup(
-    for account: UUID, customer: String, currency: String, returnURL: String
-  ) async throws(ProviderFailure) -> (id: String, url: String)
+    for account: UUID, customer: String?, currency: String, returnURL: String
+  ) async throws(ProviderFailure) -> CardSetup
   /// Nil while none was given there.
   func card(ofSetup id: String) async throws(ProviderFailure) -> Card?
-  /// Under one reference it charges once, for a day at least; after that `find` has to be asked first.
+  /// Begins a payment. Under one reference it charges once, for a day at least; after that `find` has to be asked
+  /// first.
   func charge(_ payment: Payment, _ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome
-  func payment(_ id: String) async throws(ProviderFailure) -> Outcome
-  /// Gives up a payment that waits for its customer; it may have been made just before.
+  /// Continues a pending payment whose ID has been stored, and says how it stands.
+  func resume(_ payment: Payment, id: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome
+  /// Gives up a pending payment; it may have been made just before.
   func cancel(payment id: String) async throws(ProviderFailure) -> Outcome
   /// Nil where nothing was charged under it.
   func find(_ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome?
   /// Under one reference it refunds once, ever.
-  func refund(_ amount: Int64, of paymentID: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome
+  func refund(_ amount: Int64, of payment: Payment, _ reference: Reference) async throws(ProviderFailure) -> Outcome
   func dispute(_ id: String) async throws(ProviderFailure) -> Dispute
 }

@@ -1,5 +1,8 @@
 // Stripe's API (docs.stripe.com/api): a card comes by a Checkout page in the mode `setup`, and each charge is a
-// PaymentIntent that is confirmed as it is made.
+// PaymentIntent.
+//
+// An intent is created unconfirmed, and confirmed only once its ID is stored. An intent succeeds at most once and can
+// be cancelled, so even after an HTTP 500, which says nothing about what was done, a payment has a definite end.
 
 import Base
 import HTTP
@@ -8,52 +11,59 @@ import World
 
 /// Loop-bound.
 public final class Stripe: PaymentProvider {
-  private typealias Fields = [(String, String)]
-  private static let version = "2024-06-20"
+  private typealias Fields = StripeClient.Fields
   private static let withFee: Fields = [("expand[]", "latest_charge.balance_transaction")]
+  /// Errors that Stripe may repeat for a day under the same idempotency key.
+  private static let lastingErrors = [400, 402, 404, 500]
 
   public let webhookSecret: [UInt8]
-  private let url: String
-  private let key: String
-  private let fetch: any Fetch
-  private let clock: any Clock
-  /// Calls in a row without any answer. After a few it is left alone for a while, so that nobody waits behind it.
-  private var silences = 0
-  private var awayUntil = Instant(nanoseconds: 0)
+  private let client: StripeClient
 
   /// - Parameters:
   ///   - url: `https://api.stripe.com`.
   ///   - fetch: its own, so that no payment waits behind a file that is copied.
   public init(url: String, key: String, webhookSecret: [UInt8], fetch: any Fetch, clock: any Clock) {
-    self.clock = clock
-    (self.url, self.key, self.webhookSecret, self.fetch) = (url, key, webhookSecret, fetch)
+    self.webhookSecret = webhookSecret
+    client = StripeClient(url: url, key: key, fetch: fetch, clock: clock)
   }
 
   // MARK: Customers and cards
 
-  public func makeCustomer(for account: UUID) async throws(ProviderFailure) -> String {
-    try await ask(.post, "customers", [("metadata[account]", "\(account)")], once: "\(account)").text("id")
+  private func makeCustomer(for account: UUID, replacing old: String?) async throws(ProviderFailure) -> String {
+    // The key changes each minute, so that an error is not repeated for a day. A spare customer does no harm.
+    let key = "\(account)/customer/\(old ?? "")/\(client.clock.wallSeconds / 60)"
+    return try await client.ask(.post, "customers", [("metadata[account]", "\(account)")], once: key).text("id")
   }
 
   public func removeCustomer(_ id: String) async throws(ProviderFailure) {
-    _ = try await ask(.delete, "customers/\(id.percentEncoded)", bearing: [404])
+    _ = try await client.ask(.delete, "customers/\(id.percentEncoded)", bearing: [404])
   }
 
   public func beginSetup(
-    for account: UUID, customer: String, currency: String, returnURL: String
-  ) async throws(ProviderFailure) -> (id: String, url: String) {
-    let session = try await ask(
-      .post, "checkout/sessions",
-      [
-        ("mode", "setup"), ("customer", customer), ("currency", currency.lowercased()),
-        ("payment_method_types[]", "card"), ("success_url", returnURL), ("cancel_url", returnURL),
-        ("metadata[account]", "\(account)"),
-      ])
-    return (try session.text("id"), try session.text("url"))
+    for account: UUID, customer known: String?, currency: String, returnURL: String
+  ) async throws(ProviderFailure) -> CardSetup {
+    let fields: Fields = [
+      ("mode", "setup"), ("currency", currency.lowercased()), ("payment_method_types[]", "card"),
+      ("success_url", returnURL), ("cancel_url", returnURL), ("metadata[account]", "\(account)"),
+    ]
+    if let known {
+      let session = try await client.ask(
+        .post, "checkout/sessions", fields + [("customer", known)], bearing: [400, 404])
+      guard let error = session["error"] else {
+        return try CardSetup(id: session.text("id"), url: session.text("url"), customer: known)
+      }
+      // A test key in the live key's place must not cost a customer their real card.
+      guard Self.isCustomerMissing(error), !Self.existsInLiveMode(error) else {
+        throw ProviderFailure(Self.describe(error))
+      }
+    }
+    let customer = try await makeCustomer(for: account, replacing: known)
+    let session = try await client.ask(.post, "checkout/sessions", fields + [("customer", customer)])
+    return try CardSetup(id: session.text("id"), url: session.text("url"), customer: customer)
   }
 
   public func card(ofSetup id: String) async throws(ProviderFailure) -> Card? {
-    let session = try await ask(
+    let session = try await client.ask(
       .get, "checkout/sessions/\(id.percentEncoded)", [("expand[]", "setup_intent.payment_method")], bearing: [404])
     guard session["status"] == "complete", let method = session["setup_intent"]?["payment_method"],
       let details = method["card"]
@@ -70,31 +80,53 @@ public final class Stripe: PaymentProvider {
     -> Outcome
   {
     let fields: Fields = [
-      ("amount", "\(payment.amount)"), ("currency", payment.currency.lowercased()), ("customer", customer),
-      ("payment_method", payment.cardID), ("payment_method_types[]", "card"), ("confirm", "true"),
+      ("amount", "\(Self.stripeAmount(payment.amount, in: payment.currency))"),
+      ("currency", payment.currency.lowercased()), ("customer", customer), ("payment_method", payment.cardID),
+      ("payment_method_types[]", "card"),
       // Otherwise its fee is known only later.
       ("capture_method", "automatic"), ("metadata[reference]", "\(reference)"),
-      payment.returnURL.map { ("return_url", $0) } ?? ("off_session", "true"),
     ]
-    let answer = try await ask(
-      .post, "payment_intents", fields + Self.withFee, once: "\(reference)", bearing: [400, 402])
+    // Nodes of feature level 2 create and confirm at once, under the same key. Stripe serves only the first to use it.
+    let answer = try await client.ask(
+      .post, "payment_intents", fields, once: "\(reference)", bearing: Self.lastingErrors)
     guard let error = answer["error"] else { return try Self.outcome(ofIntent: answer) }
-    return try Self.refusal(error, id: error["payment_intent"]?["id"]?.string)
+    if let found = try await find(reference, customer: customer) { return found }
+    guard error["type"] != "idempotency_error" else { throw ProviderFailure(Self.describe(error)) }
+    if error["code"] == "resource_missing",
+      try await client.ask(.get, "customers/\(customer.percentEncoded)", bearing: [400, 404])["deleted"] == true
+    {
+      return Outcome(.failed, id: nil, failure: FailureCode.cardRemoved)
+    }
+    return Self.failure(error, id: nil)
   }
 
-  public func payment(_ id: String) async throws(ProviderFailure) -> Outcome {
-    try Self.outcome(ofIntent: await ask(.get, "payment_intents/\(id.percentEncoded)", Self.withFee))
+  public func resume(_ payment: Payment, id: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome {
+    let intent = try await intent(id)
+    guard intent["status"] == "requires_confirmation" else { return try Self.outcome(ofIntent: intent) }
+    let presence = payment.returnURL.map { ("return_url", $0) } ?? ("off_session", "true")
+    let answer = try await client.ask(
+      .post, "payment_intents/\(id.percentEncoded)/confirm", [presence] + Self.withFee, once: "\(reference)/confirm",
+      bearing: Self.lastingErrors)
+    guard let error = answer["error"] else { return try Self.outcome(ofIntent: answer) }
+    if error["type"] == "card_error" { return Self.failure(error, id: id) }
+    // It may have been charged all the same. Cancelling settles that.
+    let outcome = try await cancel(payment: id)
+    return outcome.state == .failed ? Self.failure(error, id: id) : outcome
   }
 
   public func cancel(payment id: String) async throws(ProviderFailure) -> Outcome {
-    _ = try await ask(.post, "payment_intents/\(id.percentEncoded)/cancel", bearing: [400])
-    return try await payment(id)
+    _ = try await client.ask(.post, "payment_intents/\(id.percentEncoded)/cancel", bearing: [400])
+    return try Self.outcome(ofIntent: await intent(id))
   }
 
   /// An account has one payment under way at a time, so it is among its customer's newest. (A search may be behind.)
   public func find(_ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome? {
-    guard let intent = try await listed(reference, in: "payment_intents", ("customer", customer)) else { return nil }
-    return try await payment(intent.text("id"))
+    guard let listed = try await listed(reference, in: "payment_intents", ("customer", customer)) else { return nil }
+    return try Self.outcome(ofIntent: await intent(listed.text("id")))
+  }
+
+  private func intent(_ id: String) async throws(ProviderFailure) -> JSON {
+    try await client.ask(.get, "payment_intents/\(id.percentEncoded)", Self.withFee)
   }
 
   private static func outcome(ofIntent intent: JSON) throws(ProviderFailure) -> Outcome {
@@ -104,8 +136,8 @@ public final class Stripe: PaymentProvider {
       var outcome = Outcome(.succeeded, id: id)
       outcome.fee = fee(of: intent["latest_charge"]?["balance_transaction"])
       return outcome
-    case "requires_payment_method": return Outcome(.failed, id: id, failure: word(of: intent["last_payment_error"]))
-    case "canceled": return Outcome(.failed, id: id, failure: "abandoned")
+    case "requires_payment_method": return failure(intent["last_payment_error"], id: id)
+    case "canceled": return Outcome(.failed, id: id, failure: FailureCode.abandoned)
     default:
       var outcome = Outcome(.pending, id: id)
       outcome.actionURL = intent["next_action"]?["redirect_to_url"]?["url"]?.string
@@ -113,40 +145,47 @@ public final class Stripe: PaymentProvider {
     }
   }
 
-  /// Only what the card's bank or Stripe has refused for good is a failure: all else may yet have been done.
-  private static func refusal(_ error: JSON, id: String?) throws(ProviderFailure) -> Outcome {
-    guard error["type"] == "card_error" || error["type"] == "invalid_request_error" else {
-      throw ProviderFailure("Stripe returned \(error["type"]?.string ?? "an error")")
-    }
-    return Outcome(.failed, id: id, failure: word(of: error))
+  // MARK: Amounts
+
+  /// Stripe gives ISK and UGX two decimals and MGA none, unlike ISO 4217 (docs.stripe.com/currencies).
+  private static let scales: [String: (stripe: Int64, iso: Int64)] = [
+    "ISK": (100, 1), "UGX": (100, 1), "MGA": (1, 100),
+  ]
+
+  private static func stripeAmount(_ amount: Int64, in currency: String) -> Int64 {
+    scales[currency].map { amount * $0.stripe / $0.iso } ?? amount
   }
 
-  private static func word(of error: JSON?) -> String {
-    String((error?["decline_code"]?.string ?? error?["code"]?.string ?? "declined").prefix(64))
+  private static func isoAmount(_ amount: Int64, in currency: String) -> Int64 {
+    scales[currency].map { amount * $0.iso / $0.stripe } ?? amount
   }
 
   private static func fee(of transaction: JSON?) -> Fee? {
-    guard let amount = try? transaction?.amount("fee"), let currency = try? transaction?.text("currency") else {
-      return nil
-    }
-    return Fee(amount, in: currency.uppercased())
+    guard let amount = try? transaction?.amount("fee", in: -Currency.maxAmount...Currency.maxAmount),
+      let currency = try? transaction?.text("currency").uppercased()
+    else { return nil }
+    return Fee(isoAmount(amount, in: currency), in: currency)
   }
 
   // MARK: Refunds and disputes
 
-  public func refund(_ amount: Int64, of paymentID: String, _ reference: Reference) async throws(ProviderFailure)
+  public func refund(_ amount: Int64, of payment: Payment, _ reference: Reference) async throws(ProviderFailure)
     -> Outcome
   {
-    var refund = try await listed(reference, in: "refunds", ("payment_intent", paymentID)) ?? .null
+    let intent = ("payment_intent", payment.providerID ?? "")
+    var refund = try await listed(reference, in: "refunds", intent) ?? .null
     if refund == .null {
-      let fields = [("payment_intent", paymentID), ("amount", "\(amount)"), ("metadata[reference]", "\(reference)")]
-      refund = try await ask(.post, "refunds", fields, once: "\(reference)", bearing: [400, 402])
+      let fields = [
+        intent, ("amount", "\(Self.stripeAmount(amount, in: payment.currency))"),
+        ("metadata[reference]", "\(reference)"),
+      ]
+      refund = try await client.ask(.post, "refunds", fields, once: "\(reference)", bearing: [400, 402])
     }
-    switch refund["error"].map(Self.word) {
+    switch refund["error"].map(Self.code) {
     case nil: break
     // By hand, at Stripe.
     case "charge_already_refunded": return Outcome(.succeeded, id: nil)
-    case "charge_disputed": return Outcome(.failed, id: nil)
+    case "charge_disputed", "refund_disputed_payment": return Outcome(.failed, id: nil)
     // Somebody has to look: the customer may have a part of it.
     case let why?: throw ProviderFailure("Stripe rejected a refund: \(why)")
     }
@@ -155,73 +194,28 @@ public final class Stripe: PaymentProvider {
   }
 
   public func dispute(_ id: String) async throws(ProviderFailure) -> Dispute {
-    let dispute = try await ask(.get, "disputes/\(id.percentEncoded)", [("expand[]", "payment_intent")])
+    let dispute = try await client.ask(.get, "disputes/\(id.percentEncoded)", [("expand[]", "payment_intent")])
     let states: [String: Payment.Dispute] = [
       "needs_response": .open, "under_review": .open, "won": .won, "lost": .lost,
     ]
     let intent = dispute["payment_intent"]
+    let amount = Self.isoAmount(try dispute.amount("amount"), in: dispute["currency"]?.string?.uppercased() ?? "")
     return Dispute(
       reference: Reference(intent?["metadata"]?["reference"]?.string), paymentID: intent?["id"]?.string ?? "",
-      state: states[try dispute.text("status")], amount: try dispute.amount("amount"),
-      fee: Self.fee(of: dispute["balance_transactions"]?[0]))
+      state: states[try dispute.text("status")], amount: amount,
+      fees: (dispute["balance_transactions"]?.array ?? []).compactMap(Self.fee))
   }
 
-  // MARK: Requests
+  // MARK: Lists
 
   private func listed(_ reference: Reference, in path: String, _ filter: (String, String)) async throws(ProviderFailure)
     -> JSON?
   {
-    guard let all = try await ask(.get, path, [filter, ("limit", "100")])["data"]?.array else {
-      throw ProviderFailure("Stripe's response is not a list")
+    let list = try await client.ask(.get, path, [filter, ("limit", "100")], bearing: [400, 404])
+    if Self.isCustomerMissing(list["error"]) { return nil }
+    guard let all = list["data"]?.array else {
+      throw ProviderFailure(list["error"].map(Self.describe) ?? "Stripe's response is not a list")
     }
     return all.first { $0["metadata"]?["reference"]?.string == "\(reference)" }
-  }
-
-  /// - Parameters:
-  ///   - idempotencyKey: within a day it does the same under it once.
-  ///   - statuses: failures that are answers.
-  private func ask(
-    _ method: FetchMethod, _ path: String, _ fields: Fields = [], once idempotencyKey: String? = nil,
-    bearing statuses: [Int] = []
-  ) async throws(ProviderFailure) -> JSON {
-    let form = fields.map { "\($0.percentEncoded)=\($1.percentEncoded)" }.joined(separator: "&")
-    let headers = [
-      FetchHeader("Authorization", "Bearer \(key)"), FetchHeader("Stripe-Version", Self.version),
-      FetchHeader("Content-Type", "application/x-www-form-urlencoded"),
-    ]
-    let request = FetchRequest(
-      method, "\(url)/v1/\(path)" + (method == .post || form.isEmpty ? "" : "?\(form)"),
-      headers: headers + (idempotencyKey.map { [FetchHeader("Idempotency-Key", $0)] } ?? []),
-      body: method == .post ? .bytes(Array(form.utf8)) : .none, maxBodyBytes: 2 << 20, timeout: .seconds(10))
-    let answer: FetchResponse
-    guard clock.now >= awayUntil else { throw ProviderFailure("calls to Stripe are paused after repeated failures") }
-    do { (answer, silences) = (try await fetch.send(request), 0) } catch {
-      silences += 1
-      if silences >= 5, error == .timedOut { awayUntil = clock.now + .seconds(30) }
-      throw ProviderFailure("\(error)")
-    }
-    let json = try? JSON(parsing: answer.body)
-    guard let json, answer.isSuccess || statuses.contains(answer.status) && json["error"] != nil else {
-      // What it says of a wrong key has a part of the key in it.
-      let why = answer.status == 401 ? "" : json?["error"]?["message"]?.string?.prefix(200) ?? ""
-      throw ProviderFailure("\(path) returned HTTP \(answer.status) \(why)")
-    }
-    return json
-  }
-}
-
-extension JSON {
-  fileprivate func text(_ name: String) throws(ProviderFailure) -> String {
-    guard let text = self[name]?.string, text.utf8.count <= 4096 else {
-      throw ProviderFailure("Stripe's response has no valid \(name)")
-    }
-    return text
-  }
-
-  fileprivate func amount(_ name: String) throws(ProviderFailure) -> Int64 {
-    guard let amount = self[name]?.integer, (0...Currency.maxAmount).contains(amount) else {
-      throw ProviderFailure("Stripe's response has no valid \(name)")
-    }
-    return amount
   }
 }

@@ -74,15 +74,14 @@ public final class TestProvider: PaymentProvider {
     (self.session, self.world, webhookSecret) = (session, world, world.entropy.bytes(32))
   }
 
-  public func makeCustomer(for account: UUID) -> String { "cus_\(account)" }
   public func removeCustomer(_ id: String) {}
 
   public func beginSetup(
-    for account: UUID, customer: String, currency: String, returnURL: String
-  ) async throws(ProviderFailure) -> (id: String, url: String) {
+    for account: UUID, customer: String?, currency: String, returnURL: String
+  ) async throws(ProviderFailure) -> CardSetup {
     var setup = TestRecord()
     (setup.id, setup.returnURL) = ("cs_\(account)_\(Hex.encode(world.entropy.bytes(16)))", returnURL)
-    return (setup.id, page(of: try await add(setup)))
+    return CardSetup(id: setup.id, url: page(of: try await add(setup)), customer: "cus_\(account)")
   }
 
   public func card(ofSetup id: String) async throws(ProviderFailure) -> Card? {
@@ -133,21 +132,22 @@ public final class TestProvider: PaymentProvider {
     if card == .flaky, world.entropy.below(4) == 0 { throw ProviderFailure("timed out: the \(what) was lost") }
   }
 
-  public func payment(_ id: String) async throws(ProviderFailure) -> Outcome {
+  public func resume(_ payment: Payment, id: String, _ reference: Reference) async throws(ProviderFailure) -> Outcome {
     outcome(of: try await ripened(record(id)))
   }
 
   public func cancel(payment id: String) async throws(ProviderFailure) -> Outcome {
-    outcome(of: try await decide(record(id), "failed") { $0.failure = "abandoned" })
+    outcome(of: try await decide(ripened(record(id)), "failed") { $0.failure = FailureCode.abandoned })
   }
 
   public func find(_ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome? {
     try await records("pi_\(reference.account)_\(reference.payment).").first.map(outcome)
   }
 
-  public func refund(_ amount: Int64, of paymentID: String, _ reference: Reference) async throws(ProviderFailure)
+  public func refund(_ amount: Int64, of payment: Payment, _ reference: Reference) async throws(ProviderFailure)
     -> Outcome
   {
+    let paymentID = payment.providerID ?? ""
     var refund = try await record(paymentID)
     let card = refund.card.flatMap(TestCard.init)
     (refund.id, refund.payment) = ("re_\(reference.account)_\(reference.payment).\(reference.refund ?? 0)", paymentID)
@@ -164,7 +164,7 @@ public final class TestProvider: PaymentProvider {
     return Dispute(
       reference: Reference(found.reference), paymentID: found.payment ?? "",
       state: Payment.Dispute(rawValue: found.state),
-      amount: found.amount, fee: Fee(found.fee, in: found.currency))
+      amount: found.amount, fees: [Fee(found.fee, in: found.currency)])
   }
 
   private func outcome(of record: TestRecord) -> Outcome {
@@ -225,12 +225,12 @@ public final class TestProvider: PaymentProvider {
     try await write(record, "INSERT INTO \(Self.table) (body, user_id, id) VALUES (?, ?, ?) IF NOT EXISTS")
   }
 
-  /// Ends what is pending, or open.
+  /// Ends what is pending or open. A lost dispute can still be won.
   /// - Returns: what stands there then.
   func decide(
     _ before: TestRecord, _ state: String, _ change: (inout TestRecord) -> Void = { _ in }
   ) async throws(ProviderFailure) -> TestRecord {
-    guard ["pending", "open"].contains(before.state) else { return before }
+    guard ["pending", "open"].contains(before.state) || (before.state, state) == ("lost", "won") else { return before }
     var next = before
     next.state = state
     change(&next)

@@ -58,9 +58,12 @@ public enum Notice: Equatable, Sendable {
       self = .dispute(id: id)
     } else if type == "payment_intent.succeeded", let reference {
       self = .paid(id: id, reference)
-    } else if type.hasPrefix("refund."), let reference {
+    } else if type.hasPrefix("refund.") || type == "charge.refund.updated", let reference {
+      // Before API version 2024-10-28, card refunds have only the second type.
       self = .refund(reference)
     } else if ["payment_intent.", "checkout.session."].contains(where: type.hasPrefix),
+      // The node that has created it is about to confirm it.
+      type != "payment_intent.created",
       let account = reference?.account ?? object["metadata"]?["account"]?.string.flatMap({ UUID($0) })
     {
       self = .account(account)

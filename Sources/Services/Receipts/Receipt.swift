@@ -33,11 +33,9 @@ public struct Receipt {
       .compactMap(\.self)
     rows = document.lines.map { Row(text: $0.text, amount: text($0.amount)) }
     let rule = document.taxRule
-    if rule.basisPoints > 0 {
-      let decimals = String("\(100 + rule.basisPoints % 100)".dropFirst().reversed().drop { $0 == "0" }.reversed())
-      let rate = "\(rule.basisPoints / 100)\(decimals.isEmpty ? "" : ".")\(decimals)%"
+    if !rule.rate.isZero {
       rows.append(Row(text: "Total excluding tax", amount: text(document.total - document.tax)))
-      rows.append(Row(text: "\(rule.name) \(rate)", amount: text(document.tax)))
+      rows.append(Row(text: "\(rule.name) \(rule.rate)", amount: text(document.tax)))
     }
     rows.append(
       Row(text: document.corrects == nil ? "Total" : "Total credited", amount: text(document.total), isTotal: true))

@@ -75,10 +75,16 @@ extension FetchRequest {
   var bytes: [UInt8] { if case .bytes(let bytes) = body { bytes } else { [] } }
 }
 
+final class ClusterLevel {
+  var current = FeatureLevel.newest
+}
+
 final class BillingBed {
   let loop = TestLoop()
   let bed: TestBed
   let listener: Listener
+  let stripe: FakeStripe
+  let level = ClusterLevel()
   /// Billing's own statements, and the provider's.
   let runner: WatchedRunner
   let providerRunner: WatchedRunner
@@ -88,7 +94,7 @@ final class BillingBed {
   private let options: BillingOptions
 
   /// - Parameter day: it begins at noon by Greenwich.
-  init(on day: String = "2027-01-31", hasListener: Bool = false) throws {
+  init(on day: String = "2027-01-31", hasListener: Bool = false, usesStripe: Bool = false) throws {
     loop.clock.wallMicroseconds = try #require(Day(.string(day))).noonMicroseconds
     bed = TestBed(keyspace: nil, clock: loop.clock)
     for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}") {
@@ -100,7 +106,12 @@ final class BillingBed {
     listener = Listener(loop)
     provider = TestProvider(
       session: StrongSession(session: Session(runner: providerRunner, principal: .anonymous)), world: loop.world)
+    stripe = FakeStripe(loop)
     var options = BillingOptions(provider: provider)
+    if usesStripe {
+      options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, clock: loop.clock)
+    }
+    options.featureLevel = { [level] in level.current }
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     if hasListener {
       (options.events, options.mailer) = ((["http://books.example/in"], Listener.secret, listener), listener)
@@ -167,6 +178,29 @@ final class BillingBed {
   @discardableResult
   func adjust(_ members: String, of person: Int = 1) throws -> SiteAnswer {
     try staff(.post, "/billing/accounts/\(Self.id(person))/adjustments", #"{"reason":"asked for",\#(members)}"#)
+  }
+
+  func webhook(_ type: String, _ object: String, secret: [UInt8]? = nil, age: Int64 = 0) throws -> String? {
+    let body = Array(#"{"type":"\#(type)","data":{"object":\#(object)}}"#.utf8)
+    let signature = WebhookSignature.header(
+      for: body, secret: secret ?? service.provider.webhookSecret, atSeconds: loop.clock.wallSeconds - age)
+    let head =
+      "POST /api/v1/billing/webhooks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nStripe-Signature: \(signature)"
+    let answer = try site.ask(head, body: RequestBody(body))
+    return answer.problem ?? answer.json?["outcome"]?.string
+  }
+
+  /// Publishes prices for one country, and waits for their day.
+  @discardableResult
+  func publish(country: String, currency: String, basic: Int64, more: String = "") throws -> SiteAnswer {
+    let book = """
+      {"from":"\(Day(atMilliseconds: loop.clock.wallMilliseconds) + 2)",
+       "sellers":{"XX":{"name":"a","address":"b","tax_id":"c"}},
+       "markets":[{"countries":["\(country)"],"currency":"\(currency)","zone":"UTC","seller":"XX",\(more)
+        "prices":{"basic":\(basic),"standard":\(2 * basic),"premium":\(3 * basic)}}]}
+      """
+    defer { loop.pass(.seconds(2 * 86_400)) }
+    return try staff(.post, "/billing/prices", book)
   }
 
   /// A round may fail: tests cut the provider and the store off on purpose, and check the outcome.

@@ -80,18 +80,19 @@ import Web
     try bed.ask(.put, "/subscription/ending", #"{"when":"now"}"#)
     try bed.choose("basic")
     try bed.staff(.put, "/test-payments/pi_\(BillingBed.id(1))_1.0/dispute", #"{"state":"lost"}"#)
-    #expect(try webhook("charge.dispute.closed", #"{"id":"dp_\#(BillingBed.id(1))_1.0"}"#) == "applied")
+    #expect(try bed.webhook("charge.dispute.closed", #"{"id":"dp_\#(BillingBed.id(1))_1.0"}"#) == "applied")
     #expect(try bed.check()["credits"] == 799 && bed.plan() == "basic")
   }
 
-  @Test func aRefundThatComesBackIsCredited() throws {
+  @Test(arguments: ["refund.failed", "charge.refund.updated"])
+  func aRefundThatComesBackIsCredited(type: String) throws {
     try bed.choose("basic")
     try bed.adjust(#""kind":"refund","payment":1"#)
     let (id, table) = (BillingBed.id(1), "marquee_strong.test_payments")
     let row = "WHERE user_id = \(id) AND id = 're_\(id)_1.1'"
     let body = bed.bed.rows("SELECT body FROM \(table) \(row)").joined().replacing("succeeded", with: "failed")
     #expect(bed.bed.error("UPDATE \(table) SET body = '\(body)' \(row) IF EXISTS") == "")
-    let told = try (0..<2).map { _ in try webhook("refund.failed", #"{"metadata":{"reference":"\#(id)/1/1"}}"#) }
+    let told = try (0..<2).map { _ in try bed.webhook(type, #"{"metadata":{"reference":"\#(id)/1/1"}}"#) }
     #expect(try told == ["applied", "repeated"] && bed.check()["credits"] == -799)
   }
 
@@ -109,28 +110,19 @@ import Web
     #expect(try own.count == 11 && bed.audit().underWay == [])
   }
 
-  private func webhook(_ type: String, _ object: String, secret: [UInt8]? = nil, age: Int64 = 0) throws -> String? {
-    let body = Array(#"{"type":"\#(type)","data":{"object":\#(object)}}"#.utf8)
-    let signature = WebhookSignature.header(
-      for: body, secret: secret ?? bed.provider.webhookSecret, atSeconds: bed.loop.clock.wallSeconds - age)
-    let head =
-      "POST /api/v1/billing/webhooks HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nStripe-Signature: \(signature)"
-    let answer = try bed.site.ask(head, body: RequestBody(body))
-    return answer.problem ?? answer.json?["outcome"]?.string
-  }
-
   @Test func webhooksAreNotBelievedButLookedInto() throws {
     try bed.give("guarded")
     let (url, id) = (try bed.choose("basic").json?["payment"]?["action_url"], BillingBed.id(1))
     let object = #"{"id":"pi_\#(id)_1.0","metadata":{"reference":"\#(id)/1"}}"#
-    #expect(try webhook("payment_intent.succeeded", object) == "repeated" && bed.plan() == "null")
+    #expect(try bed.webhook("payment_intent.succeeded", object) == "repeated" && bed.plan() == "null")
     try bed.press("approve", at: url)
     let answers = try [
-      webhook("payment_intent.succeeded", object, secret: [1]), webhook("payment_intent.succeeded", object, age: 301),
-      webhook("payment_intent.succeeded", object.replacing("\(id)", with: "\(BillingBed.id(9))")),
-      webhook("payment_intent.succeeded", object), webhook("payment_intent.succeeded", object),
-      webhook("payment_intent.payment_failed", object), webhook("customer.created", "{}"),
-      webhook("payment_intent.succeeded", object.replacing("_1.0", with: "_1.1")),
+      bed.webhook("payment_intent.succeeded", object, secret: [1]),
+      bed.webhook("payment_intent.succeeded", object, age: 301),
+      bed.webhook("payment_intent.succeeded", object.replacing("\(id)", with: "\(BillingBed.id(9))")),
+      bed.webhook("payment_intent.succeeded", object), bed.webhook("payment_intent.succeeded", object),
+      bed.webhook("payment_intent.payment_failed", object), bed.webhook("customer.created", "{}"),
+      bed.webhook("payment_intent.succeeded", object.replacing("_1.0", with: "_1.1")),
     ]
     #expect(
       answers == ["signature", "signature-time", "no-customer", "applied", "repeated", "repeated", "ignored", "stray"])
@@ -148,7 +140,7 @@ import Web
     for state in ["open", end] {
       try bed.staff(.put, "/test-payments/pi\(id)/dispute", #"{"state":"\#(state)"}"#)
       #expect(
-        try (0..<2).map { _ in try webhook("charge.dispute.created", #"{"id":"dp\#(id)"}"#) } == [
+        try (0..<2).map { _ in try bed.webhook("charge.dispute.created", #"{"id":"dp\#(id)"}"#) } == [
           "applied", "repeated",
         ])
       #expect(try bed.adjust(#""kind":"refund","payment":1,"amount":1"#).status == (state == "won" ? 200 : 409))

@@ -62,6 +62,15 @@ private func day(_ text: String) throws -> Day { try #require(Day(.string(text))
     #expect(try #require(february.balances["EUR"]?["revenue"]) == (-387, -1000))
   }
 
+  @Test func onlyTheOutcomeOfAPaymentsOwnIDCounts() {
+    var books = Books(prices: PriceBook([]), nowMilliseconds: 0)
+    books.payments = [Payment()]
+    for outcome in [Outcome(.pending, id: "a"), Outcome(.pending, id: "b"), Outcome(.failed, id: nil)] {
+      books.take(outcome, ofPayment: 1)
+    }
+    #expect(books.pending == 1 && books.payments[0].providerID == "a")
+  }
+
   @Test func aRowIsReadAsItWasWrittenOrNotAtAll() throws {
     var payment = Payment()
     (payment.amount, payment.dispute, payment.refunds) = (799, .open, [Payment.Refund()])

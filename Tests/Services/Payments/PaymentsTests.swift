@@ -59,7 +59,9 @@ private final class Answering: Fetch, FetchTransfer {
     _ request: FetchRequest, progress: ((FetchProgress) -> Void)?,
     completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
   ) -> any FetchTransfer {
-    loop.completions.add { completion(self.answer) }
+    let none = FetchResponse(status: 200, headers: [], body: Array(#"{"data":[]}"#.utf8), bodyBytes: 0)
+    let answer = request.url.contains("payment_intents?") ? .success(none) : answer
+    loop.completions.add { completion(answer) }
     return self
   }
 
@@ -70,29 +72,29 @@ private final class Answering: Fetch, FetchTransfer {
   @Test func oneThatHangsIsLeftAloneForAWhile() {
     let fetch = Answering()
     let stripe = Stripe(url: "http://stripe", key: "", webhookSecret: [], fetch: fetch, clock: fetch.loop.clock)
-    let ask = { try? fetch.loop.run { try await stripe.makeCustomer(for: UUID(high: 1, low: 1)) } }
+    let ask = { try? fetch.loop.run { try await stripe.cancel(payment: "pi").id } }
     for _ in 0..<5 { _ = ask() }
-    fetch.answer = .success(FetchResponse(status: 200, headers: [], body: Array(#"{"id":"cus"}"#.utf8), bodyBytes: 0))
+    let body = Array(#"{"id":"pi","status":"canceled"}"#.utf8)
+    fetch.answer = .success(FetchResponse(status: 200, headers: [], body: body, bodyBytes: 0))
     #expect(ask() == nil)
     fetch.loop.pass(.seconds(30))
-    #expect(ask() == "cus")
+    #expect(ask() == "pi")
   }
 
   /// Nil: nobody knows, and it is asked again.
   @Test(arguments: [
-    (
-      402, #"{"error":{"type":"card_error","decline_code":"lost_card","payment_intent":{"id":"pi"}}}"#,
-      Payment.State.failed
-    ),
-    (400, #"{"error":{"type":"invalid_request_error"}}"#, .failed),
+    (402, #"{"error":{"type":"card_error","decline_code":"lost_card"}}"#, "lost_card"),
+    (402, #"{"error":{"type":"card_error","decline_code":"test_mode_live_card"}}"#, "provider_error"),
+    (400, #"{"error":{"type":"invalid_request_error"}}"#, "provider_error"),
+    (400, #"{"error":{"type":"invalid_request_error","code":"expired_card"}}"#, "expired_card"),
     (400, #"{"error":{"type":"idempotency_error"}}"#, nil),
     (409, #"{"error":{"type":"invalid_request_error"}}"#, nil),
     (429, #"{"error":{"type":"invalid_request_error"}}"#, nil),
     (401, #"{"error":{"type":"invalid_request_error"}}"#, nil), (500, "", nil), (400, "<html>", nil), (200, "{}", nil),
     (0, "", nil),
-    (200, #"{"id":"pi","status":"processing"}"#, .pending), (200, #"{"id":"pi","status":"succeeded"}"#, .succeeded),
+    (200, #"{"id":"pi","status":"processing"}"#, "pending"), (200, #"{"id":"pi","status":"succeeded"}"#, "succeeded"),
   ])
-  func onlyARefusalIsAFailure(status: Int, body: String, state: Payment.State?) throws {
+  func onlyARefusalIsAFailure(status: Int, body: String, result: String?) throws {
     let fetch = Answering()
     if status > 0 {
       fetch.answer = .success(FetchResponse(status: status, headers: [], body: Array(body.utf8), bodyBytes: 0))
@@ -101,6 +103,6 @@ private final class Answering: Fetch, FetchTransfer {
     let outcome = try? fetch.loop.run {
       try await stripe.charge(Payment(), Reference(UUID(high: 1, low: 1), payment: 1), customer: "")
     }
-    #expect(outcome?.state == state)
+    #expect((outcome?.failure ?? outcome?.state.rawValue) == result)
   }
 }

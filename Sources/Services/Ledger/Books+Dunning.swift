@@ -1,0 +1,53 @@
+// Renewals that are not paid: when they are retried, and what the customer is told.
+
+extension Books {
+  /// Days from each failed attempt to the next; after the last the subscription is paused. They count from the
+  /// attempt, so an outage takes none of the grace period.
+  private static let retryDays: [Int64] = [1, 2, 4]
+
+  /// The payment that rules out charging the account's card for the unpaid invoice without the customer.
+  var hardDecline: Payment? {
+    payments.last {
+      $0.invoice == standing.subscription?.firstDocument && $0.cardID == standing.card?.id
+        && FailureCode.hard.contains($0.failure ?? "")
+    }
+  }
+
+  /// Counts a scheduled attempt as failed.
+  mutating func missed(_ why: String, payment: Int64? = nil) {
+    guard var subscription = standing.subscription else { return }
+    subscription.failures += 1
+    standing.subscription = subscription
+    if let days = Self.retryDays[place: subscription.failures] {
+      retry(afterDays: days)
+      return tell("invoice.past_due", "\(why). \(advice(for: subscription, retryDay: today + days))", payment: payment)
+    }
+    if subscription.isEnding { standing.mustEnd = "It was cancelled." }
+    subscription.state = .paused
+    subscription.nextDay = today + Self.lapseDays
+    standing.subscription = subscription
+    waiveUnpaid()
+    tell(
+      "subscription.paused",
+      "\(why). The subscription is paused, and ends on \(subscription.nextDay) unless a plan is chosen.",
+      payment: payment)
+  }
+
+  /// Leaves the invoice past due. By itself this uses up none of the grace period, and sends no email.
+  mutating func retry(afterDays days: Int64) {
+    let day = today + days
+    standing.subscription?.state = .pastDue
+    standing.subscription?.nextDay = day
+    if standing.subscription?.isEnding == true { standing.mustEnd = "It was cancelled." }
+  }
+
+  private func advice(for subscription: Subscription, retryDay: Day) -> String {
+    let lastDay = retryDay + Self.retryDays.dropFirst(Int(subscription.failures)).reduce(0, +)
+    guard let hardDecline else { return "We will try again on \(retryDay)." }
+    let remedy =
+      hardDecline.failure == FailureCode.needsAuthentication
+      ? "Your bank wants you to confirm it. Please pay on your membership page"
+      : "We will not try this card again. Please add another card"
+    return "\(remedy) before \(lastDay)."
+  }
+}

@@ -1,0 +1,41 @@
+// Why a payment failed: Stripe's decline codes (docs.stripe.com/declines/codes), and a few of Marquee's own.
+
+public enum FailureCode {
+  /// The payment was given up before it was completed.
+  public static let abandoned = "abandoned"
+  /// The provider, or the company's account with it, is at fault. Nothing was charged.
+  public static let providerError = "provider_error"
+  /// The amount is below the provider's minimum. It is added to the next invoice's payment.
+  public static let tooSmall = "amount_too_small"
+  /// The customer and their cards were deleted at the provider.
+  public static let cardRemoved = "card_removed"
+  static let needsAuthentication = "authentication_required"
+
+  /// These would tell somebody who tries stolen cards which of them are known.
+  static let confidential: Set = [
+    "fraudulent", "highest_risk_level", "lost_card", "merchant_blacklist", "pickup_card", "restricted_card",
+    "stolen_card",
+  ]
+
+  /// Hard declines, which must not be retried without the customer
+  /// (docs.stripe.com/billing/revenue-recovery/smart-retries).
+  static let hard: Set = [
+    needsAuthentication, cardRemoved, "do_not_try_again", "highest_risk_level", "incorrect_number", "lost_card",
+    "pickup_card", "revocation_of_all_authorizations", "revocation_of_authorization", "stolen_card",
+    "transaction_not_allowed",
+  ]
+}
+
+extension Payment {
+  /// The payment as its customer may see it.
+  public var forCustomer: Payment {
+    var shown = self
+    if FailureCode.confidential.contains(failure ?? "") { shown.failure = "generic_decline" }
+    return shown
+  }
+
+  /// The sentence for events and emails, without a full stop.
+  var failureText: String {
+    "The payment of \(Currency.text(amount, in: currency)) failed (\(forCustomer.failure ?? "declined"))"
+  }
+}
