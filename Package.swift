@@ -132,7 +132,7 @@ let rooms: [Room] =
         path: "Tests/TestWeb", tests: nil),
       Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
       Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
-      Room(name: "KeyServer", imports: ["World", "Crypto", "XML", "Media"]),
+      Room(name: "KeyServer", imports: ["Base", "World", "Crypto", "XML", "Media"]),
       Room(name: "Subtitles", imports: ["Text"]),
       Room(name: "Hull", tests: ["Base"]),
       Room(name: "Report", imports: ["Base", "Crypto", "Media"]),

@@ -1,6 +1,9 @@
-"""A real S3 server behind a node, over a wire that cuts uploads in the middle."""
+"""Real S3 servers behind a node: versitygw over a wire that cuts uploads in the middle, and MinIO."""
 import hashlib
+import json
+import os
 import random
+import re
 import shutil
 import socket
 import socketserver
@@ -10,7 +13,8 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import harness
-from cluster import cqlsh, expect, wait_until
+from cluster import TOOLS, cqlsh, expect, wait_until
+from command_line import private_file
 from test_bad_clips import encode, load_schema
 from test_media_store import expect_whole, folder, is_whole, short_clip, tracks
 
@@ -59,6 +63,16 @@ def s3(root):
             server.kill()
 
 
+def add_large_title(media):
+    """A title from before the bucket, so large that it goes in parts. Returns its file's name."""
+    large = random.Random(1).randbytes(40 << 20)
+    name = hashlib.sha256(large).hexdigest() + ".mp4"
+    (media / name).write_bytes(large)
+    host = cqlsh(1, "-e", "SELECT host_id FROM system.local").split()[2]
+    cqlsh(1, "-e", f"INSERT INTO marquee.encodes (video_id, dash_path, holders) VALUES ('old', '{name}', {{'{host}'}})")
+    return name
+
+
 def test_a_bucket_has_whole_files_or_none(directory):
     bucket, credentials = directory / "s3" / "films", directory / "credentials"
     (bucket / "sources").mkdir(parents=True)
@@ -77,20 +91,69 @@ def test_a_bucket_has_whole_files_or_none(directory):
             wire.doomed = b"PUT /films/media/"
             status, said = encode(cluster, "s3:sources/a film (1).mp4", "film")
             media = folder(cluster, 1) / "media"
-            # The attempt that was cut has left a report of its own, with other CPU seconds.
+            # Only the request that was cut is repeated. Another attempt at the job would leave a second report.
             others = sorted(Path(name).suffix for name in objects() ^ {file.name for file in media.glob("[0-9a-f]*")})
-            expect(status == 0 and not wire.doomed and others in ([], [".html"], [".json"], [".html", ".json"]), f"{others}: {said}")
+            expect(status == 0 and not wire.doomed and not others, f"{others}: {said}")
             for key, words in (("sources/none", "the bucket has no"), ("sources/../media/a", "under sources/")):
                 expect(words in encode(cluster, f"s3:{key}", "other")[1], f"{key} is not refused")
             media.rename(directory / "lost")
             expect_whole(tracks(cluster, "film"))
-            # A title from before the bucket, so large that it goes in parts.
-            large = random.Random(1).randbytes(40 << 20)
-            name = hashlib.sha256(large).hexdigest() + ".mp4"
-            (media / name).write_bytes(large)
             wire.doomed = b"partNumber=2"
-            host = cqlsh(1, "-e", "SELECT host_id FROM system.local").split()[2]
-            cqlsh(1, "-e", f"INSERT INTO marquee.encodes (video_id, dash_path, holders) VALUES ('old', '{name}', {{'{host}'}})")
+            name = add_large_title(media)
             wait_until(lambda: name in objects(), 120, "the scrub puts it into the bucket")
             expect(not wire.doomed, "nothing was cut")
             wait_until(lambda: not any(file.is_file() for file in bucket.glob(".sgwtmp/**/*")), 30, "no part is left")
+
+
+def ask_minio(path, *words, service="s3"):
+    """A request of MinIO's root user. Returns the body, or None after an error."""
+    signing = ["--aws-sigv4", f"aws:amz:us-east-1:{service}", "--user", "test:testsecret"]
+    if service == "s3":
+        signing += ["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
+    url = f"http://127.0.0.1:{SERVER[1]}/{path}"
+    done = subprocess.run(["curl", "--silent", "--fail", "--noproxy", "*", *signing, *words, url], capture_output=True)
+    return done.stdout if done.returncode == 0 else None
+
+
+@contextmanager
+def minio(root):
+    """With the bucket films."""
+    settings = {"MINIO_ROOT_USER": "test", "MINIO_ROOT_PASSWORD": "testsecret", "MINIO_BROWSER": "off"}
+    settings |= {"MINIO_UPDATE": "off", "HOME": str(root.parent), "PATH": os.environ["PATH"]}
+    words = [TOOLS / "minio" / "bin" / "minio", "server", "--quiet", "--address", f"127.0.0.1:{SERVER[1]}", root]
+    with subprocess.Popen(words, env=settings) as server:
+        try:
+            wait_until(lambda: ask_minio("films", "--request", "PUT") is not None, 60, "MinIO makes the bucket")
+            yield
+        finally:
+            server.kill()
+
+
+def temporary_credentials():
+    """An AWS credentials file from MinIO's token service, for the objects of the bucket films and nothing else."""
+    actions = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
+    statement = {"Effect": "Allow", "Action": actions, "Resource": ["arn:aws:s3:::films/*"]}
+    policy = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    form = ["--data", "Action=AssumeRole&Version=2011-06-15", "--data-urlencode", f"Policy={policy}"]
+    answer = dict(re.findall(r"<(\w+)>([^<]+)</", ask_minio("", *form, service="sts").decode()))
+    names = {"access_key_id": "AccessKeyId", "secret_access_key": "SecretAccessKey", "session_token": "SessionToken"}
+    return "[default]\n" + "".join(f"aws_{name} = {answer[element]}\n" for name, element in names.items())
+
+
+def test_minio_with_temporary_credentials(directory):
+    credentials = private_file(directory / "credentials", "revoked:credentials\n")
+    url = f"http://127.0.0.1:{SERVER[1]}/films"
+    configuration = f"media: {{s3_url: '{url}', s3_credentials_file: {credentials}, scrub_s: 1}}\n"
+    with minio(directory / "minio"), harness.running_cluster(directory, 1, configuration) as cluster:
+        # The node reads them without a restart.
+        credentials.write_text(temporary_credentials())
+        assert ask_minio("films/sources/a%20film.mp4", "--upload-file", short_clip(directory)) is not None
+        load_schema()
+        status, said = encode(cluster, "s3:sources/a film.mp4", "film")
+        assert status == 0, said
+        assert "the bucket has no object" in encode(cluster, "s3:sources/none", "other")[1]
+        media = folder(cluster, 1) / "media"
+        media.rename(directory / "lost")
+        expect_whole(tracks(cluster, "film"))
+        name = add_large_title(media)
+        assert is_whole(name, wait_until(lambda: ask_minio(f"films/media/{name}"), 120, "the scrub uploads it"))

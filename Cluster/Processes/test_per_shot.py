@@ -167,7 +167,8 @@ def test_a_key_server_keeps_the_key_and_gives_the_licences(directory):
         boxes = [key_server.box(system, key_id) for system in (key_server.WIDEVINE, key_server.PLAYREADY)]
         expect(all(box in track and base64.b64encode(box) in dash for box in boxes) and b"ClearKey" not in dash, dash)
         playlist = request("GET", locked.encoding()["variants"][0]["manifest_url"])[2]
-        expect(b"skd://" in playlist and b"identity" not in playlist and key_server.VECTOR in track, playlist)
+        expect(b"skd://" in playlist and b"identity" not in playlist and len(server.vectors[key_id]) == 16, playlist)
+        expect(server.vectors[key_id] in track, "the track has another IV than the key server")
 
         def drm(*capabilities):
             code, _, answer = manifest(cluster, "locked", drm_capabilities=capabilities)
@@ -176,6 +177,7 @@ def test_a_key_server_keeps_the_key_and_gives_the_licences(directory):
         expect([drm("widevine_l1")["type"], drm("clearkey", "playready_sl3000")["type"], drm("clearkey")] == ["widevine", "playready", 403], "another system")
         url, apple = drm("widevine_l3")["license_url"], drm("fairplay")
         expect(request("POST", url, b"please")[2] == f"/widevine locked {key_id} please".encode(), "no licence")
+        expect(request("POST", drm("playready_sl3000")["license_url"], b"please")[0] == 200, "no PlayReady licence")
         expect(request("GET", apple["certificate_url"])[2] == b"certificate", "no certificate")
         expect([request("POST", *words)[0] for words in ((url, b"refuse"), (url, b"fail"), (url.partition("?")[0], b"{}"))] == [403, 503, 400], "a refusal is not told")
         expect(429 in [request("POST", url, b"please")[0] for _ in range(60)], "one playback may have the server to itself")

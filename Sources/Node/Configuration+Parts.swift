@@ -9,11 +9,14 @@ import Ring
 import Storage
 
 extension Configuration {
+  /// LevelDB silently reduces a larger buffer to this. The store must know the real size to foresee a write stall.
+  private static let maxWriteBufferBytes = 1 << 30
+
   /// For the store of a real node.
   public var storeOptions: StoreOptions {
     var options = StoreOptions()
     options.database.maxOpenFiles = limits.openTables
-    options.database.writeBufferBytes = memory.writeBufferBytes
+    options.database.writeBufferBytes = min(memory.writeBufferBytes, Self.maxWriteBufferBytes)
     options.database.blockCacheBytes = memory.blockCacheBytes
     options.readCacheBytes = memory.rowCacheBytes
     options.durability = durability == .group ? .group : .periodic(.milliseconds(100))

@@ -21,6 +21,8 @@ public struct Configuration: Hashable, Sendable {
     public var sender = ""
     public var user = ""
     public var passwordFile = ""
+    public var tls = MailTLS.auto
+    public var authorityFile = ""
     /// Where the company's pages are.
     public var site = ""
   }
@@ -181,6 +183,8 @@ public struct Configuration: Hashable, Sendable {
     public var keyServerURL = ""
     /// Absolute once it is read.
     public var credentialsFile = ""
+    public var awsCredentialsFile = ""
+    public var awsRegion = "us-east-1"
     public var widevineURL = ""
     public var playReadyURL = ""
     public var fairPlayURL = ""

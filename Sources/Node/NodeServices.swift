@@ -177,7 +177,9 @@ public final class NodeServices {
       session: parts.session.acting(for: .service("accounts")), available: parts.availableSession,
       store: parts.accounts, streams: streams, downloads: downloads, world: parts.world,
       bearerTokens: parts.bearerTokens,
-      post: parts.mailer.map { Post(mailer: $0, site: parts.site, writes: parts.directory.isFirstLiveReplica) },
+      post: parts.mailer.map {
+        Post(mailer: $0, site: parts.site, spawner: parts.world.spawner, writes: parts.directory.isFirstLiveReplica)
+      },
       logger: parts.log
     ) { stream in
       try await checkGoingOn(stream.videoID)
@@ -284,6 +286,7 @@ public final class NodeServices {
   /// - Parameters:
   ///   - options: what encodes; see `EncodingOptions`.
   ///   - country: in which one an address is (ISO 3166); nil where nobody knows.
+  ///   - countryProblem: why `country` cannot be relied on, for the security review.
   ///   - mailer: nil: no letters are written.
   ///   - bucket: nil: media stand on the nodes alone.
   ///   - keyServer: nil: protected titles have ClearKey.
@@ -291,6 +294,7 @@ public final class NodeServices {
   ///   - process: what the system says of this process, asked for the metrics.
   public init(
     node: Node, encoding options: EncodingOptions, country: @escaping (_ address: String) -> String? = { _ in nil },
+    countryProblem: @escaping () -> String? = { nil },
     mailer: (any Mailer)? = nil, bucket: Bucket? = nil, keyServer: KeyServer? = nil, billing: BillingOptions? = nil,
     process: @escaping () -> ProcessFigures? = { nil }
   ) {
@@ -343,8 +347,7 @@ public final class NodeServices {
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
     var operations = NodeRoutes.admin(
       services, reading: NodeRoutes.reading(at: node.configuration.listen.admin), metrics: { metrics.text },
-      trouble: trouble,
-      documents: Self.documents(node, options, upgrader))
+      trouble: trouble, documents: Self.documents(node, options, upgrader, countryProblem))
     let maintenance = RepairRoutes(node: node).routes + CompactionRoutes(node: node).routes
     for route in Self.departures(node) + UpgradeRoutes(node: node).routes + maintenance { operations.add(route) }
     operations.addDocument(version: Self.version, listener: .admin)
@@ -387,7 +390,7 @@ public final class NodeServices {
 
   /// What operators read.
   private static func documents(
-    _ node: Node, _ options: EncodingOptions, _ upgrader: SchemaUpgrader
+    _ node: Node, _ options: EncodingOptions, _ upgrader: SchemaUpgrader, _ countryProblem: @escaping () -> String?
   ) -> [(path: String, operation: String, summary: String, make: () async throws -> JSON)] {
     let tables = TableFigures(node: node)
     return [
@@ -414,8 +417,10 @@ public final class NodeServices {
       (
         SecurityReview.path, "security", "Reviews this node's configuration for security risks.",
         { [unowned node] in
-          SecurityReview(node.configuration, areToolsConfined: options.tools.areConfined, tools: options.tools.check)
-            .json
+          SecurityReview(
+            node.configuration, areToolsConfined: options.tools.areConfined, tools: options.tools.check,
+            countryProblem: countryProblem()
+          ).json
         }
       ),
     ]

@@ -2,6 +2,7 @@
 // doctor` lays it out. Cluster/docs/security.md, "Listeners", says what each listener lets in.
 
 import Base
+import Licensing
 import Media
 import World
 
@@ -31,8 +32,13 @@ public struct SecurityReview: Equatable, Sendable {
 
   public private(set) var findings: [Finding] = []
 
-  /// - Parameter areToolsConfined: see `MediaTools`.
-  init(_ configuration: Configuration, areToolsConfined: Bool, tools: ToolCheck = ToolCheck()) {
+  /// - Parameters:
+  ///   - areToolsConfined: see `MediaTools`.
+  ///   - countryProblem: see `CountryDatabase.problem`.
+  init(
+    _ configuration: Configuration, areToolsConfined: Bool, tools: ToolCheck = ToolCheck(),
+    countryProblem: String? = nil
+  ) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
     look(at: "http", listen.http) {
@@ -60,9 +66,10 @@ public struct SecurityReview: Equatable, Sendable {
     if configuration.billing.provider == .test {
       add("billing", (.look, "anyone can get any plan with a test card", "set billing.provider: stripe"))
     }
+    if let countryProblem { add("countries", (.look, countryProblem, CountryDatabase.remedy)) }
     if configuration.encoding.workers > 0, !areToolsConfined {
-      let remedy = "use a kernel with Landlock (Linux 5.13), or set encoding.workers: 0"
-      add("ffmpeg", (.look, "a malicious source file could read the node's files", remedy))
+      let remedy = "use a kernel with Landlock (Linux 5.13) and seccomp, or set encoding.workers: 0"
+      add("ffmpeg", (.look, "a malicious source file could read the node's files or reach its ports", remedy))
     }
     if let problem = tools.encoderProblem {
       add("encoding", (.fail, problem, "\(ToolCheck.remedy), or set encoding.workers: 0"))

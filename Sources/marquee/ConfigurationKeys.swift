@@ -179,7 +179,7 @@ extension ConfigurationKey {
         name: "country_database", kind: .text(\.values.countryDatabase),
         comment:
           "A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If"
-          + " empty, Debian's geoip-database is used if it is installed."
+          + " empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December 2019."
       ),
       ConfigurationKey(
         name: "canary", kind: .flag(\.values.hasCanary),
@@ -258,7 +258,7 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: "memory", name: "write_buffer_mib", kind: .mebibytes(\.values.memory.writeBufferBytes, sizes),
-        comment: "The size of a memtable. There are at most two."),
+        comment: "The size of a memtable. There are at most two. A value above 1024 counts as 1024."),
       ConfigurationKey(
         section: "memory", name: "block_cache_mib", kind: .mebibytes(\.values.memory.blockCacheBytes, sizes),
         comment: "The cache of SSTable blocks."),
@@ -356,7 +356,9 @@ extension ConfigurationKey {
         section: "media", name: "s3_region", kind: .text(\.values.media.region), comment: "The bucket's region."),
       ConfigurationKey(
         section: "media", name: "s3_credentials_file", kind: .text(\.values.media.credentialsFile),
-        comment: "A file with one line: ACCESS_KEY:SECRET_KEY."),
+        comment:
+          "A file with the line ACCESS_KEY:SECRET_KEY, or an AWS credentials file, which may have a session token."
+          + " Reloaded on change."),
     ]
   }
 
@@ -368,6 +370,14 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "drm", name: "credentials_file", kind: .text(\.values.drm.credentialsFile),
         comment: "A file with one line: the Authorization header for all these servers."),
+      ConfigurationKey(
+        section: "drm", name: "aws_credentials_file", kind: .text(\.values.drm.awsCredentialsFile),
+        comment:
+          "For a key server behind Amazon API Gateway: the keys that sign its requests, in a file like"
+          + " media.s3_credentials_file."),
+      ConfigurationKey(
+        section: "drm", name: "aws_region", kind: .text(\.values.drm.awsRegion),
+        comment: "The region of that key server."),
       ConfigurationKey(
         section: "drm", name: "widevine_url", kind: .text(\.values.drm.widevineURL),
         comment:
@@ -417,8 +427,9 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "mail", name: "url", kind: .text(\.values.mail.url),
         comment:
-          "The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. If empty,"
-          + " no email is sent."
+          "The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A path"
+          + " sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short host"
+          + " name. If empty, no email is sent."
       ),
       ConfigurationKey(
         section: "mail", name: "from", kind: .text(\.values.mail.sender), comment: "The sender's email address."),
@@ -428,6 +439,15 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "mail", name: "password_file", kind: .text(\.values.mail.passwordFile),
         comment: "A file with the SMTP user's password."),
+      ConfigurationKey(
+        section: "mail", name: "tls", kind: .choice(\.values.mail.tlsName, MailTLS.allCases.map(\.rawValue)),
+        comment:
+          "With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on loopback."
+          + " With required, which user and ca_file imply, TLS is always used and verified. With unverified, any"
+          + " certificate is accepted. With none, STARTTLS is not used."),
+      ConfigurationKey(
+        section: "mail", name: "ca_file", kind: .text(\.values.mail.authorityFile),
+        comment: "A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs."),
       ConfigurationKey(
         section: "mail", name: "site", kind: .text(\.values.mail.site),
         comment:
@@ -477,6 +497,13 @@ extension ConfigurationKey {
         kind: .integer(\.values.encoding.loudnessLUFS, Recipe.loudnessRange),
         comment: "The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow."),
     ]
+  }
+}
+
+extension Configuration.Mail {
+  fileprivate var tlsName: String {
+    get { tls.rawValue }
+    set { tls = MailTLS(rawValue: newValue) ?? tls }
   }
 }
 

@@ -6,11 +6,9 @@ import Billing
 import Data
 import Encoding
 import Glibc
-import KeyServer
 import Licensing
 import Loop
 import Media
-import MediaStore
 import Node
 import Payments
 import Storage
@@ -52,11 +50,9 @@ enum NodeProcess {
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
     let authenticator = try authenticator(configuration, world: world, log: log)
     let countries = try countries(configuration)
-    warn(of: encoding.tools.check, log: log)
+    let countryProblem = { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) }
     try Files.makeFolders(configuration.dataDirectory)
-    if Files.strangersRights(configuration.dataDirectory) != 0 {
-      log.warning("other users can access the data directory: chmod 700", ["path": configuration.dataDirectory])
-    }
+    warn(of: configuration, tools: encoding.tools.check, countryProblem: countryProblem(), log: log)
     let store = Store(
       home: .directory(configuration.dataDirectory), options: configuration.storeOptions, timers: loop,
       wake: loop.waker)
@@ -72,9 +68,10 @@ enum NodeProcess {
     authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
     let services = NodeServices(
-      node: node, encoding: encoding, country: { countries?.country(of: $0) },
-      mailer: try mailer(configuration, loop: loop, world: world), bucket: try bucket(configuration.media, world),
-      keyServer: try keyServer(configuration.drm, loop: loop),
+      node: node, encoding: encoding, country: { countries?.country(of: $0) }, countryProblem: countryProblem,
+      mailer: try mailer(configuration.mail, loop: loop, world: world),
+      bucket: try bucket(configuration.media, world, log: log),
+      keyServer: try keyServer(configuration.drm, loop: loop, log: log),
       billing: try billing(of: node, configuration.billing, loop: loop), process: { process.figures })
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
     let stop = stopOnSignals(node, services, loop: loop, log: log)
@@ -122,9 +119,9 @@ enum NodeProcess {
       { _ = try authenticator(configuration, world: world(), log: log) },
       { try configuration.checkInternodeCertificate() },
       { _ = try countries(configuration) },
-      { _ = try mailer(configuration, loop: loop, world: world()) },
-      { _ = try bucket(configuration.media, world()) },
-      { _ = try keyServer(configuration.drm, loop: loop) },
+      { _ = try mailer(configuration.mail, loop: loop, world: world()) },
+      { _ = try bucket(configuration.media, world(), log: log) },
+      { _ = try keyServer(configuration.drm, loop: loop, log: log) },
       { try checkBilling(configuration.billing) },
       { warnOfSharedAuthority(configuration, log: log) },
     ]
@@ -150,25 +147,6 @@ enum NodeProcess {
     log.warning(
       "clients and nodes share a CA, so any client can impersonate a node: use separate CAs",
       ["ca": authority])
-  }
-
-  /// Nil where no letters are written.
-  private static func mailer(_ configuration: Configuration, loop: Loop, world: World) throws -> CurlMailer? {
-    let mail = configuration.mail
-    if mail.url.isEmpty { return nil }
-    guard ["smtp://", "smtps://", "file:/"].contains(where: mail.url.hasPrefix) else {
-      throw CommandFailure("mail.url must be smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
-    }
-    if mail.url.hasPrefix("file:"), !Files.isFolder(String(mail.url.dropFirst("file:".count))) {
-      throw CommandFailure("mail.url: there is no directory \(mail.url.dropFirst("file:".count))")
-    }
-    guard mail.sender.contains("@") else {
-      throw CommandFailure("mail.from must be an email address, such as marquee@example.org")
-    }
-    var settings = MailSettings(url: mail.url, sender: mail.sender)
-    settings.user = mail.user
-    settings.password = try secretLine(mail.passwordFile)
-    return CurlMailer(loop: loop, entropy: world.entropy, settings: settings)
   }
 
   /// Nil where the system has none, and none is named.
@@ -247,7 +225,15 @@ enum NodeProcess {
     return checked
   }
 
-  private static func warn(of check: ToolCheck, log: Logger) {
+  private static func warn(
+    of configuration: Configuration, tools check: ToolCheck, countryProblem: String?, log: Logger
+  ) {
+    if Files.strangersRights(configuration.dataDirectory) != 0 {
+      log.warning("other users can access the data directory: chmod 700", ["path": configuration.dataDirectory])
+    }
+    if let countryProblem {
+      log.warning("viewers' countries may be wrong", ["why": countryProblem, "remedy": CountryDatabase.remedy])
+    }
     if let problem = check.encoderProblem {
       log.warning("this node takes no encodes", ["why": problem, "remedy": ToolCheck.remedy])
     } else if let problem = check.packagerProblem {
@@ -288,37 +274,9 @@ enum NodeProcess {
     return options
   }
 
-  private static func keyServer(_ drm: Configuration.DRM, loop: Loop) throws -> KeyServer? {
-    let servers = [DRMSystem.widevine: drm.widevineURL, .playready: drm.playReadyURL, .fairplay: drm.fairPlayURL]
-      .filter { !$0.value.isEmpty }
-    if drm.keyServerURL.isEmpty, servers.isEmpty { return nil }
-    let urls = [drm.keyServerURL] + servers.values + (servers[.fairplay] == nil ? [] : [drm.certificateURL])
-    guard !servers.isEmpty, urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
-      throw CommandFailure(
-        "drm requires https:// URLs in key_server_url, in at least one licence server key, and with FairPlay in"
-          + " fairplay_certificate_url"
-      )
-    }
-    return KeyServer(
-      keysURL: drm.keyServerURL, authorization: try secretLine(drm.credentialsFile), licenceURLs: servers,
-      certificateURL: drm.certificateURL, fetch: CurlFetch(loop: loop, threads: 16))
-  }
-
   /// The first one of a file that is nobody else's; empty where none is named.
-  private static func secretLine(_ path: String) throws -> String {
+  static func secretLine(_ path: String) throws -> String {
     if path.isEmpty { return "" }
     return String(decoding: try SecretFile.firstLine(at: path), as: UTF8.self)
-  }
-
-  private static func bucket(_ media: Configuration.Media, _ world: World) throws -> Bucket? {
-    if media.bucketURL.isEmpty { return nil }
-    guard ["http://", "https://"].contains(where: media.bucketURL.hasPrefix), !media.credentialsFile.isEmpty else {
-      throw CommandFailure("media.s3_url must be https://HOST/BUCKET, and requires media.s3_credentials_file")
-    }
-    let line = try secretLine(media.credentialsFile)
-    guard line.contains(":") else {
-      throw CommandFailure("\(media.credentialsFile) must contain ACCESS_KEY:SECRET_KEY")
-    }
-    return Bucket(world: world, url: media.bucketURL, signing: FetchSigning(region: media.region, credentials: line))
   }
 }

@@ -100,7 +100,7 @@ let importTable: [RoomRule] =
         folder: "Tests/TestWeb", needsTests: false),
       RoomRule("Titles", ["Base", "World", "HTTP", "Query", "Web"]),
       RoomRule("Media", ["Base", "World", "Crypto"], system: ["Glibc"]),
-      RoomRule("KeyServer", ["World", "Crypto", "XML", "Media"]),
+      RoomRule("KeyServer", ["Base", "World", "Crypto", "XML", "Media"]),
       RoomRule("Subtitles", ["Text"]),
       RoomRule("Hull", [], system: ["Glibc"]),
       RoomRule("Report", ["Base", "Crypto", "Media"], system: ["Glibc"]),

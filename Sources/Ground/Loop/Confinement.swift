@@ -1,19 +1,19 @@
-// How a process gives up most of what its user may do before it becomes another program (Landlock): what takes the
-// program over can then do little with it.
+// How a process gives up most of what its user may do before it becomes another program: what takes the program over
+// can then do little with it. Landlock restricts its files, and a seccomp filter denies it sockets.
 
 import CUV
 import Glibc
 
 public enum Confinement {
-  /// Whether this machine's kernel can confine a process.
+  /// Whether this machine's kernel has both Landlock and seccomp filters.
   public static let isPossible = {
     let rules = cuv_rules()
     if rules >= 0 { close(rules) }
-    return rules >= 0
+    return rules >= 0 && cuv_can_filter_calls() != 0
   }()
 
   /// Becomes another program, which ends with this process's parent, opens no connection, and uses no files but these.
-  /// Where the kernel cannot confine it, it is not confined.
+  /// A restriction that the kernel lacks is left out.
   /// - Parameters:
   ///   - words: the program's absolute path and its arguments.
   ///   - reading: files and folders that it may read and run, in whole.

@@ -138,7 +138,7 @@ private final class Transfer: FetchTransfer {
     else {
       return .failure(.badURL(request.url))
     }
-    for header in request.headers where (header.name + header.value).utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
+    for header in sentHeaders where (header.name + header.value).utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
       return .failure(.broken("a control character in header \(header.name)"))
     }
     do throws(SystemFailure) {
@@ -184,12 +184,24 @@ private final class Transfer: FetchTransfer {
     if output != nil, case .file(let path) = request.sink { unsafe unlink(path) }
   }
 
-  private func perform() -> CURLcode {
-    var list: UnsafeMutablePointer<curl_slist>?
+  private var sentHeaders: [FetchHeader] {
+    guard let token = request.signing?.keys.sessionToken else { return request.headers }
+    return request.headers + [FetchHeader("x-amz-security-token", token)]
+  }
+
+  private var expectLines: [String] {
+    // libcurl signs every listed header, and before 8.3 even a suppressed one. Servers and proxies drop Expect, which
+    // breaks the signature. Left to itself, libcurl adds the header unsigned.
+    if request.signing != nil { return [] }
     // A file is only sent once the other side says that it may come, so that a refusal is read and not lost in a
     // reset (curl waits a second for a server that does not answer). Small bodies go at once.
-    let asksFirst = if case .file = request.body { true } else { false }
-    for line in [asksFirst ? "Expect: 100-continue" : "Expect:"] + request.headers.map({ "\($0.name): \($0.value)" }) {
+    if case .file = request.body { return ["Expect: 100-continue"] }
+    return ["Expect:"]
+  }
+
+  private func perform() -> CURLcode {
+    var list: UnsafeMutablePointer<curl_slist>?
+    for line in expectLines + sentHeaders.map({ "\($0.name): \($0.value)" }) {
       unsafe list = unsafe curl_slist_append(list, line)
     }
     defer { unsafe curl_slist_free_all(list) }
@@ -204,8 +216,9 @@ private final class Transfer: FetchTransfer {
     unsafe ccurl_set_text(handle, CURLOPT_URL, request.url)
     unsafe ccurl_set_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
     if let signing = request.signing {
-      unsafe ccurl_set_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(signing.region):s3")
-      unsafe ccurl_set_text(handle, CURLOPT_USERPWD, signing.credentials)
+      unsafe ccurl_set_text(handle, CURLOPT_AWS_SIGV4, "aws:amz:\(signing.region):\(signing.service)")
+      unsafe ccurl_set_text(handle, CURLOPT_USERNAME, signing.keys.accessKey)
+      unsafe ccurl_set_text(handle, CURLOPT_PASSWORD, signing.keys.secretKey)
     }
     if let tls { setOptions(tls) }
     unsafe ccurl_set_text(handle, CURLOPT_PROXY, "")

@@ -1,8 +1,8 @@
 // Letters by SMTP, through libcurl; or into a folder, where somebody develops.
 
 import Base
-import CCurl
 import Glibc
+import Synchronization
 import World
 
 public struct MailSettings: Sendable {
@@ -13,16 +13,36 @@ public struct MailSettings: Sendable {
   /// Empty: nobody logs in. Passwords travel over TLS alone.
   public var user = ""
   public var password = ""
+  public var tls = MailTLS.auto
+  /// The CAs that are trusted instead of the system's; may be empty.
+  public var authorityFile = ""
+  /// The limit of one email's session.
+  var timeout = Duration.seconds(30)
 
   public init(url: String, sender: String) {
     self.url = url
     self.sender = sender
   }
+
+  var requiresTLS: Bool { tls == .required || !user.isEmpty || !authorityFile.isEmpty }
+
+  /// A relay on this machine usually has a self-signed certificate, and no network lies between it and the node.
+  var verifiesCertificate: Bool { requiresTLS || (tls != .unverified && !isLoopback) }
+
+  private var isLoopback: Bool {
+    guard url.hasPrefix("smtp://") else { return false }
+    let authority = url.dropFirst("smtp://".count).prefix { $0 != "/" }
+    if authority.contains("@") { return false }
+    let host = authority.hasPrefix("[") ? authority.dropFirst().prefix { $0 != "]" } : authority.prefix { $0 != ":" }
+    return host.lowercased() == "localhost" || InternetAddress.isLoopback(String(host))
+  }
 }
 
-/// Loop-bound. A letter goes on a thread of its own, one behind the other.
+/// Loop-bound. Emails are sent on threads of its own.
 public final class CurlMailer: Mailer {
   private static let maxWaiting = 64
+  private static let maxConnections = 3
+  private let signals = SMTPSignals()
   private let settings: MailSettings
   private let workers: Threads
   private let clock: any Clock
@@ -32,16 +52,24 @@ public final class CurlMailer: Mailer {
     self.settings = settings
     self.entropy = entropy
     clock = loop
-    workers = Threads(loop: loop, threads: 1, maxQueued: Self.maxWaiting)
+    // Registered first, because the shutdown of the threads waits for their sessions.
+    loop.whenShutDown { [signals] in signals.isStopping.store(true, ordering: .relaxed) }
+    workers = Threads(loop: loop, threads: Self.maxConnections, maxQueued: Self.maxWaiting)
   }
 
   public func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
     let id = "\(UUID(random: entropy.next(), entropy.next()))"
     let message = Self.message(letter, id: id, from: settings.sender, atSeconds: clock.wallSeconds)
-    let work = { @Sendable [settings] in
-      settings.url.hasPrefix("file:")
-        ? Self.write(message, to: "\(settings.url.dropFirst("file:".count))/\(id).eml")
-        : SMTPTransfer(message).run(settings, to: letter.recipient)
+    let timeouts = signals.timeouts.load(ordering: .relaxed)
+    let work = { @Sendable [settings, signals] () -> MailFailure? in
+      if settings.url.hasPrefix("file:") {
+        return Self.write(message, to: "\(settings.url.dropFirst("file:".count))/\(id).eml")
+      }
+      // A server that hangs costs the whole queue one timeout, not one for each email.
+      guard signals.timeouts.load(ordering: .relaxed) == timeouts else {
+        return MailFailure("the mail server timed out while this email was queued")
+      }
+      return SMTPTransfer(message, settings, signals).run(to: letter.recipient)
     }
     do throws(WorkersRefused) { try workers.run(work, completion: completion) } catch {
       completion(MailFailure("too many emails are queued"))
@@ -70,55 +98,5 @@ public final class CurlMailer: Mailer {
       try Files.write(message, to: try Files.open(path, O_WRONLY | O_CREAT | O_EXCL), at: 0)
       return nil
     } catch { return MailFailure("\(path): errno \(error.code)") }
-  }
-}
-
-/// One letter on its thread.
-private final class SMTPTransfer {
-  private static let timeoutSeconds = 30
-  private let message: [UInt8]
-  private var sent = 0
-
-  init(_ message: [UInt8]) { self.message = message }
-
-  func run(_ settings: MailSettings, to recipient: String) -> MailFailure? {
-    guard ccurl_start() == 0, let handle = unsafe curl_easy_init() else {
-      return MailFailure("cannot initialize libcurl")
-    }
-    defer { unsafe curl_easy_cleanup(handle) }
-    let recipients = unsafe curl_slist_append(nil, recipient)
-    defer { unsafe curl_slist_free_all(recipients) }
-    unsafe ccurl_set_text(handle, CURLOPT_URL, settings.url)
-    unsafe ccurl_set_text(handle, CURLOPT_PROTOCOLS_STR, "smtp,smtps")
-    unsafe ccurl_set_text(handle, CURLOPT_PROXY, "")
-    unsafe ccurl_set_text(handle, CURLOPT_MAIL_FROM, "<\(settings.sender)>")
-    unsafe ccurl_set_list(handle, CURLOPT_MAIL_RCPT, recipients)
-    if !settings.user.isEmpty {
-      unsafe ccurl_set_text(handle, CURLOPT_USERNAME, settings.user)
-      unsafe ccurl_set_text(handle, CURLOPT_PASSWORD, settings.password)
-    }
-    let security = settings.user.isEmpty ? CURLUSESSL_TRY : CURLUSESSL_ALL
-    for (option, value) in [
-      (CURLOPT_NOSIGNAL, 1), (CURLOPT_UPLOAD, 1), (CURLOPT_TIMEOUT, Self.timeoutSeconds),
-      (CURLOPT_USE_SSL, Int(security.rawValue)),
-    ] { unsafe ccurl_set_long(handle, option, value) }
-    let me = unsafe Unmanaged.passUnretained(self).toOpaque()
-    unsafe ccurl_set_bytes(
-      handle, CURLOPT_READFUNCTION,
-      { space, size, count, context in
-        guard let space = unsafe space, let context = unsafe context else { return 0 }
-        return unsafe Unmanaged<SMTPTransfer>.fromOpaque(context).takeUnretainedValue().next(space, size * count)
-      }, CURLOPT_READDATA, me)
-    let code = unsafe curl_easy_perform(handle)
-    return code == CURLE_OK ? nil : MailFailure(unsafe String(cString: curl_easy_strerror(code)))
-  }
-
-  private func next(_ space: UnsafeMutablePointer<CChar>, _ count: Int) -> Int {
-    let size = min(count, message.count - sent)
-    unsafe message.withUnsafeBytes { bytes in
-      if let base = bytes.baseAddress { unsafe memcpy(space, base + sent, size) }
-    }
-    sent += size
-    return size
   }
 }

@@ -38,13 +38,32 @@ public enum FetchSink: Hashable, Sendable {
   case file(absolutePath: String)
 }
 
-/// What a request is signed with (AWS Signature Version 4, for the service s3).
-public struct FetchSigning: Hashable, Sendable {
-  public var region: String
-  /// `ACCESS_KEY:SECRET_KEY`.
-  public var credentials: String
+/// Credentials for AWS, or for a server that imitates it.
+public struct AWSKeys: Hashable, Sendable {
+  public var accessKey: String
+  public var secretKey: String
+  /// Only temporary credentials have one.
+  public var sessionToken: String?
 
-  public init(region: String, credentials: String) { (self.region, self.credentials) = (region, credentials) }
+  public init(accessKey: String, secretKey: String, sessionToken: String? = nil) {
+    self.accessKey = accessKey
+    self.secretKey = secretKey
+    self.sessionToken = sessionToken
+  }
+}
+
+/// What a request is signed with (AWS Signature Version 4). The request must have its body's SHA-256 in the header
+/// `x-amz-content-sha256`.
+public struct FetchSigning: Hashable, Sendable {
+  public var service: String
+  public var region: String
+  public var keys: AWSKeys
+
+  public init(service: String, region: String, keys: AWSKeys) {
+    self.service = service
+    self.region = region
+    self.keys = keys
+  }
 }
 
 /// One request.

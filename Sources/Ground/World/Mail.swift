@@ -18,8 +18,24 @@ public struct Letter: Equatable, Sendable {
 
 public struct MailFailure: Error, Equatable, Sendable, CustomStringConvertible {
   public var description: String
+  /// Whether the recipient's address cannot receive email, so that a retry is pointless.
+  public var isPermanent: Bool
 
-  public init(_ description: String) { self.description = description }
+  public init(_ description: String, isPermanent: Bool = false) {
+    self.description = description
+    self.isPermanent = isPermanent
+  }
+}
+
+/// How the connection to the mail server is secured.
+public enum MailTLS: String, CaseIterable, Sendable {
+  /// STARTTLS if the server offers it. The certificate is verified, except on loopback.
+  case auto
+  /// Always TLS, with a verified certificate.
+  case required
+  /// STARTTLS if the server offers it, with any certificate.
+  case unverified
+  case none
 }
 
 /// Loop-bound.

@@ -40,6 +40,10 @@ void country_database_close(country_database *database) {
   free(database);
 }
 
+int64_t country_database_built(const country_database *database) {
+  return database->is_older ? -1 : (int64_t)(database->newer.metadata.build_epoch & INT64_MAX);
+}
+
 // Two capital letters alone, and no region or kind of network that the older format has in their place.
 static bool take(const char *text, size_t length, char code[3]) {
   if (length != 2 || text[0] < 'A' || text[0] > 'Z' || text[1] < 'A' || text[1] > 'Z') return false;

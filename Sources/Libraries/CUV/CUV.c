@@ -204,8 +204,10 @@ int cuv_allow(int rules, const char *path, int may_write) {
 
 int cuv_confine(int rules) {
   if (prctl(PR_SET_PDEATHSIG, SIGKILL)) return -errno;
-  if (rules < 0) return 0;
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || syscall(SYS_landlock_restrict_self, rules, 0)) return failed(rules);
-  close(rules);
-  return 0;
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)) return -errno;
+  if (rules >= 0) {
+    if (syscall(SYS_landlock_restrict_self, rules, 0)) return failed(rules);
+    close(rules);
+  }
+  return cuv_can_filter_calls() ? cuv_filter_calls() : 0;
 }

@@ -19,10 +19,12 @@ public struct Post {
   public var writes: (_ partitionKey: [UInt8]) -> Bool
   /// Where the company's pages are, such as `https://marquee.example`; empty: letters have codes alone.
   public var site: String
+  fileprivate let spawner: Spawner
 
-  public init(mailer: any Mailer, site: String, writes: @escaping (_ partitionKey: [UInt8]) -> Bool) {
+  public init(mailer: any Mailer, site: String, spawner: Spawner, writes: @escaping (_ partitionKey: [UInt8]) -> Bool) {
     self.mailer = mailer
     self.site = site
+    self.spawner = spawner
     self.writes = writes
   }
 }
@@ -97,33 +99,41 @@ extension AccountService {
       let rows = try await available.execute(
         "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id <= maxTimeuuid(?)"
           + " LIMIT \(Self.lettersAtOnce)", [.int(hour), .timestamp(now)])
-      for row in rows {
-        let tries: Int64 = try row.optional("tries") ?? 0
-        let userID: UUID = try row.required("user_id")
-        if let kind = LetterKind(rawValue: try row.required("kind")), try await !deliver(kind, to: userID, post),
-          tries < Self.maxTries
+      // Together, so that a mail server that hangs costs the round one timeout.
+      let deliveries = rows.map { row -> () async -> (any Error)? in
         {
-          // Later: the others are not to wait for a server that refuses this one.
-          try await put(kind, for: userID, tries: tries + 1)
+          do { try await self.deliver(row, ofHour: hour, post) } catch { return error }
+          return nil
         }
-        _ = try await available.execute(
-          "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(hour), .uuid(try row.required("id") as UUID)])
       }
+      if let failure = await post.spawner.concurrently(deliveries).compactMap(\.self).first { throw failure }
     }
   }
 
-  /// - Returns: false where it is to be tried again.
-  private func deliver(_ kind: LetterKind, to userID: UUID, _ post: Post) async throws -> Bool {
+  private func deliver(_ row: ResultRow, ofHour hour: Int64, _ post: Post) async throws {
+    let tries: Int64 = try row.optional("tries") ?? 0
+    let userID: UUID = try row.required("user_id")
+    if let kind = LetterKind(rawValue: try row.required("kind")), let failure = try await send(kind, to: userID, post) {
+      let isDropped = failure.isPermanent || tries >= Self.maxTries
+      logger.warning(
+        isDropped ? "an email was dropped" : "an email could not be sent",
+        ["kind": kind.rawValue, "account": "\(userID)", "why": "\(failure)"])
+      // Later: the others are not to wait for a server that refuses this one.
+      if !isDropped { try await put(kind, for: userID, tries: tries + 1) }
+    }
+    _ = try await available.execute(
+      "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(hour), .uuid(try row.required("id") as UUID)])
+  }
+
+  private func send(_ kind: LetterKind, to userID: UUID, _ post: Post) async throws -> MailFailure? {
     let row = try await available.execute("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(userID)]).first
-    guard let address: String = try row?.optional("email") else { return true }
+    guard let address: String = try row?.optional("email") else { return nil }
     let code = try await code(kind, for: userID)
     let link =
       post.site.isEmpty ? "Enter this code:" : "Open \(post.site)/\(kind.rawValue)#\(code)\nor enter this code:"
     let text = "\(kind.beginning)\n\n\(link)\n\n\(code)\n\nIf this was not you, you can ignore this email.\n"
     let letter = Letter(recipient: address, subject: kind.subject, text: text)
-    guard let failure = await suspend({ post.mailer.send(letter, completion: $0) }) else { return true }
-    logger.warning("an email could not be sent", ["kind": kind.rawValue, "why": "\(failure)"])
-    return false
+    return await suspend { post.mailer.send(letter, completion: $0) }
   }
 
   // MARK: Codes

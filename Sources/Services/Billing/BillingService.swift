@@ -62,7 +62,9 @@ public final class BillingService {
     let systems = options.events.map { events in
       events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
     }
-    let customer = options.mailer.map { [Subscriber.customer($0, site: options.site, session: session, clock: clock)] }
+    let customer = options.mailer.map {
+      [Subscriber.customer($0, site: options.site, session: session, world: world, logger: logger)]
+    }
     hasSystems = systems != nil
     featureLevel = options.featureLevel
     subscribers = (systems ?? []) + (customer ?? [])

@@ -17,12 +17,13 @@ final class Subscriber {
   private let clock: any Clock
   private let send: (_ account: UUID, _ number: Int64, Event) async throws -> Void
   private var awayUntil = Instant(nanoseconds: 0)
+  private var isStalled = { false }
 
   private init(_ name: String, _ clock: any Clock, send: @escaping (UUID, Int64, Event) async throws -> Void) {
     (self.name, self.clock, self.send) = (name, clock, send)
   }
 
-  var isAway: Bool { clock.now < awayUntil }
+  var isAway: Bool { clock.now < awayUntil || isStalled() }
 
   func tell(_ event: Event, number: Int64, of account: UUID) async throws {
     do { try await send(account, number, event) } catch let failure as FetchFailure {
@@ -51,16 +52,24 @@ final class Subscriber {
     "subscription.ended": "Your Marquee subscription has ended", "refund.succeeded": "Your refund from Marquee",
   ]
 
-  /// The customer, by letters. News of last week is none, and an address that is refused keeps nobody busy for longer.
-  static func customer(_ mailer: any Mailer, site: String, session: QuorumSession, clock: any Clock) -> Subscriber {
-    Subscriber("mail", clock) { account, _, event in
+  /// The customer, by letters. An email is retried for five days, unless its address cannot receive any.
+  static func customer(_ mailer: any Mailer, site: String, session: QuorumSession, world: World, logger: Logger)
+    -> Subscriber
+  {
+    let clock = world.clock
+    let sender = EmailSender(mailer: mailer, timers: world.timers)
+    let subscriber = Subscriber("mail", clock) { account, number, event in
       guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000,
         let address = try await session.email(of: account)
       else { return }
       let link = site.isEmpty ? "" : "\nYour plan, card and receipts: \(site)/membership\n"
       let letter = Letter(recipient: address, subject: subject, text: "\(event.text)\n\(link)")
-      if let failure = await suspend({ mailer.send(letter, completion: $0) }) { throw failure }
+      guard let failure = await sender.send(letter, for: .init(account: account, event: number)) else { return }
+      guard failure.isPermanent else { throw failure }
+      logger.warning("an email was dropped", ["kind": event.type, "account": "\(account)", "why": "\(failure)"])
     }
+    subscriber.isStalled = { sender.isStalled }
+    return subscriber
   }
 }
 

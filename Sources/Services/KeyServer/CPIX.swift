@@ -9,19 +9,25 @@ struct CPIX {
   let videoID: String
   let scheme: Recipe.Protection
   let systems: [DRMSystem]
+  /// Whether the request names an IV, for a server that provides none.
+  var proposesVector = false
 
   private var keyID: String { Encryption.keyUUID(Encryption.keyName(of: videoID, isLicensed: true)) }
+
+  /// A constant IV is no secret. It must be the same in every request for a title.
+  private var proposedVector: [UInt8] { Array(SHA256.digest(Array("IV of \(keyID)".utf8)).prefix(16)) }
 
   /// The server fills in what is empty. A video id has nothing that XML would have to escape.
   var request: String {
     let wanted = systems.map { system in
       #"<DRMSystem kid="\#(keyID)" systemId="\#(system.id)">"# + (system == .fairplay ? "" : "<PSSH/>")
-        + #"<HLSSignalingData playlist="media"/></DRMSystem>"#
+        + #"<HLSSignalingData playlist="media"/><HLSSignalingData playlist="master"/></DRMSystem>"#
     }
+    let vector = proposesVector ? #" explicitIV="\#(Base64URL.padded(proposedVector))""# : ""
     return """
       <?xml version="1.0" encoding="UTF-8"?>
       <CPIX xmlns="urn:dashif:org:cpix" contentId="\(videoID)" version="2.3">
-      <ContentKeyList><ContentKey kid="\(keyID)" commonEncryptionScheme="\(scheme.rawValue)"/></ContentKeyList>
+      <ContentKeyList><ContentKey kid="\(keyID)" commonEncryptionScheme="\(scheme.rawValue)"\(vector)/></ContentKeyList>
       <DRMSystemList>\(wanted.joined())</DRMSystemList>
       <ContentKeyUsageRuleList><ContentKeyUsageRule kid="\(keyID)" intendedTrackType="ALL">
       <VideoFilter/><AudioFilter/></ContentKeyUsageRule></ContentKeyUsageRuleList>
@@ -37,8 +43,11 @@ struct CPIX {
     guard let entry = root.all("ContentKeyList/ContentKey").first(where: isOfKey),
       let bytes = Self.bytes(entry.all("Data/Secret/PlainValue").first?.text), bytes.count == Encryption.keyBytes
     else { throw Self.wrong("no 16-byte plaintext key for \(keyID)") }
-    let vector = Self.bytes(entry.attributes["explicitIV"]).flatMap { $0.count == 16 ? $0 : nil }
-    if systems.contains(.fairplay), vector == nil { throw Self.wrong("no explicitIV, which FairPlay needs") }
+    let given = Self.bytes(entry.attributes["explicitIV"]).flatMap { $0.count == 16 ? $0 : nil }
+    if systems.contains(.fairplay), given == nil, entry.attributes["explicitIV"] != nil {
+      throw Self.wrong("an explicitIV that is not 16 bytes long")
+    }
+    let vector = given ?? (proposesVector ? proposedVector : nil)
     let signals = try systems.map { system throws(MediaFailure) in try signal(of: system, in: root) }
     return ContentKey(bytes, vector: scheme == .cbcs ? vector : nil, signals: signals)
   }

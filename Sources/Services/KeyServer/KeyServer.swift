@@ -1,6 +1,8 @@
 // Somebody else's servers, for Widevine, PlayReady and FairPlay: one gives the encoder a title's key, the others give
 // devices their licences. A device reaches these only through a node, which has seen that it may play the title.
 
+import Base
+import Crypto
 import Media
 import World
 
@@ -23,12 +25,19 @@ public struct KeyServer {
   }
 
   private static let maxAnswerBytes: Int64 = 64 << 10
+  /// A PlayReady server is a SOAP service. A device cannot choose another of its operations.
+  private static let playReadyHeaders = [
+    FetchHeader("Content-Type", "text/xml; charset=utf-8"),
+    FetchHeader("SOAPAction", #""http://schemas.microsoft.com/DRM/2007/03/protocols/AcquireLicense""#),
+  ]
 
   private let keysURL: String
   private let authorization: String
   private let licenceURLs: [DRMSystem: String]
   private let certificateURL: String
   private let fetch: any Fetch
+  /// If set, key requests carry an AWS signature instead of `authorization`.
+  public var keySigning: (() -> FetchSigning)?
 
   /// - Parameters:
   ///   - authorization: the header's value, sent to all of them; may be empty.
@@ -49,11 +58,24 @@ public struct KeyServer {
   public func key(of videoID: String, _ scheme: Recipe.Protection, for systems: [DRMSystem]) async throws(MediaFailure)
     -> ContentKey
   {
-    let document = CPIX(videoID: videoID, scheme: scheme, systems: systems)
-    let headers = [FetchHeader("Content-Type", "application/xml"), FetchHeader("X-Speke-Version", "2.0")]
+    var document = CPIX(videoID: videoID, scheme: scheme, systems: systems)
+    let key = try await exchange(document)
+    guard scheme == .cbcs, systems.contains(.fairplay), key.vector == nil else { return key }
+    // FairPlay's licence holds the IV, so the server must know it. One that the server chose is never replaced.
+    document.proposesVector = true
+    return try await exchange(document)
+  }
+
+  private func exchange(_ document: CPIX) async throws(MediaFailure) -> ContentKey {
+    let body = Array(document.request.utf8)
+    let signing = keySigning?()
+    var headers = [FetchHeader("Content-Type", "application/xml"), FetchHeader("X-Speke-Version", "2.0")]
+    if signing != nil { headers.append(FetchHeader("x-amz-content-sha256", Hex.encode(SHA256.digest(body)))) }
     let answer: [UInt8]
-    do { answer = try await ask(.post, keysURL, headers, body: .bytes(Array(document.request.utf8))) } catch {
-      throw MediaFailure(.keyServerFailed, "\(error)")
+    do { answer = try await ask(.post, keysURL, headers, body: .bytes(body), signing: signing) } catch {
+      let isDenied = error == .refused(401) || error == .refused(403)
+      let remedy = isDenied ? ". Check drm.credentials_file, or drm.aws_credentials_file and drm.aws_region" : ""
+      throw MediaFailure(.keyServerFailed, "\(error)\(remedy)")
     }
     return try document.key(in: answer)
   }
@@ -62,24 +84,27 @@ public struct KeyServer {
   public func licence(
     _ system: DRMSystem, for challenge: [UInt8], videoID: String, playback: String
   ) async throws(Failure) -> [UInt8] {
+    let format =
+      system == .playready ? Self.playReadyHeaders : [FetchHeader("Content-Type", "application/octet-stream")]
     let headers = [
-      FetchHeader("Content-Type", system == .playready ? "text/xml" : "application/octet-stream"),
       FetchHeader("X-Content-Id", videoID), FetchHeader("X-Playback-Session-Id", playback),
       FetchHeader("X-Key-Id", Encryption.keyUUID(Encryption.keyName(of: videoID, isLicensed: true))),
     ]
-    return try await ask(.post, licenceURLs[system], headers, body: .bytes(challenge))
+    return try await ask(.post, licenceURLs[system], format + headers, body: .bytes(challenge))
   }
 
   /// What a FairPlay device needs before it can ask.
   public func certificate() async throws(Failure) -> [UInt8] { try await ask(.get, certificateURL, []) }
 
   private func ask(
-    _ method: FetchMethod, _ url: String?, _ headers: [FetchHeader], body: FetchBody = .none
+    _ method: FetchMethod, _ url: String?, _ headers: [FetchHeader], body: FetchBody = .none,
+    signing: FetchSigning? = nil
   ) async throws(Failure) -> [UInt8] {
     guard let url, !url.isEmpty else { throw .unknown }
-    let credentials = authorization.isEmpty ? [] : [FetchHeader("Authorization", authorization)]
-    let request = FetchRequest(
+    let credentials = authorization.isEmpty || signing != nil ? [] : [FetchHeader("Authorization", authorization)]
+    var request = FetchRequest(
       method, url, headers: headers + credentials, body: body, maxBodyBytes: Self.maxAnswerBytes, timeout: .seconds(5))
+    request.signing = signing
     let answer: FetchResponse
     do { answer = try await fetch.send(request) } catch { throw .away("\(error)") }
     if (400..<500).contains(answer.status) { throw .refused(answer.status) }

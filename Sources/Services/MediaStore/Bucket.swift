@@ -12,27 +12,41 @@ public struct Bucket {
   public static let sourcesPrefix = "sources/"
   /// One is in memory at a time; S3 takes 10,000.
   private static let partBytes = 32 << 20
+  private static let maxAttempts = 4
+  /// The longest wait before the first retry. It doubles with each further one.
+  private static let firstBackoffMilliseconds: UInt64 = 500
 
   private let world: World
   private let url: String
-  private let signing: FetchSigning
+  private let region: String
+  private let keys: () -> AWSKeys
 
-  /// - Parameter url: `https://HOST/BUCKET` or `https://BUCKET.HOST`.
-  public init(world: World, url: String, signing: FetchSigning) {
-    (self.world, self.url, self.signing) = (world, url.hasSuffix("/") ? url : url + "/", signing)
+  /// - Parameters:
+  ///   - url: `https://HOST/BUCKET` or `https://BUCKET.HOST`.
+  ///   - keys: called for each request, because temporary credentials change.
+  public init(world: World, url: String, region: String, keys: @escaping () -> AWSKeys) {
+    self.world = world
+    self.url = url.hasSuffix("/") ? url : url + "/"
+    self.region = region
+    self.keys = keys
   }
 
   static func key(_ file: PublishedFile) -> String { "media/\(file.name)" }
 
+  /// Without the permission s3:ListBucket, a missing object has the status 403. If the cause is another, the upload
+  /// that follows reports it.
   func has(_ file: PublishedFile) async throws(MediaFailure) -> Bool {
-    try await ask(.head, Self.key(file), passing: 404).isSuccess
+    try await ask(.head, Self.key(file), passing: { $0.isMissingKey || $0.status == 403 }).isSuccess
   }
 
-  func remove(_ file: PublishedFile) async throws(MediaFailure) { try await ask(.delete, Self.key(file), passing: 404) }
+  func remove(_ file: PublishedFile) async throws(MediaFailure) {
+    try await ask(.delete, Self.key(file), passing: \.isMissingKey)
+  }
 
   /// - Throws: `clipGone` where there is no such object, `unsupported` where it is larger, `bucketFailed`.
   public func get(_ key: String, to absolutePath: String, maxBytes: Int64) async throws(MediaFailure) {
-    let answer = try await ask(.get, key, sink: .file(absolutePath: absolutePath), maxBytes: maxBytes, passing: 404)
+    let sink = FetchSink.file(absolutePath: absolutePath)
+    let answer = try await ask(.get, key, sink: sink, maxBytes: maxBytes, passing: \.isMissingKey)
     guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no object \(key)") }
   }
 
@@ -45,15 +59,18 @@ public struct Bucket {
       try await ask(.put, key, body: .file(absolutePath: world.disk.absolutePath(path)), sha256: file.sha256)
       return
     }
-    let upload =
-      "uploadId=" + (Self.element("UploadId", of: try await ask(.post, key, "uploads=")) ?? "").percentEncoded
-    do { try await sendParts(of: source, to: key, upload) } catch {
+    guard let id = try await ask(.post, key, "uploads=").element("UploadId") else {
+      throw MediaFailure(.bucketFailed, "POST \(key): the response has no UploadId. Is media.s3_url an S3 bucket?")
+    }
+    let upload = "uploadId=" + id.percentEncoded
+    do { try await sendParts(of: source, as: file, upload) } catch {
       _ = try? await ask(.delete, key, upload)
       throw error
     }
   }
 
-  private func sendParts(of source: any DiskFile, to key: String, _ upload: String) async throws {
+  private func sendParts(of source: any DiskFile, as file: PublishedFile, _ upload: String) async throws {
+    let key = Self.key(file)
     var list = ""
     for (number, offset) in zip(1..., stride(from: 0, to: source.sizeBytes, by: Self.partBytes)) {
       let part = try await source.read(at: offset, count: Self.partBytes)
@@ -62,38 +79,56 @@ public struct Bucket {
       list += "<Part><PartNumber>\(number)</PartNumber><ETag>\(answer.header("etag") ?? "")</ETag></Part>"
     }
     let body = Array("<CompleteMultipartUpload>\(list)</CompleteMultipartUpload>".utf8)
-    try await ask(.post, key, upload, body: .bytes(body), sha256: Hex.encode(SHA256.digest(body)))
+    let digest = Hex.encode(SHA256.digest(body))
+    let answer = try await ask(
+      .post, key, upload, body: .bytes(body), sha256: digest, passing: { $0.code == "NoSuchUpload" })
+    if answer.isSuccess { return }
+    // An attempt whose response was lost may have completed the upload.
+    guard try await has(file) else { throw MediaFailure(.bucketFailed, "POST \(key): the server dropped the upload") }
   }
 
   /// - Parameters:
   ///   - query: in the order and spelling that is signed.
-  ///   - status: one that is no failure.
+  ///   - isExpected: whether an error response is returned instead of thrown.
   @discardableResult
   private func ask(
     _ method: FetchMethod, _ key: String, _ query: String = "", body: FetchBody = .none, sha256: String? = nil,
-    sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16, passing status: Int? = nil
+    sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16, passing isExpected: (S3Error) -> Bool = { _ in false }
   ) async throws(MediaFailure) -> FetchResponse {
     let path = key.split(separator: "/").map { String($0).percentEncoded }.joined(separator: "/")
-    var request = FetchRequest(
+    let request = FetchRequest(
       method, url + path + (query.isEmpty ? "" : "?" + query),
       headers: [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))], body: body, sink: sink,
       maxBodyBytes: maxBytes, timeout: nil)
-    request.signing = signing
-    let answer: FetchResponse
-    do { answer = try await world.fetch.send(request) } catch {
+    switch await sendWithRetries(request) {
+    case .failure(let error):
       let isTooLarge = sink != .bytes && error == .tooLarge(maxBodyBytes: maxBytes)
       throw MediaFailure(isTooLarge ? .unsupported : .bucketFailed, "\(method.rawValue) \(key): \(error)")
+    case .success(let answer):
+      guard let error = S3Error(answer), !isExpected(error) else { return answer }
+      throw MediaFailure(.bucketFailed, "\(method.rawValue) \(key): \(error)")
     }
-    // Joining parts can fail after it has answered 200.
-    let code = Self.element("Code", of: answer)
-    guard answer.status == status || answer.isSuccess && code == nil else {
-      throw MediaFailure(.bucketFailed, "\(method.rawValue) \(key): HTTP status \(answer.status) \(code ?? "")")
-    }
-    return answer
   }
 
-  private static func element(_ name: String, of answer: FetchResponse) -> String? {
-    let text = String(decoding: answer.body, as: UTF8.self)
-    return text.firstRange(of: "<\(name)>").map { String(text[$0.upperBound...].prefix(1024).prefix { $0 != "<" }) }
+  /// Retries with exponential backoff and jitter. Every request here is safe to repeat.
+  private func sendWithRetries(_ unsigned: FetchRequest) async -> Result<FetchResponse, FetchFailure> {
+    var request = unsigned
+    var retries = 0
+    while true {
+      request.signing = FetchSigning(service: "s3", region: region, keys: keys())
+      let result = await suspend { world.fetch.start(request, progress: nil, completion: $0) }
+      guard retries + 1 < Self.maxAttempts, Self.isTransient(result) else { return result }
+      let half = (Self.firstBackoffMilliseconds << retries) / 2
+      do { try await world.spawner.sleep(.milliseconds(half + world.entropy.below(half))) } catch { return result }
+      retries += 1
+    }
+  }
+
+  private static func isTransient(_ result: Result<FetchResponse, FetchFailure>) -> Bool {
+    switch result {
+    case .success(let answer): S3Error(answer)?.isTransient ?? false
+    case .failure(.unreachable), .failure(.timedOut), .failure(.broken), .failure(.busy): true
+    case .failure: false
+    }
   }
 }

@@ -22,12 +22,25 @@ export async function unlock(video, drm, {rungs, sounds, protection}, link, sign
     await video.setMediaKeys(keys)
     const session = keys.createSession()
     signal.addEventListener("abort", () => session.close().catch(() => {}))
-    session.onmessage = ({message}) => link.bytes(drm.license_url, {body: message, signal})
-      .then(licence => session.update(licence)).catch(error => fail(refused(error)))
+    const exchange = async message => {
+      const body = drm.type === "playready" ? playReadyChallenge(message) : message
+      await session.update(await link.bytes(drm.license_url, {body, signal}))
+    }
+    session.onmessage = ({message}) => exchange(message).catch(error => fail(refused(error)))
     await session.generateRequest(...drm.type === "clearkey" ? byID(protection.keyID) : ["cenc", Uint8Array.from(protection.boxes, one => one.charCodeAt())])
   } catch (error) {
     throw refused(error)
   }
+}
+
+/** Edge wraps the challenge in XML, as Base64; other devices send it bare. The node adds the SOAP headers. */
+function playReadyChallenge(message) {
+  const text = ["utf-16le", "utf-8"].map(encoding => new TextDecoder(encoding).decode(message))
+    .find(decoded => decoded.includes("<PlayReadyKeyMessage"))
+  if (!text) return message
+  const challenge = text.match(/<Challenge\b[^>]*>([^<]+)</)
+  if (!challenge) throw new Problem("drm")
+  return Uint8Array.from(atob(challenge[1]), one => one.charCodeAt())
 }
 
 function byID(uuid) {

@@ -55,6 +55,20 @@ extension String {
     return try #require(result)
   }
 
+  @Test(arguments: [FetchMethod.get, .head, .delete, .post, .put])
+  func aSignatureCoversTheSessionTokenButNotExpect(method: FetchMethod) throws {
+    try withWorld { loop, world in
+      let server = TinyServer()
+      var request = FetchRequest(method, try server.start(world), headers: [FetchHeader("x-amz-content-sha256", "0")])
+      let keys = AWSKeys(accessKey: "id", secretKey: "secret", sessionToken: "token")
+      request.signing = FetchSigning(service: "s3", region: "eu-west-1", keys: keys)
+      _ = try fetch(loop, world, request).get()
+      let sent = try #require(server.requests.last)
+      #expect(sent.contains("SignedHeaders=host;x-amz-content-sha256;x-amz-date;x-amz-security-token,"))
+      #expect(sent.contains("/eu-west-1/s3/aws4_request") && sent.contains("x-amz-security-token: token\r\n"))
+    }
+  }
+
   @Test func getsAndPuts() throws {
     try withWorld { loop, world in
       let server = TinyServer()

@@ -58,7 +58,7 @@ final class AccountBed {
     downloads = Downloads(store: store, clock: loop.clock)
     var passwords = PasswordChecker.Configuration()
     passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
-    post = Post(mailer: letterbox, site: "https://marquee.example") { _ in true }
+    post = Post(mailer: letterbox, site: "https://marquee.example", spawner: loop.world.spawner) { _ in true }
     service = AccountService(
       session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
@@ -395,6 +395,13 @@ final class AccountBed {
     bed.letterbox.failure = nil
     try deliver(for: .seconds(600))
     #expect(bed.letterbox.letters.count == 1)
+  }
+
+  @Test func anEmailToAnUnknownMailboxIsNotRetried() throws {
+    _ = try bed.signUp()
+    bed.letterbox.failure = MailFailure("550 5.1.1 no such user", isPermanent: true)
+    try bed.deliver()
+    #expect(bed.letterbox.refused == 1 && bed.bed.rows("SELECT user_id FROM marquee.letters").isEmpty)
   }
 
   /// What other services know is asked of them.

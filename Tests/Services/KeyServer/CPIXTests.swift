@@ -33,6 +33,23 @@ import XML
     #expect(asked.map(\.attributes) == document.systems.map { ["kid": keyID, "systemId": $0.id] })
   }
 
+  @Test func eachSystemAsksForMediaAndMasterSignalling() throws {
+    let asked = try XMLElement.root(of: Array(document.request.utf8)).all("DRMSystemList/DRMSystem")
+    let playlists = asked.map { $0.all("HLSSignalingData").map { $0.attributes["playlist"] } }
+    #expect(playlists == [["media", "master"], ["media", "master"]])
+  }
+
+  @Test func aProposedIVHoldsUnlessTheServerNamesAnother() throws {
+    let without = Array(String(decoding: answer(), as: UTF8.self).replacing("explicitIV", with: "other").utf8)
+    #expect(try document.key(in: without).vector == nil && !document.request.contains("explicitIV"))
+    var proposing = document
+    proposing.proposesVector = true
+    let vector = try #require(try proposing.key(in: without).vector)
+    let asked = try XMLElement.root(of: Array(proposing.request.utf8)).all("ContentKeyList/ContentKey")
+    #expect(vector.count == 16 && asked.map { $0.attributes["explicitIV"] } == [Base64URL.padded(vector)])
+    #expect(try proposing.key(in: answer()).vector == [UInt8](repeating: 0xFF, count: 16))
+  }
+
   @Test func anAnswerGivesKeyAndSignals() throws {
     let ones = [UInt8](repeating: 0xFF, count: 16)
     let signals = [DRMSignal(.widevine, box: Self.box, hlsTag: nil), DRMSignal(.fairplay, box: [], hlsTag: Self.tag)]

@@ -65,6 +65,15 @@ private func database(_ bytes: [UInt8]) throws -> CountryDatabase? {
     #expect(database.country(of: "nowhere") == nil && database.country(of: "::1") == nil)
   }
 
+  @Test func oldOrMissingDataIsReported() throws {
+    let dated = try #require(try database(Value.database(country: "IE")))
+    #expect(CountryDatabase.problem(with: dated, nowSeconds: 30 * 86_400) == nil)
+    #expect(CountryDatabase.problem(with: dated, nowSeconds: 400 * 86_400 + 1)?.contains("400 days old") == true)
+    let debian = CountryDatabase(path: CountryDatabase.usual)
+    #expect(CountryDatabase.problem(with: debian, nowSeconds: 0)?.contains("December 2019") == true)
+    #expect(CountryDatabase.problem(with: nil, nowSeconds: 0)?.contains("no country database") == true)
+  }
+
   @Test func whatIsNone() throws {
     #expect(try database(Array("no database".utf8)) == nil)
     #expect(CountryDatabase(path: "/nowhere/GeoIP.mmdb") == nil)

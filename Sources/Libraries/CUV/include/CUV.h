@@ -35,8 +35,14 @@ int cuv_rules(void);
 /// What lies below a path may be read and run, and changed where `may_write`. One that is not there is passed over.
 int cuv_allow(int rules, const char *_Nonnull path, int may_write);
 
-/// Keeps this process, and what it becomes, to the files of the rules, and away from TCP and other processes; ends it
-/// when its parent ends. Without rules (a negative number) only the last.
+/// Whether `cuv_filter_calls` works with this kernel and architecture.
+int cuv_can_filter_calls(void);
+
+/// Denies this process, and what it becomes, all sockets and truncation by path (seccomp).
+int cuv_filter_calls(void);
+
+/// Keeps this process, and what it becomes, to the files of the rules (unless `rules` is negative), filters its system
+/// calls where that is possible, and ends it when its parent ends.
 int cuv_confine(int rules);
 
 /// Counts what Swift's runtime gives to its global executor on threads that run a loop (between the two calls

@@ -1,0 +1,76 @@
+// Builds a node's clients of mail, S3 and DRM servers from the configuration, and refuses settings that cannot work.
+
+import Base
+import KeyServer
+import Loop
+import Media
+import MediaStore
+import Node
+import World
+
+extension NodeProcess {
+  /// Nil if no email is sent.
+  static func mailer(_ mail: Configuration.Mail, loop: Loop, world: World) throws -> CurlMailer? {
+    if mail.url.isEmpty { return nil }
+    return CurlMailer(loop: loop, entropy: world.entropy, settings: try mailSettings(mail))
+  }
+
+  static func mailSettings(_ mail: Configuration.Mail) throws -> MailSettings {
+    guard ["smtp://", "smtps://", "file:/"].contains(where: mail.url.hasPrefix) else {
+      throw CommandFailure("mail.url must be smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
+    }
+    if mail.url.hasPrefix("file:"), !Files.isFolder(String(mail.url.dropFirst("file:".count))) {
+      throw CommandFailure("mail.url: there is no directory \(mail.url.dropFirst("file:".count))")
+    }
+    guard mail.sender.contains("@") else {
+      throw CommandFailure("mail.from must be an email address, such as marquee@example.org")
+    }
+    if mail.tls == .none || mail.tls == .unverified, !mail.user.isEmpty || !mail.authorityFile.isEmpty {
+      throw CommandFailure("mail.user and mail.ca_file need verified TLS: remove mail.tls: \(mail.tls.rawValue)")
+    }
+    if mail.tls == .none, mail.url.hasPrefix("smtps:") {
+      throw CommandFailure("smtps:// always uses TLS: use smtp:// in mail.url, or remove mail.tls: none")
+    }
+    if !mail.authorityFile.isEmpty, try !Files.text(mail.authorityFile).contains("CERTIFICATE-----") {
+      throw CommandFailure("mail.ca_file: \(mail.authorityFile) has no certificate in PEM format")
+    }
+    var settings = MailSettings(url: mail.url, sender: mail.sender)
+    settings.user = mail.user
+    settings.password = try secretLine(mail.passwordFile)
+    settings.tls = mail.tls
+    settings.authorityFile = mail.authorityFile
+    return settings
+  }
+
+  static func bucket(_ media: Configuration.Media, _ world: World, log: Logger) throws -> Bucket? {
+    if media.bucketURL.isEmpty { return nil }
+    guard isWebURL(media.bucketURL), !media.credentialsFile.isEmpty else {
+      throw CommandFailure("media.s3_url must be https://HOST/BUCKET, and requires media.s3_credentials_file")
+    }
+    let credentials = try AWSCredentialsFile(path: media.credentialsFile, clock: world.clock, log: log)
+    return Bucket(world: world, url: media.bucketURL, region: media.region) { credentials.current }
+  }
+
+  static func keyServer(_ drm: Configuration.DRM, loop: Loop, log: Logger) throws -> KeyServer? {
+    let servers = [DRMSystem.widevine: drm.widevineURL, .playready: drm.playReadyURL, .fairplay: drm.fairPlayURL]
+      .filter { !$0.value.isEmpty }
+    if drm.keyServerURL.isEmpty, servers.isEmpty { return nil }
+    let urls = [drm.keyServerURL] + servers.values + (servers[.fairplay] == nil ? [] : [drm.certificateURL])
+    guard !servers.isEmpty, urls.allSatisfy(isWebURL) else {
+      throw CommandFailure(
+        "drm requires https:// URLs in key_server_url, in at least one licence server key, and with FairPlay in"
+          + " fairplay_certificate_url"
+      )
+    }
+    var server = KeyServer(
+      keysURL: drm.keyServerURL, authorization: try secretLine(drm.credentialsFile), licenceURLs: servers,
+      certificateURL: drm.certificateURL, fetch: CurlFetch(loop: loop, threads: 16))
+    if !drm.awsCredentialsFile.isEmpty {
+      let credentials = try AWSCredentialsFile(path: drm.awsCredentialsFile, clock: loop, log: log)
+      server.keySigning = { FetchSigning(service: "execute-api", region: drm.awsRegion, keys: credentials.current) }
+    }
+    return server
+  }
+
+  private static func isWebURL(_ url: String) -> Bool { url.hasPrefix("http://") || url.hasPrefix("https://") }
+}

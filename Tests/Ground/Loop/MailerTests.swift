@@ -1,0 +1,51 @@
+// What needs no real mail server. Cluster/Processes/test_email.py sends to one.
+
+import Base
+import Testing
+import World
+
+@testable import Loop
+
+@Suite struct MailerTests {
+  @Test(arguments: [
+    ("550 5.1.1 <ada@example.org>: Recipient address rejected: User unknown", true),
+    ("550-5.2.1 The account is disabled", true), ("556 5.1.10 Null MX", true), ("550 Unrouteable address", true),
+    ("450 4.1.1 User unknown, try later", false), ("452 Too many recipients", false),
+    ("554 5.7.1 <ada@example.org>: Relay access denied", false), ("550 relay not permitted", false),
+    ("550 Sender verify failed", false), ("550 5.1.8 Bad sender's domain", false), ("530 Log in first", false),
+    ("504 5.5.2 <node1>: Helo command rejected: need fully-qualified hostname", false), ("552 5.2.2 Full", false),
+  ])
+  func onlyAnUnusableAddressIsPermanent(line: String, isPermanent: Bool) throws {
+    let reply = try #require(SMTPReply(line: Array("\(line)\r\n".utf8)))
+    #expect(reply.blamesRecipient == isPermanent)
+    #expect(reply.description.hasPrefix(line.prefix(3)) && !reply.description.contains("ada"))
+  }
+
+  @Test(arguments: [
+    ("smtp://127.0.0.1:25", false), ("smtp://localhost/node.example.org", false), ("smtp://[::1]:25", false),
+    ("smtp://mail.example.org:25", true), ("smtp://127.0.0.1.example.org", true), ("smtps://127.0.0.1:465", true),
+    ("smtp://localhost:x@example.org", true),
+  ])
+  func onlyALoopbackRelayWithoutALoginIsUnverifiedByDefault(url: String, isVerified: Bool) {
+    var settings = MailSettings(url: url, sender: "marquee@example.org")
+    #expect(settings.verifiesCertificate == isVerified)
+    settings.user = "marquee"
+    #expect(settings.verifiesCertificate && settings.requiresTLS)
+  }
+
+  @Test func aSilentServerCostsTheQueueOneTimeout() throws {
+    try withWorld { loop, world in
+      let listener = try world.wire.listen(Endpoint("127.0.0.1", 0)) { _ in Recorder() }
+      var settings = MailSettings(url: "smtp://\(listener.local)", sender: "marquee@example.org")
+      settings.timeout = .milliseconds(500)
+      let mailer = CurlMailer(loop: loop, entropy: world.entropy, settings: settings)
+      var failures: [MailFailure?] = []
+      for _ in 0..<20 {
+        mailer.send(Letter(recipient: "ada@example.org", subject: "Hello", text: "")) { failures.append($0) }
+      }
+      loop.run(until: { failures.count == 20 })
+      #expect(failures.count { $0?.isPermanent == false } == 20)
+      #expect(failures.count { $0?.description.contains("while this email was queued") == true } >= 17)
+    }
+  }
+}
