@@ -221,7 +221,7 @@ let rooms: [Room] =
       exclude: [
         "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
         "increments.py", "library.py", "importing.py",
-        "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py",
+        "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py", "camera_moves.py",
         "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
         "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py", "showcase.py",
         "bars.py", "bulk_data.py", "dropping.py", "repair.py", "soak.py", "soak_plot.py", "catalog_scale.py",

@@ -2,10 +2,14 @@
 
 It has cuts, jump cuts, dissolves, and fades through black and white; flashes, strobes, shakes and whip pans are its
 traps. A cut counts within one frame, a gradual transition within its span and two frames. What is found where nothing
-is counts against both F1s, whatever it is called. CPU includes the decoding. Seeds 1 to 12 set the detector's
-thresholds: judge it by others.
+is counts against both F1s, whatever it is called. CPU includes the decoding.
+
+Two harder sets have short shots, most of them with a fast camera (camera_moves.py), some dark or with repeated frames.
+They share no footage. The detector's thresholds were tuned on seeds 1 to 12 of the sets `standard` and `tuning`: judge
+it by other seeds, and by the set `held-out`.
 """
 import argparse
+import functools
 import json
 import random
 import re
@@ -17,6 +21,7 @@ import tempfile
 from collections import namedtuple
 from pathlib import Path
 
+import camera_moves
 from cluster import MARQUEE, TOOLS
 
 FFMPEG = [str(TOOLS / "ffmpeg"), "-v", "error", "-nostdin", "-filter_threads", "1", "-threads", "1"]
@@ -47,22 +52,33 @@ STRETCHES = [
     Stretch("gym2", 60, 0, 98, False),
     Stretch("street", 30, 0, 228, False),
 ]
+# The first half of Big Buck Bunny and two camera clips; the held-out set has the rest.
+TUNING = [one for one in STRETCHES if one.clip in ("bikes", "gym1") or (one.clip == "bbb" and one.end < 6000)]
+HELD_OUT = [one for one in STRETCHES if one not in TUNING]
 
 
-def decoded(stretch, first, count, filters):
+def decoded(stretch, first, count, filters, size=(WIDTH, HEIGHT)):
     """Frames as yuv420p, each of the clip's once, whatever its rate."""
-    fill = f"scale={WIDTH}:{HEIGHT}:force_original_aspect_ratio=increase:flags=area,crop={WIDTH}:{HEIGHT}"
+    fill = "scale={0}:{1}:force_original_aspect_ratio=increase:flags=area,crop={0}:{1}".format(*size)
     source = ["-ss", f"{max(0, first - 0.5) / stretch.rate:.4f}", "-i", TOOLS / "clips" / f"{stretch.clip}.mp4"]
+    return filtered(source, [fill, *filters], count, size)
+
+
+def filtered(source, filters, count, size, given=None):
     output = ["-frames:v", str(count), "-fps_mode", "passthrough", "-pix_fmt", "yuv420p", "-f", "rawvideo", "-"]
-    raw = run([*FFMPEG, *source, "-vf", ",".join([fill, *filters]), *output])
-    size = WIDTH * HEIGHT * 3 // 2
-    if len(raw) != count * size:
-        sys.exit(f"bench: {stretch.clip}.mp4 has no {count} frames from frame {first}")
-    return [raw[at : at + size] for at in range(0, len(raw), size)]
+    raw = run([*FFMPEG, *source, "-vf", ",".join(filters), *output], given)
+    length = size[0] * size[1] * 3 // 2
+    if len(raw) != count * length:
+        sys.exit(f"bench: {source[-1]} yields no {count} frames through {','.join(filters)}")
+    return [raw[at : at + length] for at in range(0, len(raw), length)]
 
 
-def run(command):
-    done = subprocess.run(list(map(str, command)), capture_output=True)
+def raw_input(size):
+    return ["-f", "rawvideo", "-pix_fmt", "yuv420p", "-s", "{}x{}".format(*size), "-r", str(RATE), "-i", "-"]
+
+
+def run(command, given=None):
+    done = subprocess.run(list(map(str, command)), input=given, capture_output=True)
     if done.returncode:
         sys.exit(f"bench: {command[0]}: {done.stderr.decode(errors='replace').strip()}")
     return done.stdout
@@ -70,7 +86,8 @@ def run(command):
 
 def toned(frame, luma, chroma=lambda value: value):
     tables = [bytes(max(0, min(255, round(tone(value)))) for value in range(256)) for tone in (luma, chroma)]
-    return frame[: WIDTH * HEIGHT].translate(tables[0]) + frame[WIDTH * HEIGHT :].translate(tables[1])
+    points = len(frame) * 2 // 3
+    return frame[:points].translate(tables[0]) + frame[points:].translate(tables[1])
 
 
 def faded(frame, level, share):
@@ -123,14 +140,17 @@ def drawn(cards, rng):
 class Reference:
     """Writes the film shot by shot; only the last shot is held, for the next transition to work on."""
 
-    def __init__(self, seed, write):
+    SIZE = (WIDTH, HEIGHT)
+    TRICKS = ["flash", "flash", "strobe", "shake", "whip", "jump", "jump", None, None]
+
+    def __init__(self, seed, write, stretches):
         self.rng = random.Random(seed)
         self.write = write
         self.written, self.held = 0, []
         self.transitions, self.traps = [], []
-        self.stretches = drawn(STRETCHES, self.rng)
+        self.stretches = drawn(stretches, self.rng)
         self.joins = drawn(["cut"] * 6 + ["dissolve"] * 3 + ["black", "black", "white"], self.rng)
-        self.tricks = drawn(["flash", "flash", "strobe", "shake", "whip", "jump", "jump", None, None], self.rng)
+        self.tricks = drawn(self.TRICKS, self.rng)
 
     def make(self, frames):
         while self.written + len(self.held) < frames:
@@ -141,7 +161,7 @@ class Reference:
     def add_shot(self):
         rng, stretch, trick = self.rng, next(self.stretches), next(self.tricks)
         join = next(self.joins) if self.held else None
-        count = min(rng.randint(56, 76) if trick else rng.randint(30, 60), stretch.end - stretch.first)
+        count = min(self.shot_length(trick), stretch.end - stretch.first)
         free = len(self.held) - max((one.last + 4 - self.written for one in self.transitions + self.traps), default=0)
         length = min(rng.choice([8, 12, 16, 24]), free, count - 22) if join not in (None, "cut") else 0
         if join and length < 6:
@@ -167,6 +187,9 @@ class Reference:
         self.write(b"".join(self.held))
         self.written, self.held = start, frames
 
+    def shot_length(self, trick):
+        return self.rng.randint(56, 76) if trick else self.rng.randint(30, 60)
+
     def shot(self, stretch, count, trick, earliest):
         """Its frames, and what happens in them from frame `earliest` on."""
         rng, spare = self.rng, stretch.end - stretch.first - count
@@ -190,11 +213,51 @@ class Reference:
         return frames, event
 
 
-def encoded(path, seed, seconds):
-    source = ["-f", "rawvideo", "-pix_fmt", "yuv420p", "-s", f"{WIDTH}x{HEIGHT}", "-r", str(RATE), "-i", "-"]
+class MotionReference(Reference):
+    """Short shots that are cut while the camera moves fast. The film is small, so that it can be long."""
+
+    SIZE = (320, 180)
+    TRICKS = [*camera_moves.MOVES, "pan", "whip", None, None, None]
+    LONGEST = 48
+
+    def __init__(self, seed, write, stretches):
+        super().__init__(seed, write, stretches)
+        self.scenery = stretches
+
+    @classmethod
+    @functools.cache
+    def footage(cls, stretch):
+        return decoded(stretch, stretch.first, min(cls.LONGEST, stretch.end - stretch.first), [], cls.SIZE)
+
+    def shot_length(self, trick):
+        return self.rng.randint(12 if trick else 6, self.LONGEST)
+
+    def shot(self, stretch, count, trick, earliest):
+        rng, frames = self.rng, self.footage(stretch)[:count]
+        if trick:
+            # A pan may pass stills of other scenes, as a real one passes other parts of a room.
+            others = rng.sample(self.scenery, rng.randint(0, 2) if trick in camera_moves.PANS else 0)
+            stills = b"".join(self.footage(other)[0] for other in others)
+            filters = camera_moves.filters(trick, count, 1 + len(others), self.SIZE, rng)
+            frames = filtered(raw_input(self.SIZE), filters, count, self.SIZE, b"".join(one + stills for one in frames))
+        # Animation holds a drawing for two or three frames, and a change of frame rate repeats some.
+        hold = rng.choice([1] * 7 + [1.25, 2, 3])
+        frames = [frames[int(at / hold)] for at in range(count)]
+        if rng.random() < 0.15:
+            share = rng.uniform(0.5, 0.75)
+            frames = [faded(frame, BLACK, share) for frame in frames]
+        return frames, None
+
+
+SETS = {"standard": (Reference, STRETCHES), "tuning": (MotionReference, TUNING), "held-out": (MotionReference, HELD_OUT)}
+
+
+def encoded(path, name, seed, seconds):
+    kind, stretches = SETS[name]
+    source = raw_input(kind.SIZE)
     output = ["-c:v", "libx264", "-preset", "superfast", "-crf", "23", "-threads", "1", "-y", str(path)]
     with subprocess.Popen([*FFMPEG, *source, *output], stdin=subprocess.PIPE) as encoder:
-        reference = Reference(seed, encoder.stdin.write)
+        reference = kind(seed, encoder.stdin.write, stretches)
         reference.make(seconds * RATE)
     if encoder.returncode:
         sys.exit("bench: the reference could not be encoded")
@@ -261,6 +324,7 @@ def measured(detect, reference):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32), help="what the film is drawn by")
+    parser.add_argument("--set", choices=SETS, default="standard", help="the kind of film")
     parser.add_argument("--seconds", type=int, default=90, help="the film's length")
     parser.add_argument("--detector", default=f"{shlex.quote(str(MARQUEE))} shots", help="is given FILE --json")
     parser.add_argument("--scenedetect", type=Path, help="PySceneDetect's program, to compare with")
@@ -268,7 +332,7 @@ def main():
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="marquee-bench-") as directory:
         path = arguments.keep or Path(directory) / "reference.mp4"
-        reference = encoded(path, arguments.seed, arguments.seconds)
+        reference = encoded(path, arguments.set, arguments.seed, arguments.seconds)
         detectors = {"marquee": lambda: ours(arguments.detector, path), "scdet": lambda: scdet(path)}
         if arguments.scenedetect:
             detectors["PySceneDetect"] = lambda: scenedetect(arguments.scenedetect, path, directory)
@@ -276,7 +340,7 @@ def main():
     hard = sum(map(is_hard, reference.transitions))
     print(
         f"{reference.written} frames: {hard} cuts, {len(reference.transitions) - hard} gradual transitions, "
-        f"{len(reference.traps)} traps (seed {arguments.seed})"
+        f"{len(reference.traps)} traps (set {arguments.set}, seed {arguments.seed})"
     )
     figures, missed, false = results["marquee"]
     print(f"{'':14}" + "".join(f"{name:>13}" for name in figures))

@@ -161,13 +161,11 @@ extension Attempt {
       for text in playlists { files.append(try await self.publish(text, "m3u8")) }
       return files.suffix(playlists.count).map(\.name)
     }
-    let key = title.encryption
     let playlist = try await title.multivariantPlaylist(
-      videoPlaylists: publish(title.videos.map { $0.track.mediaPlaylist(name: $0.name, encryption: key) }),
-      audioPlaylists: publish(title.audios.map { $0.track.mediaPlaylist(name: $0.name, encryption: key) }),
-      subtitlePlaylists: publish(title.subtitles.map(title.mediaPlaylist)),
-      keyFramePlaylists: publish(
-        title.keyFrameVideos.map { $0.track.mediaPlaylist(name: $0.name, encryption: key, isOfKeyFrames: true) }))
+      videoPlaylists: publish(title.videos.map { title.mediaPlaylist(of: $0) }),
+      audioPlaylists: publish(title.audios.map { title.mediaPlaylist(of: $0) }),
+      subtitlePlaylists: publish(title.subtitles.map { title.mediaPlaylist(of: $0) }),
+      keyFramePlaylists: publish(title.keyFrameVideos.map { title.mediaPlaylist(of: $0, isOfKeyFrames: true) }))
     return try await files + [self.publish(title.dashManifest, "mpd"), self.publish(playlist, "m3u8")]
   }
 

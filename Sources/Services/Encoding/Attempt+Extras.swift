@@ -76,9 +76,12 @@ extension Attempt {
     var made = Pictures()
     do {
       let path = try absolute(directory)
-      let trickPlay = TrickPlay(title)
+      let layout = TrickPlay(title)
+      let input = "\(path)/\(plan.videoFile(layout.rung))"
+      var frames = ThumbnailChoice(layout)
+      try await run(frames.command(service.tools, input: input), input, for: .packaging) { frames.take(line: $0) }
+      let trickPlay = try await beside { [frames] in frames.chosen }
       var choice = StillChoice(trickPlay)
-      let input = "\(path)/\(plan.videoFile(trickPlay.rung))"
       try await run(trickPlay.sheetsCommand(service.tools, input: input, directory: path), input, for: .packaging) {
         choice.take(line: $0)
       }

@@ -28,7 +28,7 @@ public struct StillChoice: Sendable {
 
   /// Takes a line that `TrickPlay.sheetsCommand` prints.
   public mutating func take(line: String) {
-    if line.hasPrefix("frame:"), frames.count < trickPlay.startMicroseconds.count { frames.append(Frame()) }
+    if line.hasPrefix("frame:"), frames.count < trickPlay.frames.count { frames.append(Frame()) }
     let parts = line.split(separator: "=")
     guard parts.count == 2, let value = Double(parts[1]), value.isFinite, let last = frames.indices.last else { return }
     switch parts[0] {
@@ -54,7 +54,7 @@ public struct StillChoice: Sendable {
     let (lit, rows) = (frames[best].litRows, Double(trickPlay.size.height))
     // A row at each bar is a blend of both.
     let crop = (rows / 2..<rows).contains(lit) ? "crop=iw:ih*\(max(1, lit - 2))/\(rows)," : ""
-    let seek = ["-ss", decimalSeconds(microseconds: trickPlay.startMicroseconds[best])]
+    let seek = ["-ss", decimalSeconds(microseconds: trickPlay.seekMicroseconds(to: best))]
     let output = ["-vf", crop + MediaTools.jpegColours, "-frames:v", "1", "-q:v", "2", "-bitexact", Self.file]
     return tools.command(
       tools.quietFFmpeg + seek + tools.input(input) + output, clip: input, directory: directory, cpuSeconds: 120,

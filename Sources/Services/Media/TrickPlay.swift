@@ -1,6 +1,6 @@
 // Thumbnails for a player's seek bar: sprite sheets, and a WebVTT index whose cues name a part of a sheet (`#xywh=`,
-// W3C Media Fragments). They are key frames of a small rung, so the clip is not decoded a second time, and a thumbnail
-// shows exactly where a seek lands.
+// W3C Media Fragments). They are frames of a small rendition, so the source is not decoded again. `ThumbnailChoice`
+// picks the frames.
 
 import World
 
@@ -15,11 +15,14 @@ public struct TrickPlay: Sendable {
   /// The number of the rung that they are made of.
   public let rung: Int
   public let size: PixelSize
-  /// Segments from one to the next.
-  public let step: Int
   /// When each is shown.
-  let startMicroseconds: [Int64]
+  private let startMicroseconds: [Int64]
   private let endMicroseconds: Int64
+  private let rate: Rational
+  /// The frames that each thumbnail stands for.
+  let spans: [Range<Int>]
+  /// The frame that each thumbnail shows.
+  public internal(set) var frames: [Int]
 
   public init(_ title: PublishedTitle) {
     rung =
@@ -31,11 +34,14 @@ public struct TrickPlay: Sendable {
     // Even, since JPEG has one colour for two pixels.
     let fitted = { (side: Int) in max(2, (side * Self.maxPixels / longer + 1) / 2 * 2) }
     size = PixelSize(fitted(source.width), fitted(source.height))
-    step = (track.segments.count - 1) / Self.maxThumbnails + 1
+    let step = (track.segments.count - 1) / Self.maxThumbnails + 1
     startMicroseconds = stride(from: 0, to: track.segments.count, by: step).map {
       scaled(track.segments[$0].startTicks, by: 1_000_000, over: track.timescale)
     }
     endMicroseconds = title.durationMicroseconds
+    rate = title.rate
+    frames = startMicroseconds.map { Int((Double($0) / 1e6 * title.rate.double).rounded()) }
+    spans = zip(frames, frames.dropFirst() + [track.frameCount]).map { $0..<max($0 + 1, $1) }
   }
 
   public var columns: Int { min(Self.maxColumns, startMicroseconds.count) }
@@ -49,13 +55,29 @@ public struct TrickPlay: Sendable {
   /// - Parameter input: the encoder's file of `rung`; absolute, as `directory` is.
   public func sheetsCommand(_ tools: MediaTools, input: String, directory: String) -> ProcessCommand {
     let filters =
-      "framestep=\(step),scale=\(size.width):\(size.height),setsar=1,\(StillChoice.filters),"
-      + "\(MediaTools.jpegColours),tile=\(columns)x\(rows)"
+      "select='\(Self.selection(of: frames[...]))',scale=\(size.width):\(size.height),setsar=1,"
+      + "\(StillChoice.filters),\(MediaTools.jpegColours),tile=\(columns)x\(rows)"
     let output = ["-vf", filters, "-fps_mode", "passthrough", "-q:v", "5", "-threads", "1", "-bitexact", "sheet%d.jpg"]
-    return tools.command(
-      tools.quietFFmpeg + ["-skip_frame", "nokey", "-reinit_filter", "0"] + tools.input(input) + output, clip: input,
-      directory: directory,
-      cpuSeconds: 1800, wallTime: .seconds(3600))
+    return command(tools, input: input, output: output, directory: directory)
+  }
+
+  /// A run that decodes the whole rendition. Its filters keep counting frames where a shot has another size.
+  func command(_ tools: MediaTools, input: String, output: [String], directory: String?) -> ProcessCommand {
+    tools.command(
+      tools.quietFFmpeg + ["-reinit_filter", "0"] + tools.input(input) + output, clip: input, directory: directory,
+      cpuSeconds: 600 + (spans.last?.upperBound ?? 0) / 100)
+  }
+
+  /// An expression that holds for these frames, at least one. A binary search: ffmpeg refuses long sums.
+  private static func selection(of frames: ArraySlice<Int>) -> String {
+    let middle = frames.startIndex + frames.count / 2
+    guard frames.count > 1 else { return "eq(n,\(frames[middle]))" }
+    return "if(lt(n,\(frames[middle])),\(selection(of: frames[..<middle])),\(selection(of: frames[middle...])))"
+  }
+
+  /// A time from which a seek yields a thumbnail's frame.
+  func seekMicroseconds(to thumbnail: Int) -> Int64 {
+    scaled(Int64(frames[thumbnail]) * rate.denominator, by: 1_000_000, over: rate.numerator)
   }
 
   /// - Parameter sheets: the published names of `sheetFiles`.

@@ -30,7 +30,7 @@ extension Report {
       <style>\(Self.styles)</style>
       <header><h1 dir="auto">\(name)</h1>
       <p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
-      \(tiles)\(remarksList)\(ladders.map(section).joined())\(strip)\(costSection)
+      \(tiles)\(savingNote)\(remarksList)\(ladders.map(section).joined())\(strip)\(costSection)
       </html>
 
       """
@@ -38,18 +38,17 @@ extension Report {
 
   private var tiles: String {
     let (top, verdict) = (rungs[0], Verdict(remarks).rawValue)
-    var tiles = [
+    var tiles: [(String, String)] = []
+    if let saving {
+      tiles.append(("about \(saving.amount)", "bitrate than the fixed ladder at equal quality (estimate)"))
+    }
+    tiles.append(
       (
         whole(kbps(top)) + " kbit/s",
         "top rendition: \(top.rendition.rung.label) in \(top.rendition.coding.codec.rawValue)"
-      )
-    ]
-    if let vmaf = mean(top, \.scores.mean), let worst = worstShot(top), let fixed = mean(top, \.atFixedRate) {
-      let amount = "\(whole(abs(saving(top)) * 100))% \(saving(top) < 0 ? "more" : "less")"
-      tiles += [
-        ("VMAF \(decimal(vmaf))", "worst shot: \(decimal(worst))"),
-        (amount, "than the fixed ladder, which would have about VMAF \(whole(fixed))"),
-      ]
+      ))
+    if let vmaf = mean(top, \.scores.mean), let worst = worstShot(top) {
+      tiles.append(("VMAF \(decimal(vmaf))", "worst shot: \(decimal(worst))"))
     }
     tiles.append(
       (
@@ -58,6 +57,13 @@ extension Report {
       ))
     return "<div class=tiles>" + tiles.map { "<p><b>\($0)</b>\($1)</p>" }.joined()
       + "<p class=\(verdict)><b>\(verdict)</b>QC verdict</p></div>"
+  }
+
+  private var savingNote: String {
+    guard let saving else { return "" }
+    return "<p class=note>For VMAF \(whole(saving.vmaf)), the fixed ladder would need about"
+      + " \(whole((saving.fixedKbps / 10).rounded() * 10)) kbit/s, against \(whole(saving.kbps)) here."
+      + " It was not encoded: its quality is estimated from the trial encodes.</p>"
   }
 
   private var remarksList: String {
@@ -85,21 +91,19 @@ extension Report {
 
   private func table(_ ladder: [Rung]) -> String {
     let heads = [
-      "rendition", "size", "downscaled shots", "kbit/s", "fixed ladder", "peak shot", "cap", "VMAF", "worst shot",
-      "trials per shot",
+      "rendition", "size", "downscaled shots", "kbit/s", "peak shot", "cap", "VMAF", "worst shot",
+      "trials per shot", "fixed ladder<br>(estimated VMAF)",
     ]
     let rows = ladder.enumerated().map { number, rung in
       let planned = rung.rendition.rung
-      let rates = [
-        kbps(rung), Double((rung.rendition.twinOf ?? planned).fixedKbps),
-        shots.indices.map { kbps(rung, shot: $0) }.max() ?? 0,
-        Double(planned.maxBitrateKbps),
-      ]
+      let rates = [kbps(rung), shots.indices.map { kbps(rung, shot: $0) }.max() ?? 0, Double(planned.maxBitrateKbps)]
+      let estimate = mean(rung, \.atFixedRate).map { " (\(whole($0)))" } ?? ""
+      let fixed = rung.rendition.twinOf == nil ? "\(whole(Double(planned.fixedKbps))) kbit/s\(estimate)" : "–"
       let scores = [mean(rung, \.scores.mean), worstShot(rung), probes(rung)].map { $0.map(decimal) ?? "–" }
       return "<tr><th><i class=r\(number)></i>\(rung.name)"
         + (["\(planned.size)", "\(rung.encodes.count { $0.size != planned.size })"] + rates.map(whole) + scores).map {
           "<td>\($0)"
-        }.joined()
+        }.joined() + "<td>\(fixed)"
     }
     return "<div class=wide><table><tr>\(heads.map { "<th>\($0)" }.joined())\(rows.joined())</table></div>"
   }
@@ -146,13 +150,14 @@ extension Report {
 
   // MARK: Shots and cost
 
-  /// A thumbnail is a shot's first frame; of a long film only some shots have one.
+  /// In a long title, only some shots have a thumbnail.
   private var strip: String {
     guard let (play, sheets) = filmstrip.map({ ($0.trickPlay, $0.sheets) }) else { return "" }
     let styles = sheets.enumerated().map {
       ".s\($0){background-image:url(data:image/jpeg;base64,\(Base64URL.padded($1)))}"
     }
-    let figures = stride(from: 0, to: shots.count, by: play.step).enumerated().map { number, shot in
+    let figures = play.frames.enumerated().map { number, frame in
+      let shot = shots.lastIndex { $0.frames.lowerBound <= frame } ?? 0
       let (sheet, place) = number.quotientAndRemainder(dividingBy: play.columns * play.rows)
       let spot = [(place % play.columns, play.columns), (place / play.columns, play.rows)].map {
         decimal(Double($0) * 100 / Double(max(1, $1 - 1))) + "%"
@@ -193,7 +198,7 @@ extension Report {
     p{color:var(--soft);margin:2px 0 8px}ul{list-style:none;padding:0}li b{display:inline-block;width:3em}
     .tiles{display:grid;grid-template-columns:repeat(auto-fit,minmax(160px,1fr));gap:10px;margin-top:24px}
     .tiles p{background:var(--card);border-radius:8px;padding:12px 14px;margin:0;font-size:13px}
-    .tiles b{display:block;font-size:22px;color:var(--ink)}
+    .tiles b{display:block;font-size:20px;color:var(--ink)}.note{font-size:13px;margin-top:10px}
     .pass b{color:light-dark(#17794a,#58c98f)}.look b{color:light-dark(#9a6200,#f0b13e)}.hold b{color:#d9434e}
     .wide{overflow-x:auto}
     table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums;white-space:nowrap}

@@ -96,18 +96,15 @@ public struct Report: Sendable {
       / Double(frames)
   }
 
-  /// The share of the fixed ladder's bits that a rung does without; below 0 where it has more.
-  func saving(_ rung: Rung) -> Double { 1 - kbps(rung) / Double(rung.rendition.rung.fixedKbps) }
-
-  /// One sentence about the top rung.
+  /// The saving at equal quality, where it can be estimated, and the top rendition's measured figures.
   public var summary: String {
     let top = rungs[0]
-    let start =
+    let measured =
       "\(shots.count) shot\(shots.count == 1 ? "" : "s"); \(top.rendition.rung.label) has \(whole(kbps(top))) kbit/s"
-    guard let vmaf = mean(top, \.scores.mean), let fixed = mean(top, \.atFixedRate) else { return start }
-    return start + " at VMAF \(decimal(vmaf)), \(whole(abs(saving(top)) * 100))% \(saving(top) < 0 ? "more" : "less")"
-      + " than the fixed ladder's \(whole(Double(top.rendition.rung.fixedKbps)))"
-      + " (which would have about VMAF \(whole(fixed)))"
+      + (mean(top, \.scores.mean).map { " at VMAF \(decimal($0))" } ?? "")
+    guard let saving else { return measured }
+    return "an estimated \(saving.amount) than the fixed ladder at equal quality (VMAF \(whole(saving.vmaf))); "
+      + measured
   }
 
   // MARK: JSON
@@ -127,6 +124,9 @@ public struct Report: Sendable {
       "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(ShotCommands.model),
       "frames": .integer(Int64(frames)), "frame_rate": .number(rate),
       "active_picture": activePicture.map { .string("\($0)") },
+      "estimated_saving": saving.map {
+        .object(["vmaf": rounded($0.vmaf), "bitrate": rounded($0.kbps), "fixed_ladder_bitrate": rounded($0.fixedKbps)])
+      },
       "cpu_seconds": JSON.object(["all": rounded(cpuSeconds), "finals": rounded(finalSeconds)]).adding(spent),
       "shots": .array(
         shots.map {

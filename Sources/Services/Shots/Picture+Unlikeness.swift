@@ -25,7 +25,7 @@ extension Picture {
     return sum / (one.weight + two.weight + 0.2 * Float(one.width * one.height))
   }
 
-  private static func hull(_ one: Range<Int>, _ other: Range<Int>) -> Range<Int> {
+  static func hull(_ one: Range<Int>, _ other: Range<Int>) -> Range<Int> {
     if one.isEmpty || other.isEmpty { return one.isEmpty ? other : one }
     return min(one.lowerBound, other.lowerBound)..<max(one.upperBound, other.upperBound)
   }

@@ -64,6 +64,7 @@ struct Measures: Sendable {
   /// `Picture.difference` and `Picture.unlikeness` from the frame before.
   var difference: Float = 0
   var unlikeness: Float = 0
+  var pan = Pan()
   /// In a flash, or the first frame after one.
   var isFlash = false
 

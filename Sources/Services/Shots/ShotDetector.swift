@@ -41,7 +41,10 @@ public struct ShotDetector: Sendable {
     if frame > 0 {
       measures.difference = new.difference(from: picture(frame - 1))
       // Most frames hardly differ, and are spared the search.
-      if measures.difference > 1.5 { measures.unlikeness = new.unlikeness(to: picture(frame - 1)) }
+      if measures.difference > 1.5 {
+        measures.unlikeness = new.unlikeness(to: picture(frame - 1))
+        measures.pan = new.pan(to: picture(frame - 1))
+      }
     }
     if window.count < windowFrames { window.append(new) } else { window[frame % windowFrames] = new }
     timeline.measures.append(measures)

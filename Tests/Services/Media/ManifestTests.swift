@@ -59,7 +59,26 @@ import Testing
     title.videos[0].track.segments = (0..<segments).map {
       Segment(range: FileRange(offset: 0, count: 1), typeBytes: 0, startTicks: $0 * 48_000, durationTicks: 48_000)
     }
+    title.videos[0].track.frameCount = Int(segments) * 48
     return TrickPlay(title)
+  }
+
+  @Test func thumbnailsPassOverFadesAndFlashes() throws {
+    func shot(_ entropy: (Int) -> Double) -> [Double] { (0..<48).map(entropy) }
+    let shots = [
+      shot { 6.8 + Double($0) / 240 },
+      // It fades in; it is black until near its end; it fades in and has a flash in its middle; it is all black.
+      shot { min(7, Double($0)) }, shot { $0 < 40 ? 0 : 1.5 }, shot { $0 < 3 || (22...25).contains($0) ? 1 : 7 },
+      shot { _ in 0 },
+    ]
+    var choice = ThumbnailChoice(try trickPlay(segments: 6))
+    for entropy in shots.joined() {
+      choice.take(line: "frame:0    pts:0       pts_time:0")
+      choice.take(line: "lavfi.entropy.entropy.normal.Y=\(entropy)")
+    }
+    // The last shot was not measured.
+    #expect(choice.chosen.frames == [0, 48 + 24, 96 + 40, 144 + 26, 192, 240])
+    #expect(choice.chosen.seekMicroseconds(to: 1) == 3_000_000)
   }
 
   @Test func thumbnailsCoverAFilm() throws {
@@ -165,6 +184,53 @@ import Testing
     #expect(!silent.dashManifest.contains("audio"))
   }
 
+  @Test func theDolbyGroupHasEveryMemberOfTheAACGroup() throws {
+    var title = try title(channels: [6, 2])
+    var dolby = title.audios[1]
+    dolby.plan.format = .eac3
+    dolby.track.header.codec = "ec-3"
+    title.audios.insert(dolby, at: 2)
+    let lines = title.multivariantPlaylist(videoPlaylists: ["a", "b"], audioPlaylists: ["en2", "en6", "ec3", "other"])
+      .split(separator: "\n")
+    func members(of group: String) -> [[Substring]] {
+      lines.filter { $0.contains("GROUP-ID=\"\(group)\"") }.map { Array($0.split(separator: ",").dropFirst(2)) }
+    }
+    #expect(members(of: "dolby").map { $0.dropLast(2) } == members(of: "audio").map { $0.dropLast(2) })
+    #expect(
+      members(of: "dolby").map { $0.suffix(2).joined(separator: ",") }
+        == [#"CHANNELS="6",URI="ec3""#, #"CHANNELS="6",URI="ec3""#, #"CHANNELS="2",URI="other""#])
+    #expect(lines.count { $0.contains(#"AUDIO="dolby""#) && $0.contains(#",ec-3,mp4a.40.2""#) } == 2)
+    #expect(lines.count { $0.contains(#"AUDIO="audio""#) && !$0.contains("ec-3") } == 2)
+  }
+
+  /// The title with one video track, whose segments have these lengths and bitrates.
+  private func title(segments: [(seconds: Int64, kbps: Int64)], channels: [Int] = []) throws -> PublishedTitle {
+    var title = try title(channels: channels)
+    title.videos.removeLast()
+    title.videos[0].track.segments = segments.map { seconds, kbps in
+      Segment(
+        range: FileRange(offset: 0, count: seconds * kbps * 125), typeBytes: 0, startTicks: 0,
+        durationTicks: seconds * 24_000, keyFrameBytes: 12_500)
+    }
+    return title
+  }
+
+  @Test func aShortBusyShotDoesNotSetTheBandwidth() throws {
+    let hls = try title(segments: [(5, 1000), (1, 6000), (3, 1000), (5, 2000)])
+      .multivariantPlaylist(videoPlaylists: ["a"], audioPlaylists: [], keyFramePlaylists: ["b"])
+    // Both peaks are those of the second and third segment together.
+    #expect(hls.contains("#EXT-X-STREAM-INF:BANDWIDTH=2250000,") && hls.contains("FRAME-STREAM-INF:BANDWIDTH=50000,"))
+  }
+
+  @Test func audioAndVideoHaveOneTargetDuration() throws {
+    for (seconds, target) in [(5, 5), (1, 2)] as [(Int64, Int)] {
+      let title = try title(segments: [(seconds, 1000)], channels: [2])
+      for playlist in [title.mediaPlaylist(of: title.videos[0]), title.mediaPlaylist(of: title.audios[0])] {
+        #expect(playlist.contains("#EXT-X-TARGETDURATION:\(target)\n"))
+      }
+    }
+  }
+
   /// What is left is what would have been written without the rungs that are not.
   @Test func manifestsAreCutToAPlan() throws {
     let title = try title()
@@ -179,7 +245,7 @@ import Testing
           == smaller.dashManifest.replacing("<Representation id=\"v0\"", with: "<Representation id=\"v1\""))
       #expect(ManifestCut.cut(master, maxLines: maxLines) == playlist(smaller, ["v1.m3u8"]))
     }
-    let whole = title.videos[0].track.mediaPlaylist(name: "video0.mp4")
+    let whole = title.mediaPlaylist(of: title.videos[0])
     for text in [mpd, master, whole, "", "#EXTM3U", "<Representation width=\"9999999999999999999\" height=\"\""] {
       #expect(ManifestCut.cut(text, maxLines: 720) == text)
     }
@@ -194,16 +260,19 @@ import Testing
     #expect(mpd.contains(#"<AdaptationSet id="2" contentType="video""#))
     let hls = title.multivariantPlaylist(
       videoPlaylists: ["a", "b", "c", "d"], audioPlaylists: ["e"], keyFramePlaylists: ["f", "g"])
-    #expect(hls.ranges(of: "VIDEO-RANGE=PQ").count == 3 && hls.contains(#"RESOLUTION=640x360,URI="f""#))
-    let (track, first) = (title.videos[1].track, title.videos[1].track.segments[0])
+    #expect(hls.ranges(of: "VIDEO-RANGE=PQ").count == 3 && hls.contains(#"=640x360,VIDEO-RANGE=SDR,URI="f""#))
+    #expect(hls.ranges(of: "VIDEO-RANGE=SDR").count == 3)
+    let first = title.videos[1].track.segments[0]
     // A head with 48 frames' sizes, and the key frame.
     #expect(first.keyFrameBytes == 300 + 900)
-    #expect(track.mediaPlaylist(name: "v", isOfKeyFrames: true).contains("RANGE:1200@\(first.fragment.offset)\n"))
+    let keyFrames = title.mediaPlaylist(of: title.videos[1], isOfKeyFrames: true)
+    #expect(keyFrames.contains("RANGE:1200@\(first.fragment.offset)\n"))
   }
 
   @Test func aKeyHasAnAddressAndIsNoFile() throws {
-    let encryption = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16)))
-    let playlist = try title().videos[0].track.mediaPlaylist(name: "video0.mp4", encryption: encryption)
+    var title = try title()
+    title.encryption = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16)))
+    let playlist = title.mediaPlaylist(of: title.videos[0])
     #expect(
       playlist.contains(Encryption.keyName(of: "film", isLicensed: false).name)
         && PublishedFile.named(in: playlist).isEmpty)
@@ -214,7 +283,7 @@ import Testing
 
   @Test func theMediaPlaylist() throws {
     let title = try title()
-    let text = title.videos[0].track.mediaPlaylist(name: "video0.mp4")
+    let text = title.mediaPlaylist(of: title.videos[0])
     let ranges = title.videos[0].track.segments.map { "\($0.fragment.count)@\($0.fragment.offset)" }
     let expected = """
       #EXTM3U

@@ -23,15 +23,40 @@ import Testing
   }
 
   @Test func figuresGoByFrames() {
-    #expect(
-      report().summary
-        == "2 shots; 720p has 800 kbit/s at VMAF 94.0, 73% less than the fixed ladder's 3,000"
-        + " (which would have about VMAF 98)"
-    )
+    #expect(report().summary == "2 shots; 720p has 800 kbit/s at VMAF 94.0")
     let json = report().json
     #expect(json["variants"]?[0]?["vmaf"]?.text == #"{"mean":94.0,"harmonic":93.87,"worst_shot":88.0}"#)
     #expect(
       json["variants"]?[0]?["shots"]?[0]?["bitrate"] == .number(2000) && json["cpu_seconds"]?["finals"] == .number(2))
+  }
+
+  /// With a second rendition. The fixed ladder gives the two 3,000 and 1,050 kbit/s, for these scores.
+  private func report(fixedLadderScores scores: [Double]) -> Report {
+    var report = report()
+    report.rungs.append(report.rungs[0])
+    report.rungs[1].rendition.rung = Ladder.rungs(for: PixelSize(1280, 720), rate: Rational(25))[1]
+    for (rung, score) in scores.enumerated() {
+      for shot in 0..<2 { report.rungs[rung].encodes[shot].quality?.atFixedRate = score }
+    }
+    return report
+  }
+
+  @Test func theSavingIsAnEstimateAtEqualQuality() {
+    // VMAF 94 lies halfway between them on the logarithmic scale, so at the geometric mean of the bitrates.
+    let report = report(fixedLadderScores: [97.5, 87])
+    #expect(
+      report.summary == "an estimated 55% less than the fixed ladder at equal quality (VMAF 94); 2 shots;"
+        + " 720p has 800 kbit/s at VMAF 94.0")
+    #expect(report.json["estimated_saving"]?.text == #"{"vmaf":94.0,"bitrate":800.0,"fixed_ladder_bitrate":1774.82}"#)
+    #expect(report.html.contains("<div class=tiles><p><b>about 55% less</b>") && !report.html.contains("73%"))
+  }
+
+  @Test func qualitiesThatTheFixedLadderLacksAreComparedAtItsNearest() throws {
+    let hard = try #require(report(fixedLadderScores: [93, 80]).saving)
+    #expect(hard.vmaf == 93 && hard.fixedKbps.rounded() == 3000 && hard.kbps.rounded() == 800)
+    let easy = try #require(report(fixedLadderScores: [99, 97]).saving)
+    #expect(easy.vmaf == 97 && easy.amount == "50% more")
+    #expect(report(fixedLadderScores: [99, 98]).saving == nil && report(fixedLadderScores: [80, 70]).saving == nil)
   }
 
   @Test func whatWasNotMeasuredIsNotSaid() {
