@@ -165,7 +165,7 @@ let rooms: [Room] =
       Room(name: "Ledger", imports: ["Base", "Data", "Web"], tests: ["ServicesSchema"]),
       Room(
         name: "Payments", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"], tests: ["TestWorld"]),
-      Room(name: "Receipts", imports: ["Base", "CHaru", "Ledger"]),
+      Room(name: "Receipts", imports: ["Base", "World", "CPDF", "Ledger", "Web"], tests: ["CZ", "TestWorld"]),
       Room(
         name: "Billing",
         imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
@@ -240,8 +240,14 @@ let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
   "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles", "MediaLibrary",
+  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
+  "MediaLibrary",
 ]
+
+/// Named here because SwiftPM warns about the flags that pkg-config gives for Pango.
+let pangoHeaders =
+  ["pango-1.0", "cairo", "harfbuzz", "glib-2.0"].map { "/usr/include/\($0)" }
+  + ["x86_64", "aarch64"].map { "/usr/lib/\($0)-linux-gnu/glib-2.0/include" }
 
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
 let libraries: [Target] = [
@@ -260,7 +266,11 @@ let libraries: [Target] = [
   .systemLibrary(name: "CCSV", path: "Sources/Libraries/CCSV", providers: [.apt(["libcsv-dev"])]),
   .systemLibrary(name: "CZip", path: "Sources/Libraries/CZip", providers: [.apt(["libzip-dev"])]),
   .systemLibrary(name: "CICU", path: "Sources/Libraries/CICU", providers: [.apt(["libicu-dev"])]),
-  .systemLibrary(name: "CHaru", path: "Sources/Libraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
+  .target(
+    name: "CPDF", path: "Sources/Libraries/CPDF", cSettings: [.unsafeFlags(pangoHeaders.flatMap { ["-isystem", $0] })],
+    linkerSettings: ["pangocairo-1.0", "pango-1.0", "cairo", "fontconfig", "gobject-2.0", "glib-2.0"].map {
+      .linkedLibrary($0)
+    }),
   .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
   .target(name: "CCommit", path: "Sources/Libraries/CCommit"),
   .target(name: "CISOCodes", path: "Sources/Libraries/CISOCodes"),

@@ -16,15 +16,17 @@ def test_home_goes_on_while_nodes_die(directory):
         marquee("encode", TOOLS / "clips" / "carphone_pristine.mp4", "--title", "A call", "--video-id", "call")
         marquee("experiment", "start", "news", "new_releases")
         ada, *others = viewers.make(cluster, ["GB"] * 7)
-        wait_until(lambda: all(len(ada.row(node, "top_10")) == 10 for node in (1, 2, 3)), 20, "every node has the films")
+        wait_until(lambda: all(len(ada.row(node, "coming_soon")) >= 10 for node in (1, 2, 3)), 20, "every node has the films")
+        expect("top_10" not in ada.rows(1), "there is a top 10 without plays")
         # A title that node 1 has not announced before it dies reaches the others only with their next full reading.
-        wait_until(lambda: all("A call" in str(ada.ask(node, "GET", "titles?q=call")) for node in (2, 3)), 30, "the clip is found")
+        wait_until(lambda: all(ada.row(node, "popular") == ["call"] for node in (2, 3)), 30, "the clip can be played")
         for number, other in enumerate(others):
-            batch = viewers.events("kid" if number < 4 else "faust")
+            batch = viewers.events("kid" if number < 4 else "call")
             for node in (1, 2):
                 other.ask(node, "POST", "playback/events", batch)
         cluster.kill(1)
-        wait_until(lambda: ada.row(2, "top_10") == ada.row(3, "top_10") == ["kid", "faust"], 40, "the plays are counted")
+        # The Kid has more plays, but no video.
+        wait_until(lambda: ada.row(2, "top_10") == ada.row(3, "top_10") == ["call"], 40, "the plays are counted")
         wait_until(lambda: marquee("top", "--country", "gb").split()[4:8] == ["1", "4", "0", "kid"], 20, "each play once")
         wait_until(lambda: marquee("quality", "--by", "region").splitlines()[-1].split()[:3] == ["GB", "6", "800"], 40, "each event once")
         expect("new_releases" in marquee("experiment", "list"), "the experiment is not listed")

@@ -1,4 +1,5 @@
 """The viewer's pages in a real browser. Their pictures are kept in .build/screenshots, to be looked at."""
+import datetime
 import json
 import re
 import subprocess
@@ -32,6 +33,7 @@ HOSTILE = [
     {"video_id": "long", "title": "W" * 500, "synopsis": "W" * 4000, "genres": ["W" * 200], "cast": ["W" * 200], "maturity_rating": "W" * 32},
     {"video_id": "turned", "title": "\u202eفيلم طويل 🎬👩‍👩‍👧‍👦 שלום", "synopsis": "قصة 🍿 " * 400, "cast": ["ليلى"]},
 ]
+SELLER = "Łódź Σινεμά Кино 映画 영화 SA"
 # Problems that only staff and programs are told.
 NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists experiment filters held-gone host idempotency-key image-damaged image-too-large
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
@@ -259,6 +261,11 @@ def look(device, name):
         wide = device.run("""[...document.querySelectorAll("body :not(.track *, .chips *, .backdrop *, bdi, bdi *, svg *, small)")]
           .find(one => one.getBoundingClientRect().right > innerWidth + 1)?.outerHTML.slice(0, 200)""")
         expect(not wide, f"{name}: at {width} px this sticks out: {wide}")
+    for width in (320, 390) if device.run("!!document.querySelector('.billboard .actions')") else ():
+        device.resize(width, 800)
+        buttons = device.run("""[...document.querySelectorAll(".billboard .actions > *")].map(one => [one.offsetTop, one.offsetHeight,
+          [one, ...one.querySelectorAll("span")].some(part => part.scrollWidth > part.clientWidth + 1) || one.getBoundingClientRect().right > innerWidth])""")
+        expect(all(one == [*buttons[0][:2], False] for one in buttons), f"{name}: at {width} px the billboard's buttons wrap or are cut: {buttons}")
     expect(not device.run("window.owned"), f"{name} has run somebody's script")
     has_no_faults(device)
     device.resize(*SCREENS[1])
@@ -311,6 +318,11 @@ def test_from_signing_up_through_paying_to_playing(directory):
 
         publish(cluster, [BUNNY], [("bunny", rides(directory), {})])
         operate("promotion", "HELLO", 50, 1)
+        prices = json.loads(operate("prices")) | {"from": str(datetime.date.today() + datetime.timedelta(days=4))}
+        for seller in prices["sellers"].values():
+            seller["name"] = SELLER
+        (directory / "prices.json").write_text(json.dumps(prices))
+        operate("prices", directory / "prices.json")
         sign_up(device, lands="Choose your plan")
         device.choose("Country", "Germany")
         device.find("link", "Choose the Standard plan")
@@ -373,9 +385,13 @@ def pauses_and_cancels(device):
 
 
 def reads_a_receipt(device):
-    page, pdf = device.until("(links => links.length && links.slice(-2).map(one => one.href))([...document.querySelectorAll('a[target]')])")
-    (SCREENSHOTS / "receipt.pdf").write_bytes(request("GET", pdf)[2])
-    printed = subprocess.run(["pdftotext", SCREENSHOTS / "receipt.pdf", "-"], capture_output=True, text=True, check=True).stdout
+    def copied(url):
+        (SCREENSHOTS / "receipt.pdf").write_bytes(request("GET", url)[2])
+        return subprocess.run(["pdftotext", SCREENSHOTS / "receipt.pdf", "-"], capture_output=True, text=True, check=True).stdout
+
+    _, newest, *_, page, pdf = device.until("(links => links.length && links.map(one => one.href))([...document.querySelectorAll('a[target]')])")
+    expect(SELLER in copied(newest), copied(newest))
+    printed = copied(pdf)
     device.open(page)
     device.screenshot(SCREENSHOTS / "receipt.jpg")
     for text in (printed, device.text):

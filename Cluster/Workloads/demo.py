@@ -399,14 +399,16 @@ class Demo:
         )
         secret = ["--secret-file", self.cluster.directory / "token-secret"]
         newcomer, *others = viewers.make(self.cluster, ["GB"] * 11 + ["DE"] * 20)
-        circles = [("kid", "gold-rush"), ("nosferatu", "metropolis"), ("general", "wings")]
+        circles = [("kid", VIDEO), ("nosferatu", "metropolis"), ("general", "wings")]
         for number, other in enumerate(others):
             for film in circles[number // 10]:
                 other.watch(1 + number % 3, film)
         self._show(self.cluster.marquee("recommend", "train", *secret), most=3)
-        wait_until(lambda: all(len(newcomer.row(node, "top_10")) == 2 for node in (1, 2, 3)), 30, "Britain's plays are counted")
+        # The trailer is the only one of these that can be played, so the others are in no chart.
+        wait_until(lambda: all(newcomer.row(node, "top_10") == [VIDEO] for node in (1, 2, 3)), 30, "Britain's plays are counted")
         self.say("a new viewer in Britain is offered:")
-        expect("continue_watching" not in self._page(newcomer, 1), "there is something to go on with")
+        rows = self._page(newcomer, 1)
+        expect("continue_watching" not in rows and "coming_soon" in rows, f"a new viewer's page is {rows}")
         newcomer.watch(2, "nosferatu")
         newcomer.watch(2, VIDEO, until_ms=11_000)
         newcomer.ask(2, "PUT", "my-list/zorro")
@@ -490,8 +492,10 @@ class Demo:
         expect(customer.do("POST", "/payments", {})["state"] == "active", "she has not recovered")
         self._show(self.cluster.marquee("billing", "show", email, *options))
         newest, receipt = customer.do("GET", "/documents")["documents"][0], self.cluster.directory / "receipt.pdf"
-        receipt.write_bytes(request("GET", newest["pdf_url"])[2])
-        expect(newest["number"].encode() in receipt.read_bytes() and b"GBP 15.99" in request("GET", newest["html_url"])[2], "the receipt is another")
+        _, headers, pdf = request("GET", newest["pdf_url"])
+        receipt.write_bytes(pdf)
+        expect(pdf.startswith(b"%PDF") and newest["number"] in headers["Content-Disposition"], "the PDF is another")
+        expect(b"GBP 15.99" in request("GET", newest["html_url"])[2], "the receipt is another")
         self.say(f"her receipt is {receipt}")
         self.show(newest["html_url"])
         report = billing.audit_at_rest(self.cluster)

@@ -40,7 +40,7 @@ func floor(_ folder: String, _ rooms: [RoomRule]) -> [RoomRule] {
 /// The libraries of Debian behind module maps: they import nothing of ours.
 let libraryRooms = [
   "CLevelDB", "CZ", "CXXHash", "COpenSSL", "CLZ4", "CSnappy", "CZstd", "CUV", "CCurl", "CCountries", "CYAML", "CZones",
-  "CExpat", "CHaru", "CSite", "CCommit", "CUchardet", "CCSV", "CZip", "CISOCodes", "CICU",
+  "CExpat", "CPDF", "CSite", "CCommit", "CUchardet", "CCSV", "CZip", "CISOCodes", "CICU",
 ]
 
 /// Bottom to top, as in Package.swift.
@@ -119,7 +119,7 @@ let importTable: [RoomRule] =
       RoomRule("Canary", ["Base", "World", "Crypto", "HTTP", "Query", "Web"]),
       RoomRule("Ledger", ["Base", "Data", "Web"]),
       RoomRule("Payments", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"]),
-      RoomRule("Receipts", ["Base", "CHaru", "Ledger"]),
+      RoomRule("Receipts", ["Base", "World", "CPDF", "Ledger", "Web"]),
       RoomRule("Billing", ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"]),
       RoomRule("Search", ["ICU"], system: ["Glibc", "Synchronization"]),
       RoomRule("MediaLibrary", ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"], system: ["Glibc"]),
@@ -168,7 +168,8 @@ let importTable: [RoomRule] =
         "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
         "Recommend", "Shots", "ABR",
         "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles", "MediaLibrary",
+        "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
+        "MediaLibrary",
       ], system: ["Glibc"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]

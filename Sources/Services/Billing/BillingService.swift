@@ -7,6 +7,7 @@ import Crypto
 import Ledger
 import Payments
 import Query
+import Receipts
 import Web
 import World
 
@@ -43,6 +44,7 @@ public final class BillingService {
   let world: World
   let logger: Logger
   let featureLevel: () -> FeatureLevel
+  let printer = ReceiptPrinter()
   private let numbers: InvoiceNumbers
   private let subscribers: [Subscriber]
   private(set) var schedule: Schedule?

@@ -67,7 +67,7 @@ extension BillingService {
         of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id))
     else { throw Problem.notFound("The link is invalid or has expired. Open it again from your account.") }
     guard format == "pdf" else { return WebResponse(page: receipt.html) }
-    guard let bytes = receipt.pdf else { throw Problem.inside("The PDF could not be generated.") }
+    let bytes = try await printer.pdf(of: receipt, on: world.workers)
     var response = WebResponse(200, contentType: "application/pdf", bytes: bytes)
     response.head.add("Content-Disposition", "inline; filename=\"\(receipt.fileName).pdf\"")
     response.head.add("Cache-Control", "no-store")

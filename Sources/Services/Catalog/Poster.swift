@@ -1,4 +1,4 @@
-// A poster for titles that have none: its name in large letters over shapes that are its own, in its genre's colours.
+// A poster for titles that have none: its name in large letters below shapes that are its own, in its genre's colours.
 // An SVG, so it is sharp on any screen and weighs a kilobyte.
 
 import Base
@@ -8,20 +8,21 @@ struct Poster {
   private static let width = 400.0
   private static let height = 600.0
   private static let margin = 32.0
-  /// How wide a letter is on average, and a wide one, in heights of the font.
-  private static let letterWidth = 0.64
-  private static let largestFont = 68.0
-  private static let smallestFont = 24.0
+  /// The title is set between these heights, on a plain dark ground. Crops of the upper half show no letters.
+  private static let titleTop = 305.0
+  private static let titleBottom = 540.0
+  /// The shapes fade out over so much height, and are gone where the title begins.
+  private static let fadeHeight = 110.0
 
   /// Background above and below, shapes, letters.
-  private struct Palette {
+  struct Palette {
     var top: String
     var bottom: String
     var shape: String
     var text = "#fff8ec"
   }
 
-  private static let palettes: [String: Palette] = [
+  static let palettes: [String: Palette] = [
     "action": Palette(top: "#7a1f1f", bottom: "#1c0b12", shape: "#f2803a"),
     "adventure": Palette(top: "#1f6b5c", bottom: "#0b2226", shape: "#f0b94a"),
     "animated": Palette(top: "#5b3fb0", bottom: "#1d1440", shape: "#ffcf56"),
@@ -50,25 +51,29 @@ struct Poster {
 
   var svg: String {
     let palette = genres.lazy.compactMap { Self.palettes[$0.lowercased()] }.first ?? Self.plain
-    let (lines, size) = Self.layout(title)
-    let spacing = size * 1.08
-    let first = Self.height - Self.margin - 44 - spacing * Double(lines.count - 1)
-    let letters = lines.enumerated().map { row, line in
+    let lineWidth = Self.width - 2 * Self.margin
+    let lettering = PosterLettering(title, width: lineWidth, height: Self.titleBottom - Self.titleTop)
+    let size = lettering.size
+    let spacing = size * PosterLettering.lineSpacing
+    let top = Self.titleBottom - spacing * Double(lettering.lines.count)
+    let letters = lettering.lines.enumerated().map { row, line in
       let fit =
-        Self.width(of: line, size) > Self.width - 2 * Self.margin
-        ? " textLength=\"\(Int(Self.width - 2 * Self.margin))\" lengthAdjust=\"spacingAndGlyphs\"" : ""
-      let y = Int(first + spacing * Double(row))
-      return "<text x=\"\(Int(Self.margin))\" y=\"\(y)\"\(fit)>\(line.escapedForMarkup)</text>"
+        line.width * size > lineWidth ? " textLength=\"\(Int(lineWidth))\" lengthAdjust=\"spacingAndGlyphs\"" : ""
+      let y = Int(top + spacing * Double(row) + 0.9 * size)
+      return "<text x=\"\(Int(Self.margin))\" y=\"\(y)\"\(fit)>\(line.text.escapedForMarkup)</text>"
     }
-    let facts = [year.map { "\($0)" }, genres.first?.uppercased()].compactMap(\.self).joined(separator: "   ")
+    let label = PosterLettering.shortened(title, to: 200).text
+    let allFacts = [year.map { "\($0)" }, genres.first?.uppercased()].compactMap(\.self).joined(separator: " ")
+    let facts = PosterLettering.shortened(allFacts, to: lineWidth / 18).text
     return """
-      <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 600" role="img" aria-label="\(title.escapedForMarkup)">
+      <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 600" role="img" aria-label="\(label.escapedForMarkup)">
       <defs><linearGradient id="g" x2="0" y2="1"><stop stop-color="\(palette.top)"/>\
       <stop offset="1" stop-color="\(palette.bottom)"/></linearGradient>\
-      <linearGradient id="s" x2="0" y2="1"><stop offset=".3" stop-color="\(palette.bottom)" stop-opacity="0"/>\
-      <stop offset=".85" stop-color="\(palette.bottom)" stop-opacity=".92"/></linearGradient></defs>
+      <linearGradient id="s" gradientUnits="userSpaceOnUse" x2="0" y1="\(Int(top - Self.fadeHeight))" y2="\(Int(top))">\
+      <stop stop-color="\(palette.bottom)" stop-opacity="0"/>\
+      <stop offset="1" stop-color="\(palette.bottom)"/></linearGradient></defs>
       <rect width="400" height="600" fill="url(#g)"/>
-      <g fill="\(palette.shape)">\(shapes)</g>
+      <g fill="\(palette.shape)">\(shapes(above: Int(top)))</g>
       <rect width="400" height="600" fill="url(#s)"/>
       <g fill="\(palette.text)" font-family="Georgia,'Times New Roman',serif" font-weight="700" \
       font-size="\(Int(size))">\(letters.joined())</g>
@@ -78,14 +83,17 @@ struct Poster {
       """
   }
 
-  /// A low sun and a few bands, where the id has them.
-  private var shapes: String {
+  /// A low sun and a few bands, where the id has them. The sun is wholly above the title.
+  private func shapes(above top: Int) -> String {
     var state = id.utf8.reduce(5381) { $0 &* 33 &+ UInt64($1) }
     func draw(_ range: Range<Int>) -> Int {
       state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
       return range.lowerBound + Int(state >> 33) % range.count
     }
-    var text = "<circle cx=\"\(draw(90..<310))\" cy=\"\(draw(130..<250))\" r=\"\(draw(70..<130))\" opacity=\".9\"/>"
+    let x = draw(90..<310)
+    let wantedY = draw(130..<250)
+    let radius = draw(70..<130)
+    var text = "<circle cx=\"\(x)\" cy=\"\(min(wantedY, top - 30 - radius))\" r=\"\(radius)\" opacity=\".9\"/>"
     for _ in 0..<draw(2..<5) {
       let (y, rise, thickness) = (draw(180..<400), draw(-120..<120), draw(8..<70))
       text +=
@@ -93,36 +101,5 @@ struct Poster {
         + " \(y + thickness)z\" opacity=\".\(draw(12..<40))\"/>"
     }
     return text
-  }
-
-  // MARK: Letters
-
-  private static func width(of text: String, _ size: Double) -> Double {
-    // Unspaced scripts have letters as wide as they are high.
-    text.unicodeScalars.reduce(0) { $0 + ($1.value >= 0x2E80 ? 1 : letterWidth) } * size
-  }
-
-  /// The largest letters with which it fits, in five lines at most.
-  private static func layout(_ title: String) -> (lines: [String], size: Double) {
-    var size = largestFont
-    while true {
-      let lines = lines(title, size)
-      let isWide = lines.contains { width(of: $0, size) > width - 2 * margin }
-      if lines.count <= 5 && !isWide { return (lines, size) }
-      guard size > smallestFont else { return (Array(lines.prefix(9)), size) }
-      size -= 4
-    }
-  }
-
-  private static func lines(_ title: String, _ size: Double) -> [String] {
-    var lines: [String] = []
-    for word in title.split(separator: " ").map(String.init) {
-      if let last = lines.last, width(of: last + " " + word, size) <= width - 2 * margin {
-        lines[lines.count - 1] = last + " " + word
-      } else {
-        lines.append(word)
-      }
-    }
-    return lines
   }
 }

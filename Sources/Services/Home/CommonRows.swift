@@ -1,4 +1,5 @@
 // The rows that are the same for all who are the same viewer. They are made anew when the shelf changes.
+// Coming Soon is the only one with titles that cannot be played yet.
 
 import Base
 import Titles
@@ -9,6 +10,7 @@ final class CommonRows {
   /// The largest first.
   var genres: [String] { rankings.genres }
   private var genreRows: [String: Row] = [:]
+  private var upcomingByGenre: [String: [Row.Pick]] = [:]
   /// Most played in the viewer's region, then in the world.
   private let played: [Int]
   private let viewer: Viewer
@@ -20,7 +22,7 @@ final class CommonRows {
     (self.viewer, self.rankings, self.shelf) = (viewer, rankings, shelf)
     let admits = shelf.filter(for: viewer)
     func shown(_ places: [Chart.Place]?) -> [Int] {
-      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter(admits)
+      (places ?? []).compactMap { shelf.number(of: $0.videoID) }.filter { admits($0) && shelf.isAvailable($0) }
     }
     let (here, world) = (shelf.charts[viewer.region], shelf.charts[Chart.world])
     played = shown(here?.top) + shown(world?.top)
@@ -35,19 +37,20 @@ final class CommonRows {
       Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", trending),
       Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
       Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
-      Row(
-        .popular, "Popular on Marquee", why: "It is popular.", popular),
+      Row(.popular, "Popular on Marquee", why: "It is popular.", popular),
+      Row(.comingSoon, "Coming Soon", why: "It is coming soon.", rankings.upcoming.picks(where: admits)),
     ]
   }
 
+  /// The world's chart stands in for that of a country without plays. Without any plays the row is empty.
   private func topTen(_ here: [Int], _ admits: (Int) -> Bool) -> Row {
-    let (numbers, reason) =
-      !here.isEmpty
-      ? (here, "It is among the most watched in your country.")
-      : !played.isEmpty
-        ? (played, "Nothing was watched in your country lately, and it is among the most watched elsewhere.")
-        : (rankings.popular, "Nothing was watched lately, and it is among the best known.")
-    var row = Row(.top10, "Top 10 in Your Country", why: reason, numbers.picks(10, where: admits))
+    var row = Row(
+      .top10, "Top 10 in Your Country", why: "It is among the most watched in your country.",
+      (here.isEmpty ? played : here).picks(10, where: admits))
+    if here.isEmpty, !played.isEmpty {
+      row.title = "Top 10 Worldwide"
+      row.reason = "Nothing was watched in your country lately, and it is among the most watched elsewhere."
+    }
     row.details = row.picks.indices.map { [JSON.Member("rank", .integer(Int64($0 + 1)))] }
     return row
   }
@@ -60,5 +63,13 @@ final class CommonRows {
     let row = Row(.genre, of: name, genre, why: "It is popular in \(genre).", picks)
     genreRows[genre] = row
     return row
+  }
+
+  /// A genre's titles that cannot be played yet, which its row leaves out.
+  func upcoming(in genre: String) -> [Row.Pick] {
+    if let picks = upcomingByGenre[genre] { return picks }
+    let picks = (rankings.upcomingByGenre[genre] ?? []).picks(where: shelf.filter(for: viewer))
+    upcomingByGenre[genre] = picks
+    return picks
   }
 }

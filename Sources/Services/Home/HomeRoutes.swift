@@ -123,7 +123,9 @@ extension HomeService: Service {
     let viewer = try shelf.viewer(of: request)
     let admits = shelf.filter(for: viewer)
     let telling = recommender()?.recommender.firstPicks(Self.firstPicks) { shelf.number(of: $0).map(admits) ?? false }
-    let popular = commonRows(viewer).rows.filter { $0.kind == .popular }.flatMap(\.picks).map { Int($0.number) }
+    // A viewer may know, and rate, a title that cannot be played here yet.
+    let rows = commonRows(viewer).rows.filter { $0.kind == .popular || $0.kind == .comingSoon }
+    let popular = rows.flatMap(\.picks).map { Int($0.number) }
     let picks = ((telling ?? []).compactMap(shelf.number) + popular).picks(Self.firstPicks, where: admits)
     return try videos(picks, request)
   }

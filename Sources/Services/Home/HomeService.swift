@@ -109,7 +109,7 @@ public final class HomeService {
   /// A node that has just begun answers with the titles that it has read so far, once there are some.
   func awaitShelf() async throws {
     for _ in 0..<100 {
-      if ranked?.isWhole == true || !rankings.popular.isEmpty { return }
+      if ranked?.isWhole == true || !rankings.popular.isEmpty || !rankings.upcoming.isEmpty { return }
       if shelf.isWhole, shelf.slots.isEmpty { return }
       try await world.spawner.sleep(.milliseconds(50))
     }
@@ -118,8 +118,12 @@ public final class HomeService {
 
   private func read(_ profile: Profile, into visitor: inout Visitor) async {
     let before = visitor.taste
-    let isWhole = await visitor.taste.read(profile.id, session.acting(for: .user(profile.userID)))
-    let age = RequestContext.hasLackedQuorum ? Self.maxUnsureAge : Self.maxTasteAge
+    let session = session.acting(for: .user(profile.userID))
+    // A catalogue that is still loading may lack a series that the profile has begun.
+    let hasAllTitles = shelf.isWhole
+    var isWhole = await visitor.taste.read(profile.id, session)
+    if isWhole { isWhole = await visitor.taste.readDetours(profile.id, session, shelf, spawner: world.spawner) }
+    let age = RequestContext.hasLackedQuorum || !hasAllTitles ? Self.maxUnsureAge : Self.maxTasteAge
     visitor.known = isWhole ? (profile.epoch, world.clock.now + age) : nil
     if visitor.taste != before { visitor.made = nil }
   }

@@ -43,21 +43,27 @@ struct Page {
     }
     stretches = []
     stretches.reserveCapacity(rows.count)
-    for kind in Row.Kind.allCases where !withheld.contains(kind) {
+    // Until something has been played there is no top 10, and the popular titles take its place.
+    let hasTopTen = common.rows.contains { $0.kind == .top10 && !$0.picks.isEmpty }
+    var kinds = Row.Kind.allCases
+    if !hasTopTen, let top = kinds.firstIndex(of: .top10), let popular = kinds.firstIndex(of: .popular) {
+      kinds.swapAt(top, popular)
+    }
+    for kind in kinds where !withheld.contains(kind) {
       for index in rows.indices where rows[index].kind == kind { stretches.append(Stretch(row: rows[index])) }
     }
-    deal()
+    deal(leading: hasTopTen ? .top10 : .popular)
   }
 
   /// Rows whose titles no others could replace take theirs. The others take turns, so that in a small catalogue each
   /// gets some.
-  private mutating func deal() {
+  private mutating func deal(leading: Row.Kind) {
     var dealt = stretches
     func rows(_ kind: Row.Kind) -> [Int] { stretches.indices.filter { stretches[$0].row.kind == kind } }
     for index in rows(.continueWatching) + rows(.myList) { fill(&dealt[index], to: Self.rowTitles) }
-    // The top 10 leaves one title to a row that has no others.
-    let (top, because) = (rows(.top10), rows(.becauseYouWatched))
-    let ten = top.flatMap { dealt[$0].row.picks.map(\.number) }
+    // The leading row leaves one title to a row that has no others.
+    let (top, because) = (rows(leading), rows(.becauseYouWatched))
+    let ten = top.flatMap { dealt[$0].row.picks.prefix(Self.rowTitles).map(\.number) }
     for index in because
     where dealt[index].row.picks.allSatisfy({ ten.contains($0.number) || taken.contains($0.number) }) {
       fill(&dealt[index], to: 1)

@@ -88,7 +88,8 @@ struct RowMaker {
     var row = Row(.continueWatching, "Continue Watching", why: "You have not finished it.", [])
     for one in taste.watched where row.picks.count < Row.maxTitles {
       guard one.atMilliseconds > taste.marks.hiddenAt[one.videoID] ?? .min, let number = shelf.number(of: one.videoID),
-        admits(number), let resumption = shelf.slots[number].card?.title.resumption(after: one.bookmark, shelf)
+        admits(number), let title = shelf.slots[number].card?.title,
+        let resumption = taste.resumption(of: one, in: title, shelf)
       else { continue }
       let details = JSON.present([
         "progress_percent": .integer(Int64((resumption.progress * 100).rounded())),
@@ -151,7 +152,9 @@ struct RowMaker {
   /// Those that share most with it first.
   private func alike(_ title: Title) -> [Int] {
     let byPeople = title.cast.prefix(3).flatMap { shelf.titles(with: $0).prefix(Row.maxTitles) }
-    let byGenres = title.genres.prefix(3).flatMap { common.row(of: $0).picks.map { Int($0.number) } }
+    let byGenres = title.genres.prefix(3).flatMap { genre in
+      (common.row(of: genre).picks + common.upcoming(in: genre)).prefix(Row.maxTitles).map { Int($0.number) }
+    }
     let all = byPeople.sorted { shelf.slots[$0].id < shelf.slots[$1].id } + byGenres
     let shared = all.reduce(into: [Int: Int]()) { $0[$1, default: 0] += 1 }
     return all.map { ($0, shared[$0] ?? 0) }.sorted { $0.1 > $1.1 }.map(\.0)

@@ -7,14 +7,19 @@ struct Rankings: Sendable {
   /// A title whose rights end within so long is leaving soon.
   static let soonMilliseconds: Int64 = 30 * 86_400_000
 
-  /// What can be played first; then as editors rate it, then the newest.
+  /// Playable titles: as editors rate them, then the newest.
   private(set) var popular: [Int] = []
+  /// Titles that cannot be played yet, in the same order.
+  private(set) var upcoming: [Int] = []
+  /// Playable titles.
   private(set) var newest: [Int] = []
   /// In the order of `popular`.
   private(set) var byGenre: [String: [Int]] = [:]
-  /// The largest first.
+  /// In the order of `upcoming`.
+  private(set) var upcomingByGenre: [String: [Int]] = [:]
+  /// The genre with the most playable titles first.
   private(set) var genres: [String] = []
-  /// Titles with a window that ends soon, the soonest first.
+  /// Playable titles with a window that ends soon, the soonest first.
   private(set) var ending: [Int] = []
 
   init() {}
@@ -26,11 +31,16 @@ struct Rankings: Sendable {
     // Numbers differ from node to node, and pages must not.
     let listed = slots.indices.filter { slots[$0].isListed }.sorted { slots[$0].id < slots[$1].id }
     let since = slots.map { $0.card?.title.newSinceMilliseconds ?? .min }
-    let worth = slots.indices.map { (slots[$0].card?.title.popularity ?? 0) + (available[$0] ? 1001 : 0) }
-    popular = listed.sorted { (worth[$0], since[$0]) > (worth[$1], since[$1]) }
+    let worth = slots.map { $0.card?.title.popularity ?? 0 }
+    let ranked = listed.sorted { (worth[$0], since[$0]) > (worth[$1], since[$1]) }
+    popular = ranked.filter { available[$0] }
+    upcoming = ranked.filter { !available[$0] }
     newest = popular.filter { since[$0] > .min && since[$0] <= now }.sorted { since[$0] > since[$1] }
     for number in popular {
       for genre in slots[number].card?.title.genres ?? [] { byGenre[genre, default: []].append(number) }
+    }
+    for number in upcoming {
+      for genre in slots[number].card?.title.genres ?? [] { upcomingByGenre[genre, default: []].append(number) }
     }
     genres = byGenre.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }.map(\.key)
     let ends = slots.map { $0.rights?.windows.compactMap(\.endsAt).filter { $0 > now }.min() ?? .max }

@@ -17,6 +17,7 @@ struct Row {
     case fromYourList = "from_your_list"
     case leavingSoon = "leaving_soon"
     case genre, popular
+    case comingSoon = "coming_soon"
 
     /// Whether it is to bring something that the profile has not seen.
     var isDiscovery: Bool { self != .continueWatching && self != .myList && self != .top10 && self != .popular }

@@ -4,6 +4,7 @@
 import Base
 import Query
 import Titles
+import World
 
 struct Taste: Equatable {
   struct Watched: Equatable {
@@ -13,17 +14,27 @@ struct Taste: Equatable {
     var atMilliseconds: Int64
   }
 
+  /// Where a profile left the seasons of a series whose bookmark is in a special.
+  struct Detour: Equatable {
+    /// The bookmark's time. The history is searched again when it changes.
+    var atMilliseconds: Int64
+    /// Nil if the profile has not begun the seasons.
+    var regular: Bookmark?
+  }
+
   /// Half of it for a quorum, the rest for any replica.
   private static let patience = Duration.seconds(1)
 
   /// The latest first, each title once.
   private(set) var watched: [Watched] = []
   private(set) var marks = Marks()
+  /// By video ID.
+  private(set) var detours: [String: Detour] = [:]
 
   /// About.
   var byteCount: Int {
     watched.reduce(0) { $0 + 64 + $1.videoID.utf8.count } + 128
-      * (marks.list.count + marks.surplus.count + marks.markedCount)
+      * (marks.list.count + marks.surplus.count + marks.markedCount + detours.count)
   }
 
   /// - Returns: whether both halves were read.
@@ -41,6 +52,35 @@ struct Taste: Equatable {
     }
     if let list = found[2], let rows = found[3], let read = try? Marks(list: list, marks: rows) { marks = read }
     return found.allSatisfy { $0 != nil }
+  }
+
+  /// Call it after `read`. It reads nothing unless a bookmark in a special has changed.
+  /// - Returns: whether all that was needed was read.
+  mutating func readDetours(_ profileID: UUID, _ session: AvailableSession, _ shelf: Shelf, spawner: Spawner) async
+    -> Bool
+  {
+    var current: [String: Detour] = [:]
+    var changed: [Title] = []
+    for one in watched where one.bookmark.episodeID != nil {
+      guard let title = shelf[one.videoID]?.card?.title, title.isInSpecial(one.bookmark) else { continue }
+      let known = detours[one.videoID]
+      current[one.videoID] = Detour(atMilliseconds: one.atMilliseconds, regular: known?.regular)
+      if known?.atMilliseconds != one.atMilliseconds { changed.append(title) }
+    }
+    guard let found = try? await session.regularViewings(of: changed, profileID: profileID, spawner: spawner) else {
+      return false
+    }
+    for title in changed { current[title.id]?.regular = found[title.id] }
+    detours = current
+    return true
+  }
+
+  /// Nil for a finished title, and for a special whose detour has not been read.
+  func resumption(of one: Watched, in title: Title, _ shelf: Shelf) -> Resumption? {
+    let detour = detours[one.videoID]
+    let resumption = title.resumption(after: one.bookmark, regular: detour?.regular, shelf)
+    let isGuess = detour == nil && title.isInSpecial(one.bookmark) && resumption?.episode?.isSpecial == false
+    return isGuess ? nil : resumption
   }
 
   private static func watched(_ tables: [Rows]) throws -> [Watched] {

@@ -51,14 +51,22 @@ extension PlaybackService {
     guard title.isLive(atMilliseconds: world.clock.wallMilliseconds) else { throw PlaybackFailure.noTitle }
     let bookmark = try await bookmark(of: title.id, profile).map(Bookmark.init)
     var feature = Feature(title: title, episode: try title.episode(named: request.videoID, request.episodeID))
+    var regular = bookmark.flatMap { title.episode($0.episodeID)?.isSpecial == false ? $0 : nil }
+    if let bookmark, title.isInSpecial(bookmark) {
+      regular = try await session.acting(for: .user(profile.userID))
+        .regularViewings(of: [title], profileID: profile.id, spawner: world.spawner)[title.id]
+    }
     if feature.episode == nil, title.isSeries {
-      let resumption = bookmark.flatMap { title.resumption(after: $0, shelf) }
+      let resumption = bookmark.flatMap { title.resumption(after: $0, regular: regular, shelf) }
       feature.episode = resumption?.episode ?? title.firstEpisode
     }
     if let bookmark, feature.episode.map({ $0.id == bookmark.episodeID }) ?? true {
       feature.resumeMilliseconds = bookmark.resumeMilliseconds
+    } else if let regular, feature.episode?.id == regular.episodeID {
+      feature.resumeMilliseconds = regular.resumeMilliseconds
     }
-    feature.next = feature.episode.flatMap(title.episode(after:)).flatMap { shelf[$0.id]?.isEncoded == true ? $0 : nil }
+    let next = feature.episode.flatMap { title.resumption(afterFinishing: $0, regular: regular, shelf)?.episode }
+    feature.next = next.flatMap { shelf[$0.id]?.isEncoded == true ? $0 : nil }
     return feature
   }
 

@@ -1,79 +1,88 @@
-// One A4 page by libharu, in the Helvetica that every reader has: letters beyond Latin-1 become question marks.
+// A receipt as one A4 page, in any script that an installed font has.
 
-import CHaru
+import CPDF
+
+enum PDFFailure: Error, Equatable {
+  /// An invoice that misspells its seller or its tax is worse than none.
+  case noFont(for: Unicode.Scalar)
+  case library
+}
 
 extension Receipt {
-  /// Points, from the page's lower left corner.
-  private static let (left, middle, right): (Float, Float, Float) = (57, 305, 538)
+  /// In points.
+  private static let left = 57.0
+  private static let width = 481.0
+  private static let columnWidth = 233.0
+  private static let amountWidth = 130.0
 
-  /// Nil where the library fails.
-  public var pdf: [UInt8]? {
-    guard let file = unsafe HPDF_New(nil, nil) else { return nil }
-    defer { unsafe HPDF_Free(file) }
-    guard let sheet = unsafe Sheet(file) else { return nil }
+  /// Blocks while fonts are loaded. `ReceiptPrinter` calls it off the event loop.
+  func pdf() -> Result<[UInt8], PDFFailure> {
+    guard let sheet = Sheet(title: "\(title) \(number)") else { return .failure(.library) }
     draw(on: sheet)
-    guard unsafe HPDF_SaveToStream(file) == HPDF_OK else { return nil }
-    var count = unsafe HPDF_GetStreamSize(file)
-    var bytes = [UInt8](repeating: 0, count: Int(count))
-    unsafe HPDF_ReadFromStream(file, &bytes, &count)
-    return Int(count) == bytes.count ? bytes : nil
+    return sheet.finish()
   }
 
   private func draw(on sheet: Sheet) {
-    sheet.write("M A R Q U E E", at: (Self.left, 775), size: 11, isBold: true)
-    sheet.write("\(title) \(number)", at: (Self.left, 730), size: 20, isBold: true)
-    sheet.write(facts.joined(separator: ". "), at: (Self.left, 710))
-    for (x, heading, lines) in [(Self.left, "From", seller), (Self.middle, "To", buyer)] {
-      sheet.write(heading, at: (x, 665), size: 8, isBold: true)
-      for (line, text) in lines.enumerated() { sheet.write(text, at: (x, 650 - 15 * Float(line)), within: 233) }
-    }
-    var y: Float = 580
+    sheet.write("M A R Q U E E", x: Self.left, y: 57, width: Self.width, size: 11, isBold: true)
+    var y = sheet.write("\(title) \(number)", x: Self.left, y: 93, width: Self.width, size: 20, isBold: true)
+    y = sheet.write(facts.joined(separator: ". "), x: Self.left, y: y + 6, width: Self.width) + 35
+    let sellerEnd = drawParty("From", seller, on: sheet, x: Self.left, y: y)
+    let buyerEnd = drawParty("To", buyer, on: sheet, x: Self.left + Self.width - Self.columnWidth, y: y)
+    y = max(sellerEnd, buyerEnd) + 35
+    let textWidth = Self.width - Self.amountWidth
     for row in rows {
-      sheet.rule(from: Self.left, to: Self.right, at: y, isHeavy: row.isTotal)
-      sheet.write(row.text, at: (Self.left, y - 17), isBold: row.isTotal, within: 380)
-      sheet.write(row.amount, at: (Self.right, y - 17), isBold: row.isTotal, isFlushRight: true)
-      y -= 26
+      sheet.rule(x: Self.left, y: y, width: Self.width, isHeavy: row.isTotal)
+      let textEnd = sheet.write(row.text, x: Self.left, y: y + 7, width: textWidth - 10, isBold: row.isTotal)
+      let amountEnd = sheet.write(
+        row.amount, x: Self.left + textWidth, y: y + 7, width: Self.amountWidth, isBold: row.isTotal, isFlushRight: true
+      )
+      y = max(textEnd, amountEnd) + 7
     }
-    sheet.write(notes.joined(separator: " "), at: (Self.left, y - 30), size: 8)
+    sheet.write(notes.joined(separator: " "), x: Self.left, y: y + 22, width: Self.width, size: 8)
+  }
+
+  /// - Returns: its lower edge.
+  private func drawParty(_ heading: String, _ lines: [String], on sheet: Sheet, x: Double, y: Double) -> Double {
+    var y = sheet.write(heading, x: x, y: y, width: Self.columnWidth, size: 8, isBold: true) + 2
+    for line in lines { y = sheet.write(line, x: x, y: y + 3, width: Self.columnWidth, size: 9) }
+    return y
   }
 }
 
-/// A page of a file that outlives it.
-@safe private struct Sheet {
-  private let page: HPDF_Page
-  private let fonts: (plain: HPDF_Font, bold: HPDF_Font)
+/// An A4 page. Positions are in points, from its upper left corner.
+@safe private final class Sheet {
+  private let page: OpaquePointer
 
-  init?(_ file: HPDF_Doc) {
-    guard let page = unsafe HPDF_AddPage(file), let plain = unsafe HPDF_GetFont(file, "Helvetica", "WinAnsiEncoding"),
-      let bold = unsafe HPDF_GetFont(file, "Helvetica-Bold", "WinAnsiEncoding")
-    else { return nil }
+  init?(title: String) {
+    guard let page = unsafe pdf_page_open(595.28, 841.89, title) else { return nil }
     unsafe self.page = page
-    unsafe fonts = (plain, bold)
-    unsafe HPDF_Page_SetSize(page, HPDF_PAGE_SIZE_A4, HPDF_PAGE_PORTRAIT)
   }
 
-  /// - Parameter width: a longer text is set smaller.
+  deinit { unsafe pdf_page_close(page) }
+
+  /// Wraps the text at `width`. Line breaks and other control characters become spaces, as in the HTML version.
+  /// - Returns: the text's lower edge.
+  @discardableResult
   func write(
-    _ text: String, at place: (x: Float, y: Float), size: Float = 10, isBold: Bool = false, isFlushRight: Bool = false,
-    within width: Float = 481
-  ) {
-    let latin =
-      text.unicodeScalars.map { CChar(truncatingIfNeeded: (0x20...0xFF).contains($0.value) ? $0.value : 0x3F) } + [0]
-    unsafe HPDF_Page_SetFontAndSize(page, isBold ? fonts.bold : fonts.plain, size)
-    let natural = unsafe HPDF_Page_TextWidth(page, latin)
-    if natural > width {
-      unsafe HPDF_Page_SetFontAndSize(page, isBold ? fonts.bold : fonts.plain, size * width / natural)
-    }
-    unsafe HPDF_Page_BeginText(page)
-    unsafe HPDF_Page_TextOut(page, place.x - (isFlushRight ? min(natural, width) : 0), place.y, latin)
-    unsafe HPDF_Page_EndText(page)
+    _ text: String, x: Double, y: Double, width: Double, size: Double = 10, isBold: Bool = false,
+    isFlushRight: Bool = false
+  ) -> Double {
+    let breaks: [Unicode.GeneralCategory] = [.control, .lineSeparator, .paragraphSeparator]
+    let scalars = text.unicodeScalars.map { breaks.contains($0.properties.generalCategory) ? " " : $0 }
+    let style = pdf_style(size: size, is_bold: isBold, is_flush_right: isFlushRight)
+    let height = unsafe pdf_page_write(page, String(String.UnicodeScalarView(scalars)), x, y, width, style)
+    return y + height
   }
 
-  func rule(from left: Float, to right: Float, at y: Float, isHeavy: Bool) {
-    unsafe HPDF_Page_SetGrayStroke(page, isHeavy ? 0 : 0.8)
-    unsafe HPDF_Page_SetLineWidth(page, isHeavy ? 1.2 : 0.5)
-    unsafe HPDF_Page_MoveTo(page, left, y)
-    unsafe HPDF_Page_LineTo(page, right, y)
-    unsafe HPDF_Page_Stroke(page)
+  func rule(x: Double, y: Double, width: Double, isHeavy: Bool) {
+    unsafe pdf_page_rule(page, x, y, width, isHeavy ? 1.2 : 0.5, isHeavy ? 0 : 0.8)
+  }
+
+  func finish() -> Result<[UInt8], PDFFailure> {
+    let missing = unsafe pdf_page_missing_character(page)
+    if missing != 0, let character = Unicode.Scalar(missing) { return .failure(.noFont(for: character)) }
+    var count = 0
+    guard let bytes = unsafe pdf_page_finish(page, &count) else { return .failure(.library) }
+    return .success(unsafe Array(UnsafeBufferPointer(start: bytes, count: count)))
   }
 }

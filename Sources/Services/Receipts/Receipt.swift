@@ -3,7 +3,7 @@
 import Base
 import Ledger
 
-public struct Receipt {
+public struct Receipt: Sendable {
   struct Row {
     var text: String
     var amount: String

@@ -29,8 +29,9 @@ extension Title {
   /// Who has seen so much has seen it all, where no marker says when the credits begin.
   private static let finishedProgress = 0.97
 
+  /// - Parameter regular: the latest viewing of a regular episode, if the bookmark is in a special.
   /// - Returns: nil where it is watched to its end, a series to the end of its last episode.
-  public func resumption(after bookmark: Bookmark, _ shelf: Shelf) -> Resumption? {
+  public func resumption(after bookmark: Bookmark, regular: Bookmark?, _ shelf: Shelf) -> Resumption? {
     if bookmark.isCompleted, episodes.isEmpty { return nil }
     let episode = episode(bookmark.episodeID)
     let position = bookmark.positionMilliseconds
@@ -43,14 +44,28 @@ extension Title {
     guard bookmark.isCompleted || isAtEnd else {
       return Resumption(episode: episode, positionMilliseconds: position, progress: progress)
     }
-    return episode.flatMap(episode(after:)).map { Resumption(episode: $0, positionMilliseconds: 0, progress: 0) }
+    return episode.flatMap { resumption(afterFinishing: $0, regular: regular, shelf) }
   }
+
+  /// A special leads back to where the profile left the seasons. If that is nowhere, it leads to the next special, and
+  /// the last one leads to the first episode of a profile that has not begun the seasons.
+  /// - Parameter regular: the profile's latest viewing of a regular episode.
+  public func resumption(afterFinishing episode: Episode, regular: Bookmark?, _ shelf: Shelf) -> Resumption? {
+    var next = self.episode(after: episode)
+    if episode.isSpecial {
+      if let regular, let resumed = resumption(after: regular, regular: nil, shelf) { return resumed }
+      if next == nil, regular == nil, firstEpisode?.isSpecial == false { next = firstEpisode }
+    }
+    return next.map { Resumption(episode: $0, positionMilliseconds: 0, progress: 0) }
+  }
+
+  public func isInSpecial(_ bookmark: Bookmark) -> Bool { episode(bookmark.episodeID)?.isSpecial == true }
 
   /// What a bookmark says of its viewer's liking: 1 for what he has finished or stayed with, down to 0.1.
   public func liking(by bookmark: Bookmark, _ shelf: Shelf) -> Float {
-    guard let resumption = resumption(after: bookmark, shelf), resumption.episode?.id == firstEpisode?.id else {
-      return 1
-    }
+    guard let resumption = resumption(after: bookmark, regular: nil, shelf), resumption.episode?.id == firstEpisode?.id,
+      episode(bookmark.episodeID)?.id == firstEpisode?.id
+    else { return 1 }
     return Float(max(0.1, resumption.progress))
   }
 }

@@ -35,6 +35,7 @@ public struct Title: Hashable, Sendable {
 
     /// Such as `S4:E5`.
     public var label: String { "S\(season):E\(number)" }
+    public var isSpecial: Bool { season == 0 }
   }
 
   public static let types = ["movie", "series"]
@@ -100,10 +101,10 @@ public struct Title: Hashable, Sendable {
 
   public func episode(_ id: String?) -> Episode? { episodes.first { $0.id == id } }
 
-  /// Nil behind the last one; a special does not lead into the seasons.
-  public func episode(after episode: Episode) -> Episode? {
+  /// The next special after a special, the next regular episode after a regular one; nil after the last.
+  func episode(after episode: Episode) -> Episode? {
     let next = episodes.drop { $0.id != episode.id }.dropFirst().first
-    return next.flatMap { ($0.season == 0) == (episode.season == 0) ? $0 : nil }
+    return next.flatMap { $0.isSpecial == episode.isSpecial ? $0 : nil }
   }
 
   /// An episode's own, and of the other kinds the whole title's.

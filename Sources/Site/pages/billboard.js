@@ -11,13 +11,13 @@ export const begunTitles = () => askFor("GET", "/home/rows/continue_watching", {
 
 function playButtons(id, begun) {
   const play = words => h("a.button.primary", {href: watchPath(id)}, icon("play"), words)
-  if (!begun) return play(t("Play"))
-  return [play(begun.episode ? t("Resume {0}", begun.episode) : t("Resume")),
+  if (!begun) return play(h("span", t("Play")))
+  return [play(begun.episode ? [h("span.full", t("Resume {0}", begun.episode)), h("span.brief", t("Resume"))] : h("span", t("Resume"))),
     h("a.round", {href: `${watchPath(id)}?anew`, "aria-label": t("From the beginning"), title: t("From the beginning")}, icon("again"))]
 }
 
-/** `title` is all that the API has of it; `level` is the heading's. */
-export function billboard(title, {level, eyebrow, actions, begun}) {
+/** `title` is all that the API has of it; `level` is the heading's. `actions` stay on one line; `aside` goes below them if it must. */
+export function billboard(title, {level, eyebrow, actions, aside, begun}) {
   const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number)).size
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
@@ -28,10 +28,11 @@ export function billboard(title, {level, eyebrow, actions, begun}) {
       h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).map(genre).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
         title.maturity_rating && h("span.rating", title.maturity_rating)),
       title.synopsis && h("p.synopsis", {dir: "auto"}, title.synopsis),
-      begun && h("p.facts", h("span.progress", {"--done": `${begun.progress_percent}%`}), t("{0}% watched", begun.progress_percent)),
-      h(".actions",
-        title.is_available ? playButtons(id, begun) : h("span.button.still", t("Coming soon")),
-        actions)))
+      begun && h("p.facts", h("span.progress", {"--done": `${begun.progress_percent}%`}),
+        begun.episode && h("span.brief", begun.episode), t("{0}% watched", begun.progress_percent)),
+      h(".offers",
+        h(".actions", title.is_available ? playButtons(id, begun) : h("span.button.still", h("span", t("Coming soon"))), actions),
+        aside)))
 }
 
 export function listButton(title) {

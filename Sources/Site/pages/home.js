@@ -19,7 +19,7 @@ async function feature(rows) {
   const playable = all.filter(({video}) => video.is_available)
   const {video, from} = playable.find(one => one.from.id !== "continue_watching") ?? playable[0] ?? all[0]
   const title = await askFor("GET", path`/titles/${video.id}`).catch(() => ({...video, video_id: video.id}))
-  const more = h("a.button", {href: path`/title/${video.id}`}, icon("info"), t("More info"))
+  const more = h("a.button.more", {href: path`/title/${video.id}`, "aria-label": t("More info")}, icon("info"), h("span", t("More info")))
   return billboard(title, {level: "h2", eyebrow: rowName(from), begun: from.id === "continue_watching" && video, actions: [more, listButton(title)]})
 }
 
@@ -36,9 +36,10 @@ function shelf(given) {
 
 function rowName({id, title}) {
   if (id.startsWith("because_you_watched_")) return t("Because You Watched: {0}", title.slice(title.indexOf(":") + 2))
+  if (id === "top_10" && title === "Top 10 Worldwide") return t("Top 10 Worldwide")
   return {
     continue_watching: t("Continue Watching"), top_10: t("Top 10 in Your Country"), for_you: t("Top Picks for You"), my_list: t("My List"),
     trending_now: t("Trending Now"), new_releases: t("New Releases"), from_your_list: t("More Like Your List"),
-    leaving_soon: t("Leaving Soon"), popular: t("Popular on Marquee"),
+    leaving_soon: t("Leaving Soon"), popular: t("Popular on Marquee"), coming_soon: t("Coming Soon"),
   }[id] ?? said(genre(title))
 }

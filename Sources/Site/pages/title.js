@@ -12,7 +12,7 @@ export async function title({id}) {
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
   return [
-    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found), why]}),
+    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: why}),
     h(".rows", found.episodes?.length > 0 && episodes(found), about(found),
       similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
@@ -52,8 +52,8 @@ async function sentence({row, because_of}) {
     return row === "from_your_list" ? t("Because “{0}” is on your list.", title) : t("Because you watched or liked “{0}”.", title)
   }
   return {
-    continue_watching: t("You haven’t finished it."), my_list: t("You put it on your list."), top_10: t("It’s among the most watched in your country."),
+    continue_watching: t("You haven’t finished it."), my_list: t("You put it on your list."), top_10: t("It’s among the most watched."),
     trending_now: t("It’s being watched more than usual."), new_releases: t("It’s among our newest titles."),
-    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on Marquee."),
+    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on Marquee."), coming_soon: t("This title is coming soon."),
   }[row] ?? (row.startsWith("genre") ? t("It’s popular in its genre.") : t("It’s like what you’ve chosen before."))
 }

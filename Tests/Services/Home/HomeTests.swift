@@ -38,7 +38,7 @@ private final class Sources: StatementRunner {
   private let profile = Company.id(1)
 
   /// Films f0 to f299, the first the most popular and the oldest, each tenth for children; and a series of two
-  /// episodes.
+  /// episodes. All can be played.
   init() throws {
     company = try Company()
     for number in 0..<300 {
@@ -53,6 +53,7 @@ private final class Sources: StatementRunner {
       series.type = "series"
       series.episodes = (5...6).map { Title.Episode(season: 4, number: $0, id: "e\($0)", title: "") }
     }
+    for id in (0..<300).map({ "f\($0)" }) + ["e5"] { company.shelf.set(rights: nil, isEncoded: true, of: id) }
     let sources = Sources(company.bed)
     let session = AvailableSession(session: Session(runner: sources, principal: .anonymous), clock: company.loop.clock)
     service = HomeService(session: session, shelf: company.shelf, world: company.loop.world) { sources.recommender }
@@ -91,17 +92,68 @@ private final class Sources: StatementRunner {
 
   @Test func aNewProfileGetsWhatIsPopularWhereItIs() throws {
     #expect(
-      try Set(rows().keys) == ["top_10", "new_releases", "genre_comedy", "genre_crime", "genre_drama", "popular"])
-    #expect(try rows()["top_10"] == (0..<10).map { "f\($0)" } && rows()["new_releases"]?.first == "f299")
+      try company.ask(.get, "home").json?.texts("rows") == [
+        "popular", "new_releases", "genre_comedy", "genre_crime", "genre_drama",
+      ])
+    #expect(try rows()["popular"] == (0..<12).map { "f\($0)" } && rows()["new_releases"]?.first == "f299")
     let places = ["f70", "none", "f60"].map { Chart.Place(videoID: $0, plays: 1) }
     company.shelf.charts["GB"] = Chart(top: places, trending: [Chart.Place(videoID: "f99", plays: 1)])
     try company.add(person: 2, country: "DE")
     #expect(
       try rows()["top_10"] == ["f70", "f60"] && rows()["trending_now"] == ["f99"]
-        && rows(as: 2)["top_10"]?.first == "f0")
+        && rows(as: 2)["top_10"] == nil)
     #expect(try company.ask(.get, "home/first-picks").json?.texts("videos").first == "f70")
     try write("title_marks", "f203", "thumb", "'up'")
     #expect(try rows()["genre_science_fiction"] != nil && rows()["for_you"]?.count == Page.rowTitles)
+  }
+
+  @Test func chartsHoldOnlyPlayableTitlesThatWerePlayed() throws {
+    let upcoming = ["f0", "f1", "f2", "f299"]
+    for id in upcoming { company.shelf.set(rights: nil, isEncoded: false, of: id) }
+    company.pass(seconds: 1)
+    func chart(_ ids: String...) -> Chart {
+      let places = ids.map { Chart.Place(videoID: $0, plays: 1) }
+      return Chart(top: places, trending: places)
+    }
+    func row(_ id: String) throws -> JSON? { try company.ask(.get, "home/rows/\(id)?whole=true").json }
+    company.shelf.charts = ["GB": chart("f0"), Chart.world: chart("f0")]
+    #expect(try rows()["top_10"] == nil && rows()["trending_now"] == nil && rows()["coming_soon"] == upcoming)
+    company.shelf.charts[Chart.world] = chart("f0", "f9")
+    #expect(try rows()["top_10"] == ["f9"] && row("top_10")?["title"] == "Top 10 Worldwide")
+    company.shelf.charts["GB"] = chart("f1", "f7")
+    #expect(try rows()["top_10"] == ["f7"] && row("top_10")?["title"] == "Top 10 in Your Country")
+    #expect(try row("top_10")?["videos"]?[0]?["rank"] == 1)
+    for id in ["trending_now", "new_releases", "popular", "genre_drama"] {
+      let ids = try #require(try row(id)).texts("videos")
+      #expect(!ids.isEmpty && Set(ids).isDisjoint(with: upcoming), "\(id)")
+    }
+  }
+
+  /// Each viewing is an episode and the percentage watched, the latest last.
+  @Test(
+    arguments: [
+      ([("1-2", 100), ("0-2", 100)], "S2:E1 0"), ([("1-1", 100), ("0-1", 100)], "S1:E2 0"),
+      ([("1-2", 100), ("0-1", 100), ("0-2", 100)], "S2:E1 0"), ([("1-2", 40), ("0-2", 100)], "S1:E2 40"),
+      ([("2-1", 100), ("1-1", 100), ("0-2", 100)], "S1:E2 0"), ([("1-1", 100), ("0-2", 30)], "S0:E2 30"),
+      ([("0-1", 100)], "S0:E2 0"), ([("0-2", 100)], "S1:E1 0"), ([("2-1", 100), ("0-1", 100)], "S0:E2 0"),
+      ([("2-1", 100), ("0-2", 100)], nil),
+    ] as [([(String, Int)], String?)])
+  func aSeriesGoesOnAfterASpecial(viewings: [(String, Int)], offered: String?) throws {
+    company.add(title: "t") { series in
+      series.type = "series"
+      series.episodes = [(0, 1), (0, 2), (1, 1), (1, 2), (2, 1)].map {
+        Title.Episode(season: $0, number: $1, id: "\($0)-\($1)", title: "")
+      }
+    }
+    for (episode, percent) in viewings {
+      try write(
+        "viewing_history", "t", "progress_ms, episode_id, watched_at",
+        "\(percent * 60_000), '\(episode)', \(company.now)")
+      try watch("t", percent: percent, episode: episode)
+      _ = try rows()
+    }
+    let video = try company.ask(.get, "home/rows/continue_watching").json?["videos"]?[0]
+    #expect(video.map { "\($0["episode"]?.string ?? "") \($0["progress_percent"]?.integer ?? -1)" } == offered)
   }
 
   @Test func continueWatchingHasWhatIsUnfinished() throws {
@@ -137,7 +189,9 @@ private final class Sources: StatementRunner {
     company.pass(seconds: 1)
     try watch("f0", percent: 50)
     #expect(
-      try rows() == ["continue_watching": ["f0"], "because_you_watched_f0": ["f4"], "top_10": ["f1", "f2", "f3", "s"]])
+      try rows() == [
+        "continue_watching": ["f0"], "because_you_watched_f0": ["f4"], "popular": ["f1", "f2", "f3", "s"],
+      ])
   }
 
   @Test func whatMayNotBeSeenIsOnNoPageThatWasKept() throws {
@@ -150,7 +204,7 @@ private final class Sources: StatementRunner {
           + " VALUES ('\(id)', \(profile), {'\(territory)'}, \(company.now + 86_400_000))")
       let read = "SELECT * FROM marquee_strong.licences WHERE video_id = '\(id)'"
       company.shelf.set(
-        rights: try company.loop.run { try TitleRights(await company.session.execute(read)) }, isEncoded: false, of: id)
+        rights: try company.loop.run { try TitleRights(await company.session.execute(read)) }, isEncoded: true, of: id)
     }
     #expect(try !rows().values.joined().contains("f2"))
     company.pass(seconds: 1)
@@ -185,7 +239,7 @@ private final class Sources: StatementRunner {
     let cursor = first["next_cursor"]?.string ?? ""
     let rest = try #require(try company.ask(.get, "home?cursor=\(cursor)").json)
     #expect(try first.texts("rows") + rest.texts("rows") == company.ask(.get, "home").json?.texts("rows"))
-    var (ids, row) = (try Array(rows().values.joined()), rest["rows"]?.array?.last)
+    var (ids, row) = (try Array(rows().values.joined()), first["rows"]?[0])
     while let next = row?["next_cursor"]?.string {
       row = try company.ask(.get, "home/rows/popular?cursor=\(next)").json
       ids += row?.texts("videos") ?? []
@@ -196,6 +250,7 @@ private final class Sources: StatementRunner {
   }
 
   @Test func aRowIsTriedOnSomeAndCompared() throws {
+    company.shelf.charts["GB"] = Chart(top: [Chart.Place(videoID: "f1", plays: 1)], trending: [])
     #expect(try company.operate(.put, "/experiments/ten", #"{"row":"top_10","percent":50}"#).status == 204)
     #expect(try company.operate(.put, "/experiments/other", #"{"row":"top_10","percent":5}"#).status == 409)
     var shown: Int64 = 0

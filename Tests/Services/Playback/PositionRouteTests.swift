@@ -95,6 +95,25 @@ private final class NoOthers: MediaDirectory {
     #expect(second["manifests"]?["hls"]?.string?.hasSuffix("e2.m3u8") == true && second["next_episode"] == nil)
   }
 
+  @Test func aSpecialLeadsBackIntoTheSeasons() throws {
+    var series = try #require(company.shelf["series"]?.card?.title)
+    series.episodes.insert(Title.Episode(season: 0, number: 1, id: "x", title: "Special"), at: 0)
+    company.shelf.set(series, as: "series")
+    try company.cql(
+      "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES ('x', 'd', 'x.m3u8', {'here'})")
+    try report(50_000, of: "e1", #","completed":true"#)
+    #expect(try manifest("x").json?["next_episode"]?["episode_id"] == "e2")
+    try report(9000, of: "x", #","completed":true"#)
+    #expect(try manifest("series").json?["episode"]?["episode_id"] == "e2" && resumePosition("series") == 0)
+    try report(20_000, of: "e2")
+    try report(1000, of: "x")
+    #expect(try resumePosition("series") == 1000 && resumePosition("e2") == 20_000)
+    // More viewings than one page of the history.
+    for _ in 0..<260 { try report(1000, of: "film", #","completed":true"#) }
+    try report(9000, of: "x", #","completed":true"#)
+    #expect(try manifest("series").json?["episode"]?["episode_id"] == "e2" && resumePosition("series") == 20_000)
+  }
+
   @Test func anEpisodeHasItsSeriesRatingRightsAndState() throws {
     try company.add(person: 2, level: "teen")
     try company.add(person: 3, country: "FR")

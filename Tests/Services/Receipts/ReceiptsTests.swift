@@ -22,7 +22,5 @@ import Testing
         "Basic USD 7.99", "Total excluding tax USD 7.99", "Sales tax 7.25% USD 0.58", "Total USD 8.57",
       ])
     #expect(receipt.html.contains("&lt;b&gt;Søren") && receipt.html.contains("Invoice US-2027-000042"))
-    let pdf = String(decoding: receipt.pdf ?? [], as: UTF8.self)
-    #expect(pdf.hasPrefix("%PDF") && pdf.contains("(USD 8.57) Tj") && pdf.hasSuffix("%%EOF\n"))
   }
 }

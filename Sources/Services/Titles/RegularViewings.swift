@@ -1,0 +1,34 @@
+// A series has one bookmark, so playing a special overwrites the profile's position in the seasons. The viewing history
+// still has that position.
+
+import Base
+import Query
+import World
+
+extension AvailableSession {
+  /// Older viewings are not searched.
+  private static let maxViewings = 5000
+
+  /// A profile's latest viewing of a regular episode in each of these series that has one, by the series' ID.
+  public func regularViewings(
+    of series: [Title], profileID: UUID, spawner: Spawner
+  ) async throws -> [String: Bookmark] {
+    var wanted = Dictionary(series.map { ($0.id, $0) }) { first, _ in first }
+    var found: [String: Bookmark] = [:]
+    guard !wanted.isEmpty else { return found }
+    try await scan(
+      "SELECT video_id, episode_id, progress_ms AS position_ms, completed FROM marquee.viewing_history"
+        + " WHERE profile_id = ? LIMIT \(Self.maxViewings)", [.uuid(profileID)], pageRows: 250, spawner: spawner
+    ) { rows in
+      for row in rows {
+        guard let title = wanted[try row.required("video_id")] else { continue }
+        let viewing = try Bookmark(row)
+        guard title.episode(viewing.episodeID)?.isSpecial == false else { continue }
+        found[title.id] = viewing
+        wanted[title.id] = nil
+      }
+      return !wanted.isEmpty
+    }
+    return found
+  }
+}
