@@ -8,6 +8,18 @@
 import Base
 import Data
 
+/// Like a `Rewrite`, but it never waits behind one, and it ends only when the old files are gone.
+struct ErasureRewrite {
+  enum Stage {
+    case waiting, flushing, rewriting
+    /// LevelDB keeps a replaced file until its next flush if an iterator was open when the rewrite ended.
+    case deletingFiles
+  }
+
+  var prefix: [UInt8]
+  var stage = Stage.waiting
+}
+
 extension Store {
   private static let prefix = Array("erase/".utf8)
 
@@ -42,30 +54,40 @@ extension Store {
         guard try isTrusted(partition) else { return true }
         try merge(partition)
         try putLocal(record.key, [Step.merged.rawValue])
-      } else if isRewritten(partition) {
+      } else if isRewritten(partition, isLast: false) {
         try putLocal(record.key, [Step.rewritten.rawValue])
       }
       return false
     }
     guard !records.isEmpty, !keepsForOthers() else { return true }
-    if isRewritten([StorageKey.localNamespace]) {
+    if isRewritten([StorageKey.localNamespace], isLast: true) {
       for record in records { try deleteLocal(record.key) }
       counters.erasures += UInt64(records.count)
     }
     return false
   }
 
-  /// Begins to write anew what begins with `prefix`, unless this life has done that last.
-  private func isRewritten(_ prefix: [UInt8]) -> Bool {
-    if maintenance.rewritten == prefix {
-      maintenance.rewritten = nil
-      return true
-    }
+  /// Starts the next stage of rewriting the files of the keys that begin with `prefix`.
+  /// - Parameter isLast: whether to delete the replaced files afterwards, also those of earlier rewrites.
+  /// - Returns: whether all stages are done.
+  private func isRewritten(_ prefix: [UInt8], isLast: Bool) -> Bool {
     // The compaction runs on another thread, and would keep what a pending deletion has not removed yet.
     commit()
     guard database.pendingOperations == 0, broken == nil else { return false }
-    maintenance.rewritten = prefix
-    if let end = StorageKey.successor(of: prefix) { database.compact(from: prefix, to: end) }
+    if maintenance.erasure?.prefix != prefix { maintenance.erasure = ErasureRewrite(prefix: prefix) }
+    switch maintenance.erasure?.stage {
+    case .waiting:
+      flushMemtable()
+      maintenance.erasure?.stage = .flushing
+    case .flushing:
+      if rewriteFiles(of: KeySpan(prefix: prefix)) { maintenance.erasure?.stage = .rewriting }
+    case .rewriting where isLast:
+      flushMemtable()
+      maintenance.erasure?.stage = .deletingFiles
+    case .rewriting, .deletingFiles, nil:
+      maintenance.erasure = nil
+      return true
+    }
     return false
   }
 

@@ -45,8 +45,7 @@ struct MaintenanceState {
   var rewrites: [Rewrite] = []
   /// An erasure has something to do.
   var isErasureWaiting = false
-  /// What the files were rid of last (`eraseStep`).
-  var rewritten: [UInt8]?
+  var erasure: ErasureRewrite?
 }
 
 extension Store {

@@ -42,19 +42,29 @@ extension Store {
     guard next.stage == .rewriting || !maintenance.isErasureWaiting else { return }
     switch next.stage {
     case .waiting:
-      database.compact(from: [0xFF], to: [0xFF])
+      flushMemtable()
       maintenance.rewrites[0].stage = .flushing
     case .flushing:
-      // No entry has these keys: an entry's key ends with a sequence number, which these bytes never are.
-      let suffix = [UInt8](repeating: 0, count: StorageKey.sequenceBytes)
-      database.delete(next.span.start + suffix)
-      database.delete(next.span.end + suffix)
-      guard commit(), broken == nil else { return }
-      database.compact(from: next.span.start, to: next.span.end + suffix)
+      guard rewriteFiles(of: next.span) else { return }
       maintenance.rewrites[0].stage = .rewriting
     case .rewriting:
       maintenance.rewrites.removeFirst()
       next.job?.openParts -= 1
     }
+  }
+
+  /// Runs in the background. It also deletes the obsolete files that no iterator holds.
+  func flushMemtable() { database.compact(from: [0xFF], to: [0xFF]) }
+
+  /// Runs in the background. Flush the memtable first.
+  /// - Returns: whether it has started.
+  func rewriteFiles(of span: KeySpan) -> Bool {
+    // No entry has these keys: an entry's key ends with a sequence number, which these bytes never are.
+    let suffix = [UInt8](repeating: 0, count: StorageKey.sequenceBytes)
+    database.delete(span.start + suffix)
+    database.delete(span.end + suffix)
+    guard commit(), broken == nil else { return false }
+    database.compact(from: span.start, to: span.end + suffix)
+    return true
   }
 }

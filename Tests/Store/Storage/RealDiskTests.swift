@@ -110,6 +110,27 @@ import Testing
     return found
   }
 
+  /// The value and its deletion are flushed together into a file that no other overlaps.
+  @Test func whatIsErasedBeforeTheFirstFlushIsInNoFile() throws {
+    try withDirectory { path in
+      let text = "q7Zk2vXw9LmBt4Rd@example.org"
+      let store = make(path)
+      try store.open()
+      try store.write(mutation(partitionKey(5), [.row(clustering: [], liveRow(text, at: 2))]))
+      let deletion = Deletion(timestampMicroseconds: 3, localDeletionSeconds: 1)
+      try store.apply(mutation(partitionKey(5), [.partitionDeletion(deletion)]))
+      store.erase(partitionKey(5), incarnation: someIncarnation)
+      for _ in 0..<2_000_000 where store.counters.erasures == 0 {
+        store.endTick()
+        store.maintain()
+        sched_yield()
+      }
+      #expect(store.counters.erasures == 1)
+      #expect(files(in: path, with: text) == [])
+      try store.close()
+    }
+  }
+
   /// Also where the node ends in the middle of it, and as long as it may keep a copy for another node.
   @Test func whatIsErasedIsInNoFile() throws {
     try withDirectory { path in
@@ -153,7 +174,8 @@ import Testing
       store.maintain()
       while store.database.isCompacting { sched_yield() }
       maintain { _ in store.counters.erasures > 0 }
-      #expect(store.counters.erasures == 1 && files(in: path, with: text).isEmpty)
+      #expect(store.counters.erasures == 1)
+      #expect(files(in: path, with: text) == [])
       let left = try store.read(readPartition(partitionKey(5))).partitions
       #expect(left == [Partition(key: partitionKey(5), entries: [.partitionDeletion(deletion)])])
       #expect(try store.read(readRange()).partitions.count == Set((0..<40).map(partitionKey)).count)
