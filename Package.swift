@@ -171,7 +171,9 @@ let rooms: [Room] =
         imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
         tests: ["Access", "Checkers", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
       Room(name: "Search", imports: ["ICU"], tests: ["Base"]),
-      Room(name: "MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"]),
+      Room(
+        name: "MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"],
+        tests: ["Encoding"]),
       Room(name: "Shots"),
       Room(name: "ABR"),
       Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),

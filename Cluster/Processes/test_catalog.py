@@ -69,7 +69,7 @@ def test_a_spreadsheet_is_checked_imported_and_exported(directory):
 
         checked = cluster.run("import", file, "--dry-run", *node)
         assert re.search(r"Year +release_year +1931\n", checked.stdout) and "2 titles would be" in checked.stdout, checked
-        assert cluster.run("import", "--jellyfin", directory, "--dry-run", *node).returncode == 64
+        assert cluster.run("import", "--jellyfin", directory, "--sheet", "Films", *node).returncode == 64
         assert exported() == {}
 
         done = cluster.run("import", file, *node)

@@ -2,14 +2,13 @@
 
 import Base
 import CatalogFiles
-import Glibc
 import Records
 import World
 
 final class CatalogImport {
   static let options = [
-    OptionRule(name: "--dry-run", help: "Checks FILE and shows how its columns are understood. Imports nothing."),
-    OptionRule(name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Nr=video_id,Score=ignore."),
+    OptionRule(
+      name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Nr=video_id,Score=ignore."),
     OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first that has titles)."),
     OptionRule(name: "--encoding", value: "NAME", help: "FILE's encoding, such as WINDOWS-1252 (default: detected)."),
   ]
@@ -21,7 +20,7 @@ final class CatalogImport {
   private let reader: CatalogReader
   /// Nil in a dry run.
   private let client: APIClient?
-  private let showsProgress = isatty(STDERR_FILENO) == 1
+  private let showsProgress = Console.isErrorTerminal
   private var batch: [UInt8] = []
   /// For each title of the batch, its line in the file.
   private var batchLines: [Int] = []
@@ -98,7 +97,7 @@ final class CatalogImport {
           let lines = group.lines.map(String.init) + (group.count > group.lines.count ? ["..."] : [])
           text += " (\(group.count) times" + (group.lines.isEmpty ? ")" : ": lines \(lines.joined(separator: ", ")))")
         }
-        Console.error("\(text)\n".escapingControls)
+        Console.error("\(text)\n")
       }
     }
   }

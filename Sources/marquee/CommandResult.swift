@@ -34,7 +34,7 @@ extension Command {
       let isJSON = arguments.has(OptionRule.json.name)
       let result = try isJSON ? Console.divertingOutput { try body(arguments) } : body(arguments)
       let text = isJSON ? result.json.text : result.text
-      print(text, terminator: text.isEmpty || text.hasSuffix("\n") ? "" : "\n")
+      Console.out(text.isEmpty || text.hasSuffix("\n") ? text : text + "\n")
       return result.status
     }
   }

@@ -30,12 +30,13 @@ extension Command {
       .remote(
         ["import"], "Imports titles from a catalogue file or a Jellyfin library.", positions: ["[FILE]"],
         options: CatalogImport.options + [
+          OptionRule(name: "--dry-run", help: "Shows how FILE or the library is understood, and imports nothing."),
           OptionRule(
             name: "--jellyfin", value: "DIR",
             help: "A library of films and series with NFO files, artwork and subtitles."),
           OptionRule(
             name: "--replace", help: "Overwrites metadata and artwork with the library's, and retries failed encodes."),
-          LibraryImport.kindOption, OptionRule(name: "--dry-run", help: "Shows how a library is understood."),
+          LibraryImport.kindOption,
         ],
         notes:
           "FILE is CSV, TSV, an .xlsx workbook, JSON or JSON Lines, of at most 1 GiB. Its columns are the fields that"
@@ -91,12 +92,12 @@ extension Command {
       while let next = query {
         let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
         let page = try await client.sendRetrying(request, "the titles", world: world)
-        if format == "csv", next.isEmpty { print(CatalogCSV.header) }
+        if format == "csv", next.isEmpty { Console.line(CatalogCSV.header) }
         for title in page["titles"]?.array ?? [] {
           if isOneDocument {
             titles.append(title)
           } else {
-            print(format == "csv" ? CatalogCSV.row(title) : title.text.escapingControls)
+            Console.line(format == "csv" ? CatalogCSV.row(title) : title.text)
           }
         }
         query = page["next_cursor"]?.string.map { "?cursor=\($0)" }
@@ -107,7 +108,11 @@ extension Command {
 
   private static func importTitles(_ arguments: Arguments) throws -> CommandResult {
     switch (arguments.words.first, arguments.text("--jellyfin")) {
-    case (.some, nil): return try CatalogImport(arguments).run()
+    case (.some, nil):
+      guard !arguments.has(LibraryImport.kindOption.name) else {
+        throw UsageFailure(message: "--kind applies to --jellyfin, not to FILE")
+      }
+      return try CatalogImport(arguments).run()
     case (nil, let folder?):
       if let option = CatalogImport.options.first(where: { arguments.has($0.name) }) {
         throw UsageFailure(message: "\(option.name) applies to FILE, not to --jellyfin")

@@ -119,7 +119,7 @@ struct HostCommands {
           }
           try await world.spawner.sleep(Self.pollInterval)
         }
-        print("\(node.address) has left the cluster")
+        Console.line("\(node.address) has left the cluster")
       }
       return CommandResult(.object(["removed": .strings(running.map(\.address))]), "")
     }

@@ -61,9 +61,11 @@ extension Command {
     }
     let directory = try folder(arguments, "--directory") ?? defaultDirectory
     try files.write(to: Files.absolute(directory))
-    for host in files.hosts { print("\(directory)/\(host.name): copy its files to /etc/marquee on that host") }
-    if files.existing == nil { print("\(directory)/operator: CA keys and secrets; back it up, and copy it to no node") }
-    print("The hosts' certificates expire in \(CertificateAuthority.certificateDays) days.")
+    for host in files.hosts { Console.line("\(directory)/\(host.name): copy its files to /etc/marquee on that host") }
+    if files.existing == nil {
+      Console.line("\(directory)/operator: CA keys and secrets; back it up, and copy it to no node")
+    }
+    Console.line("The hosts' certificates expire in \(CertificateAuthority.certificateDays) days.")
     return 0
   }
 

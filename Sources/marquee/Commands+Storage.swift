@@ -39,7 +39,7 @@ extension Command {
         func result(isSalvaged: Bool, _ text: String) -> CommandResult {
           CommandResult(before.adding([JSON.Member("is_salvaged", .bool(isSalvaged))]), text)
         }
-        print(report.findings + report.lacking(acceptsLoss: acceptsLoss), terminator: "")
+        Console.out(report.findings + report.lacking(acceptsLoss: acceptsLoss))
         guard report.isDamaged || acceptsLoss && !report.salvage.gaps.isEmpty else {
           return result(isSalvaged: false, "")
         }

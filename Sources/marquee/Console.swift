@@ -21,11 +21,6 @@ struct TerminalText: ExpressibleByStringInterpolation {
   init(stringInterpolation: StringInterpolation) { safe = stringInterpolation.safe }
 }
 
-/// Replaces the standard library's `print` in this module.
-func print(_ item: Any = "", terminator: String = "\n") {
-  Console.out(String(describing: item) + terminator)
-}
-
 enum Console {
   /// Whether standard output is a terminal: progress is redrawn there, and printed line by line elsewhere.
   static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
@@ -34,6 +29,8 @@ enum Console {
   /// Writes at once, without waiting for a line end.
   static func out(_ text: TerminalText) { put(text, to: STDOUT_FILENO) }
   static func error(_ text: TerminalText) { put(text, to: STDERR_FILENO) }
+
+  static func line(_ data: String) { out(data + "\n") }
 
   // A literal must go to the functions above, although its default type is `String`.
   @_disfavoredOverload static func out(_ data: String) { out(TerminalText(data)) }

@@ -137,8 +137,8 @@ extension Command {
         notes: "To load it into the current shell:\n  source <(marquee completion bash)",
         run: { arguments in
           switch arguments.words[0] {
-          case "bash": print(Completion.bash)
-          case "zsh": print(Completion.zsh)
+          case "bash": Console.line(Completion.bash)
+          case "zsh": Console.line(Completion.zsh)
           case let other: throw UsageFailure(message: "SHELL must be bash or zsh, not \(other)")
           }
           return 0
@@ -155,11 +155,11 @@ extension Command {
   private static func help(_ arguments: Arguments) -> Int32 {
     let words = arguments.words.flatMap { $0.split(separator: " ").map(String.init) }
     if arguments.has("--man") {
-      print(ManualPage.text)
+      Console.line(ManualPage.text)
     } else if arguments.has(OptionRule.json.name), all.contains(where: { $0.words.starts(with: words) }) {
-      print(Help.json(of: words).text)
+      Console.line(Help.json(of: words).text)
     } else if arguments.has("--all"), words.isEmpty {
-      print(Help.all, terminator: "")
+      Console.out(Help.all)
     } else {
       return Marquee.help(words)
     }

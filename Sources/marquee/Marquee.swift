@@ -22,7 +22,7 @@ struct Marquee {
   /// Runs a command by its words and returns the exit status.
   static func run(_ words: [String]) -> Int32 {
     guard let first = words.first else {
-      print(Help.overview, terminator: "")
+      Console.out(Help.overview)
       return usageStatus
     }
     if first == ToolProcess.word { return ToolProcess.run(Array(words.dropFirst())) }
@@ -67,7 +67,7 @@ struct Marquee {
   /// The overview, a command's usage, or that of each command of a group.
   static func help(_ words: [String]) -> Int32 {
     if words.isEmpty {
-      print(Help.overview, terminator: "")
+      Console.out(Help.overview)
       return 0
     }
     // A command's name may come as one word.
@@ -77,7 +77,7 @@ struct Marquee {
       complain("help: \(unknown(words))")
       return usageStatus
     }
-    print(commands.map(\.usage).joined(separator: "\n"), terminator: "")
+    Console.out(commands.map(\.usage).joined(separator: "\n"))
     return 0
   }
 

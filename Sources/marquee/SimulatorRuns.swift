@@ -121,8 +121,8 @@ struct SimulatorRuns {
       index += stride
     }
     if stride > 1 {
-      for (path, count) in RarePaths.taken { print("sometimes \(count) \(path)") }
-      print("ran \(ran) \(failed)")
+      for (path, count) in RarePaths.taken { Console.line("sometimes \(count) \(path)") }
+      Console.line("ran \(ran) \(failed)")
       return 0
     }
     return Self.finish(ran: ran, failed: failed, taken: asksSometimes ? RarePaths.taken : nil)
@@ -132,24 +132,24 @@ struct SimulatorRuns {
     var swarm = Swarm(seed: seed)
     for override in overrides { override.apply(&swarm) }
     // A run that traps leaves its seed behind.
-    print("seed \(seed)", terminator: " ")
-    let report = SimulationRun(seed: seed, swarm: swarm, log: printsLog ? { print($0) } : nil).run()
-    print(report.text)
-    for problem in report.problems.prefix(10) { print("  \(problem)") }
+    Console.out("seed \(seed) ")
+    let report = SimulationRun(seed: seed, swarm: swarm, log: printsLog ? { Console.line($0) } : nil).run()
+    Console.line(report.text)
+    for problem in report.problems.prefix(10) { Console.line("  \(problem)") }
     if !report.problems.isEmpty {
       let again = (["marquee sim --seed \(seed)"] + overrides.map(\.option)).joined(separator: " ")
-      print("  FAILED at commit \(Marquee.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
+      Console.line("  FAILED at commit \(Marquee.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
     }
     return report
   }
 
   /// - Parameter taken: how often each rare path was; nil if nobody asked.
   private static func finish(ran: Int, failed: Int, taken: [String: UInt64]?) -> Int32 {
-    print(
+    Console.line(
       "\(ran - failed) runs passed, \(failed) failed; commit \(Marquee.commit); repeat one: marquee sim --seed SEED")
     guard let taken else { return failed == 0 ? 0 : 1 }
     let paths = rarePaths(known: buildLines(".sometimes") ?? [], taken: taken)
-    for line in paths.lines { print("  \(line)") }
+    for line in paths.lines { Console.line("  \(line)") }
     return failed == 0 && paths.areAllTaken ? 0 : 1
   }
 
@@ -197,7 +197,7 @@ struct SimulatorRuns {
           ran += more
           failed += bad
         } else {
-          print(line)
+          Console.line(line)
         }
       }
     }

@@ -36,11 +36,11 @@ struct ToolInstaller {
         "\(source) has no file named \(missing.name). --from needs a folder with ffmpeg, ffprobe and packager.")
     }
     if source == nil, ToolPin.all.allSatisfy(isInstalled) {
-      print("ffmpeg, ffprobe and packager are already installed in \(target)")
+      Console.line("ffmpeg, ffprobe and packager are already installed in \(target)")
     } else {
       try installOrExplain()
-      print("Installed ffmpeg, ffprobe and packager in \(target)")
-      print("Restart any running nodes to use them.")
+      Console.line("Installed ffmpeg, ffprobe and packager in \(target)")
+      Console.line("Restart any running nodes to use them.")
     }
     for pin in ToolPin.all {
       let found = ToolLocator.path("", pin.name)

@@ -14,13 +14,15 @@ import Testing
       processExitsWith: .success, observing: [\.standardOutputContent, \.standardErrorContent]
     ) {
       let data = "\u{1B}[2J\u{202E}"
-      print(data)
+      Console.line(data)
       Console.out(data + "\r\n")
       Console.error("\r\(data)\u{1B}[K")
     }
     let safe = #"\u001b[2J\u202e"#
-    #expect(String(decoding: result?.standardOutputContent ?? [], as: UTF8.self).contains("\(safe)\n\(safe)\r\n"))
-    #expect(String(decoding: result?.standardErrorContent ?? [], as: UTF8.self).contains("\r\(safe)\u{1B}[K"))
+    let output = String(decoding: result?.standardOutputContent ?? [], as: UTF8.self)
+    let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(output.contains("\(safe)\n\(safe)\r\n"))
+    #expect(errors.contains("\r\(safe)\u{1B}[K"))
   }
 
   @Test func onlyControlsAreEscaped() {

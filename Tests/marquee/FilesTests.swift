@@ -53,7 +53,8 @@ import Testing
       func save(_ bytes: [UInt8]) throws {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
         defer { close(descriptor) }
-        try #require(write(descriptor, bytes, bytes.count) == bytes.count)
+        let written = write(descriptor, bytes, bytes.count)
+        try #require(written == bytes.count)
       }
       let secret = Array(String(repeating: "s", count: 32).utf8)
       let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
@@ -63,7 +64,7 @@ import Testing
       for read in [SecretFile.key, SecretFile.tokenKeys, SecretFile.eventKey] {
         #expect(try read(path) == mark + secret)
       }
-      let utf16 = [0xFF, 0xFE] + (secret + [0x0D, 0x0A]).flatMap { [$0, 0] }
+      let utf16: [UInt8] = [0xFF, 0xFE] + (secret + [0x0D, 0x0A]).flatMap { [$0, UInt8(0)] }
       try save(utf16)
       #expect(try SecretFile.firstLine(at: path) == secret)
       #expect(try SecretFile.tokenKeys(at: path) == secret)

@@ -45,12 +45,12 @@ let houseBans: [Ban] = [
   Ban(
     name: "print", patterns: [.text("print("), .text("debugPrint("), .text("dump(")],
     advice: "log through Base's Logger", folders: nodeFolders,
-    // The command line speaks to a person, and so does a simulated run's log.
+    // The command line has the next rule. A simulated run's log is for a person to read.
     allowed: ["Sources/marquee/", "Cluster/Simulator/SimulatedLog.swift"]),
   Ban(
     name: "unescaped output",
     patterns: [
-      "Swift.print", "debugPrint(", "dump(", "puts(", "fputs(", "putchar(", "fwrite(", "vprintf(", "perror(", "stdout",
+      "print(", "debugPrint(", "dump(", "puts(", "fputs(", "putchar(", "fwrite(", "vprintf(", "perror(", "stdout",
       "stderr", "write(STDOUT_FILENO", "write(STDERR_FILENO",
     ].map(Ban.Pattern.text),
     advice: "write through Console, which escapes control characters", folders: ["Sources/marquee/"]),

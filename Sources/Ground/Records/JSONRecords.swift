@@ -28,7 +28,7 @@ struct JSONRecords {
     let lines = Self.firstLines(stream.head)
     let probe = JSONRecords(stream: try TextStream(stream.head, encoding: "UTF-8"), layout: layout, warnings: warnings)
     let isWrapped = probe.startsWithWrapper()
-    let first = lines.first?.filter { $0 > 0x20 } ?? []
+    let first = Array((lines.first ?? []).filter { $0 > 0x20 })
     let isIndented = !first.suffix(2).contains(Self.closeBrace) && lines.count > 1 && lines[1].first != Self.openBrace
     guard isWrapped || first.first == Self.openBracket || (first.first == Self.openBrace && isIndented) else {
       try readLines(each)

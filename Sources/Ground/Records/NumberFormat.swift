@@ -32,7 +32,7 @@ enum NumberFormat: Equatable {
   }
 
   /// - Parameter is1904: whether days count from 1904, as in old Mac workbooks.
-  func cell(_ text: String, is1904: Bool) -> Cell {
+  func cell(_ text: String, is1904: Bool) -> RecordCell {
     guard let number = Double(text), number.isFinite else { return .unreadable("a damaged number") }
     let whole = Int64(text) ?? (abs(number) < 1e15 ? Int64(exactly: number) : nil)
     switch self {

@@ -2,7 +2,7 @@
 
 import Base
 
-public enum Cell: Equatable, Sendable {
+public enum RecordCell: Equatable, Sendable {
   /// An empty cell is `.null`.
   case value(JSON)
   /// A workbook's date, since 1970. Workbooks have no time zones.
@@ -12,7 +12,7 @@ public enum Cell: Equatable, Sendable {
   /// What the cell is instead of a value, such as "a spreadsheet error (#N/A)".
   case unreadable(String)
 
-  static let empty = Cell.value(.null)
+  static let empty = RecordCell.value(.null)
 
   var text: String? {
     guard case .value(let value) = self else { return nil }
@@ -26,7 +26,7 @@ public struct Record: Equatable, Sendable {
   public var line: Int
   /// One for each cell.
   public var names: [String] = []
-  public var cells: [Cell] = []
+  public var cells: [RecordCell] = []
   /// Why it has no cells. The records after it can still be read.
   public var problem: String?
 }

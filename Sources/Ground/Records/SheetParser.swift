@@ -41,7 +41,7 @@ struct SheetParser {
     return letters.isEmpty ? nil : letters.reduce(0) { $0 * 26 + Int($1) - 0x40 } - 1
   }
 
-  private mutating func add(_ cell: Cell) {
+  private mutating func add(_ cell: RecordCell) {
     guard cell != .empty, row.problem == nil else { return }
     if column >= Limits.columns {
       row.problem = "The row has more than the limit of \(Limits.columns) columns."
@@ -53,7 +53,7 @@ struct SheetParser {
     }
   }
 
-  private mutating func cell() throws(RecordFailure) -> Cell {
+  private mutating func cell() throws(RecordFailure) -> RecordCell {
     let inline = inlineText.finish()
     switch attributes["t"] {
     case "inlineStr": return text(inline.isEmpty ? value : inline)
@@ -74,7 +74,7 @@ struct SheetParser {
     }
   }
 
-  private mutating func text(_ text: String) -> Cell {
+  private mutating func text(_ text: String) -> RecordCell {
     rowBytes += text.utf8.count
     return rowBytes > Limits.rowBytes ? .value(.string(text)) : SpreadsheetText.cell(text.withoutPadding)
   }

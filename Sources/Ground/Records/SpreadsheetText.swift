@@ -28,7 +28,7 @@ enum SpreadsheetText {
     return needsApostrophe(escaped) ? "'" + escaped : escaped
   }
 
-  static func cell(_ text: String) -> Cell {
+  static func cell(_ text: String) -> RecordCell {
     if text.isEmpty || nulls.contains(text) { return .empty }
     if errors.contains(text) { return error(text) }
     let isProtected = text.unicodeScalars.first == "'" && needsApostrophe(text)
@@ -36,7 +36,7 @@ enum SpreadsheetText {
     return .value(.string(unescaped(bare, where: isEscaped)))
   }
 
-  static func error(_ text: String) -> Cell { .unreadable("a spreadsheet error (\(text.shortened))") }
+  static func error(_ text: String) -> RecordCell { .unreadable("a spreadsheet error (\(text.shortened))") }
 
   static func unescaped(_ text: String, where isWanted: (UInt32) -> Bool) -> String {
     guard !text.allBytes({ $0 != underscore }) else { return text }

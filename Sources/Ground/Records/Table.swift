@@ -2,7 +2,7 @@
 
 struct Row {
   var line: Int
-  var cells: [Cell] = []
+  var cells: [RecordCell] = []
   var problem: String?
 
   var texts: [String] { cells.map { $0.text?.withoutPadding ?? "" } }
@@ -44,7 +44,7 @@ struct Table {
     let isHeader = first == texts.first && used == width && row.texts.starts(with: texts)
     guard used > 0, !isComment, !isHeader else { return nil }
     while names.count < used { names.append(Self.placeholder(names.count)) }
-    let padding = repeatElement(Cell.empty, count: names.count - used)
+    let padding = repeatElement(RecordCell.empty, count: names.count - used)
     return Record(line: row.line, names: names, cells: Array(row.cells.prefix(used)) + padding)
   }
 

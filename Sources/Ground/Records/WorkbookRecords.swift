@@ -27,7 +27,8 @@ struct WorkbookRecords {
     }
     guard let chosen else { throw Table.missingHeader(widest: widest, layout) }
     try read(chosen.sheet, chosen.table, each)
-    return "the sheet \"\(chosen.sheet.name.shortened)\" of a workbook, with its header in row \(chosen.table.header.line)"
+    return
+      "the sheet \"\(chosen.sheet.name.shortened)\" of a workbook, with its header in row \(chosen.table.header.line)"
   }
 
   private func findHeader(in sheet: Workbook.Sheet, widest: inout Row?) throws -> Table? {

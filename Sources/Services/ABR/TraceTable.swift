@@ -92,10 +92,13 @@ struct TraceTable {
     let separator = lines[first].separator
     let head = lines[..<first]
     // A damaged first row is not a header.
-    if let last = head.last(where: { !$0.isComment }), last.text.contains(where: \.isNumber),
-      last.cells(separator).first.flatMap(TableLine.number) != nil || last.text.count(where: \.isLetter) < 4
-    {
-      throw TraceFailure(line: last.number, "expected a time and a rate, not \"\(last.text.prefix(40))\"")
+    if let last = head.last(where: { !$0.isComment }), last.text.contains(where: \.isNumber) {
+      let cells = last.cells(separator)
+      let isShapedLikeRow =
+        cells.count <= lines[first].cells(separator).count && cells.first.flatMap(TableLine.number) != nil
+      if isShapedLikeRow || last.text.count(where: \.isLetter) < 4 {
+        throw TraceFailure(line: last.number, "expected a time and a rate, not \"\(last.text.prefix(40))\"")
+      }
     }
     rows = lines[first...].filter { !$0.isComment }.map { ($0.number, $0.cells(separator)) }
     columns = try TraceColumns(head: head, separator: separator, firstRow: rows[0].cells, line: rows[0].line)

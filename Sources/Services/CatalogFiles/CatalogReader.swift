@@ -68,10 +68,13 @@ public final class CatalogReader {
       let utf8 = json.utf8
       guard utf8.count <= Self.maxTitleBytes else { throw Refusal("As JSON, the title is over the limit of 1 MiB.") }
       if !ids.insert(title.id).inserted {
-        warnings.add("An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
+        warnings.add(
+          "An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
       }
-      for rating in Set(title.ratings.values).union(title.rating.map { [$0] } ?? []).sorted() {
-        if let warning = Self.warning(aboutRating: rating) { warnings.add(warning, line: record.line) }
+      for rating in Self.unknownRatings(of: title) {
+        warnings.add(
+          "The rating \"\(rating.shortened)\" is not understood, so only adult profiles see the title. Write an age,"
+            + " such as 12+.", line: record.line)
       }
       return Entry(line: record.line, utf8: utf8)
     } catch {
@@ -80,9 +83,10 @@ public final class CatalogReader {
     }
   }
 
-  private static func warning(aboutRating rating: String) -> String? {
-    guard Maturity(rating: rating) == .adult else { return nil }
-    return "The rating \"\(rating.shortened)\" is for adults or is not understood. Only adult profiles see the title."
+  private static func unknownRatings(of title: Title) -> [String] {
+    var unknown = title.ratings.filter { Maturity(understanding: $0.value, country: $0.key) == nil }.map(\.value)
+    if let rating = title.rating, Maturity(understanding: rating, country: nil) == nil { unknown.append(rating) }
+    return Set(unknown).sorted()
   }
 
   private static func checked(_ json: JSON) throws(Refusal) -> Title {
@@ -92,12 +96,13 @@ public final class CatalogReader {
       return title
     } catch {
       let steps = (error.pointer ?? "").split(separator: "/")
-      let value = steps.reduce(json as JSON?) { value, step in Int(step).flatMap { value?[$0] } ?? value?[String(step)] }
+      let value = steps.reduce(json as JSON?) { value, step in Int(step).flatMap { value?[$0] } ?? value?[String(step)]
+      }
       // Without positions and IDs, the message is the same for every title that has the fault.
       let field = steps.filter { Int($0) == nil }.joined(separator: ".").shortened
       let id = json["video_id"]?.string ?? ""
       let detail = error.detail.hasPrefix("\(id) is not") ? "It" + error.detail.dropFirst(id.count) : error.detail
-      throw Refusal("\(field): \(detail)", example: value.flatMap { Cell.value($0).shown })
+      throw Refusal("\(field): \(detail)", example: value.flatMap { RecordCell.value($0).shown })
     }
   }
 }

@@ -5,7 +5,7 @@ import Base
 import Data
 import Records
 
-extension Cell {
+extension RecordCell {
   /// For messages; nil if the cell is empty.
   var shown: String? {
     switch self {
@@ -35,7 +35,7 @@ struct CellReader {
   private static let maxVagueMinutes = 600.0
 
   let target: Target
-  let cell: Cell
+  let cell: RecordCell
   /// Takes a warning about the cell.
   let warn: (String) -> Void
 
@@ -186,7 +186,7 @@ struct CellReader {
     for item in items {
       // TMDB and Jellyfin list objects that have a name.
       let name = item["name"] ?? item["Name"] ?? item
-      guard Cell.value(name).shown != nil else { continue }
+      guard RecordCell.value(name).shown != nil else { continue }
       names.append(.string(Self.oneLine(try CellReader(target: target, cell: .value(name), warn: warn).text())))
     }
     return .array(names)

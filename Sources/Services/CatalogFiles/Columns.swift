@@ -79,7 +79,8 @@ final class Columns {
         if wanted[other]?.rank != own.rank {
           target = nil
         } else if !own.field.isList {
-          plan.problem = "The columns \"\(names[other].shortened)\" and \"\(name.shortened)\" are both \(own.name). Rename one."
+          plan.problem =
+            "The columns \"\(names[other].shortened)\" and \"\(name.shortened)\" are both \(own.name). Rename one."
         }
       }
       plan.targets.append(target)
@@ -102,13 +103,15 @@ final class Columns {
     return indexes[key]
   }
 
-  func noteExample(_ cell: Cell, of use: Int?) {
+  func noteExample(_ cell: RecordCell, of use: Int?) {
     if let use, uses[use].example == nil { uses[use].example = cell.shown?.shortened }
   }
 
   /// Reports, once, the columns whose values were not imported and the choices that matched no column.
   func finish() {
-    let ignored = uses.filter { $0.field == nil && $0.example != nil && mapping.targets[ColumnMapping.key($0.name)] == nil }
+    let ignored = uses.filter {
+      $0.field == nil && $0.example != nil && mapping.targets[ColumnMapping.key($0.name)] == nil
+    }
     if !ignored.isEmpty {
       let names = ignored.map { "\"\($0.name)\"" }.joined(separator: ", ")
       warnings.add("Ignored columns: \(names). To import one, pass --columns COLUMN=FIELD.")

@@ -76,7 +76,8 @@ struct Target: Equatable {
 
   private static let images = [
     ("poster", "poster posterurl posterlink cover coverurl image imageurl"),
-    ("thumbnail", "thumbnail thumbnailurl thumb"), ("backdrop", "backdrop backdropurl fanart"), ("logo", "logo logourl"),
+    ("thumbnail", "thumbnail thumbnailurl thumb"), ("backdrop", "backdrop backdropurl fanart"),
+    ("logo", "logo logourl"),
   ]
 
   private static let known: [String: Target] = {

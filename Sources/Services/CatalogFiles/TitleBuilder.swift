@@ -33,7 +33,8 @@ struct TitleBuilder {
       }
       do {
         guard let value = try reader.value() else { continue }
-        title = Self.merging(target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
+        title = Self.merging(
+          target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
       } catch {
         guard target.isVague || Self.isOtherKind(cell, target) else {
           throw Refusal(described(error.message), example: cell.shown)
@@ -51,7 +52,7 @@ struct TitleBuilder {
   }
 
   /// Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
-  private static func isOtherKind(_ cell: Cell, _ target: Target) -> Bool {
+  private static func isOtherKind(_ cell: RecordCell, _ target: Target) -> Bool {
     [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil
   }
 
@@ -76,7 +77,7 @@ struct TitleBuilder {
     switch field {
     case .episodes, .markers: return .array((value.array ?? []).map { nested($0, in: field) })
     case .translations, .ratings, .artwork:
-      let members = (value.members ?? []).filter { Cell.value($0.value).shown != nil }.map { member in
+      let members = (value.members ?? []).filter { RecordCell.value($0.value).shown != nil }.map { member in
         JSON.Member(member.key, field == .translations ? nested(member.value, in: field) : Self.text(member.value))
       }
       return .object(members)
@@ -85,9 +86,11 @@ struct TitleBuilder {
   }
 
   private func nested(_ object: JSON, in field: Field) -> JSON {
-    guard let members = object.members, members.count <= Self.maxMembers, let known = Self.nestedNames[field] else { return object }
+    guard let members = object.members, members.count <= Self.maxMembers, let known = Self.nestedNames[field] else {
+      return object
+    }
     var result: [JSON.Member] = []
-    for member in members where Cell.value(member.value).shown != nil {
+    for member in members where RecordCell.value(member.value).shown != nil {
       var name: String? = member.key
       if !known.contains(member.key) {
         let key = Field.key(member.key)

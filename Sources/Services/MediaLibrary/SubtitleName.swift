@@ -25,7 +25,7 @@ struct SubtitleName {
 
   /// - Parameter tags: what lies between the video's name and the file's extension.
   init(_ tags: some StringProtocol) {
-    var fields = tags.split(separator: ".").map(String.init)
+    var fields = String(tags).split { $0 == "." }.map(String.init)
     // `pt.BR` is one tag, not Portuguese and Breton.
     if let at = fields.indices.dropFirst().first(where: { Self.isRegion(fields[$0], after: fields[$0 - 1]) }) {
       fields.replaceSubrange(at - 1...at, with: ["\(fields[at - 1])-\(fields[at])"])
@@ -37,9 +37,9 @@ struct SubtitleName {
     }.filter { !$0.isEmpty }
     let found = names.compactMap(Self.language)
     // Many three-letter codes are also words, so a common language wins. A description comes last: "English commentary".
-    let named =
-      found.last { $0.prefix { $0 != "-" }.count == 2 } ?? found.last
-      ?? all.filter { $0.count > 3 }.compactMap { ISOCodes.languages[$0] }.first { $0.count == 2 }
+    let common: String? = found.last { $0.prefix { $0 != "-" }.count == 2 }
+    let described: String? = all.filter { $0.count > 3 }.compactMap { ISOCodes.languages[$0] }.first { $0.count == 2 }
+    let named = common ?? found.last ?? described
     // Alone, hi is Hindi; beside a language it means "hearing impaired".
     let hasHI = all.contains("hi")
     language = named ?? (hasHI ? "hi" : nil)

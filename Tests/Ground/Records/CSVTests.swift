@@ -17,7 +17,10 @@ import Testing
   @Test func strayQuotesNeverJoinRows() throws {
     let csv = try Reading("id,title\n1,12\" Single\n2,\"Crocodile\" Dundee\n3,c")
     #expect(csv.rows == [cells("1", "12\" Single"), cells("3", "c")] && csv.refusedLines == [3])
-    #expect(try Reading("id\ttitle\n2\t\"Crocodile\" Dundee\n3\t\\N").rows == [cells("2", "\"Crocodile\" Dundee"), cells("3", .null)])
+    #expect(
+      try Reading("id\ttitle\n2\t\"Crocodile\" Dundee\n3\t\\N").rows == [
+        cells("2", "\"Crocodile\" Dundee"), cells("3", .null),
+      ])
     #expect(try Reading("id,title\n1,\"open\n2,b\n").failure?.line == 2)
     #expect(try Reading("id,title\n1,\"open\n2,\"b\"\n").failure?.line == 2)
   }

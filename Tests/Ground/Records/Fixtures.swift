@@ -13,7 +13,7 @@ struct Reading {
   var warnings: [String] = []
   var failure: RecordFailure?
 
-  var rows: [[Cell]] { records.filter { $0.problem == nil }.map(\.cells) }
+  var rows: [[RecordCell]] { records.filter { $0.problem == nil }.map(\.cells) }
   var refusedLines: [Int] { records.filter { $0.problem != nil }.map(\.line) }
 
   init(_ text: String, encoding: String? = nil) throws { try self.init(Array(text.utf8), encoding: encoding) }
@@ -34,7 +34,7 @@ struct Reading {
   }
 }
 
-func cells(_ values: JSON...) -> [Cell] { values.map(Cell.value) }
+func cells(_ values: JSON...) -> [RecordCell] { values.map(RecordCell.value) }
 
 private func temporaryFile(_ bytes: [UInt8]) throws -> String {
   var template = Array("/tmp/marquee-records-XXXXXX".utf8CString)

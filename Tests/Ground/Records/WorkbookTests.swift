@@ -34,7 +34,9 @@ import Testing
 
   @Test func noSheetOrMergedCellIsPassedOverSilently() throws {
     let merged = #"<mergeCells><mergeCell ref="A2:A3"/></mergeCells>"#
-    let book = try workbook(["Notes": row("Read me"), "Films": row("id") + row("a"), "Shows": row("id") + row("b") + merged])
+    let book = try workbook([
+      "Notes": row("Read me"), "Films": row("id") + row("a"), "Shows": row("id") + row("b") + merged,
+    ])
     let first = try Reading(book)
     #expect(first.rows == [cells("a")] && first.warnings.map { $0.contains("\"Shows\"") } == [true])
     let chosen = try Reading(book, sheet: "shows")

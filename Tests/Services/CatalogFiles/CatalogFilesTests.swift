@@ -42,17 +42,20 @@ private struct Reading {
     #expect(reading.reader.columnUses[2] == ColumnUse(name: "year", field: "release_year", example: "2019"))
   }
 
-  @Test(arguments: [
-    ("Release Year", "1927.0", "1927"), ("year", "1.927", "1927"), ("Jahr", "１９２７", "1927"),
-    ("release_date", "10/01/1927", "1927"), ("year", "2008–2013", "2008"), ("year", "n/a", nil),
-    ("duration_ms", "5,400,000", "5400000"), ("duration_ms", "5.4E+06", "5400000"), ("Runtime (min)", "92,5", "5550000"),
-    ("duration", "1h 30m", "5400000"), ("duration", "PT1H30M", "5400000"), ("length", "1:30:00", "5400000"),
-    ("duration", "90 min.", "5400000"), ("type", "TV Show", #""series""#), ("Status", "Published", #""live""#),
-    ("rating", "PG-13", #""PG-13""#), ("rating", "12", #""12""#), ("maturity_rating", "6", #""6""#),
-    ("genre", "Drama|War", #"["Drama","War"]"#), ("actors", "Lon Chaney, Jr., Ann", #"["Lon Chaney, Jr.","Ann"]"#),
-    ("cast", #"['O\'Neil', "D'Arcy"]"#, #"["O'Neil","D'Arcy"]"#), ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#),
-    ("live_from", "1970-01-02T01:00+01:00", "86400000"), ("ratings.de", "FSK 6", #"{"DE":"FSK 6"}"#),
-  ] as [(String, String, String?)])
+  @Test(
+    arguments: [
+      ("Release Year", "1927.0", "1927"), ("year", "1.927", "1927"), ("Jahr", "１９２７", "1927"),
+      ("release_date", "10/01/1927", "1927"), ("year", "2008–2013", "2008"), ("year", "n/a", nil),
+      ("duration_ms", "5,400,000", "5400000"), ("duration_ms", "5.4E+06", "5400000"),
+      ("Runtime (min)", "92,5", "5550000"),
+      ("duration", "1h 30m", "5400000"), ("duration", "PT1H30M", "5400000"), ("length", "1:30:00", "5400000"),
+      ("duration", "90 min.", "5400000"), ("type", "TV Show", #""series""#), ("Status", "Published", #""live""#),
+      ("rating", "PG-13", #""PG-13""#), ("rating", "12", #""12""#), ("maturity_rating", "6", #""6""#),
+      ("genre", "Drama|War", #"["Drama","War"]"#), ("actors", "Lon Chaney, Jr., Ann", #"["Lon Chaney, Jr.","Ann"]"#),
+      ("cast", #"['O\'Neil', "D'Arcy"]"#, #"["O'Neil","D'Arcy"]"#),
+      ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#),
+      ("live_from", "1970-01-02T01:00+01:00", "86400000"), ("ratings.de", "FSK 6", #"{"DE":"FSK 6"}"#),
+    ] as [(String, String, String?)])
   func valuesAreReadAsTyped(column: String, cell: String, wanted: String?) throws {
     let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
     #expect(reading.titles.map { $0.members?.dropFirst(2).first?.value.text } == [wanted])
@@ -98,14 +101,15 @@ private struct Reading {
       try Reading(header, "N,1,a,T,War,Drama,7").titles.first?.text
         == #"{"video_id":"a","title":"T","genres":["War","Drama"]}"#)
     let chosen = try Reading(header, "N,1,a,T,,,7", columns: "nr=video_id,Title=ignore,Typo=cast")
-    #expect(chosen.titles.first?.text == #"{"video_id":"7","title":"N"}"#)
+    #expect(chosen.titles.first?.text == #"{"title":"N","video_id":"7"}"#)
     #expect(chosen.warnings.last?.contains("typo") == true)
     #expect(throws: RecordFailure.self) { try ColumnMapping("a=colour") }
   }
 
   @Test func episodesAreReadLikeColumns() throws {
     let reading = try Reading(
-      #"{"id":"s","title":"S","type":"series","episodes":[{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#)
+      #"{"id":"s","title":"S","type":"series","episodes":[{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#
+    )
     #expect(
       reading.titles.first?["episodes"]?.text
         == #"[{"season_number":1,"episode_number":2,"episode_id":"3","title":"4"}]"#)
@@ -113,15 +117,18 @@ private struct Reading {
   }
 
   @Test func anExportImportsUnchanged() throws {
-    let titles = try [
-      #"{"video_id":"-007","title":"=cmd|' /C calc'!A0","synopsis":" a\n\t\"b\"\u009b ","genres":["N/A"],"#
-        + #""cast":["Keaton, Buster","a;b"],"maturity_rating":"6","release_year":1927,"duration_ms":5400,"#
-        + #""state":"draft","live_from_ms":1798000000000,"popularity":1000,"artwork":{"poster":"/a_x0080_"}}"#,
-      #"{"video_id":"s","title":"NULL","type":"series","genres":["War","@home"],"cast":["Davis, Sammy"],"#
-        + #""ratings":{"DE":"6"},"translations":{"de":{"title":"'S'"}},"#
-        + #""markers":[{"kind":"intro","from_ms":0,"to_ms":9}],"#
-        + #""episodes":[{"season_number":0,"episode_number":1,"episode_id":"e","title":"+1"}]}"#,
-    ].map { try JSON(parsing: $0) }
+    let film = #"""
+      {"video_id":"-007","title":"=cmd|' /C calc'!A0","synopsis":" a\n\t\"b\"\u009b ","genres":["N/A"],
+      "cast":["Keaton, Buster","a;b"],"maturity_rating":"6","release_year":1927,"duration_ms":5400,
+      "state":"draft","live_from_ms":1798000000000,"popularity":1000,"artwork":{"poster":"/a_x0080_"}}
+      """#
+    let series = #"""
+      {"video_id":"s","title":"NULL","type":"series","genres":["War","@home"],"cast":["Davis, Sammy"],
+      "ratings":{"DE":"6"},"translations":{"de":{"title":"'S'"}},
+      "markers":[{"kind":"intro","from_ms":0,"to_ms":9}],
+      "episodes":[{"season_number":0,"episode_number":1,"episode_id":"e","title":"+1"}]}
+      """#
+    let titles = try [film, series].map { try JSON(parsing: $0) }
     let reading = try Reading(CatalogCSV.header, titles.map(CatalogCSV.row).joined(separator: "\n"))
     #expect(try reading.titles.map { try Title(importing: $0) } == titles.map { try Title(importing: $0) })
     #expect(reading.warnings.isEmpty)

@@ -38,7 +38,8 @@ import XML
   func theBytesOutweighTheDeclaration(declared: String) throws {
     let text = "<?xml version=\"1.0\" encoding=\"\(declared)\"?><movie><title>Un été à Noël</title></movie>"
     let latin1 = text.unicodeScalars.map { UInt8($0.value) }
-    for bytes in [Array(text.utf8), latin1, [0xFF, 0xFE] + latin1.flatMap { [$0, 0] }] {
+    let utf16: [UInt8] = [0xFF, 0xFE] + latin1.flatMap { [$0, UInt8(0)] }
+    for bytes in [Array(text.utf8), latin1, utf16] {
       let nfo = try #require(try NFO(bytes))
       #expect(nfo.title == "Un été à Noël")
       #expect(nfo.notes.count == (bytes == latin1 && declared.hasPrefix("UTF") ? 1 : 0))

@@ -1,5 +1,6 @@
 // What the names of files and folders say.
 
+import Encoding
 import Media
 import Testing
 
