@@ -64,7 +64,8 @@ struct Measures: Sendable {
   /// `Picture.difference` and `Picture.unlikeness` from the frame before.
   var difference: Float = 0
   var unlikeness: Float = 0
-  var pan = Pan()
+  /// `unlikeness`, or `Picture.errorAfterPan` if the frame could be a cut and that is less.
+  var unexplained: Float = 0
   /// In a flash, or the first frame after one.
   var isFlash = false
 

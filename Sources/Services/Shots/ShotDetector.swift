@@ -41,9 +41,10 @@ public struct ShotDetector: Sendable {
     if frame > 0 {
       measures.difference = new.difference(from: picture(frame - 1))
       // Most frames hardly differ, and are spared the search.
-      if measures.difference > 1.5 {
-        measures.unlikeness = new.unlikeness(to: picture(frame - 1))
-        measures.pan = new.pan(to: picture(frame - 1))
+      if measures.difference > 1.5 { measures.unlikeness = new.unlikeness(to: picture(frame - 1)) }
+      measures.unexplained = measures.unlikeness
+      if measures.difference > Timeline.cutDifference, measures.unlikeness > Timeline.cutUnlikeness {
+        measures.unexplained = min(measures.unlikeness, new.errorAfterPan(to: picture(frame - 1)))
       }
     }
     if window.count < windowFrames { window.append(new) } else { window[frame % windowFrames] = new }
@@ -93,6 +94,8 @@ public struct ShotDetector: Sendable {
     // Small print that scrolls is a blend too, of ends that differ little.
     guard doubt < 1, picture(last).difference(from: picture(first)) > 20 else { return nil }
     guard picture(last).unlikeness(to: picture(first)) > 0.28 else { return nil }
+    // A pan over smooth scenery looks like a blend, and its motion blur lowers the detail.
+    guard !picture(middle + reach / 2).isPanned(from: picture(middle - reach / 2)) else { return nil }
     return Timeline.Dissolve(frames: first...last, doubt: doubt)
   }
 }

@@ -10,6 +10,10 @@ struct Timeline: Sendable {
 
   /// Below it a frame shows nothing.
   static let blankContrast: Float = 3
+  /// A cut differs from the frame before by more than this.
+  static let cutDifference: Float = 4
+  /// Up to this unlikeness, a frame can only be a jump cut.
+  static let cutUnlikeness: Float = 0.2
 
   var measures: [Measures] = []
   /// All that might be one; many overlap.
@@ -27,7 +31,8 @@ struct Timeline: Sendable {
     var isTaken = [Bool](repeating: false, count: measures.count)
     func claim(_ frames: ClosedRange<Int>) { for frame in frames { isTaken[frame] = true } }
     for blank in blanks() {
-      let (out, back) = (ramp(from: blank.lowerBound, step: -1), ramp(from: blank.upperBound, step: 1))
+      let out = ramp(from: blank, step: -1)
+      let back = ramp(from: blank, step: 1)
       // A side without a ramp is left to be a cut; a film's first and last fade divide nothing.
       if let out { claim(out + 1...blank.upperBound) }
       if let back { claim(blank.lowerBound + 1...back) }
@@ -55,16 +60,17 @@ struct Timeline: Sendable {
   /// difference that has no like nearby. Shakes and pans last for several frames, and so hide themselves.
   private func isCut(_ frame: Int) -> Bool {
     let own = measures[frame]
-    guard !own.isFlash, own.difference > 4 else { return false }
+    guard !own.isFlash, own.difference > Self.cutDifference else { return false }
     // Three at least: drawn films hold a picture for as many frames.
     let reach = max(3, frames(seconds: 0.16))
     let around = (max(1, frame - reach)...min(measures.count - 1, frame + reach))
       .filter { $0 != frame && !isChangeOfLight($0) }.map { measures[$0] }
-    let (unlike, different) = (around.map(\.unlikeness).sorted(by: >), around.map(\.difference).sorted(by: >))
+    // The search fits some frames of a pan less well, so only a clear change is compared with what it leaves.
+    let changes = around.map { own.unexplained > 0.33 ? $0.unexplained : $0.unlikeness }
     // The second largest, for the largest may be another cut.
-    let usual = unlike.dropFirst().first ?? 0
-    if own.unlikeness > 0.2, own.unlikeness > 1.5 * usual + 0.08 { return true }
-    return own.unlikeness > 0.06 && own.difference > 2.5 * (different.first ?? 0) + 2
+    let usual = changes.sorted(by: >).dropFirst().first ?? 0
+    if own.unexplained > Self.cutUnlikeness, own.unexplained > 1.5 * usual + 0.08 { return true }
+    return own.unlikeness > 0.06 && own.difference > 2.5 * (around.map(\.difference).max() ?? 0) + 2
   }
 
   /// A shaking camera can pass for a flash, but changes the picture far more than its brightness.
@@ -90,8 +96,9 @@ struct Timeline: Sendable {
     return runs
   }
 
-  /// The frame at which the picture is back, going from a blank's `edge`; nil where it is back at once, or never.
-  private func ramp(from edge: Int, step: Int) -> Int? {
+  /// The frame at which the picture is back, going from a blank; nil where it is back at once, or never.
+  private func ramp(from blank: ClosedRange<Int>, step: Int) -> Int? {
+    let edge = step < 0 ? blank.lowerBound : blank.upperBound
     let way = (1...max(2, frames(seconds: 1))).map { edge + step * $0 }.filter(measures.indices.contains)
     func light(_ frame: Int) -> Float {
       abs(measures[frame].brightness - measures[edge].brightness) + measures[frame].contrast - measures[edge].contrast
@@ -99,6 +106,16 @@ struct Timeline: Sendable {
     let full = way.map(light).max() ?? 0
     guard full > 0, let next = way.first, light(next) < 0.6 * full else { return nil }
     // A cut soon after the fade is not a part of it.
-    return way.dropFirst().first { light($0) > 0.8 * full || light($0) <= light($0 - step) }
+    let end = way.dropFirst().first { light($0) > 0.8 * full || light($0) <= light($0 - step) }
+    guard let end, light(end) - light(end - step) < 0.6 * full else { return nil }
+    return isFaded(blank, from: end) ? end : nil
+  }
+
+  /// A fade goes at least two thirds of the way to black or white. A pan across the sky or a dark wall does not.
+  private func isFaded(_ blank: ClosedRange<Int>, from lit: Int) -> Bool {
+    measures[blank].contains { own in
+      let remaining = min(own.brightness - 16, 235 - own.brightness)
+      return remaining <= 0.5 * abs(measures[lit].brightness - own.brightness)
+    }
   }
 }

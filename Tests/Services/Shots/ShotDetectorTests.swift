@@ -16,6 +16,16 @@ private func scene(_ number: Int, left: Int = 0, tile: Int = 6) -> Thumbnail {
   return luma + Thumbnail(repeating: 128, count: 64 * 18)
 }
 
+/// A pan that covers `speed` of the 64 columns in each frame.
+private func pan(_ number: Int, speed: Int, count: Int = 10) -> [Thumbnail] {
+  (0..<count).map { scene(number, left: $0 * speed) }
+}
+
+/// The same with a plain wall from column `edge` on.
+private func walled(_ thumbnail: Thumbnail, from edge: Int, luma: UInt8) -> Thumbnail {
+  thumbnail.indices.map { $0 < 64 * 36 && $0 % 64 >= edge ? luma : thumbnail[$0] }
+}
+
 private func blank(_ luma: UInt8) -> Thumbnail {
   Thumbnail(repeating: luma, count: 64 * 36) + Thumbnail(repeating: 128, count: 64 * 18)
 }
@@ -91,6 +101,46 @@ private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(fr
   func aShakeOrAWhipPanIsNoCut(lefts: [Int]) {
     let frames = lefts.map { scene(1, left: $0) }
     #expect(detect(held(frames[0]), frames, held(frames[frames.count - 1])).transitions.isEmpty)
+  }
+
+  @Test(arguments: [24, 33, 42]) func aVeryFastPanIsNoCut(speed: Int) {
+    // Animation holds each drawing, so that every step of the pan stands out from the frames around it.
+    let frames = pan(1, speed: speed, count: 6).flatMap { held($0, 3) }
+    #expect(detect(held(one), frames, held(frames[frames.count - 1])).transitions.isEmpty)
+  }
+
+  @Test(arguments: [24, 33, 42]) func aCutInsideAFastPanIsFound(speed: Int) {
+    #expect(detect(pan(1, speed: speed), pan(2, speed: speed)).transitions == cuts(10))
+    #expect(detect(pan(1, speed: speed), held(two)).transitions == cuts(10))
+  }
+
+  @Test func aPlainWallInBothShotsHidesNoCut() {
+    let right = pan(1, speed: 6).map { walled($0, from: 36, luma: 110) }
+    let left = pan(2, speed: 6).map { walled($0, from: 36, luma: 110) }.map {
+      Thumbnail($0.prefix(64 * 36).reversed()) + $0.dropFirst(64 * 36)
+    }
+    #expect(detect(right, left).transitions == cuts(10))
+  }
+
+  @Test func aPanAcrossAPlainWallIsNoFade() {
+    func pale(left: Int) -> Thumbnail { scene(1, left: left).enumerated().map { $0 < 64 * 36 ? $1 + 40 : $1 } }
+    let frames = (0..<20).map { walled(pale(left: 4 * $0), from: 64 - 4 * $0, luma: 201) }
+    #expect(detect(held(frames[0]), frames, frames.reversed(), held(frames[0])).transitions.isEmpty)
+  }
+
+  @Test func aCutAtTheStartOfAFadeIsFound() {
+    let dim = blends(blank(16), one, 39).prefix(6)
+    #expect(detect(held(blank(16)), Array(dim), held(two)).transitions == cuts(18))
+  }
+
+  @Test func aPanWithMotionBlurIsNoDissolve() {
+    // A wide gradient, whose fine grain is blurred away while the camera moves.
+    func slope(left: Int, grain: Int) -> Thumbnail {
+      let luma = (0..<64 * 36).map { UInt8(40 + abs($0 % 64 + left - 60) * 2 + $0 % 2 * grain) }
+      return luma + Thumbnail(repeating: 128, count: 64 * 18)
+    }
+    let frames = (1..<14).map { slope(left: 4 * $0, grain: 3) }
+    #expect(detect(held(slope(left: 0, grain: 5)), frames, held(slope(left: 56, grain: 5))).transitions.isEmpty)
   }
 
   @Test(arguments: [0.1, 1, 24, 120, 0, -1, .nan, .infinity]) func nothingTraps(framesPerSecond: Double) {
