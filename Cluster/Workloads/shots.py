@@ -249,7 +249,11 @@ class MotionReference(Reference):
         return frames, None
 
 
-SETS = {"standard": (Reference, STRETCHES), "tuning": (MotionReference, TUNING), "held-out": (MotionReference, HELD_OUT)}
+SETS = {
+    "standard": (Reference, STRETCHES),
+    "tuning": (MotionReference, TUNING),
+    "held-out": (MotionReference, HELD_OUT),
+}
 
 
 def encoded(path, name, seed, seconds):
