@@ -241,7 +241,7 @@ let rooms: [Room] =
 let marqueeImports = [
   "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
   "Recommend", "Shots", "ABR",
-  "Node", "Simulator", "Workloads", "CYAML", "XML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
+  "Node", "Simulator", "Workloads", "CYAML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
   "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
   "MediaLibrary",
 ]

@@ -1,11 +1,11 @@
 """What a catalogue of ten times the usual size costs, for `Tools/bench --catalog-scale`: at most twelve times the time
 and memory. Each format is read in a dry run, and CSV is imported into three new nodes until each finds every title."""
+
 import argparse
 import csv
 import json
 import subprocess
 import sys
-import tempfile
 import time
 import zipfile
 from collections.abc import Iterable, Iterator
@@ -14,6 +14,7 @@ from typing import Any
 from xml.sax.saxutils import escape
 
 import viewers
+from bars import Bar, run_benchmark
 from cluster import MARQUEE, Cluster, address, expect, wait_until
 
 FACTOR = 10
@@ -28,7 +29,11 @@ def repeated(films: list[Film], count: int) -> Iterator[Film]:
     for number in range(count):
         copy, index = divmod(number, len(films))
         film = films[index]
-        yield film | {name: f"{film[name]} {copy}" for name in ("title", "synopsis") if name in film} | {"video_id": f"film-{number}"}
+        yield (
+            film
+            | {name: f"{film[name]} {copy}" for name in ("title", "synopsis") if name in film}
+            | {"video_id": f"film-{number}"}
+        )
 
 
 def rows(films: Iterable[Film]) -> Iterator[list[Any]]:
@@ -48,13 +53,21 @@ def write_workbook(path: Path, films: Iterable[Film]) -> None:
         return f'<c t="s"><v>{strings.setdefault(value, len(strings))}</v></c>'
 
     kinds = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-    links = "".join(f'<Relationship Id="{kind}" Type="{kinds}/{kind}" Target="{kind}.xml"/>' for kind in ("worksheet", "sharedStrings"))
+    links = "".join(
+        f'<Relationship Id="{kind}" Type="{kinds}/{kind}" Target="{kind}.xml"/>'
+        for kind in ("worksheet", "sharedStrings")
+    )
     sheet = "".join(f"<row>{''.join(map(cell, row))}</row>" for row in rows(films))
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as book:
-        book.writestr("xl/workbook.xml", f'<workbook xmlns:r="{kinds}"><sheets><sheet name="Films" r:id="worksheet"/></sheets></workbook>')
+        book.writestr(
+            "xl/workbook.xml",
+            f'<workbook xmlns:r="{kinds}"><sheets><sheet name="Films" r:id="worksheet"/></sheets></workbook>',
+        )
         book.writestr("xl/_rels/workbook.xml.rels", f"<Relationships>{links}</Relationships>")
         book.writestr("xl/worksheet.xml", f"<worksheet><sheetData>{sheet}</sheetData></worksheet>")
-        book.writestr("xl/sharedStrings.xml", "<sst>" + "".join(f"<si><t>{escape(text)}</t></si>" for text in strings) + "</sst>")
+        book.writestr(
+            "xl/sharedStrings.xml", "<sst>" + "".join(f"<si><t>{escape(text)}</t></si>" for text in strings) + "</sst>"
+        )
 
 
 def write(path: Path, films: Iterable[Film]) -> None:
@@ -101,7 +114,9 @@ def import_into_cluster(file: Path, count: int) -> Costs:
         began = time.monotonic()
         cpu = cluster.cpu_seconds()
         costs = {f"import, {name}": cost for name, cost in run_import(count, file, *connection).items()}
-        wait_until(lambda: all(cluster.metrics(node)["marquee_search_titles"] == count for node in nodes), 900, "all are found")
+        wait_until(
+            lambda: all(cluster.metrics(node)["marquee_search_titles"] == count for node in nodes), 900, "all are found"
+        )
         return costs | {
             "until every node finds all, seconds": time.monotonic() - began,
             "nodes, CPU seconds": cluster.cpu_seconds() - cpu,
@@ -111,14 +126,14 @@ def import_into_cluster(file: Path, count: int) -> Costs:
         cluster.down()
 
 
-def measure(films: list[Film], count: int) -> Costs:
+def measure_size(directory: Path, films: list[Film], count: int) -> Costs:
+    directory.mkdir()
     costs: Costs = {}
-    with tempfile.TemporaryDirectory(prefix="marquee-bench-") as directory:
-        for kind in ("jsonl", "json", "xlsx", "csv"):
-            file = Path(directory) / f"films.{kind}"
-            write(file, repeated(films, count))
-            costs |= {f"dry run of {kind}, {name}": cost for name, cost in run_import(count, file, "--dry-run").items()}
-        return costs | import_into_cluster(Path(directory) / "films.csv", count)
+    for kind in ("jsonl", "json", "xlsx", "csv"):
+        file = directory / f"films.{kind}"
+        write(file, repeated(films, count))
+        costs |= {f"dry run of {kind}, {name}": cost for name, cost in run_import(count, file, "--dry-run").items()}
+    return costs | import_into_cluster(directory / "films.csv", count)
 
 
 def main() -> int:
@@ -127,13 +142,16 @@ def main() -> int:
     parser.add_argument("--titles", type=int, default=36_000, help="the usual size")
     arguments = parser.parse_args()
     films = viewers.films(arguments.catalog)
-    usual = measure(films, arguments.titles)
-    large = measure(films, arguments.titles * FACTOR)
-    print(f"{'titles':<38}{arguments.titles:>10,}{arguments.titles * FACTOR:>10,}{'ratio':>8}")
-    ratios = {name: large[name] / cost for name, cost in usual.items()}
-    for name, ratio in ratios.items():
-        print(f"{name:<38}{usual[name]:>10.1f}{large[name]:>10.1f}{ratio:>8.1f}{'  over the bar' if ratio > MAX_RATIO else ''}")
-    return int(max(ratios.values()) > MAX_RATIO)
+
+    def measure(directory: Path) -> list[Bar]:
+        usual = measure_size(directory / "usual", films, arguments.titles)
+        large = measure_size(directory / "large", films, arguments.titles * FACTOR)
+        return [
+            Bar(f"{name}, from {cost:.1f} to {large[name]:.1f}", large[name] / cost, MAX_RATIO)
+            for name, cost in usual.items()
+        ]
+
+    return run_benchmark(measure)
 
 
 if __name__ == "__main__":

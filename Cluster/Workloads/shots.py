@@ -5,8 +5,8 @@ traps. A cut counts within one frame, a gradual transition within its span and t
 is counts against both F1s, whatever it is called. CPU includes the decoding.
 
 Two harder sets have short shots, most of them with a fast camera (camera_moves.py), some dark or with repeated frames.
-They share no footage. The detector's thresholds were tuned on seeds 1 to 12 of the sets `standard` and `tuning`: judge
-it by other seeds, and by the set `held-out`.
+They share no footage. The detector's thresholds were tuned on seeds 1 to 12 of the sets `standard` and `tuning`, and on
+`standard`'s 209: judge it by other seeds, and by the set `held-out`.
 """
 import argparse
 import functools

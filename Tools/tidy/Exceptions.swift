@@ -5,6 +5,7 @@ let calledByTheLanguage: Set<String> = [
   "asUnownedSerialExecutor", "asUnownedTaskExecutor", "enqueue", "unownedExecutor",  // of executors and actors
   "Tidy",  // `@main`
   "callAsFunction",
+  "appendLiteral", "appendInterpolation",  // of string interpolation
 ]
 
 /// Folders that are being rewritten now: their dead arrows, unused declarations and docstrings that say "Of ..." are

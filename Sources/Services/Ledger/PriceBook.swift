@@ -21,8 +21,6 @@ public struct Seller: StoredObject, Sendable {
 public struct Tax: StoredObject, Sendable {
   public var name = ""
   public var rate = TaxRate()
-  /// Hundredths of a percent, rounded down.
-  public var basisPoints: Int64 { rate.millionths / 100 }
   /// Whether prices have it in them.
   public var isIncluded = true
 

@@ -37,8 +37,8 @@ extension LibraryFile {
   /// The containers that the encoder reads.
   private static let videoEndings = wordSet(
     """
-    mkv mk3d webm mp4 m4v mov qt f4v 3gp 3g2 avi divx xvid ts m2ts mts m2t tp mpg mpeg mpe m2v wmv asf dvr-ms flv ogv ogm
-    mxf dv nut ivf y4m
+    mkv mk3d webm mp4 m4v mov qt f4v 3gp 3g2 avi divx xvid ts m2ts mts m2t tp mpg mpeg mpe m2v wmv asf dvr-ms flv ogv
+    ogm mxf dv nut ivf y4m
     """)
   private static let otherVideoEndings = wordSet("rm rmvb wtv amv bivx fli nsv nuv pva rec svq3 ty viv vp3 001")
   private static let discEndings = wordSet("iso img nrg bin ifo vob")

@@ -36,7 +36,7 @@ struct SubtitleName {
       field.filter { !Self.flags.contains($0) && (Int($0) == nil || $0 == "419") }
     }.filter { !$0.isEmpty }
     let found = names.compactMap(Self.language)
-    // Many three-letter codes are also words, so a common language wins. A description comes last: "English commentary".
+    // Many three-letter codes are also words, so a common language wins. "English commentary" comes last.
     let common: String? = found.last { $0.prefix { $0 != "-" }.count == 2 }
     let described: String? = all.filter { $0.count > 3 }.compactMap { ISOCodes.languages[$0] }.first { $0.count == 2 }
     let named = common ?? found.last ?? described

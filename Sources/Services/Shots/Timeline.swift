@@ -66,7 +66,7 @@ struct Timeline: Sendable {
     let around = (max(1, frame - reach)...min(measures.count - 1, frame + reach))
       .filter { $0 != frame && !isChangeOfLight($0) }.map { measures[$0] }
     // The search fits some frames of a pan less well, so only a clear change is compared with what it leaves.
-    let changes = around.map { own.unexplained > 0.33 ? $0.unexplained : $0.unlikeness }
+    let changes = around.map { own.unexplained > 0.36 ? $0.unexplained : $0.unlikeness }
     // The second largest, for the largest may be another cut.
     let usual = changes.sorted(by: >).dropFirst().first ?? 0
     if own.unexplained > Self.cutUnlikeness, own.unexplained > 1.5 * usual + 0.08 { return true }

@@ -108,8 +108,8 @@ private struct Reading {
 
   @Test func episodesAreReadLikeColumns() throws {
     let reading = try Reading(
-      #"{"id":"s","title":"S","type":"series","episodes":[{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#
-    )
+      #"{"id":"s","title":"S","type":"series","episodes":["#
+        + #"{"Season":"1","episode":2.0,"id":3,"title":4,"plot":"","x":1}]}"#)
     #expect(
       reading.titles.first?["episodes"]?.text
         == #"[{"season_number":1,"episode_number":2,"episode_id":"3","title":"4"}]"#)
