@@ -46,7 +46,8 @@ cluster_secret_file: ../cluster-secret
 trust_whoever_reaches_the_internode_port: false
 
 # A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If
-# empty, Debian's geoip-database is used if it is installed.
+# empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December
+# 2019.
 country_database: ""
 
 # If true, the node probes the store and the API once a second. See `marquee canary`.
@@ -159,7 +160,7 @@ logging:
 
 # Memory budgets, in MiB.
 memory:
-  # The size of a memtable. There are at most two.
+  # The size of a memtable. There are at most two. A value above 1024 counts as 1024.
   write_buffer_mib: 4
   # The cache of SSTable blocks.
   block_cache_mib: 32
@@ -269,7 +270,8 @@ media:
   s3_url: ""
   # The bucket's region.
   s3_region: us-east-1
-  # A file with one line: ACCESS_KEY:SECRET_KEY.
+  # A file with the line ACCESS_KEY:SECRET_KEY, or an AWS credentials file, which may have a session
+  # token. Reloaded on change.
   s3_credentials_file: ""
 
 # Widevine, PlayReady and FairPlay instead of ClearKey. Must be the same on every node.
@@ -278,6 +280,11 @@ drm:
   key_server_url: ""
   # A file with one line: the Authorization header for all these servers.
   credentials_file: ""
+  # For a key server behind Amazon API Gateway: the keys that sign its requests, in a file like
+  # media.s3_credentials_file.
+  aws_credentials_file: ""
+  # The region of that key server.
+  aws_region: us-east-1
   # The Widevine licence server. Every licence server must issue only the key named in the request's
   # X-Key-Id header.
   widevine_url: ""
@@ -290,8 +297,9 @@ drm:
 
 # Email to customers, such as password resets. Must be the same on every node.
 mail:
-  # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. If
-  # empty, no email is sent.
+  # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A
+  # path sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short
+  # host name. If empty, no email is sent.
   url: ""
   # The sender's email address.
   from: ""
@@ -299,6 +307,12 @@ mail:
   user: ""
   # A file with the SMTP user's password.
   password_file: ""
+  # With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on
+  # loopback. With required, which user and ca_file imply, TLS is always used and verified. With
+  # unverified, any certificate is accepted. With none, STARTTLS is not used.
+  tls: auto
+  # A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs.
+  ca_file: ""
   # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain
   # only the codes.
   site: ""
