@@ -5,6 +5,7 @@ import Base
 import Crypto
 import Media
 import MediaLibrary
+import Text
 import World
 
 /// One run. Loop-bound.
@@ -44,7 +45,8 @@ final class LibraryImport {
     }
     let client = arguments.has("--dry-run") ? nil : try APIClient(arguments)
     let library = Library(Files.absolute(folder), kind: kind, on: LocalDisk())
-    for message in library.notes + library.problems { Console.error("\(message.path): \(message.why)\n") }
+    for note in library.notes { printLine("note: \(note.path): \(note.why)") }
+    for problem in library.problems { printLine("\(problem.path): \(problem.why)") }
     if library.titles.isEmpty, library.problems.isEmpty {
       throw CommandFailure("there are no video files to import in \(folder)")
     }
@@ -214,6 +216,9 @@ final class LibraryImport {
   private func report(_ path: String, _ why: String) {
     problems.append(.object(["path": .string(path), "why": .string(why)]))
     status.finish()
-    Console.error("\(path): \(why)\n")
+    Self.printLine("\(path): \(why)")
   }
+
+  /// A line break in a file's name could pass for another message.
+  private static func printLine(_ text: String) { Console.error(text.escapingControlsAndLayout + "\n") }
 }

@@ -2,6 +2,7 @@
 
 import Base
 import MediaLibrary
+import Text
 
 extension Library {
   var preview: CommandResult {
@@ -26,7 +27,7 @@ extension Library {
     let json = JSON.object([
       "titles": .array(entries), "problems": .array(problems.map(\.json)), "notes": .array(notes.map(\.json)),
     ])
-    return CommandResult(json, lines: lines, status: problems.isEmpty ? 0 : 1)
+    return CommandResult(json, lines: lines.map(\.escapingControlsAndLayout), status: problems.isEmpty ? 0 : 1)
   }
 
   private static func heading(_ entry: JSON) -> String {

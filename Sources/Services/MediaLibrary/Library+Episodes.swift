@@ -61,6 +61,11 @@ extension Library {
     guard let series = home?.seriesName ?? name?.series, !series.words.isEmpty else {
       throw LibraryMessage(path: file.path, why: "its series has no name: put it in a folder named after the series")
     }
+    if let name, name.hasBothNumbers, folderSeason == nil, folder.show == nil, !name.series.words.isEmpty,
+      Set(name.series.words).isDisjoint(with: series.words)
+    {
+      reader.note(file.path, "read as an episode of \(series.title), which its folder names")
+    }
     // Both numbers in the name win, as in Kodi. Otherwise the NFO file does, as in Jellyfin.
     let isExplicit = name?.hasBothNumbers == true
     guard let number = (isExplicit ? nil : nfo?.episode) ?? name?.number else {
@@ -76,6 +81,7 @@ extension Library {
   /// - Parameter words: the series in the episode's name.
   private func home(in folder: LibraryFolder, ofSeries words: [String]) -> LibraryFolder? {
     if let show = folder.show { return show }
+    if folder.hasRemakes { return nil }
     let lineage = folder.lineage
     let candidates = lineage.filter { $0.season == nil && !$0.isDisc && !$0.seriesName.words.isEmpty }
     if let season = lineage.first(where: { $0.season != nil }) { return candidates.first { $0.depth < season.depth } }
@@ -83,8 +89,8 @@ extension Library {
     let words = words.isEmpty ? pack?.seriesName.words ?? [] : words
     let nearest = candidates.first { $0.pack == nil }
     if !words.isEmpty, let nearest, nearest.seriesName.words.starts(with: words) { return nearest }
-    if reader.kind == .shows, let top = candidates.first(where: { $0.depth == 1 }) { return top }
     if let pack, pack.seriesName.words.starts(with: words) { return pack }
+    if reader.kind == .shows, let top = candidates.first(where: { $0.depth == 1 }) { return top }
     return words.isEmpty ? nearest : nil
   }
 
@@ -136,7 +142,8 @@ extension Library {
     }
     let details = LibraryVideo.Episode(
       season: episode.season, number: episode.number,
-      title: episode.nfo?.title ?? episode.name?.title ?? "Episode \(episode.number)", synopsis: episode.nfo?.synopsis)
+      title: episode.nfo?.title ?? episode.name?.title ?? "Episode \(episode.number)", synopsis: episode.nfo?.synopsis,
+      ratings: episode.nfo?.ratings)
     titlesByID[id]?.videos.append(
       LibraryVideo(path: path, subtitles: subtitles.tracks(ofVideo: episode.file.stem), episode: details))
   }

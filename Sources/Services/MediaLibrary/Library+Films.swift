@@ -20,7 +20,13 @@ extension Library {
       let name = TitleName(file.stem)
       let isNamesake = name.words == folderName.words && (name.year == nil || name.year == folderName.year)
       let isGeneric = folder.depth > 0 && Self.genericNames.contains(file.stem.lowercased())
-      let ownsFolder = (isFilmFolder && (isAlone || isNamesake)) || (isAlone && isGeneric)
+      // As in `Alien Collection (1979-1997)/Aliens (1986).mkv`.
+      let isOtherFilm =
+        name.isYearCertain && name.year != folderName.year && name.words != folderName.words && !folder.has("movie.nfo")
+      let ownsFolder = (isFilmFolder && !isOtherFilm && (isAlone || isNamesake)) || (isAlone && isGeneric)
+      if !ownsFolder, folderName.isYearCertain, name.year == nil {
+        reader.note(file.path, "read as a film of its own; if it is its folder's film or an extra, rename it")
+      }
       return Film(file: file, name: ownsFolder ? folderName : name, ownsFolder: ownsFolder)
     }
     let isNFOUnclaimed = folder.has("movie.nfo") && !films.contains(where: \.ownsFolder)

@@ -14,11 +14,18 @@ extension LibraryFolder {
   /// Whether it is named only `Disc 1` or `Part 2`.
   var isDisc: Bool { PartMarker(film: name)?.base.isEmpty == true }
 
-  /// The series in the name of a download of one season or episode, such as `Show.S01.1080p`.
+  /// The series in the name of a download, such as `Show.S01.1080p`, `Show (01-24)` or `Show Complete Series`.
   func findPack() -> String? {
     guard !has("tvshow.nfo") else { return nil }
     if let episode = EpisodeName(name), episode.form == .standard { return episode.series.source }
-    return seasonName?.prefix
+    if let seasonName { return seasonName.prefix }
+    let tokens = NameTokens(name)
+    let end = tokens.indices.dropFirst().first { at in
+      let words = (at..<at + 3).map(tokens.text).drop { $0 == "the" }
+      let isRange = tokens.wholeNumber(at + 1) != nil && ["-", "~"].contains(tokens.gap(at + 1).singleLine)
+      return words.starts(with: ["complete", "series"]) || (tokens.word(at) == "01" && isRange)
+    }
+    return end.map(tokens.prefix)
   }
 
   /// The number of a folder that is a season of the folder above it.

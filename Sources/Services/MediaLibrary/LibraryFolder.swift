@@ -41,6 +41,8 @@ final class LibraryFolder {
   private(set) lazy var season = findSeason()
   private(set) lazy var hasSeasons = findSeasons()
   private(set) lazy var belongsToTitle = findBelongsToTitle()
+  /// Whether its episodes' names give their series different years.
+  private(set) lazy var hasRemakes = Set(videos.compactMap { $0.episode?.series.year }).count > 1
   private(set) lazy var paddedNumberCount = videos.count { $0.episode?.form == .padded }
 
   /// Itself, then the folders above it up to the library's.
@@ -83,6 +85,9 @@ final class LibraryFolder {
       reader.skip(file, because: "\(ignored.folder)/.ignore excludes it")
     } else if let why = file.refusal {
       reader.refuse(file.path, why)
+      guard file.ending == "nfo" else { return }
+      files[file.name.lowercased()] = file
+      nfos[file.name] = .failure(Self.skipped(until: file))
     } else if file.kind == .folder {
       folders.append(file)
     } else if file.isSubtitles {
@@ -99,7 +104,7 @@ final class LibraryFolder {
     let episode = EpisodeName(file.stem, series: seriesName)
     // In `S01E02 - Trailer` and `S01E02.The.Sample`, the word is the episode's title.
     let isTitled = episode?.hasBothNumbers == true && NameTokens(file.stem).isTitleOfEpisode
-    guard !file.isExtra || isTitled else {
+    guard !file.isExtra || isTitled || (filmName.isYearCertain && TitleName(file.stem).words == filmName.words) else {
       extras.append(file)
       return reader.skip(file, because: "its name marks it as an extra")
     }
@@ -114,15 +119,18 @@ final class LibraryFolder {
 
   func has(_ name: String) -> Bool { files[name] != nil }
 
-  /// The first of these NFO files that holds XML.
+  /// The first of these NFO files that holds XML, with the rating of the first that has one.
   /// - Throws: if one is broken. Its title is then left out, because without its rating children might be shown it.
   func nfo(_ stems: [String]) throws(LibraryMessage) -> NFO? {
-    for file in stems.compactMap({ files["\($0.lowercased()).nfo"] }) {
+    var first: NFO?
+    for file in stems.compactMap({ files["\($0.lowercased()).nfo"] }) where first?.ratings.main == nil {
       let result = nfos[file.name] ?? readNFO(file)
       nfos[file.name] = result
-      if let nfo = try result.get() { return nfo }
+      guard let nfo = try result.get() else { continue }
+      first = first ?? nfo
+      first?.ratings = nfo.ratings
     }
-    return nil
+    return first
   }
 
   private func readNFO(_ file: LibraryFile) -> Result<NFO?, LibraryMessage> {
@@ -132,8 +140,12 @@ final class LibraryFolder {
       return .success(nfo)
     } catch {
       reader.refuse(file.path, "\(error)")
-      return .failure(LibraryMessage(path: file.path, why: "skipped until \(file.name) is fixed"))
+      return .failure(Self.skipped(until: file))
     }
+  }
+
+  private static func skipped(until file: LibraryFile) -> LibraryMessage {
+    LibraryMessage(path: file.path, why: "skipped until \(file.name) is fixed or removed")
   }
 
   /// Paths by kind.

@@ -9,6 +9,7 @@ public struct LibraryVideo {
     public let number: Int
     public let title: String
     let synopsis: String?
+    let ratings: NFORatings?
   }
 
   public let path: String
@@ -71,6 +72,22 @@ public struct LibraryTitle {
     let old = (known?.members ?? []).filter { member in
       member.key != "episodes" && member.value != .array([]) && !(isUnrated && member.value.members?.isEmpty == true)
     }
-    return .object(union(old, members + ratings.members, by: \.key) + [JSON.Member("episodes", .array(episodes))])
+    let merged = JSON.object(union(old, members + ratings.members, by: \.key))
+    let raised = ratings(of: merged, raisedByEpisodesNotIn: known)
+    let kept = (merged.members ?? []).filter { member in !raised.contains { $0.key == member.key } }
+    return .object(kept + raised + [JSON.Member("episodes", .array(episodes))])
+  }
+
+  /// A new episode must not reach profiles that its own rating excludes. Empty if no rating changes.
+  private func ratings(of title: JSON, raisedByEpisodesNotIn known: JSON?) -> [JSON.Member] {
+    guard let knownEpisodes = known?["episodes"]?.array else { return [] }
+    let knownIDs = Set(knownEpisodes.compactMap { $0["episode_id"]?.string })
+    let before = NFORatings(title: title)
+    var raised = before
+    for video in videos where !knownIDs.contains(id(of: video)) {
+      if let own = video.episode?.ratings { _ = raised.raise(to: own) }
+    }
+    guard raised != before else { return [] }
+    return raised.members + (raised.byCountry.isEmpty ? [JSON.Member("ratings", .object([]))] : [])
   }
 }

@@ -7,6 +7,7 @@ struct NFO {
   static let maxBytes = 1 << 20
   /// As many genres or people as the catalogue takes.
   private static let maxNames = 100
+  private static let maxEpisodes = 32
 
   /// The name of the root element, such as `movie`.
   private(set) var root = ""
@@ -14,7 +15,7 @@ struct NFO {
   private(set) var synopsis: String?
   private(set) var season: Int?
   private(set) var episode: Int?
-  private(set) var ratings = NFORatings()
+  var ratings = NFORatings()
   /// What the user should know about how the file was read.
   private(set) var notes: [String] = []
   private var year: Int?
@@ -30,7 +31,7 @@ struct NFO {
     if !NFOText.roots.contains(element.name) {
       element = element.children.first { NFOText.roots.contains($0.name) } ?? element
     }
-    func lines(_ path: String) -> [String] { element.all(path).map(\.text.singleLine).filter { !$0.isEmpty } }
+    let lines = element.lines
     root = element.name
     title = lines("title").first
     year = ["year", "premiered", "releasedate"].flatMap(lines).compactMap(Self.year).first
@@ -39,13 +40,22 @@ struct NFO {
     genres = lines("genre").flatMap { $0.split(separator: " / ").map(String.init) }
     cast = lines("actor/name")
     synopsis = (element.all("plot") + element.all("outline")).map { Self.paragraphs($0.text) }.first { !$0.isEmpty }
-    ratings = NFORatings(custom: lines("customrating"), official: lines("mpaa") + lines("certification"))
+    ratings = Self.ratings(of: element)
+    // A video of several episodes has a root element for each.
+    for start in text.xml.ranges(of: "<episodedetails".utf8).dropFirst().prefix(Self.maxEpisodes) {
+      let episode = try XMLElement.root(of: Array(text.xml[start.lowerBound...]))
+      _ = ratings.raise(to: Self.ratings(of: Self.lowercased(episode)))
+    }
     if let encoding = text.guessedEncoding {
       notes.append("the encoding was guessed as \(encoding); if the text looks wrong, save the file as UTF-8")
     }
     notes += ratings.unknown.map {
       "the rating \"\($0)\" is not understood, so it counts as adults only; write an age such as 12+ in <customrating>"
     }
+  }
+
+  private static func ratings(of element: XMLElement) -> NFORatings {
+    NFORatings(custom: element.lines("customrating"), official: ["mpaa", "certification"].flatMap(element.lines))
   }
 
   private static func lowercased(_ element: XMLElement) -> XMLElement {
@@ -80,4 +90,8 @@ struct NFO {
   private static func list(_ names: [String]) -> JSON? {
     names.isEmpty ? nil : .array(names.prefix(maxNames).map(JSON.string))
   }
+}
+
+extension XMLElement {
+  fileprivate func lines(_ path: String) -> [String] { all(path).map(\.text.singleLine).filter { !$0.isEmpty } }
 }

@@ -17,22 +17,31 @@ struct NFORatings: Equatable {
 
   init() {}
 
+  /// Those of a title in the catalogue.
+  init(title: JSON) {
+    main = title["maturity_rating"]?.string
+    for member in title["ratings"]?.members ?? [] { byCountry[member.key] = member.value.string }
+  }
+
   /// - Parameter custom: `<customrating>`, which replaces all others, as in Jellyfin's parental control.
   init(custom: [String], official: [String]) {
     let own = custom.flatMap(Rating.list)
     isCustom = !own.isEmpty
     let ratings = isCustom ? own : official.flatMap(Rating.list)
-    for (country, spellings) in Dictionary(grouping: ratings, by: \.country) {
+    for (_, spellings) in orderedGroups(ratings, by: { $0.country ?? "" }) {
+      let country = spellings[0].country
       // One country's ratings are spellings of the same: `SE:11 / SE:Från 11 år`.
       let isUnderstood = country != nil && spellings.contains { $0.level != nil }
       let counted = spellings.filter { !isUnderstood || $0.level != nil }
       unknown += counted.filter { $0.level == nil }.map(\.source)
       let strictest = counted.max { ($0.level ?? .adult) < ($1.level ?? .adult) }?.stored
-      if country == ratings.first?.country { main = strictest }
+      // A rating without a country applies everywhere.
+      let isMain = country == nil || country == ratings.first?.country
+      if isMain, main == nil || Maturity(rating: strictest) > Maturity(rating: main) { main = strictest }
       if let country { byCountry[country] = strictest }
     }
     unknown = Set(unknown).sorted()
-    byCountry = byCountry.filter { Maturity(rating: $0.value) != Maturity(rating: main) }
+    dropRedundant()
   }
 
   /// Takes an episode's ratings where they are stricter, because the catalogue rates only the series.
@@ -43,11 +52,16 @@ struct NFORatings: Equatable {
     for country in Set(byCountry.keys).union(episode.byCountry.keys) {
       let other = episode.byCountry[country] ?? rating
       let current = byCountry[country] ?? main
-      byCountry[country] = Maturity(rating: other) > Maturity(rating: current) ? other : current
+      let isStricter = Maturity(rating: other, country: country) > Maturity(rating: current, country: country)
+      byCountry[country] = isStricter ? other : current
     }
     if Maturity(rating: rating) > Maturity(rating: main) { main = rating }
-    byCountry = byCountry.filter { Maturity(rating: $0.value) != Maturity(rating: main) }
+    dropRedundant()
     return self != before
+  }
+
+  private mutating func dropRedundant() {
+    byCountry = byCountry.filter { Maturity(rating: $0.value, country: $0.key) != Maturity(rating: main) }
   }
 
   var members: [JSON.Member] {
@@ -85,7 +99,11 @@ struct NFORatings: Equatable {
         rest.dropFirst(2).first == "-" && !["TV", "PG", "NC", "MA", "NR", "AO"].contains(rest.prefix(2).uppercased())
       let end = rest.firstIndex(of: ":") ?? (isPrefixed ? rest.firstIndex(of: "-") : nil)
       country = end.flatMap { ISOCodes.countries[rest[..<$0].singleLine.lowercased()] }
-      if let end, country != nil || rest[end] == ":" { rest = rest[end...].dropFirst() }
+      if let end, country == nil, rest[end...] == ":" {
+        rest = rest[..<end]
+      } else if let end, country != nil || rest[end] == ":" {
+        rest = rest[end...].dropFirst()
+      }
       name = rest.split(separator: " ").drop { $0.lowercased() == "rated" }.joined(separator: " ")
       // Kodi's scrapers write only the prefix when they find no rating.
       guard !name.isEmpty else { return nil }

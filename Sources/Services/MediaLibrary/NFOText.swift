@@ -35,7 +35,8 @@ struct NFOText {
     // Without the zero bytes of UTF-16, markup reads the same in every encoding.
     let ascii = bytes.filter { (0x09..<0x7F).contains($0) }.drop { $0 <= 0x20 }
     let isXML = ascii.starts(with: "<?xml".utf8)
-    guard isXML || Self.rootStart(ascii) != nil || Self.startsWithElement(ascii) else { return nil }
+    // An empty file is what a crash leaves of one, so it is passed on and found to be broken.
+    guard ascii.isEmpty || isXML || Self.rootStart(ascii) != nil || Self.startsWithElement(ascii) else { return nil }
     let decoded = try Self.decode(bytes, declared: isXML ? Self.declaredEncoding(ascii) : nil)
     guessedEncoding = decoded.isGuessed ? decoded.encoding : nil
     var rest = Array(decoded.text.utf8)[...]
@@ -53,7 +54,9 @@ struct NFOText {
   }
 
   private static func startsWithElement(_ bytes: ArraySlice<UInt8>) -> Bool {
-    bytes.first == UInt8(ascii: "<") && !name(bytes.dropFirst()).isEmpty && bytes.contains("</".utf8)
+    let isCutOff = !bytes.contains(UInt8(ascii: ">"))
+    return bytes.first == UInt8(ascii: "<") && !name(bytes.dropFirst()).isEmpty
+      && (isCutOff || bytes.contains("</".utf8))
   }
 
   /// The leading ASCII letters and digits; longer names are cut off.

@@ -124,6 +124,42 @@ private struct Tree: LibraryDisk {
     #expect(library.summary == [] && library.problems.count == 3)
   }
 
+  @Test(arguments: ["", "\0\0\0", "<mov"])
+  func anEmptyOrCutOffNFOIsBroken(text: String) { #expect(read("A (2001).mkv", "A (2001).nfo=\(text)").summary == []) }
+
+  @Test func noRatingIsLost() {
+    let episodes = ["TV-Y", "TV-MA"].map { "<episodedetails><mpaa>\($0)</mpaa></episodedetails>" }
+    let library = read(
+      "A (1990)/A (1990).mkv", "A (1990)/A (1990).nfo=<movie/>", "A (1990)/movie.nfo=<movie><mpaa>R</mpaa></movie>",
+      "B.mkv", "B.nfo=<movie><mpaa>FR:U / R</mpaa></movie>", "C.mkv", "C.nfo=<movie><mpaa>Rated R:</mpaa></movie>",
+      "D S01E01-E02.mkv", "D S01E01-E02.nfo=\(episodes.joined(separator: "\n"))")
+    #expect(library.summary == ["A 1990 R", "B R", "C R", "D TV-MA 1x1"])
+  }
+
+  @Test func aNewEpisodeRaisesTheRatingInTheCatalogue() throws {
+    let nfo = "A/tvshow.nfo=<tvshow><mpaa>TV-Y</mpaa></tvshow>"
+    let known = try #require(read(nfo, "A/S01E01.mkv").titles.first).merged(with: nil, replaces: false)
+    let library = read(
+      nfo, "A/S01E01.mkv", "A/S01E02.mkv", "A/S01E02.nfo=<episodedetails><mpaa>TV-MA</mpaa></episodedetails>")
+    let series = try #require(library.titles.first)
+    let raised = series.merged(with: known, replaces: false)
+    #expect(raised["maturity_rating"] == "TV-MA")
+    // What an editor decides afterwards stays.
+    let others = (raised.members ?? []).filter { $0.key != "maturity_rating" }
+    let edited = JSON.object(others + [JSON.Member("maturity_rating", "TV-14")])
+    #expect(series.merged(with: edited, replaces: false)["maturity_rating"] == "TV-14")
+  }
+
+  @Test func aFolderDoesNotOverrideAClearName() {
+    let shows = read(
+      "Comedy/A Season 2/A S02E05.mkv", "Comedy/B Season 1/B S01E03.mkv", "[G] C - 01 ~ 24 [1080p]/[G] C - 03.mkv",
+      "D The Complete Series/Season 1/S01E01.mkv", "E/E (1963) S01E01.mkv", "E/E (2005) S01E02.mkv", kind: .shows)
+    #expect(shows.summary == ["A 2x5", "B 1x3", "C 1x3", "D 1x1", "E 1963 1x1", "E 2005 1x2"])
+    let films = read("Tides Collection (1979-1997)/Ebb (1986).mkv", "The Big Short (2015)/The-Big-Short.mkv")
+    #expect(films.summary == ["Ebb 1986", "The Big Short 2015"])
+    #expect(read("Heat.1995.1080p/grp-heat.mkv", "Heat.1995.1080p/GRP.mp4").notes.count == 2)
+  }
+
   @Test func subtitlesFindTheirVideo() {
     let library = read(
       "B.mp4", "B.II.mp4", "B.II.en.srt", "b-Danish.srt", "B 2.srt", "C (2001)/c.mkv", "C (2001)/Subs/2_French.srt",
