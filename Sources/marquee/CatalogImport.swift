@@ -47,6 +47,9 @@ final class CatalogImport {
     } catch let failure as RecordFailure {
       let done = client == nil || importedCount == 0 ? "Nothing was" : "\(importedCount) titles before that were"
       throw CommandFailure("\(place(failure.line)): \(failure.message) \(done) imported.")
+    } catch let error where client != nil && importedCount > 0 {
+      Console.error("at least \(importedCount) titles were imported; it is safe to run the import again\n")
+      throw error
     }
   }
 

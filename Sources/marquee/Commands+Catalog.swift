@@ -173,6 +173,11 @@ extension Command {
     do {
       known = try title(.get, arguments).members ?? []
     } catch let failure as CommandFailure where failure.problem == "no-title" && arguments.text("--title") != nil {}
+    if let rating = arguments.text("--rating"), !rating.isEmpty,
+      let warning = CatalogReader.warning(aboutRating: rating)
+    {
+      Console.error("warning: \(warning)\n")
+    }
     let names = Set(changes.map(\.key))
     _ = try title(.put, arguments, .object(known.filter { !names.contains($0.key) } + changes))
     return changed(arguments, outcome: known.isEmpty ? "added" : "changed")

@@ -13,12 +13,16 @@ struct CSVRecords {
   func read(_ each: (Record) throws -> Void) throws -> String {
     guard let found = try findHeader() else { return "an empty file" }
     var table = found.table
-    let parser = CSVParser(separator: Self.separators[found.separator].byte)
+    let separator = Self.separators[found.separator].byte
+    let parser = CSVParser(separator: separator)
     var firstWidth: Int?
     while let line = try stream.nextLine(maxBytes: Limits.rowBytes) {
       guard let row = try parser.take(line), var record = table.record(row) else { continue }
       if record.problem == nil {
         firstWidth = firstWidth ?? row.cells.count
+        if separator == 0x09, row.cells.contains(where: Self.spansRows) {
+          warnings.add("A quoted cell has line breaks and tabs. Is it a stray quote that joins rows?", line: row.line)
+        }
         // Some programs end every row but the header with a separator.
         let width = table.header.cells.count
         if row.usedWidth > width || row.cells.count > max(width, firstWidth ?? 0) {
@@ -34,6 +38,10 @@ struct CSVRecords {
     }
     try parser.finish()
     return "a table separated by \(Self.separators[found.separator].name), with its header on line \(table.header.line)"
+  }
+
+  private static func spansRows(_ cell: RecordCell) -> Bool {
+    cell.text.map { $0.utf8.contains(0x0A) && $0.utf8.contains(0x09) } ?? false
   }
 
   /// Parses the first lines under every separator at once. Nil if the file is blank.

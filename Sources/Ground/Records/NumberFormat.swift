@@ -24,7 +24,7 @@ enum NumberFormat: Equatable {
       self = .time
     } else if letters.contains("%") {
       self = .percent
-    } else if code.count > 1, code.allSatisfy({ $0 == "0" }) {
+    } else if (2...64).contains(code.utf8.count), code.allSatisfy({ $0 == "0" }) {
       self = .padded(digits: code.count)
     } else {
       self = .plain

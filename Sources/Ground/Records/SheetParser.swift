@@ -59,11 +59,12 @@ struct SheetParser {
     case "inlineStr": return text(inline.isEmpty ? value : inline)
     case "str", "d": return text(value)
     case _ where value.isEmpty:
-      return hasFormula ? .unreadable("a formula without a result; open the workbook and save it again") : .empty
+      return hasFormula ? .unreadable("a formula without a saved result") : .empty
     case "s":
       guard let index = Int(value), workbook.strings.indices.contains(index) else {
         throw ZipArchive.damaged("a text of row \(row.line) is missing")
       }
+      try workbook.archive.charge(workbook.strings[index].utf8.count)
       return text(workbook.strings[index])
     case "b": return .value(.bool(value == "1"))
     case "e": return SpreadsheetText.error(value)

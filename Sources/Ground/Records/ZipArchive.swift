@@ -26,6 +26,16 @@ import CZip
     RecordFailure("The workbook is damaged or incomplete: \(detail). Save it again, or save it as CSV.")
   }
 
+  private static let tooLarge = RecordFailure(
+    "The workbook unpacks to more than the limit of \(maxRatio) times its size, or \(Limits.text(maxBudget))."
+      + " Save it as CSV.")
+
+  /// For bytes that are stored once and used again, as a workbook's shared strings are.
+  func charge(_ bytes: Int) throws(RecordFailure) {
+    budget -= bytes
+    guard budget >= 0 else { throw Self.tooLarge }
+  }
+
   /// Unpacked, in bytes; nil if there is no such part.
   func size(of part: String) -> Int? {
     var status = unsafe zip_stat_t()
@@ -36,11 +46,7 @@ import CZip
   /// - Parameter each: takes the next bytes, none at the end, and returns whether to go on.
   func read(_ part: String, each: (ArraySlice<UInt8>) throws -> Bool) throws {
     guard var left = size(of: part) else { throw Self.damaged("\(part.shortened) is missing") }
-    guard left <= budget else {
-      throw RecordFailure(
-        "The workbook unpacks to more than the limit of \(Self.maxRatio) times its size, or"
-          + " \(Limits.text(Self.maxBudget)). Save it as CSV.")
-    }
+    guard left <= budget else { throw Self.tooLarge }
     guard let file = unsafe zip_fopen(archive, part, ZIP_FL_NOCASE) else {
       throw Self.damaged(unsafe String(cString: zip_strerror(archive)))
     }

@@ -71,11 +71,7 @@ public final class CatalogReader {
         warnings.add(
           "An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
       }
-      for rating in Self.unknownRatings(of: title) {
-        warnings.add(
-          "The rating \"\(rating.shortened)\" is not understood, so only adult profiles see the title. Write an age,"
-            + " such as 12+.", line: record.line)
-      }
+      for warning in Self.ratingWarnings(of: title) { warnings.add(warning, line: record.line) }
       return Entry(line: record.line, utf8: utf8)
     } catch {
       refuse(line: record.line, error.message, example: error.example)
@@ -83,10 +79,21 @@ public final class CatalogReader {
     }
   }
 
-  private static func unknownRatings(of title: Title) -> [String] {
-    var unknown = title.ratings.filter { Maturity(understanding: $0.value, country: $0.key) == nil }.map(\.value)
-    if let rating = title.rating, Maturity(understanding: rating, country: nil) == nil { unknown.append(rating) }
-    return Set(unknown).sorted()
+  /// Nil for a rating that is understood.
+  public static func warning(aboutRating rating: String, country: String? = nil) -> String? {
+    guard Maturity(understanding: rating, country: country) == nil else { return nil }
+    return "The rating \"\(rating.shortened)\" is not understood, so only adult profiles see the title. Write an age,"
+      + " such as 12+."
+  }
+
+  private static func ratingWarnings(of title: Title) -> [String] {
+    var warnings = title.ratings.compactMap { warning(aboutRating: $0.value, country: $0.key) }
+    if let rating = title.rating {
+      warnings += warning(aboutRating: rating).map { [$0] } ?? []
+    } else if title.ratings.contains(where: { Maturity(rating: $0.value, country: $0.key) == .adult }) {
+      warnings.append("The title is for adults in some countries. Without maturity_rating, teenagers elsewhere see it.")
+    }
+    return Set(warnings).sorted()
   }
 
   private static func checked(_ json: JSON) throws(Refusal) -> Title {

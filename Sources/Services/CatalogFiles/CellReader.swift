@@ -44,7 +44,7 @@ struct CellReader {
 
   /// - Returns: nil for an empty cell.
   func value() throws(Mismatch) -> JSON? {
-    if case .unreadable = cell { throw Mismatch(message: "The cell has no usable value.") }
+    if case .unreadable(let what) = cell { throw Mismatch(message: "The cell has \(what).") }
     guard cell.shown != nil else { return nil }
     switch target.field {
     case .id: return .string(try identifier())
@@ -63,7 +63,7 @@ struct CellReader {
     case .milliseconds: return try duration(unit: 1)
     case .seconds: return try duration(unit: 1000)
     case .minutes: return try duration(unit: 60_000)
-    case .popularity: return try wholeNumber("Expected a whole number from 0 to 1000.")
+    case .popularity: return try wholeNumber(number?.rounded(), "Expected a number from 0 to 1000.")
     case .liveFrom: return try time()
     case .genres, .cast: return try list()
     default: return target.path.isEmpty ? try structure() : .string(try text().withoutPadding)
@@ -114,7 +114,8 @@ struct CellReader {
     let text = Self.oneLine(try text())
     let score = json?.number ?? TypedNumber.value(text.prefix { $0 != "/" && $0 != "%" }.withoutPadding)
     guard target.isVague, let score else { return text }
-    guard (11...21).contains(score), score == score.rounded(), !text.contains("%") else {
+    // France writes "under 16" as -16.
+    guard (11...21).contains(abs(score)) || score == -10, score == score.rounded(), !text.contains("%") else {
       throw Mismatch(message: "The value may be a score. If it is an age, map the column to maturity_rating.")
     }
     return text
@@ -128,7 +129,7 @@ struct CellReader {
     return .string(found.key)
   }
 
-  private func wholeNumber(_ expectation: String) throws(Mismatch) -> JSON {
+  private func wholeNumber(_ number: Double?, _ expectation: String) throws(Mismatch) -> JSON {
     guard let whole = number.flatMap({ Int64(exactly: $0) }) else { throw Mismatch(message: expectation) }
     return .integer(whole)
   }
@@ -144,7 +145,8 @@ struct CellReader {
     if number == 0 { return nil }
     let runs = TypedNumber.narrowed(word?.shortened ?? "").split { !$0.isNumber }
     if number == nil, let year = runs.first(where: { $0.count == 4 }).flatMap({ Int64($0) }) { return .integer(year) }
-    return try wholeNumber("Expected a year of four digits.")
+    if let number, (18_000_101...22_001_231).contains(number) { return .integer(Int64(number) / 10_000) }
+    return try wholeNumber(number, "Expected a year of four digits.")
   }
 
   private func duration(unit: Double) throws(Mismatch) -> JSON? {
@@ -169,15 +171,19 @@ struct CellReader {
   private func time() throws(Mismatch) -> JSON {
     if case .date(let milliseconds) = cell { return .integer(milliseconds) }
     let expectation = "Expected milliseconds since 1970, or a time such as 2026-12-24T18:00Z."
-    if let number {
-      if number > 0, number < 1e11 { warn("As milliseconds, the time is before 1974, so the title is live at once.") }
-      return try wholeNumber(expectation)
+    guard let number else {
+      guard let milliseconds = word.flatMap(TypedTime.milliseconds) else { throw Mismatch(message: expectation) }
+      return .integer(milliseconds)
     }
-    let date = word?.prefix(10).split(separator: "-").compactMap { Int64($0) } ?? []
-    guard let word, date.count == 3, date[0] >= 1970, CivilTime.isValid(year: date[0], month: date[1], day: date[2]),
-      let milliseconds = (try? CQLType.timestamp.value(fromText: word)).flatMap({ Values.integer($0) })
-    else { throw Mismatch(message: expectation) }
-    return .integer(milliseconds)
+    guard word?.lowercased().contains("e") != true else {
+      throw Mismatch(message: "A spreadsheet has rounded the time. Write it as in 2026-12-24T18:00Z.")
+    }
+    if number > 0, number < 1e11 {
+      // Seconds, or a spreadsheet's days, would lift an embargo. Earlier releases took any integer under this name.
+      guard word == nil, target.rank == 1 else { throw Mismatch(message: expectation) }
+      warn("As milliseconds, the time is before 1974, so the title is live at once.")
+    }
+    return try wholeNumber(number, expectation)
   }
 
   private func list() throws(Mismatch) -> JSON {

@@ -75,7 +75,9 @@ final class Columns {
     }
     for (index, name) in names.enumerated() {
       var target = wanted[index]
-      if let own = target, let other = best[own.slot], other != index {
+      // Every rating column counts, unless the user has chosen one.
+      if let own = target, let other = best[own.slot], other != index, own.field != .rating || wanted[other]?.rank == 0
+      {
         if wanted[other]?.rank != own.rank {
           target = nil
         } else if !own.field.isList {

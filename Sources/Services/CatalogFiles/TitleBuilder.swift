@@ -2,6 +2,7 @@
 
 import Base
 import Records
+import Web
 
 struct TitleBuilder {
   /// A larger object is passed on as it is, and refused by the title's checks.
@@ -32,11 +33,11 @@ struct TitleBuilder {
         warnings.add(described(message), line: record.line, example: cell.shown)
       }
       do {
-        guard let value = try reader.value() else { continue }
+        guard let value = try reader.value(), !Self.isMilderRating(value, target, in: title) else { continue }
         title = Self.merging(
           target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
       } catch {
-        guard target.isVague || Self.isOtherKind(cell, target) else {
+        guard Self.mayBeLeftOut(cell, target) else {
           throw Refusal(described(error.message), example: cell.shown)
         }
         reader.warn("\(error.message) The value is left out.")
@@ -51,9 +52,18 @@ struct TitleBuilder {
     return title
   }
 
-  /// Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
-  private static func isOtherKind(_ cell: RecordCell, _ target: Target) -> Bool {
-    [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil
+  /// Of several rating columns, the strictest counts.
+  private static func isMilderRating(_ value: JSON, _ target: Target, in title: JSON) -> Bool {
+    guard target.field == .rating, let earlier = title[Field.rating.member]?.string else { return false }
+    return Maturity(rating: value.string) <= Maturity(rating: earlier)
+  }
+
+  private static func mayBeLeftOut(_ cell: RecordCell, _ target: Target) -> Bool {
+    // Without its rating, a title for adults would reach teenagers.
+    if target.field == .rating, case .unreadable = cell { return false }
+    // Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
+    let isCount = [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil
+    return target.isVague || isCount
   }
 
   /// Lists from several columns are joined, and so are the fields of objects.

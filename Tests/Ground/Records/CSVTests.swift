@@ -21,6 +21,7 @@ import Testing
       try Reading("id\ttitle\n2\t\"Crocodile\" Dundee\n3\t\\N").rows == [
         cells("2", "\"Crocodile\" Dundee"), cells("3", .null),
       ])
+    #expect(try Reading("id\ttitle\n1\t\"Weird Al\n2\tSingle 12\"").warnings.count == 1)
     #expect(try Reading("id,title\n1,\"open\n2,b\n").failure?.line == 2)
     #expect(try Reading("id,title\n1,\"open\n2,\"b\"\n").failure?.line == 2)
   }

@@ -52,6 +52,12 @@ import Testing
     #expect(try Reading(bomb).failure?.message.contains("larger than its stated size") == true)
   }
 
+  @Test func aSharedStringCountsEachTimeItIsUsed() throws {
+    let rows = row("id") + String(repeating: #"<row><c t="s"><v>0</v></c></row>"#, count: 1000)
+    let book = try workbook(["Films": rows], strings: "<si><t>\(String(repeating: "a", count: 1 << 20))</t></si>")
+    #expect(try Reading(book).failure?.message.contains("200 times its size") == true)
+  }
+
   @Test func damageIsNamed() throws {
     func failure(_ bytes: [UInt8]) throws -> String { try Reading(bytes).failure?.message ?? "" }
     #expect(try failure(workbook(["Films": row("id")]).dropLast(30)).contains("damaged"))

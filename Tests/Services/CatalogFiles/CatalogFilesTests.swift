@@ -46,6 +46,9 @@ private struct Reading {
     arguments: [
       ("Release Year", "1927.0", "1927"), ("year", "1.927", "1927"), ("Jahr", "１９２７", "1927"),
       ("release_date", "10/01/1927", "1927"), ("year", "2008–2013", "2008"), ("year", "n/a", nil),
+      ("release_date", "19270110", "1927"), ("popularity", "88.6", "89"), ("rating", "-18", #""-18""#),
+      ("live_from", "1/13/1970 1:00 PM", "1083600000"), ("live_from", "02.01.1970 0:00", "86400000"),
+      ("live_from", "1970/01/02", "86400000"),
       ("duration_ms", "5,400,000", "5400000"), ("duration_ms", "5.4E+06", "5400000"),
       ("Runtime (min)", "92,5", "5550000"),
       ("duration", "1h 30m", "5400000"), ("duration", "PT1H30M", "5400000"), ("length", "1:30:00", "5400000"),
@@ -74,7 +77,8 @@ private struct Reading {
   @Test(arguments: [
     ("year", "27"), ("year", "1927.5"), ("duration_seconds", "5.400"), ("duration_ms", "1e999"), ("state", "soon"),
     ("synopsis", "#REF!"), ("live_from", "2026-02-30"), ("video_id", "1.23457E+11"), ("Title", "B"),
-    ("poster", "javascript:x"),
+    ("poster", "javascript:x"), ("rating", "#N/A"), ("live_from", "03/04/2027"), ("live_from", "1804183200"),
+    ("live_from_ms", "1.798E+12"),
   ])
   func wrongValuesRefuseTheTitle(column: String, cell: String) throws {
     let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
@@ -93,6 +97,13 @@ private struct Reading {
     let reading = try Reading("id,title,mpaa,ratings.DE", "a,A,Family,FSK 6", "b,B,PG,Jugend", "c,C,Family,")
     #expect(reading.reader.warnings.groups.map(\.lines) == [[2, 4], [3]])
     #expect(reading.warnings[0].contains("\"Family\"") && reading.warnings[1].contains("\"Jugend\""))
+  }
+
+  @Test func theStrictestRatingColumnCounts() throws {
+    let reading = try Reading(
+      "id,title,certification,rating,ratings.DE", "a,A,PG,TV-MA,", "b,B,,R,", "c,C,R,G,", "d,D,,,18")
+    #expect(reading.titles.map { $0["maturity_rating"]?.string } == ["TV-MA", "R", "R", nil])
+    #expect(reading.reader.warnings.groups.map(\.lines) == [[5]])
   }
 
   @Test func theBestColumnWinsUnlessTheUserChooses() throws {
