@@ -10,6 +10,7 @@ public struct TraceFailure: Error, Equatable, CustomStringConvertible {
 /// A line that is not blank.
 struct TableLine {
   private static let separators: [Character] = [";", "\t", "|", " ", ","]
+  private static let errorValues = ["#DIV/0!", "#N/A", "#NAME?", "#NULL!", "#NUM!", "#REF!", "#VALUE!"]
 
   let number: Int
   /// Without `#`, and without a comment at its end.
@@ -18,8 +19,10 @@ struct TableLine {
 
   static func all(in text: String) -> [TableLine] {
     text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated().compactMap { index, line in
-      let isComment = line.first { !$0.isWhitespace } == "#"
-      let content = isComment ? line.drop { $0 == "#" || $0.isWhitespace } : line.prefix { $0 != "#" }
+      // A spreadsheet's error value is not a comment.
+      let hasError = line.utf8.contains(UInt8(ascii: "#")) && errorValues.contains { line.contains($0) }
+      let isComment = !hasError && line.first { !$0.isWhitespace } == "#"
+      let content = isComment ? line.drop { $0 == "#" || $0.isWhitespace } : line.prefix { $0 != "#" || hasError }
       let isBlank = content.allSatisfy { $0.isWhitespace || $0 == "\"" || separators.contains($0) }
       return isBlank ? nil : TableLine(number: index + 1, text: content, isComment: isComment)
     }
@@ -38,6 +41,14 @@ struct TableLine {
     let cells = cells(separator)
     let count = cells.count { Self.number($0) != nil }
     return !isComment && count >= 2 && (separator != " " || count == cells.count)
+  }
+
+  /// Whether a line above the first row is a row too, and not a header or a title.
+  func isDamagedRow(like row: TableLine) -> Bool {
+    let cells = cells(row.separator)
+    let hasNumber = cells.contains { Self.number($0) != nil }
+    let isMostlyDigits = text.contains(where: \.isNumber) && text.count(where: \.isLetter) < 4
+    return isMostlyDigits || (hasNumber && cells.count == row.cells(row.separator).count)
   }
 
   /// Without quotes and padding, and without empty cells at the end. A space stands for any run of white space.
@@ -87,18 +98,14 @@ struct TraceTable {
   init(_ text: String) throws(TraceFailure) {
     let lines = TableLine.all(in: text)
     guard let first = lines.prefix(Self.maxHeadLines).firstIndex(where: \.hasNumbers) else {
-      throw TraceFailure(line: lines.first?.number, "expected lines with a time in seconds and a rate in Mbit/s")
+      let line = lines.prefix(Self.maxHeadLines).last { !$0.isComment }
+      let found = line.map { ", as plain numbers; not \"\($0.text.prefix(40))\"" } ?? ""
+      throw TraceFailure(line: line?.number, "expected lines with a time in seconds and a rate in Mbit/s\(found)")
     }
     let separator = lines[first].separator
     let head = lines[..<first]
-    // A damaged first row is not a header.
-    if let last = head.last(where: { !$0.isComment }), last.text.contains(where: \.isNumber) {
-      let cells = last.cells(separator)
-      let isShapedLikeRow =
-        cells.count <= lines[first].cells(separator).count && cells.first.flatMap(TableLine.number) != nil
-      if isShapedLikeRow || last.text.count(where: \.isLetter) < 4 {
-        throw TraceFailure(line: last.number, "expected a time and a rate, not \"\(last.text.prefix(40))\"")
-      }
+    if let last = head.last(where: { !$0.isComment }), last.isDamagedRow(like: lines[first]) {
+      throw TraceFailure(line: last.number, "expected a time and a rate, not \"\(last.text.prefix(40))\"")
     }
     rows = lines[first...].filter { !$0.isComment }.map { ($0.number, $0.cells(separator)) }
     columns = try TraceColumns(head: head, separator: separator, firstRow: rows[0].cells, line: rows[0].line)
@@ -126,9 +133,10 @@ struct TraceTable {
     }
     let commas = marked.filter { $0.cell.contains(",") }
     // Small units make thousands likely, and so do decimal points in other rows.
-    let isDoubtful =
-      commas.count < marked.count || (column.scale < 0.01 && commas.allSatisfy { TableLine.mayBeGrouped($0.cell) })
-    if isDoubtful, let (line, cell) = commas.first(where: { TableLine.mayBeGrouped($0.cell) }) {
+    let isAllGrouped = column.scale < 0.01 && marked.allSatisfy { TableLine.mayBeGrouped($0.cell) }
+    var doubtful = commas.count < marked.count ? commas : []
+    if isAllGrouped { doubtful = marked }
+    if let (line, cell) = doubtful.first(where: { TableLine.mayBeGrouped($0.cell) }) {
       throw TraceFailure(line: line, "\(cell) is ambiguous; write numbers without thousands separators")
     }
     return values

@@ -23,6 +23,8 @@ import Testing
     ("0 1\n5 1\n4 1", "line 3: times must increase"), ("0,1\n5,1,25", "line 2: expected 2 columns"),
     ("0,0,1,25\n5,0,1,25", "line 1: found 4 columns"), ("s;kbps\n0;900\n5;1,250", "line 3: 1,250 is ambiguous"),
     ("0 1.5\n5 1,250", "line 2: 1,250 is ambiguous"), ("0,1\n5,", "line 2: the rate must be a number"),
+    ("s;kbps\n0;900\n5;1.250", "line 3: 1.250 is ambiguous"), ("s,Mbps\n#DIV/0!,1\n5,1", "line 2: expected a time"),
+    ("time,rate\nunknown,1\n5,1", "line 2: expected a time"),
   ])
   func aBadLineIsNamed(text: String, message: String) {
     let failure = #expect(throws: TraceFailure.self) { try Trace(text) }
