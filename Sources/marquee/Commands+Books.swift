@@ -83,9 +83,8 @@ extension Command {
       throw UsageFailure(message: "unknown currency \(code); use an ISO 4217 code such as EUR")
     }
     guard let amount = currency.amount(text), amount > 0 else {
-      throw UsageFailure(
-        message:
-          "AMOUNT must be positive and written like \(Currency.text(1299, in: code)), without commas; not \(text)")
+      let example = Currency.text(1299, in: code).dropFirst(code.count + 1).filter { $0 != "," }
+      throw UsageFailure(message: "AMOUNT must be a positive number of \(code), written like \(example); not \(text)")
     }
     return amount
   }
@@ -101,7 +100,12 @@ extension Command {
     if let encoding = file.guessedEncoding {
       Console.error("the file is not UTF-8 and was read as \(encoding); if names look wrong, set --encoding\n")
     }
+    for warning in file.version.warnings { Console.error("warning: \(warning)\n") }
     let isDryRun = arguments.has("--dry-run")
+    let earliest = Day(atMilliseconds: try RealLoop.run { $0.clock.wallMilliseconds }) + 2
+    if isDryRun, file.version.from < earliest {
+      Console.error("warning: only a cluster's first price book may take effect before \(earliest)\n")
+    }
     if !isDryRun { _ = try billing(.post, "/prices", arguments, file.json) }
     let verb = isDryRun ? "would take" : "take"
     return CommandResult(

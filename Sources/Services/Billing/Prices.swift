@@ -63,7 +63,7 @@ final class Prices {
         [.text("\(from)"), .text(value.json.text)])
     else {
       throw Problem(
-        409, "price-book", "Published prices cannot be changed",
+        409, "price-book", "The prices cannot take effect on that day",
         "A new version needs a date that no other version has, on or after \(first).",
         pointer: "/from")
     }

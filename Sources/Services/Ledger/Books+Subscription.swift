@@ -123,7 +123,7 @@ extension Books {
     (invoice.seller, invoice.country, invoice.currency) = (market.seller, standing.country ?? "", market.currency.code)
     (invoice.lines, invoice.taxRule, invoice.from, invoice.until) = (lines, market.tax, from, until)
     (invoice.total, invoice.tax) = market.tax.on(lines.reduce(0) { $0 + $1.amount }, market.currency)
-    invoice.why = "\(why); at the prices in effect since \(market.version)."
+    invoice.why = "\(why). The prices are those in effect since \(market.version)."
     return invoice
   }
 

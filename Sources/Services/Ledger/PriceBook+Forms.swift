@@ -41,6 +41,13 @@ extension PriceBook.Version {
     }
   }
 
+  /// What is valid, but probably a mistake.
+  public var warnings: [String] {
+    listed.filter { (1..<TaxRate.whole / 100).contains($0.market.tax.rate.millionths) }.map { countries, market in
+      "the tax in \(countries.joined(separator: " ")) is only \(market.tax.rate); in basis_points, 19% is 1900"
+    }
+  }
+
   /// A table with a heading and one row for each market.
   public var summary: [[String]] {
     let rows = listed.map { countries, market -> [String] in

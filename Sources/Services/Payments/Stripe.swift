@@ -138,6 +138,7 @@ public final class Stripe: PaymentProvider {
       return outcome
     case "requires_payment_method": return failure(intent["last_payment_error"], id: id)
     case "canceled": return Outcome(.failed, id: id, failure: FailureCode.abandoned)
+    case "requires_confirmation": return Outcome(.pending, id: id)
     default:
       var outcome = Outcome(.pending, id: id)
       outcome.actionURL = intent["next_action"]?["redirect_to_url"]?["url"]?.string
