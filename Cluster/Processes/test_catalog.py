@@ -85,6 +85,10 @@ def test_a_spreadsheet_is_checked_imported_and_exported(directory):
         done = cluster.run("import", directory / "series.json", "--json", *node)
         assert [problem["line"] for problem in json.loads(done.stdout)["problems"]] == [4], done
 
+        with open("/dev/full", "w") as full:
+            done = subprocess.run([MARQUEE, "export", *node], stdout=full, stderr=subprocess.PIPE, text=True)
+        assert done.returncode == 1 and "No space left" in done.stderr, done
+
         before = exported()
         table = cluster.marquee("export", "--format", "csv", *node)
         assert "\"'=1+1\"" in table and "\x9b" not in table

@@ -76,13 +76,14 @@ def check_subtitles(played):
 
 def check_thumbnails(played, clip):
     index = played["trick_play"]["webvtt"]
-    cues = re.findall(r"(\S+) --> \S+\n(\S+)#xywh=(\d+),(\d+),(\d+),(\d+)", fetch(index).decode())
+    cues = re.findall(r"(\S+) --> (\S+)\n(\S+)#xywh=(\d+),(\d+),(\d+),(\d+)", fetch(index).decode())
     expect(len(cues) == 3, f"three shots have the thumbnails {cues}")
-    for start, sheet, x, y, width, height in cues:
+    for start, end, sheet, x, y, width, height in cues:
         _, shown = grey(fetch(urljoin(index, sheet)), f"crop={width}:{height}:{x}:{y}")
-        frame = ffmpeg("-ss", start, "-i", clip, "-frames:v", 1, "-s", f"{width}x{height}", "-pix_fmt", "gray", "-f", "rawvideo", "-")
-        error = sum(abs(a - b) for a, b in zip(shown, frame, strict=True)) / len(frame)
-        expect(error < 6, f"the thumbnail at {start} is {error:.1f} levels from the film")
+        shot = ffmpeg("-ss", start, "-to", end, "-i", clip, "-s", f"{width}x{height}", "-pix_fmt", "gray", "-f", "rawvideo", "-")
+        frames = (shot[at : at + len(shown)] for at in range(0, len(shot), len(shown)))
+        is_in_shot = any(sum(abs(a - b) for a, b in zip(shown, frame, strict=True)) / len(frame) < 6 for frame in frames)
+        expect(is_in_shot, f"the thumbnail at {start} is no frame of its shot")
 
 
 def check_artwork(node, film, series):

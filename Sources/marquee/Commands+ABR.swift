@@ -27,7 +27,7 @@ extension Command {
       var rules: [JSON] = []
       for rule in Rule.allCases {
         let all = traces.map { Viewing(rates: rates, segments: segments, over: $0, by: rule) }
-        if rule == .marquee, let path = arguments.text("--record") { try Files.write(record(all).text, to: path) }
+        if rule == .marquee, let path = arguments.text("--record") { try Files.writeOutput(record(all).text, to: path) }
         func mean(_ value: (Viewing) -> Double) -> Double { all.reduce(0) { $0 + value($1) } / Double(all.count) }
         let figures: [(name: String, value: Double, digits: Int)] = [
           ("qoe", mean(\.quality), 3), ("kbps", mean(\.kbps), 0), ("stall_seconds", mean(\.stallSeconds), 2),

@@ -85,7 +85,7 @@ extension Command {
       guard let file = arguments.text("--output") else { return CommandResult(title, lines: lines) }
       let answer = try await client.connection.send(FetchRequest(.get, page, maxBodyBytes: 64 << 20), world: world)
       guard answer.isSuccess else { throw CommandFailure("cannot download \(page): HTTP \(answer.status)") }
-      try Files.write(String(decoding: answer.body, as: UTF8.self), to: Files.absolute(file), mode: 0o644)
+      try Files.writeOutput(String(decoding: answer.body, as: UTF8.self), to: Files.absolute(file))
       return CommandResult(title, lines: lines + ["saved the report to \(file)"])
     }
   }

@@ -22,6 +22,8 @@ struct ConfigurationCheck {
       check(try ConfigurationReader.load(path, address: file.hostAddresses.first))
     } catch let failure as ConfigurationFailure {
       problems = failure.problems
+    } catch let failure as FileFailure where failure.path == path {
+      add(failure.reason)
     } catch {
       add("\(error)")
     }

@@ -2,6 +2,7 @@
 // data are escaped here, so no caller has to.
 
 import Glibc
+import Synchronization
 import Text
 
 /// Text that is safe for a terminal. Only a string literal can hold an escape sequence; what it interpolates is data.
@@ -22,6 +23,21 @@ struct TerminalText: ExpressibleByStringInterpolation {
 }
 
 enum Console {
+  private static let outputError = Atomic<Int32>(0)
+
+  /// Why some of standard output was lost. A reader that has gone away, such as `head`, is no failure.
+  static var outputFailure: String? {
+    let number = outputError.load(ordering: .relaxed)
+    return number == 0 || number == EPIPE ? nil : Files.reason(number)
+  }
+
+  /// Keeps the next file or socket from taking the place of a closed standard stream. Writing to it still fails.
+  static func reserveDescriptors() {
+    for descriptor in STDIN_FILENO...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 {
+      _ = unsafe open("/dev/null", O_RDONLY)
+    }
+  }
+
   /// Whether standard output is a terminal: progress is redrawn there, and printed line by line elsewhere.
   static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
   static var isErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
@@ -74,15 +90,7 @@ enum Console {
   }
 
   private static func put(_ text: TerminalText, to descriptor: Int32) {
-    let bytes = Array(text.safe.utf8)
-    var written = 0
-    while written < bytes.count {
-      let count = unsafe bytes.withUnsafeBytes { buffer in
-        unsafe Glibc.write(descriptor, buffer.baseAddress.map { unsafe $0 + written }, buffer.count - written)
-      }
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { return }
-      written += count
-    }
+    guard let number = Files.writeAll(text.safe, to: descriptor), descriptor == STDOUT_FILENO else { return }
+    outputError.store(number, ordering: .relaxed)
   }
 }

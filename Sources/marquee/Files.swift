@@ -118,11 +118,32 @@ enum Files {
 
   /// Replaces a file in one step: written beside it, then renamed.
   static func write(_ text: String, to path: String, mode: mode_t = 0o644) throws(FileFailure) {
+    guard [nil, S_IFREG, S_IFLNK, S_IFDIR].contains(type(of: path)) else { throw FileFailure(path, "replace", ENOTSUP) }
     let partial = path + ".partial"
     // What an earlier write left, or somebody else has put there, is not written to.
     unsafe unlink(partial)
     let descriptor = unsafe open(partial, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode)
     guard descriptor >= 0 else { throw FileFailure(partial, "open") }
+    let failure = writeAll(text, to: descriptor)
+    close(descriptor)
+    if let failure {
+      remove(partial)
+      throw FileFailure(partial, "write", failure)
+    }
+    guard unsafe rename(partial, path) == 0 else { throw FileFailure(path, "rename") }
+  }
+
+  /// Writes a command's output where the user asks for it, which may be a link, a pipe or a device.
+  static func writeOutput(_ text: String, to path: String) throws(FileFailure) {
+    guard let type = type(of: path), type != S_IFREG else { return try write(text, to: path) }
+    let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
+    guard descriptor >= 0 else { throw FileFailure(path, "open") }
+    defer { close(descriptor) }
+    if let failure = writeAll(text, to: descriptor) { throw FileFailure(path, "write", failure) }
+  }
+
+  /// - Returns: the error number of a failure.
+  static func writeAll(_ text: String, to descriptor: Int32) -> Int32? {
     let bytes = Array(text.utf8)
     var written = 0
     while written < bytes.count {
@@ -130,16 +151,10 @@ enum Files {
         unsafe Glibc.write(descriptor, buffer.baseAddress.map { unsafe $0 + written }, buffer.count - written)
       }
       if count < 0, errno == EINTR { continue }
-      guard count > 0 else {
-        let number = errno
-        close(descriptor)
-        remove(partial)
-        throw FileFailure(partial, "write", number)
-      }
+      guard count > 0 else { return errno }
       written += count
     }
-    close(descriptor)
-    guard unsafe rename(partial, path) == 0 else { throw FileFailure(path, "rename") }
+    return nil
   }
 
   static func remove(_ path: String) { unsafe unlink(path) }

@@ -16,7 +16,11 @@ struct Marquee {
     signal(SIGPIPE, SIG_IGN)
     // Rows, configurations and logs are for who runs the node alone.
     umask(0o077)
-    exit(run(Array(CommandLine.arguments.dropFirst())))
+    Console.reserveDescriptors()
+    let status = run(Array(CommandLine.arguments.dropFirst()))
+    guard let failure = Console.outputFailure else { exit(status) }
+    complain("the output is incomplete: \(failure)")
+    exit(max(status, 1))
   }
 
   /// Runs a command by its words and returns the exit status.

@@ -47,6 +47,20 @@ import Testing
     }
   }
 
+  @Test func outputGoesIntoAPipeAndNeverReplacesIt() throws {
+    try withFolder { folder in
+      let path = "\(folder)/pipe"
+      #expect(mkfifo(path, 0o600) == 0)
+      let reader = open(path, O_RDONLY | O_NONBLOCK)
+      defer { close(reader) }
+      #expect(throws: FileFailure.self) { try Files.write("text", to: path) }
+      try Files.writeOutput("text", to: path)
+      var bytes = [UInt8](repeating: 0, count: 8)
+      let count = read(reader, &bytes, 8)
+      #expect(count == 4 && Files.type(of: path) == S_IFIFO)
+    }
+  }
+
   @Test func secretsSavedOnWindows() throws {
     try withFolder { folder in
       let path = "\(folder)/secret"

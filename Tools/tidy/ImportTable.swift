@@ -170,7 +170,7 @@ let importTable: [RoomRule] =
         "Node", "Simulator", "Workloads", "CYAML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
         "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
         "MediaLibrary",
-      ], system: ["Glibc"]),
+      ], system: ["Glibc", "Synchronization"]),
     RoomRule("tidy", system: ["Foundation"], folder: "Tools/tidy"),
   ]
 

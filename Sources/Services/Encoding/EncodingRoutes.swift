@@ -187,8 +187,10 @@ extension EncodingService: Service {
     guard files.bucket != nil else {
       throw value.refused("This node has no bucket. Set media.s3_url, or upload the source.")
     }
-    guard key.hasPrefix(Bucket.sourcesPrefix), (try? DiskPath.checked(key)) != nil, body.optional("upload_id") == nil
-    else { throw value.refused("Use a key under \(Bucket.sourcesPrefix), and omit upload_id.") }
+    guard body.optional("upload_id") == nil else { throw value.refused("Give either source_key or upload_id.") }
+    guard key.hasPrefix(Bucket.sourcesPrefix), (try? DiskPath.checked(key)) != nil else {
+      throw value.refused("Use a key under \(Bucket.sourcesPrefix) without the bucket's name, as in sources/film.mkv.")
+    }
     return key
   }
 
