@@ -240,6 +240,21 @@ TARGETS = {
             "conditions": ["text.count == 4", "unsafe text[0] & 0xF == 0x4", "unsafe text[3] & 0xF == 0"],
         },
     },
+    "subtitles": {
+        "about": "an uploaded SubRip, ASS or WebVTT file",
+        "decoders": [
+            "Sources/Services/Subtitles/ASSReader.swift",
+            "Sources/Services/Subtitles/CueListReader.swift",
+            "Sources/Services/Subtitles/CueText+ASS.swift",
+            "Sources/Services/Subtitles/CueText+Markup.swift",
+            "Sources/Services/Subtitles/CueTime.swift",
+        ],
+        "trap": {
+            "file": "Sources/Services/Subtitles/CueText+Markup.swift",
+            "after": "let name = rest.take(while: \\.isLetter).lowercased",
+            "conditions": ["name.utf8.count == 7", "rest.first == 0x2E"],
+        },
+    },
     "cql": {
         "about": "CQL's text, and the values bound to a statement",
         "options": [
