@@ -3,12 +3,15 @@ and memory. Each format is read in a dry run, and CSV is imported into three new
 
 import argparse
 import csv
+import functools
 import json
+import shutil
+import statistics
 import subprocess
 import sys
 import time
 import zipfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 from xml.sax.saxutils import escape
@@ -104,8 +107,8 @@ def run_import(count: int, *words: str | Path) -> Costs:
     return {"seconds": time.monotonic() - began, "MB": peak}
 
 
-def import_into_cluster(file: Path, count: int) -> Costs:
-    cluster = Cluster(file.parent / "cluster")
+def import_into_cluster(file: Path, count: int, configuration: str) -> Costs:
+    cluster = Cluster(file.parent / "cluster", configuration=configuration)
     nodes = (1, 2, 3)
     connection = ["--node", address(1), "--secret-file", str(cluster.directory / "token-secret")]
     try:
@@ -113,7 +116,7 @@ def import_into_cluster(file: Path, count: int) -> Costs:
         cluster.marquee("schema", "apply", *connection)
         began = time.monotonic()
         cpu = cluster.cpu_seconds()
-        costs = {f"import, {name}": cost for name, cost in run_import(count, file, *connection).items()}
+        costs = run_import(count, file, *connection)
         wait_until(
             lambda: all(cluster.metrics(node)["marquee_search_titles"] == count for node in nodes), 900, "all are found"
         )
@@ -124,32 +127,46 @@ def import_into_cluster(file: Path, count: int) -> Costs:
         }
     finally:
         cluster.down()
+        shutil.rmtree(cluster.directory, ignore_errors=True)
 
 
-def measure_size(directory: Path, films: list[Film], count: int) -> Costs:
-    directory.mkdir()
-    costs: Costs = {}
-    for kind in ("jsonl", "json", "xlsx", "csv"):
-        file = directory / f"films.{kind}"
-        write(file, repeated(films, count))
-        costs |= {f"dry run of {kind}, {name}": cost for name, cost in run_import(count, file, "--dry-run").items()}
-    return costs | import_into_cluster(directory / "films.csv", count)
+def compare(name: str, measure: Callable[[int], Costs], count: int) -> list[Bar]:
+    """The usual size runs twice before and twice after the large one, because a machine's speed drifts."""
+    runs = [measure(size) for size in (count, count, count * FACTOR, count, count)]
+    large = runs.pop(2)
+    usual = {what: statistics.mean(run[what] for run in runs) for what in large}
+    return [
+        Bar(f"{name}, {what}, from {usual[what]:.1f} to {cost:.1f}", cost / usual[what], MAX_RATIO)
+        for what, cost in large.items()
+    ]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--catalog", required=True)
     parser.add_argument("--titles", type=int, default=36_000, help="the usual size")
+    parser.add_argument("--formats", nargs="*", default=["jsonl", "json", "xlsx", "csv"], help="for the dry runs")
+    parser.add_argument("--configuration", default="", help="YAML for the nodes")
     arguments = parser.parse_args()
     films = viewers.films(arguments.catalog)
 
     def measure(directory: Path) -> list[Bar]:
-        usual = measure_size(directory / "usual", films, arguments.titles)
-        large = measure_size(directory / "large", films, arguments.titles * FACTOR)
-        return [
-            Bar(f"{name}, from {cost:.1f} to {large[name]:.1f}", large[name] / cost, MAX_RATIO)
-            for name, cost in usual.items()
-        ]
+        @functools.cache
+        def file(kind: str, count: int) -> Path:
+            path = directory / f"films-{count}.{kind}"
+            write(path, repeated(films, count))
+            return path
+
+        def dry_run(kind: str, count: int) -> Costs:
+            return run_import(count, file(kind, count), "--dry-run")
+
+        def real_run(count: int) -> Costs:
+            return import_into_cluster(file("csv", count), count, arguments.configuration + "\n")
+
+        bars = []
+        for kind in arguments.formats:
+            bars += compare(f"dry run of {kind}", functools.partial(dry_run, kind), arguments.titles)
+        return bars + compare("import", real_run, arguments.titles)
 
     return run_benchmark(measure)
 

@@ -104,11 +104,16 @@ final class LibraryFolder {
     let episode = EpisodeName(file.stem, series: seriesName)
     // In `S01E02 - Trailer` and `S01E02.The.Sample`, the word is the episode's title.
     let isTitled = episode?.hasBothNumbers == true && NameTokens(file.stem).isTitleOfEpisode
-    guard !file.isExtra || isTitled || (filmName.isYearCertain && TitleName(file.stem).words == filmName.words) else {
+    guard !file.isExtra || isTitled || isOwnFilm(file) else {
       extras.append(file)
       return reader.skip(file, because: "its name marks it as an extra")
     }
     videos.append(Video(file: file, episode: episode))
+  }
+
+  /// As in `The Big Short (2015)/The-Big-Short.mkv`.
+  private func isOwnFilm(_ file: LibraryFile) -> Bool {
+    filmName.isYearCertain && TitleName.words(of: file.stem) == filmName.words
   }
 
   /// Hands the subtitle files to the folder above, whose videos they belong to.

@@ -37,7 +37,7 @@ struct TitleName {
     words = Self.words(of: title)
   }
 
-  private static func words(of title: String) -> [String] {
+  static func words(of title: String) -> [String] {
     title.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
   }
 

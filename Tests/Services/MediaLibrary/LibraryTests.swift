@@ -103,7 +103,8 @@ private struct Tree: LibraryDisk {
     let library = read(
       "A (2004)/A.mkv", "A (2004)/Bloopers-other.mkv", "A (2004)/A - trailer.mkv", "A (2004)/shorts/Sketch.mkv",
       "A (2004)/Cellar-deletedscene2.mkv", "Shorts/The Big Short.mkv", "Trailers/B (2001).mkv", ".Trash/C.mkv",
-      "D/Season 1/D S01E01 - Trailer.mkv", "D/Season 1/D S01E01-sample.mkv", "D/Clips/E.mkv")
+      "D/Season 1/D S01E01 - Trailer.mkv", "D/Season 1/D S01E01-sample.mkv", "D/Clips/E.mkv",
+      "A (2004)/A (2004)-trailer.mkv")
     #expect(library.summary == ["A 2004", "D 1x1", "The Big Short"] && library.refused == [])
   }
 
