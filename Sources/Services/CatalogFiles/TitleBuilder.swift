@@ -38,6 +38,7 @@ struct TitleBuilder {
           target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
       } catch {
         guard Self.mayBeLeftOut(cell, target) else {
+          if case .unreadable = cell { throw Refusal(described(error.message)) }
           throw Refusal(described(error.message), example: cell.shown)
         }
         reader.warn("\(error.message) The value is left out.")
