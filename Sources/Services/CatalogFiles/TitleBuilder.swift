@@ -53,7 +53,7 @@ struct TitleBuilder {
     return title
   }
 
-  /// Of several rating columns, the strictest counts.
+  /// The strictest of several rating columns counts.
   private static func isMilderRating(_ value: JSON, _ target: Target, in title: JSON) -> Bool {
     guard target.field == .rating, let earlier = title[Field.rating.member]?.string else { return false }
     return Maturity(rating: value.string) <= Maturity(rating: earlier)
