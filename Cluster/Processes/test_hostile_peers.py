@@ -15,7 +15,7 @@ import zipfile
 
 import harness
 import steady_inserts
-from cluster import ROOT, StepFailed, address, expect
+from cluster import ROOT, StepFailed, address, expect, wait_until
 
 MINUTES = float(os.environ.get("MARQUEE_FUZZ_MINUTES", "0.1"))
 SEED = int(os.environ.get("MARQUEE_FUZZ_SEED", "1"))
@@ -162,12 +162,22 @@ def read_everything(node):
     from cassandra.cluster import NoHostAvailable
 
     opened, session = steady_inserts.connect([address(node)], "ONE")
+
+    def settled(query):
+        """A node that has just started answers Overloaded in place of Unavailable."""
+        try:
+            return [list(session.execute(query))]
+        except NoHostAvailable as failure:
+            if "has just started" not in str(failure):
+                raise
+
     rows = 0
     for table in session.execute("SELECT keyspace_name, table_name FROM system_schema.tables"):
         if table.keyspace_name.startswith("system"):
             continue
         try:
-            rows += len(list(session.execute(f'SELECT * FROM "{table.keyspace_name}"."{table.table_name}"')))
+            query = f'SELECT * FROM "{table.keyspace_name}"."{table.table_name}"'
+            rows += len(wait_until(lambda: settled(query), 60, "the node has settled")[0])
         except InvalidRequest as failure:
             print(f"        {table.keyspace_name}.{table.table_name}: {failure}", flush=True)
         except NoHostAvailable as failure:
