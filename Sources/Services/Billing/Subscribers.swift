@@ -52,7 +52,7 @@ final class Subscriber {
     "subscription.ended": "Your Marquee subscription has ended", "refund.succeeded": "Your refund from Marquee",
   ]
 
-  /// The customer, by letters. An email is retried for five days, unless its address cannot receive any.
+  /// Emails the customer. An email is retried for five days, unless its address cannot receive any.
   static func customer(_ mailer: any Mailer, site: String, session: QuorumSession, world: World, logger: Logger)
     -> Subscriber
   {

@@ -42,7 +42,7 @@ final class CommonRows {
     ]
   }
 
-  /// The world's chart stands in for that of a country without plays. Without any plays the row is empty.
+  /// A country without plays gets the worldwide chart. Without any plays the row is empty.
   private func topTen(_ here: [Int], _ admits: (Int) -> Bool) -> Row {
     var row = Row(
       .top10, "Top 10 in Your Country", why: "It is among the most watched in your country.",

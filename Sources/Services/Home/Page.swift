@@ -62,7 +62,8 @@ struct Page {
     func rows(_ kind: Row.Kind) -> [Int] { stretches.indices.filter { stretches[$0].row.kind == kind } }
     for index in rows(.continueWatching) + rows(.myList) { fill(&dealt[index], to: Self.rowTitles) }
     // The leading row leaves one title to a row that has no others.
-    let (top, because) = (rows(leading), rows(.becauseYouWatched))
+    let top = rows(leading)
+    let because = rows(.becauseYouWatched)
     let ten = top.flatMap { dealt[$0].row.picks.prefix(Self.rowTitles).map(\.number) }
     for index in because
     where dealt[index].row.picks.allSatisfy({ ten.contains($0.number) || taken.contains($0.number) }) {

@@ -66,7 +66,8 @@ public struct Market {
     seller = sellers.first { $0.id == id } ?? Seller()
     var tax = Tax()
     if let named = try value.optional("tax")?.object(of: ["name", "basis_points", "is_included"]) {
-      (tax.name, tax.isIncluded) = try (named["name"].text(maxBytes: 120), named["is_included"].boolean())
+      tax.name = try named["name"].text(maxBytes: 120)
+      tax.isIncluded = try named["is_included"].boolean()
       tax.rate = try named["basis_points"].taxRate()
     }
     self.tax = tax

@@ -43,11 +43,12 @@ final class StripeClient {
       body: method == .post ? .bytes(Array(form.utf8)) : .none, maxBodyBytes: 2 << 20, timeout: .seconds(10))
     let answer: FetchResponse
     guard clock.now >= awayUntil else { throw ProviderFailure("calls to Stripe are paused after repeated failures") }
-    do { (answer, silences) = (try await fetch.send(request), 0) } catch {
+    do { answer = try await fetch.send(request) } catch {
       silences += 1
       if silences >= 5, error == .timedOut { awayUntil = clock.now + .seconds(30) }
       throw ProviderFailure("\(error)")
     }
+    silences = 0
     let json = try? JSON(parsing: answer.body)
     guard let json, answer.isSuccess || statuses.contains(answer.status) && json["error"] != nil else {
       // What it says of a wrong key has a part of the key in it.
