@@ -19,6 +19,7 @@ import time
 import urllib.parse
 import uuid
 import webbrowser
+import zlib
 from pathlib import Path
 
 import billing
@@ -492,9 +493,11 @@ class Demo:
         expect(customer.do("POST", "/payments", {})["state"] == "active", "she has not recovered")
         self._show(self.cluster.marquee("billing", "show", email, *options))
         newest, receipt = customer.do("GET", "/documents")["documents"][0], self.cluster.directory / "receipt.pdf"
-        _, headers, pdf = request("GET", newest["pdf_url"])
+        pdf = request("GET", newest["pdf_url"])[2]
         receipt.write_bytes(pdf)
-        expect(pdf.startswith(b"%PDF") and newest["number"] in headers["Content-Disposition"], "the PDF is another")
+        # The number is in the PDF's title, which newer versions of cairo compress.
+        packed = re.findall(rb"/ObjStm.*?stream\r?\n(.*?)endstream", pdf, re.S)
+        expect(any(newest["number"].encode() in part for part in [pdf, *(zlib.decompressobj().decompress(one) for one in packed)]), "the PDF is another")
         expect(b"GBP 15.99" in request("GET", newest["html_url"])[2], "the receipt is another")
         self.say(f"her receipt is {receipt}")
         self.show(newest["html_url"])
