@@ -1,11 +1,12 @@
 // swift-tools-version: 6.2
-// The house's floor plan: what each target may see. `Tools/tidy` holds the same table against the
-// imports of every file; Sources/README.md says what each room is for.
+// The modules and what each may import. `Tools/tidy` reads the list as text and compares it with every file's imports.
+// Sources/README.md says what each module is for.
 import PackageDescription
 
 /// `MARQUEE_INVARIANTS=1` lets an optimised build check its cores as debug builds do
 /// (`Sources/Ground/Base/Core.swift`).
-let invariants: [SwiftSetting] = Context.environment["MARQUEE_INVARIANTS"] == "1" ? [.define("INVARIANTS")] : []
+let checksInvariants = Context.environment["MARQUEE_INVARIANTS"] == "1"
+let invariants: [SwiftSetting] = checksInvariants ? [.define("INVARIANTS")] : []
 /// One compiler run for each module does much less work in all than one for each batch of files.
 let wholeModule = SwiftSetting.unsafeFlags(
   ["-whole-module-optimization", "-num-threads", "1"], .when(configuration: .debug))
@@ -20,11 +21,18 @@ let settings: [SwiftSetting] =
 /// Modules whose own speed does not count: they print, check, or wait for ffmpeg, the disk or a payment provider. The
 /// optimiser takes most of a release build's time, so these are compiled without it.
 let coldModules: Set = [
-  "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Checkers", "Workloads",
-  "Canary", "Ledger", "Payments", "Billing",
+  "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Workloads",
+  "Canary", "Ledger", "Payments", "Billing", "EdgeAPI",
 ]
-func settings(of module: String) -> [SwiftSetting] {
-  guard coldModules.contains(module) else { return settings }
+/// The build that checks invariants only simulates, and a simulated run spends next to no time in these folders.
+let coldWhenSimulating = [
+  "Sources/Importers", "Sources/Edge", "Sources/UI", "Sources/Ground/Loop", "Sources/Ground/Records",
+  "Sources/Ground/Text", "Sources/Services/Identity", "Sources/Services/Content", "Sources/Services/Discovery",
+  "Sources/Services/Streaming", "Sources/Services/Pipeline/Subtitles", "Sources/Services/Domain/Media",
+]
+func settings(of module: Module) -> [SwiftSetting] {
+  let isIdle = checksInvariants && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
+  guard isIdle || coldModules.contains(module.name) else { return settings }
   return settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 }
 let testSettings: [SwiftSetting] = [
@@ -33,217 +41,224 @@ let testSettings: [SwiftSetting] = [
   .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// A target and what it may import; `tests` are what its tests import besides it.
-struct Room {
-  var name: String
-  var imports: [String] = []
-  var path: String?
-  var tests: [String]? = []
-  /// Files of the folder that are not Swift's.
-  var exclude: [String] = []
-  /// Files whose bytes stand in the binary.
-  var embedded: [String] = []
+struct Module {
+  let folder: String
+  let name: String
+  let imports: [String]
+  let tests: [String]?
+  let exclude: [String]
+  let embedded: [String]
 
-  /// Its tests' folder mirrors its own.
-  var testPath: String { "Tests/" + (path ?? name).replacing("Sources/", with: "") }
-}
-
-/// Rooms that stand together in a folder of Sources.
-func floor(_ folder: String, _ rooms: [Room]) -> [Room] {
-  rooms.map { room in
-    var room = room
-    room.path = room.path ?? "Sources/\(folder)/\(room.name)"
-    return room
+  /// - Parameters:
+  ///   - name: where it is not the folder's.
+  ///   - system: the toolchain's modules that it may import; only `Tools/tidy` reads this.
+  ///   - tests: what its tests import besides; nil if it has none.
+  ///   - exclude: the folder's files that are not Swift.
+  ///   - embedded: files whose bytes go into the binary.
+  init(
+    _ folder: String, name: String? = nil, imports: [String] = [], system: [String] = [], tests: [String]? = [],
+    exclude: [String] = [], embedded: [String] = []
+  ) {
+    self.folder = folder
+    self.name = name ?? lastName(folder)
+    self.imports = imports
+    self.tests = tests
+    self.exclude = exclude
+    self.embedded = embedded
   }
+
+  var isExecutable: Bool { name == "marquee" || name == "tidy" }
+  var testsFolder: String { "Tests/" + folder.replacing("Sources/", with: "") }
 }
 
-/// Bottom to top.
-let rooms: [Room] =
-  floor(
-    "Ground",
-    [
-      Room(name: "Base"),
-      Room(name: "World", imports: ["Base"], tests: nil),
-      // What tests of several rooms and the simulator share; nothing of Sources imports it.
-      Room(name: "TestWorld", imports: ["Base", "World"], path: "Tests/TestWorld", tests: nil),
-      Room(name: "Crypto", imports: ["Base", "COpenSSL"]),
-      Room(name: "Codec", imports: ["Base", "CZ", "CXXHash", "CLZ4", "CSnappy", "CZstd"]),
-      Room(name: "XML", imports: ["CExpat"]),
-      Room(name: "Text", imports: ["CUchardet"]),
-      Room(name: "Records", imports: ["Base", "Text", "CCSV", "CExpat", "CZip"]),
-      Room(name: "ICU", imports: ["CICU"]),
-      Room(name: "Loop", imports: ["Base", "World", "CUV", "CCurl", "COpenSSL"]),
-    ])
-  + floor(
-    "Store",
-    [
-      Room(name: "Ring", imports: ["Base"]),
-      Room(name: "Data", imports: ["Base", "CZones", "Ring"]),
-      Room(name: "Storage", imports: ["Base", "World", "Codec", "Data", "CLevelDB"], tests: ["TestWorld"]),
-      Room(name: "Gossip", imports: ["Base", "Ring"], tests: ["TestWorld"]),
-      Room(name: "Raft", imports: ["Base"], tests: ["TestWorld"]),
-      Room(name: "Paxos", imports: ["Base", "Data", "Ring"]),
-      Room(name: "CQL", imports: ["Base", "Data"]),
-      Room(name: "Peers", imports: ["Base", "World", "Codec", "Crypto"], tests: ["TestWorld"]),
-      Room(name: "Frames", imports: ["Base", "Codec", "Data"]),
-      Room(
-        name: "Coordinator", imports: ["Base", "World", "Codec", "Data", "Ring", "Paxos", "Peers"], tests: ["TestWorld"]
-      ),
-      Room(
-        name: "Replica",
-        imports: ["Base", "World", "Codec", "Data", "Ring", "Paxos", "Storage", "Peers", "Coordinator"],
-        tests: ["TestWorld"]),
-      Room(name: "Metadata", imports: ["Base", "Data", "Ring"]),
-      Room(
-        name: "Repair",
-        imports: [
-          "Base", "World", "Codec", "Data", "Ring", "Storage", "Gossip", "Peers", "Coordinator", "Replica", "Metadata",
-        ], tests: ["TestWorld"]),
-      Room(name: "Access", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
-      Room(
-        name: "Query",
-        imports: ["Base", "World", "Crypto", "Data", "Ring", "CQL", "Access", "Peers", "Coordinator", "Metadata"],
-        tests: ["Storage", "TestWorld", "TestStore"]),
-      Room(
-        name: "TestStore",
-        imports: ["Base", "World", "CQL", "Data", "Ring", "Access", "Coordinator", "Metadata", "Query", "TestWorld"],
-        path: "Tests/TestStore", tests: nil),
-      Room(
-        name: "Membership",
-        imports: ["Base", "World", "Data", "Ring", "Storage", "Gossip", "Raft", "Metadata", "Peers"],
-        tests: ["TestWorld"]),
-      Room(
-        name: "CQLServer",
-        imports: ["Base", "World", "Data", "Ring", "Frames", "Access", "Coordinator", "Query"],
-        tests: ["Metadata", "TestWorld"]),
-      Room(name: "Client", imports: ["Base", "World", "Data", "Frames"], tests: ["TestWorld"]),
-      Room(name: "Migration", imports: ["Base", "World", "Data", "Ring", "Frames", "Client"]),
-    ])
-  + floor(
-    "Services",
-    [
-      Room(name: "HTTP", imports: ["Base"], tests: ["TestWorld"]),
-      Room(
-        name: "Web", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Query"],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "TestWeb",
-        imports: ["Base", "World", "Crypto", "Data", "Ring", "HTTP", "Access", "Query", "Web", "TestWorld"],
-        path: "Tests/TestWeb", tests: nil),
-      Room(name: "Titles", imports: ["Base", "World", "HTTP", "Query", "Web"]),
-      Room(name: "Media", imports: ["Base", "World", "Crypto"], tests: ["TestWorld"]),
-      Room(name: "KeyServer", imports: ["Base", "World", "Crypto", "XML", "Media"]),
-      Room(name: "Subtitles", imports: ["Text"]),
-      Room(name: "Hull", tests: ["Base"]),
-      Room(name: "Report", imports: ["Base", "Crypto", "Media"]),
-      Room(name: "MediaStore", imports: ["Base", "World", "Codec", "Crypto", "HTTP", "Media"], tests: ["TestWorld"]),
-      Room(
-        name: "Accounts", imports: ["Base", "World", "Crypto", "ICU", "Access", "Query", "Web"],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Licensing", imports: ["Base", "CCountries", "World", "Query", "Titles", "Web"],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Playback", imports: ["Base", "World", "Query", "Media", "Titles", "Web"],
-        tests: ["Data", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Encoding",
-        imports: [
-          "Base", "World", "Query", "Media", "MediaStore", "Titles", "Web", "Crypto", "Shots", "Hull", "Report",
-          "KeyServer", "Subtitles",
-        ],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Delivery", imports: ["Base", "World", "Media", "MediaStore", "KeyServer", "Web", "Crypto", "HTTP"],
-        tests: ["TestWeb", "TestWorld"]),
-      Room(
-        name: "Artwork", imports: ["Base", "Crypto", "HTTP", "Query", "Media", "Web"],
-        tests: ["World", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Canary", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Web"],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(name: "Ledger", imports: ["Base", "Data", "Web"], tests: ["ServicesSchema"]),
-      Room(
-        name: "Payments", imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Web"], tests: ["TestWorld"]),
-      Room(name: "Receipts", imports: ["Base", "World", "CPDF", "Ledger", "Web"], tests: ["CZ", "TestWorld"]),
-      Room(
-        name: "Billing",
-        imports: ["Base", "World", "Crypto", "HTTP", "Query", "Ledger", "Payments", "Receipts", "Web"],
-        tests: ["Access", "Checkers", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(name: "Search", imports: ["ICU"], tests: ["Base"]),
-      Room(
-        name: "MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Text", "XML", "Media", "Web"],
-        tests: ["Encoding"]),
-      Room(name: "Shots"),
-      Room(name: "ABR"),
-      Room(name: "Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
-      Room(name: "Recommend", imports: ["Base", "Codec"]),
-      Room(
-        name: "Catalog", imports: ["Base", "World", "HTTP", "Access", "Query", "Search", "Titles", "Web"],
-        tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-      Room(name: "CatalogFiles", imports: ["Base", "Records", "Data", "Titles", "Web", "Catalog"]),
-      Room(
-        name: "Lists", imports: ["Base", "World", "Query", "Titles", "Web"],
-        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Events", imports: ["Base", "World", "Codec", "Crypto", "Query", "Titles", "Web"],
-        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Training", imports: ["Base", "World", "Query", "Recommend", "Titles", "Web"],
-        tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-      Room(
-        name: "Home", imports: ["Base", "World", "Codec", "Query", "Recommend", "Titles", "Web"],
-        tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-      Room(name: "HTTPServer", imports: ["Base", "World", "HTTP", "Web"], tests: ["Crypto", "TestWorld"]),
-    ])
-  + [
-    Room(
-      name: "ServicesSchema", path: "Cluster/schema", tests: nil,
-      embedded: ["marquee.cql", "strong.cql", "prices.json"]),
-    Room(
-      name: "TestCompany",
-      imports: ["Base", "HTTP", "Query", "ServicesSchema", "Titles", "Web", "TestStore", "TestWeb", "TestWorld"],
-      path: "Tests/TestCompany", tests: nil),
-    Room(
-      name: "Node",
-      imports: [
-        "Base", "World", "Crypto", "Data", "Ring", "Paxos", "Storage", "Frames", "HTTP", "Peers", "Replica",
-        "Coordinator", "Gossip", "Metadata", "Membership", "Query", "Media", "MediaStore", "Accounts", "Licensing",
-        "Playback", "Repair",
-        "Encoding", "Catalog", "Delivery", "Web", "CQLServer", "HTTPServer", "Access", "ServicesSchema",
-        "Titles", "Lists", "Events", "Training", "Home", "Artwork", "Canary", "KeyServer", "Pages", "Billing",
-        "Payments",
-      ], path: "Sources/Node", tests: ["TestWeb", "TestWorld"]),
-    Room(name: "Sizing", imports: ["Base"], path: "Cluster/costs", embedded: ["costs.json"]),
-    Room(name: "Checkers", imports: ["Base"], path: "Cluster/Checkers"),
-    Room(
-      name: "Workloads",
-      imports: ["Base", "World", "Crypto", "Data", "Ring", "Frames", "Client", "Checkers", "ServicesSchema"],
-      path: "Cluster/Workloads",
-      exclude: [
-        "bench.py", "cluster.py", "conditional.py", "counts.py", "demo.py", "films.ndjson", "latte.py", "filling.py",
-        "increments.py", "library.py", "importing.py",
-        "pairs.py", "rounds.py", "search.py", "search_peers.py", "search_phrases.py", "shots.py", "camera_moves.py",
-        "steady_inserts.py", "http_load.py", "services.py", "encodes.py", "viewers.py",
-        "browser.py", "pages.py", "billing.py", "rebuilding.py", "strict_load.py", "showcase.py",
-        "bars.py", "bulk_data.py", "dropping.py", "repair.py", "soak.py", "soak_plot.py", "catalog_scale.py",
-      ]),
-    Room(
-      name: "Simulator",
-      imports: [
-        "Base", "World", "Data", "Ring", "Storage", "Query", "Coordinator", "Node", "Codec", "Media",
-        "Encoding", "Shots", "Crypto", "Checkers", "Workloads", "Repair", "TestWorld",
-      ],
-      path: "Cluster/Simulator", tests: ["Client"], exclude: ["seeds.txt"]),
-  ]
+func lastName(_ path: String) -> String { String(path.reversed().prefix { $0 != "/" }.reversed()) }
 
-/// What the executable imports.
-let marqueeImports = [
-  "Base", "World", "Loop", "Data", "Storage", "Crypto", "Media", "MediaStore", "Licensing", "Encoding", "Search",
-  "Recommend", "Shots", "ABR",
-  "Node", "Simulator", "Workloads", "CYAML", "KeyServer", "Access", "Frames", "Migration", "Sizing",
-  "Billing", "Payments", "Ledger", "Checkers", "Client", "Ring", "CCommit", "Text", "Records", "CatalogFiles",
-  "MediaLibrary",
+let modules: [Module] = [
+  Module("Sources/Ground/Base", system: ["Synchronization"]),
+  Module("Sources/Ground/World", imports: ["Base"], system: ["Synchronization"], tests: nil),
+  Module("Sources/Ground/Crypto", imports: ["Base", "COpenSSL"], system: ["Synchronization"]),
+  Module("Sources/Ground/Codec", imports: ["Base", "CLZ4", "CSnappy", "CXXHash", "CZ", "CZstd"]),
+  Module("Sources/Ground/XML", imports: ["CExpat"]),
+  Module("Sources/Ground/Text", imports: ["CUchardet"]),
+  Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CExpat", "CZip", "Text"], system: ["Glibc"]),
+  Module("Sources/Ground/ICU", imports: ["CICU"]),
+  Module(
+    "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
+  Module("Sources/Store/Model/Ring", imports: ["Base"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CZones", "Ring"]),
+  Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
+  Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
+  Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),
+  Module("Sources/Store/Topology/Peers", imports: ["Base", "Codec", "Crypto", "World"], tests: ["TestWorld"]),
+  Module("Sources/Store/Topology/Metadata", imports: ["Base", "Data", "Ring"]),
+  Module(
+    "Sources/Store/Topology/Membership",
+    imports: ["Base", "Data", "Gossip", "Metadata", "Peers", "Raft", "Ring", "Storage", "World"], tests: ["TestWorld"]),
+  Module("Sources/Store/Replication/Paxos", imports: ["Base", "Data", "Ring"]),
+  Module(
+    "Sources/Store/Replication/Coordinator", imports: ["Base", "Codec", "Data", "Paxos", "Peers", "Ring", "World"],
+    tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Replication/Replica",
+    imports: ["Base", "Codec", "Coordinator", "Data", "Paxos", "Peers", "Ring", "Storage", "World"],
+    tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Replication/Repair",
+    imports: [
+      "Base", "Codec", "Coordinator", "Data", "Gossip", "Metadata", "Peers", "Replica", "Ring", "Storage", "World",
+    ], tests: ["TestWorld"]),
+  Module("Sources/Store/Language/CQL", imports: ["Base", "Data"], system: ["Glibc"]),
+  Module(
+    "Sources/Store/Language/Query",
+    imports: ["Access", "Base", "CQL", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "World"],
+    tests: ["Storage", "TestStore", "TestWorld"]),
+  Module("Sources/Store/Protocol/Frames", imports: ["Base", "Codec", "Data"]),
+  Module("Sources/Store/Protocol/Access", imports: ["Base", "Crypto", "World"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Protocol/CQLServer",
+    imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
+    tests: ["Metadata", "TestWorld"]),
+  Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
+  Module("Sources/Services/Framework/HTTP", imports: ["Base"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Query", "World"],
+    tests: ["Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Framework/HTTPServer", imports: ["Base", "HTTP", "Web", "World"], tests: ["Crypto", "TestWorld"]),
+  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Web", "World"]),
+  Module(
+    "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
+  Module("Sources/Services/Domain/KeyServer", imports: ["Base", "Crypto", "Media", "World", "XML"]),
+  Module(
+    "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
+    tests: ["TestWorld"]),
+  Module(
+    "Sources/Services/Identity/Accounts", imports: ["Access", "Base", "Crypto", "ICU", "Query", "Web", "World"],
+    tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Web"], tests: ["ServicesSchema"]),
+  Module(
+    "Sources/Services/Commerce/Payments", imports: ["Base", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
+    tests: ["TestWorld"]),
+  Module(
+    "Sources/Services/Commerce/Receipts", imports: ["Base", "CPDF", "Ledger", "Web", "World"],
+    tests: ["CZ", "TestWorld"]),
+  Module(
+    "Sources/Services/Commerce/Billing",
+    imports: ["Base", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Web", "World"],
+    tests: ["Access", "Checkers", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Query", "Titles", "Web", "World"],
+    tests: ["Access", "HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Content/Artwork", imports: ["Base", "Crypto", "HTTP", "Media", "Query", "Titles", "Web"],
+    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld", "World"]),
+  Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
+  Module(
+    "Sources/Services/Content/Catalog",
+    imports: ["Access", "Base", "HTTP", "Query", "Search", "Titles", "Web", "World"],
+    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
+  Module(
+    "Sources/Services/Discovery/Lists", imports: ["Base", "Query", "Titles", "Web", "World"],
+    tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/Events", imports: ["Base", "Codec", "Crypto", "Query", "Titles", "Web", "World"],
+    system: ["Glibc"], tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/Training", imports: ["Base", "Query", "Recommend", "Titles", "Web", "World"],
+    tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/Home", imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Web", "World"],
+    tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Pipeline/Subtitles", imports: ["Text"]),
+  Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
+  Module("Sources/Services/Pipeline/Report", imports: ["Base", "Crypto", "Media"], system: ["Glibc"]),
+  Module(
+    "Sources/Services/Pipeline/Encoding",
+    imports: [
+      "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Query", "Report", "Shots", "Subtitles", "Titles",
+      "Web", "World",
+    ], tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Pipeline/Shots"),
+  Module(
+    "Sources/Services/Streaming/Playback", imports: ["Base", "Media", "Query", "Titles", "Web", "World"],
+    tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Streaming/Delivery",
+    imports: ["Base", "Crypto", "HTTP", "KeyServer", "Media", "MediaStore", "Web", "World"],
+    tests: ["TestWeb", "TestWorld"]),
+  Module("Sources/Services/Streaming/Placement", imports: ["Base", "Codec"], system: ["Glibc"]),
+  Module("Sources/Services/Streaming/EdgeAPI", imports: ["Base", "Codec", "Crypto", "Media", "Placement", "Web"]),
+  Module(
+    "Sources/Services/Streaming/Fleet",
+    imports: [
+      "Base", "Crypto", "EdgeAPI", "HTTP", "Media", "MediaStore", "Placement", "Query", "Titles", "Web", "World",
+    ],
+    tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Services/Streaming/ABR", imports: ["Text"], system: ["Glibc"]),
+  Module(
+    "Sources/Services/Operations/Canary", imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Web", "World"],
+    tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/UI/Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
+  Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
+  Module(
+    "Sources/Importers/MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Web", "XML"],
+    system: ["Glibc"], tests: ["Encoding"]),
+  Module(
+    "Sources/Platform",
+    imports: [
+      "Accounts", "Artwork", "Base", "Billing", "Canary", "Catalog", "Crypto", "Delivery", "Encoding", "Events",
+      "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media", "MediaStore", "Pages", "Playback", "Query", "Titles",
+      "Training", "Web", "World",
+    ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module("Sources/Importers/CatalogFiles", imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Web"]),
+  Module(
+    "Sources/Node",
+    imports: [
+      "Access", "Base", "CQLServer", "Coordinator", "Crypto", "Data", "Frames", "Gossip", "HTTP", "HTTPServer",
+      "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Ring", "Storage", "Web", "World",
+    ], tests: ["Catalog", "Media", "Platform", "TestCompany", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Edge",
+    imports: [
+      "Base", "Codec", "Delivery", "EdgeAPI", "HTTP", "HTTPServer", "Media", "MediaStore", "Placement", "Web", "World",
+    ], tests: ["Crypto", "TestWeb", "TestWorld"]),
+  Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
+  Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
+  Module("Cluster/Simulation/Checkers", imports: ["Base"]),
+  Module(
+    "Cluster/Simulation/Workloads",
+    imports: ["Base", "Checkers", "Client", "Crypto", "Data", "Frames", "Ring", "ServicesSchema", "World"]),
+  Module(
+    "Cluster/Simulation/Simulator",
+    imports: [
+      "Base", "Billing", "Checkers", "Codec", "Coordinator", "Crypto", "Data", "Encoding", "Media", "Node", "Platform",
+      "Query", "Repair", "Ring", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
+    ], tests: ["Access", "Client", "Frames"], exclude: ["seeds.txt"]),
+  Module(
+    "Sources/marquee",
+    imports: [
+      "ABR", "Access", "Accounts", "Base", "Billing", "CCommit", "CYAML", "Canary", "Catalog", "CatalogFiles",
+      "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Fleet", "Frames", "KeyServer",
+      "Ledger", "Licensing", "Loop", "Media", "MediaLibrary", "MediaStore", "Migration", "Node", "Placement",
+      "Platform", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles",
+      "Web", "Workloads", "World",
+    ], system: ["Glibc", "Synchronization"]),
+  Module("Tools/tidy", system: ["Foundation"]),
+  Module("Tests/TestWorld", imports: ["Base", "World"], tests: nil),
+  Module(
+    "Tests/TestStore",
+    imports: ["Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "TestWorld", "World"],
+    tests: nil),
+  Module(
+    "Tests/TestWeb",
+    imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Query", "Ring", "TestWorld", "Web", "World"], tests: nil),
+  Module(
+    "Tests/TestCompany",
+    imports: [
+      "Base", "Crypto", "HTTP", "Query", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles", "Web",
+      "World",
+    ], tests: nil),
 ]
 
 /// Named here because SwiftPM warns about the flags that pkg-config gives for Pango.
@@ -254,50 +269,55 @@ let pangoHeaders =
 /// Module maps over Debian's libraries; CLevelDB and CUV carry a small shim each.
 let libraries: [Target] = [
   .systemLibrary(
-    name: "COpenSSL", path: "Sources/Libraries/COpenSSL", pkgConfig: "libssl", providers: [.apt(["libssl-dev"])]),
-  .systemLibrary(name: "CZ", path: "Sources/Libraries/CZ", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+    name: "COpenSSL", path: "Sources/Libraries/System/COpenSSL", pkgConfig: "libssl", providers: [.apt(["libssl-dev"])]),
   .systemLibrary(
-    name: "CXXHash", path: "Sources/Libraries/CXXHash", pkgConfig: "libxxhash", providers: [.apt(["libxxhash-dev"])]),
-  .systemLibrary(name: "CLZ4", path: "Sources/Libraries/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
-  .systemLibrary(name: "CSnappy", path: "Sources/Libraries/CSnappy", providers: [.apt(["libsnappy-dev"])]),
+    name: "CZ", path: "Sources/Libraries/Compression/CZ", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
   .systemLibrary(
-    name: "CZstd", path: "Sources/Libraries/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
+    name: "CXXHash", path: "Sources/Libraries/Compression/CXXHash", pkgConfig: "libxxhash",
+    providers: [.apt(["libxxhash-dev"])]),
   .systemLibrary(
-    name: "CExpat", path: "Sources/Libraries/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
-  .systemLibrary(name: "CUchardet", path: "Sources/Libraries/CUchardet", providers: [.apt(["libuchardet-dev"])]),
-  .systemLibrary(name: "CCSV", path: "Sources/Libraries/CCSV", providers: [.apt(["libcsv-dev"])]),
-  .systemLibrary(name: "CZip", path: "Sources/Libraries/CZip", providers: [.apt(["libzip-dev"])]),
-  .systemLibrary(name: "CICU", path: "Sources/Libraries/CICU", providers: [.apt(["libicu-dev"])]),
+    name: "CLZ4", path: "Sources/Libraries/Compression/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
+  .systemLibrary(name: "CSnappy", path: "Sources/Libraries/Compression/CSnappy", providers: [.apt(["libsnappy-dev"])]),
+  .systemLibrary(
+    name: "CZstd", path: "Sources/Libraries/Compression/CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]
+  ),
+  .systemLibrary(
+    name: "CExpat", path: "Sources/Libraries/Formats/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
+  .systemLibrary(
+    name: "CUchardet", path: "Sources/Libraries/Formats/CUchardet", providers: [.apt(["libuchardet-dev"])]),
+  .systemLibrary(name: "CCSV", path: "Sources/Libraries/Formats/CCSV", providers: [.apt(["libcsv-dev"])]),
+  .systemLibrary(name: "CZip", path: "Sources/Libraries/Compression/CZip", providers: [.apt(["libzip-dev"])]),
+  .systemLibrary(name: "CICU", path: "Sources/Libraries/Formats/CICU", providers: [.apt(["libicu-dev"])]),
   .target(
-    name: "CPDF", path: "Sources/Libraries/CPDF", cSettings: [.unsafeFlags(pangoHeaders.flatMap { ["-isystem", $0] })],
+    name: "CPDF", path: "Sources/Libraries/Formats/CPDF",
+    cSettings: [.unsafeFlags(pangoHeaders.flatMap { ["-isystem", $0] })],
     linkerSettings: ["pangocairo-1.0", "pango-1.0", "cairo", "fontconfig", "gobject-2.0", "glib-2.0"].map {
       .linkedLibrary($0)
     }),
-  .target(name: "CSite", path: "Sources/Libraries/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
-  .target(name: "CCommit", path: "Sources/Libraries/CCommit"),
-  .target(name: "CISOCodes", path: "Sources/Libraries/CISOCodes"),
-  .target(name: "CZones", path: "Sources/Libraries/CZones"),
-  .target(name: "CUV", path: "Sources/Libraries/CUV", linkerSettings: [.linkedLibrary("uv")]),
+  .target(name: "CSite", path: "Sources/Libraries/Embedded/CSite", cSettings: [.unsafeFlags(["-std=c23"])]),
+  .target(name: "CCommit", path: "Sources/Libraries/Embedded/CCommit"),
+  .target(name: "CISOCodes", path: "Sources/Libraries/Embedded/CISOCodes"),
+  .target(name: "CZones", path: "Sources/Libraries/Embedded/CZones"),
+  .target(name: "CUV", path: "Sources/Libraries/System/CUV", linkerSettings: [.linkedLibrary("uv")]),
   .target(
-    name: "CCountries", path: "Sources/Libraries/CCountries",
+    name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
-  .target(name: "CCurl", path: "Sources/Libraries/CCurl", linkerSettings: [.linkedLibrary("curl")]),
+  .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(
-    name: "CLevelDB", path: "Sources/Libraries/CLevelDB", cxxSettings: [.unsafeFlags(["-std=c++17"])],
+    name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB", cxxSettings: [.unsafeFlags(["-std=c++17"])],
     linkerSettings: [.linkedLibrary("leveldb"), .linkedLibrary("stdc++")]),
   .systemLibrary(
-    name: "CYAML", path: "Sources/Libraries/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
+    name: "CYAML", path: "Sources/Libraries/Formats/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
 ]
 
-/// `MARQUEE_ONLY=Storage,CQL` narrows the package to those rooms, what they need, and their tests.
+/// `MARQUEE_ONLY=Storage,CQL` narrows the package to those modules, what they need, and their tests.
 let only = Context.environment["MARQUEE_ONLY"].map { Set($0.split(separator: ",").map(String.init)) }
 
 func needed(by names: Set<String>) -> Set<String> {
   var all = names
   var open = Array(names)
   while let name = open.popLast() {
-    let imports = name == "marquee" ? marqueeImports : rooms.first { $0.name == name }?.imports ?? []
-    for next in imports where all.insert(next).inserted {
+    for next in modules.first(where: { $0.name == name })?.imports ?? [] where all.insert(next).inserted {
       open.append(next)
     }
   }
@@ -305,39 +325,32 @@ func needed(by names: Set<String>) -> Set<String> {
 }
 
 let wanted = only.map { names in
-  needed(by: names.union(rooms.filter { names.contains($0.name) }.flatMap { $0.tests ?? [] }))
+  needed(by: names.union(modules.filter { names.contains($0.name) }.flatMap { $0.tests ?? [] }))
 }
 func isWanted(_ name: String) -> Bool { wanted?.contains(name) ?? true }
 func isTested(_ name: String) -> Bool { only?.contains(name) ?? true }
 
 var targets: [Target] = libraries.filter { isWanted($0.name) }
-for room in rooms where isWanted(room.name) {
-  targets.append(
-    .target(
-      name: room.name, dependencies: room.imports.map { .byName(name: $0) },
-      path: room.path, exclude: room.exclude, resources: room.embedded.map { .embedInCode($0) },
-      swiftSettings: settings(of: room.name)))
-  if let extra = room.tests, isTested(room.name) {
+for module in modules where isWanted(module.name) {
+  let dependencies = module.imports.map { Target.Dependency.byName(name: $0) }
+  if module.isExecutable {
+    targets.append(
+      .executableTarget(
+        name: module.name, dependencies: dependencies, path: module.folder, swiftSettings: settings(of: module),
+        // Fewer microseconds and bytes than the C library's allocator (Cluster/docs/design.md, "Dependencies").
+        linkerSettings: module.name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
+  } else {
+    targets.append(
+      .target(
+        name: module.name, dependencies: dependencies, path: module.folder, exclude: module.exclude,
+        resources: module.embedded.map { .embedInCode($0) }, swiftSettings: settings(of: module)))
+  }
+  if let extra = module.tests, isTested(module.name) {
     targets.append(
       .testTarget(
-        name: "\(room.name)Tests",
-        dependencies: ([room.name] + room.imports + extra).map { .byName(name: $0) },
-        path: room.testPath, swiftSettings: testSettings))
+        name: "\(module.name)Tests", dependencies: dependencies + ([module.name] + extra).map { .byName(name: $0) },
+        path: module.testsFolder, swiftSettings: testSettings))
   }
-}
-for (name, path, imports) in [("marquee", "Sources/marquee", marqueeImports), ("tidy", "Tools/tidy", [])]
-where isTested(name) {
-  let dependencies = imports.map { Target.Dependency.byName(name: $0) }
-  targets.append(
-    .executableTarget(
-      name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name),
-      // Fewer microseconds and bytes than the C library's allocator (Cluster/docs/design.md, "Dependencies").
-      linkerSettings: name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
-  targets.append(
-    .testTarget(
-      name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies,
-      path: path.hasPrefix("Sources/") ? "Tests/\(name)" : "Tests/\(path)",
-      swiftSettings: testSettings))
 }
 
 let package = Package(name: "marquee", targets: targets, swiftLanguageModes: [.v6], cxxLanguageStandard: .cxx17)

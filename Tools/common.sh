@@ -3,6 +3,8 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 tools="$root/.tools"
+# The demo uses benchmarks, and both use the harness.
+export PYTHONPATH="$root/Cluster/Harness:$root/Cluster/Benchmarks"
 
 say() { printf '%s\n' "$*"; }
 step() { printf '\n== %s\n' "$*"; }

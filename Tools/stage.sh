@@ -40,6 +40,7 @@ stage() {
   strip --remove-section=.comment -o "$folder/bin/marquee" "$binary"
   chmod 755 "$folder/bin/marquee"
   with_prefix "$prefix" "$deploy/marquee.service" >"$folder/lib/systemd/system/marquee.service"
+  with_prefix "$prefix" "$deploy/marquee-edge.service" >"$folder/lib/systemd/system/marquee-edge.service"
   with_prefix "$prefix" "$deploy/host-up.conf" >"$folder/share/marquee/host-up.conf"
   service_configuration >"$folder/share/marquee/marquee.yaml"
   "$binary" completion bash >"$folder/share/bash-completion/completions/marquee"

@@ -15,7 +15,7 @@ SPELT = str.maketrans({"æ": "ae", "œ": "oe", "ß": "ss", "ø": "o", "ł": "l",
 
 
 def words_of(text):
-    """Words as the index has them (Sources/Services/Search/Tokenizer.swift)."""
+    """Words as the index has them (Sources/Services/Content/Search/Tokenizer.swift)."""
     letters = unicodedata.normalize("NFD", text.lower()).translate(SPELT)
     letters = "".join(letter for letter in letters if unicodedata.category(letter) != "Mn")
     letters = re.sub(r"['’ʻʼ]", "", letters).replace("&", " and ")

@@ -16,7 +16,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 import steady_inserts
 from cluster import TOOLS, Cluster, address, cqlsh, expect, request, wait_until

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 import steady_inserts
 from cluster import Cluster, address, request

@@ -23,6 +23,7 @@ import zlib
 from pathlib import Path
 
 import billing
+import fleet
 import library
 import rebuilding
 import steady_inserts
@@ -38,7 +39,10 @@ PRODUCT_TABLES = ["users", "profiles", "viewing_history", "my_list", "videos", "
 VICTIM = 2
 ROWS, RATE, CONNECTIONS = 30_000, 2_000, 4
 MIN_RUNGS = 3
-POSITION_MS = 23_456
+CLIP_SECONDS = 55
+# What --check encodes of it. Like the whole clip, it ends with a whole AAC frame at 48 kHz.
+CHECKED_START, CHECKED_SECONDS = 20, 16
+POSITION_MS = 7_654
 APPLICANTS = 60
 MAX_SHOWN_LINES = 7
 SITE = f"http://{address(1)}:8080"
@@ -57,6 +61,7 @@ class Demo:
         self.catalog = catalog
         self.progress = Progress()
         self.steps = 0
+        self.clip, self.clip_seconds = CLIP, CLIP_SECONDS
 
     def step(self, text, why=""):
         self.steps += 1
@@ -91,6 +96,7 @@ class Demo:
         self.damage_a_store()
         self.grow()
         self.lose_a_disk()
+        self.lose_an_edge()
         self.size()
         self.open_the_doors()
 
@@ -204,13 +210,16 @@ class Demo:
         )
 
     def encode(self):
+        if self.is_check:
+            self.clip, self.clip_seconds = self.cluster.directory / CLIP.name, CHECKED_SECONDS
+            library.ffmpeg("-ss", CHECKED_START, "-t", CHECKED_SECONDS, "-i", CLIP, "-preset", "ultrafast", "-crf", 12, self.clip)
         self.step(
-            f"a real source is encoded per shot through node 3: {CLIP.name}, 55 s of 1280x720",
+            f"a real source is encoded per shot through node 3: {CLIP.name}, {self.clip_seconds} s of 1280x720",
             "One node detects the shots, and all three search for each shot's best bitrate. This takes minutes on two cores.",
         )
         began = time.monotonic()
         words = [
-            str(MARQUEE), "encode", str(CLIP), "--title", TITLE, "--video-id", VIDEO, "--node", address(3),
+            str(MARQUEE), "encode", str(self.clip), "--title", TITLE, "--video-id", VIDEO, "--node", address(3),
             "--preset", "veryfast", "--secret-file", str(self.cluster.directory / "token-secret"),
         ]
         self._run_briefly(words, "marquee encode")
@@ -303,7 +312,7 @@ class Demo:
         manifests = self._manifest(1)["manifests"]
         command = [
             str(TOOLS / "venv" / "bin" / "python"), str(ROOT / "Tools" / "check-media"),
-            *check_media_words(manifests),
+            *check_media_words(self.clip, manifests),
         ]
         self.say(self._run_briefly(command, "Tools/check-media")[-1].strip())
 
@@ -411,7 +420,7 @@ class Demo:
         rows = self._page(newcomer, 1)
         expect("continue_watching" not in rows and "coming_soon" in rows, f"a new viewer's page is {rows}")
         newcomer.watch(2, "nosferatu")
-        newcomer.watch(2, VIDEO, until_ms=11_000)
+        newcomer.watch(2, VIDEO, until_ms=self.clip_seconds * 202)
         newcomer.ask(2, "PUT", "my-list/zorro")
         wait_until(lambda: newcomer.row(3, "because_you_watched_nosferatu")[:1] == ["metropolis"], 30, "node 3 has the recommender")
         self.say("after Nosferatu, a part of the trailer, and a film for her list:")
@@ -619,6 +628,34 @@ class Demo:
         self._show(self.cluster.marquee("status"), most=9)
         self.say(f"{self._read('ONE', [address(3)]):,} rows read back through {address(3)} alone, each as it was written")
 
+    def lose_an_edge(self):
+        self.step(
+            "two edge caches are filled with the titles, and the one that serves a viewer is killed with -9",
+            "`cluster up --edges 2`, `delivery plan` and `delivery fill`. A manifest names both edges, and the nodes last.",
+        )
+        self.open_the_licence()
+        edges = fleet.Fleet(self.cluster, 2)
+        edges.fill()
+        self._show(edges.run("delivery", "status"), most=9)
+        manifest = self._manifest(1)
+        names = [edge["id"] for edge in manifest.get("edges", [])]
+        expect(len(names) == 2, f"the manifest names the edges {names}")
+        url = fleet.media_urls(manifest)[0]
+        whole = request("GET", url)[2]
+        first, second = (fleet.at(edge["origin"], url) for edge in manifest["edges"])
+        expect(request("GET", first)[2] == whole, f"{names[0]} has served other bytes")
+        self.cluster.kill(names[0])
+        began = time.monotonic()
+        wait_until(lambda: edges.steering(names) == [names[1], "origin"], 30, "the dead edge is dropped")
+        expect(request("GET", second)[2] == whole, f"{names[1]} has served other bytes")
+        self.say(f"{names[0]} is killed; {time.monotonic() - began:.1f} s later players are steered to {names[1]}, which serves the same {len(whole):,} bytes")
+        self.cluster.start(names[0])
+
+    def open_the_licence(self):
+        secret = ["--secret-file", self.cluster.directory / "token-secret"]
+        for window in re.findall("[0-9a-f-]{36}", self.cluster.marquee("licence", "show", VIDEO, *secret)):
+            self.cluster.marquee("licence", "remove", VIDEO, window, *secret)
+
     def size(self):
         self.step("what 250 million subscribers would need", "`marquee size --subscribers 250M`, from what operations cost on three nodes.")
         report = self.cluster.marquee("size", "--subscribers", "250M")
@@ -626,13 +663,11 @@ class Demo:
         expect("25M streams" in report and re.search(r"In all: \d+ nodes", report), "it tells no size")
 
     def open_the_doors(self):
-        self.step("every node serves the viewer's pages", "The trailer gets a synopsis and a worldwide licence, and a browser signs up.")
+        self.step("every node serves the viewer's pages", "The trailer gets a synopsis, and a browser signs up.")
         options = ["--node", address(1), "--secret-file", self.cluster.directory / "token-secret"]
         self.cluster.marquee(
             "title", "edit", VIDEO, "--year", 2008, "--rating", "G", "--genres", "Animated,Comedy", "--popularity", 1000, "--synopsis",
             "A large and gentle rabbit wakes to a fine morning. Three rodents spoil it, and he has a plan.", *options)
-        for window in re.findall("[0-9a-f-]{36}", self.cluster.marquee("licence", "show", VIDEO, *options[2:])):
-            self.cluster.marquee("licence", "remove", VIDEO, window, *options[2:])
         for node in (1, 2, 3):
             site = f"http://{address(node)}:8080"
             files = re.findall('(?:href|src)="(/assets/.*?)"', request("GET", site + "/")[2].decode())
@@ -680,9 +715,9 @@ The cluster stays up for more:
             signal.pause()
 
 
-def check_media_words(manifests):
+def check_media_words(clip, manifests):
     """What Tools/check-media takes: the source and the two manifests."""
-    return ["--source", str(CLIP), "--dash", manifests["dash"], "--hls", manifests["hls"], "--min-rungs", str(MIN_RUNGS)]
+    return ["--source", str(clip), "--dash", manifests["dash"], "--hls", manifests["hls"], "--min-rungs", str(MIN_RUNGS)]
 
 
 def ports_in_use():
@@ -690,14 +725,15 @@ def ports_in_use():
     import socket
 
     taken = []
-    for node in (1, 2, 3):
-        for port in (9042, 8080, 7000, 10000):
+    nodes = [(address(node), (9042, 8080, 7000, 10000)) for node in (1, 2, 3)]
+    for host, ports in nodes + [(fleet.edge_address(name), (fleet.PORT, 10001)) for name in ("edge-1", "edge-2")]:
+        for port in ports:
             with socket.socket() as probe:
                 probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
                 try:
-                    probe.bind((address(node), port))
+                    probe.bind((host, port))
                 except OSError:
-                    taken.append(f"{address(node)}:{port}")
+                    taken.append(f"{host}:{port}")
     return taken
 
 

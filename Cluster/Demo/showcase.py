@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Starts three nodes with playable titles and an account, and stays up. `Tools/demo` runs it.
+"""Starts three nodes and two edges with playable titles and an account, and stays up. `Tools/demo` runs it.
 
 Each clip is published as one quick rendition first. Its per-shot ladder replaces that while viewers watch.
 """
@@ -19,6 +19,7 @@ from typing import Any
 
 import billing
 import encodes
+import fleet
 import library
 from cluster import MARQUEE, TOOLS, Cluster, StepFailed, address, expect, request, wait_until
 from demo import GUEST, SITE, Stopped, ports_in_use, stop
@@ -67,6 +68,7 @@ CATALOGUE: list[Json] = [
 FILMS = {"morning": "bigbuckbunny.mp4", "bunny": "trailer_bbb.mp4", "carphone": "carphone_pristine.mp4"}
 EPISODES = ["bikes-1", "bikes-2"]
 EPISODE_SECONDS = 5
+EDGES = 2
 QUICK_SECONDS = 300
 FULL_SECONDS = 3600
 
@@ -88,8 +90,8 @@ class Showcase:
         self.say("three nodes are up")
         catalogue = self.directory / "catalogue.ndjson"
         catalogue.write_text("".join(json.dumps(title | {"maturity_rating": "G"}) + "\n" for title in CATALOGUE))
-        for words in (["schema", "apply"], ["import", catalogue]):
-            self.cluster.marquee(*words, "--node", address(1), "--secret-file", self.cluster.directory / "token-secret")
+        fleet.Fleet(self.cluster, EDGES).run("import", catalogue)
+        self.say("two edge caches are up")
         first, *others = FILMS
         self.encode(first, library.CLIPS / FILMS[first])
         self.sign_up()
@@ -173,17 +175,18 @@ class Showcase:
         self.follow({name: self.jobs[name] for name in video_ids}, "has its per-shot ladder", FULL_SECONDS)
 
     def check(self) -> None:
-        """Every title decodes to its end. The shortest full encode is waited for; the tour checks the longest."""
+        """Every title decodes from an edge. The shortest full encode is waited for."""
         for video_id in self.jobs:
             manifest = wait_until(lambda name=video_id: self.manifest(name), 30, f"{video_id} plays")
-            url = manifest["manifests"]["hls"]
+            expect(manifest.get("edges"), f"{video_id} is not served by an edge")
+            url = fleet.at(manifest["edges"][0]["origin"], manifest["manifests"]["hls"])
             play = [str(TOOLS / "ffmpeg"), "-v", "error", "-xerror", "-i", url, "-f", "null", "-"]
             done = subprocess.run(play, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
             expect(done.returncode == 0, f"{video_id} does not play: {done.stderr}")
         self.follow_full_encodes(["carphone"])
         profile = encodes.ask(self.cluster, "GET", "videos/carphone/encoding")["encoding_profile"]
         expect(profile == "per_shot_optimal", f"the quick rendition was replaced by {profile}")
-        print(f"demo: all {len(CATALOGUE)} titles play", flush=True)
+        print(f"demo: all {len(CATALOGUE)} titles play from an edge", flush=True)
 
     def stay_up(self) -> None:
         print(
@@ -193,6 +196,7 @@ Per-shot encodes go on for some minutes. Meanwhile, in another terminal:
     export MARQUEE_SECRET_FILE={self.cluster.directory / "token-secret"}
     {os.path.relpath(MARQUEE)} jobs
     {os.path.relpath(MARQUEE)} status
+    {os.path.relpath(MARQUEE)} delivery status
     {os.path.relpath(TOOLS)}/venv/bin/cqlsh {address(1)} -k marquee
 
 Ctrl-C stops the nodes and removes their data.

@@ -11,7 +11,7 @@ import uuid
 import steady_inserts
 from cluster import ROOT, address, expect, request
 
-OUR_FILMS = ROOT / "Cluster" / "Workloads" / "films.ndjson"
+OUR_FILMS = ROOT / "Cluster" / "Demo" / "films.ndjson"
 
 
 def films(path):
@@ -83,12 +83,13 @@ def events(video_id, kind="start"):
 
 
 def insert(*tables):
-    """Writes rows at QUORUM. Each table is a statement, and lists of values that go as one batch each."""
+    """Writes rows at QUORUM, or at ONE on a single node. Each table is a statement, and lists of values that go as one batch each."""
+    from cassandra import ConsistencyLevel
     from cassandra.concurrent import execute_concurrent
     from cassandra.query import BatchStatement
 
     def batch(statement, rows):
-        made = BatchStatement()
+        made = BatchStatement(consistency_level=ConsistencyLevel.ONE if len(driver.metadata.all_hosts()) == 1 else None)
         for row in rows:
             made.add(statement, row)
         return made, None

@@ -11,7 +11,7 @@ import pytest
 from pool import Pool
 
 CLUSTER = Path(__file__).resolve().parent.parent
-sys.path[:0] = [str(CLUSTER / "Workloads"), str(CLUSTER / "Compatibility")]
+sys.path[:0] = [str(CLUSTER / name) for name in ("Harness", "Benchmarks", "Compatibility")]
 
 # Marks by module. A new test may also carry them itself, as `@pytest.mark.alone`.
 MARKS = {

@@ -7,7 +7,7 @@ import unittest
 from contextlib import contextmanager
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 from cluster import Cluster  # noqa: E402
 

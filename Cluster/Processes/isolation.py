@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs work in a network namespace of its own, and ends every process that it leaves behind.
 
-  isolation.py COMMAND...
+  isolation.py [--idle] COMMAND...     --idle: only on CPU time that nothing else wants
 
 Nodes detach from the command that starts them. They are adopted here, so their CPU time counts as the work's.
 """
@@ -42,6 +42,14 @@ def enter_namespace() -> None:
     if LIBC.unshare(CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "no network namespace can be made")
     subprocess.run(["ip", "-batch", "-"], input=NETWORK, text=True, check=True)
+
+
+def become_idle() -> None:
+    """Linux shares the CPU equally among sessions before it looks at priorities, and each node has its own session."""
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+    with suppress(OSError):
+        os.setsid()
+        Path("/proc/self/autogroup").write_text("19")
 
 
 def end_descendants() -> None:
@@ -92,6 +100,10 @@ def supervise(work: Callable[[], int]) -> int:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2 or sys.argv[1] in ("-h", "--help"):
+    words = sys.argv[1:]
+    if words[:1] == ["--idle"]:
+        become_idle()
+        del words[0]
+    if not words or words[0] in ("-h", "--help"):
         sys.exit(__doc__)
-    sys.exit(supervise(lambda: subprocess.call(sys.argv[1:])))
+    sys.exit(supervise(lambda: subprocess.call(words)))

@@ -10,9 +10,10 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Workloads"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
 from cluster import ROOT, Cluster, address, request, wait_until
+from fleet import PORT, Fleet, edge_address
 
 DOCS = ROOT / "Cluster" / "docs"
 NOTICE = "Generated from the binary by `Tools/references`; do not edit."
@@ -63,7 +64,7 @@ def commands_page(listing: dict[str, Any]) -> str:
     return page("Command reference", blocks)
 
 
-def configuration_page(listing: dict[str, Any]) -> str:
+def key_blocks(listing: dict[str, Any], prefix: str) -> list[str]:
     def keys(section: str | None) -> str:
         rows = (
             [f"`{key['name']}`", "required" if key["is_required"] else f"`{key['default']}`", *describe(key)]
@@ -75,21 +76,29 @@ def configuration_page(listing: dict[str, Any]) -> str:
     def describe(key: dict[str, Any]) -> list[str]:
         return [key["accepts"], key["description"]]
 
+    blocks = [keys(None)]
+    for section in listing["sections"]:
+        blocks += [f"{prefix}{section['name']}", section["description"], keys(section["name"])]
+    return blocks
+
+
+def configuration_page(node: dict[str, Any], edge: dict[str, Any]) -> str:
     blocks = [
         "A node reads one YAML file. `marquee config` prints one with every default, and `marquee config check FILE`\n"
         "validates it. A changed key takes effect when the node restarts.",
         "## Top-level keys",
-        keys(None),
+        *key_blocks(node, "## "),
+        "## Edge caches",
+        "An [edge cache](delivery.md) has a file of its own, which `marquee edge config` prints.",
+        *key_blocks(edge, "### Edge: "),
     ]
-    for section in listing["sections"]:
-        blocks += [f"## {section['name']}", section["description"], keys(section["name"])]
     return page("Configuration reference", blocks)
 
 
-def metric_rows() -> list[list[str]]:
+def metric_rows(host: str) -> list[list[str]]:
     """Empty until every metric has a sample, since only samples show the labels."""
     rows = []
-    for family in request("GET", f"http://{address(1)}:10000/metrics")[2].decode().split("# HELP ")[1:]:
+    for family in request("GET", f"http://{host}/metrics")[2].decode().split("# HELP ")[1:]:
         head, kind, *samples = family.splitlines()
         if not samples:
             return []
@@ -102,12 +111,13 @@ def metric_rows() -> list[list[str]]:
 def metrics_page(cluster: Cluster) -> str:
     try:
         cluster.up()
-        secret = cluster.directory / "token-secret"
-        cluster.marquee("schema", "apply", "--context", "none", "--node", address(1), "--secret-file", secret)
+        edge = edge_address(Fleet(cluster, 1).names[0])
+        request("GET", f"http://{edge}:{PORT}/health")
         with socket.create_connection((address(1), 9042), timeout=30) as connection:
             connection.sendall(EARLY_QUERY)
             connection.recv(1)
-        rows = wait_until(metric_rows, 60, "every metric has a sample")
+        rows = wait_until(lambda: metric_rows(f"{address(1)}:10000"), 60, "every metric has a sample")
+        edge_rows = metric_rows(f"{edge}:10001")
     finally:
         cluster.down()
     introduction = (
@@ -115,7 +125,13 @@ def metrics_page(cluster: Cluster) -> str:
         "Unless that listener is on loopback, a scraper needs a token from `marquee token --scope metrics`.\n"
         "The `marquee_billing_*` and `marquee_canary_*` metrics exist only where billing or the canary is enabled."
     )
-    return page("Metrics reference", [introduction, table(["Metric", "Type", "Labels", "Meaning"], rows)])
+    heads = ["Metric", "Type", "Labels", "Meaning"]
+    edges = [
+        "## Edge caches",
+        "An edge serves these at `GET /metrics` on its admin port (10001).",
+        table(heads, edge_rows),
+    ]
+    return page("Metrics reference", [introduction, table(heads, rows), *edges])
 
 
 def pages(directory: Path) -> dict[Path, str]:
@@ -123,8 +139,13 @@ def pages(directory: Path) -> dict[Path, str]:
     cluster = Cluster(directory / "cluster", 2, "canary: true\nbilling: {provider: test}\n")
     return {
         DOCS / "reference-commands.md": commands_page(json.loads(cluster.marquee("help", "--json"))),
-        DOCS / "reference-configuration.md": configuration_page(json.loads(cluster.marquee("config", "--json"))),
+        DOCS / "reference-configuration.md": configuration_page(
+            json.loads(cluster.marquee("config", "--json")), json.loads(cluster.marquee("edge", "config", "--json"))
+        ),
         DOCS / "reference-metrics.md": metrics_page(cluster),
+        ROOT / "Cluster" / "schema" / "marquee.cql": cluster.marquee("schema", "print", "marquee").rstrip() + "\n",
+        ROOT / "Cluster" / "schema" / "strong.cql": cluster.marquee("schema", "print", "marquee_strong").rstrip()
+        + "\n",
     }
 
 

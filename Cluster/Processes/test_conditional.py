@@ -74,7 +74,7 @@ def test_many_clients_add_to_one_register(directory):
 def test_one_of_three_datacenters_is_cut_off(directory):
     with running_machines(directory, 3, lambda number: f"datacenter: dc{number}\n") as (network, machines):
         clients = Clients(network)
-        program = ROOT / "Cluster" / "Workloads" / "increments.py"
+        program = ROOT / "Cluster" / "Harness" / "increments.py"
 
         def add(machine, seconds=SECONDS):
             return clients.start(program, machine.address, "--clients", 4, "--seconds", seconds)

@@ -8,7 +8,7 @@ import time
 
 from cluster import MARQUEE, ROOT, TOOLS, expect, wait_until
 from harness import NO_AUTO_REPAIR
-from machines import run, running_machines
+from machines import running_machines
 
 SECONDS = int(os.environ.get("MARQUEE_CUT_SECONDS", "8"))
 RATE = 300
@@ -42,7 +42,7 @@ class Clients:
     def rows(self, mode, machines, level, *words):
         addresses = ",".join(machine.address for machine in machines)
         return self.start(
-            ROOT / "Cluster" / "Workloads" / "steady_inserts.py", mode, "--only", addresses, "--consistency", level,
+            ROOT / "Cluster" / "Harness" / "steady_inserts.py", mode, "--only", addresses, "--consistency", level,
             "--connections", 1, "--rate", RATE, *words)
 
     def write_meanwhile(self, places, first, count):
@@ -97,13 +97,23 @@ def test_a_datacenter_is_cut_off_and_a_third_one_added(directory):
 
         # A node whose datacenter has no copies any more finds its services' tables elsewhere.
         spread(clients, machines, {"dc1": 3, "dc2": 3})
-        run(*network.inside(MARQUEE, "decommission", "--node", new.address, "--secret-file", new.secret_file))
+        # On a busy machine a node may count as down for a moment, and the cluster then rightly refuses.
+        leave = network.inside(MARQUEE, "decommission", "--node", new.address, "--secret-file", new.secret_file)
+        wait_until(lambda: is_accepted(leave), 60, "all nodes are up, so that the seventh may leave")
         wait_until(lambda: all(machine.sees(6) for machine in old), 30, "the seventh node has left")
+
+
+def is_accepted(command):
+    done = subprocess.run(command, capture_output=True, text=True, timeout=120)
+    expect(done.returncode == 0 or "is down and its data is needed" in done.stderr, done.stderr)
+    return done.returncode == 0
 
 
 def spread(clients, machines, factors):
     """Gives the tables these copies, and waits until all are filled."""
     text = ", ".join(f"'{place}': {factor}" for place, factor in factors.items())
     change = f"ALTER KEYSPACE marquee WITH replication = {{'class': 'NetworkTopologyStrategy', {text}}}"
+    # A node counts as up before its join has ended.
+    wait_until(lambda: not any(machine.is_moving() for machine in machines), 120, "no node joins")
     clients.cql(machines[0], "--request-timeout", 20, "-e", change)
     wait_until(lambda: not any(machine.is_moving() for machine in machines), 120, "the new copies are filled")

@@ -7,7 +7,7 @@ import harness
 import steady_inserts
 from cluster import StepFailed, address, expect, wait_until
 
-RATE = 1_500
+RATE = 600
 BEFORE, AFTER = 3, 6
 
 

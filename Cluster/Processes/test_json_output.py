@@ -16,7 +16,7 @@ from titles import ffmpeg
 
 EMAIL = "ada@example.org"
 # They run until they are stopped, or print a script or their progress.
-WITHOUT_JSON = {"serve", "host up", "sim", "twin", "completion", "init", "tools install"}
+WITHOUT_JSON = {"serve", "edge", "host up", "sim", "twin", "completion", "init", "tools install"}
 # test_command_tls.py runs these, on a machine with several nodes.
 NOT_RUN_HERE = {"host status", "host drain", "host down"}
 
@@ -69,6 +69,7 @@ def test_every_command_prints_one_json_document(directory):
         assert user.check("schema apply")["statements"]
         operating(user, authority)
         content(user, directory)
+        edges(user)
         customers(user)
         membership(user, cluster)
         user.check("context remove tls")
@@ -100,6 +101,17 @@ def offline(user, directory):
     user.check("credentials remove ada")
 
 
+def edges(user):
+    user.check("edge config")
+    assert user.check("delivery simulate --days 4 --titles 100 --plays 100")["site_hit_rate"] > 0
+    user.check("edge add one --url https://one.example --site here --capacity 1G --save-key edge-key")
+    for line in ("edge update one --capacity 2G", "edge drain one", "edge resume one", "delivery fill"):
+        user.check(line)
+    assert user.check("delivery plan")["sites"][0]["capacity_bytes"] == 2 * 10**9
+    assert user.check("delivery status")["edges"] == user.check("edge list")["edges"]
+    user.check("edge remove one")
+
+
 def operating(user, authority):
     nodes = user.check("status")["nodes"]
     assert [node["address"] for node in nodes] == [address(node) for node in (1, 2, 3)]
@@ -110,6 +122,7 @@ def operating(user, authority):
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
         *("recommend train", "recommend status"),
+        *("work list", "work pause recount_plays", "work resume recount_plays", "schema print marquee"),
     ):
         user.check(line)
     repair = user.check("repair marquee users")

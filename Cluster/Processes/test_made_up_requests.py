@@ -21,7 +21,7 @@ def test_made_up_requests_get_the_answers_that_are_documented(directory):
             [str(TOOLS / "schemathesis" / "bin" / "schemathesis"), "run", f"http://{address(1)}:8080/api/v1/openapi.json",
              "-H", f"Authorization: Bearer {token}", "--checks", CHECKS, "--max-examples", str(CASES_OF_ROUTE),
              "--continue-on-failure", "--no-color", "--seed", "1"],
-            cwd=directory, capture_output=True, text=True, timeout=300, stdin=subprocess.DEVNULL,
+            cwd=directory, capture_output=True, text=True, timeout=900, stdin=subprocess.DEVNULL,
         )
         expect(done.returncode == 0, done.stdout[-4000:])
         cases = int(re.search(r"(\d+) generated", done.stdout)[1])

@@ -10,6 +10,7 @@ from cluster import MARQUEE, ROOT
 COMMON_FILES = [
     "bin/marquee",
     "lib/systemd/system/marquee.service",
+    "lib/systemd/system/marquee-edge.service",
     "share/bash-completion/completions/marquee",
     "share/doc/marquee/installing.md",
     "share/man/man1/marquee.1.gz",

@@ -39,7 +39,7 @@ NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists exper
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
 offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder
-too-many-jobs unknown-job unknown-keyspace unknown-table""".split())
+edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table""".split())
 
 
 def rides(directory):
@@ -426,7 +426,7 @@ def words_for_each_problem(device):
       return {json.dumps(kinds)}.map(kind => [explain({{kind}}), failure({{kind}}, () => {{}}).querySelector("a[href], button")?.textContent])
     }}))""")
     for kind, (german, _), (english, way) in zip(kinds, *told):
-        expect(english["isKnown"] != (kind in NOT_FOR_VIEWERS), f"the problem {kind} wants words in Sources/Site/frame/problems.js, or is not for viewers")
+        expect(english["isKnown"] != (kind in NOT_FOR_VIEWERS), f"the problem {kind} wants words in Sources/UI/Site/frame/problems.js, or is not for viewers")
         expect(way and english["text"][-1] in ".?" and german["text"] != english["text"], f"{kind}: {english}, {german}, {way}")
 
 
@@ -470,7 +470,7 @@ def shows_nothing_of_who_was_there(device):
     def secrets():
         return [word for word in ("ada@", "Ada", "% watched", "Remove from My List", "Take back", profile) if word in device.run("document.body.outerHTML")]
 
-    paths = re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "Site" / "app.js").read_text(), re.M)
+    paths = re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M)
     device.open(SITE)
     device.click("button", "Profile and account")
     profile = device.run("localStorage.profile")

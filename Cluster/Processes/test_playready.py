@@ -29,7 +29,7 @@ for (const bytes of JSON.parse(Deno.args[1])) await session.onmessage({message: 
 def test_the_player_posts_the_bare_challenge(directory):
     (directory / "browser.js").write_text(BROWSER)
     messages = [WRAPPED.encode("utf-16-le"), WRAPPED.encode("utf-16"), WRAPPED.encode(), CHALLENGE]
-    arguments = [(ROOT / "Sources/Site/player/keys.js").as_uri(), json.dumps([list(each) for each in messages])]
+    arguments = [(ROOT / "Sources/UI/Site/player/keys.js").as_uri(), json.dumps([list(each) for each in messages])]
     deno = [TOOLS / "linters/bin/deno", "run", "--no-remote", f"--allow-read={ROOT}", directory / "browser.js"]
     done = subprocess.run([*deno, *arguments], capture_output=True, text=True, env={"DENO_DIR": str(directory)})
     assert done.returncode == 0, done.stderr

@@ -18,11 +18,11 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         _, headers, page = request("GET", SITE + "/")
         expect("default-src 'none'" in headers["Content-Security-Policy"] and "unsafe" not in headers["Content-Security-Policy"], headers)
         folder = re.search('href="(/assets/.*?)/', page.decode())[1]
-        for file in (ROOT / "Sources" / "Site").rglob("*.*"):
+        for file in (ROOT / "Sources" / "UI" / "Site").rglob("*.*"):
             if file.suffix not in (".html", ".md"):
-                status, headers, packed = request("GET", f"{SITE}{folder}/{file.relative_to(ROOT / 'Sources' / 'Site')}", headers={"Accept-Encoding": "br, gzip"})
+                status, headers, packed = request("GET", f"{SITE}{folder}/{file.relative_to(ROOT / 'Sources' / 'UI' / 'Site')}", headers={"Accept-Encoding": "br, gzip"})
                 expect(status == 200 and gzip.decompress(packed) == file.read_bytes() and "immutable" in headers["Cache-Control"], f"{file}: {status}")
-        for path in re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "Site" / "app.js").read_text(), re.M):
+        for path in re.findall(r'^  "(/.*?)": \{', (ROOT / "Sources" / "UI" / "Site" / "app.js").read_text(), re.M):
             expect(request("GET", SITE + re.sub("(?<=.)/$", "/film", path))[::2] == (200, page), f"{path} is no page")
         lost = [request("GET", f"{SITE}/nowhere", headers={"Accept": kind}) for kind in ("text/html", "*/*")]
         expect([(status, text[:2]) for status, _, text in lost] == [(404, b"<!"), (404, b'{"')], lost)

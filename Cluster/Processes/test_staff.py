@@ -11,7 +11,7 @@ def test_staff_do_what_their_roles_permit(directory):
         cluster.marquee("schema", "apply", *secret)
         sign_up(1, "ada@example.org")
         work = {
-            "content": ["import", ROOT / "Cluster" / "Workloads" / "films.ndjson"],
+            "content": ["import", ROOT / "Cluster" / "Demo" / "films.ndjson"],
             "support": ["account", "plan", "ada@example.org", "premium"], "operator": ["staff", "list"],
         }
         for name, role in (("cleo", "content"), ("sam", "support"), ("olga", "operator")):

@@ -1,5 +1,7 @@
 // What a size rests on besides costs. The defaults give the numbers that Marquee is designed for.
 
+import Base
+
 /// Its raw value is its option's name.
 public enum Assumption: String, CaseIterable, Sendable {
   case subscribers, daily, streaming, browsing, home, cold, search, viewings, minutes
@@ -10,6 +12,12 @@ public enum Assumption: String, CaseIterable, Sendable {
   case nodeDisk = "node-disk"
   case nodeNetwork = "node-network"
   case cores
+
+  /// delivery.json is the output of `marquee delivery simulate --json`.
+  private static var simulatedEdgePercent: String {
+    let share = (try? JSON(parsing: PackageResources.delivery_json))?["edge_hit_rate"]?.number ?? 0
+    return Quantity.text(share * 100)
+  }
 
   private var rule: (usual: String, range: ClosedRange<Double>, meaning: String) {
     switch self {
@@ -26,7 +34,7 @@ public enum Assumption: String, CaseIterable, Sendable {
     case .titles: ("15k", 0...1e9, "titles in the catalogue")
     case .titleBytes: ("100G", 0...1e15, "bytes of media per title")
     case .bitrate: ("5M", 0...1e9, "bits per second per stream")
-    case .edge: ("90", 0...100, "% of media bytes served by edge caches")
+    case .edge: (Self.simulatedEdgePercent, 0...100, "% of media bytes served by edge caches")
     case .datacenters: ("3", 1...100, "datacenters, 3 replicas each; if several, one may fail")
     case .utilization: ("50", 1...100, "maximum % of a node's CPU, disk and network in use")
     case .nodeDisk: ("500G", 1e6...1e15, "bytes of disk per node")
@@ -56,7 +64,7 @@ public enum Quantity {
     ("P", 1e15), ("T", 1e12), ("G", 1e9), ("M", 1e6), ("k", 1e3),
   ]
 
-  static func value(of text: String) -> Double? {
+  public static func value(of text: String) -> Double? {
     guard let prefix = prefixes.first(where: { text.uppercased().hasSuffix($0.letter.uppercased()) }) else {
       return Double(text)
     }

@@ -12,7 +12,7 @@ export MARQUEE_CONTEXT=none
 ROWS=2000
 marquee() { "$root/.build/release/marquee" "$@"; }
 cqlsh() { "$tools/venv/bin/python" "$tools/venv/bin/cqlsh" 127.0.0.1 --request-timeout 30 "$@"; }
-rows() { "$tools/venv/bin/python" "$root/Cluster/Workloads/steady_inserts.py" "$@" --rows "$ROWS" | tr -d '\n'; }
+rows() { "$tools/venv/bin/python" "$root/Cluster/Harness/steady_inserts.py" "$@" --rows "$ROWS" | tr -d '\n'; }
 
 # Prints a command and does it.
 run() {

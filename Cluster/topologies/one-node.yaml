@@ -46,14 +46,6 @@ cluster_secret_file: ""
 # then keeps other clients from joining as nodes.
 trust_whoever_reaches_the_internode_port: false
 
-# A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If
-# empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December
-# 2019.
-country_database: ""
-
-# If true, the node probes the store and the API once a second. See `marquee canary`.
-canary: false
-
 # After an upgrade, a rollback stays possible until every node has run the new release for this many
 # seconds. Then the cluster's feature level rises. See `marquee help upgrade`.
 feature_level_delay_s: 3600
@@ -70,6 +62,14 @@ credentials_file: ""
 # CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and
 # REVOKE. Must be the same on every node.
 authorizer: AllowAllAuthorizer
+
+# A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If
+# empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December
+# 2019.
+country_database: ""
+
+# If true, the node probes the store and the API once a second. See `marquee canary`.
+canary: false
 
 # Addresses and ports. Every port must be free.
 listen:
@@ -198,12 +198,14 @@ limits:
   tombstone_failure_threshold: 0
   # Hints on disk for all nodes that are down.
   hints_mib: 256
+  # How many seconds media URLs stay valid after a stream's last renewal.
+  media_pass_s: 600
   # The largest uploaded source file.
   upload_mib: 16384
   # The total size of one uploader's source files that are waiting on this node.
   uploads_mib: 131072
-  # How many seconds media URLs stay valid after a stream's last renewal.
-  media_pass_s: 600
+  # How many seconds pass before a player asks again which of its edge caches to use.
+  steering_ttl_s: 10
 
 # How long a coordinator waits for replicas, in milliseconds.
 timeouts:
@@ -236,6 +238,28 @@ recovery:
   # A node whose clock differs from the majority's by more than this rejects writes without a timestamp;
   # 0 disables the check.
   max_clock_skew_ms: 2000
+
+# Email to customers, such as password resets. Must be the same on every node.
+mail:
+  # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A
+  # path sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short
+  # host name. If empty, no email is sent.
+  url: ""
+  # The sender's email address.
+  from: ""
+  # The SMTP user, who logs in only over TLS. If empty, there is no login.
+  user: ""
+  # A file with the SMTP user's password.
+  password_file: ""
+  # With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on
+  # loopback. With required, which user and ca_file imply, TLS is always used and verified. With
+  # unverified, any certificate is accepted. With none, STARTTLS is not used.
+  tls: auto
+  # A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs.
+  ca_file: ""
+  # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain
+  # only the codes.
+  site: ""
 
 # Video encoding on this node.
 encoding:
@@ -295,28 +319,6 @@ drm:
   fairplay_url: ""
   # The URL of the FairPlay application certificate.
   fairplay_certificate_url: ""
-
-# Email to customers, such as password resets. Must be the same on every node.
-mail:
-  # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A
-  # path sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short
-  # host name. If empty, no email is sent.
-  url: ""
-  # The sender's email address.
-  from: ""
-  # The SMTP user, who logs in only over TLS. If empty, there is no login.
-  user: ""
-  # A file with the SMTP user's password.
-  password_file: ""
-  # With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on
-  # loopback. With required, which user and ca_file imply, TLS is always used and verified. With
-  # unverified, any certificate is accepted. With none, STARTTLS is not used.
-  tls: auto
-  # A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs.
-  ca_file: ""
-  # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain
-  # only the codes.
-  site: ""
 
 # Subscriptions and payments. Must be the same on every node.
 billing:

@@ -1,9 +1,9 @@
 // What one node is told at its start: plain values, checked by whoever made them (the YAML reader of the command
 // line, a test, the simulator). Durations and sizes carry their unit in their names; every limit of the node that an
-// operator may want to change stands here, and nowhere else.
+// operator may want to change is here. Services declare their own (Web/Settings.swift).
 
 import Base
-import Media
+import Web
 import World
 
 /// One node's configuration. The defaults suit several nodes on a laptop.
@@ -12,19 +12,6 @@ public struct Configuration: Hashable, Sendable {
   /// synced, one fdatasync for all that came meanwhile.
   public enum Durability: String, CaseIterable, Hashable, Sendable {
     case periodic, group
-  }
-
-  /// How letters to customers leave.
-  public struct Mail: Hashable, Sendable {
-    /// Empty: none are written.
-    public var url = ""
-    public var sender = ""
-    public var user = ""
-    public var passwordFile = ""
-    public var tls = MailTLS.auto
-    public var authorityFile = ""
-    /// Where the company's pages are.
-    public var site = ""
   }
 
   /// Whether those who speak CQL are asked what they may do.
@@ -124,12 +111,6 @@ public struct Configuration: Hashable, Sendable {
     public var tombstoneFailureThreshold = 0
     /// Hints kept on disk for nodes that are down.
     public var hintBytes = 256 << 20
-    /// One uploaded clip.
-    public var uploadBytes = 16 << 30
-    /// Clips that wait on this node for one who uploads.
-    public var uploadsBytes = 128 << 30
-    /// Media can be fetched for so long after the last renewal of their stream.
-    public var mediaPassSeconds = 600
 
     public init() {}
   }
@@ -140,68 +121,6 @@ public struct Configuration: Hashable, Sendable {
     public var writeMilliseconds = 2_000
 
     public init() {}
-  }
-
-  /// How this node encodes.
-  public struct Encoding: Hashable, Sendable {
-    /// Absolute path of ffmpeg; empty: the one beside the node's binary if it stands, else the system's.
-    public var ffmpegPath = ""
-    /// Absolute path of ffprobe; empty as above.
-    public var ffprobePath = ""
-    /// The same of Shaka Packager.
-    public var packagerPath = ""
-    /// Tasks at a time; 0: this node takes no jobs.
-    public var workers = 1
-    /// Tools at a time, each with one thread; 0: one for each worker.
-    public var threads = 0
-    /// CPU seconds that one ffmpeg may use.
-    public var cpuSeconds = 4 * 3600
-    /// See `Recipe`.
-    public var profile = Recipe().profile.rawValue
-    public var preset = Recipe().preset.rawValue
-    public var chunkSeconds = Recipe().chunkSeconds
-    public var loudnessLUFS = Recipe().loudnessLUFS
-
-    public init() {}
-  }
-
-  /// How published files are kept.
-  public struct Media: Hashable, Sendable {
-    /// From one reading of all files to the next.
-    public var scrubSeconds = 86_400
-    /// Empty: there is no bucket.
-    public var bucketURL = ""
-    public var region = "us-east-1"
-    /// Absolute once it is read.
-    public var credentialsFile = ""
-
-    public init() {}
-  }
-
-  /// Somebody else's servers for Widevine, PlayReady and FairPlay; what is empty is not there.
-  public struct DRM: Hashable, Sendable {
-    public var keyServerURL = ""
-    /// Absolute once it is read.
-    public var credentialsFile = ""
-    public var awsCredentialsFile = ""
-    public var awsRegion = "us-east-1"
-    public var widevineURL = ""
-    public var playReadyURL = ""
-    public var fairPlayURL = ""
-    public var certificateURL = ""
-  }
-
-  /// How plans are paid for. Files are absolute once it is read.
-  public struct Billing: Hashable, Sendable {
-    public enum Provider: String, CaseIterable, Sendable { case none, test, stripe }
-
-    public var provider = Provider.none
-    public var url = "https://api.stripe.com"
-    public var keyFile = ""
-    public var webhookSecretFile = ""
-    /// With spaces between.
-    public var eventURLs = ""
-    public var eventSecretFile = ""
   }
 
   /// Nodes of another cluster are refused.
@@ -224,14 +143,7 @@ public struct Configuration: Hashable, Sendable {
   /// What nodes prove to one another that they know; empty: whoever reaches the internode port is a node.
   public var clusterSecret: [UInt8] = []
   public var authorization = Authorization.allowAll
-  public var media = Media()
-  public var drm = DRM()
-  public var mail = Mail()
-  public var billing = Billing()
-  /// A database of countries by address; empty: the system's, where it has one.
-  public var countryDatabase = ""
-  /// Whether the node probes itself.
-  public var hasCanary = false
+  public var services = Settings()
   /// How drivers' connections are secured.
   public var clientSecurity = WireSecurity.plain
   /// How connections to `listen.https` are.
@@ -250,7 +162,6 @@ public struct Configuration: Hashable, Sendable {
   public var recovery = Recovery()
   /// After its start, a node keeps the cluster's feature level from rising for so long.
   public var featureLevelDelaySeconds = 3_600
-  public var encoding = Encoding()
 
   /// Whether there are files of keys or passwords that may change while the node runs.
   public var isSecured: Bool {

@@ -35,6 +35,8 @@ final class JobList<Job> {
     return job
   }
 
+  var all: [Job] { entries.map(\.job) }
+
   func job(_ id: UUID?) throws(Problem) -> Job {
     guard let entry = entries.first(where: { $0.id == id }) else {
       throw Problem(
@@ -42,5 +44,12 @@ final class JobList<Job> {
         "A node keeps its last \(Self.maxFinished) finished \(kind)s, and forgets all when it restarts.")
     }
     return entry.job
+  }
+}
+
+extension WorkItem.State {
+  init(isDone: Bool, hasFailed: Bool) {
+    let end: Self = hasFailed ? .failed : .done
+    self = isDone ? end : .running
   }
 }

@@ -70,7 +70,7 @@ extension Node {
       hints.doubtCounts()
       assumeMissedWrites()
       try serialReplica.forgetIfDamaged()
-      try schemaOrderer.forgetLogIfDamaged()
+      try metadataService.recovery.forgetLogIfDamaged()
       try store.changeGaps { $0.recordsAreMended() }
       log.warning("local system records were damaged; stored hints and batch log entries may be lost")
     } catch {
@@ -86,7 +86,7 @@ extension Node {
     guard rebuilding.basis != basis else { return }
     rebuilding.refill.stop()
     // A directory that has gone back in time has an old schema, too.
-    let epoch = metadata.snapshot.schema.epoch
+    let epoch = metadata.snapshot.epoch
     let live = metadata.snapshot.members.map(\.hostID).filter(metadata.isAlive)
     guard live.allSatisfy({ membership.knownEpoch(of: $0) <= epoch }) else { return }
     let parts = gapsByTable()
@@ -111,9 +111,9 @@ extension Node {
   }
 
   private var rebuildingBasis: Rebuilding.Basis {
-    let schema = metadata.snapshot.schema
+    let cluster = metadata.snapshot.cluster
     return .init(
-      gaps: store.gaps, quarantines: store.counters.quarantines, hosts: schema.dataHosts, level: schema.level)
+      gaps: store.gaps, quarantines: store.counters.quarantines, hosts: cluster.topology, level: cluster.level)
   }
 
   private struct TableGaps {
@@ -194,7 +194,7 @@ extension Node {
   /// are lost: then these cannot wait for a decision before they fetch it.
   func isStranded(_ place: PaxosPlace) -> Bool {
     guard let electorate = electorate(of: place) else { return true }
-    let transition = metadata.snapshot.schema.dataHosts.transition
+    let transition = metadata.snapshot.topology.transition
     let lost = transition?.isLost ?? false ? transition?.leaving ?? [] : []
     let mute = electorate.voters.map(\.hostID).filter { membership.vitals.vitals(of: $0)?.rows == .rebuilding }
     return !electorate.couldDecide(without: Set(lost + mute))
@@ -205,8 +205,8 @@ extension Salvage {
   /// The tables that the node knew last, and whether other nodes have their rows, too; nil where that cannot be read.
   public var tables: [(table: Table, hasReplicas: Bool)]? {
     guard let record = keptBeside(NodeIdentity.copyName).flatMap({ try? NodeRecord(decoding: $0) }) else { return nil }
-    return record.schema.tables.map { table in
-      let copies = record.schema.keyspace(table.keyspace)?.replication.placement?.factor ?? 1
+    return record.cluster.schema.tables.map { table in
+      let copies = record.cluster.schema.keyspace(table.keyspace)?.replication.placement?.factor ?? 1
       return (table, copies > 1 && !record.members.isEmpty)
     }
   }

@@ -109,7 +109,7 @@ extension Node {
     let schema = metadata.snapshot.schema
     do throws(StorageFailure) {
       let current = Set(schema.tables.map(\.incarnation))
-      try store.dropUnknown(upTo: schema.epoch, except: current)
+      try store.dropUnknown(upTo: metadata.snapshot.epoch, except: current)
       try serialReplica.dropUnknown(except: current)
     } catch {
       log.error("cannot scan for rows of dropped tables", ["failure": "\(error)"])

@@ -12,7 +12,7 @@ import Storage
 extension Node {
   /// Fetches what this node gains while a transition is at that, from the beginning if it was started anew.
   func fill() {
-    guard let transition = metadata.snapshot.schema.dataHosts.transition, transition.step == .filling else {
+    guard let transition = metadata.snapshot.topology.transition, transition.step == .filling else {
       return refill.stop()
     }
     let local = metadata.snapshot.localHostID
@@ -25,7 +25,7 @@ extension Node {
         if failure != nil { return fill() }
         log.info("finished streaming data to this node", ["partitions": "\(filling.partitions)"])
         membership.tell(loadBytes: loadBytes)
-        schemaOrderer.isReady(since: transition.since)
+        metadataService.topology.isReady(since: transition.since)
       }
     }
   }
@@ -71,7 +71,7 @@ extension Node {
   /// and not behind damage, which may have taken this node back to an older ring.
   func tidy() {
     let snapshot = metadata.snapshot
-    let hosts = snapshot.schema.dataHosts
+    let hosts = snapshot.topology
     let isWhole = hosts.ids.allSatisfy { snapshot.member($0) != nil }
     guard hosts.transition == nil, isWhole, rowsStanding != .rebuilding, hosts.ids.contains(snapshot.localHostID) else {
       return store.deleteStrays([])
@@ -90,16 +90,16 @@ extension Node {
   /// either. What it would do for clients until the last moment, others could miss: who is no member is refused.
   func handOver() {
     let local = metadata.snapshot.localHostID
-    guard let transition = metadata.snapshot.schema.dataHosts.transition, !transition.isLost,
+    guard let transition = metadata.snapshot.topology.transition, !transition.isLost,
       transition.leaving.contains(local), !transition.ready.contains(local)
     else { return }
     // From the next step on nobody else could be removed or replaced before this is over.
-    if transition.step == .filling, !isOwing() { schemaOrderer.isReady(since: transition.since) }
+    if transition.step == .filling, !isOwing() { metadataService.topology.isReady(since: transition.since) }
     guard transition.step == .reading else { return }
     bequeathHints(transition)
     let owed = metadata.snapshot.members.reduce(0) { $0 + hints.count(for: $1.hostID) }
     guard owed == 0, batchlog.count == 0 else { return }
-    if isRetired { return schemaOrderer.isReady(since: transition.since) }
+    if isRetired { return metadataService.topology.isReady(since: transition.since) }
     guard !isRetiring else { return }
     isRetiring = true
     log.info("leaving the cluster; no longer accepting requests")
@@ -118,20 +118,22 @@ extension Node {
 
   /// Has nodes leave the cluster.
   /// - Parameters:
-  ///   - hostIDs: as `SchemaOrderer.remove` takes them.
+  ///   - hostIDs: as `TopologyRequests.remove` takes them.
   ///   - completion: nil where that has begun, else why it cannot.
   public func remove(_ hostIDs: [UUID] = [], completion: @escaping (_ refusal: String?) -> Void) {
-    schemaOrderer.remove(hostIDs) { completion(Self.refusal($0)) }
+    metadataService.topology.remove(hostIDs) { completion(Self.refusal($0)) }
   }
 
-  /// Goes on without members that are lost for good (`SchemaOrderer.abandon`).
+  /// Goes on without members that are lost for good (`LogRecovery.abandon`).
   /// - Parameter completion: as `remove` has it.
   public func abandon(_ hostIDs: [UUID], completion: @escaping (_ refusal: String?) -> Void) {
-    schemaOrderer.abandon(hostIDs) { completion(Self.refusal($0)) }
+    metadataService.recovery.abandon(hostIDs) { completion(Self.refusal($0)) }
   }
 
   /// Why `remove` would be refused now, as far as this node knows; nil where it would not.
-  func refusal(ofRemoving hostIDs: [UUID]) -> String? { Self.refusal(schemaOrderer.outcome(ofRemoving: hostIDs)) }
+  func refusal(ofRemoving hostIDs: [UUID]) -> String? {
+    Self.refusal(metadataService.topology.outcome(ofRemoving: hostIDs))
+  }
 
   /// An outcome in words; nil where a change was made, or had been.
   static func refusal(_ outcome: SchemaOutcome) -> String? {

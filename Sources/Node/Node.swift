@@ -17,8 +17,8 @@ import Query
 import Repair
 import Replica
 import Ring
-import ServicesSchema
 import Storage
+import Web
 import World
 
 public final class Node {
@@ -41,7 +41,7 @@ public final class Node {
   let serialCalls: SerialCalls
   let identity: NodeIdentity
   let membership: Membership
-  public let schemaOrderer: SchemaOrderer
+  public let metadataService: MetadataService
   let levelRaiser: LevelRaiser
   let repairParts: RepairParts
   /// Fetches the ranges that this node gains.
@@ -79,9 +79,11 @@ public final class Node {
   public var onRefused: (NodeStartFailure) -> Void = { _ in }
 
   /// Opens the store and reads who this node is; listens to nobody yet.
+  /// - Parameter tables: the services'.
   /// - Parameter authenticator: asked before a driver is served; nil serves everybody.
   public init(
-    configuration: Configuration, world: World, store: Store, log: Logger, authenticator: (any Authenticator)? = nil
+    configuration: Configuration, world: World, store: Store, log: Logger, tables: [ServiceTable],
+    authenticator: (any Authenticator)? = nil
   ) throws(NodeStartFailure) {
     self.configuration = configuration
     self.world = world
@@ -96,7 +98,7 @@ public final class Node {
 
     let metadata = Metadata(
       snapshot: ClusterSnapshot(
-        clusterName: configuration.clusterName, localHostID: record.hostID, schema: record.schema,
+        clusterName: configuration.clusterName, localHostID: record.hostID, cluster: record.cluster,
         members: [local] + record.members.filter { $0.hostID != record.hostID }))
     self.metadata = metadata
     let hello = Hello(
@@ -105,14 +107,15 @@ public final class Node {
     peers = Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
     membership = Membership(
       identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log)
-    schemaOrderer = SchemaOrderer(
-      seeds: configuration.seeds, identity: identity, store: store, metadata: metadata, peers: peers, world: world,
-      log: log)
+    metadataService = MetadataService(
+      seeds: configuration.seeds, replacedNode: configuration.replacedNode, identity: identity, reports: membership,
+      store: store, metadata: metadata, peers: peers, world: world, log: log)
     levelRaiser = LevelRaiser(
-      orderer: schemaOrderer, store: store, delay: .seconds(configuration.featureLevelDelaySeconds))
+      service: metadataService, reports: membership, store: store, metadata: metadata, peers: peers, world: world,
+      log: log, delay: .seconds(configuration.featureLevelDelaySeconds))
 
     replica = LocalReplica(store: store) { metadata.snapshot.schema.table(id: $0) }
-    replica.erases = { $0.keyspace == ServicesSchema.keyspace && ServicesSchema.personalTables.contains($0.name) }
+    replica.erases = Self.isPersonal(among: tables)
     hints = Self.makeHints(configuration, world: world, store: store, metadata: metadata, log: log)
     store.keepsForOthers = { [hints] in hints.count() > 0 }
     batchlog = Self.makeBatchlog(configuration, world: world, store: store, metadata: metadata, log: log)
@@ -132,8 +135,8 @@ public final class Node {
     refill = repairParts.refill(Self.makeFilling(coordinator, replica, metadata, world))
     rebuilding = Rebuilding(refill: repairParts.refill(Self.makeFilling(coordinator, replica, metadata, world)))
     engine = QueryEngine(
-      metadata: metadata, data: coordinator, changer: schemaOrderer,
-      authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.schema } : Authorizer(),
+      metadata: metadata, data: coordinator, changer: metadataService.requester,
+      authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
       clock: world.clock,
       entropy: world.entropy, configuration: configuration.engine)
     let passwords = PasswordChecker(world: world)
@@ -147,6 +150,11 @@ public final class Node {
     connectParts()
     connectVitals()
     connectRepair()
+  }
+
+  private static func isPersonal(among tables: [ServiceTable]) -> (Table) -> Bool {
+    let personal = tables.filter(\.isPersonal)
+    return { table in personal.contains { $0.name == table.name && $0.keyspace == table.keyspace } }
   }
 
   private static func makeFilling(
@@ -174,11 +182,10 @@ public final class Node {
     let vitals = membership.vitals
     vitals.local = { [unowned self] in
       var vitals = Vitals(
-        isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: schemaOrderer.logStanding)
+        isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
       vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
       return vitals
     }
-    schemaOrderer.vitals = { [unowned vitals] in vitals.vitals(of: $0) }
     engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
     coordinator.timestamps.judge = engine.timestamps.judge
     serialReplica.isStranded = { [unowned self] in isStranded($0) }
@@ -205,20 +212,15 @@ public final class Node {
     serialReplica.canDecide = { [unowned self] in canDecide($0) }
     stateSweep.others = { [unowned self] in others($0) }
     batchlog.replay = { [unowned self] in replay($0, date: $1, done: $2) }
-    membership.onNewerSchema = { [schemaOrderer] in schemaOrderer.pull(from: $0) }
+    membership.onNewerSchema = { [metadataService] in metadataService.exchange.pull(from: $0) }
     membership.afterCurrentRequests = { [coordinator] in coordinator.afterCurrentRequests($0) }
-    schemaOrderer.isNewest = { [membership] in membership.isNewest($0) }
-    schemaOrderer.knownEpoch = { [membership] in membership.knownEpoch(of: $0) }
-    schemaOrderer.replacedNode = configuration.replacedNode
-    schemaOrderer.onRefused = { [unowned self] in noteRefusal($0) }
-    schemaOrderer.onRemoved = { [unowned self] in onRemoved() }
-    schemaOrderer.hadThisAddress = { [membership] in membership.hadThisAddress($0) }
-    schemaOrderer.onAddressTaken = { [unowned self] in onRefused(.identity(.addressTaken(by: $0))) }
     cql.isUnsure = { [membership] in membership.isUnsure }
     membership.onOutdated = { [replicaCalls] in replicaCalls.outdated = $0 }
-    replicaCalls.onUnknownTable = { [schemaOrderer] in schemaOrderer.pull(from: $0) }
+    replicaCalls.onUnknownTable = { [metadataService] in metadataService.exchange.pull(from: $0) }
     cql.turns.localReads = store.readWork
-    engine.schemaVersion = { [membership] member in membership.schemaEpoch(of: member.hostID).map(Schema.version) }
+    engine.schemaVersion = { [membership] member in
+      membership.schemaEpoch(of: member.hostID).map(ClusterMetadata.version)
+    }
     engine.sizeEstimates = { [store] in (try? store.estimates(incarnation: $0.incarnation, $1)) ?? [] }
     metadata.observe { [unowned self] in changed($0) }
     world.tick.onTickEnd { [unowned self] in store.endTick() }
@@ -235,8 +237,8 @@ public final class Node {
       schemaChanged(from: old)
       fill()
       if store.hasGaps { rebuild() }
-      if old.dataHosts != metadata.snapshot.schema.dataHosts { tidy() }
-      if !schemaOrderer.isLeftOut { lastRefusal = nil }
+      if old.topology != metadata.snapshot.topology { tidy() }
+      if !metadataService.joiner.isLeftOut { lastRefusal = nil }
       if !isServing { serve() }
     case .memberAdded(let member): cql.publish(.topologyChange(.newNode, member))
     case .memberRemoved(let member):
@@ -255,12 +257,12 @@ public final class Node {
     }
   }
 
-  private func schemaChanged(from old: Schema) {
-    let new = metadata.snapshot.schema
+  private func schemaChanged(from old: ClusterMetadata) {
+    let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
-    let kept = Set(new.tables.map(\.incarnation))
+    let kept = Set(new.schema.tables.map(\.incarnation))
     do throws(StorageFailure) {
-      for table in old.tables where !kept.contains(table.incarnation) {
+      for table in old.schema.tables where !kept.contains(table.incarnation) {
         serialReplica.drop(incarnation: table.incarnation)
         try store.drop(incarnation: table.incarnation)
       }
@@ -268,12 +270,12 @@ public final class Node {
       // Its keys stay and are not read any more: space is lost, nothing else.
       log.error("cannot delete the rows of a dropped table", ["failure": "\(error)"])
     }
-    for event in SchemaChangeEvent.differences(from: old, to: new) { cql.publish(.schemaChange(event)) }
+    for event in SchemaChangeEvent.differences(from: old.schema, to: new.schema) { cql.publish(.schemaChange(event)) }
   }
 
   /// How a role of the cluster comes in; nil for what is none.
   public func login(ofRole name: String) -> RoleLogin? {
-    metadata.snapshot.schema.roles[name].map { role in
+    metadata.snapshot.cluster.roles[name].map { role in
       RoleLogin(canLogIn: role.canLogIn, password: try? StoredPassword(role.password))
     }
   }
@@ -292,7 +294,13 @@ public final class Node {
       rebuild()
       serve()
     }
-    schemaOrderer.start()
+    metadataService.start { [unowned self] event in
+      switch event {
+      case .refused(let outcome): noteRefusal(outcome)
+      case .addressTaken(let host): onRefused(.identity(.addressTaken(by: host)))
+      case .removed: onRemoved()
+      }
+    }
     rollbacks.start()
     fill()
     secondTimer = world.timers.every(.seconds(1)) { [unowned self] in
@@ -310,7 +318,7 @@ public final class Node {
 
   /// As soon as it knows what the others have, and is one of them.
   private func serve() {
-    guard isSettled, !isServing, !schemaOrderer.isLeftOut else { return }
+    guard isSettled, !isServing, !metadataService.joiner.isLeftOut else { return }
     cql.serve()
     isServing = true
     log.info("serving", ["cql": "\(configuration.listen.cql)", "host": "\(metadata.snapshot.localHostID)"])
@@ -329,7 +337,7 @@ public final class Node {
     var trouble: StorageFailure?
     if case .failed(let failure) = store.admission {
       trouble = failure
-      schemaOrderer.giveUpJoining()
+      metadataService.joiner.giveUpJoining()
     }
     guard trouble != storageTrouble else { return }
     storageTrouble = trouble
@@ -337,7 +345,7 @@ public final class Node {
       log.error("storage is rejecting writes", ["why": "\(trouble)"])
     } else {
       log.info("storage is accepting writes again")
-      schemaOrderer.storesAgain()
+      metadataService.joiner.storesAgain()
     }
   }
 
@@ -362,7 +370,7 @@ public final class Node {
 
   /// Tells the other nodes and the drivers, takes no new requests, lets what is under way end, then closes the store.
   public func stop(completion: @escaping () -> Void) {
-    schemaOrderer.stop()
+    metadataService.stop()
     secondTimer?.stop()
     loadTimer?.stop()
     refill.stop()

@@ -5,6 +5,7 @@ import Metadata
 import Repair
 import Replica
 import Storage
+import Web
 
 extension NodeMetrics {
   func repair(_ lines: inout MetricLines) {

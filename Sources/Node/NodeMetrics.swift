@@ -28,7 +28,7 @@ struct NodeMetrics {
   var text: String {
     var lines = MetricLines()
     lines.info("build_info", "Always 1; the label gives the version.", ["version": NodeServices.version])
-    if let process = process() { Self.process(process, &lines) }
+    if let process = process() { lines.process(process) }
     requests(&lines)
     coordinator(&lines)
     storage(&lines)
@@ -37,7 +37,7 @@ struct NodeMetrics {
     repair(&lines)
     cluster(&lines)
     services(&lines)
-    backgroundJobs(&lines)
+    lines.backgroundJobs(node.world.jobs)
     return lines.text
   }
 
@@ -172,16 +172,6 @@ struct NodeMetrics {
       Int(node.largestPartitionBytes))
   }
 
-  private static func process(_ process: ProcessFigures, _ lines: inout MetricLines) {
-    lines.process("cpu_seconds_total", "counter", "User and system CPU time.", "\(process.cpuSeconds)")
-    lines.process("resident_memory_bytes", "gauge", "Resident memory.", "\(process.residentBytes)")
-    lines.process("virtual_memory_bytes", "gauge", "Virtual memory.", "\(process.virtualBytes)")
-    lines.process("open_fds", "gauge", "Open file descriptors.", "\(process.openFiles)")
-    lines.process("max_fds", "gauge", "Limit on open file descriptors.", "\(process.maxOpenFiles)")
-    lines.process(
-      "start_time_seconds", "gauge", "Start time of the process, as a Unix timestamp.", "\(process.startSeconds)")
-  }
-
   private func cluster(_ lines: inout MetricLines) {
     let metadata = node.metadata
     lines.gauge("cluster_members", "Nodes in the cluster.", metadata.snapshot.members.count)
@@ -195,17 +185,17 @@ struct NodeMetrics {
         metadata.isAlive(member.hostID) ? "1" : "0")
     }
     clocks(&lines)
-    lines.gauge("feature_level", "The cluster's feature level.", Int(metadata.snapshot.schema.level.number))
+    lines.gauge("feature_level", "The cluster's feature level.", Int(metadata.snapshot.level.number))
     lines.gauge(
       "feature_level_supported", "The newest feature level that this node supports.",
       Int(node.peers.supportedLevel.number))
-    lines.gauge("schema_epoch", "The schema epoch.", Int(metadata.snapshot.schema.epoch))
+    lines.gauge("schema_epoch", "The schema epoch.", Int(metadata.snapshot.epoch))
     lines.gauge(
       "metadata_log_leader", "1 if this node is the Raft leader of the metadata log.",
-      node.schemaOrderer.isLeader ? 1 : 0)
+      node.metadataService.isLeader ? 1 : 0)
     lines.gauge(
       "metadata_log_lost", "1 if this node's metadata log was damaged; it cannot vote until the log is restored.",
-      node.schemaOrderer.logStanding == .lost ? 1 : 0)
+      node.metadataService.recovery.standing == .lost ? 1 : 0)
     lines.gauge("hints_waiting", "Hints on disk.", node.hints.count())
     lines.counter("hints_kept_total", "Hints stored.", node.hints.counters.kept)
     lines.counter("hints_handed_over_total", "Hints delivered by hinted handoff.", node.hints.counters.handedOver)
@@ -250,15 +240,6 @@ struct NodeMetrics {
       node.engine.counters.refusedForSkew)
   }
 
-  private func backgroundJobs(_ lines: inout MetricLines) {
-    let jobs = node.world.jobs.all
-    let lastSuccess = "background_job_last_success_timestamp_seconds"
-    lines.family(lastSuccess, "gauge", "Unix timestamp of a background job's last success; 0 if none yet.")
-    for job in jobs { lines.sample(lastSuccess, labels: ["name": job.name], "\(job.lastSuccessSeconds)") }
-    lines.family("background_job_failures_total", "counter", "Failed runs of a background job.")
-    for job in jobs { lines.sample("background_job_failures_total", labels: ["name": job.name], "\(job.failures)") }
-  }
-
   private func services(_ lines: inout MetricLines) {
     lines.gauge("http_connections", "Open HTTP connections.", web.openConnections)
     lines.counter("http_connections_accepted_total", "HTTP connections accepted.", web.counters.accepted)
@@ -267,26 +248,7 @@ struct NodeMetrics {
       web.counters.refused)
     lines.counter(
       "http_connections_evicted_total", "Idle HTTP connections closed to make room for new ones.", web.counters.evicted)
-    lines.family("http_requests_total", "counter", "HTTP requests by operation and status.")
-    let byRoute = web.dispatcher.counters.byRoute.sorted {
-      ($0.key.operation, $0.key.status) < ($1.key.operation, $1.key.status)
-    }
-    for (key, count) in byRoute {
-      lines.sample("http_requests_total", labels: ["operation": key.operation, "status": "\(key.status)"], "\(count)")
-    }
-    lines.counter("http_answered_bytes_total", "Bytes of HTTP response bodies.", web.dispatcher.counters.answeredBytes)
-    lines.family(
-      "http_request_duration_seconds", "histogram", "Time from request headers to response headers, by operation.")
-    for (operation, distribution) in web.dispatcher.counters.durations {
-      lines.histogram("http_request_duration_seconds", ["operation": operation], distribution, isCoarse: true)
-    }
-    var last = ""
-    for gauge in running.flatMap(\.gauges) {
-      if gauge.name != last {
-        lines.family(gauge.name, gauge.name.hasSuffix("_total") ? "counter" : "gauge", gauge.help)
-      }
-      last = gauge.name
-      lines.sample(gauge.name, labels: gauge.label.map { [$0.name: $0.value] } ?? [:], "\(gauge.value)")
-    }
+    lines.requests(web.dispatcher.counters)
+    lines.gauges(running.flatMap(\.gauges))
   }
 }

@@ -33,16 +33,24 @@ enum NodeRoutes {
     InternetAddress.isLoopback(listener.host) ? .open : .operations
   }
 
+  /// JSON that is made when it is asked for.
+  struct Document {
+    var path: String
+    var operation: String
+    var summary: String
+    var result = RouteBody.json([])
+    var make: () async throws -> JSON
+  }
+
   /// The operators' listener.
   /// - Parameters:
   ///   - reading: what is asked of who reads; `/health` is told to everybody, as on the API's listener.
   ///   - metrics: Prometheus' text format.
   ///   - trouble: why the node does not do all that it should; nil: it does.
-  ///   - documents: JSON by path, such as `/status`, made when asked for.
   static func admin(
     _ services: [any Service] = [], reading: RouteAccess, metrics: @escaping () -> String,
     trouble: @escaping () -> Trouble?,
-    documents: [(path: String, operation: String, summary: String, make: () async throws -> JSON)]
+    documents: [Document]
   ) -> RouteTable {
     var table = RouteTable([
       health(listener: .admin, operation: "adminHealth", trouble),
@@ -59,7 +67,7 @@ enum NodeRoutes {
       table.add(
         Route(
           .get, document.path, access: reading, listener: .admin, operation: document.operation,
-          summary: document.summary, answers: [(200, "JSON.")], result: .json([])
+          summary: document.summary, answers: [(200, "JSON.")], result: document.result
         ) { _ in WebResponse(json: try await document.make()) })
     }
     return table
@@ -137,7 +145,7 @@ enum NodeRoutes {
         (200, "The statements that were run."), (409, "An existing table conflicts; see detail."),
         (503, "Too few nodes are available."),
       ],
-      result: .json([])
+      result: .response(SchemaChanges.self)
     ) { _ in
       let done: SchemaUpgrade
       do throws(QueryFailure) { done = try await upgrade() } catch {
@@ -175,7 +183,5 @@ enum NodeRoutes {
 }
 
 extension SchemaUpgrade {
-  var json: JSON {
-    .object(["statements": .array(statements.map(JSON.string)), "obstacles": .array(obstacles.map(JSON.string))])
-  }
+  var json: JSON { SchemaChanges(statements: statements, obstacles: obstacles).json }
 }

@@ -5,13 +5,14 @@ import Base
 import Membership
 import Metadata
 import Ring
+import Web
 
 public struct RingReport: Equatable, Sendable {
   /// The path of the admin endpoint.
   public static let path = "/ring"
 
   /// What a node is at.
-  public enum State: String, Sendable {
+  public enum State: String, CaseIterable, APIValue, Sendable {
     case normal
     /// It fetches its share of the rows still.
     case joining
@@ -20,7 +21,7 @@ public struct RingReport: Equatable, Sendable {
   }
 
   /// As `Vitals.Rows`.
-  public enum Rows: String, Sendable {
+  public enum Rows: String, CaseIterable, APIValue, Sendable {
     case whole, rebuilding, lost
   }
 
@@ -106,14 +107,14 @@ public struct RingReport: Equatable, Sendable {
   public init(_ metadata: Metadata, awaited: [AwaitedMember], loadBytes: (UUID) -> Int64?) {
     let snapshot = metadata.snapshot
     clusterName = snapshot.clusterName
-    schemaEpoch = Int64(snapshot.schema.epoch)
+    schemaEpoch = Int64(snapshot.epoch)
     lines = snapshot.members.map { member in
       Line(
         address: member.address, hostID: "\(member.hostID)", datacenter: member.datacenter, rack: member.rack,
         isUp: metadata.isAlive(member.hostID), loadBytes: loadBytes(member.hostID), tokens: member.tokens.sorted())
     }
     hostID = "\(snapshot.localHostID)"
-    let transition = snapshot.schema.dataHosts.transition
+    let transition = snapshot.topology.transition
     if let transition {
       let text = MovementText(transition, in: snapshot)
       movement = text.step
@@ -129,78 +130,66 @@ public struct RingReport: Equatable, Sendable {
 
   /// Addresses of the nodes that answer and hold their share.
   public var addressesUp: Set<String> { Set(lines.filter { $0.isUp && $0.state != .joining }.map(\.address)) }
+}
 
-  public var json: JSON {
-    .object([
-      "cluster": .string(clusterName), "schema_epoch": .integer(schemaEpoch),
-      "host_id": .string(hostID), "movement": movement.map(JSON.string) ?? .null,
-      "waits": .array(waits.map(JSON.string)),
-      "data_directory": .string(dataDirectory), "seed_troubles": .array(seedTroubles.map(JSON.string)),
-      "join_trouble": joinTrouble.map(JSON.string) ?? .null,
-      "purging_held_by": .array(purgingHeldBy.map(JSON.string)), "tables": .array(tables.map(\.json)),
-      "nodes": .array(
-        lines.map { line in
-          .object([
-            "address": .string(line.address), "host_id": .string(line.hostID), "datacenter": .string(line.datacenter),
-            "rack": .string(line.rack), "status": .string(line.isUp ? "up" : "down"),
-            "state": .string(line.state.rawValue),
-            "load_bytes": line.loadBytes.map(JSON.integer) ?? .null, "tokens": .array(line.tokens.map(JSON.integer)),
-            "clock_skew_ms": line.skewMilliseconds.map(JSON.integer) ?? .null,
-            "clock_refused": .bool(line.isClockRefused), "rows": .string(line.rows.rawValue),
-            "behind": .bool(line.isBehind),
-            "oldest_unrepaired_seconds": line.oldestUnrepairedSeconds.map(JSON.integer) ?? .null,
-          ])
-        }),
-    ])
-  }
+extension RingReport: APIObject {
+  public static let blank = RingReport(clusterName: "", schemaEpoch: 0, lines: [])
 
   /// Nil for JSON of another shape.
   public init?(_ json: JSON) {
-    guard let clusterName = json["cluster"]?.string, let epoch = json["schema_epoch"]?.integer,
-      let nodes = json["nodes"]?.array
-    else { return nil }
-    self.init(clusterName: clusterName, schemaEpoch: epoch, lines: [])
-    dataDirectory = json["data_directory"]?.string ?? ""
-    hostID = json["host_id"]?.string ?? ""
-    movement = json["movement"]?.string
-    waits = json["waits"]?.array?.compactMap(\.string) ?? []
-    joinTrouble = json["join_trouble"]?.string
-    seedTroubles = json["seed_troubles"]?.array?.compactMap(\.string) ?? []
-    purgingHeldBy = json["purging_held_by"]?.array?.compactMap(\.string) ?? []
-    tables = json["tables"]?.array?.compactMap { TableLine($0) } ?? []
-    for node in nodes {
-      guard let address = node["address"]?.string, let hostID = node["host_id"]?.string,
-        let datacenter = node["datacenter"]?.string, let rack = node["rack"]?.string,
-        let status = node["status"]?.string, let tokens = node["tokens"]?.array
-      else { return nil }
-      lines.append(
-        Line(
-          address: address, hostID: hostID, datacenter: datacenter, rack: rack, isUp: status == "up",
-          loadBytes: node["load_bytes"]?.integer, tokens: tokens.compactMap(\.integer)))
-      lines[lines.count - 1].state = node["state"]?.string.flatMap(State.init) ?? .normal
-      lines[lines.count - 1].skewMilliseconds = node["clock_skew_ms"]?.integer
-      lines[lines.count - 1].isClockRefused = node["clock_refused"] == .bool(true)
-      lines[lines.count - 1].rows = node["rows"]?.string.flatMap(Rows.init) ?? .whole
-      lines[lines.count - 1].isBehind = node["behind"] == .bool(true)
-      lines[lines.count - 1].oldestUnrepairedSeconds = node["oldest_unrepaired_seconds"]?.integer
-    }
+    guard json["cluster"]?.string != nil, json["nodes"]?.array != nil else { return nil }
+    self.init(response: json)
+  }
+
+  public mutating func list(_ field: inout APIFields) {
+    field("cluster", &clusterName)
+    field("schema_epoch", &schemaEpoch)
+    field("host_id", &hostID, "The node that was asked.")
+    field("movement", &movement, "The step of the topology change in progress.", presence: .nullable)
+    field("waits", &waits)
+    field("data_directory", &dataDirectory)
+    field("seed_troubles", &seedTroubles)
+    field("join_trouble", &joinTrouble, presence: .nullable)
+    field("purging_held_by", &purgingHeldBy)
+    field("tables", &tables)
+    field("nodes", &lines)
   }
 }
 
-extension RingReport.TableLine {
-  fileprivate var json: JSON {
-    .object([
-      "table": .string(name), "size_bytes": .integer(sizeBytes), "dead_bytes": .integer(deadBytes),
-      "tombstones_per_read": .number(tombstonesPerRead),
-      "oldest_unrepaired_seconds": oldestUnrepairedSeconds.map(JSON.integer) ?? .null,
-    ])
+extension RingReport.Line: APIObject {
+  public static let blank = Self(
+    address: "", hostID: "", datacenter: "", rack: "", isUp: false, loadBytes: nil, tokens: [])
+
+  private var status: String {
+    get { isUp ? "up" : "down" }
+    set { isUp = newValue == "up" }
   }
 
-  fileprivate init?(_ json: JSON) {
-    guard let name = json["table"]?.string else { return nil }
-    self.init(
-      name: name, sizeBytes: json["size_bytes"]?.integer ?? 0, deadBytes: json["dead_bytes"]?.integer ?? 0,
-      tombstonesPerRead: json["tombstones_per_read"]?.number ?? 0,
-      oldestUnrepairedSeconds: json["oldest_unrepaired_seconds"]?.integer)
+  public mutating func list(_ field: inout APIFields) {
+    field("address", &address)
+    field("host_id", &hostID)
+    field("datacenter", &datacenter)
+    field("rack", &rack)
+    field("status", &status, kind: .oneOf(["up", "down"]))
+    field("state", &state)
+    field("load_bytes", &loadBytes, presence: .nullable)
+    field("tokens", &tokens)
+    field("clock_skew_ms", &skewMilliseconds, presence: .nullable)
+    field("clock_refused", &isClockRefused)
+    field("rows", &rows)
+    field("behind", &isBehind)
+    field("oldest_unrepaired_seconds", &oldestUnrepairedSeconds, presence: .nullable)
+  }
+}
+
+extension RingReport.TableLine: APIObject {
+  public static let blank = Self(name: "", sizeBytes: 0, deadBytes: 0, tombstonesPerRead: 0)
+
+  public mutating func list(_ field: inout APIFields) {
+    field("table", &name)
+    field("size_bytes", &sizeBytes)
+    field("dead_bytes", &deadBytes)
+    field("tombstones_per_read", &tombstonesPerRead)
+    field("oldest_unrepaired_seconds", &oldestUnrepairedSeconds, presence: .nullable)
   }
 }

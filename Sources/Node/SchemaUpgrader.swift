@@ -1,18 +1,15 @@
-// Keeps the services' tables as this release needs them (`Cluster/schema`). Once the keyspace `marquee` exists, one
+// Keeps the services' tables as this release needs them. Once the keyspace `marquee` exists, one
 // node adds missing tables and columns by itself; `marquee schema apply` also creates the keyspace and resets table
 // options. Every step may be repeated, or taken by two nodes at once.
 //
 // Format 1 had other primary keys in two tables. They are renamed out of the way, their rows are copied, and they are
 // dropped last: as long as one of them exists, the migration is not finished.
 
-import Accounts
 import Base
 import Data
-import Encoding
 import Metadata
 import Query
 import Ring
-import ServicesSchema
 import Web
 import World
 
@@ -20,45 +17,43 @@ import World
 final class SchemaUpgrader: Service {
   /// A schema that has changed more recently may be in the middle of a `cqlsh -f`.
   private static let quietTime = Duration.seconds(2)
-  /// The jobs come first, and so are dropped last.
-  private static let rekeyedTables = ["encode_jobs", "encode_assignments"]
-  private static let keyspace = ServicesSchema.keyspace
+  private static let keyspace = ServiceTable.mainKeyspace
 
   private unowned let node: Node
-  private let accounts: AccountService?
-  private var job: BackgroundJob?
+  private let tables: [ServiceTable]
+  private let services: [any Service]
   private var changedAt: Instant
   /// The last schema that was compared with this release's, and what that found.
   private var compared: (epoch: UInt32, upgrade: SchemaUpgrade)?
   private var hasFailed = false
 
-  init(node: Node, accounts: AccountService?) {
+  init(node: Node, tables: [ServiceTable], services: [any Service]) {
     self.node = node
-    self.accounts = accounts
+    self.tables = tables
+    self.services = services
     changedAt = node.world.clock.now
     node.metadata.observe { [weak self] change in
       guard let self, case .schema = change else { return }
       changedAt = self.node.world.clock.now
     }
     node.world.jobs.areTablesPending = { [weak self] in self?.areTablesPending ?? false }
-    accounts?.areUsersMigrating = { [weak self] in self?.isMigrating ?? false }
   }
 
   var routes: [Route] {
     [NodeRoutes.upgradeSchema { [unowned self] () async throws(QueryFailure) in try await apply() }]
   }
 
-  func start() {
-    job = BackgroundJob("upgrade_schema", every: .seconds(1), node.world) { [weak self] in try await self?.round() }
+  var jobs: [BackgroundJob] {
+    [BackgroundJob("upgrade_schema", every: .seconds(1)) { [weak self] _ in try await self?.round() }]
   }
-
-  func stop() { job?.stop() }
 
   private var schema: Schema { node.metadata.snapshot.schema }
   private var isQuiet: Bool { node.world.clock.now - changedAt >= Self.quietTime }
 
   private var areTablesPending: Bool {
-    guard schema.keyspaces[Self.keyspace] != nil, let compared, compared.epoch == schema.epoch else { return true }
+    guard schema.keyspaces[Self.keyspace] != nil, let compared, compared.epoch == node.metadata.snapshot.epoch else {
+      return true
+    }
     return !compared.upgrade.statements.isEmpty && !hasFailed
   }
 
@@ -76,8 +71,8 @@ final class SchemaUpgrader: Service {
       )
     }
     return try SchemaUpgrade(
-      creating: ServicesSchema.statements(replication: replication),
-      in: Schema(epoch: schema.epoch, keyspaces: keyspaces), keepsOptions: keepsOptions)
+      creating: ServiceTable.statements(creating: tables, replication: replication),
+      in: Schema(keyspaces: keyspaces), keepsOptions: keepsOptions)
   }
 
   /// For keyspaces that are missing.
@@ -103,7 +98,8 @@ final class SchemaUpgrader: Service {
 
   private func round() async throws {
     guard schema.keyspaces[Self.keyspace] != nil, node.isServing, isQuiet else { return }
-    if compared?.epoch != schema.epoch { compared = (schema.epoch, try plan(keepsOptions: !isMigrating)) }
+    let epoch = node.metadata.snapshot.epoch
+    if compared?.epoch != epoch { compared = (epoch, try plan(keepsOptions: !isMigrating)) }
     guard let upgrade = compared?.upgrade, isResponsible else { return }
     do {
       try await carryOut(upgrade)
@@ -116,7 +112,7 @@ final class SchemaUpgrader: Service {
 
   private func carryOut(_ upgrade: SchemaUpgrade) async throws {
     // Below level 3 the rest is added first, so that only encoding has to wait.
-    if schema.level >= .three { try await renameFormat1Tables() }
+    if node.metadata.snapshot.level >= .three { try await renameFormat1Tables() }
     for statement in upgrade.statements {
       try Task.checkCancellation()
       // Somebody has dropped it meanwhile.
@@ -141,38 +137,27 @@ final class SchemaUpgrader: Service {
 
   // MARK: Format 1
 
-  private static func retiredName(_ table: String) -> String { "\(table)_format1" }
-
-  /// Those that still have their names.
-  private var format1Tables: [Table] {
-    Self.rekeyedTables.compactMap { schema.table(Self.keyspace, $0) }.filter { table in
-      table.columns.contains { $0.name == "attempt_id" } && !table.columns.contains { $0.name == "task" }
-    }
-  }
-
-  private var isMigrating: Bool {
-    !format1Tables.isEmpty || Self.rekeyedTables.contains { schema.table(Self.keyspace, Self.retiredName($0)) != nil }
-  }
+  private var format1Tables: [Table] { Format1Tables(tables, in: schema).unmoved }
+  private var isMigrating: Bool { Format1Tables(tables, in: schema).isMigrating }
 
   private func renameFormat1Tables() async throws(QueryFailure) {
     for table in format1Tables {
       let change = SchemaChange(
         keyspace: table.keyspace, table: table.name, isConditional: true,
-        .renameTable(id: table.id, to: Self.retiredName(table.name)))
-      let outcome: SchemaOutcome = await suspend { node.schemaOrderer.change(change, completion: $0) }
+        .renameTable(id: table.id, to: Format1Tables.retiredName(table.name)))
+      let outcome: SchemaOutcome = await suspend { node.metadataService.requester.change(change, completion: $0) }
       if let refusal = outcome.refusal(of: change) { throw .server(refusal) }
     }
   }
 
   private func migrateFormat1Rows() async throws {
-    let options = SessionOptions(consistency: everyReplica)
-    try await accounts?.migrateUsers(reading: node.session, options: options)
-    let jobs = Self.retiredName("encode_jobs")
-    if schema.table(Self.keyspace, jobs) != nil {
-      try await Format1Jobs(session: node.session, clock: node.world.clock).copy(from: jobs, options: options)
-    }
-    for name in Self.rekeyedTables.reversed() {
-      _ = try await node.session.execute("DROP TABLE IF EXISTS \(Self.keyspace).\(Self.retiredName(name))")
+    let retired = Format1Tables(tables, in: schema).retired
+    let migration = Format1Migration(
+      session: node.session, options: SessionOptions(consistency: everyReplica),
+      retiredTables: Dictionary(uniqueKeysWithValues: retired.map { ($0.name, $0.qualifiedRetiredName) }))
+    for service in services { try await service.migrate(migration) }
+    for table in retired.reversed() {
+      _ = try await node.session.execute("DROP TABLE IF EXISTS \(table.qualifiedRetiredName)")
     }
     node.log.info("the users and encode jobs of format 1 were migrated")
   }

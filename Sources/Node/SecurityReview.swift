@@ -2,15 +2,14 @@
 // doctor` lays it out. Cluster/docs/security.md, "Listeners", says what each listener lets in.
 
 import Base
-import Licensing
-import Media
+import Web
 import World
 
 public struct SecurityReview: Equatable, Sendable {
   /// The path of the admin endpoint.
   public static let path = "/security"
 
-  public enum State: String, Sendable {
+  public enum State: String, CaseIterable, APIValue, Sendable {
     case good
     /// It depends on what stands around the node.
     case look
@@ -32,13 +31,7 @@ public struct SecurityReview: Equatable, Sendable {
 
   public private(set) var findings: [Finding] = []
 
-  /// - Parameters:
-  ///   - areToolsConfined: see `MediaTools`.
-  ///   - countryProblem: see `CountryDatabase.problem`.
-  init(
-    _ configuration: Configuration, areToolsConfined: Bool, tools: ToolCheck = ToolCheck(),
-    countryProblem: String? = nil
-  ) {
+  init(_ configuration: Configuration, services: [ServiceFinding]) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
     look(at: "http", listen.http) {
@@ -63,19 +56,7 @@ public struct SecurityReview: Equatable, Sendable {
         "certificates",
         (.open, "any client certificate is accepted as a node's", "give server_encryption_options a ca of its own"))
     }
-    if configuration.billing.provider == .test {
-      add("billing", (.look, "anyone can get any plan with a test card", "set billing.provider: stripe"))
-    }
-    if let countryProblem { add("countries", (.look, countryProblem, CountryDatabase.remedy)) }
-    if configuration.encoding.workers > 0, !areToolsConfined {
-      let remedy = "use a kernel with Landlock (Linux 5.13) and seccomp, or set encoding.workers: 0"
-      add("ffmpeg", (.look, "a malicious source file could read the node's files or reach its ports", remedy))
-    }
-    if let problem = tools.encoderProblem {
-      add("encoding", (.fail, problem, "\(ToolCheck.remedy), or set encoding.workers: 0"))
-    } else if let problem = tools.packagerProblem {
-      add("encrypting titles", (.look, problem, ToolCheck.remedy))
-    }
+    for finding in services { add(finding.subject, (finding.isFailure ? .fail : .look, finding.text, finding.remedy)) }
   }
 
   private typealias Answer = (state: State, text: String, remedy: String)
@@ -112,29 +93,30 @@ public struct SecurityReview: Equatable, Sendable {
       ? (.open, "any client can join as a node", "set cluster_secret_file, the same on every node")
       : (.look, "data is sent unencrypted between nodes", "set server_encryption_options")
   }
+}
 
-  // MARK: JSON
+extension SecurityReview: APIObject {
+  public static let blank = SecurityReview(findings: [])
 
-  var json: JSON {
-    .object([
-      "findings": .array(
-        findings.map {
-          .object([
-            "state": .string($0.state.rawValue), "subject": .string($0.subject), "text": .string($0.text),
-            "remedy": .string($0.remedy),
-          ])
-        })
-    ])
+  private init(findings: [Finding]) { self.findings = findings }
+
+  /// Nil for JSON of another shape.
+  public init?(_ json: JSON) {
+    guard json["findings"]?.array != nil else { return nil }
+    self.init(response: json)
   }
 
-  /// Nil for anything else than what `json` makes.
-  public init?(_ json: JSON) {
-    guard let array = json["findings"]?.array else { return nil }
-    for each in array {
-      guard let state = (each["state"]?.string).flatMap(State.init), let subject = each["subject"]?.string,
-        let text = each["text"]?.string, let remedy = each["remedy"]?.string
-      else { return nil }
-      findings.append(Finding(state: state, subject: subject, text: text, remedy: remedy))
-    }
+  public mutating func list(_ field: inout APIFields) { field("findings", &findings) }
+}
+
+extension SecurityReview.Finding: APIObject {
+  /// A state that only a newer release knows must not pass for harmless.
+  public static let blank = Self(state: .fail, subject: "", text: "", remedy: "")
+
+  public mutating func list(_ field: inout APIFields) {
+    field("state", &state)
+    field("subject", &subject)
+    field("text", &text)
+    field("remedy", &remedy, "Empty if no action is needed.")
   }
 }

@@ -4,16 +4,19 @@ import Base
 import Data
 import Web
 
-enum TableSelection {
-  static let fields = [
-    RouteField("keyspace", .string, isRequired: false, "The keyspace's exact name; the default is all keyspaces."),
-    RouteField("table", .string, isRequired: false, "The table's exact name; the default is all its tables."),
-  ]
+struct TableSelection: APIObject {
+  static let blank = Self()
+  var keyspaceName: String?
+  var tableName: String?
 
-  /// - Returns: nil if the body names no keyspace.
-  static func tables(of body: RequestValue, in schema: Schema) throws(Problem) -> [Table]? {
-    let tableName = try body.optional("table")?.text()
-    guard let keyspaceName = try body.optional("keyspace")?.text() else {
+  mutating func list(_ field: inout APIFields) {
+    field("keyspace", &keyspaceName, "The keyspace's exact name; the default is all keyspaces.")
+    field("table", &tableName, "The table's exact name; the default is all its tables.")
+  }
+
+  /// - Returns: nil if it names no keyspace.
+  func tables(in schema: Schema) throws(Problem) -> [Table]? {
+    guard let keyspaceName else {
       guard tableName == nil else { throw .badRequest("A table requires a keyspace.", pointer: "/keyspace") }
       return nil
     }
@@ -32,7 +35,7 @@ enum TableSelection {
     return [table]
   }
 
-  private static func remedy(for name: String, among names: [String], statement: String) -> String {
+  private func remedy(for name: String, among names: [String], statement: String) -> String {
     guard let similar = names.filter({ $0.lowercased() == name.lowercased() }).min() else {
       return "Check the name with \(statement) in cqlsh."
     }

@@ -8,14 +8,6 @@ import World
 
 /// Loop-bound.
 struct UpgradeRoutes {
-  private static let fields = [
-    RouteField("level", .integer, "The cluster's feature level."),
-    RouteField("supported_level", .integer, "The newest level that this node supports."),
-    RouteField("wait_seconds", .integer, "How much longer a delay or hold blocks the next level."),
-    RouteField("waiting_node", .string, "The IP address of the node with that delay or hold."),
-    RouteField("obstacles", .array(of: .string), "The nodes that block the next level, each with a remedy."),
-  ]
-
   unowned let node: Node
 
   var routes: [Route] {
@@ -23,18 +15,18 @@ struct UpgradeRoutes {
       Route(
         .get, "/upgrade", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
         operation: "featureLevel", summary: "Returns the cluster's feature level and what blocks the next one.",
-        answers: [(200, "The level.")], result: .json(Self.fields)
+        answers: [(200, "The level.")], result: .response(UpgradeStatus.self)
       ) { _ in status },
       Route(
         .put, "/upgrade/hold", access: .operations, listener: .admin, operation: "holdFeatureLevel",
         summary: "Holds the feature level for a time, so that a rollback to the previous release stays possible.",
-        body: .json([RouteField("seconds", .integer, "The duration from now; 0 ends this node's hold.")]),
+        body: .request(HoldRequest.self),
         answers: [
           (200, "The level is held."), (400, "The request is malformed."), (507, "The hold cannot be stored."),
         ],
-        result: .json(Self.fields)
+        result: .response(UpgradeStatus.self)
       ) { request in
-        try hold(seconds: try request.json["seconds"].integer(in: 0...LevelRaiser.maxHoldSeconds))
+        try hold(seconds: try HoldRequest(request: request.json).seconds)
         return status
       },
       Route(
@@ -44,7 +36,7 @@ struct UpgradeRoutes {
           (200, "The level was raised."), (409, "A node is down or runs an older release."),
           (503, "Too few nodes are available."),
         ],
-        result: .json(Self.fields)
+        result: .response(UpgradeStatus.self)
       ) { _ in
         try await raise()
         return status
@@ -55,12 +47,9 @@ struct UpgradeRoutes {
   private var status: WebResponse {
     let wait = node.levelRaiser.longestWait
     return WebResponse(
-      json: .object([
-        "level": .integer(Int64(node.metadata.snapshot.schema.level.number)),
-        "supported_level": .integer(Int64(node.peers.supportedLevel.number)),
-        "wait_seconds": .integer(Int64(wait.seconds)), "waiting_node": .string(wait.address),
-        "obstacles": .array(node.levelRaiser.obstacles.map(JSON.string)),
-      ]))
+      UpgradeStatus(
+        level: Int(node.metadata.snapshot.level.number), supportedLevel: Int(node.peers.supportedLevel.number),
+        waitSeconds: Int64(wait.seconds), waitingNode: wait.address, obstacles: node.levelRaiser.obstacles))
   }
 
   private func hold(seconds: Int64) throws(Problem) {

@@ -40,7 +40,7 @@ import Testing
     case Verb.storeBatch.rawValue: try again(KeptBatch.self, payload)
     case Verb.removeBatch.rawValue: try again(UUID.self, payload)
     case Verb.pullSchema.rawValue, Verb.ping.rawValue: payload
-    case Verb.pushSchema.rawValue, 9: try Schema(encoded: payload).encoded
+    case Verb.pushSchema.rawValue, 9: try ClusterMetadata(encoded: payload).encoded
     case 6: try again(ReadResponse.self, payload)
     case 11: try again(UInt32.self, payload)
     case 17: try again(UInt64.self, payload)

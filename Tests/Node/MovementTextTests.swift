@@ -20,7 +20,8 @@ import Testing
     MovementText(
       transition,
       in: ClusterSnapshot(
-        clusterName: "c", localHostID: member(1).hostID, schema: Schema(epoch: 1, keyspaces: [:]),
+        clusterName: "c", localHostID: member(1).hostID,
+        cluster: ClusterMetadata(epoch: 1, schema: Schema(keyspaces: [:])),
         members: (1...3).map(member)))
   }
 

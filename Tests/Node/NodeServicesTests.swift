@@ -1,15 +1,14 @@
 // What a node serves by HTTP, all services together.
 
 import Access
-import Accounts
 import Base
 import Catalog
-import Crypto
 import Data
-import Encoding
 import HTTP
 import Media
+import Platform
 import Query
+import TestCompany
 import TestWeb
 import TestWorld
 import Testing
@@ -17,13 +16,6 @@ import Web
 import World
 
 @testable import Node
-
-private final class Directory: EncodingDirectory {
-  let replicationFactor = 1
-  let featureLevel = FeatureLevel.newest
-  func members() -> [MediaNode] { [] }
-  func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { false }
-}
 
 /// A store with one profile, `Site.userID`'s.
 private final class OneProfile: StatementRunner {
@@ -42,24 +34,17 @@ private final class OneProfile: StatementRunner {
 @Suite struct NodeServicesTests {
   private let site: Site
 
-  init() {
+  private let host: TestHost
+
+  init() throws {
     let loop = TestLoop()
     let store = OneProfile()
-    let session = Session(runner: store, principal: .anonymous)
-    let services = NodeServices.services(
-      ServiceParts(
-        session: session, availableSession: AvailableSession(session: session, clock: loop.clock),
-        accounts: AccountStore(
-          session: StrongSession(session: session), signOuts: SignOutList(session: session, clock: loop.clock),
-          entropy: loop.world.entropy),
-        world: loop.world,
-        directory: Directory(), localHostID: "a", bearerTokens: BearerTokens(secret: Site.secret),
-        addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), country: { _ in nil },
-        log: .silent),
-      encoding: EncodingOptions(tools: MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")))
-    site = Site(NodeRoutes.api(services, version: "1", trouble: { nil }), loop: loop, store: store)
+    host = TestHost(loop, store: store)
+    let tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
+    try host.load(Platform.modules(Platform.Outside(simulated: loop.world, tools: tools)))
+    site = Site(NodeRoutes.api(host.services, version: "1", trouble: { nil }), loop: loop, store: store)
     // Home waits for the catalogue to be read.
-    for service in services where service is CatalogService { service.start() }
+    host.jobRunner.start(host.services.filter { $0 is CatalogService }.flatMap(\.jobs))
     loop.pass(.seconds(1))
   }
 
@@ -134,7 +119,7 @@ private final class OneProfile: StatementRunner {
     let operators = Site(
       NodeRoutes.admin(
         reading: NodeRoutes.reading(at: Endpoint("127.0.0.3", 10_000)), metrics: { "up 1\n" }, trouble: { trouble },
-        documents: [("/status", "status", "", { .object(["nodes": .array([])]) })]))
+        documents: [.init(path: "/status", operation: "status", summary: "") { .object(["nodes": .array([])]) }]))
     let metrics = try operators.get("/metrics")
     #expect(metrics.header("Content-Type") == "text/plain; version=0.0.4; charset=utf-8")
     #expect(metrics.text == "up 1\n")
@@ -152,7 +137,7 @@ private final class OneProfile: StatementRunner {
     let operators = Site(
       NodeRoutes.admin(
         reading: NodeRoutes.reading(at: Endpoint(address, 10_000)), metrics: { "up 1\n" }, trouble: { nil },
-        documents: [("/status", "status", "", { .object(["nodes": .array([])]) })]))
+        documents: [.init(path: "/status", operation: "status", summary: "") { .object(["nodes": .array([])]) }]))
     #expect(try operators.get("/health").status == 200)
     for path in ["/metrics", "/status"] {
       #expect(try operators.get(path).status == 401)

@@ -1,5 +1,6 @@
 import Base
 import Testing
+import Web
 
 @testable import Node
 

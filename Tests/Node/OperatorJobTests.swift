@@ -44,10 +44,10 @@ private func refusal(_ body: () throws -> Void) -> Problem? {
 }
 
 @Suite struct TableSelectionTests {
-  private let schema = Schema(epoch: 1, keyspaces: ["Shop": Keyspace(name: "Shop", replication: .simple(1))])
+  private let schema = Schema(keyspaces: ["Shop": Keyspace(name: "Shop", replication: .simple(1))])
 
   private func names(_ body: KeyValuePairs<String, JSON>) throws -> [String]? {
-    try TableSelection.tables(of: RequestValue(.object(body)), in: schema)?.map(\.name)
+    try TableSelection(request: RequestValue(.object(body))).tables(in: schema)?.map(\.name)
   }
 
   @Test func aBodyNamesAllTablesAKeyspaceOrATable() throws {

@@ -11,7 +11,7 @@ import World
     var configuration = Configuration(
       clusterName: "film", dataDirectory: "/d", mediaDirectory: "/m", listen: listen, seeds: [])
     change(&configuration)
-    let review = SecurityReview(configuration, areToolsConfined: true)
+    let review = SecurityReview(configuration, services: [])
     #expect(SecurityReview(review.json) == review)
     #expect(review.findings.allSatisfy { ($0.state == .good) == $0.remedy.isEmpty })
     return review.findings.map(\.state)

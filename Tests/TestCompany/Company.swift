@@ -20,10 +20,10 @@ public final class Company {
   public let session: AvailableSession
   private let runner: EngineRunner
   private var site: Site
+  private var jobRunners: [(any Service, JobRunner)] = []
 
   /// Milliseconds since 1970.
   public var now: Int64 { loop.clock.wallMilliseconds }
-  public var findTitle: FindTitle { { id in self.shelf[self.shelf.series(of: id) ?? id]?.card?.title } }
 
   /// With person 1.
   public init() throws {
@@ -38,10 +38,16 @@ public final class Company {
   }
 
   /// Starts a service, whose routes are asked from now on.
-  public func serve(_ service: any Service) {
+  /// - Parameter owns: whether its jobs' partitions are this node's.
+  public func serve(_ service: any Service, owns: Bool = true) {
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
+    let jobs = JobRunner(world: loop.world, session: session) { _ in owns }
+    jobRunners.append((service, jobs))
     service.start()
+    jobs.start(service.jobs)
   }
+
+  public func stop(_ service: any Service) { for (own, jobs) in jobRunners where own === service { jobs.stop() } }
 
   /// A moment later than whatever came before.
   public func cql(_ text: String) throws {
@@ -96,4 +102,16 @@ extension JSON {
   public func texts(_ list: String, _ name: String = "id") -> [String] {
     self[list]?.array?.compactMap { $0[name]?.string } ?? []
   }
+}
+
+extension Company: TitleSource {
+  public func title(holding id: String) -> Title? { shelf[shelf.series(of: id) ?? id]?.card?.title }
+}
+
+/// Remembers the plays that it is told of.
+public final class PlayLog: PlayCounter {
+  public private(set) var plays: [Play] = []
+
+  public init() {}
+  public func count(_ play: Play) { plays.append(play) }
 }

@@ -22,7 +22,7 @@ public final class LocalChanger: SchemaChanger {
   }
 
   public func change(_ change: SchemaChange, completion: @escaping (SchemaOutcome) -> Void) {
-    let old = metadata.snapshot.schema
+    let old = metadata.snapshot.cluster
     var change = change
     if !change.newSecret.isEmpty { change.newSecret = secret }
     do throws(SchemaConflict) {
@@ -60,7 +60,7 @@ public final class TestBed {
     self.clock = clock
     metadata = Metadata(
       snapshot: ClusterSnapshot(
-        clusterName: "Test Cluster", localHostID: Self.members[0].hostID, schema: .empty,
+        clusterName: "Test Cluster", localHostID: Self.members[0].hostID, cluster: .empty,
         ring: TokenRing(members: Self.members)))
     changer = LocalChanger(metadata: metadata, secret: secret)
     engine = QueryEngine(

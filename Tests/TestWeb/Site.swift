@@ -123,3 +123,10 @@ public struct SiteAnswer {
     text = String(decoding: bytes, as: UTF8.self)
   }
 }
+
+extension BackgroundJob {
+  /// One round, on a node that owns every partition.
+  public func runOnce(in world: World) async throws {
+    try await JobRound(spawner: world.spawner) { _ in true }.run(self)
+  }
+}

@@ -7,7 +7,7 @@ import Data
 import Query
 import Ring
 
-/// Answers by table of the keyspace marquee; each table may have a failure for a level.
+/// Answers by table; each table may have a failure for a level.
 public final class TableStore: StatementRunner {
   public struct Run: Equatable {
     public var table: String
@@ -36,7 +36,7 @@ public final class TableStore: StatementRunner {
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
     let words = cql.split(separator: " ")
-    let table = words.first { $0.hasPrefix("marquee.") }.map { String($0.dropFirst(8)) } ?? "?"
+    let table = words.first { $0.hasPrefix("marquee") }.map { String($0.drop { $0 != "." }.dropFirst()) } ?? "?"
     precondition(cql.count { $0 == "?" } == values.count, "\(values.count) values for \(cql)")
     principals.append(principal)
     self.options.append(options)

@@ -5,13 +5,22 @@ import World
 /// A disk of files by path. Everything but the bytes is what it needs to be for a service to run.
 public final class MemoryDisk: Disk {
   public final class Contents {
-    public var bytes: [UInt8] = []
+    public var bytes: [UInt8] = [] { didSet { changes += 1 } }
+    public var isInMemory = true
+    fileprivate var changes: Int64 = 0
     /// How many of them the last sync found.
     fileprivate var syncedBytes = 0
     /// Whether its directory was synced with its name, as renaming does.
     fileprivate var isNamed = false
     fileprivate var modifiedMicroseconds: Int64 = 0
     public init() {}
+
+    /// Flips a bit as a bad disk does: without a write, and so only once the file has left the page cache.
+    public func rot(at offset: Int) {
+      bytes[offset] ^= 1
+      changes -= 1
+      isInMemory = false
+    }
   }
 
   public let root = "/memory"
@@ -141,6 +150,8 @@ public final class MemoryFile: DiskFile {
   }
 
   public var sizeBytes: Int64 { Int64(contents.bytes.count) }
+  public var changeStamp: Int64? { contents.changes }
+  public var isInMemory: Bool { contents.isInMemory }
 
   public func read(at offset: Int64, count: Int, completion: @escaping DiskCompletion<[UInt8]>) {
     let bytes = Array(contents.bytes.dropFirst(Int(offset)).prefix(count))

@@ -1,7 +1,9 @@
 // The settings for mail and S3 servers, and for the store's write buffer.
 
+import Accounts
 import Node
 import Testing
+import Web
 import World
 
 @testable import marquee
@@ -37,7 +39,7 @@ private func configuration(_ text: String) throws -> Configuration {
     "url: 'smtp://a', ca_file: /dev/null",
   ])
   func mailSettingsThatCannotWorkAreRefused(keys: String) throws {
-    let mail = try configuration("mail: {from: a@example.org, \(keys)}\n").mail
+    let mail = try configuration("mail: {from: a@example.org, \(keys)}\n").services[EmailSettings.self]
     #expect(throws: CommandFailure.self) { try NodeProcess.mailSettings(mail) }
   }
 

@@ -1,7 +1,9 @@
 // The configuration file: what it takes, what it refuses, and in which words.
 
+import Encoding
 import Node
 import Testing
+import Web
 import World
 
 @testable import marquee
@@ -58,7 +60,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     file.values.durability = .group
     file.values.tokenCount = 256
     file.values.memory.rowCacheBytes = 0
-    file.values.encoding.threads = 3
+    file.values.services[EncodingSettings.self].threads = 3
     #expect(try read(file.rendered(heading: ["One", "", "two"])) == file)
   }
 
@@ -121,13 +123,13 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     ("compaction_throughput: 3\n", "5: unknown key compaction_throughput"),
     ("limits:\n  fame_mib: 3\n", "6: unknown key limits.fame_mib (did you mean limits.frame_mib?)"),
     ("num_tokens: many\n", "5: num_tokens must be a whole number, not \"many\""),
-    ("num_tokens: '3'\n", "5: num_tokens must be a whole number, not \"3\""),
+    ("num_tokens: '3.5'\n", "5: num_tokens must be a whole number, not \"3.5\""),
     ("num_tokens: [3]\n", "5: num_tokens must be a whole number"),
     ("num_tokens: 0\n", "5: num_tokens must be from 1 to 256, not 0"),
     ("  cql_port: 70000\n", "5: listen.cql_port must be from 1 to 65535, not 70000"),
     ("durability: always\n", "5: durability must be one of periodic, group"),
     ("seeds: 127.0.0.1\n", "5: seeds must be a list, such as [127.0.0.1, 127.0.0.2]"),
-    ("  admin_names: [a, []]\n", "5: listen.admin_names must be a list of names, such as [node1.example]"),
+    ("  admin_names: [a, []]\n", "5: listen.admin_names must be a list, such as [node1.example]"),
     ("seeds:\n  - 127.0.0.1\n  - []\n", "7: seeds must list IP addresses, such as 127.0.0.1 or 127.0.0.1:7000"),
     ("memory: 3\n", "5: memory is a section; put its keys on indented lines below it"),
     ("rack: {a: b}\n", "5: rack must be a string"),
@@ -240,6 +242,9 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(try read(least + "canary: True\n") == read(least + "canary: true\n"))
     #expect(
       problems(least + "memory:\n\trow_cache_mib: 1\n") == ["6: YAML does not allow tabs here; indent with spaces"])
+    #expect(problems("```yaml\n" + least) == ["1: remove the Markdown code fence (```)"])
+    #expect(problems("rack:\u{A0}a\n" + least) == ["1: a no-break space follows the colon; type a normal one"])
+    #expect(try read(least + "num_tokens: '3'\ncanary: 'true'\n") == read(least + "num_tokens: 3\ncanary: true\n"))
     #expect(problems(least + "rack: a\u{1B}\n") == ["5: control characters are not allowed"])
   }
 

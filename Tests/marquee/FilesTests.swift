@@ -75,7 +75,7 @@ import Testing
       try save(mark + secret + [0x0D, 0x0A])
       #expect(try SecretFile.firstLine(at: path) == secret)
       // Keys that work keep their bytes.
-      for read in [SecretFile.key, SecretFile.tokenKeys, SecretFile.eventKey] {
+      for read in [SecretFile.key, SecretFile.tokenKeys, SecretFile.keyLine] {
         #expect(try read(path) == mark + secret)
       }
       let utf16: [UInt8] = [0xFF, 0xFE] + (secret + [0x0D, 0x0A]).flatMap { [$0, UInt8(0)] }

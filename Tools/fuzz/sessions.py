@@ -16,7 +16,7 @@ from datetime import datetime
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(ROOT / "Cluster" / "Workloads"))
+sys.path.insert(0, str(ROOT / "Cluster" / "Harness"))
 
 from cluster import TOOLS, Cluster, StepFailed, address, cqlsh, load_schemas  # noqa: E402
 

@@ -22,16 +22,17 @@ struct Ban {
 }
 
 /// Where the nodes' own code stands.
-let nodeFolders = ["Sources/", "Cluster/Simulator/"]
+let nodeFolders = ["Sources/", "Cluster/Simulation/Simulator/"]
 let allFolders = ["Sources/", "Cluster/", "Tests/", "Tools/"]
 
 /// Rooms on the path of a CQL request: bytes, core, directives; nothing suspends there.
 let dataPathFolders = [
-  "Sources/Ground/Base/", "Sources/Ground/Codec/", "Sources/Store/Data/", "Sources/Store/Ring/",
-  "Sources/Store/Storage/", "Sources/Store/Gossip/",
-  "Sources/Store/CQL/", "Sources/Store/Frames/", "Sources/Services/HTTP/", "Sources/Store/Peers/",
-  "Sources/Store/Replica/", "Sources/Store/Coordinator/",
-  "Sources/Store/Metadata/", "Sources/Ground/Crypto/",
+  "Sources/Ground/Base/", "Sources/Ground/Codec/", "Sources/Store/Model/Data/", "Sources/Store/Model/Ring/",
+  "Sources/Store/Storage/", "Sources/Store/Topology/Gossip/",
+  "Sources/Store/Language/CQL/", "Sources/Store/Protocol/Frames/", "Sources/Services/Framework/HTTP/",
+  "Sources/Store/Topology/Peers/",
+  "Sources/Store/Replication/Replica/", "Sources/Store/Replication/Coordinator/",
+  "Sources/Store/Topology/Metadata/", "Sources/Ground/Crypto/",
 ]
 
 let houseBans: [Ban] = [
@@ -46,7 +47,7 @@ let houseBans: [Ban] = [
     name: "print", patterns: [.text("print("), .text("debugPrint("), .text("dump(")],
     advice: "log through Base's Logger", folders: nodeFolders,
     // The command line has the next rule. A simulated run's log is for a person to read.
-    allowed: ["Sources/marquee/", "Cluster/Simulator/SimulatedLog.swift"]),
+    allowed: ["Sources/marquee/", "Cluster/Simulation/Simulator/SimulatedLog.swift"]),
   Ban(
     name: "unescaped output",
     patterns: [
@@ -106,27 +107,34 @@ let houseBans: [Ban] = [
 
 /// What every request runs through.
 let hotFiles = [
-  "Sources/Ground/Base/ByteReader", "Sources/Ground/Base/ByteWriter", "Sources/Store/Data/Merge",
-  "Sources/Store/Data/Partition",
-  "Sources/Store/Data/Entry", "Sources/Store/Data/ClusteringCodec", "Sources/Store/Storage/StorageKey",
+  "Sources/Ground/Base/ByteReader", "Sources/Ground/Base/ByteWriter", "Sources/Store/Model/Data/Merge",
+  "Sources/Store/Model/Data/Partition",
+  "Sources/Store/Model/Data/Entry", "Sources/Store/Model/Data/ClusteringCodec", "Sources/Store/Storage/StorageKey",
   "Sources/Store/Storage/ReadRun",
-  "Sources/Store/Storage/ReadCache", "Sources/Store/Ring/", "Sources/Store/Frames/", "Sources/Store/Peers/Message",
-  "Sources/Store/Coordinator/ReadCore", "Sources/Store/Coordinator/WriteCore",
+  "Sources/Store/Storage/ReadCache", "Sources/Store/Model/Ring/", "Sources/Store/Protocol/Frames/",
+  "Sources/Store/Topology/Peers/Message",
+  "Sources/Store/Replication/Coordinator/ReadCore", "Sources/Store/Replication/Coordinator/WriteCore",
 ]
 
 /// Files in which bytes from outside are read.
 let decoderFiles = [
-  "Sources/Store/Frames/", "Sources/Store/Peers/Message", "Sources/Store/Peers/Hello",
-  "Sources/Store/Peers/PeerFailure", "Sources/Store/Replica/ForwardedWrite", "Sources/Store/Replica/KeptBatch",
-  "Sources/Store/Gossip/NodeState", "Sources/Store/Metadata/SchemaChanger", "Sources/Store/Membership/NodeRecord",
-  "Sources/Ground/Base/PieceReader", "Sources/Services/HTTP/RequestParser",
-  "Sources/Services/Search/SearchSnapshot", "Sources/Services/Search/SearchSegment+Codec",
-  "Sources/Services/Recommend/Recommender+Codec",
-  "Sources/Services/HTTP/ByteRanges",
-  "Sources/Services/HTTP/Target", "Sources/Services/HTTP/Dates", "Sources/Store/CQL/Parser",
-  "Sources/Store/Data/EntryCodec", "Sources/Store/Data/SchemaChange+Codec", "Sources/Store/Data/SchemaParts+Codec",
-  "Sources/Store/Data/Schema+Codec",
-  "Sources/Store/Data/ClusteringCodec", "Sources/Services/Media/Fragment.swift", "Sources/Services/Media/Probe",
+  "Sources/Store/Protocol/Frames/", "Sources/Store/Topology/Peers/Message", "Sources/Store/Topology/Peers/Hello",
+  "Sources/Store/Topology/Peers/PeerFailure", "Sources/Store/Replication/Replica/ForwardedWrite",
+  "Sources/Store/Replication/Replica/KeptBatch",
+  "Sources/Store/Topology/Gossip/NodeState", "Sources/Store/Topology/Metadata/SchemaChanger",
+  "Sources/Store/Topology/Membership/NodeRecord",
+  "Sources/Ground/Base/PieceReader", "Sources/Services/Framework/HTTP/RequestParser",
+  "Sources/Services/Content/Search/SearchSnapshot", "Sources/Services/Content/Search/SearchSegment+Codec",
+  "Sources/Services/Discovery/Recommend/Recommender+Codec",
+  "Sources/Services/Framework/HTTP/ByteRanges",
+  "Sources/Services/Framework/HTTP/Target", "Sources/Services/Framework/HTTP/Dates",
+  "Sources/Store/Language/CQL/Parser",
+  "Sources/Store/Model/Data/EntryCodec", "Sources/Store/Model/Data/SchemaChange+Codec",
+  "Sources/Store/Model/Data/SchemaParts+Codec",
+  "Sources/Store/Model/Data/Schema+Codec", "Sources/Store/Model/Data/ClusterMetadata+Codec",
+  "Sources/Store/Model/Data/TaggedSection", "Sources/Store/Model/Data/FeatureLevel+Codec",
+  "Sources/Store/Model/Data/ClusteringCodec", "Sources/Services/Domain/Media/Fragment.swift",
+  "Sources/Services/Domain/Media/Probe",
 ]
 
 /// Where a type crosses threads by a protocol that the compiler cannot see.

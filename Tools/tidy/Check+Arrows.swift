@@ -5,7 +5,7 @@
 extension Check {
   /// Each arrow of the table is walked by a file of its room, and each extra arrow of its tests by a test.
   static func deadArrows(
-    _ files: [SourceFile], package: SourceFile?, table: [RoomRule] = importTable, unsettled: [String] = unsettledFolders
+    _ files: [SourceFile], table: [ModuleRule], unsettled: [String] = unsettledFolders
   ) -> [Finding] {
     var imported: [String: Set<String>] = [:]
     for file in files where file.path.hasSuffix(".swift") {
@@ -19,19 +19,17 @@ extension Check {
       for module in dead {
         findings.append(
           Finding(
-            path: "Tools/tidy/ImportTable.swift", line: 1,
+            path: "Package.swift", line: 1,
             message: "no file of \(room.name) imports \(module): take the arrow away"))
       }
     }
-    guard let package else { return findings }
-    for row in packageRooms(package.text) {
-      guard let room = settled.first(where: { $0.name == row.name }) else { continue }
-      for module in row.tests {
+    for room in settled {
+      for module in room.tests ?? [] {
         let isTwice = room.imports.contains(module)
         guard isTwice || imported[room.testsFolder]?.contains(module) != true else { continue }
         let why = isTwice ? "have \(module) from their room" : "do not import \(module)"
         findings.append(
-          Finding(path: package.path, line: 1, message: "tests of \(room.name) \(why): take it from `tests:`"))
+          Finding(path: "Package.swift", line: 1, message: "tests of \(room.name) \(why): take it from `tests:`"))
       }
     }
     return findings
@@ -39,28 +37,28 @@ extension Check {
 
   /// What `exclude:` names exists and is not Swift's; what else is not Swift's stands there, else SwiftPM complains.
   static func excludes(
-    _ package: SourceFile, paths: [String], table: [RoomRule] = importTable
+    paths: [String], table: [ModuleRule]
   ) -> [Finding] {
     var findings: [Finding] = []
-    for row in packageRooms(package.text) {
-      guard let room = table.first(where: { $0.name == row.name }) else { continue }
+    for room in table {
       let folder = room.folder + "/"
       let others = Set(
         paths.filter { $0.hasPrefix(folder) && !$0.hasSuffix(".swift") }.map { String($0.dropFirst(folder.count)) })
-      let listed = Set(row.exclude)
+      let listed = Set(room.otherFiles)
       for name in listed.subtracting(others).sorted() {
         findings.append(
-          Finding(path: package.path, line: 1, message: "\(row.name) excludes \(name), which is not there or is Swift"))
+          Finding(
+            path: "Package.swift", line: 1, message: "\(room.name) excludes \(name), which is not there or is Swift"))
       }
       for name in others.subtracting(listed).sorted() {
-        findings.append(Finding(path: package.path, line: 1, message: "\(row.name) does not exclude \(name)"))
+        findings.append(Finding(path: "Package.swift", line: 1, message: "\(room.name) does not exclude \(name)"))
       }
     }
     return findings
   }
 
   /// The folder of the room, or of the room's tests, that a file stands in.
-  private static func roomFolder(of path: String, table: [RoomRule]) -> String? {
+  private static func roomFolder(of path: String, table: [ModuleRule]) -> String? {
     for room in table {
       if path.hasPrefix(room.folder + "/") { return room.folder }
       if path.hasPrefix(room.testsFolder + "/") { return room.testsFolder }

@@ -35,7 +35,7 @@ extension Check {
     SourceFile.forEachWord(of: file.bytes, in: 0..<file.bytes.count, isPart) { word, _ in names.insert(word) }
     guard file.path.hasSuffix(".py") || !file.path.contains(".") else { return names }
     for index in 0..<file.lineStarts.count {
-      let line = file.text(ofLine: index)
+      let line = file.text(ofLine: index).drop { $0 == " " }
       guard line.hasPrefix("import ") || line.hasPrefix("from ") else { continue }
       for word in line.split(whereSeparator: { " ,".contains($0) }) { names.insert(word + ".py") }
     }
@@ -44,7 +44,7 @@ extension Check {
 
   /// A folder's sign is its own README.md, or its name in backticks in the README of a folder above it. The top two
   /// levels and every room need one; what lies deeper belongs to its room, and Tests/ mirrors Sources/.
-  static func signs(_ readmes: [SourceFile], paths: [String], table: [RoomRule] = importTable) -> [Finding] {
+  static func signs(_ readmes: [SourceFile], paths: [String], table: [ModuleRule]) -> [Finding] {
     var folders: Set<String> = []
     for path in paths where !path.hasPrefix(".") {
       let parts = path.split(separator: "/").dropLast().prefix(path.hasPrefix("Tests/") ? 1 : 2)

@@ -1,19 +1,17 @@
-// Arrows: every import against the table, and Package.swift's table against ours.
-
-import Foundation
+// Arrows: every import against Package.swift.
 
 extension Check {
   /// Tests and Cluster may import the room they are about and any other; a room of the table, wherever it stands, only
   /// what its row names.
-  static func imports(_ file: SourceFile, table: [RoomRule] = importTable) -> [Finding] {
+  static func imports(_ file: SourceFile, table: [ModuleRule]) -> [Finding] {
     guard file.path.hasSuffix(".swift") else { return [] }
     let room = table.first { file.path.hasPrefix($0.folder + "/") }
     let isFree = room == nil && (file.path.hasPrefix("Tests/") || file.path.hasPrefix("Cluster/"))
     if file.path.hasPrefix("Sources/"), room == nil {
-      return [Finding(path: file.path, line: 1, message: "this folder is no room of Tools/tidy/ImportTable.swift")]
+      return [Finding(path: file.path, line: 1, message: "this folder is no module of Package.swift")]
     }
     guard room != nil || isFree else { return [] }
-    let rooms = Set(table.map(\.name) + libraryRooms)
+    let rooms = Set(table.map(\.name) + table.flatMap(\.imports) + table.flatMap { $0.tests ?? [] })
     var findings: [Finding] = []
     for (module, line) in importedModules(file) {
       if isFree {
@@ -24,7 +22,7 @@ extension Check {
       }
       guard let room, module != "Swift", module != room.name else { continue }
       if room.imports.contains(module) || room.system.contains(module) { continue }
-      let kind = rooms.contains(module) ? "an arrow the import table does not have" : "not among its system modules"
+      let kind = rooms.contains(module) ? "not among its imports in Package.swift" : "not among its system modules"
       findings.append(Finding(path: file.path, line: line, message: "\(room.name) imports \(module): \(kind)"))
     }
     return findings
@@ -49,63 +47,4 @@ extension Check {
     }
     return found
   }
-
-  /// The `Room(name:imports:)` rows of Package.swift must say what the table says.
-  static func package(_ file: SourceFile, table: [RoomRule] = importTable) -> [Finding] {
-    var findings: [Finding] = []
-    for row in packageRooms(file.text) {
-      let name = row.name
-      guard let room = table.first(where: { $0.name == name }) else {
-        findings.append(
-          Finding(path: file.path, line: 1, message: "\(name) is missing in Tools/tidy/ImportTable.swift"))
-        continue
-      }
-      let difference = Set(row.imports).symmetricDifference(room.imports).sorted()
-      if !difference.isEmpty {
-        let names = difference.joined(separator: ", ")
-        findings.append(
-          Finding(path: file.path, line: 1, message: "\(name): Package.swift and the import table differ in \(names)"))
-      }
-    }
-    return findings
-  }
-
-  /// The rows of Package.swift, read as text.
-  static func packageRooms(_ text: String) -> [PackageRoom] {
-    var rooms: [PackageRoom] = []
-    // The executable's list stands by itself.
-    if let list = text.range(of: "let marqueeImports = ["), let end = text[list.upperBound...].firstIndex(of: "]") {
-      rooms.append(PackageRoom(name: "marquee", imports: quotedWords(text[list.upperBound..<end])))
-    }
-    for part in text.components(separatedBy: "Room(").dropFirst() {
-      guard let name = part.range(of: "name: \""), let nameEnd = part[name.upperBound...].firstIndex(of: "\"")
-      else { continue }
-      rooms.append(
-        PackageRoom(
-          name: String(part[name.upperBound..<nameEnd]), imports: list("imports", in: part),
-          tests: list("tests", in: part), exclude: list("exclude", in: part) + list("embedded", in: part)))
-    }
-    return rooms
-  }
-
-  private static func list(_ label: String, in row: String) -> [String] {
-    guard let list = row.range(of: label + ": ["), let end = row[list.upperBound...].firstIndex(of: "]") else {
-      return []
-    }
-    return quotedWords(row[list.upperBound..<end])
-  }
-
-  private static func quotedWords(_ text: Substring) -> [String] {
-    text.components(separatedBy: "\"").enumerated().compactMap { $0.offset % 2 == 1 ? $0.element : nil }
-  }
-}
-
-/// A `Room(...)` of Package.swift.
-struct PackageRoom {
-  var name: String
-  var imports: [String] = []
-  /// What its tests import besides.
-  var tests: [String] = []
-  /// Files that are not Swift's: left out, or embedded as bytes.
-  var exclude: [String] = []
 }

@@ -14,7 +14,7 @@ struct PublicDeclaration {
 
 extension Check {
   static func unusedPublics(
-    _ files: [SourceFile], table: [RoomRule] = importTable, exceptions: Set<String> = calledByTheLanguage,
+    _ files: [SourceFile], table: [ModuleRule], exceptions: Set<String> = calledByTheLanguage,
     unsettled: [String] = unsettledFolders
   ) -> [Finding] {
     var owners = Owners()

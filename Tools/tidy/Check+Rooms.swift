@@ -40,9 +40,9 @@ extension Check {
   }
 
   /// Every room with Swift files has tests.
-  static func rooms(paths: [String], table: [RoomRule] = importTable) -> [Finding] {
+  static func rooms(paths: [String], table: [ModuleRule]) -> [Finding] {
     table.compactMap { room in
-      guard room.needsTests, paths.contains(where: { $0.hasPrefix(room.folder + "/") }) else { return nil }
+      guard room.tests != nil, paths.contains(where: { $0.hasPrefix(room.folder + "/") }) else { return nil }
       let folder = room.testsFolder + "/"
       if paths.contains(where: { $0.hasPrefix(folder) && $0.hasSuffix(".swift") }) { return nil }
       return Finding(path: room.folder, line: 1, message: "the room has no \(folder)")
@@ -51,7 +51,7 @@ extension Check {
 
   /// Paths in backticks that begin at the top of the tree, beside the README, or with a room's name, exist.
   static func readmePaths(
-    _ file: SourceFile, table: [RoomRule] = importTable, exists: (String) -> Bool
+    _ file: SourceFile, table: [ModuleRule], exists: (String) -> Bool
   ) -> [Finding] {
     guard file.path.hasSuffix("README.md") else { return [] }
     let folder = file.path.dropLast("README.md".count)

@@ -1,6 +1,6 @@
 // tidy: the style guide as a program. It reads every file of the tree that git would keep, in milliseconds, and prints
 // `file:line: message` for each breach; it exits 1 if there is any. A second argument is the last commit's subject. The
-// rules' tables are data, each in a file of its own: ImportTable.swift, Bans.swift, Lengths.swift, Exceptions.swift.
+// rules' tables are data, each in a file of its own: Bans.swift, Lengths.swift, Exceptions.swift.
 // Tests/Tools/tidy tries each rule on text that must and must not pass.
 //
 // After TigerBeetle's tidy (a linter that is a test) and Pebble's internal/lint: rules that a person would otherwise
@@ -10,18 +10,17 @@ import Foundation
 
 /// The checks, as functions from a file to findings.
 enum Check {
-  static func all(_ file: SourceFile, exists: (String) -> Bool) -> [Finding] {
-    if file.path == "Package.swift" { return package(file) }
-    return imports(file) + bans(file) + unfinished(file) + privatePaths(file) + lengths(file) + header(file)
-      + docstrings(file) + readmePaths(file, exists: exists)
+  static func all(_ file: SourceFile, table: [ModuleRule], exists: (String) -> Bool) -> [Finding] {
+    if file.path == "Package.swift" { return [] }
+    return imports(file, table: table) + bans(file) + unfinished(file) + privatePaths(file) + lengths(file)
+      + header(file) + docstrings(file) + readmePaths(file, table: table, exists: exists)
   }
 
   /// What only the whole tree can tell.
-  static func tree(_ files: [SourceFile], paths: [String]) -> [Finding] {
-    let package = files.first { $0.path == "Package.swift" }
-    return rooms(paths: paths) + deadArrows(files, package: package) + unusedPublics(files)
-      + unusedFiles(files, paths: paths) + signs(files, paths: paths)
-      + (package.map { excludes($0, paths: paths) } ?? [])
+  static func tree(_ files: [SourceFile], paths: [String], table: [ModuleRule]) -> [Finding] {
+    rooms(paths: paths, table: table) + deadArrows(files, table: table) + unusedPublics(files, table: table)
+      + unusedFiles(files, paths: paths) + signs(files, paths: paths, table: table)
+      + excludes(paths: paths, table: table) + tables(files)
   }
 }
 
@@ -31,14 +30,16 @@ enum Check {
     let paths = filePaths(root: root)
     var findings: [Finding] = []
     var files: [SourceFile] = []
+    let package = FileManager.default.contents(atPath: root + "/Package.swift") ?? Data()
+    let table = ModuleRule.table(inPackage: String(decoding: package, as: UTF8.self))
     let exists = { (path: String) in FileManager.default.fileExists(atPath: root + "/" + path) }
     for path in paths where isChecked(path) {
       guard let data = FileManager.default.contents(atPath: root + "/" + path) else { continue }
       let file = SourceFile(path: path, bytes: [UInt8](data))
       files.append(file)
-      findings += Check.all(file, exists: exists)
+      findings += Check.all(file, table: table, exists: exists)
     }
-    findings += Check.tree(files, paths: paths)
+    findings += Check.tree(files, paths: paths, table: table)
     if CommandLine.arguments.count > 2 { findings += Check.subject(CommandLine.arguments[2], paths: paths) }
     for finding in findings.sorted() { print(finding) }
     if files.isEmpty {

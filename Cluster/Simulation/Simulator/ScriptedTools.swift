@@ -11,14 +11,7 @@ import World
 final class ScriptedTools: Processes {
   static let tools = MediaTools(ffmpegPath: "/tools/ffmpeg", ffprobePath: "/tools/ffprobe", maxEncodeTime: .seconds(40))
 
-  /// The clip is two chunks, and so five stages on whatever nodes.
-  static var options: EncodingOptions {
-    var options = EncodingOptions(tools: tools)
-    options.recipe.chunkSeconds = 1
-    return options
-  }
-
-  /// Two and a half seconds with sound.
+  /// Two and a half seconds with sound. At a second a chunk, that is five stages on whatever nodes.
   static let clip = [UInt8](
     """
     {"streams":[{"index":0,"codec_name":"h264","codec_type":"video","width":320,"height":180,"pix_fmt":"yuv420p",

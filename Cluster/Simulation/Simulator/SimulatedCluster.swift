@@ -133,12 +133,12 @@ public final class SimulatedCluster {
       guard let node = host.node else { return "\(host.address) is down" }
       let snapshot = node.metadata.snapshot
       var words = "\(host.address) (\(snapshot.localHostID)) knows \(snapshot.members.count), epoch"
-      words += " \(snapshot.schema.epoch), log of \(node.schemaOrderer.voters.sorted()),"
+      words += " \(snapshot.epoch), log of \(node.metadataService.voters.sorted()),"
       words += " \(node.hints.count()) hints, \(node.batchlog.count) batches"
       if node.store.hasGaps { words += ", gaps" }
       if !node.repairs.missedWrites.behind.isEmpty { words += ", behind: \(node.repairs.missedWrites.behind.sorted())" }
-      if node.schemaOrderer.logStanding == .lost { words += ", no vote" }
-      if let transition = snapshot.schema.dataHosts.transition {
+      if node.metadataService.recovery.standing == .lost { words += ", no vote" }
+      if let transition = snapshot.topology.transition {
         words += ", \(transition.step) since \(transition.latest), ready \(transition.ready.count)"
       }
       return words
@@ -149,8 +149,8 @@ public final class SimulatedCluster {
   var isSettled: Bool {
     hosts.allSatisfy { host in
       guard let node = host.node else { return false }
-      let isMoving = node.metadata.snapshot.schema.dataHosts.transition != nil
-      guard !node.store.hasGaps, node.schemaOrderer.logStanding != .lost else { return false }
+      let isMoving = node.metadata.snapshot.topology.transition != nil
+      guard !node.store.hasGaps, node.metadataService.recovery.standing != .lost else { return false }
       guard node.repairs.missedWrites.behind.isEmpty else { return false }
       return node.hints.count() == 0 && node.batchlog.count == 0 && node.coordinator.inFlight == 0 && !isMoving
     }

@@ -2,12 +2,15 @@
 // killed, frozen and started again.
 
 import Base
+import Billing
 import Data
 import Encoding
 import Node
+import Platform
 import Query
 import Storage
 import TestWorld
+import Web
 import World
 
 public final class SimulatedHost {
@@ -88,12 +91,14 @@ public final class SimulatedHost {
         if starts == life, isRunning { cluster.onDiskFailure(self) }
       }
     }
-    do throws(NodeStartFailure) {
+    var configuration = cluster.configuration(of: self)
+    configuration.services[EncodingSettings.self].chunkSeconds = 1
+    if cluster.swarm.workloads.contains("billing") { configuration.services[BillingSettings.self].provider = .test }
+    let modules = Platform.modules(Platform.Outside(simulated: process.world, tools: ScriptedTools.tools))
+    do {
       let node = try Node(
-        configuration: cluster.configuration(of: self), world: process.world, store: store, log: cluster.log)
-      let services = NodeServices(
-        node: node, encoding: ScriptedTools.options,
-        billing: cluster.swarm.workloads.contains("billing") ? node.testBilling : nil)
+        configuration: configuration, world: process.world, store: store, log: cluster.log, tables: modules.tables)
+      let services = try NodeServices(node: node, modules: modules)
       node.onRefused = { [unowned self] in cluster.problems.append("\(address) is refused: \($0)") }
       node.onRemoved = { [unowned self] in onLeft() }
       try services.start()
@@ -102,7 +107,8 @@ public final class SimulatedHost {
       self.services = services
     } catch {
       store.kill()
-      guard case .storage(.needsSalvage) = error, hasOperator, maySalvage, var salvage = try? Salvage(home),
+      guard case NodeStartFailure.storage(.needsSalvage) = error, hasOperator, maySalvage,
+        var salvage = try? Salvage(home),
         (try? salvage.run(acceptsLoss: true)) != nil
       else {
         startFailure = "\(address) did not start: \(error)"
@@ -151,7 +157,7 @@ public final class SimulatedHost {
   /// Asks its node to have the schema changed, and does not wait for that.
   func change(_ change: SchemaChange) {
     process?.perform { [self] in
-      node?.schemaOrderer.change(change) { if $0 == .changed { sometimes("copies moved") } }
+      node?.metadataService.requester.change(change) { if $0 == .changed { sometimes("copies moved") } }
     }
   }
 

@@ -76,7 +76,7 @@ public final class SimulationRun {
       swarm.joins + swarm.moves + swarm.respreads == 0 && swarm.nodes == swarm.placement.total
     runner = WorkloadRunner(world: client.world, options: options, seed: cluster.simulation.random.next())
     runner.areRangesMoving = { [unowned cluster] in
-      cluster.hosts.contains { $0.node?.metadata.snapshot.schema.dataHosts.transition != nil }
+      cluster.hosts.contains { $0.node?.metadata.snapshot.topology.transition != nil }
     }
     faults = Faults(cluster: cluster, runner: runner)
   }
@@ -153,7 +153,7 @@ public final class SimulationRun {
   }
 
   /// A cluster that has shrunk to two nodes keeps the metadata log on one. Only an operator can recover from its loss.
-  private var hasSingleVoter: Bool { cluster.hosts.contains { $0.node?.schemaOrderer.voters.count == 1 } }
+  private var hasSingleVoter: Bool { cluster.hosts.contains { $0.node?.metadataService.voters.count == 1 } }
 
   /// A node leaves, or loses its disk, and comes back as a new one.
   private func move(_ host: SimulatedHost, losesDisk: Bool) {

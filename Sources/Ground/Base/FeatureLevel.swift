@@ -1,4 +1,4 @@
-// Which disk and wire formats a cluster may use. The level is part of the schema and only rises. A release supports
+// Which disk and wire formats a cluster may use. The level is cluster metadata and only rises. A release supports
 // every level up to `newest`, and writes nothing of a level that the cluster has not reached, so that nodes of the
 // previous release keep working, and can be put back, until the level is raised.
 

@@ -1,6 +1,7 @@
 // The real Disk: files below one root, every call on the workers.
 
 import Base
+import CUV
 import Glibc
 import World
 
@@ -175,6 +176,14 @@ final class LocalFile: DiskFile {
     self.loop = loop
     self.workers = workers
   }
+
+  var changeStamp: Int64? {
+    var info = stat()
+    guard unsafe fstat(descriptor.number, &info) == 0 else { return nil }
+    return Int64(info.st_ctim.tv_sec) &* 1_000_000_000 &+ Int64(info.st_ctim.tv_nsec)
+  }
+
+  var isInMemory: Bool { cuv_is_in_memory(descriptor.number, Int(sizeBytes)) == 1 }
 
   /// Runs one operation after another.
   private func run<Value: Sendable>(

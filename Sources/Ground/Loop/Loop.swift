@@ -37,6 +37,7 @@ public struct LoopCounters: Sendable {
   let receiveBuffer: UnsafeMutableRawBufferPointer
   /// What TLS decrypts into.
   let plainBuffer: UnsafeMutableRawBufferPointer
+  lazy var tlsFileSender = TLSFileSender()
   let mailbox: Mailbox
   public let executor: LoopExecutor
   public internal(set) var counters = LoopCounters()

@@ -46,6 +46,12 @@ struct PieceQueue {
     return nil
   }
 
+  /// Whether bytes of a file follow the first piece.
+  var isFileNext: Bool {
+    if head + 1 < pieces.count, case .file(let file) = pieces[head + 1] { return file.rest > 0 }
+    return false
+  }
+
   /// - Returns: whether the buffer is done and gone.
   mutating func advanceBuffer(by count: Int) -> Bool {
     guard case .buffer(let bytes, let sent) = pieces[head] else { return false }

@@ -33,6 +33,8 @@ import World
   private(set) var sentBytes: UInt64 = 0
   var maxQueuedBytes = 64 << 20
   var allowsHalfOpen = false
+  /// Called once, when the kernel next has taken all output.
+  var onEmptied: (() -> Void)?
 
   private let socket: Int32
   private var poll: UnsafeMutablePointer<uv_poll_t>?
@@ -103,6 +105,24 @@ import World
     markDirty()
   }
 
+  /// Whether output waits for the kernel to take more.
+  var isBlocked: Bool { wantsWrite }
+
+  /// Sends at once, and copies only what the kernel does not take.
+  func sendNow(_ bytes: RawSpan) {
+    guard state == .open else { return }
+    var sent = 0
+    if queuedBytes == 0, pieces.isEmpty {
+      switch send(bytes) {
+      case .success(let count): sent = count
+      case .failure(let failure): return fail(failure)
+      }
+      if sent == bytes.byteCount { return }
+    }
+    output.append(bytes.extracting(sent..<bytes.byteCount))
+    flush()
+  }
+
   /// Makes a piece of what was appended so far.
   private func setOutputAside() {
     if output.count > sentOffset { pieces.append(buffer: output.take(), sent: sentOffset) }
@@ -145,7 +165,7 @@ import World
       }
     }
     if !isBlocked, output.count > sentOffset {
-      switch send(output.bytes, from: sentOffset) {
+      switch send(output.bytes, from: sentOffset, hasMore: false) {
       case .success(let count):
         sentOffset += count
         isBlocked = sentOffset < output.count
@@ -176,6 +196,10 @@ import World
       return
     }
     if queuedBufferBytes > maxQueuedBytes { return fail(.outputOverflow(maxBytes: maxQueuedBytes)) }
+    if queued == 0, let onEmptied {
+      self.onEmptied = nil
+      loop.later(onEmptied)
+    }
     if queued > Self.highWaterBytes {
       isDrainDue = true
     } else if isDrainDue, queued < Self.lowWaterBytes {
@@ -189,7 +213,7 @@ import World
   /// Sends from the first piece. True: the piece is done; false: the kernel takes no more, or the budget is used up.
   private func sendPiece(_ budget: inout Int) -> Result<Bool, WireFailure> {
     if let buffer = pieces.firstBuffer {
-      switch send(buffer.bytes, from: buffer.sent) {
+      switch send(buffer.bytes, from: buffer.sent, hasMore: pieces.isFileNext) {
       case .success(let count): return .success(pieces.advanceBuffer(by: count))
       case .failure(let failure): return .failure(failure)
       }
@@ -212,14 +236,17 @@ import World
     return .success(true)
   }
 
+  private func send(_ bytes: [UInt8], from offset: Int, hasMore: Bool) -> Result<Int, WireFailure> {
+    send(unsafe bytes.span.bytes.extracting(offset..<bytes.count), hasMore: hasMore)
+  }
+
   /// One send. 0: the kernel takes nothing now.
-  private func send(_ bytes: [UInt8], from offset: Int) -> Result<Int, WireFailure> {
+  /// - Parameter hasMore: a file follows at once, and should share a packet with these bytes.
+  private func send(_ bytes: RawSpan, hasMore: Bool = false) -> Result<Int, WireFailure> {
+    let flags = Int32(MSG_NOSIGNAL) | (hasMore ? Int32(MSG_MORE) : 0)
     while true {
       loop.counters.sends += 1
-      let count = unsafe bytes.withUnsafeBytes { buffer in
-        unsafe Glibc.send(
-          socket, buffer.baseAddress.map { unsafe $0 + offset }, buffer.count - offset, Int32(MSG_NOSIGNAL))
-      }
+      let count = unsafe bytes.withUnsafeBytes { unsafe Glibc.send(socket, $0.baseAddress, $0.count, flags) }
       if count >= 0 {
         sentBytes += UInt64(count)
         return .success(count)
@@ -392,6 +419,7 @@ import World
     loop.counters.connections -= 1
     loop.disown(self)
     output = ByteWriter()
+    onEmptied = nil
     for file in pieces.removeAll() { file.completion(false) }
     let handler = handler
     self.handler = nil

@@ -1,5 +1,5 @@
 // OpenSSL's half of a secured connection, between two memory BIOs: bytes of the socket in, bytes for the socket out,
-// plain bytes on the other side. No call blocks and none touches a descriptor. All pointers of TLS stand here.
+// plain bytes on the other side. No call blocks and none touches a descriptor.
 
 import Base
 import COpenSSL
@@ -21,7 +21,7 @@ import World
     case failed(String)
   }
 
-  private let ssl: OpaquePointer
+  let ssl: OpaquePointer
   /// From the peer, and for it; `ssl` owns both.
   private let incoming: OpaquePointer
   private let outgoing: OpaquePointer

@@ -34,6 +34,7 @@ import World
     }
   }
 
+  /// Read at once from a file that is not in the page cache.
   private static let fileReadBytes = 131_072
 
   let socket: SocketStream
@@ -138,9 +139,10 @@ import World
     markDirty()
   }
 
-  /// Goes on with the files while the socket takes more; it says when it does again (`drained`).
+  /// Goes on with the files while the socket takes more; it says when it does again.
   private func sendWaiting() {
-    while phase == .open, !isReadingFile, socket.queuedBytes <= SocketStream.highWaterBytes {
+    var budget = SocketStream.maxFileBytesPerTurn
+    while phase == .open, socket.state == .open, !isReadingFile {
       switch waiting.first {
       case nil:
         if isFinishing { finish() }
@@ -149,13 +151,37 @@ import World
         waiting.removeFirst()
         output = writer
         encrypt()
-      case .file(let piece):
-        if piece.rest > 0 { return read(piece) }
+      case .file(let piece) where piece.rest == 0:
         waiting.removeFirst()
         // An empty piece tells when the kernel has the bytes before it.
         socket.sendFile(piece.file, offset: 0, count: 0, completion: piece.completion)
+      case .file(let piece):
+        if socket.isBlocked {
+          socket.onEmptied = { [weak self] in self?.sendWaiting() }
+          return
+        }
+        if budget <= 0 { return loop.later { [self] in sendWaiting() } }
+        budget -= TLSFileSender.pieceBytes
+        send(piece)
       }
     }
+  }
+
+  private func send(_ piece: FilePiece) {
+    guard let file = piece.file as? LocalFile else { return read(piece) }
+    encrypt()
+    switch loop.tlsFileSender.send(file, offset: piece.offset, count: piece.rest, in: session, to: socket) {
+    case .sent(let bytes): advance(piece, by: bytes)
+    case .notCached: read(piece)
+    case .sessionBroken: fail(.security("cannot encrypt: the TLS session has failed"))
+    }
+  }
+
+  private func advance(_ piece: FilePiece, by count: Int) {
+    var rest = piece
+    rest.offset += Int64(count)
+    rest.rest -= Int64(count)
+    waiting[0] = .file(rest)
   }
 
   private func read(_ piece: FilePiece) {
@@ -165,10 +191,7 @@ import World
       isReadingFile = false
       guard phase == .open else { return }
       guard case .success(let bytes) = result, bytes.count == count else { return fail(.fileUnreadable) }
-      var rest = piece
-      rest.offset += Int64(count)
-      rest.rest -= Int64(count)
-      waiting[0] = .file(rest)
+      advance(piece, by: count)
       output.append(bytes)
       encrypt()
       sendWaiting()
@@ -265,7 +288,6 @@ import World
   }
 
   func drained() {
-    sendWaiting()
     if phase == .open { handler?.drained() }
   }
 

@@ -105,6 +105,10 @@ public protocol DiskFile: AnyObject {
   var path: String { get }
   /// Size when opened, plus what was written through this handle.
   var sizeBytes: Int64 { get }
+  /// Changes whenever anybody writes to the file; nil if it cannot be known. It does not wait for the disk.
+  var changeStamp: Int64? { get }
+  /// Whether the whole file is in the page cache, so that reading it does not touch the disk.
+  var isInMemory: Bool { get }
   /// Reads `count` bytes from `offset`; fewer only at the end of the file.
   func read(at offset: Int64, count: Int, completion: @escaping DiskCompletion<[UInt8]>)
   /// Writes all of `bytes` at `offset`; `sizeBytes` as offset appends.
@@ -155,6 +159,9 @@ extension Disk {
 }
 
 extension DiskFile {
+  public var changeStamp: Int64? { nil }
+  public var isInMemory: Bool { false }
+
   /// Writes `bytes` after the last byte.
   public func append(_ bytes: [UInt8], completion: @escaping DiskCompletion<Void>) {
     write(bytes, at: sizeBytes, completion: completion)

@@ -190,9 +190,31 @@ public protocol Fetch: AnyObject {
     _ request: FetchRequest, progress: ((FetchProgress) -> Void)?,
     completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
   ) -> any FetchTransfer
+
+  /// Starts a request whose body is passed on as it arrives, if its status is 2xx. The response then has no `body`.
+  /// - Parameter received: called on the loop with the next bytes, never after `completion`.
+  @discardableResult
+  func stream(
+    _ request: FetchRequest, received: @escaping ([UInt8]) -> Void,
+    completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
+  ) -> any FetchTransfer
 }
 
 extension Fetch {
+  /// Passes the body on in one piece.
+  @discardableResult
+  public func stream(
+    _ request: FetchRequest, received: @escaping ([UInt8]) -> Void,
+    completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
+  ) -> any FetchTransfer {
+    start(request, progress: nil) { result in
+      guard case .success(var response) = result, response.isSuccess else { return completion(result) }
+      received(response.body)
+      response.body = []
+      completion(.success(response))
+    }
+  }
+
   /// Sends a request and waits for its answer.
   public func send(
     _ request: FetchRequest, progress: ((FetchProgress) -> Void)? = nil

@@ -9,6 +9,8 @@ public final class JobMonitor {
     /// Seconds since 1970; 0 before the first success.
     public fileprivate(set) var lastSuccessSeconds: Int64 = 0
     public fileprivate(set) var failures: UInt64 = 0
+    /// Nil unless the last round failed.
+    public fileprivate(set) var lastError: String?
     fileprivate var nextLine = Instant(nanoseconds: .min)
     /// The log's last line about this job reports a failure.
     fileprivate var isLoggedAsFailing = false
@@ -37,6 +39,7 @@ public final class JobMonitor {
     var status = statuses[name] ?? Status(name: name)
     if status.isLoggedAsFailing { logger.info("a background job recovered", ["job": name]) }
     status.isLoggedAsFailing = false
+    status.lastError = nil
     status.lastSuccessSeconds = clock.wallSeconds
     statuses[name] = status
   }
@@ -44,6 +47,7 @@ public final class JobMonitor {
   public func failed(_ name: String, _ error: any Error) {
     var status = statuses[name] ?? Status(name: name)
     status.failures += 1
+    status.lastError = "\(error)"
     if clock.now >= status.nextLine {
       status.nextLine = clock.now + Self.logInterval
       status.isLoggedAsFailing = true

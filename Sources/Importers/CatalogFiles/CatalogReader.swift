@@ -4,6 +4,7 @@
 import Base
 import Catalog
 import Records
+import Text
 import Titles
 import Web
 
@@ -29,11 +30,13 @@ public final class CatalogReader {
   public private(set) var problems: [(line: Int, why: String)] = []
   private let mapping: ColumnMapping
   private let columns: Columns
+  private var conventions: CellReader.Conventions
   private var ids: Set<String> = []
   private var recordCount = 0
 
-  public init(_ mapping: ColumnMapping) {
+  public init(_ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil) {
     self.mapping = mapping
+    conventions = CellReader.Conventions(dateOrder: dateOrder)
     columns = Columns(mapping, warnings: warnings)
   }
 
@@ -62,14 +65,29 @@ public final class CatalogReader {
   }
 
   private func entry(_ record: Record) -> Entry? {
+    let plan = columns.plan(for: record.names)
+    let isTitleTable = [Field.id, .title].allSatisfy { field in plan.targets.contains { $0?.field == field } }
+    if isTitleTable, let row = SummaryRow(record, targets: plan.targets, isFirst: recordCount == 1) {
+      if case .units(let unit) = row {
+        conventions.durationUnit = unit
+        warnings.add("The row is read as the columns' units, not as a title.", line: record.line)
+      } else {
+        warnings.add("The row is read as totals, and skipped.", line: record.line)
+      }
+      return nil
+    }
     do throws(Refusal) {
-      let json = try TitleBuilder(columns: columns, warnings: warnings).title(record)
+      let json = try TitleBuilder(columns: columns, conventions: conventions, warnings: warnings).title(
+        record, plan: plan)
       let title = try Self.checked(json)
       let utf8 = json.utf8
       guard utf8.count <= Self.maxTitleBytes else { throw Refusal("As JSON, the title is over the limit of 1 MiB.") }
       if !ids.insert(title.id).inserted {
         warnings.add(
           "An earlier title has the same ID. The later one replaces it.", line: record.line, example: title.id)
+      }
+      if SummaryRow.isLabel(title.id) {
+        warnings.add("The row may be totals, but is imported as a title.", line: record.line, example: title.id)
       }
       for warning in Self.ratingWarnings(of: title) { warnings.add(warning, line: record.line) }
       return Entry(line: record.line, utf8: utf8)

@@ -4,6 +4,7 @@
 import Base
 import Data
 import Records
+import Text
 
 extension RecordCell {
   /// For messages; nil if the cell is empty.
@@ -25,6 +26,13 @@ struct CellReader {
     var message: String
   }
 
+  /// What holds for the whole file.
+  struct Conventions {
+    var dateOrder: TypedDate.Order?
+    /// In milliseconds, from a row of units.
+    var durationUnit: Double?
+  }
+
   private static let missing: Set = ["n/a", "na", "nan", "null", "none", "unknown", "tbd", "tba", "-", "–", "—", "?"]
   private static let types = [
     "movie": "movie movies film films feature featurefilm short shortfilm tvmovie tvspecial video documentary",
@@ -33,9 +41,12 @@ struct CellReader {
   private static let states = ["draft": "draft unpublished", "live": "live published", "withdrawn": "withdrawn"]
   /// Where a column names no unit, a larger number is more likely seconds.
   private static let maxVagueMinutes = 600.0
+  private static let shortYear = "Years of two digits are read as 1930 to 2029."
+  private static let dayNumber = "The number is read as a spreadsheet's date."
 
   let target: Target
   let cell: RecordCell
+  let conventions: Conventions
   /// Takes a warning about the cell.
   let warn: (String) -> Void
 
@@ -122,7 +133,7 @@ struct CellReader {
   }
 
   private func keyword(_ spellings: [String: String]) throws(Mismatch) -> JSON {
-    let key = Field.key(TypedNumber.narrowed(try text().shortened))[...]
+    let key = Field.key(try text().shortened.withoutFullWidthForms)[...]
     guard let found = spellings.first(where: { $0.value.split(separator: " ").contains(key) }) else {
       throw Mismatch(message: "Expected one of: \(spellings.keys.sorted().joined(separator: ", ")).")
     }
@@ -137,16 +148,29 @@ struct CellReader {
   /// A date in any order, or a span such as 2008–2013, gives its first four-digit number.
   private func year() throws(Mismatch) -> JSON? {
     if case .date(let milliseconds) = cell {
-      let days = CivilTime.floorDivide(milliseconds, by: CivilTime.millisecondsPerDay).quotient
+      let year = Self.year(atMilliseconds: milliseconds)
       // A year that was typed into a cell formatted as a date is a day of 1904 to 1906.
+      let days = milliseconds / CivilTime.millisecondsPerDay
       if (-23_769...(-23_369)).contains(days) { warn("The date may be a year in a cell that is formatted as a date.") }
-      return .integer(CivilTime.date(days: days).year)
+      return .integer(year)
     }
     if number == 0 { return nil }
-    let runs = TypedNumber.narrowed(word?.shortened ?? "").split { !$0.isNumber }
+    let runs = (word?.shortened ?? "").withoutFullWidthForms.split { !$0.isNumber }
     if number == nil, let year = runs.first(where: { $0.count == 4 }).flatMap({ Int64($0) }) { return .integer(year) }
+    if let word, let date = TypedDate(word, order: .dayFirst) ?? TypedDate(word, order: .monthFirst) {
+      warn(Self.shortYear)
+      return .integer(date.year)
+    }
+    if target.isDate, let number, number > 2200, let milliseconds = TypedTime.milliseconds(spreadsheetDays: number) {
+      warn(Self.dayNumber)
+      return .integer(Self.year(atMilliseconds: milliseconds))
+    }
     if let number, (18_000_101...22_001_231).contains(number) { return .integer(Int64(number) / 10_000) }
     return try wholeNumber(number, "Expected a year of four digits.")
+  }
+
+  private static func year(atMilliseconds milliseconds: Int64) -> Int64 {
+    CivilTime.date(days: CivilTime.floorDivide(milliseconds, by: CivilTime.millisecondsPerDay).quotient).year
   }
 
   private func duration(unit: Double) throws(Mismatch) -> JSON? {
@@ -156,11 +180,17 @@ struct CellReader {
       guard unit == 1 || word.map(TypedNumber.isAmbiguous) != true else {
         throw Mismatch(message: "The number may have decimals or thousands. Write it without a thousands separator.")
       }
-      guard !target.isVague || number <= Self.maxVagueMinutes else {
-        throw Mismatch(message: "The unit is not clear. Map the column to duration_minutes, _seconds or _ms.")
+      if let stated = conventions.durationUnit {
+        guard target.isVague || stated == unit else {
+          throw Mismatch(message: "The row of units and the column's name give different units. Correct one.")
+        }
+      } else if target.isVague {
+        guard number <= Self.maxVagueMinutes else {
+          throw Mismatch(message: "The unit is not clear. Map the column to duration_minutes, _seconds or _ms.")
+        }
+        warn("Numbers without a unit are read as minutes.")
       }
-      if target.isVague { warn("Numbers without a unit are read as minutes.") }
-      milliseconds = number * unit
+      milliseconds = number * (conventions.durationUnit ?? unit)
     }
     guard let whole = milliseconds.flatMap({ Int64(exactly: $0.rounded()) }) else {
       throw Mismatch(message: "Expected a number, or a running time such as 90 min or 1:30:00.")
@@ -172,11 +202,27 @@ struct CellReader {
     if case .date(let milliseconds) = cell { return .integer(milliseconds) }
     let expectation = "Expected milliseconds since 1970, or a time such as 2026-12-24T18:00Z."
     guard let number else {
-      guard let milliseconds = word.flatMap(TypedTime.milliseconds) else { throw Mismatch(message: expectation) }
+      let date = TypedDate(word ?? "", order: conventions.dateOrder)
+      if date == nil, conventions.dateOrder == nil, TypedDate(word ?? "", order: .dayFirst) != nil {
+        throw Mismatch(message: "Day and month could be either way round. Pass --date-order dmy or mdy.")
+      }
+      guard let date, let milliseconds = TypedTime.milliseconds(date) else {
+        let isDate = TypedDate.Order.allCases.contains { TypedDate(word ?? "", order: $0) != nil }
+        throw Mismatch(message: isDate ? "There is no such date or time from 1970 on, in this order." : expectation)
+      }
+      // 27-01-15 may have its year first, and reading it wrongly would lift an embargo.
+      if date.hasShortYear, conventions.dateOrder == nil, word?.prefix(6).contains(where: \.isLetter) != true {
+        throw Mismatch(message: "The year could be first or last. Write four digits, or pass --date-order dmy or mdy.")
+      }
+      if date.hasShortYear { warn(Self.shortYear) }
       return .integer(milliseconds)
     }
     guard word?.lowercased().contains("e") != true else {
       throw Mismatch(message: "A spreadsheet has rounded the time. Write it as in 2026-12-24T18:00Z.")
+    }
+    if target.rank != 1, number > 25_569, let milliseconds = TypedTime.milliseconds(spreadsheetDays: number) {
+      warn(Self.dayNumber)
+      return .integer(milliseconds)
     }
     if number > 0, number < 1e11 {
       // Seconds, or a spreadsheet's days, would lift an embargo. Earlier releases took any integer under this name.
@@ -193,7 +239,8 @@ struct CellReader {
       // TMDB and Jellyfin list objects that have a name.
       let name = item["name"] ?? item["Name"] ?? item
       guard RecordCell.value(name).shown != nil else { continue }
-      names.append(.string(Self.oneLine(try CellReader(target: target, cell: .value(name), warn: warn).text())))
+      let reader = CellReader(target: target, cell: .value(name), conventions: conventions, warn: warn)
+      names.append(.string(Self.oneLine(try reader.text())))
     }
     return .array(names)
   }

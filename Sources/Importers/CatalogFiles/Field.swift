@@ -73,6 +73,8 @@ struct Target: Equatable {
   var rank = 0
   /// Whether a value that does not fit is left out with a warning, instead of refusing the title.
   var isVague = false
+  /// Whether the column's name says that it holds dates.
+  var isDate = false
 
   private static let images = [
     ("poster", "poster posterurl posterlink cover coverurl image imageurl"),
@@ -86,6 +88,7 @@ struct Target: Equatable {
       for name in names.split(separator: " ") {
         var target = target
         target.rank = targets.count + 1
+        target.isDate = name.hasSuffix("date") || name == "released" || name == "premiered"
         targets[String(name)] = target
       }
     }

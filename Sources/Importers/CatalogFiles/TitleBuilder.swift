@@ -18,18 +18,18 @@ struct TitleBuilder {
   ]
 
   let columns: Columns
+  let conventions: CellReader.Conventions
   let warnings: Findings
 
-  func title(_ record: Record) throws(Refusal) -> JSON {
+  func title(_ record: Record, plan: Columns.Plan) throws(Refusal) -> JSON {
     if let problem = record.problem { throw Refusal(problem) }
-    let plan = columns.plan(for: record.names)
     for (cell, use) in zip(record.cells, plan.uses) { columns.noteExample(cell, of: use) }
     if let problem = plan.problem { throw Refusal(problem) }
     var title = JSON.object([])
     for (index, cell) in record.cells.enumerated() {
       guard let target = plan.targets[index] else { continue }
       func described(_ message: String) -> String { "Column \"\(record.names[index].shortened)\": \(message)" }
-      let reader = CellReader(target: target, cell: cell) { message in
+      let reader = CellReader(target: target, cell: cell, conventions: conventions) { message in
         warnings.add(described(message), line: record.line, example: cell.shown)
       }
       do {

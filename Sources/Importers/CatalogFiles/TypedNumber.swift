@@ -1,6 +1,7 @@
 // Numbers and running times as people type them: 1927.0, 5,400,000, 92,5, full-width digits, 1h 30m.
 
 import Records
+import Text
 
 enum TypedNumber {
   private static let groupMarks = Set(",.' ’\u{A0}\u{202F}")
@@ -13,7 +14,7 @@ enum TypedNumber {
   /// Where the text could be a decimal too, as 1.234 can, it is read as thousands: see `isAmbiguous`.
   static func value(_ text: String) -> Double? {
     guard text.utf8.count <= 100 else { return nil }
-    let text = narrowed(text)
+    let text = text.withoutFullWidthForms
     if let whole = grouped(text[...]) { return Double(whole) }
     if let mark = text.lastIndex(where: { $0 == "." || $0 == "," }), let whole = grouped(text[..<mark]) {
       return Double(whole + "." + text[mark...].dropFirst()).flatMap { $0.isFinite ? $0 : nil }
@@ -23,14 +24,14 @@ enum TypedNumber {
   }
 
   static func isAmbiguous(_ text: String) -> Bool {
-    let text = narrowed(text)
+    let text = text.withoutFullWidthForms
     return grouped(text[...]) != nil && text.count { $0 == "." || $0 == "," } == 1
   }
 
   /// A running time that states its units: 90 min, 1h 30m, 1h30, PT1H30M or 1:30:00.
   static func milliseconds(_ text: String) -> Double? {
     guard text.utf8.count <= 100 else { return nil }
-    let text = narrowed(text).lowercased()
+    let text = text.withoutFullWidthForms.lowercased()
     let clock = text.split(separator: ":").map { value(String($0)) }
     if clock.count == 3, let hours = clock[0], let minutes = clock[1], minutes < 60,
       let seconds = text.split(separator: ":").last.flatMap({ Double($0) }), seconds < 60
@@ -53,14 +54,6 @@ enum TypedNumber {
       previous = unit
     }
     return previous == nil ? nil : total
-  }
-
-  /// With full-width forms replaced by ASCII.
-  static func narrowed(_ text: String) -> String {
-    let scalars = text.unicodeScalars.map { scalar in
-      (0xFF01...0xFF5E).contains(scalar.value) ? Unicode.Scalar(UInt8(scalar.value - 0xFEE0)) : scalar
-    }
-    return String(String.UnicodeScalarView(scalars))
   }
 
   /// The digits of a whole number that is written in groups of three.

@@ -2,24 +2,22 @@
 
 import Base
 import Data
+import Text
 
 enum TypedTime {
-  /// Since 1970. Nil for a date such as 03/04/2027, whose day and month could be either way round.
-  static func milliseconds(_ text: String) -> Int64? {
-    guard text.utf8.count <= 64 else { return nil }
-    let dateText = text.prefix { $0.isNumber || "-/.".contains($0) }
-    var date = dateText.split { "-/.".contains($0) }.compactMap { Int64($0) }
-    guard date.count == 3 else { return nil }
-    if date[2] >= 1970 {
-      guard dateText.contains(".") || max(date[0], date[1]) > 12 || date[0] == date[1] else { return nil }
-      if date[1] > 12 { date.swapAt(0, 1) }
-      date.reverse()
-    }
-    guard (1970...9999).contains(date[0]), CivilTime.isValid(year: date[0], month: date[1], day: date[2]),
-      let time = time(text[dateText.endIndex...])
+  /// Since 1970.
+  static func milliseconds(_ date: TypedDate) -> Int64? {
+    guard (1970...9999).contains(date.year), CivilTime.isValid(year: date.year, month: date.month, day: date.day),
+      let time = time(date.rest.drop { $0 == "," })
     else { return nil }
-    let value = try? CQLType.timestamp.value(fromText: date.map(padded).joined(separator: "-") + time)
+    let value = try? CQLType.timestamp.value(fromText: date.iso + time)
     return value.flatMap { Values.integer($0) }
+  }
+
+  /// Since 1970. A spreadsheet stores a date as the days since 30 December 1899.
+  static func milliseconds(spreadsheetDays days: Double) -> Int64? {
+    guard (1..<100_000).contains(days) else { return nil }
+    return Int64(((days - 25_569) * 86_400).rounded()) * 1000
   }
 
   /// In ISO 8601, with the `T`.

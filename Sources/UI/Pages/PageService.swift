@@ -7,43 +7,57 @@ import Web
 
 /// Loop-bound.
 public final class PageService: Service {
-  /// As Sources/Site/app.js has them.
-  private static let pages = [
-    "/", "/sign-in", "/sign-up", "/forgotten", "/password", "/address", "/profiles", "/browse", "/title/{video_id}",
-    "/watch/{video_id}", "/my-list", "/history", "/account", "/membership",
-  ]
   /// So many stand in a header twice.
   private static let maxNodes = 32
+  private static let maxEdges = 64
 
   private let nodes: () -> [String]
+  private let edges: (_ client: String) -> [String]
 
-  /// - Parameter nodes: `host:port` of each member.
-  public init(nodes: @escaping () -> [String]) { self.nodes = nodes }
+  /// - Parameters:
+  ///   - nodes: `host:port` of each member.
+  ///   - edges: the origins of the edges that a client may be given, the nearest first.
+  public init(nodes: @escaping () -> [String], edges: @escaping (_ client: String) -> [String]) {
+    self.nodes = nodes
+    self.edges = edges
+  }
 
   public var routes: [Route] {
-    Self.pages.map { path in
+    SiteFiles.embedded.pagePaths.map { path in
       Route(
         .get, path, access: .open,
         operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
         summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .binary
-      ) { request in Self.shell(200, origins: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin)) }
+      ) { request in
+        Self.shell(
+          200, nodes: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin),
+          edges: Array(self.edges(request.host).prefix(Self.maxEdges)))
+      }
     } + [assetRoute]
   }
 
-  /// For a person who has come to an address that is nobody's.
-  public static func missing(_ head: RequestHead) -> WebResponse? {
-    head.method == .get && head.value(of: "accept")?.hasPrefix("text/html") == true ? shell(404, origins: []) : nil
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    if listener == .api { options.missing = Self.missing }
   }
 
-  private static func shell(_ status: Int, origins: [String]) -> WebResponse {
+  /// For a person who has come to an address that is nobody's.
+  static func missing(_ head: RequestHead) -> WebResponse? {
+    guard head.method == .get, head.value(of: "accept")?.hasPrefix("text/html") == true else { return nil }
+    return shell(404, nodes: [], edges: [])
+  }
+
+  private static func shell(_ status: Int, nodes: [String], edges: [String]) -> WebResponse {
     // An address comes from a peer.
-    let nodes = origins.filter { $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-:/".contains($0)) } }
-      .joined(separator: " ")
-    let text = SiteFiles.embedded.shell.replacing("{nodes}", with: nodes)
+    func list(_ origins: [String]) -> String {
+      origins.filter { $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-:/".contains($0)) } }
+        .joined(separator: " ")
+    }
+    let text = SiteFiles.embedded.shell.replacing("{nodes}", with: list(nodes)).replacing("{edges}", with: list(edges))
+    let hosts = list(nodes + edges)
     var response = WebResponse(status, contentType: "text/html; charset=utf-8", bytes: Array(text.utf8))
     let policy = [
-      "default-src 'none'", "script-src 'self'", "style-src 'self'", "img-src 'self' \(nodes)", "media-src blob:",
-      "connect-src 'self' \(nodes)", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'",
+      "default-src 'none'", "script-src 'self'", "style-src 'self'", "img-src 'self' \(hosts)", "media-src blob:",
+      "connect-src 'self' \(hosts)", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'",
       "require-trusted-types-for 'script'", "trusted-types manifest",
     ]
     response.head.add("Content-Security-Policy", policy.joined(separator: "; "))

@@ -1,5 +1,5 @@
 // The pages' files as they are served: packed once, under a folder that is named after all their contents. So modules
-// name one another as they do in Sources/Site, and a browser keeps them for ever.
+// name one another as they do in Sources/UI/Site, and a browser keeps them for ever.
 
 import CSite
 import CZ
@@ -24,6 +24,8 @@ struct SiteFiles: Sendable {
   let files: [String: File]
   /// With `{nodes}` still to be filled in.
   let shell: String
+  /// The routes of the pages that app.js lists.
+  let pagePaths: [String]
 
   init(_ texts: [(path: String, text: String)]) {
     version = WebResponse.digest(texts.flatMap { Array(($0.path + $0.text).utf8) })
@@ -42,6 +44,15 @@ struct SiteFiles: Sendable {
     }
     shell = (texts.first { $0.path == "index.html" }?.text ?? "")
       .replacing("{preloads}", with: preloads.joined(separator: "\n")).replacing("{assets}", with: "/assets/\(version)")
+    pagePaths = Self.pagePaths(inApp: texts.first { $0.path == "app.js" }?.text ?? "")
+  }
+
+  /// Each page has a line that starts with its path in quotes. A path that ends in a slash is followed by a title's ID.
+  private static func pagePaths(inApp text: String) -> [String] {
+    text.split(separator: "\n").filter { $0.hasPrefix("  \"/") }.map { line in
+      let path = String(line.dropFirst(3).prefix { $0 != "\"" })
+      return path.count > 1 && path.hasSuffix("/") ? path + "{video_id}" : path
+    }
   }
 
   /// RFC 1952.

@@ -1,4 +1,5 @@
 // The list of pages. A page is a function from its address to its elements; `needs` says who may see it.
+// The server reads its routes from these lines too (Pages/SiteFiles.swift).
 import {start} from "./frame/router.js"
 import {account} from "./pages/account.js"
 import {browse} from "./pages/browse.js"

@@ -58,11 +58,11 @@ struct Command {
 
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
-      + repairCommands + contextCommands + credentialsCommands + accountCommands
+      + [printSchemaCommand] + workCommands + repairCommands + contextCommands + credentialsCommands + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + migrateCommands + searchCommands
       + recommendCommands + viewingCommands + simulatorCommands
-      + staffCommands + twinCommands + [drillCommand, sizeCommand]
+      + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + installCommands + otherCommands + helpCommands
   }
 }

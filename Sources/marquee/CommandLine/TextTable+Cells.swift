@@ -20,7 +20,9 @@ extension TextTable {
   }
 
   /// `1 row`, `2 rows`.
-  static func counted(_ count: Int64, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+  static func counted(_ count: some BinaryInteger, _ noun: String) -> String {
+    "\(count) \(noun)\(count == 1 ? "" : "s")"
+  }
 
   /// With so many digits behind the point; a dash for what is no number, as a mean over nothing.
   static func number(_ value: Double?, digits: Int = 0) -> String {

@@ -221,8 +221,6 @@ extension ConfigurationFile {
     }
     result.authentication = Configuration.Authentication(rawValue: authenticator) ?? .password
     result.credentialsFile = path(credentialsFile)
-    result.mail.authorityFile = path(values.mail.authorityFile)
-    result.drm.awsCredentialsFile = path(values.drm.awsCredentialsFile)
     result.authorization = Configuration.Authorization(rawValue: authorizer) ?? .roles
   }
 }

@@ -2,9 +2,9 @@
 // and the writer both go through this one table, so a file that `cluster up` writes, the topologies in
 // `Cluster/topologies` and what `serve` takes cannot drift apart.
 
-import Media
 import Node
-import World
+import Platform
+import Web
 
 /// A file's values before paths and secrets are resolved.
 struct ConfigurationFile: Equatable {
@@ -26,6 +26,8 @@ struct ConfigurationFile: Equatable {
   var clientEncryption = ClientEncryption()
   var adminEncryption = ClientEncryption()
   var serverEncryption = ServerEncryption()
+  /// Only an edge's file has these. It shares the logging keys with a node's.
+  var edge = EdgeFile()
   /// Its listen addresses, seeds and media folder are filled in when the whole file was read.
   var values = Configuration(
     clusterName: "", dataDirectory: "", mediaDirectory: "",
@@ -42,7 +44,7 @@ struct ConfigurationFile: Equatable {
       && left.authenticator == right.authenticator && left.authorizer == right.authorizer
       && left.credentialsFile == right.credentialsFile
       && left.clientEncryption == right.clientEncryption && left.serverEncryption == right.serverEncryption
-      && left.adminEncryption == right.adminEncryption && left.values == right.values
+      && left.adminEncryption == right.adminEncryption && left.edge == right.edge && left.values == right.values
   }
 }
 
@@ -72,6 +74,8 @@ struct ConfigurationKey {
   var name: String
   var kind: Kind
   var isRequired = false
+  /// An item of a list of names.
+  var example = "node1.example"
   /// What a person reads above the key.
   var comment: String
 
@@ -82,6 +86,16 @@ struct ConfigurationKey {
 struct ConfigurationSection {
   var name: String
   var comment: String
+}
+
+/// The keys of one kind of file.
+struct ConfigurationFormat {
+  let keys: [ConfigurationKey]
+  let sections: [ConfigurationSection]
+  /// The command that prints such a file.
+  let printer: String
+
+  static var node: Self { Self(keys: ConfigurationKey.all, sections: ConfigurationKey.sections, printer: "config") }
 }
 
 extension ConfigurationKey {
@@ -95,15 +109,7 @@ extension ConfigurationKey {
         name: "limits", comment: "At a limit, a client gets OVERLOADED or HTTP 429, or has to wait."),
       ConfigurationSection(name: "timeouts", comment: "How long a coordinator waits for replicas, in milliseconds."),
       recoverySection,
-      ConfigurationSection(name: "encoding", comment: "Video encoding on this node."),
-      ConfigurationSection(name: "media", comment: "Storage of published media."),
-      ConfigurationSection(
-        name: "drm", comment: "Widevine, PlayReady and FairPlay instead of ClearKey. Must be the same on every node."),
-      ConfigurationSection(
-        name: "mail",
-        comment: "Email to customers, such as password resets. Must be the same on every node."),
-      ConfigurationSection(name: "billing", comment: "Subscriptions and payments. Must be the same on every node."),
-    ]
+    ] + Platform.settings.compactMap { $0.section }.map { ConfigurationSection(name: $0.name, comment: $0.comment) }
   }
 
   /// Keys of earlier releases that mean nothing any more: their files are taken still.
@@ -112,8 +118,25 @@ extension ConfigurationKey {
   /// In the order of the file.
   static var all: [ConfigurationKey] {
     top + listen + clientEncryption + adminEncryption + serverEncryption + logging + memory + limits + timeouts
-      + recovery + encoding + media
-      + drm + mail + billing
+      + recovery + serviceKeys.map(ConfigurationKey.init)
+  }
+
+  static var serviceKeys: [SettingKey<ConfigurationFile>] {
+    Platform.settings.flatMap { $0.keysInSettings }.map { $0.rooted(at: \ConfigurationFile.values.services) }
+  }
+
+  private init(_ key: SettingKey<ConfigurationFile>) {
+    section = key.section
+    name = key.name
+    comment = key.comment
+    kind =
+      switch key.kind {
+      case .flag(let path): .flag(path)
+      case .choice(let path, let names): .choice(path, names)
+      case .text(let path), .file(let path): .text(path)
+      case .integer(let path, let range): .integer(path, range)
+      case .mebibytes(let path, let range): .mebibytes(path, range)
+      }
   }
 
   private static var top: [ConfigurationKey] {
@@ -175,15 +198,6 @@ extension ConfigurationKey {
           "If true, the internode port may be reachable with neither a cluster secret nor TLS. Only the network then"
           + " keeps other clients from joining as nodes."
       ),
-      ConfigurationKey(
-        name: "country_database", kind: .text(\.values.countryDatabase),
-        comment:
-          "A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If"
-          + " empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December 2019."
-      ),
-      ConfigurationKey(
-        name: "canary", kind: .flag(\.values.hasCanary),
-        comment: "If true, the node probes the store and the API once a second. See `marquee canary`."),
       ConfigurationKey(
         name: "feature_level_delay_s", kind: .integer(\.values.featureLevelDelaySeconds, 0...366 * 86_400),
         comment:
@@ -317,21 +331,12 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "limits", name: "hints_mib", kind: .mebibytes(\.values.limits.hintBytes, 1...1 << 20),
         comment: "Hints on disk for all nodes that are down."),
-      ConfigurationKey(
-        section: "limits", name: "upload_mib", kind: .mebibytes(\.values.limits.uploadBytes, 1...1 << 24),
-        comment: "The largest uploaded source file."),
-      ConfigurationKey(
-        section: "limits", name: "uploads_mib", kind: .mebibytes(\.values.limits.uploadsBytes, 1...1 << 24),
-        comment: "The total size of one uploader's source files that are waiting on this node."),
     ]
   }
 
   private static var timeouts: [ConfigurationKey] {
     let range = 1...3_600_000
     return [
-      ConfigurationKey(
-        section: "limits", name: "media_pass_s", kind: .integer(\.values.limits.mediaPassSeconds, 5...86_400),
-        comment: "How many seconds media URLs stay valid after a stream's last renewal."),
       ConfigurationKey(
         section: "timeouts", name: "read_ms", kind: .integer(\.values.timeouts.readMilliseconds, range),
         comment: "The read timeout."),
@@ -341,175 +346,4 @@ extension ConfigurationKey {
     ]
   }
 
-  private static var media: [ConfigurationKey] {
-    [
-      ConfigurationKey(
-        section: "media", name: "scrub_s", kind: .integer(\.values.media.scrubSeconds, 1...31_536_000),
-        comment: "Seconds between scrubs, which read all published files at 16 MiB/s and repair damaged ones."),
-      ConfigurationKey(
-        section: "media", name: "s3_url", kind: .text(\.values.media.bucketURL),
-        comment:
-          "An S3 bucket for one more copy of every file, such as https://s3.example.org/BUCKET. Must be the same on"
-          + " every node and not shared with another cluster. If empty, none is used."
-      ),
-      ConfigurationKey(
-        section: "media", name: "s3_region", kind: .text(\.values.media.region), comment: "The bucket's region."),
-      ConfigurationKey(
-        section: "media", name: "s3_credentials_file", kind: .text(\.values.media.credentialsFile),
-        comment:
-          "A file with the line ACCESS_KEY:SECRET_KEY, or an AWS credentials file, which may have a session token."
-          + " Reloaded on change."),
-    ]
-  }
-
-  private static var drm: [ConfigurationKey] {
-    [
-      ConfigurationKey(
-        section: "drm", name: "key_server_url", kind: .text(\.values.drm.keyServerURL),
-        comment: "A CPIX (SPEKE 2.0) server that provides content keys. If empty, ClearKey is used."),
-      ConfigurationKey(
-        section: "drm", name: "credentials_file", kind: .text(\.values.drm.credentialsFile),
-        comment: "A file with one line: the Authorization header for all these servers."),
-      ConfigurationKey(
-        section: "drm", name: "aws_credentials_file", kind: .text(\.values.drm.awsCredentialsFile),
-        comment:
-          "For a key server behind Amazon API Gateway: the keys that sign its requests, in a file like"
-          + " media.s3_credentials_file."),
-      ConfigurationKey(
-        section: "drm", name: "aws_region", kind: .text(\.values.drm.awsRegion),
-        comment: "The region of that key server."),
-      ConfigurationKey(
-        section: "drm", name: "widevine_url", kind: .text(\.values.drm.widevineURL),
-        comment:
-          "The Widevine licence server. Every licence server must issue only the key named in the request's X-Key-Id"
-          + " header."
-      ),
-      ConfigurationKey(
-        section: "drm", name: "playready_url", kind: .text(\.values.drm.playReadyURL),
-        comment: "The PlayReady licence server."),
-      ConfigurationKey(
-        section: "drm", name: "fairplay_url", kind: .text(\.values.drm.fairPlayURL),
-        comment: "The FairPlay licence server."),
-      ConfigurationKey(
-        section: "drm", name: "fairplay_certificate_url", kind: .text(\.values.drm.certificateURL),
-        comment: "The URL of the FairPlay application certificate."),
-    ]
-  }
-
-  private static var billing: [ConfigurationKey] {
-    [
-      ConfigurationKey(
-        section: "billing", name: "provider",
-        kind: .choice(\.values.billing.providerName, Configuration.Billing.Provider.allCases.map(\.rawValue)),
-        comment:
-          "With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments"
-          + " are real."
-      ),
-      ConfigurationKey(
-        section: "billing", name: "url", kind: .text(\.values.billing.url), comment: "The base URL of the Stripe API."),
-      ConfigurationKey(
-        section: "billing", name: "key_file", kind: .text(\.values.billing.keyFile),
-        comment: "A file with the Stripe secret key."),
-      ConfigurationKey(
-        section: "billing", name: "webhook_secret_file", kind: .text(\.values.billing.webhookSecretFile),
-        comment: "A file with the signing secret of the Stripe webhook, which must point to /api/v1/billing/webhooks."),
-      ConfigurationKey(
-        section: "billing", name: "event_urls", kind: .text(\.values.billing.eventURLs),
-        comment: "Space-separated URLs that receive every billing event of every account."),
-      ConfigurationKey(
-        section: "billing", name: "event_secret_file", kind: .text(\.values.billing.eventSecretFile),
-        comment: "A file with the secret that signs those events."),
-    ]
-  }
-
-  private static var mail: [ConfigurationKey] {
-    [
-      ConfigurationKey(
-        section: "mail", name: "url", kind: .text(\.values.mail.url),
-        comment:
-          "The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A path"
-          + " sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short host"
-          + " name. If empty, no email is sent."
-      ),
-      ConfigurationKey(
-        section: "mail", name: "from", kind: .text(\.values.mail.sender), comment: "The sender's email address."),
-      ConfigurationKey(
-        section: "mail", name: "user", kind: .text(\.values.mail.user),
-        comment: "The SMTP user, who logs in only over TLS. If empty, there is no login."),
-      ConfigurationKey(
-        section: "mail", name: "password_file", kind: .text(\.values.mail.passwordFile),
-        comment: "A file with the SMTP user's password."),
-      ConfigurationKey(
-        section: "mail", name: "tls", kind: .choice(\.values.mail.tlsName, MailTLS.allCases.map(\.rawValue)),
-        comment:
-          "With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on loopback."
-          + " With required, which user and ca_file imply, TLS is always used and verified. With unverified, any"
-          + " certificate is accepted. With none, STARTTLS is not used."),
-      ConfigurationKey(
-        section: "mail", name: "ca_file", kind: .text(\.values.mail.authorityFile),
-        comment: "A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs."),
-      ConfigurationKey(
-        section: "mail", name: "site", kind: .text(\.values.mail.site),
-        comment:
-          "The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain only"
-          + " the codes."
-      ),
-    ]
-  }
-
-  private static var encoding: [ConfigurationKey] {
-    [
-      ConfigurationKey(
-        section: "encoding", name: "ffmpeg", kind: .text(\.values.encoding.ffmpegPath),
-        comment:
-          "The absolute path of ffmpeg. If empty, the one from `marquee tools install`, next to the binary, or on"
-          + " the system."
-      ),
-      ConfigurationKey(
-        section: "encoding", name: "ffprobe", kind: .text(\.values.encoding.ffprobePath),
-        comment: "The absolute path of ffprobe, with the same default."),
-      ConfigurationKey(
-        section: "encoding", name: "packager", kind: .text(\.values.encoding.packagerPath),
-        comment: "The absolute path of Shaka Packager, which encrypts, with the same default."),
-      ConfigurationKey(
-        section: "encoding", name: "workers", kind: .integer(\.values.encoding.workers, 0...256),
-        comment: "How many chunks this node encodes at once; 0 disables encoding on it."),
-      ConfigurationKey(
-        section: "encoding", name: "threads", kind: .integer(\.values.encoding.threads, 0...1024),
-        comment: "How many cores all workers may use together; 0 means one per worker."),
-      ConfigurationKey(
-        section: "encoding", name: "cpu_seconds", kind: .integer(\.values.encoding.cpuSeconds, 1...10_000_000),
-        comment: "The CPU time limit of one ffmpeg run. An encode that exceeds it fails."),
-      ConfigurationKey(
-        section: "encoding", name: "profile",
-        kind: .choice(\.values.encoding.profile, Recipe.Profile.allCases.map(\.rawValue)),
-        comment: "The default profile of jobs created on this node: per_shot_optimal, per_title or fixed_ladder."),
-      ConfigurationKey(
-        section: "encoding", name: "preset",
-        kind: .choice(\.values.encoding.preset, Recipe.Preset.allCases.map(\.rawValue)),
-        comment: "The default encoder effort: veryfast, faster, medium or slow."),
-      ConfigurationKey(
-        section: "encoding", name: "chunk_s", kind: .integer(\.values.encoding.chunkSeconds, Recipe.chunkRange),
-        comment:
-          "The approximate length of a chunk in seconds: the unit of work, and the most that a worker's crash loses."),
-      ConfigurationKey(
-        section: "encoding", name: "loudness_lufs",
-        kind: .integer(\.values.encoding.loudnessLUFS, Recipe.loudnessRange),
-        comment: "The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow."),
-    ]
-  }
-}
-
-extension Configuration.Mail {
-  fileprivate var tlsName: String {
-    get { tls.rawValue }
-    set { tls = MailTLS(rawValue: newValue) ?? tls }
-  }
-}
-
-extension Configuration.Billing {
-  fileprivate var providerName: String {
-    get { provider.rawValue }
-    set { provider = Provider(rawValue: newValue) ?? provider }
-  }
 }

@@ -4,6 +4,7 @@
 import Base
 import Node
 import Text
+import Web
 import World
 
 /// What is wrong with a file, line by line.
@@ -26,11 +27,12 @@ struct ConfigurationReader {
   private static let maxProblems = 50
   private static let flags = ["true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false]
 
+  private let format: ConfigurationFormat
   private var file = ConfigurationFile()
   private var problems: [ConfigurationFailure.Problem] = []
 
-  static func read(file path: String) throws -> ConfigurationFile {
-    try read(Files.read(path, maxBytes: maxFileBytes), path: path)
+  static func read(file path: String, as format: ConfigurationFormat = .node) throws -> ConfigurationFile {
+    try read(Files.read(path, maxBytes: maxFileBytes), path: path, as: format)
   }
 
   /// Says so if the file's encoding has to be guessed.
@@ -41,15 +43,17 @@ struct ConfigurationReader {
   }
 
   /// The keys of the file, checked one by one; addresses are not resolved yet.
-  static func read(_ bytes: [UInt8], path: String) throws(ConfigurationFailure) -> ConfigurationFile {
+  static func read(_ bytes: [UInt8], path: String, as format: ConfigurationFormat = .node) throws(ConfigurationFailure)
+    -> ConfigurationFile
+  {
     let text: String
     do { text = try DecodedText(bytes).text } catch {
       throw ConfigurationFailure(path: path, problems: [.init(line: 1, message: error.description)])
     }
-    var reader = ConfigurationReader()
+    var reader = ConfigurationReader(format: format)
     do throws(YAMLFailure) {
       guard let node = try YAMLReader.read(text) else {
-        throw YAMLFailure(line: 1, message: "the file is empty; `marquee config` prints one to start from")
+        throw YAMLFailure(line: 1, message: "the file is empty; `marquee \(format.printer)` prints one to start from")
       }
       reader.top(node)
     } catch {
@@ -69,9 +73,9 @@ struct ConfigurationReader {
 
   private mutating func top(_ node: YAMLNode) {
     guard case .mapping(let entries) = node.content else {
-      return problem(node.line, "expected keys with values, such as `cluster_name: marquee`")
+      return problem(node.line, "expected keys with values, such as `\(format.keys[0].name): marquee`")
     }
-    let sections = Set(ConfigurationKey.sections.map(\.name))
+    let sections = Set(format.sections.map(\.name))
     var seen: Set<String> = []
     for entry in entries {
       guard sections.contains(entry.key) else {
@@ -99,14 +103,14 @@ struct ConfigurationReader {
   }
 
   private mutating func requireKeys(of section: String?, among names: Set<String>, line: Int) {
-    for key in ConfigurationKey.all
+    for key in format.keys
     where key.section == section && key.isRequired && !names.contains(key.name) {
       problem(line, "the key \(key.path) is missing")
     }
   }
 
   private mutating func take(_ entry: YAMLEntry, section: String?) {
-    guard let key = ConfigurationKey.all.first(where: { $0.section == section && $0.name == entry.key }) else {
+    guard let key = format.keys.first(where: { $0.section == section && $0.name == entry.key }) else {
       let given = String(entry.key.unicodeScalars.prefix(100))
       let name = section.map { "\($0).\(given)" } ?? given
       if ConfigurationKey.retired.contains(name) || problems.count > Self.maxProblems { return }
@@ -116,11 +120,11 @@ struct ConfigurationReader {
   }
 
   private func hint(_ name: String) -> String {
-    if let elsewhere = ConfigurationKey.all.first(where: { $0.name == name }) {
+    if let elsewhere = format.keys.first(where: { $0.name == name }) {
       return " (did you mean \(elsewhere.path)?)"
     }
     if name.contains("\u{A0}") { return " (it contains a no-break space; type a normal one)" }
-    let similar = ConfigurationKey.all.filter { abs($0.name.count - name.count) <= 3 }
+    let similar = format.keys.filter { abs($0.name.count - name.count) <= 3 }
     let near = similar.map { (key: $0, edits: distance($0.name, name.lowercased())) }.min { $0.edits < $1.edits }
     guard let near, near.edits <= 3 else { return "" }
     return " (did you mean \(near.key.path)?)"
@@ -135,7 +139,7 @@ struct ConfigurationReader {
       file[keyPath: path] = text
     case .address(let path): file[keyPath: path] = address(entry.value, of: key) ?? ""
     case .flag(let path):
-      guard case .scalar(let text, isPlain: true) = entry.value.content, let value = Self.flags[text] else {
+      guard let text = scalar(entry.value), let value = Self.flags[text] else {
         return problem(line, "\(key.path) must be true or false")
       }
       file[keyPath: path] = value
@@ -162,7 +166,7 @@ struct ConfigurationReader {
     case .names(let path):
       guard case .sequence(let items) = entry.value.content, let names = Optional(items.compactMap(scalar)),
         names.count == items.count, !names.contains("")
-      else { return problem(line, "\(key.path) must be a list of names, such as [node1.example]") }
+      else { return problem(line, "\(key.path) must be a list, such as [\(key.example)]") }
       file[keyPath: path] = names
     case .durability:
       let names = Configuration.Durability.allCases.map(\.rawValue)
@@ -196,7 +200,7 @@ struct ConfigurationReader {
   }
 
   private mutating func integer(_ node: YAMLNode, range: ClosedRange<Int>, key: ConfigurationKey) -> Int? {
-    guard case .scalar(let text, isPlain: true) = node.content, let value = Int(text) else {
+    guard let value = scalar(node).flatMap({ Int($0) }) else {
       problem(node.line, "\(key.path) must be a whole number\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
       return nil
     }
@@ -247,14 +251,7 @@ extension ConfigurationFile {
       (ownAddresses.admin, \.admin),
     ]
     for (address, listener) in own where !address.isEmpty { result.listen[keyPath: listener].host = address }
-    if !values.countryDatabase.isEmpty { result.countryDatabase = absolute(values.countryDatabase, in: folder) }
-    let files: [WritableKeyPath<Configuration, String>] = [
-      \.media.credentialsFile, \.drm.credentialsFile, \.mail.passwordFile, \.billing.keyFile,
-      \.billing.webhookSecretFile, \.billing.eventSecretFile,
-    ]
-    for file in files where !values[keyPath: file].isEmpty {
-      result[keyPath: file] = absolute(values[keyPath: file], in: folder)
-    }
+    result.services = withAbsoluteServiceFiles(in: folder).values.services
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }
     result.listen.adminNames = adminNames
     result.listen.httpProxies = httpProxies
@@ -264,6 +261,14 @@ extension ConfigurationFile {
     result.tokenSecret = secret
     resolveSecurity(&result, folder: folder)
     return result
+  }
+
+  private func withAbsoluteServiceFiles(in folder: String) -> ConfigurationFile {
+    var file = self
+    for case .file(let path) in ConfigurationKey.serviceKeys.map(\.kind) where !file[keyPath: path].isEmpty {
+      file[keyPath: path] = absolute(file[keyPath: path], in: folder)
+    }
+    return file
   }
 
   func absolute(_ path: String, in folder: String) -> String {

@@ -7,12 +7,12 @@ import Node
 extension ConfigurationFile {
   /// The whole file.
   /// - Parameter heading: comment lines at its top, without their `#`.
-  func rendered(heading: [String]) -> String {
+  func rendered(heading: [String], as format: ConfigurationFormat = .node) -> String {
     var text = heading.map { $0.isEmpty ? "#\n" : "# \($0)\n" }.joined()
-    for key in ConfigurationKey.all where key.section == nil { text += "\n" + rendered(key, indent: "") }
-    for section in ConfigurationKey.sections {
+    for key in format.keys where key.section == nil { text += "\n" + rendered(key, indent: "") }
+    for section in format.sections {
       text += "\n" + Self.comment(section.comment, indent: "") + "\(section.name):\n"
-      for key in ConfigurationKey.all where key.section == section.name { text += rendered(key, indent: "  ") }
+      for key in format.keys where key.section == section.name { text += rendered(key, indent: "  ") }
     }
     return text
   }
@@ -26,11 +26,11 @@ extension ConfigurationFile {
   }
 
   /// Every section and key, with this file's values as the defaults.
-  var keysJSON: JSON {
-    let sections = ConfigurationKey.sections.map {
+  func keysJSON(of format: ConfigurationFormat) -> JSON {
+    let sections = format.sections.map {
       JSON.object(["name": .string($0.name), "description": .string($0.comment)])
     }
-    let keys = ConfigurationKey.all.map { key -> JSON in
+    let keys = format.keys.map { key -> JSON in
       .object([
         "section": .optional(key.section), "name": .string(key.name), "accepts": .string(Self.accepted(key.kind)),
         "is_required": .bool(key.isRequired), "default": .optional(key.isRequired ? nil : rendered(key.kind)),

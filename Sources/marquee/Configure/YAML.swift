@@ -162,8 +162,18 @@ struct YAMLReader {
     let offset = unsafe parser.problem_offset
     let index =
       unsafe parser.error == YAML_READER_ERROR ? lines.count { $0.endIndex < offset } : parser.problem_mark.line
-    let hasTab = index < lines.count && lines[index].drop { $0 == 0x20 }.first == 0x09
-    return YAMLFailure(line: index + 1, message: hasTab ? "YAML does not allow tabs here; indent with spaces" : problem)
+    let line = index < lines.count ? lines[index] : []
+    if line.drop(while: { $0 == 0x20 }).first == 0x09 {
+      return YAMLFailure(line: index + 1, message: "YAML does not allow tabs here; indent with spaces")
+    }
+    if line.starts(with: "```".utf8) {
+      return YAMLFailure(line: index + 1, message: "remove the Markdown code fence (```)")
+    }
+    // The parser notices it only at the next key.
+    if let pasted = lines.prefix(index + 1).lastIndex(where: { $0.contains(Array(":\u{A0}".utf8)) }) {
+      return YAMLFailure(line: pasted + 1, message: "a no-break space follows the colon; type a normal one")
+    }
+    return YAMLFailure(line: index + 1, message: problem)
   }
 
   private static func translate(_ event: yaml_event_t, line: Int) throws(YAMLFailure) -> Event {

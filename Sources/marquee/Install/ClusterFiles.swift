@@ -5,8 +5,10 @@
 
 import Access
 import Base
+import Canary
 import Glibc
 import Node
+import Web
 
 struct ClusterFiles {
   static let superuser = "cassandra"
@@ -97,7 +99,7 @@ struct ClusterFiles {
     var file = ConfigurationFile()
     file.values.clusterName = clusterName
     file.values.dataDirectory = dataDirectory
-    file.values.hasCanary = true
+    file.values.services[CanarySettings.self].isEnabled = true
     file.seeds = HostPlan.seeds(of: hosts)
     file.address = hosts[0].name
     if let datacenter = hosts[0].datacenter { file.values.datacenter = datacenter }

@@ -1,6 +1,7 @@
 // `marquee filter` and `marquee audit`: what operators do to clients' requests, and what they have changed.
 
 import Base
+import Web
 import World
 
 extension Command {
@@ -8,7 +9,7 @@ extension Command {
     [
       .remote(["filter", "list"], "Lists the active request filters.") { arguments in
         let all = try operate(.get, "/filters", arguments, "the filters")
-        let filters = all["filters"]?.array ?? []
+        let filters = APIList<RequestFilter>(response: all).items
         return CommandResult(all, lines: filters.isEmpty ? ["none"] : filters.map(FilterText.line))
       },
       .remote(
@@ -35,7 +36,7 @@ extension Command {
       ) { arguments in
         let path = "/audit?days_back=\(inPath(arguments.text("--days-back") ?? "0"))"
         let trail = try operate(.get, path, arguments, "the audit trail")
-        let changes = trail["changes"]?.array ?? []
+        let changes = APIList<AuditEntry>(response: trail).items
         return CommandResult(trail, changes.isEmpty ? "nothing was changed" : FilterText.changes(changes))
       },
     ]
@@ -67,23 +68,19 @@ extension Command {
 
 enum FilterText {
   /// Such as `slow  delay 200 ms  videos  10% of requests`.
-  static func line(_ filter: JSON) -> String {
-    var action = filter["action"]?.string ?? ""
-    if let milliseconds = filter["delay_ms"]?.integer { action += " \(milliseconds) ms" }
-    if let status = filter["status"]?.integer { action += " with \(status)" }
-    if let target = filter["target"]?.string { action += " to \(target)" }
-    let whose = filter["subject"]?.string.map { " of \($0)" } ?? ""
-    let share = filter["percent"]?.integer ?? 100
-    return "\(filter["name"]?.string ?? "")  \(action)  \(filter["operation"]?.string ?? "all")\(whose)  \(share)%"
+  static func line(_ filter: RequestFilter) -> String {
+    var action = filter.actionName
+    if let milliseconds = filter.delayMilliseconds { action += " \(milliseconds) ms" }
+    if let status = filter.status { action += " with \(status)" }
+    if let target = filter.target { action += " to \(target)" }
+    let whose = filter.subject.map { " of \($0)" } ?? ""
+    return "\(filter.name)  \(action)  \(filter.operation ?? "all")\(whose)  \(filter.percent)%"
   }
 
-  static func changes(_ changes: [JSON]) -> String {
-    TextTable.lines(
-      changes.map { change in
-        let time = TextTable.time(change["at_ms"]?.integer)
-        let names = ["who", "operation", "about", "what"].map { change[$0]?.string ?? "" }
-        return [time, "\(change["status"]?.integer ?? 0)"] + names
-      }
-    ).joined(separator: "\n")
+  static func changes(_ changes: [AuditEntry]) -> String {
+    let rows = changes.map {
+      [TextTable.time($0.atMilliseconds), "\($0.status)", $0.who, $0.operation, $0.about, $0.what ?? ""]
+    }
+    return TextTable.lines(rows).joined(separator: "\n")
   }
 }

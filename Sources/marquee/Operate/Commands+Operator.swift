@@ -2,8 +2,10 @@
 // `marquee decommission` and `marquee removenode`, which wait until the node has left.
 
 import Base
+import Canary
 import Crypto
 import Node
+import Web
 import World
 
 extension Command {
@@ -59,10 +61,10 @@ extension Command {
 
   private static func applySchema(_ arguments: Arguments) throws -> CommandResult {
     let result = try operate(arguments.has("--dry-run") ? .get : .post, "/schema", arguments, "the schema")
-    let statements = (result["statements"]?.array ?? []).map { "\($0.string ?? "");" }
-    let obstacles = (result["obstacles"]?.array ?? []).compactMap(\.string)
-    guard obstacles.isEmpty else {
-      Marquee.complain("schema apply: cannot apply the schema: \(obstacles.joined(separator: "; "))")
+    let changes = SchemaChanges(response: result)
+    let statements = changes.statements.map { "\($0);" }
+    guard changes.obstacles.isEmpty else {
+      Marquee.complain("schema apply: cannot apply the schema: \(changes.obstacles.joined(separator: "; "))")
       return CommandResult(result, lines: statements, status: 1)
     }
     return CommandResult(result, lines: statements.isEmpty ? ["-- the schema is up to date"] : statements)
@@ -90,15 +92,14 @@ extension Command {
 
   private static func canary(_ arguments: Arguments) throws -> CommandResult {
     let report = try read("/canary", arguments, missing: "has no canary: set canary: true in its configuration") { $0 }
-    let probes = report["probes"]?.array ?? []
-    let rows = probes.map { probe in
-      ["name", "count", "failures", "budget_left", "state"].map { probe[$0]?.string ?? probe[$0]?.text ?? "" }
-    }
+    let canary = CanaryReport(response: report)
+    let probes = canary.probes
+    let rows = probes.map { [$0.name, "\($0.count)", "\($0.failures)", "\($0.budgetLeft)", $0.state] }
     let table = TextTable.lines([["Probe", "Made", "Failed", "Budget left", "Now"]] + rows)
-    let isFailing = probes.contains { $0["state"]?.string?.hasPrefix("fails") == true }
-    let isOverBudget = probes.contains { ($0["budget_left"]?.integer ?? 0) < 0 }
+    let isFailing = probes.contains { $0.state.hasPrefix("fails") }
+    let isOverBudget = probes.contains { $0.budgetLeft < 0 }
     return CommandResult(
-      report, lines: [report["objective"]?.string ?? ""] + table, status: isFailing || isOverBudget ? 1 : 0)
+      report, lines: [canary.objective] + table, status: isFailing || isOverBudget ? 1 : 0)
   }
 
   /// What a node's admin endpoint has at a path.

@@ -1,6 +1,8 @@
 // `marquee upgrade`: shows, holds and raises the cluster's feature level.
 
 import Base
+import Node
+import Web
 import World
 
 extension Command {
@@ -22,7 +24,7 @@ extension Command {
           + " the same node again."
       ) { arguments in
         let hours = try arguments.integer("--hours", in: 0...24 * 366, default: 0)
-        return try changeLevel(.put, "hold", .object(["seconds": .integer(Int64(hours) * 3600)]), arguments)
+        return try changeLevel(.put, "hold", HoldRequest(seconds: Int64(hours) * 3600).json, arguments)
       },
       .remote(
         ["upgrade", "finalize"], "Raises the feature level now, ignoring delays and holds.",
@@ -49,28 +51,28 @@ extension Command {
     return describe(level: status)
   }
 
-  private static func describe(level status: JSON) -> CommandResult {
-    let level = status["level"]?.integer ?? 0
-    let supported = status["supported_level"]?.integer ?? 0
-    let wait = status["wait_seconds"]?.integer ?? 0
-    let time = TextTable.duration(seconds: wait)
-    let node = status["waiting_node"]?.string ?? ""
-    let obstacles = status["obstacles"]?.array?.compactMap(\.string) ?? []
-    guard level < supported else {
-      var lines = ["The cluster is at feature level \(level), the newest that this release supports."]
-      if wait > 0 {
-        lines.append("A hold on \(node) keeps a newer release from raising it for \(time).")
+  private static func describe(level json: JSON) -> CommandResult {
+    let status = UpgradeStatus(response: json)
+    let time = TextTable.duration(seconds: status.waitSeconds)
+    guard status.level < status.supportedLevel else {
+      var lines = ["The cluster is at feature level \(status.level), the newest that this release supports."]
+      if status.waitSeconds > 0 {
+        lines.append("A hold on \(status.waitingNode) keeps a newer release from raising it for \(time).")
       }
-      return CommandResult(status, lines: lines)
+      return CommandResult(json, lines: lines)
     }
-    var lines = ["The cluster is at feature level \(level). A rollback to the previous release is still possible."]
-    if obstacles.isEmpty {
-      lines.append("It rises to level \(supported) in \(time), or at once with marquee upgrade finalize.")
-      if wait > 0 { lines.append("It waits for the start-up delay or the hold of \(node).") }
+    var lines = [
+      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible."
+    ]
+    if status.obstacles.isEmpty {
+      lines.append("It rises to level \(status.supportedLevel) in \(time), or at once with marquee upgrade finalize.")
+      if status.waitSeconds > 0 {
+        lines.append("It waits for the start-up delay or the hold of \(status.waitingNode).")
+      }
     } else {
-      lines += ["Level \(supported) waits for:"] + obstacles.map { "  \($0)" }
-      if wait > 0 { lines.append("  \(node) has a start-up delay or a hold for \(time)") }
+      lines += ["Level \(status.supportedLevel) waits for:"] + status.obstacles.map { "  \($0)" }
+      if status.waitSeconds > 0 { lines.append("  \(status.waitingNode) has a start-up delay or a hold for \(time)") }
     }
-    return CommandResult(status, lines: lines)
+    return CommandResult(json, lines: lines)
   }
 }

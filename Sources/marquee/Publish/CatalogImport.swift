@@ -1,8 +1,11 @@
 // `marquee import FILE`: sends a catalogue's titles in batches as they are read, and reports how it was understood.
 
 import Base
+import Catalog
 import CatalogFiles
 import Records
+import Text
+import Web
 import World
 
 final class CatalogImport {
@@ -11,6 +14,7 @@ final class CatalogImport {
       name: "--columns", value: "A=B,C=D", help: "Maps FILE's columns to fields, as in Nr=video_id,Score=ignore."),
     OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first that has titles)."),
     OptionRule(name: "--encoding", value: "NAME", help: "FILE's encoding, such as WINDOWS-1252 (default: detected)."),
+    OptionRule(name: "--date-order", value: "dmy|mdy", help: "How FILE writes dates such as 03/04/2027."),
   ]
   private static let batchBytes = 1 << 20
   private static let maxSamples = 3
@@ -30,8 +34,14 @@ final class CatalogImport {
   init(_ arguments: Arguments) throws {
     path = arguments.words[0]
     file = RecordFile(path, encoding: arguments.text("--encoding"), sheet: arguments.text("--sheet"))
+    let dateOrder = try arguments.text("--date-order").map { name in
+      guard let order = TypedDate.Order(rawValue: name.lowercased()) else {
+        throw UsageFailure(message: "--date-order must be dmy (day first) or mdy (month first), not \(name)")
+      }
+      return order
+    }
     do {
-      reader = CatalogReader(try ColumnMapping(arguments.text("--columns") ?? ""))
+      reader = CatalogReader(try ColumnMapping(arguments.text("--columns") ?? ""), dateOrder: dateOrder)
     } catch {
       throw UsageFailure(message: "--columns: \(error.message)")
     }
@@ -72,16 +82,15 @@ final class CatalogImport {
       let request = FetchRequest(
         .post, client.url("/api/v1/catalog/import"), headers: client.headers(world, type: "application/x-ndjson"),
         body: .bytes(batch), timeout: .seconds(120))
-      return try await client.sendRetrying(request, "the titles", world: world)
+      return ImportReport(response: try await client.sendRetrying(request, "the titles", world: world))
     }
-    importedCount += Int(report["imported"]?.integer ?? 0)
-    let problems = report["problems"]?.array ?? []
-    for problem in problems {
-      let index = Int(problem["line"]?.integer ?? 1) - 1
-      reader.refuse(line: batchLines.indices.contains(index) ? batchLines[index] : 0, problem["why"]?.string ?? "")
+    importedCount += report.importedCount
+    for problem in report.problems {
+      let index = problem.line - 1
+      reader.refuse(line: batchLines.indices.contains(index) ? batchLines[index] : 0, problem.why)
     }
     // A node names only its first refusals.
-    for _ in stride(from: problems.count, to: Int(report["refused"]?.integer ?? 0), by: 1) {
+    for _ in stride(from: report.problems.count, to: report.refusedCount, by: 1) {
       reader.refusals.add("The node refused more titles than it lists. Fix those above and import again.")
     }
     batch = []

@@ -1,7 +1,9 @@
 // `marquee title` and `marquee import`: what content teams do to the catalogue.
 
 import Base
+import Catalog
 import CatalogFiles
+import Web
 import World
 
 extension Command {
@@ -57,8 +59,8 @@ extension Command {
       .remote(["title", "versions"], "Lists a title's versions with their time and editor.", positions: ["VIDEO_ID"]) {
         arguments in
         let history = try title(.get, arguments, at: "/versions")
-        let rows = (history["versions"]?.array ?? []).map {
-          [$0["version"]?.string ?? "", TextTable.time($0["at_ms"]?.integer), $0["editor"]?.string ?? ""]
+        let rows = APIList<TitleVersion>(response: history).items.map {
+          [$0.version, TextTable.time($0.atMilliseconds), $0.editor]
         }
         return CommandResult(
           history, TextTable.text(["version", "since", "editor"], rows, orElse: "this title has no edit history"))
@@ -91,16 +93,16 @@ extension Command {
       var query: String? = ""
       while let next = query {
         let request = FetchRequest(.get, client.url("/api/v1/catalog\(next)"), headers: client.headers(world))
-        let page = try await client.sendRetrying(request, "the titles", world: world)
+        let page = ExportPage(response: try await client.sendRetrying(request, "the titles", world: world))
         if format == "csv", next.isEmpty { Console.line(CatalogCSV.header) }
-        for title in page["titles"]?.array ?? [] {
+        for title in page.titles.map(\.apiJSON) {
           if isOneDocument {
             titles.append(title)
           } else {
             Console.line(format == "csv" ? CatalogCSV.row(title) : title.text)
           }
         }
-        query = page["next_cursor"]?.string.map { "?cursor=\($0)" }
+        query = page.nextCursor.map { "?cursor=\($0)" }
       }
       return CommandResult(.object(["titles": .array(titles)]), "")
     }

@@ -3,9 +3,12 @@
 
 import Base
 import Crypto
+import Delivery
 import Encoding
 import Media
 import MediaLibrary
+import Titles
+import Web
 import World
 
 extension Command {
@@ -30,12 +33,12 @@ extension Command {
     ]
     return states.map { word, state, summary in
       Command.remote(["job", word], summary, positions: ["JOB"]) {
-        try change($0, .put, "steering", .object(["state": .string(state)]))
+        try change($0, .put, "steering", SteeringRequest(state: state).json)
       }
     } + [
       .remote(["job", "priority"], "Sets an encode job's priority, from 0 to 9.", positions: ["JOB", "N"]) {
         let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
-        return try change($0, .put, "steering", .object(["priority": .integer(Int64(priority))]))
+        return try change($0, .put, "steering", SteeringRequest(priority: priority).json)
       }
     ]
   }
@@ -56,12 +59,12 @@ extension Command {
       .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
         let client = try APIClient(arguments)
         let page = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0) }
-        return CommandResult(page, ContentText.jobs(page["jobs"]?.array ?? []))
+        return CommandResult(page, ContentText.jobs(APIList<EncodeJob>(response: page).items))
       },
       .remote(
         ["overrule"], "Publishes an encode that QC has put on hold.", positions: ["JOB"],
         options: [OptionRule(name: "--reason", value: "TEXT", help: "Why the encode is acceptable.", isRequired: true)]
-      ) { try change($0, .post, "overruling", .object(["reason": .string($0.text("--reason") ?? "")])) },
+      ) { try change($0, .post, "overruling", OverrulingRequest(reason: $0.text("--reason") ?? "").json) },
       .remote(
         ["report"], "Shows a title's renditions, bitrate savings and report URL.", positions: ["ID"],
         options: [OptionRule(name: "--output", value: "FILE", help: "Saves the HTML report to this file.")], report),
@@ -78,7 +81,7 @@ extension Command {
     if let problem = VideoID.problem(with: id) { throw UsageFailure(message: "\(id): \(problem)") }
     return try RealLoop.run { world in
       let title = try await client.get("/api/v1/videos/\(id)/encoding", "the title", world: world)
-      guard let page = title["report"]?["page_url"]?.string else {
+      guard let page = TitleEncoding(response: title).report?.pageURL else {
         throw CommandFailure("\(id) was encoded by a release that wrote no reports; encode it again")
       }
       let lines = ContentText.ladder(title)
@@ -104,83 +107,72 @@ extension Command {
         headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8))
       return try await client.send(request, "the job", world: world)
     }
-    return CommandResult(job, ContentText.jobs([job]))
+    return CommandResult(job, ContentText.jobs([EncodeJob(response: job)]))
   }
 }
 
 /// The lists in text.
 enum ContentText {
   /// Whether no worker has anything left to do for a job.
-  static func isOver(_ job: JSON) -> Bool {
-    ["published", "failed", "held", "cancelled"].contains(job["state"]?.string)
-  }
+  static func isOver(_ job: EncodeJob) -> Bool { ["published", "failed", "held", "cancelled"].contains(job.state) }
 
   /// What is not usual of a job, and its pace.
-  private static func details(_ job: JSON) -> String {
-    let (priority, profile) = (job["priority"]?.integer ?? 0, job["recipe"]?["profile"]?.string ?? "")
+  private static func details(_ job: EncodeJob) -> String {
+    let profile = job.recipe.profile ?? .perShot
     let words = [
-      job["recipe"]?["quick"]?.bool == true ? "quick rendition" : "",
-      profile == Recipe.Profile.perShot.rawValue ? "" : profile, job["recipe"]?["protection"]?.string ?? "",
-      priority > 0 ? "priority \(priority)" : "", pace(job),
+      job.recipe.isQuick == true ? "quick rendition" : "", profile == .perShot ? "" : profile.rawValue,
+      job.recipe.protection ?? "", job.priority > 0 ? "priority \(job.priority)" : "", pace(job),
     ]
     return words.filter { !$0.isEmpty }.joined(separator: ", ")
   }
 
   /// `1200 of 14315 frames, 21.5 a second, 10:09 left`, as far as that is known.
-  static func pace(_ job: JSON) -> String {
-    guard !isOver(job), let frames = job["frames"]?.integer, let done = job["frames_done"]?.integer else { return "" }
-    guard let rate = job["frames_per_second"]?.number, let left = job["seconds_left"]?.integer else {
-      return "\(done) of \(frames) frames"
-    }
+  static func pace(_ job: EncodeJob) -> String {
+    guard !isOver(job), let frames = job.frames, let done = job.framesDone else { return "" }
+    guard let rate = job.framesPerSecond, let left = job.secondsLeft else { return "\(done) of \(frames) frames" }
     return "\(done) of \(frames) frames, \(rate) a second, \(minutes(left)) left"
   }
 
   static func minutes(_ seconds: Int64) -> String { "\(seconds / 60):\("\(100 + seconds % 60)".dropFirst())" }
 
   /// A title's rungs, what was saved, and where its report is.
-  static func ladder(_ title: JSON) -> [String] {
-    let rows = (title["variants"]?.array ?? []).map { (variant: JSON) -> [String] in
-      func texts(_ names: String...) -> [String] { names.compactMap { variant[$0]?.string } }
-      func score(_ label: String, _ name: String) -> String {
-        guard let value: Double = variant["vmaf"]?[name]?.number else { return "" }
+  static func ladder(_ json: JSON) -> [String] {
+    let title = TitleEncoding(response: json)
+    let rows = title.variants.map(\.value).map { rendition -> [String] in
+      func score(_ label: String, _ value: Double?) -> String {
+        guard let value else { return "" }
         let tenths: Double = (value * 10).rounded()
         return "\(label) \(tenths / 10)"
       }
-      let bitrate: Int64 = variant["bitrate"]?.integer ?? 0
+      let vmaf = rendition.vmaf?.value
+      let resolution = rendition.resolution + (rendition.inPlaceOf.map { " for \($0)" } ?? "")
+      let codec = rendition.codec + (rendition.hdr.map { " \($0)" } ?? "")
       return [
-        texts("resolution", "in_place_of").joined(separator: " for "), texts("codec", "hdr").joined(separator: " "),
-        "\(bitrate) kbit/s", score("VMAF", "mean"), score("worst shot", "worst_shot"),
+        resolution, codec, "\(rendition.bitrate) kbit/s", score("VMAF", vmaf?.mean),
+        score("worst shot", vmaf?.worstShot),
       ]
     }
-    let report = [title["report"]?["summary"]?.string, title["report"]?["page_url"]?.string.map { "report  \($0)" }]
+    let report = [title.report?.summary, title.report.map { "report  \($0.pageURL)" }]
     return TextTable.lines(rows) + report.compactMap(\.self)
   }
 
   /// A job's remarks, each behind its verdict, and who has overruled them.
-  static func remarks(_ job: JSON) -> [String] {
-    func text(_ json: JSON, _ key: String) -> String { json[key]?.string ?? "" }
-    let lines = (job["quality"]?["remarks"]?.array ?? []).map { "\(text($0, "verdict"))  \(text($0, "text"))" }
-    guard let word = job["quality"]?["overruled"] else { return lines }
-    return lines + ["overruled by \(text(word, "by")): \(text(word, "reason"))"]
+  static func remarks(_ job: EncodeJob) -> [String] {
+    guard let quality = job.quality?.value else { return [] }
+    let lines = quality.findings.map { "\($0.verdict)  \($0.text)" }
+    guard let overruling = quality.overruling else { return lines }
+    return lines + ["overruled by \(overruling.editor): \(overruling.reason)"]
   }
 
-  static func jobs(_ jobs: [JSON]) -> String {
+  static func jobs(_ jobs: [EncodeJob]) -> String {
     if jobs.isEmpty { return "no jobs; create one with marquee encode\n" }
+    let rows = jobs.map {
+      [$0.id, isOver($0) ? $0.state : "\($0.state) \($0.progressPercent)%", $0.videoID, details($0)]
+    }
     var text = ""
-    for (job, line) in zip(
-      jobs,
-      TextTable.lines(
-        jobs.map { job in
-          let percent = job["progress_percent"]?.integer ?? 0
-          let state = job["state"]?.string ?? ""
-          return [
-            job["job_id"]?.string ?? "", isOver(job) ? state : "\(state) \(percent)%",
-            job["video_id"]?.string ?? "", details(job),
-          ]
-        }))
-    {
+    for (job, line) in zip(jobs, TextTable.lines(rows)) {
       text += line + "\n"
-      if let reason = job["reason"]?.string { text += "  \(reason)\n" }
+      if let reason = job.reason { text += "  \(reason)\n" }
       for remark in remarks(job) { text += "  \(remark)\n" }
     }
     return text
@@ -196,15 +188,17 @@ enum ContentText {
   }
 
   /// Where a title can be played: the page, then the manifests.
-  static func addresses(_ title: JSON) -> [String] {
-    guard let hls = title["manifests"]?["hls"]?.string, let dash = title["manifests"]?["dash"]?.string,
-      let path = hls.firstRange(of: MediaPath.published("").text)?.lowerBound
-    else { return ["no node that stores it is up"] }
+  static func addresses(_ json: JSON) -> [String] {
+    let title = TitleEncoding(response: json)
+    let hls = title.manifests.hls
+    guard let path = hls.firstRange(of: MediaPath.published("").text)?.lowerBound else {
+      return ["no node that stores it is up"]
+    }
     var first = "page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])"
-    if let scheme = title["drm"]?["scheme"]?.string, let url = title["drm"]?["license_url"]?.string {
+    if let scheme = title.drm?["scheme"]?.string, let url = title.drm?["license_url"]?.string {
       first = "encrypted (\(scheme)): a player needs the licence server \(url)"
     }
-    return [first, "HLS   \(hls)", "DASH  \(dash)"]
+    return [first, "HLS   \(hls)", "DASH  \(title.manifests.dash)"]
   }
 }
 
@@ -221,7 +215,7 @@ private struct EncodeCommand {
   private let videoID: String
   private let title: String
   /// What the job's request has besides.
-  private let wishes: JSON
+  private let wishes: EncodeRequest
   private let client: APIClient
 
   init(_ arguments: Arguments) throws {
@@ -238,28 +232,34 @@ private struct EncodeCommand {
   }
 
   /// They are checked here too: the node would refuse them only after the upload.
-  private static func wishes(_ arguments: Arguments) throws -> JSON {
-    func choices(_ name: String, _ known: [String], isList: Bool = false) throws -> JSON? {
+  private static func wishes(_ arguments: Arguments) throws -> EncodeRequest {
+    func choices(_ name: String, _ known: [String], isList: Bool = false) throws -> [String]? {
       guard let text = arguments.text(name) else { return nil }
       let words = isList ? text.split(separator: ",").map(String.init) : [text]
       guard !words.isEmpty, words.allSatisfy(known.contains) else {
         throw UsageFailure(message: "\(name) must be one of \(known.joined(separator: ", ")); not \(text)")
       }
-      return isList ? .array(words.map(JSON.string)) : .string(text)
+      return words
     }
-    func number(_ name: String, in range: ClosedRange<Int>) throws -> JSON? {
-      arguments.has(name) ? .integer(Int64(try arguments.integer(name, in: range, default: 0))) : nil
+    func cases<Value: RawRepresentable<String> & CaseIterable>(_ name: String, of _: Value.Type, isList: Bool = false)
+      throws -> [Value]?
+    {
+      try choices(name, Value.allCases.map { $0.rawValue }, isList: isList)?.compactMap { Value(rawValue: $0) }
+    }
+    func number(_ name: String, in range: ClosedRange<Int>) throws -> Int? {
+      arguments.has(name) ? try arguments.integer(name, in: range, default: 0) : nil
     }
     let target = try arguments.integer("--target-vmaf", in: Recipe.vmafRange, default: Recipe().targetVMAF)
-    return try .present([
-      "profile": choices("--profile", Recipe.Profile.allCases.map(\.rawValue)),
-      "preset": choices("--preset", Recipe.Preset.allCases.map(\.rawValue)),
-      "codecs": choices("--codecs", VideoCodec.allCases.map(\.rawValue), isList: true),
-      "protection": choices("--protection", Recipe.protections), "target_vmaf": .integer(Int64(target)),
-      "floor_vmaf": number("--floor-vmaf", in: Recipe.vmafRange.lowerBound...target),
-      "quick_first": arguments.has("--quick-first") ? true : nil,
-      "priority": number("--priority", in: JobRecord.priorities),
-    ])
+    var request = EncodeRequest.blank
+    request.recipe.profile = try cases("--profile", of: Recipe.Profile.self)?.first
+    request.recipe.preset = try cases("--preset", of: Recipe.Preset.self)?.first
+    request.recipe.codecs = try cases("--codecs", of: VideoCodec.self, isList: true)
+    request.recipe.protection = try choices("--protection", Recipe.protections)?.first
+    request.recipe.targetVMAF = target
+    request.recipe.floorVMAF = try number("--floor-vmaf", in: Recipe.vmafRange.lowerBound...target)
+    request.recipe.isQuickFirst = arguments.has("--quick-first") ? true : nil
+    request.priority = try number("--priority", in: JobRecord.priorities)
+    return request
   }
 
   func run() throws -> CommandResult {
@@ -327,27 +327,26 @@ private struct EncodeCommand {
       try await put("bytes?offset=\(offset)", piece, type: "application/octet-stream")
     }
     let digest = Hex.encode(hash.finish())
-    try await put("checksum", JSON.object(["sha256": .string(digest)]).utf8, type: "application/json")
+    try await put("checksum", UploadChecksum(sha256: digest).json.utf8, type: "application/json")
     status.say("uploaded to \(client.node)")
   }
 
   /// Makes the job; returns its id, and that of its quick encode.
   private func start(_ upload: UUID?, world: World) async throws -> (job: String, quickJob: String?) {
-    let body = JSON.present([
-      "video_id": .string(videoID), "title": .string(title), "upload_id": upload.map { .string("\($0)") },
-      "source_key": sourceKey.map(JSON.string),
-    ]).adding(wishes.members ?? [])
+    var body = wishes
+    body.videoID = videoID
+    body.title = title
+    body.uploadID = upload
+    body.sourceKey = sourceKey
     let request = FetchRequest(
       .post, client.url("/api/v1/encodes"),
       headers: client.headers(world, type: "application/json") + [
         FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")
       ],
-      body: .bytes(body.utf8))
-    let answer = try await client.sendRetrying(request, "the job", world: world)
-    guard let job = answer["job_id"]?.string else {
-      throw CommandFailure("the node's response has no job_id")
-    }
-    return (job, answer["quick_job_id"]?.string)
+      body: .bytes(body.requestJSON.utf8))
+    let job = EncodeJob(response: try await client.sendRetrying(request, "the job", world: world))
+    guard !job.id.isEmpty else { throw CommandFailure("the node's response has no job_id") }
+    return (job.id, job.quickJobID)
   }
 
   /// A quick encode that fails or is held back does not end the command: the full encode has its own verdict.
@@ -368,7 +367,7 @@ private struct EncodeCommand {
       do {
         let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
         unanswered = 0
-        if try report(answer, status: status) { return }
+        if try report(EncodeJob(response: answer), status: status) { return }
       } catch let failure as CommandFailure {
         // The job lives in the store, not in this connection: a node that restarts is asked again.
         unanswered += 1
@@ -379,13 +378,14 @@ private struct EncodeCommand {
   }
 
   /// Shows a state; true when the title is published.
-  private func report(_ job: JSON, status: StatusLine) throws -> Bool {
-    guard let state = job["state"]?.string else {
+  private func report(_ job: EncodeJob, status: StatusLine) throws -> Bool {
+    let state = job.state
+    guard !state.isEmpty else {
       throw CommandFailure("the node's response has no job state", status: APIClient.finalStatus)
     }
     if state == "failed" {
       throw CommandFailure(
-        "\(path) was not encoded: \(job["reason"]?.string ?? "no reason was given")",
+        "\(path) was not encoded: \(job.reason ?? "no reason was given")",
         status: APIClient.finalStatus)
     }
     if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }
@@ -393,10 +393,10 @@ private struct EncodeCommand {
     if state == "held" {
       throw CommandFailure(
         "\(path) was encoded, but QC put it on hold. Upload a better source, or publish this one with\n"
-          + "  marquee overrule \(job["job_id"]?.string ?? "") --reason TEXT", status: APIClient.finalStatus)
+          + "  marquee overrule \(job.id) --reason TEXT", status: APIClient.finalStatus)
     }
     if state == "published" { return true }
-    status.show(state, percent: Int(job["progress_percent"]?.integer ?? 0), details: ContentText.pace(job))
+    status.show(state, percent: job.progressPercent, details: ContentText.pace(job))
     return false
   }
 }

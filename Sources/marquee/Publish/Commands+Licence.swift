@@ -2,6 +2,9 @@
 
 import Base
 import Data
+import Licensing
+import Titles
+import Web
 import World
 
 extension Command {
@@ -19,7 +22,7 @@ extension Command {
         ["licence", "show"], "Shows where, when and on which plans a title may be played.", positions: ["VIDEO_ID"]
       ) {
         let rights = try licence(.get, "", $0)
-        return CommandResult(rights, LicenceText.of(rights))
+        return CommandResult(rights, LicenceText.of(TitleLicences(response: rights)))
       },
       .remote(
         ["licence", "add"], "Adds a licence window for countries, plans and a period.", positions: ["VIDEO_ID"],
@@ -86,8 +89,9 @@ extension Command {
       if let time = try time(option, arguments) { members.append(JSON.Member(name, .integer(time))) }
     }
     let answer = try licence(.post, "/windows", arguments, body: .bytes(JSON.object(members).utf8))
-    var lines = [answer["window_id"]?.string ?? ""]
-    if answer["is_published"]?.bool == false {
+    let added = AddedWindow(response: answer)
+    var lines = [added.id]
+    if !added.isPublished {
       lines.append("(nothing is published as \(arguments.words[0]) yet)")
     }
     return CommandResult(answer, lines: lines)
@@ -96,33 +100,23 @@ extension Command {
 
 /// A title's rights in text.
 enum LicenceText {
-  static func of(_ rights: JSON) -> String {
-    var text = ""
-    if let at = rights["taken_down_at_ms"]?.integer {
-      text += "taken down \(time(at)): \(rights["taken_down_why"]?.string ?? "")\n"
-    }
-    let windows = rights["windows"]?.array ?? []
-    if windows.isEmpty {
+  static func of(_ rights: TitleLicences) -> String {
+    let text = rights.takenDownAt.map { "taken down \(TextTable.time($0)): \(rights.takenDownWhy ?? "")\n" } ?? ""
+    if rights.windows.isEmpty {
       return text + (text.isEmpty ? "" : "once it is restored, ") + "it has no windows: everywhere, on all plans\n"
     }
-    let lines = TextTable.lines(
-      windows.map { window in
-        [
-          window["window_id"]?.string ?? "", window["is_blackout"]?.bool ?? false ? "not" : "in",
-          list(window["territories"], none: "every country"), list(window["plans"], none: "all plans"),
-          window["starts_at_ms"]?.integer.map { "from \(time($0))" } ?? "",
-          window["ends_at_ms"]?.integer.map { "until \(time($0))" } ?? "",
-        ]
-      })
-    return text + lines.map { $0 + "\n" }.joined()
+    return text + TextTable.lines(rights.windows.map(row)).map { $0 + "\n" }.joined()
   }
 
-  private static func list(_ texts: JSON?, none: String) -> String {
-    let texts = (texts?.array ?? []).compactMap(\.string)
-    return texts.isEmpty ? none : texts.joined(separator: ",")
+  private static func row(_ window: RightsWindow) -> [String] {
+    [
+      "\(window.id)", window.isBlackout ? "not" : "in", list(window.territories, none: "every country"),
+      list(window.plans, none: "all plans"), window.startsAt.map { "from \(TextTable.time($0))" } ?? "",
+      window.endsAt.map { "until \(TextTable.time($0))" } ?? "",
+    ]
   }
 
-  private static func time(_ milliseconds: Int64) -> String {
-    CQLType.timestamp.text(of: Values.timestamp(milliseconds: milliseconds))
+  private static func list(_ texts: Set<String>, none: String) -> String {
+    texts.isEmpty ? none : texts.sorted().joined(separator: ",")
   }
 }

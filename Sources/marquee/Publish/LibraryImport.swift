@@ -3,9 +3,11 @@
 
 import Base
 import Crypto
+import Encoding
 import Media
 import MediaLibrary
 import Text
+import Web
 import World
 
 /// One run. Loop-bound.
@@ -23,7 +25,7 @@ final class LibraryImport {
   private let replaces: Bool
   private let status = StatusLine()
   /// The newest job of each upload, by the upload's id.
-  private var jobs: [String: JSON] = [:]
+  private var jobs: [String: EncodeJob] = [:]
   private var counts = (pictures: 0, queued: 0, known: 0)
   private var problems: [JSON] = []
   /// The ids that an earlier release may have given the titles, by their present ids.
@@ -115,21 +117,23 @@ final class LibraryImport {
   private func readJobs() async throws {
     jobs = [:]
     var query = ""
-    while let page = try await send(.get, "/api/v1/encodes\(query)", "the jobs")?["jobs"]?.array, !page.isEmpty {
-      jobs.merge(page.map { ($0["upload_id"]?.string ?? "", $0) }) { newer, _ in newer }
-      query = "?before=\(page.last?["job_id"]?.string ?? "")"
+    while let answer = try await send(.get, "/api/v1/encodes\(query)", "the jobs") {
+      let page = APIList<EncodeJob>(response: answer).items
+      guard let last = page.last else { return }
+      jobs.merge(page.map { ($0.uploadID, $0) }) { newer, _ in newer }
+      query = "?before=\(last.id)"
     }
   }
 
   private func queue(_ video: LibraryVideo, id: String, name: JSON?) async throws {
     let upload = try Self.uploadID(video, id: id)
     if let job = jobs[upload] {
-      guard job["state"] == "failed" else {
+      guard job.state == "failed" else {
         counts.known += 1
         return
       }
       guard replaces else {
-        return report(video.path, "its encode failed: \(job["reason"]?.string ?? ""); retry with --replace")
+        return report(video.path, "its encode failed: \(job.reason ?? ""); retry with --replace")
       }
     }
     for subtitles in video.subtitles {
@@ -142,7 +146,7 @@ final class LibraryImport {
     }
     try await self.upload(video.path, of: id, as: upload)
     let job = JSON.present(["video_id": .string(id), "upload_id": .string(upload), "title": name])
-    let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?["job_id"]?.string ?? ""))
+    let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?.id ?? ""))
     try await send(.post, "/api/v1/encodes", "the job", body: .bytes(job.utf8), headers: [key])
     counts.queued += 1
   }

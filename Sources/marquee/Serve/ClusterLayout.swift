@@ -6,6 +6,7 @@
 
 import Base
 import Node
+import Web
 
 struct ClusterLayout {
   /// Datacenters with how many nodes each has: `dc1:3,dc2:3`. Nodes are numbered through them in order.
@@ -64,10 +65,8 @@ struct ClusterLayout {
   static let maxNodes = 9
   /// Absolute.
   var directory: String
-  /// Whether the nodes of a new cluster probe themselves; later ones do as the first does.
-  var hasCanary = true
-  /// Likewise whether they sell plans, by the test provider.
-  var hasBilling = false
+  /// For the nodes of a new cluster. Later nodes follow the first.
+  var services = Settings.local()
 
   func folder(_ node: Int) -> String { "\(directory)/node-\(node)" }
   func configuration(_ node: Int) -> String { "\(folder(node))/marquee.yaml" }
@@ -99,8 +98,8 @@ struct ClusterLayout {
       try Files.makeFolders(folder(node))
       guard !Files.exists(configuration(node)) else { continue }
       let text = Self.text(
-        node: node, of: datacenters, beside: peer, isProven: isProven, hasCanary: other?.values.hasCanary ?? hasCanary,
-        hasBilling: other.map { $0.values.billing.provider == .test } ?? hasBilling)
+        node: node, of: datacenters, beside: peer, isProven: isProven,
+        services: other?.values.services.forAnotherLocalNode ?? services)
       try Files.write(text, to: configuration(node))
     }
   }
@@ -109,11 +108,10 @@ struct ClusterLayout {
   /// - Parameter isProven: whether the cluster has a secret.
   static func text(
     node: Int, of datacenters: Datacenters, beside peer: Configuration? = nil, isProven: Bool = true,
-    hasCanary: Bool = true, hasBilling: Bool = false
+    services: Settings = .local()
   ) -> String {
     var file = file(node: node, of: datacenters)
-    file.values.hasCanary = hasCanary
-    if hasBilling { file.values.billing.provider = .test }
+    file.values.services = services
     if !isProven { file.clusterSecretFile = "" }
     if let peer {
       file.values.datacenter = peer.datacenter

@@ -2,8 +2,11 @@
 // it asks, waits on the loop's timers, and says what it sees.
 
 import Base
+import Billing
+import Canary
 import Glibc
 import Node
+import Web
 import World
 
 extension Command {
@@ -24,6 +27,7 @@ extension Command {
     let upOptions = [
       OptionRule(name: "--nodes", value: "N", help: "The number of nodes (default: the existing ones, or 3)."),
       OptionRule(name: "--datacenters", value: "LIST", help: "Nodes by datacenter instead, such as dc1:3,dc2:3."),
+      OptionRule(name: "--edges", value: "N", help: "Also starts this many edge caches, and applies the schema."),
       OptionRule(name: "--no-canary", help: "Creates the cluster without self-probes, as for a benchmark."),
       OptionRule(
         name: "--billing", help: "Creates the cluster with billing by the test provider. No money is charged."),
@@ -36,6 +40,8 @@ extension Command {
         "up", "Starts a cluster on loopback and waits until every node is ready.", [], upOptions,
         notes:
           "Node N listens on 127.0.0.N: CQL 9042, HTTP 8080, internode 7000, admin 10000. Its files are in DIR/node-N."
+          + " Edge N listens on 127.0.1.N: HTTP 8081, admin 10001. To kill, pause, resume, stop or start it, write"
+          + " edge-N for N."
       ) { try $0.up() },
       command("down", "Drains and stops every node.") { try $0.down() },
       .reporting(["cluster", "status"], "Shows whether each node is running and responding.", options: [directory]) {
@@ -61,12 +67,13 @@ struct ClusterCommands {
 
   private let arguments: Arguments
   private let layout: ClusterLayout
+  private var edges: LocalEdges { LocalEdges(layout: layout) }
 
   init(_ arguments: Arguments) {
     self.arguments = arguments
     layout = ClusterLayout(
-      directory: Files.absolute(arguments.text("--directory") ?? ".marquee"), hasCanary: !arguments.has("--no-canary"),
-      hasBilling: arguments.has("--billing"))
+      directory: Files.absolute(arguments.text("--directory") ?? ".marquee"),
+      services: .local(hasCanary: !arguments.has("--no-canary"), hasBilling: arguments.has("--billing")))
   }
 
   /// At once, also where a pipe stands behind: starting and stopping take their time.
@@ -74,6 +81,7 @@ struct ClusterCommands {
 
   func up() throws {
     let existing = layout.nodes
+    let edgeCount = try arguments.integer("--edges", in: 0...LocalEdges.maxEdges, default: 0)
     let wanted = try datacenters(default: existing.isEmpty ? 3 : existing.count)
     guard wanted.nodes >= existing.count else {
       throw CommandFailure(
@@ -82,6 +90,8 @@ struct ClusterCommands {
     let isGrowing = !existing.isEmpty && wanted.nodes > existing.count
     if isGrowing || arguments.has("--datacenters") { try checkPlaces(of: existing, in: wanted) }
     try isGrowing ? grow(existing, to: wanted) : start(existing + prepare(wanted, existing))
+    try edges.add(upTo: edgeCount)
+    try startEdges(edges.numbers)
     warnOfOtherNode()
   }
 
@@ -145,6 +155,7 @@ struct ClusterCommands {
   }
 
   func startOne() throws {
+    if let edge = try edge() { return try startEdges([edge]) }
     let node = try node()
     if layout.process(node).state != .stopped {
       // One that runs and may not join has nothing: it begins anew with its place.
@@ -188,25 +199,29 @@ struct ClusterCommands {
   }
 
   func down() throws {
+    try stopEdges(edges.running)
     let running = layout.nodes.filter { layout.process($0).state != .stopped }
     if running.isEmpty { return say("no node of \(layout.directory) is running") }
     try stop(running)
   }
 
   func stopOne() throws {
+    if let edge = try edge() { return try stopEdges([edge]) }
     let node = try node()
     guard layout.process(node).state != .stopped else { throw CommandFailure("node \(node) is not running") }
     try stop([node])
   }
 
   func send(_ signal: Int32, done: String) throws {
-    let node = try node()
-    guard layout.process(node).signal(signal) else { throw CommandFailure("node \(node) is not running") }
+    let edge = try edge()
+    let name = try edge.map(LocalEdges.name) ?? "node \(node())"
+    let process = try edge.map(edges.process) ?? layout.process(node())
+    guard process.signal(signal) else { throw CommandFailure("\(name) is not running") }
     if signal == SIGKILL {
       // The next `start` must not find the old process's port still held.
-      try RealLoop.run { world in try await waitForEnd([node], world: world, deadline: .seconds(10)) }
+      try RealLoop.run { world in try await process.waitForEnd(world, until: world.clock.now + .seconds(10)) }
     }
-    say("node \(node): \(done)")
+    say("\(name): \(done)")
   }
 
   func status() throws -> CommandResult {
@@ -220,7 +235,11 @@ struct ClusterCommands {
         status.number = node
         statuses.append(status)
       }
-      return CommandResult(statuses)
+      var result = CommandResult(statuses)
+      let edges = edges.statuses
+      result.json = result.json.adding([JSON.Member("edges", .array(edges.map(\.json)))])
+      result.text += edges.map { "\n" + $0.text }.joined()
+      return result
     }
   }
 
@@ -236,7 +255,9 @@ struct ClusterCommands {
         "pid": pid.map { .integer(Int64($0)) } ?? .null, "log": .string(process.log),
       ])
     }
-    return .object(["directory": .string(layout.directory), "nodes": .array(nodes)])
+    return .object([
+      "directory": .string(layout.directory), "nodes": .array(nodes), "edges": .array(edges.statuses.map(\.json)),
+    ])
   }
 
   /// Otherwise the commands that follow `cluster up` would silently go to another cluster.
@@ -267,6 +288,33 @@ struct ClusterCommands {
 
   private func configuration(_ node: Int) throws -> Configuration {
     try ConfigurationReader.load(layout.configuration(node))
+  }
+
+  // MARK: - Edges
+
+  /// Nil unless N names an edge.
+  private func edge() throws -> Int? {
+    let name = arguments.words[0]
+    guard name.hasPrefix("edge") else { return nil }
+    guard let edge = edges.numbers.first(where: { LocalEdges.name($0) == name }) else {
+      throw CommandFailure("\(layout.directory) has no \(name); marquee cluster up --edges N adds edge-1 to edge-N")
+    }
+    return edge
+  }
+
+  private func startEdges(_ numbers: [Int]) throws {
+    try edges.start(numbers)
+    for edge in numbers { say("\(LocalEdges.name(edge)): HTTP \(LocalEdges.url(edge))") }
+  }
+
+  private func stopEdges(_ numbers: [Int]) throws {
+    guard !numbers.isEmpty else { return }
+    for edge in numbers { edges.process(edge).terminate() }
+    try RealLoop.run { world in
+      let deadline = world.clock.now + Self.stopDeadline
+      for edge in numbers { try await edges.process(edge).waitForEnd(world, until: deadline) }
+    }
+    say("stopped: \(numbers.map(LocalEdges.name).joined(separator: ", "))")
   }
 
   // MARK: - Starting
@@ -396,5 +444,19 @@ struct ClusterCommands {
   private func waitForEnd(_ nodes: [Int], world: World, deadline: Duration) async throws {
     let end = world.clock.now + deadline
     for node in nodes { try await layout.process(node).waitForEnd(world, until: end) }
+  }
+}
+
+extension Settings {
+  /// What the options of `cluster up` choose.
+  static func local(hasCanary: Bool = true, hasBilling: Bool = false) -> Settings {
+    var settings = Settings()
+    settings[CanarySettings.self].isEnabled = hasCanary
+    if hasBilling { settings[BillingSettings.self].provider = .test }
+    return settings
+  }
+
+  var forAnotherLocalNode: Settings {
+    .local(hasCanary: self[CanarySettings.self].isEnabled, hasBilling: self[BillingSettings.self].provider == .test)
   }
 }

@@ -35,7 +35,7 @@ extension Command {
       .reporting(
         ["config"], "Prints a commented configuration with the defaults.",
         notes: "With --json, describes every key: its type, allowed values and default."
-      ) { _ in CommandResult(ConfigurationFile.defaults.keysJSON, ConfigurationFile.sample) },
+      ) { _ in CommandResult(ConfigurationFile.defaults.keysJSON(of: .node), ConfigurationFile.sample) },
       .reporting(
         ["config", "check"], "Validates a configuration file without starting a node.", positions: ["FILE"],
         notes:

@@ -1,21 +1,22 @@
 // Builds a node's clients of mail, S3 and DRM servers from the configuration, and refuses settings that cannot work.
 
+import Accounts
 import Base
+import Encoding
 import KeyServer
 import Loop
 import Media
 import MediaStore
-import Node
 import World
 
 extension NodeProcess {
   /// Nil if no email is sent.
-  static func mailer(_ mail: Configuration.Mail, loop: Loop, world: World) throws -> CurlMailer? {
+  static func mailer(_ mail: EmailSettings, loop: Loop, world: World) throws -> CurlMailer? {
     if mail.url.isEmpty { return nil }
     return CurlMailer(loop: loop, entropy: world.entropy, settings: try mailSettings(mail))
   }
 
-  static func mailSettings(_ mail: Configuration.Mail) throws -> MailSettings {
+  static func mailSettings(_ mail: EmailSettings) throws -> MailSettings {
     guard ["smtp://", "smtps://", "file:/"].contains(where: mail.url.hasPrefix) else {
       throw CommandFailure("mail.url must be smtp://HOST:PORT, smtps://HOST:PORT or file:/FOLDER, not \(mail.url)")
     }
@@ -42,7 +43,7 @@ extension NodeProcess {
     return settings
   }
 
-  static func bucket(_ media: Configuration.Media, _ world: World, log: Logger) throws -> Bucket? {
+  static func bucket(_ media: MediaSettings, _ world: World, log: Logger) throws -> Bucket? {
     if media.bucketURL.isEmpty { return nil }
     guard isWebURL(media.bucketURL), !media.credentialsFile.isEmpty else {
       throw CommandFailure("media.s3_url must be https://HOST/BUCKET, and requires media.s3_credentials_file")
@@ -51,7 +52,7 @@ extension NodeProcess {
     return Bucket(world: world, url: media.bucketURL, region: media.region) { credentials.current }
   }
 
-  static func keyServer(_ drm: Configuration.DRM, loop: Loop, log: Logger) throws -> KeyServer? {
+  static func keyServer(_ drm: DRMSettings, loop: Loop, log: Logger) throws -> KeyServer? {
     let servers = [DRMSystem.widevine: drm.widevineURL, .playready: drm.playReadyURL, .fairplay: drm.fairPlayURL]
       .filter { !$0.value.isEmpty }
     if drm.keyServerURL.isEmpty, servers.isEmpty { return nil }

@@ -1,8 +1,8 @@
 // One node as a process: the real world below it, signals that stop it, logs on standard error.
 
 import Access
+import Accounts
 import Base
-import Billing
 import Data
 import Encoding
 import Glibc
@@ -10,8 +10,9 @@ import Licensing
 import Loop
 import Media
 import Node
-import Payments
+import Platform
 import Storage
+import Web
 import World
 
 enum NodeProcess {
@@ -25,12 +26,12 @@ enum NodeProcess {
   static func run(_ configuration: Configuration, options: String, reread: @escaping () throws -> Configuration)
     -> Int32
   {
-    let encoding = withCheckedTools(encodingOptions(configuration))
+    let tools = checkedTools(configuration.services[EncodingSettings.self])
     let loop = Loop()
     defer { loop.shutDown() }
     let log = LineLog.logger(clock: loop, configuration.logging)
     do {
-      return try serve(OpenFiles.fit(configuration, log: log), encoding, reread, loop: loop, log: log)
+      return try serve(OpenFiles.fit(configuration, log: log), tools, reread, loop: loop, log: log)
     } catch NodeStartFailure.storage(.needsSalvage(let damage)) {
       let advice =
         "Run `marquee storage check \(options)` to see what can be kept, then `marquee storage salvage \(options)`"
@@ -43,7 +44,7 @@ enum NodeProcess {
   }
 
   private static func serve(
-    _ configuration: Configuration, _ encoding: EncodingOptions, _ reread: @escaping () throws -> Configuration,
+    _ configuration: Configuration, _ tools: MediaTools, _ reread: @escaping () throws -> Configuration,
     loop: Loop, log: Logger
   ) throws -> Int32 {
     for path in secretFiles(configuration) { try Files.checkSecret(path) }
@@ -52,7 +53,7 @@ enum NodeProcess {
     let countries = try countries(configuration)
     let countryProblem = { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) }
     try Files.makeFolders(configuration.dataDirectory)
-    warn(of: configuration, tools: encoding.tools.check, countryProblem: countryProblem(), log: log)
+    warn(of: configuration, tools: tools.check, countryProblem: countryProblem(), log: log)
     let store = Store(
       home: .directory(configuration.dataDirectory), options: configuration.storeOptions, timers: loop,
       wake: loop.waker)
@@ -63,16 +64,19 @@ enum NodeProcess {
       status = 1
       loop.stop()
     }
+    let settings = configuration.services
+    let modules = Platform.modules(
+      Platform.Outside(
+        machine: machine(loop), tools: tools, country: { countries?.country(of: $0) }, countryProblem: countryProblem,
+        mailer: try mailer(settings[EmailSettings.self], loop: loop, world: world),
+        bucket: try bucket(settings[MediaSettings.self], world, log: log),
+        keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log)))
     let node = try Node(
-      configuration: configuration, world: world, store: store, log: log, authenticator: authenticator)
+      configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
+      authenticator: authenticator)
     authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
-    let services = NodeServices(
-      node: node, encoding: encoding, country: { countries?.country(of: $0) }, countryProblem: countryProblem,
-      mailer: try mailer(configuration.mail, loop: loop, world: world),
-      bucket: try bucket(configuration.media, world, log: log),
-      keyServer: try keyServer(configuration.drm, loop: loop, log: log),
-      billing: try billing(of: node, configuration.billing, loop: loop), process: { process.figures })
+    let services = try NodeServices(node: node, modules: modules, process: { process.figures })
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
     let stop = stopOnSignals(node, services, loop: loop, log: log)
     do {
@@ -115,16 +119,17 @@ enum NodeProcess {
     func world() throws -> World { try loop.makeWorld(root: "/", workerThreads: 1) }
     var steps: [() throws -> Void] = secretFiles(configuration).map { path in { try Files.checkSecret(path) } }
     for settings in tlsSettings(configuration) { steps.append { try Wires(loop: loop, logger: log).check(settings) } }
-    return steps + [
+    let services = configuration.services
+    steps += [
       { _ = try authenticator(configuration, world: world(), log: log) },
       { try configuration.checkInternodeCertificate() },
       { _ = try countries(configuration) },
-      { _ = try mailer(configuration.mail, loop: loop, world: world()) },
-      { _ = try bucket(configuration.media, world(), log: log) },
-      { _ = try keyServer(configuration.drm, loop: loop, log: log) },
-      { try checkBilling(configuration.billing) },
-      { warnOfSharedAuthority(configuration, log: log) },
+      { _ = try mailer(services[EmailSettings.self], loop: loop, world: world()) },
+      { _ = try bucket(services[MediaSettings.self], world(), log: log) },
+      { _ = try keyServer(services[DRMSettings.self], loop: loop, log: log) },
     ]
+    for group in Platform.settings { steps.append { try services.check(group, on: machine(loop)) } }
+    return steps + [{ warnOfSharedAuthority(configuration, log: log) }]
   }
 
   private static func tlsSettings(_ configuration: Configuration) -> [TLSSettings] {
@@ -151,7 +156,7 @@ enum NodeProcess {
 
   /// Nil where the system has none, and none is named.
   private static func countries(_ configuration: Configuration) throws -> CountryDatabase? {
-    let path = configuration.countryDatabase
+    let path = configuration.services[LicensingSettings.self].countryDatabase
     let database = CountryDatabase(path: path.isEmpty ? CountryDatabase.usual : path)
     guard path.isEmpty || database != nil else {
       throw CommandFailure("country_database: \(path) is unreadable or not a country database")
@@ -197,32 +202,18 @@ enum NodeProcess {
     return stop
   }
 
-  private static func encodingOptions(_ configuration: Configuration) -> EncodingOptions {
-    let encoding = configuration.encoding
+  /// Runs a loop of its own, so it comes before the node's.
+  private static func checkedTools(_ encoding: EncodingSettings) -> MediaTools {
     var tools = MediaTools(
       ffmpegPath: ToolLocator.path(encoding.ffmpegPath, "ffmpeg"),
       ffprobePath: ToolLocator.path(encoding.ffprobePath, "ffprobe"),
       maxEncodeCPUSeconds: encoding.cpuSeconds, launcher: ToolProcess.launcher, areConfined: Confinement.isPossible)
     tools.packagerPath = ToolLocator.path(encoding.packagerPath, "packager")
-    var options = EncodingOptions(
-      workers: encoding.workers, tools: tools,
-      maxUploadBytes: Int64(clamping: configuration.limits.uploadBytes),
-      maxUploadsBytes: Int64(clamping: configuration.limits.uploadsBytes))
-    if encoding.threads > 0 { options.threads = encoding.threads }
-    options.recipe = Recipe(.object(["profile": .string(encoding.profile), "preset": .string(encoding.preset)]))
-    (options.recipe.chunkSeconds, options.recipe.loudnessLUFS) = (encoding.chunkSeconds, encoding.loudnessLUFS)
-    options.scrubInterval = .seconds(configuration.media.scrubSeconds)
-    return options
-  }
-
-  /// Runs a loop of its own, so it comes before the node's.
-  private static func withCheckedTools(_ options: EncodingOptions) -> EncodingOptions {
-    guard options.workers > 0,
-      let check = try? RealLoop.run({ await ToolCheck(options.tools, processes: $0.processes) })
-    else { return options }
-    var checked = options
-    checked.tools.check = check
-    return checked
+    guard encoding.workers > 0,
+      let check = try? RealLoop.run({ [tools] in await ToolCheck(tools, processes: $0.processes) })
+    else { return tools }
+    tools.check = check
+    return tools
   }
 
   private static func warn(
@@ -241,37 +232,8 @@ enum NodeProcess {
     }
   }
 
-  private static func checkBilling(_ billing: Configuration.Billing) throws {
-    guard billing.provider != .none else { return }
-    let urls = billing.eventURLs.split(separator: " ").map(String.init)
-    for url in urls + [billing.url] where !url.hasPrefix("http://") && !url.hasPrefix("https://") {
-      throw CommandFailure("billing.url and billing.event_urls must be URLs such as https://HOST/PATH, not \(url)")
-    }
-    var files = urls.isEmpty ? [] : [(billing.eventSecretFile, "event_secret_file")]
-    if billing.provider == .stripe {
-      files = [(billing.keyFile, "key_file"), (billing.webhookSecretFile, "webhook_secret_file")] + files
-    }
-    for (file, key) in files where try secretLine(file).utf8.count < 16 {
-      throw CommandFailure("billing.\(key) must name a file with a secret of at least 16 characters")
-    }
-  }
-
-  private static func billing(of node: Node, _ billing: Configuration.Billing, loop: Loop) throws -> BillingOptions? {
-    guard billing.provider != .none else { return nil }
-    try checkBilling(billing)
-    let urls = billing.eventURLs.split(separator: " ").map(String.init)
-    var options = node.testBilling
-    if billing.provider == .stripe {
-      options.provider = Stripe(
-        url: billing.url, key: try secretLine(billing.keyFile),
-        webhookSecret: Array(try secretLine(billing.webhookSecretFile).utf8),
-        fetch: CurlFetch(loop: loop, threads: 32), clock: node.world.clock)
-    }
-    if !urls.isEmpty {
-      let key = try SecretFile.eventKey(at: billing.eventSecretFile)
-      options.events = (urls, key, CurlFetch(loop: loop, threads: 16))
-    }
-    return options
+  private static func machine(_ loop: Loop) -> Machine {
+    Machine(secretLine: secretLine, keyLine: SecretFile.keyLine, makeFetch: { CurlFetch(loop: loop, threads: $0) })
   }
 
   /// The first one of a file that is nobody else's; empty where none is named.

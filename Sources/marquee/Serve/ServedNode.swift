@@ -13,12 +13,14 @@ struct ServedNode {
 
   private static let pollInterval = Duration.milliseconds(50)
 
-  /// What `marquee serve` is given.
+  /// `edge` for an edge cache.
+  var command = "serve"
+  /// What that command is given.
   var options: [String]
   /// Holds its pid and its log.
   var folder: String
   private var pidFile: String { "\(folder)/pid" }
-  var log: String { "\(folder)/node.log" }
+  var log: String { "\(folder)/\(command == "serve" ? "node" : command).log" }
 
   /// The process id, if it runs.
   var pid: pid_t? {
@@ -28,7 +30,7 @@ struct ServedNode {
     guard let line = try? Files.text("/proc/\(pid)/cmdline") else { return nil }
     // A process that has just been started, or has just ended, has no words yet, or no more; `state` tells them apart.
     let words = Set(line.split(separator: "\0").map(String.init))
-    return words.isEmpty || words.contains("serve") && words.isSuperset(of: options) ? pid : nil
+    return words.isEmpty || words.contains(command) && words.isSuperset(of: options) ? pid : nil
   }
 
   var state: State {
@@ -49,7 +51,7 @@ struct ServedNode {
     let lock = try FileLock(folder)
     defer { lock.release() }
     guard state == .stopped else { return }
-    let pid = try Detached.start([binary, "serve"] + options + more, log: log)
+    let pid = try Detached.start([binary, command] + options + more, log: log)
     try Files.write("\(pid)\n", to: pidFile)
   }
 

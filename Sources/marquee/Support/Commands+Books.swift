@@ -1,6 +1,7 @@
 // `marquee billing`: prices and codes for operators; the audit and statements, which read the tables over CQL.
 
 import Base
+import Billing
 import Checkers
 import Client
 import Frames
@@ -176,7 +177,7 @@ extension Command {
     }
     let statement = try overCQL(arguments) { read in
       var statement = Statement(from: from, until: until)
-      try await read("SELECT JSON body FROM marquee_strong.billing WHERE kind = 'entry' ALLOW FILTERING", false) {
+      try await read(BillingService.selectEntries, false) {
         row in
         if let entry = (try? JSON(parsing: row["body"]?.string ?? "")).flatMap({ Entry($0) }) { statement.add(entry) }
       }

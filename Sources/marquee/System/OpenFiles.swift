@@ -29,7 +29,7 @@ enum OpenFiles {
   }
 
   /// - Returns: how many descriptors there may be now; nil if that cannot be known.
-  private static func raiseLimit(to wanted: Int) -> Int? {
+  static func raiseLimit(to wanted: Int) -> Int? {
     let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
     var limit = rlimit()
     guard unsafe getrlimit(resource, &limit) == 0 else { return nil }

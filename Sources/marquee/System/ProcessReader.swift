@@ -1,7 +1,7 @@
 // What Linux says of this process (proc(5)), for the metrics that Prometheus' own libraries give of every process.
 
 import Glibc
-import Node
+import Web
 
 struct ProcessReader {
   /// Since the Unix epoch.

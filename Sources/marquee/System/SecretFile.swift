@@ -28,8 +28,8 @@ enum SecretFile {
     return try key(in: Files.unmarked(path, maxBytes: maxBytes), path: path)
   }
 
-  /// The key that signs billing events: the first line. Subscribers have the same bytes, so a mark is part of it too.
-  static func eventKey(at path: String) throws -> [UInt8] {
+  /// A signing key: the first line. Its other holders have the same bytes, so a mark is part of it too.
+  static func keyLine(at path: String) throws -> [UInt8] {
     try Files.checkSecret(path)
     let text = String(decoding: try Files.read(path, maxBytes: maxBytes), as: UTF8.self)
     return Array(text.prefix { !$0.isNewline }.utf8)

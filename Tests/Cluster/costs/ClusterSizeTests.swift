@@ -12,7 +12,7 @@ import Testing
 
   /// By hand: 4,175,926 writes and half of 60,000 reads a second; 146 billion viewings in three copies.
   @Test func theProductsNumbers() throws {
-    let size = try size()
+    let size = try size([.edge: "90"])
     #expect(
       size.loads.map { Int($0.perSecond) } == [24_000, 6000, 18_000, 12_000, 9259, 2_500_000, 1_250_000, 416_666])
     #expect(size.needs.map { Quantity.text($0.amount, $0.unit) } == ["420.6", "21.9 TB", "50.6 Gbit/s"])

@@ -5,6 +5,7 @@ import Catalog
 import Glibc
 import Records
 import Testing
+import Text
 import Titles
 
 @testable import CatalogFiles
@@ -16,7 +17,7 @@ private struct Reading {
   var warnings: [String] { reader.warnings.groups.map(\.message) }
   var refusals: [Findings.Group] { reader.refusals.groups }
 
-  init(_ lines: String..., columns: String = "") throws {
+  init(_ lines: String..., columns: String = "", dateOrder: TypedDate.Order? = nil) throws {
     var template = Array("/tmp/marquee-catalog-XXXXXX".utf8CString)
     let descriptor = mkstemp(&template)
     defer { close(descriptor) }
@@ -24,7 +25,7 @@ private struct Reading {
     defer { unlink(path) }
     let bytes = Array(lines.joined(separator: "\n").utf8)
     try #require(write(descriptor, bytes, bytes.count) == bytes.count)
-    reader = CatalogReader(try ColumnMapping(columns))
+    reader = CatalogReader(try ColumnMapping(columns), dateOrder: dateOrder)
     var found: [JSON] = []
     _ = try reader.read(RecordFile(path)) { found.append(try JSON(parsing: $0.utf8)) }
     titles = found
@@ -48,7 +49,8 @@ private struct Reading {
       ("release_date", "10/01/1927", "1927"), ("year", "2008–2013", "2008"), ("year", "n/a", nil),
       ("release_date", "19270110", "1927"), ("popularity", "88.6", "89"), ("rating", "-18", #""-18""#),
       ("live_from", "1/13/1970 1:00 PM", "1083600000"), ("live_from", "02.01.1970 0:00", "86400000"),
-      ("live_from", "1970/01/02", "86400000"),
+      ("live_from", "1970/01/02", "86400000"), ("live_from", "2 Jan 1970", "86400000"),
+      ("live_from", "January 2, 1970, 1:00 AM", "90000000"),
       ("duration_ms", "5,400,000", "5400000"), ("duration_ms", "5.4E+06", "5400000"),
       ("Runtime (min)", "92,5", "5550000"),
       ("duration", "1h 30m", "5400000"), ("duration", "PT1H30M", "5400000"), ("length", "1:30:00", "5400000"),
@@ -78,11 +80,41 @@ private struct Reading {
     ("year", "27"), ("year", "1927.5"), ("duration_seconds", "5.400"), ("duration_ms", "1e999"), ("state", "soon"),
     ("synopsis", "#REF!"), ("live_from", "2026-02-30"), ("video_id", "1.23457E+11"), ("Title", "B"),
     ("poster", "javascript:x"), ("rating", "#N/A"), ("live_from", "03/04/2027"), ("live_from", "1804183200"),
-    ("live_from_ms", "1.798E+12"),
+    ("live_from_ms", "1.798E+12"), ("live_from", "27-01-15"),
   ])
   func wrongValuesRefuseTheTitle(column: String, cell: String) throws {
     let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
     #expect(reading.titles.isEmpty && reading.refusals.map(\.lines) == [[2]])
+  }
+
+  @Test(arguments: [
+    ("release_date", "14-Sep-94", "1994"), ("year", "9/14/04", "2004"), ("release_date", "37006", "2001"),
+    ("live_from", "02-Jan-70", "86400000"), ("live_from", "25570.5", "129600000"),
+  ])
+  func guessedDatesHaveAWarning(column: String, cell: String, wanted: String) throws {
+    let reading = try Reading("id\ttitle\t\(column)", "a\tA\t\(cell)")
+    #expect(reading.titles.map { $0.members?.last?.value.text } == [wanted] && reading.warnings.count == 1)
+  }
+
+  @Test func theUserSaysWhetherDayOrMonthComesFirst() throws {
+    let file = "id,title,live_from\na,A,01/02/1970"
+    #expect(try Reading(file).refusals.map { $0.message.contains("--date-order") } == [true])
+    #expect(try Reading(file, dateOrder: .monthFirst).titles.first?["live_from_ms"] == .integer(86_400_000))
+    #expect(try Reading(file, dateOrder: .dayFirst).titles.first?["live_from_ms"] == .integer(31 * 86_400_000))
+  }
+
+  @Test func rowsOfUnitsAndTotalsAreSkipped() throws {
+    let reading = try Reading(
+      "id,title,duration_minutes", ",,min", "7,Total,90", "sum,Sum of All Fears,1", ",,5", "Total:,2,91", ",Summe,91",
+      "Average,-,45")
+    #expect(reading.titles.compactMap { $0["video_id"]?.string } == ["7", "sum"])
+    #expect(
+      reading.reader.warnings.groups.map(\.lines) == [[2], [4], [6, 7, 8]] && reading.refusals.map(\.lines) == [[5]])
+  }
+
+  @Test func aRowOfUnitsGivesTheDurationsUnit() throws {
+    #expect(try Reading("id,title,runtime", ",,(h)", "a,A,1.5").titles.first?["duration_ms"] == .integer(5_400_000))
+    #expect(try Reading("id,title,duration_minutes", ",,seconds", "a,A,5400").refusals.map(\.lines) == [[3]])
   }
 
   @Test func repeatedErrorsAreSummarised() throws {

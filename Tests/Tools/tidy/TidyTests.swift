@@ -1,10 +1,11 @@
 // Each rule of tidy on text that must pass and text that must not: a rule that finds nothing proves nothing.
 
+import Foundation
 import Testing
 
 @testable import tidy
 
-private func file(_ text: String, at path: String = "Sources/Store/Ring/Token.swift") -> SourceFile {
+private func file(_ text: String, at path: String = "Sources/Store/Model/Ring/Token.swift") -> SourceFile {
   SourceFile(path: path, text: text)
 }
 
@@ -38,18 +39,26 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
   }
 }
 
+/// The project's own.
+private let importTable = ModuleRule.table(
+  inPackage: (try? String(
+    contentsOfFile: "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/Package.swift",
+    encoding: .utf8)) ?? "")
+
 @Suite struct ImportTests {
+  private func imports(_ file: SourceFile) -> [Finding] { Check.imports(file, table: importTable) }
+
   @Test func anArrowOutsideTheTableIsFound() {
     let source = file("// x\nimport Base\nimport Storage\n@testable import Glibc\n")
     #expect(
-      messages(Check.imports(source)) == [
-        "3: Ring imports Storage: an arrow the import table does not have",
+      messages(imports(source)) == [
+        "3: Ring imports Storage: not among its imports in Package.swift",
         "4: Ring imports Glibc: not among its system modules",
       ])
   }
 
   @Test func importsInProseAndOtherWordsAreNoArrows() {
-    #expect(Check.imports(file("// import Storage\nlet important = \"import Storage\"\n")).isEmpty)
+    #expect(imports(file("// import Storage\nlet important = \"import Storage\"\n")).isEmpty)
   }
 
   @Test func kindsAndAccessLevelsAreSeenThrough() {
@@ -58,55 +67,64 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
   }
 
   @Test func testsAndClusterMayImportAnyRoomThatExists() {
-    #expect(Check.imports(file("import Storage\nimport Testing\n", at: "Tests/Store/Ring/A.swift")).isEmpty)
-    #expect(!Check.imports(file("import Storag\n", at: "Tests/Store/Ring/A.swift")).isEmpty)
-    #expect(!Check.imports(file("import Loop\n", at: "Cluster/Simulator/A.swift")).isEmpty)
+    #expect(imports(file("import Storage\nimport Testing\n", at: "Tests/Store/Model/Ring/A.swift")).isEmpty)
+    #expect(!imports(file("import Storag\n", at: "Tests/Store/Model/Ring/A.swift")).isEmpty)
+    #expect(!imports(file("import Loop\n", at: "Cluster/Simulation/Simulator/A.swift")).isEmpty)
   }
 
   @Test func aRoomAmongTheTestsIsHeldToItsRowAndForTestsOnly() {
     let world = "Tests/TestWorld/A.swift"
-    #expect(Check.imports(file("import World\n", at: world)).isEmpty)
-    #expect(!Check.imports(file("import Storage\n", at: world)).isEmpty)
-    #expect(Check.imports(file("import TestWorld\n", at: "Tests/Services/Web/A.swift")).isEmpty)
-    #expect(!Check.imports(file("import TestWorld\n", at: "Sources/Services/Web/A.swift")).isEmpty)
+    #expect(imports(file("import World\n", at: world)).isEmpty)
+    #expect(!imports(file("import Storage\n", at: world)).isEmpty)
+    #expect(imports(file("import TestWorld\n", at: "Tests/Services/Framework/Web/A.swift")).isEmpty)
+    #expect(!imports(file("import TestWorld\n", at: "Sources/Services/Framework/Web/A.swift")).isEmpty)
   }
 
   @Test func aFolderThatIsNoRoomIsFound() {
-    #expect(!Check.imports(file("", at: "Sources/Attic/A.swift")).isEmpty)
+    #expect(!imports(file("", at: "Sources/Attic/A.swift")).isEmpty)
   }
 
-  @Test func packageAndTableMustAgree() {
-    let table = [RoomRule("A", ["B", "C"]), RoomRule("B"), RoomRule("C")]
-    let agreed = "Room(name: \"A\", imports: [\"B\", \"C\"]),\nRoom(\n name: \"B\"),"
-    #expect(Check.package(file(agreed, at: "Package.swift"), table: table).isEmpty)
-    let found = Check.package(file("Room(name: \"A\", imports: [\"B\"])", at: "Package.swift"), table: table)
-    #expect(messages(found) == ["1: A: Package.swift and the import table differ in C"])
-    #expect(!Check.package(file("Room(name: \"D\")", at: "Package.swift"), table: table).isEmpty)
+  @Test func theTableIsReadFromThePackage() {
+    let table = ModuleRule.table(
+      inPackage: """
+        let modules: [Module] = [
+          Module("Sources/Low/A", imports: ["B", "C"], system: ["Glibc"], tests: ["D"]),
+          Module(
+            "Cluster/b", name: "B", tests: nil, embedded: ["b.json"]),
+        ]
+        let other = Module("E")
+        """)
+    #expect(table.map(\.name) == ["A", "B"] && table.map(\.folder) == ["Sources/Low/A", "Cluster/b"])
+    #expect(table.map(\.imports) == [["B", "C"], []] && table.map(\.system) == [["Glibc"], []])
+    #expect(table.map(\.tests) == [["D"], nil] && table.map(\.otherFiles) == [[], ["b.json"]])
   }
 }
 
 @Suite struct BanTests {
   /// Code that must be refused in the folder named, and the rule that refuses it.
   static let refused: [(code: String, path: String, rule: String)] = [
-    ("let a = try! b()", "Sources/Store/Data/A.swift", "try!"),
-    ("let a = b!", "Sources/Store/Data/A.swift", "force unwrap"),
-    ("let a = b[0]!.c", "Tests/Store/Data/A.swift", "force unwrap"),
-    ("var a: Int!", "Sources/Store/Data/A.swift", "force unwrap"),
-    ("let a = b as! C", "Cluster/Simulator/A.swift", "as!"),
-    ("print(a)", "Sources/Store/Data/A.swift", "print"),
+    ("let a = try! b()", "Sources/Store/Model/Data/A.swift", "try!"),
+    ("let a = b!", "Sources/Store/Model/Data/A.swift", "force unwrap"),
+    ("let a = b[0]!.c", "Tests/Store/Model/Data/A.swift", "force unwrap"),
+    ("var a: Int!", "Sources/Store/Model/Data/A.swift", "force unwrap"),
+    ("let a = b as! C", "Cluster/Simulation/Simulator/A.swift", "as!"),
+    ("print(a)", "Sources/Store/Model/Data/A.swift", "print"),
     ("print(a)", "Sources/marquee/A.swift", "unescaped output"),
     ("Task { await a() }", "Sources/Node/A.swift", "a task of Dispatch's pool"),
-    ("Task.detached { }", "Sources/Services/Web/A.swift", "a task of Dispatch's pool"),
-    ("async let a = b()", "Sources/Services/Web/A.swift", "async let"),
-    ("@concurrent func a() {}", "Sources/Services/Web/A.swift", "@concurrent"),
-    ("try await Task.sleep(for: a)", "Tests/Services/Web/A.swift", "a sleep"),
-    ("let a = Int.random(in: b)", "Sources/Store/Data/A.swift", "system randomness"),
-    ("let a = b.shuffled()", "Cluster/Simulator/A.swift", "system randomness"),
+    ("Task.detached { }", "Sources/Services/Framework/Web/A.swift", "a task of Dispatch's pool"),
+    ("async let a = b()", "Sources/Services/Framework/Web/A.swift", "async let"),
+    ("@concurrent func a() {}", "Sources/Services/Framework/Web/A.swift", "@concurrent"),
+    ("try await Task.sleep(for: a)", "Tests/Services/Framework/Web/A.swift", "a sleep"),
+    ("let a = Int.random(in: b)", "Sources/Store/Model/Data/A.swift", "system randomness"),
+    ("let a = b.shuffled()", "Cluster/Simulation/Simulator/A.swift", "system randomness"),
     ("let a = ContinuousClock.now", "Sources/Node/A.swift", "the wall clock"),
-    ("final class A: @unchecked Sendable {}", "Sources/Store/Data/A.swift", "an unchecked promise to the compiler"),
+    (
+      "final class A: @unchecked Sendable {}", "Sources/Store/Model/Data/A.swift",
+      "an unchecked promise to the compiler"
+    ),
     ("func a() async {}", "Sources/Store/Storage/A.swift", "async on the data path"),
-    ("precondition(a)", "Sources/Store/Frames/A.swift", "a trap in a decoder"),
-    ("let a: any B", "Sources/Store/Ring/A.swift", "an existential on a hot path"),
+    ("precondition(a)", "Sources/Store/Protocol/Frames/A.swift", "a trap in a decoder"),
+    ("let a: any B", "Sources/Store/Model/Ring/A.swift", "an existential on a hot path"),
   ]
 
   @Test(arguments: refused) func isRefused(_ row: (code: String, path: String, rule: String)) {
@@ -115,17 +133,17 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
   }
 
   static let passed: [(code: String, path: String)] = [
-    ("if a != b, !c { }", "Sources/Store/Data/A.swift"),
-    ("let a = try? b()", "Sources/Store/Data/A.swift"),
-    ("blueprint(a)", "Sources/Store/Data/A.swift"),
+    ("if a != b, !c { }", "Sources/Store/Model/Data/A.swift"),
+    ("let a = try? b()", "Sources/Store/Model/Data/A.swift"),
+    ("blueprint(a)", "Sources/Store/Model/Data/A.swift"),
     ("Console.line(a)", "Sources/marquee/A.swift"),
-    ("let a = context.random()", "Sources/Store/CQL/A.swift"),
+    ("let a = context.random()", "Sources/Store/Language/CQL/A.swift"),
     ("final class A: @unchecked Sendable {}", "Sources/Ground/Loop/A.swift"),
-    ("func a() async {}", "Sources/Services/Web/A.swift"),
+    ("func a() async {}", "Sources/Services/Framework/Web/A.swift"),
     ("precondition(a)", "Sources/Store/Storage/A.swift"),
     ("let a = Int.random(in: 0..<9, using: &b)", "Tools/fuzz/A.swift"),
-    ("let a: any B", "Sources/Services/Web/A.swift"),
-    ("case any = 0; a(.any)", "Sources/Store/Ring/A.swift"),
+    ("let a: any B", "Sources/Services/Framework/Web/A.swift"),
+    ("case any = 0; a(.any)", "Sources/Store/Model/Ring/A.swift"),
     ("let isAsync = async_", "Sources/Store/Storage/A.swift"),
   ]
 
@@ -182,7 +200,7 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
   }
 
   @Test func aLongFunctionIsFoundAndAnAllowanceMayOnlyShrink() {
-    let path = "Sources/Store/Ring/Token.swift"
+    let path = "Sources/Store/Model/Ring/Token.swift"
     let text = file(function("a", lines: 80))
     #expect(Check.lengths(file(function("a", lines: 70))).isEmpty)
     #expect(messages(Check.lengths(text)) == ["1: a has 80 lines, over 70: would two be clearer?"])
@@ -201,7 +219,7 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
 
 @Suite struct RoomTests {
   @Test func aRoomWithoutTestsIsFound() {
-    let table = [RoomRule("A"), RoomRule("B"), RoomRule("C", needsTests: false)]
+    let table = [ModuleRule("A"), ModuleRule("B"), ModuleRule("C", tests: nil)]
     let paths = ["Sources/A/A.swift", "Sources/B/B.swift", "Sources/C/C.swift", "Tests/A/ATests.swift"]
     #expect(messages(Check.rooms(paths: paths, table: table)) == ["1: the room has no Tests/B/"])
   }
@@ -213,16 +231,18 @@ private func messages(_ findings: [Finding]) -> [String] { findings.map { "\($0.
 
   @Test func aReadmeNamesOnlyWhatExists() {
     let text =
-      "See `Sources/Store/Ring/Token.swift`, `Ring/Token.swift`, `Tools/demo --check`, `bash .ci/run`,"
+      "See `Sources/Store/Model/Ring/Token.swift`, `Ring/Token.swift`, `Tools/demo --check`, `bash .ci/run`,"
       + " `Ring/Gone.swift`, `Tools/gone`, `a/b`."
-    let there: Set<String> = ["Sources/Store/Ring/Token.swift", "Tools/demo", ".ci/run"]
-    let found = Check.readmePaths(file(text, at: "Sources/README.md")) { there.contains($0) }
+    let there: Set<String> = ["Sources/Store/Model/Ring/Token.swift", "Tools/demo", ".ci/run"]
+    let found = Check.readmePaths(file(text, at: "Sources/README.md"), table: importTable) { there.contains($0) }
     #expect(messages(found).sorted() == ["1: Ring/Gone.swift does not exist", "1: Tools/gone does not exist"])
   }
 }
 
 @Suite struct SubjectTests {
-  static let paths = ["Sources/Store/Ring/Token.swift", "Tools/lint", "Package.swift", "Tests/Store/Ring/A.swift"]
+  static let paths = [
+    "Sources/Store/Model/Ring/Token.swift", "Tools/lint", "Package.swift", "Tests/Store/Model/Ring/A.swift",
+  ]
 
   @Test(arguments: [
     "Ring: Say it", "Store, Ring: Say it", "Tools/lint: Say it", "Package: Say it", "Merge x", "Revert \"x\"", "",

@@ -11,38 +11,38 @@ private func tree(_ files: KeyValuePairs<String, String>) -> [SourceFile] {
 }
 
 @Suite struct ArrowTests {
-  static let table = [RoomRule("A", ["B"], system: ["Glibc"]), RoomRule("B"), RoomRule("C")]
+  static let table = [ModuleRule("A", ["B"], system: ["Glibc"]), ModuleRule("B"), ModuleRule("C")]
 
   @Test func anArrowThatNoFileWalksIsFound() {
     let walked = tree(["Sources/A/A.swift": "import B\n", "Sources/A/C.swift": "import Glibc\n"])
-    #expect(Check.deadArrows(walked, package: nil, table: Self.table, unsettled: []).isEmpty)
+    #expect(Check.deadArrows(walked, table: Self.table, unsettled: []).isEmpty)
     // A test's import, or a comment's, is none of the room's.
     let dead = tree(["Sources/A/A.swift": "import Glibc // import B\n", "Tests/A/A.swift": "import B\n"])
-    let found = Check.deadArrows(dead, package: nil, table: Self.table, unsettled: [])
+    let found = Check.deadArrows(dead, table: Self.table, unsettled: [])
     #expect(found.map(\.message) == ["no file of A imports B: take the arrow away"])
-    #expect(Check.deadArrows(dead, package: nil, table: Self.table, unsettled: ["Sources/A/"]).isEmpty)
+    #expect(Check.deadArrows(dead, table: Self.table, unsettled: ["Sources/A/"]).isEmpty)
   }
 
   @Test func anExtraArrowOfTestsIsWalkedAndNoDouble() {
     let files = tree([
       "Sources/A/A.swift": "import B\nimport Glibc\n", "Tests/A/A.swift": "import B\nimport C\n",
     ])
-    func found(_ tests: String) -> [String] {
-      let package = SourceFile(path: "Package.swift", text: "Room(name: \"A\", imports: [\"B\"], tests: [\(tests)])")
-      return Check.deadArrows(files, package: package, table: Self.table, unsettled: []).map(\.message)
+    func found(_ test: String) -> [String] {
+      let table = [ModuleRule("A", ["B"], system: ["Glibc"], tests: [test])]
+      return Check.deadArrows(files, table: table, unsettled: []).map(\.message)
     }
-    #expect(found("\"C\"").isEmpty)
-    #expect(found("\"D\"") == ["tests of A do not import D: take it from `tests:`"])
-    #expect(found("\"B\"") == ["tests of A have B from their room: take it from `tests:`"])
+    #expect(found("C").isEmpty)
+    #expect(found("D") == ["tests of A do not import D: take it from `tests:`"])
+    #expect(found("B") == ["tests of A have B from their room: take it from `tests:`"])
   }
 
   @Test func excludedFilesAreThoseThatAreNotSwifts() {
-    let package = SourceFile(path: "Package.swift", text: "Room(name: \"A\", exclude: [\"a.py\", \"data/b.txt\"]),")
+    let table = [ModuleRule("A", otherFiles: ["a.py", "data/b.txt"])]
     let paths = ["Sources/A/A.swift", "Sources/A/a.py", "Sources/A/data/b.txt", "Sources/B/c.py"]
-    #expect(Check.excludes(package, paths: paths, table: [RoomRule("A")]).isEmpty)
+    #expect(Check.excludes(paths: paths, table: table).isEmpty)
     let others = ["Sources/A/A.swift", "Sources/A/a.py", "Sources/A/c.txt"]
     #expect(
-      Check.excludes(package, paths: others, table: [RoomRule("A")]).map(\.message) == [
+      Check.excludes(paths: others, table: table).map(\.message) == [
         "A excludes data/b.txt, which is not there or is Swift", "A does not exclude c.txt",
       ])
   }
@@ -55,7 +55,7 @@ private func tree(_ files: KeyValuePairs<String, String>) -> [SourceFile] {
       "Sources/A/A.swift": text, "Sources/B/B.swift": elsewhere, "Tests/A/A.swift": "tested()", "a.md": "told",
     ])
     let findings = Check.unusedPublics(
-      files, table: [RoomRule("A"), RoomRule("B")], exceptions: ["hash"], unsettled: [])
+      files, table: [ModuleRule("A"), ModuleRule("B")], exceptions: ["hash"], unsettled: [])
     return findings.map(\.message)
   }
 
@@ -121,10 +121,40 @@ private func tree(_ files: KeyValuePairs<String, String>) -> [SourceFile] {
     let paths = ["README.md", "Sources/Low/Room/A.swift", "Sources/Low/Room/deep/a.c", "Tests/Low/A.swift", ".ci/run"]
     func found(_ readme: String, _ more: KeyValuePairs<String, String> = [:]) -> [String] {
       let readmes = tree(["README.md": readme]) + tree(more)
-      return Check.signs(readmes, paths: paths, table: [RoomRule("Room", folder: "Sources/Low/Room")]).map(\.path)
+      return Check.signs(readmes, paths: paths, table: [ModuleRule("Room", folder: "Sources/Low/Room")]).map(\.path)
     }
     #expect(found("`Sources/` `Tests/` and `Sources/Low/Room`").isEmpty)
     #expect(found("Sources, `Tests`", ["Sources/README.md": "`Low`"]) == ["Sources/Low/Room"])
     #expect(found("`Tests` and Sources: Low Room") == ["Sources", "Sources/Low", "Sources/Low/Room"])
+  }
+}
+
+@Suite struct TableTests {
+  private func found(_ path: String, _ text: String) -> [String] {
+    let owner = "let a = ServiceTable(\n  \"marquee.a\", \"\", \"\")\nlet b = \"SELECT * FROM marquee.a\""
+    return Check.tables([SourceFile(path: "Sources/A/Store.swift", text: owner), SourceFile(path: path, text: text)])
+      .map(\.message)
+  }
+
+  @Test(arguments: [
+    #""SELECT b FROM marquee.a WHERE c = ?""#, #""UPDATE marquee.a SET b = ?""#, #"let table = "marquee.a""#,
+    "\"INSERT INTO\"\n  + \" marquee.a (b) VALUES (?)\"",
+  ])
+  func onlyItsAccessorNamesATable(text: String) {
+    #expect(found("Sources/A/Other.swift", text) == ["use marquee.a through Sources/A/Store.swift"])
+    #expect(found("Sources/B/Store.swift", text).count == 1)
+    #expect(found("Sources/A/Store+More.swift", text).isEmpty && found("Tests/A/Other.swift", text).isEmpty)
+  }
+
+  @Test func aTableIsDeclaredOnce() {
+    #expect(
+      found("Sources/B/B.swift", #"ServiceTable("marquee.a", "", "")"#) == [
+        "Sources/A/Store.swift declares marquee.a too"
+      ])
+    #expect(found("Sources/B/B.swift", #""DELETE FROM marquee.\(name)""#) == ["no ServiceTable declares marquee."])
+  }
+
+  @Test func proseAndFileNamesAreNotCQL() {
+    #expect(found("Sources/B/B.swift", "// FROM marquee.a\n\"It is stored in marquee.a.\" + \"marquee.yaml\"").isEmpty)
   }
 }

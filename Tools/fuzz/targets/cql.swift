@@ -52,5 +52,5 @@ private func makeSchema() -> Schema {
   let table = Table(
     id: UUID(high: 1, low: 1), incarnation: 1, keyspace: "ks", name: "t", columns: columns, options: TableOptions(),
     nextColumnID: UInt16(columns.count))
-  return Schema(epoch: 1, keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(1), tables: ["t": table])])
+  return Schema(keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(1), tables: ["t": table])])
 }

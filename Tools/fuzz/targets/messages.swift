@@ -212,12 +212,12 @@ private func written(_ value: some ByteCodable) -> [UInt8] {
 /// Whatever was read applies or conflicts, and the schema after it is read as it was written.
 private func changeSchema(_ bytes: [UInt8]) {
   guard let command = checked(SchemaCommand.self, in: bytes) else { return }
-  guard let made = try? Schema.empty.applying(command.change) else { return }
-  require((try? Schema(encoded: made.encoded))?.encoded == made.encoded, "a changed schema is read as another")
+  guard let made = try? ClusterMetadata.empty.applying(command.change) else { return }
+  require((try? ClusterMetadata(encoded: made.encoded))?.encoded == made.encoded, "a changed schema is read as another")
 }
 
 private func readSchema(_ bytes: [UInt8]) {
-  guard let schema = try? Schema(encoded: bytes) else { return }
-  let again = try? Schema(encoded: schema.encoded)
+  guard let schema = try? ClusterMetadata(encoded: bytes) else { return }
+  let again = try? ClusterMetadata(encoded: schema.encoded)
   require(again?.encoded == schema.encoded, "a schema is read as another after it was written")
 }

@@ -55,10 +55,10 @@ private func readKey(_ bytes: [UInt8]) {
 }
 
 private func readSchema(_ bytes: [UInt8]) {
-  guard let schema = try? Schema(encoded: bytes) else { return }
-  let again = try? Schema(encoded: schema.encoded)
-  require(again?.encoded == schema.encoded, "a schema is read as another after it was written")
-  for table in schema.keyspaces.values.flatMap({ $0.tables.values }) {
+  guard let cluster = try? ClusterMetadata(encoded: bytes) else { return }
+  let again = try? ClusterMetadata(encoded: cluster.encoded)
+  require(again?.encoded == cluster.encoded, "a schema is read as another after it was written")
+  for table in cluster.schema.keyspaces.values.flatMap({ $0.tables.values }) {
     for column in table.columns { _ = ("\(column.type)", column.type.isCollection, column.type.fixedLengthBytes) }
   }
 }

@@ -7,6 +7,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
+#include <string.h>
 #include <strings.h>
 
 /// TLS 1.2 or later, no renegotiation, no compression, buffers given back between records; tickets resume sessions, so
@@ -52,4 +53,47 @@ static inline int cssl_names(X509 *_Nonnull certificate, const char *_Nonnull ur
   }
   GENERAL_NAMES_free(names);
   return named == 0 ? -1 : same > 0;
+}
+
+/// Where `cssl_encrypt` puts its records. Unlike a memory BIO it never grows, and never clears its bytes.
+typedef struct {
+  char *_Nonnull bytes;
+  size_t count, capacity;
+} cssl_records;
+
+static inline int cssl_records_write(BIO *_Nullable bio, const char *_Nullable bytes, int count) {
+  cssl_records *records = BIO_get_data(bio);
+  if ((size_t)count > records->capacity - records->count) return -1;
+  memcpy(records->bytes + records->count, bytes, (size_t)count);
+  records->count += (size_t)count;
+  return count;
+}
+
+static inline long cssl_records_control(BIO *_Nullable bio, int command, long number, void *_Nullable pointer) {
+  return command == BIO_CTRL_FLUSH;
+}
+
+static inline BIO_METHOD *_Nullable cssl_records_method(void) {
+  BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "records");
+  if (!method) return 0;
+  BIO_meth_set_write(method, cssl_records_write);
+  BIO_meth_set_ctrl(method, cssl_records_control);
+  return method;
+}
+
+/// Encrypts into `output`, past the session's own BIO. `bio` is of `cssl_records_method`.
+/// Returns the length of the records; negative if the session is broken.
+static inline long cssl_encrypt(SSL *_Nonnull ssl, BIO *_Nonnull bio, const void *_Nullable plain, size_t count,
+                                char *_Nonnull output, size_t capacity) {
+  cssl_records records = {output, 0, capacity};
+  BIO_set_data(bio, &records);
+  BIO_set_init(bio, 1);
+  BIO *own = SSL_get_wbio(ssl);
+  BIO_up_ref(own);
+  BIO_up_ref(bio);
+  SSL_set0_wbio(ssl, bio);
+  size_t written = 0;
+  int result = SSL_write_ex(ssl, plain, count, &written);
+  SSL_set0_wbio(ssl, own);
+  return result == 1 ? (long)records.count : -1;
 }

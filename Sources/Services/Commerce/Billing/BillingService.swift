@@ -11,20 +11,18 @@ import Receipts
 import Web
 import World
 
-public struct BillingOptions {
-  public var provider: any PaymentProvider
-  /// A price book that holds until one is published.
-  public var examplePrices: JSON?
-  /// The company's other systems, what they know events by, and how they are reached.
-  public var events: (urls: [String], secret: [UInt8], fetch: any Fetch)?
-  /// Nil: customers get no letters.
-  public var mailer: (any Mailer)?
-  /// Where letters lead.
-  public var site = ""
+struct BillingOptions {
+  var provider: any PaymentProvider
   /// The cluster's. Nothing is written that nodes of that level cannot read.
-  public var featureLevel: () -> FeatureLevel = { .initial }
-
-  public init(provider: any PaymentProvider) { self.provider = provider }
+  var featureLevel: () -> FeatureLevel
+  /// A price book that holds until one is published.
+  var examplePrices: JSON?
+  /// The company's other systems, what they know events by, and how they are reached.
+  var events: (urls: [String], secret: [UInt8], fetch: any Fetch)?
+  /// Nil: customers get no emails.
+  var mailer: (any Mailer)?
+  /// The base of links in emails.
+  var site = ""
 }
 
 /// Loop-bound.
@@ -51,12 +49,10 @@ public final class BillingService {
   /// By what the metrics call them.
   var counts: [String: [String: Int]] = [:]
 
-  /// - Parameters:
-  ///   - holder: names this node.
-  ///   - isMine: whether this node is the one to look after a partition.
-  public init(
+  /// - Parameter holder: names this node.
+  init(
     session: QuorumSession, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
-    logger: Logger = .silent, isMine: @escaping (_ partitionKey: [UInt8]) -> Bool
+    logger: Logger = .silent
   ) {
     let (strong, clock) = (session.strong, world.clock)
     (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
@@ -73,7 +69,7 @@ public final class BillingService {
     store = BillingStore(
       session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices), clock: clock,
       subscribers: subscribers.map(\.name))
-    schedule = Schedule(session: session, world: world, holder: holder, isMine: isMine) { [weak self] in
+    schedule = Schedule(session: session, world: world, holder: holder) { [weak self] in
       try await self?.look(at: $0, dueBy: $1) ?? []
     }
     (provider as? TestProvider)?.deliver = { [weak self] in _ = try await self?.take(webhook: $0, signature: $1) }
@@ -181,9 +177,9 @@ public final class BillingService {
   func mirror(_ record: BillingRecord) async throws {
     let standing = record.books.standing
     guard record.tasks.mirroredStamp < record.tasks.planStamp else { return }
+    let update = UserTable.set(plan: standing.isErased ? nil : standing.plan, of: record.id)
     try await store.session.execute(
-      "UPDATE marquee.users SET subscription = ? WHERE user_id = ?",
-      [.text(standing.isErased ? nil : standing.plan?.rawValue), .uuid(record.id)],
+      update.text, update.values,
       options: SessionOptions(timestampMicroseconds: record.tasks.planStamp))
   }
 
@@ -255,10 +251,26 @@ public final class BillingService {
 }
 
 extension BillingService: Service {
-  public var routes: [Route] { customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes }
+  public static var settings: [any SettingsGroup.Type] { [BillingSettings.self] }
 
-  public func start() { schedule?.start() }
-  public func stop() { schedule?.stop() }
+  public static var tables: [ServiceTable] {
+    BillingStore.tables + [Schedule.shardLeases] + InvoiceNumbers.tables + Prices.tables + TestProvider.tables
+  }
+
+  /// The test provider has pages of its own.
+  public var routes: [Route] {
+    let own = customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes
+    return own + ((provider as? TestProvider)?.routes ?? [])
+  }
+
+  public var jobs: [BackgroundJob] { schedule.map { [$0.job] } ?? [] }
+
+  public var findings: [ServiceFinding] {
+    guard provider is TestProvider else { return [] }
+    return [
+      ServiceFinding("billing", "anyone can get any plan with a test card", remedy: "set billing.provider: stripe")
+    ]
+  }
 
   public var gauges: [ServiceGauge] {
     func total(_ metric: String, _ help: String, by name: String? = nil, _ labels: [String] = [""]) -> [ServiceGauge] {

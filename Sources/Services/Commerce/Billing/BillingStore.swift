@@ -216,3 +216,53 @@ extension ResultRow {
     return value
   }
 }
+
+extension BillingStore {
+  /// The longest due first.
+  static func due(in shard: Int, milliseconds: ClosedRange<Int64>) -> TableRead<[(account: UUID, row: Schedule.Row)]> {
+    TableRead(
+      "SELECT due_at, user_id, version FROM marquee_strong.billing_due WHERE shard = ? AND due_at >= ? AND due_at <= ?",
+      [.int(shard), .timestamp(milliseconds.lowerBound), .timestamp(milliseconds.upperBound)]
+    ) { rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) in
+        let due = Schedule.Row(milliseconds: try row.required("due_at"), version: try row.required("version"))
+        return (try row.required("user_id"), due)
+      }
+    }
+  }
+
+  static func deleteDue(_ row: Schedule.Row, of account: UUID, in shard: Int) -> SimpleStatement {
+    SimpleStatement(
+      "DELETE FROM marquee_strong.billing_due WHERE shard = ? AND due_at = ? AND user_id = ? AND version = ?",
+      [.int(shard), .timestamp(row.milliseconds), .uuid(account), .int(row.version)])
+  }
+
+  static let tables = [
+    ServiceTable(
+      "marquee_strong.billing",
+      """
+      One account's billing, in one order: version grows with each change, which names the one before. Bodies are
+      JSON. The row of kind account is its state, and that of kind tasks what others have been told. Rows of the kinds
+      adjustment, document (invoices and credit notes), payment, entry (the ledger) and event are numbered from 1. No
+      row names a person.
+      """,
+      """
+      (user_id UUID, version BIGINT STATIC, kind TEXT, n BIGINT, body TEXT, PRIMARY KEY ((user_id), kind, n))
+      """),
+    ServiceTable(
+      "marquee_strong.billing_due",
+      """
+      When an account is due, and the version that said so; written before that version. A deleted row that comes back
+      is harmless.
+      """,
+      """
+      (shard INT, due_at TIMESTAMP, user_id UUID, version BIGINT, PRIMARY KEY ((shard), due_at, user_id, version))
+      WITH gc_grace_seconds = 10800
+      """),
+  ]
+}
+
+extension BillingService {
+  /// For a CQL client: every ledger entry of every account, as JSON in the field `body`.
+  public static let selectEntries = "SELECT JSON body FROM marquee_strong.billing WHERE kind = 'entry' ALLOW FILTERING"
+}

@@ -135,8 +135,7 @@ extension BillingService {
   }
 
   private func country(of account: UUID) async throws -> String? {
-    try await store.strong.read("SELECT country FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?
-      .optional("country")
+    try await store.strong.read(UserTable.terms(of: account))?.country
   }
 
   private func promotion(_ values: RequestValue) async throws -> Promotion? {

@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 /// Loop-bound.
@@ -43,4 +44,16 @@ final class InvoiceNumbers {
     }
     throw QueryFailure.request(.overloaded("too many concurrent requests for an invoice number"))
   }
+}
+
+extension InvoiceNumbers {
+  static let tables = [
+    ServiceTable(
+      "marquee_strong.invoice_numbers",
+      "Which document has which number in a seller's year (a series, such as EU-2026). last is the highest.",
+      """
+      (series TEXT, last BIGINT STATIC, user_id UUID, document BIGINT, serial BIGINT, PRIMARY KEY ((series), user_id,
+      document))
+      """)
+  ]
 }

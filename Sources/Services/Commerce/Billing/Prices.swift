@@ -123,3 +123,20 @@ struct Codes {
       [.text(Self.digest(of: code)), .int(amount), .text(currency)])
   }
 }
+
+extension Prices {
+  static let tables = [
+    ServiceTable(
+      "marquee_strong.price_books",
+      "The price book's versions, in one partition (book is 'all').",
+      """
+      (book TEXT, from_day TEXT, body TEXT, PRIMARY KEY ((book), from_day))
+      """),
+    ServiceTable(
+      "marquee_strong.billing_codes",
+      "Promotions and gifts, by the digests of their codes.",
+      """
+      (digest TEXT PRIMARY KEY, promotion TEXT, amount BIGINT, currency TEXT, redeemed_by UUID)
+      """),
+  ]
+}

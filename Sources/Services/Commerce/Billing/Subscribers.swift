@@ -5,6 +5,7 @@ import Crypto
 import Ledger
 import Payments
 import Query
+import Web
 import World
 
 /// Loop-bound.
@@ -76,7 +77,6 @@ final class Subscriber {
 extension QuorumSession {
   /// Nil once the person is erased.
   func email(of account: UUID) async throws(QueryFailure) -> String? {
-    try await strong.read("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(account)]).first?.optional(
-      "email")
+    try await strong.read(UserTable.user(account))?.email
   }
 }

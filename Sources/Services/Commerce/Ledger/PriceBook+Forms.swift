@@ -1,6 +1,7 @@
 // Price books as people write them: other spellings of the same values, and a summary of how one was understood.
 
 import Base
+import Text
 import Web
 
 extension PriceBook {
@@ -11,25 +12,52 @@ extension PriceBook {
 
   /// The form in which a book is stored: no spaces around text, codes in capitals, and numbers as numbers. Anything
   /// that could mean two things stays as it is, for `Version` to refuse.
-  public static func normalized(_ book: JSON) -> JSON { normalized(book, key: "") }
+  public static func normalized(_ book: JSON) -> JSON {
+    normalized(book, key: "", hasOnlyDecimals: hasOnlyDecimals(book))
+  }
 
-  private static func normalized(_ json: JSON, key: String) -> JSON {
-    if let items = json.array { return .array(items.map { normalized($0, key: key) }) }
+  /// Whether a program has put a decimal point into every number, tax rates included, as pandas does.
+  private static func hasOnlyDecimals(_ book: JSON) -> Bool {
+    func hasInteger(_ json: JSON) -> Bool {
+      json.integer != nil || (json.array ?? json.members?.map(\.value) ?? []).contains(where: hasInteger)
+    }
+    let rates = (book["markets"]?.array ?? []).compactMap { $0["tax"]?["basis_points"]?.number }
+    return !hasInteger(book) && rates.contains { $0 == $0.rounded() }
+  }
+
+  private static func normalized(_ json: JSON, key: String, hasOnlyDecimals: Bool) -> JSON {
+    if let items = json.array {
+      return .array(items.map { normalized($0, key: key, hasOnlyDecimals: hasOnlyDecimals) })
+    }
     if let members = json.members {
-      return .object(members.map { JSON.Member($0.key, normalized($0.value, key: $0.key)) })
+      return .object(
+        members.map { JSON.Member($0.key, normalized($0.value, key: $0.key, hasOnlyDecimals: hasOnlyDecimals)) })
     }
     var text = json.string?.drop(while: \.isWhitespace)
     while text?.last?.isWhitespace == true { text?.removeLast() }
     let plain = text.map { JSON.string(String($0)) } ?? json
-    let number = text.flatMap { try? JSON(parsing: String($0)) }.flatMap { $0.number == nil ? nil : $0 } ?? plain
+    let number = text.flatMap(number(in:)) ?? plain
+    let whole = number.number.flatMap { Int64(exactly: $0) }.map(JSON.integer) ?? number
     switch key {
-    case "countries", "currency", "seller": return text.map { .string($0.uppercased()) } ?? json
-    case "from": return text.flatMap { Day(.string(String($0).replacing("/", with: "-"))) }?.json ?? plain
-    case "basis_points", "trial_days": return number.number.flatMap { Int64(exactly: $0) }.map(JSON.integer) ?? number
-    // An amount with a decimal point is not made whole: 149.00 is more likely 14900 than 149.
-    case "approval_above": return number
-    default: return Plan.names.contains(key) ? number : plain
+    case "countries", "currency", "seller": return text.map { .string($0.withoutFullWidthForms.uppercased()) } ?? json
+    case "from":
+      guard let date = text.flatMap({ TypedDate(String($0)) }), date.rest.isEmpty else { return plain }
+      return .string(date.iso)
+    case "basis_points", "trial_days": return whole
+    default:
+      guard key == "approval_above" || Plan.names.contains(key) else { return plain }
+      // An amount that was typed with a decimal point is not made whole: 149.00 is more likely 14900 than 149.
+      return hasOnlyDecimals ? whole : number
     }
+  }
+
+  /// Thousands may be separated, but not by points.
+  private static func number(in text: Substring) -> JSON? {
+    let groups = text.split(omittingEmptySubsequences: false) { $0.isWhitespace || ",'’".contains($0) }
+    guard groups.dropFirst().allSatisfy({ $0.count == 3 }), let json = try? JSON(parsing: groups.joined()) else {
+      return nil
+    }
+    return json.number == nil ? nil : json
   }
 }
 

@@ -6,6 +6,7 @@ import Base
 import Crypto
 import Ledger
 import Query
+import Web
 import World
 
 /// What its page offers. The raw values are in its addresses.
@@ -249,4 +250,15 @@ public final class TestProvider: PaymentProvider {
     } catch { throw ProviderFailure("\(error)") }
     return try await self.record(record.id)
   }
+}
+
+extension TestProvider {
+  public static let tables = [
+    ServiceTable(
+      "marquee_strong.test_payments",
+      "What the test provider knows, as a real one would at its own end.",
+      """
+      (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id))
+      """)
+  ]
 }

@@ -43,6 +43,8 @@ public final class ArtworkService {
     self.drawnPoster = drawnPoster
   }
 
+  public static var tables: [ServiceTable] { ArtworkStore.tables }
+
   /// Makes the pictures that are shown while editors have uploaded none.
   /// - Parameter still: a frame of the film, as JPEG.
   /// - Throws: where ffmpeg, the disk or the store fails; it may be tried again.

@@ -4,6 +4,8 @@
 import Base
 import Crypto
 import Query
+import Titles
+import Web
 
 struct StoredImage {
   /// A strong entity tag, with its quotes.
@@ -22,9 +24,9 @@ struct ArtworkStore {
   /// A series without a picture shows its first episode's.
   func best(_ variant: Variant, of id: String) async throws(QueryFailure) -> StoredImage? {
     if let image = try await own(variant, of: id) { return image }
-    let rows = try await session.execute(
-      "SELECT episode_id FROM marquee.episodes WHERE series_id = ? LIMIT 1", [.text(id)])
-    guard let episode: String = try rows.first?.optional("episode_id") else { return nil }
+    guard let episode = try await session.read(TitleTable.episodes(of: id, limit: 1)).first?.id, !episode.isEmpty else {
+      return nil
+    }
     return try await own(variant, of: episode)
   }
 
@@ -39,7 +41,7 @@ struct ArtworkStore {
 
   /// Live or not.
   func hasTitle(_ id: String) async throws(QueryFailure) -> Bool {
-    try await !session.execute("SELECT video_id FROM marquee.videos WHERE video_id = ?", [.text(id)]).isEmpty
+    try await session.read(TitleTable.exists(id))
   }
 
   /// An upload that broke off between its variants does not count.
@@ -65,4 +67,18 @@ struct ArtworkStore {
           [.text(id), .text(variant.name), .text(origin.rawValue), .text(StoredImage.tag(of: image)), .blob(image)])
       })
   }
+}
+
+extension ArtworkStore {
+  static let tables = [
+    ServiceTable(
+      "marquee.artwork",
+      """
+      A title's images: a partition for each kind, width and format (a variant, such as poster-320.webp). origin is
+      editor or frame, so the first row is the best. tag is the ETag.
+      """,
+      """
+      (video_id TEXT, variant TEXT, origin TEXT, tag TEXT, image BLOB, PRIMARY KEY ((video_id, variant), origin))
+      """)
+  ]
 }

@@ -3,6 +3,7 @@
 import Base
 import Query
 import Titles
+import Web
 import World
 
 /// Whether the shelf knows which ids are episodes.
@@ -18,12 +19,10 @@ extension CatalogIndex {
     try await sweepTerms()
     var missed = Set(shelf.slots.lazy.filter { $0.card != nil }.map(\.id))
     var publications: [String: String] = [:]
-    try await scan("SELECT video_id, details FROM marquee.publications") { rows in
-      for row in rows { publications[try row.required("video_id")] = try row.optional("details") }
-    }
-    try await scan("SELECT \(CatalogStore.columns) FROM marquee.videos") { rows in
+    try await scan(CatalogStore.allPublications) { page in publications.merge(page) { $1 } }
+    try await scan(TitleTable.titles()) { titles in
       var unsure: [Title] = []
-      for var title in try rows.map(Title.init) {
+      for var title in titles {
         missed.remove(title.id)
         let publication = publications.removeValue(forKey: title.id)
         title.take(publication: publication)
@@ -41,17 +40,15 @@ extension CatalogIndex {
 
   private func sweepTerms() async throws {
     var encoded: [String: Int64?] = [:]
-    try await scan("SELECT video_id, duration_ms FROM marquee.encodes") { rows in
-      for row in rows { encoded.updateValue(try row.optional("duration_ms"), forKey: try row.required("video_id")) }
+    try await scan(EncodeTable.page(.length)) { encodes in
+      for encode in encodes { encoded.updateValue(try encode.durationMilliseconds, forKey: try encode.videoID) }
     }
-    var licences: [String: [ResultRow]] = [:]
-    try await scan("SELECT * FROM marquee_strong.licences") { rows in
-      for row in rows { licences[try row.required("video_id"), default: []].append(row) }
-    }
+    var licences: [String: TitleRights] = [:]
+    try await scan(LicenceTable.all) { page in licences.merge(page) { $0.continued(by: $1) } }
     let known = shelf.slots.lazy.filter { $0.isEncoded || $0.rights != nil }.map(\.id)
     for id in Set(encoded.keys).union(licences.keys).union(known).subtracting(followed ?? []).sorted() {
       shelf.set(
-        rights: try licences[id].map { try TitleRights($0) }, isEncoded: encoded[id] != nil,
+        rights: licences[id], isEncoded: encoded[id] != nil,
         durationMilliseconds: encoded[id] ?? nil, of: id)
     }
   }
@@ -62,25 +59,20 @@ extension CatalogIndex {
     guard episodes == .none else { return }
     episodes = .coming
     defer { if episodes == .coming { episodes = .none } }
-    try await store.session.scan(
-      "SELECT series_id, episode_id FROM marquee.episodes", pageRows: 10 * Self.pageRows, spawner: world.spawner
-    ) { rows in
-      for row in rows {
-        if let id: String = try row.optional("episode_id") {
-          shelf.link(id, to: try row.required("series_id") as String)
-        }
-      }
+    try await store.session.scan(TitleTable.allEpisodeIDs, pageRows: 10 * Self.pageRows, spawner: world.spawner) {
+      page in
+      for (episode, series) in page { shelf.link(episode, to: series) }
       return true
     }
     episodes = .whole
   }
 
-  private func scan(_ text: String, take: (Rows) async throws -> Void) async throws {
+  private func scan<Page>(_ read: TableRead<Page>, take: (Page) async throws -> Void) async throws {
     // Until the first one has ended this node finds nothing, and on a busy cluster round trips are what takes long.
     let pageRows = shelf.isWhole ? Self.pageRows : 5 * Self.pageRows
-    try await store.session.scan(text, pageRows: pageRows, spawner: world.spawner) { rows in
+    try await store.session.scan(read, pageRows: pageRows, spawner: world.spawner) { page in
       let began = world.clock.exactNow
-      try await take(rows)
+      try await take(page)
       // All nodes sweep at once, and only the first time does anybody wait for it.
       let pause = min((world.clock.exactNow - began) * 10, .milliseconds(25))
       if shelf.isWhole, pause > .zero { try await world.spawner.sleep(pause) }

@@ -96,17 +96,25 @@ final class CatalogIndex {
       // The clock has jumped, or the store was away for long.
       (followedUntil, checkedUntil, seen, isInDoubt) = (now, now - Self.lateness, [], true)
     }
-    try await read(from: followedUntil - Self.overlap, until: now + Self.overlap) { seen.insert($0).inserted }
+    try await read(from: followedUntil - Self.overlap, until: now + Self.overlap, isSecondLook: false) {
+      seen.insert($0).inserted
+    }
     followedUntil = now
     guard now - checkedUntil >= Self.lateness + 2_000 else { return }
-    try await read(from: checkedUntil, until: now - Self.lateness) { seen.remove($0) == nil }
+    try await read(from: checkedUntil, until: now - Self.lateness, isSecondLook: true) { seen.remove($0) == nil }
     checkedUntil = now - Self.lateness
   }
 
-  private func read(from: Int64, until: Int64, isNew: (UUID) -> Bool) async throws {
+  private func read(from: Int64, until: Int64, isSecondLook: Bool, isNew: (UUID) -> Bool) async throws {
     var stretch = ChangeList.Stretch(next: TimeUUIDs.first(atMilliseconds: from), hasMore: true)
     while stretch.hasMore {
-      stretch = try await store.changes.read(after: stretch.next, until: until, limit: Self.pageChanges)
+      let start = stretch.next
+      stretch = try await store.changes.read(
+        after: start, until: until, limit: Self.pageChanges, withTitles: !isSecondLook)
+      // The first look has taken nearly all changes, so the second seldom needs their titles.
+      if isSecondLook, !stretch.found.allSatisfy({ seen.contains($0.id) }) {
+        stretch = try await store.changes.read(after: start, until: until, limit: Self.pageChanges)
+      }
       for change in stretch.found where isNew(change.id) { take(change) }
     }
   }

@@ -148,7 +148,7 @@ extension CatalogService: Service {
         answers: [
           (200, "The title; its ETag is its version."), Self.notModified, (404, "No such title."), Self.noStore,
         ],
-        result: .json(Title.fields)
+        result: .response(Title.self)
       ) { request in
         let id = request.parameters["video_id"] ?? ""
         let version = try request.query.optional("version")?.text()
@@ -163,23 +163,14 @@ extension CatalogService: Service {
         .get, "/api/v1/catalog/{video_id}/versions", access: .content, operation: "titleVersions",
         summary: "Lists a title's versions from the last 400 days.",
         answers: [(200, "The versions, newest first."), Self.noStore],
-        result: .json([
-          RouteField(
-            "versions",
-            .array(
-              of: .object([
-                RouteField("version", .string), RouteField("at_ms", .integer, format: "int64"),
-                RouteField("editor", .string),
-              ])))
-        ])
+        result: .response(APIList<TitleVersion>.self)
       ) { request in
-        let versions = try await self.store.versions(of: request.parameters["video_id"] ?? "")
-        return WebResponse(json: .object(["versions": .array(versions)]))
+        WebResponse(APIList(try await self.store.versions(of: request.parameters["video_id"] ?? "")))
       },
       Route(
         .put, "/api/v1/catalog/{video_id}", access: .content, maxBodyBytes: 1 << 20, operation: "putTitle",
         summary: "Creates or replaces a title. The change appears in search within two seconds.",
-        body: .json(Title.fields),
+        body: .request(Title.self),
         answers: [
           (204, "The title was saved."), (400, "The title is malformed."),
           (412, "If-Match does not match the current version."),
@@ -199,20 +190,20 @@ extension CatalogService: Service {
         .get, "/api/v1/catalog", access: .content, importance: .browsing, operation: "exportTitles",
         summary: "Exports all titles, live or not, in the import format.", query: [Cursors.field],
         answers: [(200, "A page of titles, in no particular order."), Self.noStore],
-        result: .json([RouteField("titles", .array(of: .object(Title.fields))), Cursors.nextField])
+        result: .response(ExportPage.self)
       ) { request in
         let cursors = Cursors(of: "catalog")
         let (titles, next) = try await self.store.page(after: cursors.place(request.query))
-        return WebResponse(json: JSON.object(["titles": .array(titles.map(\.json))]).adding(cursors.next(next)))
+        return WebResponse(
+          ExportPage(titles: titles.map { APIVerbatim($0.json) }, nextCursor: cursors.cursor(at: next)))
       },
       Route(
         .post, "/api/v1/catalog/import", access: .content, maxBodyBytes: 64 << 20, operation: "importTitles",
         summary: "Creates or replaces titles from NDJSON (one JSON object per line). Safe to retry.",
         body: .binary, answers: [(200, "The number of imported titles, and the rejected lines."), Self.noStore],
-        result: .json(ImportReport.fields)
+        result: .response(ImportReport.self)
       ) { request in
-        WebResponse(
-          json: try await TitleImport(store: self.store, editor: request.bearer?.subject ?? "").run(request.body).json)
+        WebResponse(try await TitleImport(store: self.store, editor: request.bearer?.subject ?? "").run(request.body))
       },
       Route(
         .get, "/api/v1/catalog/changes", access: .content, importance: .browsing, operation: "titleChanges",
@@ -221,18 +212,7 @@ extension CatalogService: Service {
           RouteField("after", .string, format: "uuid", isRequired: false, "The next field of the previous response.")
         ],
         answers: [(200, "The changes."), (400, "after is not a valid cursor."), Self.noStore],
-        result: .json([
-          RouteField(
-            "changes",
-            .array(
-              of: .object([
-                RouteField("at_ms", .integer, format: "int64"), RouteField("video_id", .string),
-                RouteField(
-                  "what", .oneOf(TitleChange.Kind.allCases.map(\.rawValue)),
-                  "touched means changed through CQL, by an encode or by a licence change."),
-                RouteField("members", .array(of: .string), "The fields that an edit changed."),
-              ]))), RouteField("next", .string, format: "uuid"),
-        ])
+        result: .response(ChangePage.self)
       ) { request in try await self.changes(after: request.query.optional("after")?.uuid()) },
     ]
   }
@@ -250,16 +230,11 @@ extension CatalogService: Service {
       }
     }
     let changes = try await store.changes.read(after: last, until: until, limit: 1000)
-    return WebResponse(
-      json: .object([
-        "changes": .array(
-          changes.found.filter { $0.videoID != TitleChange.all }.map {
-            .object([
-              "at_ms": .integer(TimeUUIDs.milliseconds(of: $0.id) ?? 0), "video_id": .string($0.videoID),
-              "what": .string($0.kind.rawValue), "members": .array($0.members.map(JSON.string)),
-            ])
-          }), "next": .string("\(changes.next)"),
-      ]))
+    let shown = changes.found.filter { $0.videoID != TitleChange.all }.map {
+      ChangePage.Change(
+        atMilliseconds: TimeUUIDs.milliseconds(of: $0.id) ?? 0, videoID: $0.videoID, kind: $0.kind, members: $0.members)
+    }
+    return WebResponse(ChangePage(changes: shown, next: "\(changes.next)"))
   }
 
   /// What another node's clock writes may come so late.
@@ -270,7 +245,7 @@ extension CatalogService: Service {
 extension Title {
   fileprivate static let shownFields =
     [RouteField("video_id", .string)]
-    + editableFields.filter { !["popularity", "state", "live_from_ms", "translations", "ratings"].contains($0.name) }
+    + fields.dropFirst().filter { !publicationNames.contains($0.name) }
     .map { field in
       guard field.name == "episodes" else { return RouteField(field.name, field.kind, isRequired: false, field.note) }
       return RouteField(

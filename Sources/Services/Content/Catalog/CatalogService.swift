@@ -11,35 +11,33 @@ import Web
 import World
 
 /// Loop-bound.
-public final class CatalogService {
+public final class CatalogService: TitleSource {
   /// What the shelf is made of. Whoever writes to these, besides `principal`, is to be told to `touched`.
-  public static let watchedTables: Set = [
-    "marquee.videos", "marquee.episodes", "marquee.publications", "marquee.encodes", "marquee_strong.licences",
-  ]
-  public static let principal = Principal.service("catalog")
+  public static let watchedTables =
+    TitleTable.tables + [CatalogStore.publications, EncodeTable.table, LicenceTable.table]
+  public static let principal = "catalog"
+  public static var tables: [ServiceTable] {
+    TitleTable.tables + [CatalogStore.publications, CatalogStore.versions] + ChangeList.tables
+  }
 
   let store: CatalogStore
   let index: CatalogIndex
   let shelf: Shelf
   let world: World
-  private var backgroundJob: BackgroundJob?
 
   /// - Parameter upheavals: a number that changes whenever rows may have come or gone without a write that this node
   ///   was told of: it has handed over hints, or the schema has changed.
-  public init(session: AvailableSession, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64 = { 0 }) {
-    let session = session.acting(for: Self.principal)
+  public init(session: AvailableSession, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64) {
+    let session = session.acting(for: .service(Self.principal))
     store = CatalogStore(session: session, changes: ChangeList(session: session, world: world), shelf: shelf)
     index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals)
     self.shelf = shelf
     self.world = world
   }
 
-  public func start() {
-    backgroundJob = BackgroundJob("follow_catalog", every: CatalogIndex.followInterval, world) {
-      try await self.index.update()
-    }
+  public var jobs: [BackgroundJob] {
+    [BackgroundJob("follow_catalog", every: CatalogIndex.followInterval) { _ in try await self.index.update() }]
   }
-  public func stop() { backgroundJob?.stop() }
 
   /// Has every node read a title again.
   public func touched(_ videoID: String) { store.changes.owe(videoID) }

@@ -7,8 +7,6 @@ import Web
 
 /// Loop-bound.
 struct CatalogStore {
-  static let columns =
-    "video_id, title, type, release_year, maturity_rating, genres, cast, synopsis, duration_ms, artwork"
   /// Titles that are read side by side.
   private static let batchTitles = 64
   private static let pageSeries = 4
@@ -25,16 +23,14 @@ struct CatalogStore {
 
   /// Those that are there, in order.
   func titles(_ ids: [String]) async throws -> [Title] {
-    let found = try await read("SELECT \(Self.columns) FROM marquee.videos WHERE video_id = ?", each: ids)
-    return try await completing(found.compactMap(\.first).map(Title.init))
+    try await completing(read(each: ids, TitleTable.title).compactMap(\.self))
   }
 
   /// A page of all titles, in the order of their tokens, and the id behind which the next one begins.
   func page(after last: String?) async throws -> (titles: [Title], next: String?) {
-    let rows = try await session.execute(
-      "SELECT \(Self.columns) FROM marquee.videos" + (last == nil ? "" : " WHERE token(video_id) > token(?)"),
-      last.map { [.text($0)] } ?? [], pageSize: Self.batchTitles)
-    var titles = try rows.map(Title.init)
+    let read = TitleTable.titles(after: last)
+    let rows = try await session.execute(read.statement.text, read.statement.values, pageSize: Self.batchTitles)
+    var titles = try read.decode(rows)
     // A series may weigh a megabyte.
     if let end = titles.indices.filter({ titles[$0].isSeries }).dropFirst(Self.pageSeries).first { titles[end...] = [] }
     return (try await completing(titles), rows.pagingState == nil && titles.count == rows.count ? nil : titles.last?.id)
@@ -43,14 +39,12 @@ struct CatalogStore {
   /// Adds what stands beside `videos`. That is written first and read last, so that no draft is seen without its state.
   func completing(_ titles: [Title]) async throws -> [Title] {
     var titles = titles
-    let publications = try await read(
-      "SELECT details FROM marquee.publications WHERE video_id = ?", each: titles.map(\.id))
-    for (index, rows) in publications.enumerated() {
-      titles[index].take(publication: try rows.first?.optional("details"))
+    for (index, details) in try await read(each: titles.map(\.id), Self.publication).enumerated() {
+      titles[index].take(publication: details)
     }
     for index in titles.indices where titles[index].isSeries {
-      let text = "SELECT * FROM marquee.episodes WHERE series_id = ? LIMIT \(Title.maxEpisodes)"
-      titles[index].episodes = try await session.execute(text, [.text(titles[index].id)]).map(Title.Episode.init)
+      titles[index].episodes = try await session.read(
+        TitleTable.episodes(of: titles[index].id, limit: Title.maxEpisodes))
     }
     return titles
   }
@@ -58,26 +52,38 @@ struct CatalogStore {
   /// - Returns: those of the titles that are encoded, and so can be played, with their lengths in milliseconds.
   func encoded(_ ids: [String]) async throws -> [String: Int64?] {
     var lengths: [String: Int64?] = [:]
-    for row in try await read("SELECT video_id, duration_ms FROM marquee.encodes WHERE video_id = ?", each: ids)
-      .joined()
-    {
-      lengths.updateValue(try row.optional("duration_ms"), forKey: try row.required("video_id"))
+    for case let encode? in try await read(each: ids, { EncodeTable.read(.length, of: $0) }) {
+      lengths.updateValue(try encode.durationMilliseconds, forKey: try encode.videoID)
     }
     return lengths
   }
 
   /// For each of the titles, in order.
   func rights(_ ids: [String]) async throws -> [TitleRights] {
-    try await read("SELECT * FROM marquee_strong.licences WHERE video_id = ?", each: ids).map { try TitleRights($0) }
+    try await read(each: ids, LicenceTable.rights)
   }
 
-  private func read(_ text: String, each ids: [String]) async throws -> [Rows] {
-    var found: [Rows] = []
+  private func read<Value>(each ids: [String], _ read: (String) -> TableRead<Value>) async throws -> [Value] {
+    var found: [Value] = []
     for start in stride(from: 0, to: ids.count, by: Self.batchTitles) {
-      let some = ids[start...].prefix(Self.batchTitles)
-      found += try await session.execute(some.map { SimpleStatement(text, [.text($0)]) })
+      found += try await session.read(ids[start...].prefix(Self.batchTitles).map(read))
     }
     return found
+  }
+
+  private static func publication(of id: String) -> TableRead<String?> {
+    TableRead("SELECT details FROM marquee.publications WHERE video_id = ?", [.text(id)]) { rows throws(QueryFailure) in
+      try rows.first?.optional("details")
+    }
+  }
+
+  /// By video ID.
+  static var allPublications: TableRead<[String: String]> {
+    TableRead("SELECT video_id, details FROM marquee.publications") { rows throws(QueryFailure) in
+      var publications: [String: String] = [:]
+      for row in rows { publications[try row.required("video_id")] = try row.optional("details") }
+      return publications
+    }
   }
 
   // MARK: Writing
@@ -92,8 +98,7 @@ struct CatalogStore {
       throw Problem.badRequest(
         "\(id) is an episode of \(other). Remove it from that series first.", pointer: "/episodes")
     }
-    let found = try await read("SELECT type FROM marquee.videos WHERE video_id = ?", each: ids)
-    for (id, rows) in zip(ids, found) where try rows.first?.optional("type") == "series" {
+    for (id, isSeries) in zip(ids, try await read(each: ids, TitleTable.isSeries)) where isSeries {
       throw Problem.badRequest(
         "\(id) is a series and cannot be an episode. List its episodes instead.", pointer: "/episodes")
     }
@@ -108,10 +113,8 @@ struct CatalogStore {
     let series = titles.filter { $0.isSeries || shelf[$0.id]?.card?.title.isSeries == true }
     try await write(try await leavingEpisodes(of: series).flatMap(Self.details), at: timestamp - 1)
     try await write(titles.flatMap(Self.details), at: timestamp)
-    try await write(titles.map(Self.core), at: timestamp)
-    try await write(
-      series.map { SimpleStatement("DELETE FROM marquee.episodes WHERE series_id = ?", [.text($0.id)]) },
-      at: timestamp - 1)
+    try await write(titles.map(TitleTable.insert), at: timestamp)
+    try await write(series.map { TitleTable.deleteEpisodes(of: $0.id) }, at: timestamp - 1)
     for one in series { for episode in one.episodes { shelf.link(episode.id, to: one.id) } }
     let records = titles.flatMap { title in
       let text = title.json.text
@@ -152,47 +155,28 @@ struct CatalogStore {
     }
   }
 
-  private static func core(_ title: Title) -> SimpleStatement {
-    SimpleStatement(
-      "INSERT INTO marquee.videos (\(columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-      [
-        .text(title.id), .text(title.title), .text(title.type), .int(title.year), .text(title.rating),
-        .texts(set: title.genres), .texts(list: title.cast), .text(title.synopsis), .int(title.durationMilliseconds),
-        .texts(map: title.artwork),
-      ])
-  }
-
   private static func details(_ title: Title) -> [SimpleStatement] {
     [
       SimpleStatement(
         "INSERT INTO marquee.publications (video_id, details) VALUES (?, ?)",
         [.text(title.id), .text(title.publicationText)])
     ]
-      + title.episodes.map { episode in
-        SimpleStatement(
-          "INSERT INTO marquee.episodes (series_id, season_number, episode_number, episode_id, title, synopsis,"
-            + " duration_ms) VALUES (?, ?, ?, ?, ?, ?, ?)",
-          [
-            .text(title.id), .int(episode.season), .int(episode.number), .text(episode.id), .text(episode.title),
-            .text(episode.synopsis), .int(episode.durationMilliseconds),
-          ])
-      }
+      + title.episodes.map { TitleTable.insert($0, of: title.id) }
   }
 
   // MARK: Versions
 
   /// What a title has been, the newest first.
-  func versions(of id: String) async throws -> [JSON] {
+  func versions(of id: String) async throws -> [TitleVersion] {
     let rows = try await session.execute(
       "SELECT version, at, editor FROM marquee.title_versions WHERE video_id = ? LIMIT \(Self.maxVersions)", [.text(id)]
     )
     let versions = try rows.map { row in
-      JSON.object([
-        "version": .string(try row.required("version")), "at_ms": .integer(try row.required("at")),
-        "editor": .string(try row.required("editor")),
-      ])
+      TitleVersion(
+        version: try row.required("version"), atMilliseconds: try row.required("at"), editor: try row.required("editor")
+      )
     }
-    return versions.sorted { $0["at_ms"]?.integer ?? 0 > $1["at_ms"]?.integer ?? 0 }
+    return versions.sorted { $0.atMilliseconds > $1.atMilliseconds }
   }
 
   /// As `Title.json` was.
@@ -203,27 +187,18 @@ struct CatalogStore {
   }
 }
 
-extension Title {
-  /// - Parameter row: `CatalogStore.columns`.
-  init(_ row: ResultRow) throws(QueryFailure) {
-    self.init(id: try row.required("video_id"), title: try row.optional("title") ?? "")
-    type = try row.optional("type") == "series" ? "series" : "movie"
-    year = try row.optional("release_year")
-    rating = try row.optional("maturity_rating")
-    genres = (try row.required("genres") as [String]).sorted()
-    cast = try row.optional("cast") ?? []
-    synopsis = try row.optional("synopsis")
-    durationMilliseconds = try row.optional("duration_ms")
-    artwork = try row.optional("artwork") ?? [:]
-  }
-}
-
-extension Title.Episode {
-  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
-    self.init(
-      season: try row.optional("season_number") ?? 0, number: try row.optional("episode_number") ?? 0,
-      id: try row.optional("episode_id") ?? "", title: try row.optional("title") ?? "")
-    synopsis = try row.optional("synopsis")
-    durationMilliseconds = try row.optional("duration_ms")
-  }
+extension CatalogStore {
+  static let publications = ServiceTable(
+    "marquee.publications",
+    "What editors know of a title besides the core, as JSON: its state and start, translations and markers.",
+    """
+    (video_id TEXT PRIMARY KEY, details TEXT)
+    """)
+  static let versions = ServiceTable(
+    "marquee.title_versions",
+    "A title's earlier versions as JSON, by their digest, for 400 days.",
+    """
+    (video_id TEXT, version TEXT, at TIMESTAMP, editor TEXT, title TEXT, PRIMARY KEY ((video_id), version)) WITH
+    default_time_to_live = 34560000
+    """)
 }

@@ -29,12 +29,12 @@ struct TitleChange: Equatable, Sendable {
   /// As it was then; nil where whoever follows has to look.
   var title: Title? { text.flatMap { try? Title(RequestValue(JSON(parsing: $0))) } }
 
-  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
+  fileprivate init(_ row: ResultRow, hasTitle: Bool) throws(QueryFailure) {
     id = try row.required("id")
     videoID = try row.required("video_id")
     kind = Kind(rawValue: try row.required("what")) ?? .touched
     members = (try row.optional("members") ?? "").split(separator: ",").map(String.init)
-    text = try row.optional("title")
+    text = hasTitle ? try row.optional("title") : nil
   }
 }
 
@@ -99,7 +99,9 @@ final class ChangeList {
   ///   - last: nil: the minute before `until`.
   ///   - until: milliseconds since 1970; later ones are left for the next time.
   ///   - limit: about so many.
-  func read(after last: UUID?, until: Int64, limit: Int) async throws(QueryFailure) -> Stretch {
+  ///   - withTitles: false spares reading most of the bytes.
+  func read(after last: UUID?, until: Int64, limit: Int, withTitles: Bool = true) async throws(QueryFailure) -> Stretch
+  {
     let end = TimeUUIDs.first(atMilliseconds: until)
     let start = last ?? TimeUUIDs.first(atMilliseconds: until - Self.partitionMilliseconds)
     var minute = Self.minute(of: TimeUUIDs.milliseconds(of: start) ?? until)
@@ -108,9 +110,10 @@ final class ChangeList {
     var changes = Stretch(next: end, hasMore: false)
     while minute <= farthest {
       let rows = try await session.execute(
-        "SELECT * FROM marquee.title_changes WHERE minute = ? AND id > ? AND id < ?",
+        "SELECT id, video_id, what, members\(withTitles ? ", title" : "") FROM marquee.title_changes"
+          + " WHERE minute = ? AND id > ? AND id < ?",
         [.int(minute), .uuid(start), .uuid(end)], pageSize: limit)
-      for row in rows { changes.found.append(try TitleChange(row)) }
+      for row in rows { changes.found.append(try TitleChange(row, hasTitle: withTitles)) }
       // The rest of a full minute comes next time; a page ends by its rows or its bytes.
       if rows.pagingState != nil, let last = changes.found.last {
         return Stretch(found: changes.found, next: last.id, hasMore: true)
@@ -125,4 +128,19 @@ final class ChangeList {
 
   /// How many are looked through at once, where little has changed.
   private static let maxMinutes: Int64 = 120
+}
+
+extension ChangeList {
+  static let tables = [
+    ServiceTable(
+      "marquee.title_changes",
+      """
+      Which titles have changed, by minutes since 1970, for search indexes and other systems, for a week. title is the
+      new JSON, where that is known.
+      """,
+      """
+      (minute INT, id TIMEUUID, video_id TEXT, what TEXT, members TEXT, title TEXT, PRIMARY KEY ((minute), id)) WITH
+      default_time_to_live = 604800
+      """)
+  ]
 }

@@ -7,37 +7,38 @@ import Titles
 import Web
 import World
 
-struct ImportReport {
+public struct ImportReport: APIObject, Sendable {
+  public struct RefusedLine: APIObject, Sendable {
+    public static let blank = Self()
+    public var line = 1
+    public var why = ""
+
+    public mutating func list(_ field: inout APIFields) {
+      field("line", &line, "The line number, starting at 1.")
+      field("why", &why)
+    }
+  }
+
+  public static let blank = Self()
   static let maxProblems = 100
 
-  var importedCount = 0
-  var refusedCount = 0
-  /// The first `maxProblems`.
-  var problems: [(line: Int, why: String)] = []
+  public var importedCount = 0
+  public var refusedCount = 0
+  public var problems: [RefusedLine] = []
 
   mutating func refuse(_ line: Int, _ problem: Problem) {
     refusedCount += 1
     guard problems.count < Self.maxProblems else { return }
     // The title of a bad request, "The request is malformed", adds nothing to its detail.
     let text = problem.name == "request" ? problem.detail : problem.text
-    problems.append((line, (problem.pointer.map { "\($0): " } ?? "") + text))
+    problems.append(RefusedLine(line: line, why: (problem.pointer.map { "\($0): " } ?? "") + text))
   }
 
-  var json: JSON {
-    .object([
-      "imported": .integer(Int64(importedCount)), "refused": .integer(Int64(refusedCount)),
-      "problems": .array(problems.map { .object(["line": .integer(Int64($0.line)), "why": .string($0.why)]) }),
-    ])
+  public mutating func list(_ field: inout APIFields) {
+    field("imported", &importedCount)
+    field("refused", &refusedCount)
+    field("problems", &problems, "The first \(Self.maxProblems) rejected lines.")
   }
-
-  static let fields = [
-    RouteField("imported", .integer), RouteField("refused", .integer),
-    RouteField(
-      "problems",
-      .array(
-        of: .object([RouteField("line", .integer, "The line number, starting at 1."), RouteField("why", .string)])),
-      "The first \(maxProblems) rejected lines."),
-  ]
 }
 
 /// One import. Loop-bound.

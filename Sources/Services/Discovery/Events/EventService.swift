@@ -9,40 +9,44 @@ import Web
 import World
 
 /// Loop-bound.
-public final class EventService {
+public final class EventService: PlayCounter, PlayArchive {
   /// An account's, at one node, in the long run; ten full batches may come at once.
   private static let eventsPerSecond = 10
 
-  /// Is told of each play besides.
-  public var onPlay: (Play) async -> Void = { _ in }
+  private let experiments: any PlayCounter
   let popularity: Popularity
   let quality: Quality
   let shelf: Shelf
   private let world: World
-  private let findTitle: FindTitle
+  private let titles: any TitleSource
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
   private var takenEvents = 0
-  private var backgroundJobs: [BackgroundJob] = []
 
-  /// - Parameter secrets: the same on all nodes.
+  /// - Parameters:
+  ///   - secrets: the same on all nodes.
+  ///   - upheavals: as `ServiceHost.upheavals`.
+  ///   - experiments: is told of each play too.
   public init(
-    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: Counting,
-    findTitle: @escaping FindTitle
+    session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64,
+    titles: any TitleSource, experiments: any PlayCounter
   ) {
-    (self.shelf, self.world, self.findTitle) = (shelf, world, findTitle)
-    popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, cluster: cluster)
-    quality = Quality(session: session, world: world, cluster: cluster)
+    self.shelf = shelf
+    self.world = world
+    self.titles = titles
+    self.experiments = experiments
+    popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, upheavals: upheavals)
+    quality = Quality(session: session, world: world, upheavals: upheavals)
   }
 
-  public func start() {
-    backgroundJobs = [
-      BackgroundJob("recount_plays", every: .seconds(3), world) { try await self.popularity.recount() },
-      BackgroundJob("follow_charts", every: .seconds(2), world) { try await self.popularity.follow() },
-      BackgroundJob("recount_quality", every: .seconds(10), world) { try await self.quality.recount() },
+  public static var tables: [ServiceTable] { Quality.tables + Popularity.tables + Recounts.tables }
+
+  public var jobs: [BackgroundJob] {
+    [
+      BackgroundJob("recount_plays", every: .seconds(3), isPausable: true, round: popularity.recount(in:)),
+      BackgroundJob("follow_charts", every: .seconds(2)) { _ in try await self.popularity.follow() },
+      BackgroundJob("recount_quality", every: .seconds(10), isPausable: true, round: quality.recount(in:)),
     ]
   }
-
-  public func stop() { for job in backgroundJobs { job.stop() } }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("playback_events_total", "Player events accepted, including duplicates.", takenEvents)]
@@ -57,7 +61,11 @@ public final class EventService {
       return
     }
     try await popularity.count(play)
-    await onPlay(play)
+    try await experiments.count(play)
+  }
+
+  public func plays(inHours hours: Range<Int64>) async throws -> [String: [String: Double]] {
+    try await popularity.plays(inHours: hours)
   }
 
   func take(_ request: WebRequest) async throws {
@@ -83,7 +91,9 @@ public final class EventService {
     if let slot = shelf[shelf.series(of: id) ?? id], slot.isListed || slot.card == nil && slot.isEncoded {
       return slot.id
     }
-    guard let title = try await findTitle(id), title.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds) else {
+    guard let title = try await titles.title(holding: id),
+      title.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
+    else {
       throw Shelf.noTitle
     }
     return title.id

@@ -35,6 +35,9 @@ struct PlaySample {
   var sampled: Double { Double(threshold) / Double(Int64.max) }
 
   /// Estimated, by title.
+  var allPlays: [String: Double] { counts.mapValues { $0 / sampled } }
+
+  /// The same for the most played titles.
   var plays: [String: Double] { counts.largest(Self.maxTitles).mapValues { $0 / sampled } }
 
   /// How far an estimate is from the truth at most, but for about one time in ten thousand.

@@ -5,6 +5,7 @@ import Base
 import Crypto
 import Query
 import Titles
+import Web
 import World
 
 /// Loop-bound.
@@ -23,9 +24,9 @@ final class Popularity {
   private let secrets: SecretRing
   private let world: World
 
-  init(session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, cluster: Counting) {
+  init(session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64) {
     (self.session, self.shelf, self.secrets, self.world) = (session, shelf, secrets, world)
-    recounts = Recounts("plays", session: session, world: world, cluster: cluster)
+    recounts = Recounts("plays", session: session, world: world, upheavals: upheavals)
   }
 
   private var now: Hour { Hour(atMilliseconds: world.clock.wallMilliseconds) }
@@ -46,19 +47,11 @@ final class Popularity {
 
   // MARK: The node whose turn a region is
 
-  func recount() async throws { try await recounts.round(recount) }
+  func recount(in round: JobRound) async throws { try await recounts.recount(in: round, recount) }
 
   private func recount(_ part: Recounts.Part) async throws -> Int {
     let (timestamp, key) = (session.nextTimestamp(), [.text(part.name), part.hour.value])
-    var (sample, work) = (PlaySample(size: sampleSize), 0)
-    try await session.scan(
-      "SELECT digest, video_id FROM marquee.plays WHERE region = ? AND hour = ? LIMIT ?", key + [.int(sampleSize + 1)],
-      pageRows: 500, spawner: world.spawner
-    ) { rows in
-      for row in rows { sample.add(try row.optional("video_id") ?? "", digest: try row.required("digest")) }
-      work += rows.count
-      return true
-    }
+    let (sample, work) = try await sample(of: part)
     guard !RequestContext.hasLackedQuorum else { return work }
     let plays = try await world.workers.run { [sample] in sample.plays }
     let counts = SimpleStatement(
@@ -66,6 +59,34 @@ final class Popularity {
       key + [.double(sample.sampled), .map(plays)])
     _ = try await session.execute([counts], timestampMicroseconds: timestamp)
     return work + (try await makeChart(after: part, threshold: sample.threshold))
+  }
+
+  /// - Returns: also the number of rows that were read.
+  private func sample(of part: Recounts.Part) async throws -> (PlaySample, rows: Int) {
+    var sample = PlaySample(size: sampleSize)
+    var count = 0
+    try await session.scan(
+      "SELECT digest, video_id FROM marquee.plays WHERE region = ? AND hour = ? LIMIT ?",
+      [.text(part.name), part.hour.value, .int(sampleSize + 1)], pageRows: 500, spawner: world.spawner
+    ) { rows in
+      for row in rows { sample.add(try row.optional("video_id") ?? "", digest: try row.required("digest")) }
+      count += rows.count
+      return true
+    }
+    return (sample, count)
+  }
+
+  /// From the samples, since the stored counts lack the rarely played titles.
+  func plays(inHours hours: Range<Int64>) async throws -> [String: [String: Double]] {
+    var plays: [String: [String: Double]] = [:]
+    for row in try await session.execute("SELECT region FROM marquee.chart_versions WHERE scope = 'all'") {
+      let region: String = try row.required("region")
+      for hour in hours {
+        let (sample, _) = try await sample(of: Recounts.Part(hour: Hour(number: hour), name: region))
+        plays[region, default: [:]].merge(sample.allPlays, uniquingKeysWith: +)
+      }
+    }
+    return plays
   }
 
   /// - Returns: its work, in rows of plays.
@@ -145,4 +166,37 @@ extension CQLValue {
   fileprivate static func map(_ plays: [String: Double]) -> CQLValue {
     .map(plays.map { Pair(.text($0), .double($1)) })
   }
+}
+
+extension Popularity {
+  static let tables = [
+    ServiceTable(
+      "marquee.plays",
+      "A sample of an hour's plays: those with the smallest keyed digests.",
+      """
+      (region TEXT, hour TIMESTAMP, digest BIGINT, video_id TEXT, PRIMARY KEY ((region, hour), digest)) WITH
+      default_time_to_live = 259200
+      """),
+    ServiceTable(
+      "marquee.play_counts",
+      "The counts that the sample gives.",
+      """
+      (region TEXT, hour TIMESTAMP, sampled DOUBLE, plays FROZEN<MAP<TEXT, DOUBLE>>, PRIMARY KEY ((region), hour))
+      WITH default_time_to_live = 691200
+      """),
+    ServiceTable(
+      "marquee.charts",
+      "The counts of all hours together.",
+      """
+      (region TEXT PRIMARY KEY, version BIGINT, hour TIMESTAMP, sampled DOUBLE, top FROZEN<MAP<TEXT, DOUBLE>>, recent
+      FROZEN<MAP<TEXT, DOUBLE>>) WITH default_time_to_live = 604800
+      """),
+    ServiceTable(
+      "marquee.chart_versions",
+      "What nodes poll: when each chart was made, and the digest above which a play is not in an hour's sample.",
+      """
+      (scope TEXT, region TEXT, version BIGINT, hour TIMESTAMP, threshold BIGINT, PRIMARY KEY ((scope), region)) WITH
+      default_time_to_live = 604800
+      """),
+  ]
 }

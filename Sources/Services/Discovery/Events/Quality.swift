@@ -3,6 +3,7 @@
 import Base
 import Codec
 import Query
+import Web
 import World
 
 /// Sums of events.
@@ -57,9 +58,9 @@ final class Quality {
   private let session: AvailableSession
   private let world: World
 
-  init(session: AvailableSession, world: World, cluster: Counting) {
+  init(session: AvailableSession, world: World, upheavals: @escaping () -> UInt64) {
     (self.session, self.world) = (session, world)
-    recounts = Recounts("events", session: session, world: world, cluster: cluster)
+    recounts = Recounts("events", session: session, world: world, upheavals: upheavals)
   }
 
   func keep(_ batch: EventBatch, region: String) async throws {
@@ -80,7 +81,7 @@ final class Quality {
     }
   }
 
-  func recount() async throws { try await recounts.round(recount) }
+  func recount(in round: JobRound) async throws { try await recounts.recount(in: round, recount) }
 
   private func recount(_ part: Recounts.Part) async throws -> Int {
     let timestamp = session.nextTimestamp()
@@ -130,4 +131,28 @@ final class Quality {
     }
     return sums
   }
+}
+
+extension Quality {
+  static let tables = [
+    ServiceTable(
+      "marquee.playback_events",
+      """
+      Player events, for a week. An event that is sent again is the same row. All events of one title, region and
+      device are in one of an hour's 64 shards.
+      """,
+      """
+      (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT, video_id TEXT, region TEXT, device TEXT,
+      kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT, PRIMARY KEY ((hour, shard),
+      playback_session_id, sequence)) WITH default_time_to_live = 604800
+      """),
+    ServiceTable(
+      "marquee.playback_quality",
+      "The sums of those events, for 400 days.",
+      """
+      (hour TIMESTAMP, video_id TEXT, region TEXT, device TEXT, starts BIGINT, startup_ms BIGINT, played_ms BIGINT,
+      kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT, errors BIGINT, stops BIGINT, PRIMARY KEY
+      ((hour), video_id, region, device)) WITH default_time_to_live = 34560000
+      """),
+  ]
 }

@@ -29,20 +29,6 @@ struct Hour: Hashable, Comparable, Sendable {
   var value: CQLValue { .timestamp(number * Self.milliseconds) }
 }
 
-/// What counting needs to know of the cluster.
-public struct Counting {
-  var isMine: (_ key: [UInt8]) -> Bool
-  var handedOver: () -> UInt64
-
-  /// - Parameters:
-  ///   - isMine: whether what has this key is this node's turn; two that say so only do the work twice.
-  ///   - handedOver: changes whenever rows that this node has written have reached their replicas late.
-  public init(isMine: @escaping (_ key: [UInt8]) -> Bool, handedOver: @escaping () -> UInt64) {
-    self.isMine = isMine
-    self.handedOver = handedOver
-  }
-}
-
 /// The marks of one table. Loop-bound.
 final class Recounts {
   /// A partition of it.
@@ -64,7 +50,7 @@ final class Recounts {
   private let kind: String
   private let session: AvailableSession
   private let world: World
-  private let cluster: Counting
+  private let upheavals: () -> UInt64
   private let writer: Int64
   /// When this node has last marked each part.
   private var marked: [Part: Instant] = [:]
@@ -73,8 +59,12 @@ final class Recounts {
   private var open: [Part: (marks: [Int64: Int64], since: Instant)] = [:]
   private var rounds: Int64 = 0
 
-  init(_ kind: String, session: AvailableSession, world: World, cluster: Counting) {
-    (self.kind, self.session, self.world, self.cluster) = (kind, session, world, cluster)
+  /// - Parameter upheavals: changes whenever rows that this node has written have reached their replicas late.
+  init(_ kind: String, session: AvailableSession, world: World, upheavals: @escaping () -> UInt64) {
+    self.kind = kind
+    self.session = session
+    self.world = world
+    self.upheavals = upheavals
     writer = Int64(bitPattern: world.entropy.next())
   }
 
@@ -103,27 +93,22 @@ final class Recounts {
   // MARK: Counting
 
   /// Looks at this hour, the last, those with open parts, and one of the older ones in turn.
-  func round(_ count: Count) async throws {
+  func recount(in round: JobRound, _ count: Count) async throws {
     let now = Hour(atMilliseconds: world.clock.wallMilliseconds)
     // As long as hints wait.
     marked = marked.filter { $0.key.hour >= now - 3 }
-    if case let handedOver = cluster.handedOver(), handedOver != knownHandedOver {
+    if case let handedOver = upheavals(), handedOver != knownHandedOver {
       try await mark(marked.keys.sorted { ($0.hour, $0.name) < ($1.hour, $1.name) })
       knownHandedOver = handedOver
     }
     rounds += 1
     let hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
-    var firstFailure: (any Error)?
     for hour in hours.sorted() {
-      // One that cannot be counted holds up no other.
-      for part in try await openParts(of: hour) where !Task.isCancelled {
-        do { try await recount(part, count) } catch { firstFailure = firstFailure ?? error }
-      }
+      await round.each(try await openParts(of: hour, round)) { try await recount($0, count, round) }
     }
-    if let firstFailure { throw firstFailure }
   }
 
-  private func openParts(of hour: Hour) async throws -> [Part] {
+  private func openParts(of hour: Hour, _ round: JobRound) async throws -> [Part] {
     let rows = try await session.execute(
       "SELECT part, writer, at FROM marquee.recounts WHERE kind = ? AND hour = ? LIMIT 20000",
       [.text(kind), hour.value])
@@ -131,7 +116,7 @@ final class Recounts {
     for row in rows {
       marks[try row.required("part"), default: [:]][try row.required("writer")] = try row.optional("at")
     }
-    marks = marks.filter { cluster.isMine(Array($0.key.utf8)) }
+    marks = marks.filter { round.owns($0.key) }
     open = open.filter { $0.key.hour != hour || $0.value.marks == marks[$0.key.name] }
     return marks.sorted { $0.key < $1.key }.map { name, marks in
       let part = Part(hour: hour, name: name)
@@ -140,7 +125,7 @@ final class Recounts {
     }
   }
 
-  private func recount(_ part: Part, _ count: Count) async throws {
+  private func recount(_ part: Part, _ count: Count, _ round: JobRound) async throws {
     guard let (marks, since) = open[part], !RequestContext.hasLackedQuorum else { return }
     let isLast = world.clock.now - since >= Self.quiet
     let rows = try await count(part)
@@ -150,6 +135,18 @@ final class Recounts {
         "DELETE FROM marquee.recounts USING TIMESTAMP ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
       _ = try await session.execute(marks.sorted(by: <).map { SimpleStatement(text, [.int($1)] + key(part, $0)) })
     }
-    try await world.spawner.sleep(.microseconds(rows * Self.pauseMicrosecondsPerRow))
+    try await round.throttle(for: .microseconds(rows * Self.pauseMicrosecondsPerRow))
   }
+}
+
+extension Recounts {
+  static let tables = [
+    ServiceTable(
+      "marquee.recounts",
+      "Which partitions of plays or events have grown since they were counted; a row for each writer.",
+      """
+      (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY ((kind, hour), part, writer)) WITH
+      default_time_to_live = 172800
+      """)
+  ]
 }

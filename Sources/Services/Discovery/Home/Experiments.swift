@@ -177,3 +177,21 @@ private struct Arm {
   var variance: Double { share * (1 - share) / Double(profiles + 2) }
   var json: JSON { .object(["profiles": .integer(profiles), "played": .integer(played)]) }
 }
+
+extension Experiments {
+  static let tables = [
+    ServiceTable(
+      "marquee.experiments",
+      "Home rows that only some profiles are shown.",
+      """
+      (scope TEXT, name TEXT, seed BIGINT, row_kind TEXT, percent INT, PRIMARY KEY ((scope), name))
+      """),
+    ServiceTable(
+      "marquee.experiment_profiles",
+      "By a digest of each profile: whether it saw its home page, and whether it played something.",
+      """
+      (seed BIGINT, digest BIGINT, shown_at TIMESTAMP, played_at TIMESTAMP, PRIMARY KEY ((seed), digest)) WITH
+      default_time_to_live = 7776000
+      """),
+  ]
+}

@@ -23,7 +23,7 @@ struct Visitor {
 }
 
 /// Loop-bound.
-public final class HomeService {
+public final class HomeService: PlayCounter {
   private static let maxCacheBytes = 128 << 20
   /// Plain CQL changes no epoch, and is shown after so long.
   private static let maxTasteAge = Duration.seconds(600)
@@ -48,7 +48,6 @@ public final class HomeService {
   private var expected: [UUID] = []
   private var expectedFor: Int64?
   private var counts = (warm: 0, cold: 0, partial: 0, prepared: 0, lately: 0)
-  private var backgroundJobs: [BackgroundJob] = []
 
   /// - Parameter recommender: the one that stands; nil while there is none.
   public init(
@@ -59,18 +58,18 @@ public final class HomeService {
     experiments = Experiments(session: session, world: world)
   }
 
-  public func start() {
-    backgroundJobs = [
-      BackgroundJob("rank_titles", every: .milliseconds(500), world) { try await self.rank() },
-      BackgroundJob("prepare_home_pages", every: .seconds(1), world) { try await self.prepare() },
-      BackgroundJob("read_experiments", every: .seconds(5), world) { try await self.experiments.read() },
+  public static var tables: [ServiceTable] { Experiments.tables }
+
+  public var jobs: [BackgroundJob] {
+    [
+      BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.rank() },
+      BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
+      BackgroundJob("read_experiments", every: .seconds(5)) { _ in try await self.experiments.read() },
     ]
   }
 
-  public func stop() { for job in backgroundJobs { job.stop() } }
-
   /// Tells the experiments.
-  public func note(_ play: Play) async { try? await experiments.notePlay(by: play.profile.id) }
+  public func count(_ play: Play) async { try? await experiments.notePlay(by: play.profile.id) }
 
   public func forget(profile profileID: UUID) async throws { try await experiments.forget(profileID) }
 
@@ -178,7 +177,7 @@ public final class HomeService {
   }
 
   /// A new recommender makes all rows old. Those of profiles that have come more than once are made off-peak.
-  private func prepare() async throws {
+  private func prepare(_ round: JobRound) async throws {
     if expectedFor != recommender()?.version { (expected, expectedFor) = (visitors.regulars, recommender()?.version) }
     let spare = Self.quietPages - counts.lately
     counts.lately = 0
@@ -187,7 +186,7 @@ public final class HomeService {
       guard var visitor = visitors.peek(id), !hasRows(visitor) else { continue }
       keep(&visitor, as: id)
       counts.prepared += 1
-      try await world.spawner.sleep(.milliseconds(10))
+      try await round.throttle(for: .milliseconds(10))
     }
   }
 }

@@ -4,6 +4,7 @@
 import Base
 import Query
 import Titles
+import Web
 import World
 
 struct Taste: Equatable {
@@ -39,15 +40,14 @@ struct Taste: Equatable {
 
   /// - Returns: whether both halves were read.
   mutating func read(_ profileID: UUID, _ session: AvailableSession) async -> Bool {
-    let reads = [
-      "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks"
-        + " WHERE profile_id = ? LIMIT 5000",
-      // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
-      "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
-        + " FROM marquee.viewing_history WHERE profile_id = ? LIMIT 20",
-    ].map { SimpleStatement($0, [.uuid(profileID)]) }
-    let found = await session.attempt(reads + Marks.reads(profileID), within: Self.patience)
-    if let bookmarks = found[0], let history = found[1], let read = try? Self.watched([bookmarks, history]) {
+    let bookmarks = ViewingTable.bookmarks(of: profileID, limit: 5000)
+    // Other systems write only this table (Cluster/docs/cql.md, "Core tables").
+    let history = ViewingTable.history(of: profileID, limit: 20)
+    let reads = [bookmarks.statement, history.statement] + Marks.reads(profileID)
+    let found = await session.attempt(reads, within: Self.patience)
+    if let first = found[0], let second = found[1],
+      let read = try? Self.watched(bookmarks.decode(first) + history.decode(second))
+    {
       watched = read
     }
     if let list = found[2], let rows = found[3], let read = try? Marks(list: list, marks: rows) { marks = read }
@@ -83,12 +83,12 @@ struct Taste: Equatable {
     return isGuess ? nil : resumption
   }
 
-  private static func watched(_ tables: [Rows]) throws -> [Watched] {
+  private static func watched(_ rows: [ViewingRow]) throws -> [Watched] {
     var (all, known): ([Watched], Set<String>) = ([], [])
-    for row in tables.joined() {
-      let id: String = try row.required("video_id")
+    for row in rows {
+      let id = try row.videoID
       guard known.insert(id).inserted else { continue }
-      all.append(Watched(videoID: id, bookmark: try Bookmark(row), atMilliseconds: try row.optional("at") ?? 0))
+      all.append(Watched(videoID: id, bookmark: try row.bookmark, atMilliseconds: try row.atMilliseconds))
     }
     return all.sorted { $0.atMilliseconds > $1.atMilliseconds }
   }

@@ -9,8 +9,6 @@ import World
 
 /// Loop-bound.
 public final class ListService {
-  /// As long as a bookmark lasts, seconds.
-  private static let markSeconds = 730 * 86_400
   /// Rows that one request deletes besides.
   private static let maxTidied = 64
 
@@ -18,13 +16,17 @@ public final class ListService {
   private let session: AvailableSession
   private let epochs: ProfileEpochs
   private let clock: any Clock
-  private let findTitle: FindTitle
+  private let titles: any TitleSource
 
-  public init(session: AvailableSession, shelf: Shelf, world: World, findTitle: @escaping FindTitle) {
-    (self.session, self.shelf, self.findTitle) = (session, shelf, findTitle)
+  public init(session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource) {
+    self.session = session
+    self.shelf = shelf
+    self.titles = titles
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
     clock = world.clock
   }
+
+  public static var tables: [ServiceTable] { Marks.tables }
 
   /// Reads a profile's marks, and deletes the rows of its list that count no more.
   func marks(_ profileID: UUID) async throws -> Marks {
@@ -37,7 +39,7 @@ public final class ListService {
   /// The film or the series that a request's path names.
   /// - Throws: 404 where the profile is not shown it.
   func title(of request: WebRequest) async throws -> String {
-    let title = try await findTitle(request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes))
+    let title = try await titles.title(holding: request.parameter("video_id").identifier(maxBytes: Title.maxIDBytes))
     guard let title, title.isLive(atMilliseconds: clock.wallMilliseconds), title.suits(try shelf.viewer(of: request))
     else { throw Shelf.noTitle }
     return title.id
@@ -51,10 +53,7 @@ public final class ListService {
       throw Problem(409, "list-full", "The list is full", "It has \(Marks.maxListed) titles: remove one first.")
     }
     let at = time(after: max(older.first?.addedAt ?? 0, marks.unlistedAt[videoID] ?? 0))
-    let insert = SimpleStatement(
-      "INSERT INTO marquee.my_list (profile_id, added_at, video_id) VALUES (?, ?, ?)",
-      [.uuid(profileID), .timestamp(at), .text(videoID)])
-    _ = try await session.execute([insert])
+    try await session.write(Marks.list(videoID, profileID: profileID, atMilliseconds: at))
     try await delete(older, of: profileID)
     try await epochs.advance(profileID)
   }
@@ -64,7 +63,7 @@ public final class ListService {
     let rows = marks.list.filter { $0.videoID == videoID }
     // Whoever has said too much can still empty his list.
     if hasRoom(for: videoID, in: marks) {
-      try await note("unlisted_at", time(after: rows.first?.addedAt ?? 0), videoID, profileID)
+      try await note(.unlisted, time(after: rows.first?.addedAt ?? 0), videoID, profileID)
     }
     try await delete(rows, of: profileID)
     try await epochs.advance(profileID)
@@ -73,16 +72,14 @@ public final class ListService {
   /// - Parameter thumb: nil takes it back.
   func rate(_ videoID: String, _ thumb: Thumb?, for profileID: UUID) async throws {
     if thumb != nil { try await checkRoom(for: videoID, profileID) }
-    _ = try await session.execute(
-      "UPDATE marquee.title_marks SET thumb = ? WHERE profile_id = ? AND video_id = ?",
-      [.text(thumb?.rawValue), .uuid(profileID), .text(videoID)])
+    try await session.write(Marks.set(thumb, of: videoID, profileID: profileID))
     try await epochs.advance(profileID)
   }
 
   /// Until it is played again.
   func hide(_ videoID: String, from profileID: UUID) async throws {
     try await checkRoom(for: videoID, profileID)
-    try await note("hidden_at", clock.wallMilliseconds, videoID, profileID)
+    try await note(.hidden, clock.wallMilliseconds, videoID, profileID)
     try await epochs.advance(profileID)
   }
 
@@ -92,18 +89,13 @@ public final class ListService {
   }
 
   /// Written at the time that it says, so that the latest stands.
-  private func note(_ column: String, _ at: Int64, _ videoID: String, _ profileID: UUID) async throws {
-    let update = SimpleStatement(
-      "UPDATE marquee.title_marks USING TTL \(Self.markSeconds) SET \(column) = ?"
-        + " WHERE profile_id = ? AND video_id = ?",
-      [.timestamp(at), .uuid(profileID), .text(videoID)])
+  private func note(_ moment: Marks.Moment, _ at: Int64, _ videoID: String, _ profileID: UUID) async throws {
+    let update = Marks.note(moment, of: videoID, profileID: profileID, atMilliseconds: at)
     _ = try await session.execute([update], timestampMicroseconds: at * 1000)
   }
 
   private func delete(_ entries: some Sequence<Marks.Entry>, of profileID: UUID) async throws {
-    let text = "DELETE FROM marquee.my_list WHERE profile_id = ? AND added_at = ? AND video_id = ?"
-    _ = try await session.execute(
-      entries.map { SimpleStatement(text, [.uuid(profileID), .timestamp($0.addedAt), .text($0.videoID)]) })
+    _ = try await session.execute(entries.map { Marks.delete($0, profileID: profileID) })
   }
 
   private func hasRoom(for id: String, in marks: Marks) -> Bool {
@@ -138,9 +130,7 @@ public final class ListService {
 
   public func forget(profile profileID: UUID) async throws {
     _ = try await session.execute(
-      ["my_list", "title_marks"].map {
-        SimpleStatement("DELETE FROM marquee.\($0) WHERE profile_id = ?", [.uuid(profileID)])
-      },
+      Marks.deleteAll(of: profileID),
       timestampMicroseconds: Person.endMicroseconds(clock))
   }
 }

@@ -4,6 +4,7 @@
 import Base
 import Query
 import Titles
+import Web
 import World
 
 /// Loop-bound.
@@ -15,9 +16,6 @@ final class Likings {
   private static let maxTitles = 500
   /// Plain CQL changes no epoch.
   private static let maxAge = Duration.seconds(6 * 3600)
-  private static let history =
-    "SELECT profile_id, video_id, episode_id, progress_ms AS position_ms, completed FROM marquee.viewing_history"
-  private static let thumbs = "SELECT profile_id, video_id, thumb FROM marquee.title_marks"
 
   /// By profile, then by the title's number on the shelf: 0 to 1.
   private(set) var all: [UUID: [Int32: Float]] = [:]
@@ -39,9 +37,7 @@ final class Likings {
 
   func refresh() async throws {
     var current: [UUID: Int64] = [:]
-    try await scan("SELECT profile_id, epoch FROM marquee.profile_epochs LIMIT \(Self.maxProfiles)") { row in
-      current[try row.required("profile_id"), default: 0] ^= try row.optional("epoch") ?? 0
-    }
+    try await scan(ProfileEpochs.all(maxRows: Self.maxProfiles)) { current[$0.key, default: 0] ^= $0.value }
     if let readAt, world.clock.now - readAt < Self.maxAge, !all.isEmpty {
       for id in Set(current.keys).union(epochs.keys).filter({ current[$0] != epochs[$0] }).sorted() {
         try await read(id)
@@ -49,8 +45,8 @@ final class Likings {
       }
     } else {
       removeAll()
-      try await scan(Self.history, until: { isFull }, take: takeViewing)
-      try await scan(Self.thumbs + " LIMIT \(Self.maxViewings)", take: takeThumb)
+      try await scan(ViewingTable.allHistory, until: { isFull }, take: takeViewing)
+      try await scan(Marks.ratings(of: nil, maxRows: Self.maxViewings), take: takeThumb)
       (readAt, areNew) = (world.clock.now, !all.isEmpty)
     }
     epochs = current
@@ -60,40 +56,38 @@ final class Likings {
 
   private func read(_ id: UUID) async throws {
     guard all[id] != nil || !isFull else { return }
-    let found = try await session.execute(
-      [Self.history, Self.thumbs].map { SimpleStatement($0 + " WHERE profile_id = ? LIMIT 5000", [.uuid(id)]) })
+    let (viewings, ratings) = try await session.read(
+      ViewingTable.history(of: id, limit: 5000), Marks.ratings(of: id, maxRows: 5000))
     let before = all.removeValue(forKey: id)
     count -= before?.count ?? 0
-    try found[0].forEach(takeViewing)
-    try found[1].forEach(takeThumb)
+    try viewings.forEach(takeViewing)
+    ratings.forEach(takeThumb)
     if all[id] != before { areNew = true }
   }
 
-  private func takeViewing(_ row: ResultRow) throws {
-    let bookmark = try Bookmark(row)
-    try update(row) { known, card in max(known, card.title.liking(by: bookmark, shelf)) }
+  private func takeViewing(_ row: ViewingRow) throws {
+    let bookmark = try row.bookmark
+    update(try row.profileID, try row.videoID) { known, card in max(known, card.title.liking(by: bookmark, shelf)) }
   }
 
-  private func takeThumb(_ row: ResultRow) throws {
-    guard let thumb = Thumb(rawValue: try row.optional("thumb") ?? "") else { return }
-    try update(row) { _, _ in thumb == .up ? 1 : 0 }
+  private func takeThumb(_ rating: Marks.Rating) {
+    update(rating.profileID, rating.videoID) { _, _ in rating.thumb == .up ? 1 : 0 }
   }
 
-  private func update(_ row: ResultRow, _ liking: (Float, TitleCard) -> Float) throws {
-    guard let number = shelf.number(of: try row.required("video_id")), let card = shelf.slots[number].card else {
-      return
-    }
-    let id: UUID = try row.required("profile_id")
+  private func update(_ id: UUID, _ videoID: String, _ liking: (Float, TitleCard) -> Float) {
+    guard let number = shelf.number(of: videoID), let card = shelf.slots[number].card else { return }
     let known = all[id]?[Int32(number)]
     guard known != nil || !isFull && all[id]?.count ?? 0 < Self.maxTitles else { return }
     if known == nil { count += 1 }
     all[id, default: [:]][Int32(number)] = liking(known ?? 0, card)
   }
 
-  private func scan(_ text: String, until isEnough: () -> Bool = { false }, take: (ResultRow) throws -> Void)
+  private func scan<Page: Sequence>(
+    _ read: TableRead<Page>, until isEnough: () -> Bool = { false }, take: (Page.Element) throws -> Void
+  )
     async throws
   {
-    try await session.scan(text, pageRows: 250, spawner: world.spawner) { rows in
+    try await session.scan(read, pageRows: 250, spawner: world.spawner) { rows in
       try rows.forEach(take)
       return !isEnough()
     }

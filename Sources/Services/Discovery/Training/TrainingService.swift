@@ -31,42 +31,34 @@ public final class TrainingService {
   /// Nil until one is published.
   public private(set) var current: (version: Int64, recommender: Recommender)?
   private var published = Published()
-  private var lease: Lease?
   /// By an operator, of this node.
   private var isAsked = false
   private var nextLook = Instant(nanoseconds: 0)
   private var nextFetch = Instant(nanoseconds: 0)
-  private var backgroundJobs: [BackgroundJob] = []
   private let likings: Likings
-  private let leases: Leases
+  private let lease: JobLease
   private let session: AvailableSession
   private let shelf: Shelf
   private let world: World
-  private let holder: String
-  private let isMine: () -> Bool
 
-  /// - Parameters:
-  ///   - holder: names this node.
-  ///   - isMine: whether this node is the one to ask for the lease.
-  public init(session: AvailableSession, shelf: Shelf, world: World, holder: String, isMine: @escaping () -> Bool) {
-    (self.session, self.shelf, self.world, self.holder, self.isMine) = (session, shelf, world, holder, isMine)
+  /// - Parameter holder: names this node.
+  public init(session: AvailableSession, shelf: Shelf, world: World, holder: String) {
+    self.session = session
+    self.shelf = shelf
+    self.world = world
     likings = Likings(session: session, shelf: shelf, world: world)
-    leases = Leases(session: session.strong, clock: world.clock, table: Self.table, key: "name")
+    lease = JobLease(
+      on: Self.models, key: "name", holder: holder, duration: Self.leaseTime, session: session.strong,
+      clock: world.clock)
   }
 
-  public func start() {
-    backgroundJobs = [
-      BackgroundJob("train_recommender", every: .seconds(3), world) {
-        try await self.follow()
-        try await self.trainIfDue()
-      },
-      BackgroundJob("renew_training_lease", every: Self.leaseTime / 3, world) {
-        if let lease = self.lease { _ = try await self.leases.renew(lease, of: Self.key, Self.leaseTime) }
-      },
+  public var jobs: [BackgroundJob] {
+    [
+      BackgroundJob("follow_recommender", every: .seconds(3)) { _ in try await self.follow() },
+      BackgroundJob("train_recommender", every: .seconds(3), isPausable: true, round: trainIfDue),
+      lease.renewal(named: "renew_training_lease"),
     ]
   }
-
-  public func stop() { for job in backgroundJobs { job.stop() } }
 
   // MARK: Every node
 
@@ -100,24 +92,22 @@ public final class TrainingService {
 
   // MARK: The trainer
 
-  func trainIfDue() async throws {
-    guard isAsked || isMine() else { return likings.removeAll() }
+  func trainIfDue(_ round: JobRound) async throws {
+    guard isAsked || round.owns("training") else { return likings.removeAll() }
+    try await readPublished()
     let isRested = world.clock.wallMilliseconds >= published.restsUntil && world.clock.now >= nextLook
     guard isAsked || isRested, shelf.isWhole, !RequestContext.hasLackedQuorum else { return }
     let (began, wasAsked) = (world.clock.now, isAsked)
     if wasAsked { likings.removeAll() }
     try await likings.refresh()
     nextLook = world.clock.now + max(.seconds(10), (world.clock.now - began) * 20)
-    guard likings.areNew || wasAsked,
-      case .granted(let lease) = try await leases.acquire(Self.key, for: holder, Self.leaseTime)
-    else { return }
-    self.lease = lease
-    defer { self.lease = nil }
-    try await train(under: lease)
+    guard likings.areNew || wasAsked, let granted = try await lease.acquire(Self.key) else { return }
+    defer { lease.stopRenewing() }
+    try await train(under: granted, round)
     if wasAsked { isAsked = false }
   }
 
-  private func train(under lease: Lease) async throws {
+  private func train(under lease: Lease, _ round: JobRound) async throws {
     let began = world.clock.now
     let lesson = try await world.workers.run { [all = likings.all, slots = shelf.slots] in
       Lesson(all, ids: slots.map(\.id))
@@ -129,7 +119,7 @@ public final class TrainingService {
         "UPDATE marquee.recommender_parts SET bytes = ? WHERE version = ? AND part = ?",
         [.blob(Array(lesson.bytes[start...].prefix(Self.partBytes))), .int(lease.fence), .int(part)])
       // No faster than a store that serves others takes it.
-      if part > 0 { try await world.spawner.sleep(.milliseconds(20)) }
+      if part > 0 { try await round.throttle(for: .milliseconds(20)) }
     }
     try await readPublished()
     let (before, now) = (published, world.clock.wallMilliseconds)
@@ -137,7 +127,7 @@ public final class TrainingService {
       "version": .integer(lease.fence), "trained_at_ms": .integer(now), "training_ms": .integer(took.wholeMilliseconds),
     ]).adding(lesson.report.members ?? [])
     let restsUntil = now + (took * Self.restFactor).wholeMilliseconds
-    self.lease = nil
+    self.lease.stopRenewing()
     guard
       try await session.strong.settle(
         "UPDATE \(Self.table) SET version = ?, parts = ?, rests_until = ?, report = ?, held_until = 0"
@@ -189,4 +179,25 @@ extension TrainingService: Service {
       },
     ]
   }
+}
+
+extension TrainingService {
+  static let models = ServiceTable(
+    "marquee_strong.recommenders",
+    """
+    The published recommender and its number of parts, and the lease of the node that trains the next one, not before
+    rests_until. report is JSON: its training data and quality.
+    """,
+    """
+    (name TEXT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP, version BIGINT, parts INT, rests_until
+    TIMESTAMP, report TEXT)
+    """)
+  static let parts = ServiceTable(
+    "marquee.recommender_parts",
+    "A recommender's bytes, in parts.",
+    """
+    (version BIGINT, part INT, bytes BLOB, PRIMARY KEY ((version, part))) WITH default_time_to_live = 2592000
+    """)
+
+  public static var tables: [ServiceTable] { [models, parts] }
 }

@@ -85,6 +85,9 @@ public struct Encryption: Sendable {
     ]
   }
 
+  /// A playlist's URL with `browserKeysQuery`.
+  public static func forBrowserKeys(url: String) -> String { url + (url.contains("?") ? "&" : "?") + browserKeysQuery }
+
   /// A playlist as it is served for `browserKeysQuery`.
   public static func forBrowserKeys(_ playlist: String) -> String {
     playlist.split(separator: "\n", omittingEmptySubsequences: false).filter { !$0.contains(identityFormat) }

@@ -50,17 +50,40 @@ public struct MediaAddresses: Sendable {
     }
   }
 
-  private static let sealBytes = 16
+  private enum Source {
+    case secrets(SecretRing)
+    case keys([[UInt8]])
+  }
 
-  private let secrets: SecretRing
+  /// The playback of an edge that fetches a file for its cache.
+  public static let fillPlayback = UUID(high: 0, low: 0)
+  private static let sealBytes = 16
+  /// Clocks may be a minute apart.
+  private static let fillSeconds: Int64 = 300
+
+  private let source: Source
   public let lifetimeSeconds: Int64
 
   /// - Parameters:
   ///   - secrets: the cluster's; passes of another one mean nothing.
   ///   - lifetimeSeconds: of a pass.
   public init(secrets: SecretRing, lifetimeSeconds: Int64) {
-    self.secrets = secrets
+    source = .secrets(secrets)
     self.lifetimeSeconds = lifetimeSeconds
+  }
+
+  /// For an edge, which has only the `keys` of a node's addresses.
+  public init(keys: [[UInt8]]) {
+    source = .keys(keys)
+    lifetimeSeconds = Self.fillSeconds
+  }
+
+  /// Derived from the secrets, and good for nothing else. The first one signs.
+  public var keys: [[UInt8]] {
+    switch source {
+    case .keys(let keys): keys
+    case .secrets(let secrets): secrets.all.map { hmacSHA256(key: $0, [UInt8]("media addresses".utf8)) }
+    }
   }
 
   // MARK: Making
@@ -74,6 +97,12 @@ public struct MediaAddresses: Sendable {
   /// - Parameter pass: of the same playback.
   public func path(_ grant: Grant, pass: String) -> MediaPath {
     MediaPath.published("\(pass)/\(permit(grant))/\(grant.file)")
+  }
+
+  /// Where an edge fetches a file as it is stored, from a node or from another edge.
+  public func fillPath(_ file: PublishedFile, nowSeconds: Int64) -> MediaPath {
+    let pass = pass(for: Self.fillPlayback, nowSeconds: nowSeconds, lifetimeSeconds: Self.fillSeconds)
+    return path(Grant(file: file.name, playback: Self.fillPlayback), pass: pass)
   }
 
   /// A manifest's text with the addresses of the files that it names, as seen from its own.
@@ -104,12 +133,32 @@ public struct MediaAddresses: Sendable {
 
   /// - Parameter path: what stands behind /media/.
   public func grant(_ path: String, nowSeconds: Int64) throws(Refusal) -> Grant {
+    let (grant, endsAt) = try verified(path)
+    guard nowSeconds < endsAt else { throw .expired }
+    return grant
+  }
+
+  /// Checks the signatures, but not the time.
+  public func verified(_ path: String) throws(Refusal) -> (grant: Grant, endsAt: Int64) {
     let parts = path.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
     guard parts.count == 3, let pass: Pass = opened(parts[0]),
       let maxLines: UInt32 = opened(parts[1], for: pass.playback.encoded + parts[2].utf8)
     else { throw .invalid }
-    guard nowSeconds < pass.endsAt else { throw .expired }
-    return Grant(file: String(parts[2]), maxLines: maxLines == 0 ? nil : Int(maxLines), playback: pass.playback)
+    let grant = Grant(file: String(parts[2]), maxLines: maxLines == 0 ? nil : Int(maxLines), playback: pass.playback)
+    return (grant, pass.endsAt)
+  }
+
+  // MARK: Statements about a file
+
+  /// The bytes, followed by a signature that binds them to the file.
+  public func signed(_ bytes: [UInt8], about file: PublishedFile) -> [UInt8] {
+    bytes + seal([], file.name.utf8 + bytes, keys.first ?? [])
+  }
+
+  /// The bytes that `signed` was given; nil if the signature is wrong.
+  public func verified(_ signed: [UInt8], about file: PublishedFile) -> [UInt8]? {
+    let bytes = Array(signed.dropLast(Self.sealBytes))
+    return isSeal(Array(signed.suffix(Self.sealBytes)), of: [], file.name.utf8 + bytes) ? bytes : nil
   }
 
   // MARK: Sealing
@@ -117,14 +166,14 @@ public struct MediaAddresses: Sendable {
   /// - Parameter subject: what else it is true of.
   private func sealed(_ value: some ByteCodable, for subject: [UInt8] = []) -> String {
     let bytes = value.encoded
-    return Base64URL.encode(bytes + seal(bytes, subject, secrets.first))
+    return Base64URL.encode(bytes + seal(bytes, subject, keys.first ?? []))
   }
 
   private func opened<Value: ByteCodable>(_ text: Substring, for subject: [UInt8] = []) -> Value? {
     guard let sealed = Base64URL.decode(text.utf8), sealed.count > Self.sealBytes else { return nil }
     let bytes = Array(sealed.dropLast(Self.sealBytes))
     let shown = Array(sealed.suffix(Self.sealBytes))
-    guard secrets.all.contains(where: { equalInConstantTime(shown, seal(bytes, subject, $0)) }) else { return nil }
+    guard bytes.count <= UInt8.max, isSeal(shown, of: bytes, subject) else { return nil }
     return try? bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
       let value = try Value(from: &reader)
       try reader.expectEnd()
@@ -132,9 +181,12 @@ public struct MediaAddresses: Sendable {
     }
   }
 
-  private func seal(_ bytes: [UInt8], _ subject: [UInt8], _ secret: [UInt8]) -> [UInt8] {
-    let key = hmacSHA256(key: secret, [UInt8]("media addresses".utf8))
+  private func isSeal(_ shown: [UInt8], of bytes: [UInt8], _ subject: [UInt8]) -> Bool {
+    keys.contains { equalInConstantTime(shown, seal(bytes, subject, $0)) }
+  }
+
+  private func seal(_ bytes: [UInt8], _ subject: [UInt8], _ key: [UInt8]) -> [UInt8] {
     // Its length first: what is sealed as one kind is not read as another.
-    return Array(hmacSHA256(key: key, [UInt8(bytes.count)] + bytes + subject).prefix(Self.sealBytes))
+    Array(hmacSHA256(key: key, [UInt8(bytes.count)] + bytes + subject).prefix(Self.sealBytes))
   }
 }

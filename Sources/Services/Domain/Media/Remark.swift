@@ -1,7 +1,5 @@
 // What an editor should know of an encode: what was not carried over, what was mended, what looks wrong.
 
-import Base
-
 /// What follows from a remark. The raw values are kept in rows and shown by the API.
 public enum Verdict: String, CaseIterable, Sendable {
   case pass
@@ -33,10 +31,6 @@ public struct Remark: Hashable, Sendable {
 
   public init(_ code: Code, _ verdict: Verdict, _ text: String) {
     (self.code, self.verdict, self.text) = (code, verdict, text)
-  }
-
-  public var json: JSON {
-    .object(["code": .string(code.rawValue), "verdict": .string(verdict.rawValue), "text": .string(text)])
   }
 }
 

@@ -18,10 +18,10 @@ public enum FileStoreFailure: Error, Equatable {
 public final class FileStore {
   /// Opening is some hops to a worker thread and back.
   private static let maxOpenFiles = 64
-  private static let maxFileBytes: Int64 = 256 << 30
-  private static let maxSumsBytes = Int(maxFileBytes) / Fingerprint.blockBytes * 8
+  private static let maxFileBytes = BlockChecksums.maxFileBytes
+  private static let maxSumsBytes = BlockChecksums.maxEncodedBytes
   /// Ours have a few KiB, and 120 bytes for each segment of a playlist.
-  private static let maxTextBytes: Int64 = 8 << 20
+  public static let maxTextBytes: Int64 = 8 << 20
   /// Between two searches for one file.
   private static let retryPause = Duration.seconds(5)
   /// Behind each block: 16 MiB a second, a terabyte a day.
@@ -53,6 +53,27 @@ public final class FileStore {
   /// - Parameter ranges: those that will be read, by the file's size in bytes.
   /// - Throws: `FileStoreFailure`, `DiskFailure`.
   public func open(_ file: PublishedFile, checking ranges: (Int64) -> [Range<Int64>]) async throws -> any DiskFile {
+    try await checked(file, in: ranges).file
+  }
+
+  public func checksums(of file: PublishedFile) async throws -> BlockChecksums {
+    try await checked(file) { _ in [] }.checksums
+  }
+
+  /// Finds a file without fetching it.
+  /// - Returns: its size, and a live holder's `host:port` unless this node has it. Nil if no live node has it.
+  public func locate(_ file: PublishedFile) async throws -> (sizeBytes: Int64, address: String?)? {
+    if let status = try await world.disk.status(path(file)) { return (status.sizeBytes, nil) }
+    for node in others.live() {
+      guard let answer = try? await others.ask(.head, .copy(file.name), at: node.httpAddress), answer.isSuccess,
+        let size = answer.header("Content-Length").flatMap({ Int64($0) })
+      else { continue }
+      return (size, node.httpAddress)
+    }
+    return nil
+  }
+
+  private func checked(_ file: PublishedFile, in ranges: (Int64) -> [Range<Int64>]) async throws -> CheckedFile {
     if let sound = try await sound(file, ranges) { return sound }
     try await mend(file)
     guard let sound = try await sound(file, ranges) else { throw FileStoreFailure.damaged }
@@ -79,12 +100,12 @@ public final class FileStore {
     return files.reversed()
   }
 
-  private func sound(_ file: PublishedFile, _ ranges: (Int64) -> [Range<Int64>]) async throws -> (any DiskFile)? {
+  private func sound(_ file: PublishedFile, _ ranges: (Int64) -> [Range<Int64>]) async throws -> CheckedFile? {
     try await unlessBroken {
       guard let status = try await world.disk.status(path(file)), let checked = try await checked(file, status) else {
         return nil
       }
-      return try await checked.isSound(in: ranges(checked.file.sizeBytes)) ? checked.file : nil
+      return try await checked.isSound(in: ranges(checked.file.sizeBytes)) ? checked : nil
     }
   }
 

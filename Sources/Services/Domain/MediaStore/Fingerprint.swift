@@ -7,7 +7,7 @@ import Crypto
 import World
 
 public struct Fingerprint: Sendable {
-  static let blockBytes = 256 << 10
+  private static let blockBytes = BlockChecksums.blockBytes
 
   /// 64 hexadecimal digits.
   public let sha256: String
@@ -40,28 +40,25 @@ struct CheckedFile {
   let file: any DiskFile
   /// When it was opened.
   let status: DiskStatus
-  private let sums: [UInt64]
+  let checksums: BlockChecksums
 
   /// Nil unless there is a sum for each block.
   /// - Parameter sums: `Fingerprint.encodedSums`.
   init?(_ file: any DiskFile, _ status: DiskStatus, sums: [UInt8]) {
-    let blocks = (Int(file.sizeBytes) + Fingerprint.blockBytes - 1) / Fingerprint.blockBytes
-    guard blocks > 0, sums.count == 8 * blocks else { return nil }
-    (self.file, self.status) = (file, status)
-    self.sums = sums.withReader { reader in
-      var all: [UInt64] = []
-      while let sum = try? reader.uint64() { all.append(sum) }
-      return all
-    }
+    guard let checksums = BlockChecksums(sizeBytes: file.sizeBytes, sums: sums) else { return nil }
+    self.file = file
+    self.status = status
+    self.checksums = checksums
   }
 
   /// Reads the blocks, which leaves them in the page cache for who sends them.
   /// - Parameter ranges: within the file.
   func isSound(in ranges: [Range<Int64>]) async throws(DiskFailure) -> Bool {
-    let size = Fingerprint.blockBytes
+    let size = BlockChecksums.blockBytes
     let blocks = ranges.filter { !$0.isEmpty }.flatMap { Int($0.lowerBound) / size...Int($0.upperBound - 1) / size }
     for block in Set(blocks).sorted() {
-      guard XXH3.hash(try await file.read(at: Int64(block * size), count: size)) == sums[block] else { return false }
+      let offset = Int64(block * size)
+      guard checksums.matches(try await file.read(at: offset, count: size), at: offset) else { return false }
     }
     return true
   }

@@ -1,18 +1,15 @@
 // Where a profile left a title, and where it goes on from there: the same for a player and for the home page.
 
-import Query
-
 public struct Bookmark: Hashable, Sendable {
   public var episodeID: String?
   public var positionMilliseconds: Int64
   /// As the player said.
   public var isCompleted: Bool
 
-  /// - Parameter row: with `episode_id`, `position_ms` and `completed`.
-  public init(_ row: ResultRow) throws(QueryFailure) {
-    episodeID = try row.optional("episode_id")
-    positionMilliseconds = max(0, try row.optional("position_ms") ?? 0)
-    isCompleted = try row.optional("completed") ?? false
+  public init(episodeID: String?, positionMilliseconds: Int64, isCompleted: Bool) {
+    self.episodeID = episodeID
+    self.positionMilliseconds = positionMilliseconds
+    self.isCompleted = isCompleted
   }
 }
 

@@ -16,3 +16,14 @@ public struct Play: Equatable, Sendable {
     (self.profile, self.videoID, self.viewer, self.atMilliseconds) = (profile, videoID, viewer, atMilliseconds)
   }
 }
+
+public protocol PlayCounter: AnyObject {
+  /// It may be told of a play again.
+  func count(_ play: Play) async throws
+}
+
+public protocol PlayArchive: AnyObject {
+  /// Estimated plays by country, then by the ID of a film or a series. Those of the last three days are known.
+  /// - Parameter hours: since 1970.
+  func plays(inHours hours: Range<Int64>) async throws -> [String: [String: Double]]
+}

@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 extension AvailableSession {
@@ -16,13 +17,11 @@ extension AvailableSession {
     var wanted = Dictionary(series.map { ($0.id, $0) }) { first, _ in first }
     var found: [String: Bookmark] = [:]
     guard !wanted.isEmpty else { return found }
-    try await scan(
-      "SELECT video_id, episode_id, progress_ms AS position_ms, completed FROM marquee.viewing_history"
-        + " WHERE profile_id = ? LIMIT \(Self.maxViewings)", [.uuid(profileID)], pageRows: 250, spawner: spawner
-    ) { rows in
+    try await scan(ViewingTable.history(of: profileID, limit: Self.maxViewings), pageRows: 250, spawner: spawner) {
+      rows in
       for row in rows {
-        guard let title = wanted[try row.required("video_id")] else { continue }
-        let viewing = try Bookmark(row)
+        guard let title = wanted[try row.videoID] else { continue }
+        let viewing = try row.bookmark
         guard title.episode(viewing.episodeID)?.isSpecial == false else { continue }
         found[title.id] = viewing
         wanted[title.id] = nil

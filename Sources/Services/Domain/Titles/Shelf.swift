@@ -49,7 +49,7 @@ public final class Shelf {
   private var roles: [String: [Int]] = [:]
   private var nextWindowEdge = Int64.max
   private let clock: any Clock
-  private let country: (_ address: String) -> String?
+  public let country: (_ address: String) -> String?
 
   /// - Parameter country: in which one an address is (ISO 3166); nil where nobody knows.
   public init(clock: any Clock, country: @escaping (_ address: String) -> String? = { _ in nil }) {

@@ -116,4 +116,6 @@ public struct Title: Hashable, Sendable {
 
 /// Asks the store what an id belongs to: an episode's series, else the title itself; nil where there is none. `Node`
 /// knows who answers.
-public typealias FindTitle = (_ id: String) async throws -> Title?
+public protocol TitleSource: AnyObject {
+  func title(holding id: String) async throws -> Title?
+}

@@ -5,7 +5,6 @@
 // address may lie.
 
 import Base
-import Query
 import Web
 
 /// A stretch of time in which a title may be shown, or must not be.
@@ -105,26 +104,6 @@ public struct TitleRights: Equatable, Sendable {
       return .notInPlan(Plan.names.filter { name in open.contains { $0.plans.contains(name) } })
     }
     return nil
-  }
-}
-
-extension TitleRights {
-  /// - Parameter rows: a title's in `marquee_strong.licences`, with all their columns.
-  public init(_ rows: some Sequence<ResultRow>) throws(QueryFailure) {
-    self.init()
-    for row in rows {
-      if let at: Int64 = try row.optional("taken_down_at") {
-        takeDown = TakeDown(atMilliseconds: at, why: try row.optional("taken_down_why") ?? "")
-      }
-      // Without rows of its own a partition shows its statics alone.
-      guard let id: UUID = try row.optional("id") else { continue }
-      var window = RightsWindow(id: id)
-      window.isBlackout = try row.optional("is_blackout") ?? false
-      window.territories = Set(try row.required("territories") as [String])
-      window.plans = Set(try row.required("plans") as [String])
-      (window.startsAt, window.endsAt) = (try row.optional("starts_at"), try row.optional("ends_at"))
-      windows.append(window)
-    }
   }
 }
 

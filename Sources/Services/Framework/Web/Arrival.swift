@@ -10,6 +10,8 @@ public struct Arrival: Equatable, Sendable {
 
   public init(address: String, securePort: UInt16? = nil) { (self.address, self.securePort) = (address, securePort) }
 
+  public var isSecure: Bool { securePort != nil }
+
   /// What stands before a path.
   public var origin: String { "\(securePort == nil ? "http" : "https")://\(address)" }
 

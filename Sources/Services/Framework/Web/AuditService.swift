@@ -29,6 +29,8 @@ public final class AuditService {
     self.logger = logger
   }
 
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) { options.audit = self }
+
   private static func day(of milliseconds: Int64) -> Int64 { milliseconds / 86_400_000 }
 
   /// Notes a request that was served; whoever asked is answered whether or not the store takes it.
@@ -52,20 +54,16 @@ public final class AuditService {
   }
 
   /// - Parameter daysBack: 0: today's, by Greenwich.
-  func entries(daysBack: Int64) async throws(QueryFailure) -> [JSON] {
+  func entries(daysBack: Int64) async throws(QueryFailure) -> [AuditEntry] {
     let rows = try await session.execute(
       "SELECT id, who, operation, about, what, status FROM marquee.audit WHERE day = ? LIMIT \(Self.maxShown)",
       [.int(Self.day(of: world.clock.wallMicroseconds / 1000) - daysBack)])
     return try rows.map { row throws(QueryFailure) in
       let id: UUID = try row.required("id")
-      var members = [
-        JSON.Member("at_ms", .integer(TimeUUIDs.milliseconds(of: id) ?? 0)),
-        JSON.Member("status", .integer(try row.required("status"))),
-      ]
-      for name in ["who", "operation", "about", "what"] {
-        if let text: String = try row.optional(name) { members.append(JSON.Member(name, .string(text))) }
-      }
-      return .object(members)
+      return AuditEntry(
+        atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, status: try row.required("status"),
+        who: try row.optional("who") ?? "", operation: try row.optional("operation") ?? "",
+        about: try row.optional("about") ?? "", what: try row.optional("what"))
     }
   }
 }
@@ -78,20 +76,23 @@ extension AuditService: Service {
         summary: "Returns one day of the audit log of staff actions.",
         query: [RouteField("days_back", .integer, isRequired: false, "Days before today (UTC). Default: 0.")],
         answers: [(200, "The entries, newest first."), (400, "days_back is not an integer from 0 to 400.")],
-        result: .json([
-          RouteField(
-            "changes",
-            .array(
-              of: .object([
-                RouteField("at_ms", .integer, format: "int64"), RouteField("status", .integer),
-                RouteField("who", .string, "The token's subject."), RouteField("operation", .string),
-                RouteField("about", .string), RouteField("what", .string, isRequired: false, "The request body."),
-              ])))
-        ])
+        result: .response(APIList<AuditEntry>.self)
       ) { request in
         let days = try request.query.optional("days_back")?.integer(in: 0...400) ?? 0
-        return WebResponse(json: .object(["changes": .array(try await self.entries(daysBack: days))]))
+        return WebResponse(APIList(try await self.entries(daysBack: days)))
       }
     ]
   }
+}
+
+extension AuditService {
+  public static let tables = [
+    ServiceTable(
+      "marquee.audit",
+      "What staff have changed, by days since 1970.",
+      """
+      (day INT, id TIMEUUID, who TEXT, operation TEXT, about TEXT, what TEXT, status INT, PRIMARY KEY ((day), id))
+      WITH CLUSTERING ORDER BY (id DESC) AND default_time_to_live = 34560000
+      """)
+  ]
 }

@@ -23,8 +23,12 @@ public struct Cursors {
 
   /// The member `next_cursor`; none without a place.
   public func next(_ place: String?) -> [JSON.Member] {
-    guard let bytes = place.map({ Array($0.utf8) }) else { return [] }
-    return [JSON.Member("next_cursor", .string(Base64URL.encode(checksum(bytes[...]) + bytes)))]
+    cursor(at: place).map { [JSON.Member("next_cursor", .string($0))] } ?? []
+  }
+
+  public func cursor(at place: String?) -> String? {
+    guard let bytes = place.map({ Array($0.utf8) }) else { return nil }
+    return Base64URL.encode(checksum(bytes[...]) + bytes)
   }
 
   /// The place that a query's `cursor` was made of; nil where it has none.

@@ -34,7 +34,7 @@ public struct WebCounters {
   public var byRoute: [Key: UInt64] = [:]
   public var requestsInFlight = 0
   /// Bodies of answers, those of HEAD too.
-  public fileprivate(set) var answeredBytes: UInt64 = 0
+  fileprivate(set) var answeredBytes: UInt64 = 0
   private var places: [String: Int] = [:]
   private var series = HistogramSeries()
 
@@ -63,6 +63,8 @@ public struct DispatcherOptions {
   public var filters: FilterService?
   /// Notes what is changed.
   public var audit: AuditService?
+  /// The status with which requests are shed.
+  public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.
   public var missing: (RequestHead) -> WebResponse? = { _ in nil }
 
@@ -131,7 +133,7 @@ public final class Dispatcher {
     case .route(let route, let parameters):
       let load = Load(requestsInFlight: counters.requestsInFlight, turn: clock.turnLately)
       guard load.admits(route.importance) else {
-        return .answer(counted(route.operation, completed(Load.refusal.response), requestID(head)))
+        return .answer(counted(route.operation, completed(shed(Load.refusal)), requestID(head)))
       }
       do throws(Problem) {
         let bearer = try authorization.authorize(route.access, head, nowSeconds: clock.wallSeconds)
@@ -246,7 +248,13 @@ public final class Dispatcher {
 
   /// The answer where the node has too much to do for any request.
   public func busy(_ detail: String) -> WebResponse {
-    counted("refused", completed(Problem.busy(detail).response), requestID(nil))
+    counted("refused", completed(shed(.busy(detail))), requestID(nil))
+  }
+
+  private func shed(_ problem: Problem) -> WebResponse {
+    var problem = problem
+    problem.status = options.busyStatus
+    return problem.response
   }
 
   /// What goes with a request to the store.

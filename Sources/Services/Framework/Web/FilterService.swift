@@ -17,17 +17,22 @@ public final class FilterService {
 
   private let session: AvailableSession
   private let world: World
-  private var backgroundJob: BackgroundJob?
   private var filters: [RequestFilter] = []
   private var copies = 0
-  /// What clients may ask, by OpenAPI's names.
-  public var operations: () -> [String] = { [] }
-  /// Whether `host:port` is one of this cluster's: what is written there would be written twice.
-  public var isMember: (_ address: String) -> Bool = { _ in false }
+  private let operations: () -> [String]
+  private let isMember: (_ address: String) -> Bool
 
-  public init(session: AvailableSession, world: World) {
+  /// - Parameters:
+  ///   - operations: what clients may ask, by OpenAPI's names.
+  ///   - isMember: whether `host:port` is one of this cluster's, where a mirrored write would be written twice.
+  public init(
+    session: AvailableSession, world: World, operations: @escaping () -> [String],
+    isMember: @escaping (_ address: String) -> Bool
+  ) {
     self.session = session
     self.world = world
+    self.operations = operations
+    self.isMember = isMember
   }
 
   /// Does what the filters want of a request.
@@ -90,42 +95,43 @@ public final class FilterService {
 }
 
 extension FilterService: Service {
-  public func start() {
-    // Without tables or replicas those that are known hold on.
-    backgroundJob = BackgroundJob("read_request_filters", every: Self.interval, world) { try await self.read() }
+  /// Without tables or replicas, the filters that are known stay in force.
+  public var jobs: [BackgroundJob] {
+    [BackgroundJob("read_request_filters", every: Self.interval) { _ in try await self.read() }]
   }
 
-  public func stop() { backgroundJob?.stop() }
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    if listener == .api { options.filters = self }
+  }
 
   public var gauges: [ServiceGauge] {
     [ServiceGauge("request_filters", "Active request filters.", filters.count)]
   }
 
   public var routes: [Route] {
-    let shown = RouteField("name", .string)
-    return [
+    [
       Route(
         .get, "/filters", access: .operations, listener: .admin, operation: "filters",
         summary: "Lists the active request filters.", answers: [(200, "The active filters.")],
-        result: .json([RouteField("filters", .array(of: .object([shown] + RequestFilter.fields)))])
+        result: .response(APIList<RequestFilter>.self)
       ) { _ in
         try await self.read()
-        return WebResponse(json: .object(["filters": .array(self.filters.map(\.json))]))
+        return WebResponse(APIList(self.filters))
       },
       Route(
         .put, "/filters/{name}", access: .operations, listener: .admin, operation: "setFilter",
         summary: "Blocks, delays, fails or mirrors matching requests. Takes effect on every node within 5 seconds.",
-        body: .json(RequestFilter.fields),
+        body: .request(RequestFilter.self),
         answers: [
           (204, "The filter is set."), (400, "The request is malformed."), (409, "There are too many filters."),
         ]
       ) { request in
         let name = request.parameters["name"] ?? ""
-        let filter = try RequestFilter(name, request.json, operations: self.operations())
+        var filter = try RequestFilter(name, request.json, operations: self.operations())
         if case .mirror(let address) = filter.action, self.isMember(address) {
           throw request.json["target"].refused("The mirror target must not be a node of this cluster.")
         }
-        let seconds = try request.json.optional("lasts_s")?.integer(in: 1...86_400) ?? Self.usualSeconds
+        let seconds = filter.seconds.take() ?? Self.usualSeconds
         try await self.read()
         guard self.filters.count(where: { $0.name != name }) < Self.maxFilters else {
           throw Problem(409, "filters", "Too many filters", "The limit is \(Self.maxFilters). Remove one first.")
@@ -146,4 +152,15 @@ extension FilterService: Service {
       },
     ]
   }
+}
+
+extension FilterService {
+  public static let tables = [
+    ServiceTable(
+      "marquee.request_filters",
+      "Operators' temporary filters on clients' requests, as JSON.",
+      """
+      (scope TEXT, name TEXT, filter TEXT, PRIMARY KEY ((scope), name))
+      """)
+  ]
 }

@@ -1,16 +1,19 @@
 // Prometheus' text format (version 0.0.4), with its conventions: base units, and names that end in them.
 
 import Base
+import World
 
 /// Lines of the format, every name with `marquee_` before it, but for those of the process.
-struct MetricLines {
-  private(set) var text = ""
+public struct MetricLines {
+  public private(set) var text = ""
 
-  mutating func family(_ name: String, _ type: String, _ help: String) {
+  public init() {}
+
+  public mutating func family(_ name: String, _ type: String, _ help: String) {
     text += "# HELP marquee_\(name) \(help)\n# TYPE marquee_\(name) \(type)\n"
   }
 
-  mutating func sample(_ name: String, labels: KeyValuePairs<String, String> = [:], _ value: String) {
+  public mutating func sample(_ name: String, labels: KeyValuePairs<String, String> = [:], _ value: String) {
     sample(name, Self.inner(labels), value)
   }
 
@@ -26,28 +29,46 @@ struct MetricLines {
     }.joined(separator: ",")
   }
 
-  mutating func counter(_ name: String, _ help: String, _ value: UInt64) {
+  public mutating func counter(_ name: String, _ help: String, _ value: UInt64) {
     family(name, "counter", help)
     sample(name, "\(value)")
   }
 
-  mutating func gauge(_ name: String, _ help: String, _ value: Int) {
+  public mutating func gauge(_ name: String, _ help: String, _ value: Int) {
     family(name, "gauge", help)
     sample(name, "\(value)")
   }
 
-  mutating func info(_ name: String, _ help: String, _ labels: KeyValuePairs<String, String>) {
+  public mutating func info(_ name: String, _ help: String, _ labels: KeyValuePairs<String, String>) {
     family(name, "gauge", help)
     sample(name, labels: labels, "1")
   }
 
+  public mutating func gauges(_ gauges: [ServiceGauge]) {
+    var last = ""
+    for gauge in gauges {
+      if gauge.name != last { family(gauge.name, gauge.name.hasSuffix("_total") ? "counter" : "gauge", gauge.help) }
+      last = gauge.name
+      sample(gauge.name, labels: gauge.label.map { [$0.name: $0.value] } ?? [:], "\(gauge.value)")
+    }
+  }
+
   /// What every process tells under the same names.
-  mutating func process(_ name: String, _ type: String, _ help: String, _ value: String) {
+  public mutating func process(_ figures: ProcessFigures) {
+    process("cpu_seconds_total", "counter", "User and system CPU time.", "\(figures.cpuSeconds)")
+    process("resident_memory_bytes", "gauge", "Resident memory.", "\(figures.residentBytes)")
+    process("virtual_memory_bytes", "gauge", "Virtual memory.", "\(figures.virtualBytes)")
+    process("open_fds", "gauge", "Open file descriptors.", "\(figures.openFiles)")
+    process("max_fds", "gauge", "Limit on open file descriptors.", "\(figures.maxOpenFiles)")
+    process("start_time_seconds", "gauge", "Start time of the process, as a Unix timestamp.", "\(figures.startSeconds)")
+  }
+
+  private mutating func process(_ name: String, _ type: String, _ help: String, _ value: String) {
     text += "# HELP process_\(name) \(help)\n# TYPE process_\(name) \(type)\nprocess_\(name) \(value)\n"
   }
 
   /// A whole family of quantiles in microseconds; each is its bucket's upper edge.
-  mutating func summary(_ name: String, _ help: String, _ distribution: Distribution) {
+  public mutating func summary(_ name: String, _ help: String, _ distribution: Distribution) {
     family(name, "summary", help)
     for share in [0.5, 0.9, 0.99, 0.999] {
       var left = UInt64((Double(distribution.total) * share).rounded(.up))
@@ -64,7 +85,7 @@ struct MetricLines {
 
   /// One series of a histogram's family.
   /// - Parameter isCoarse: with one bucket for each power of two in place of two.
-  mutating func histogram(
+  public mutating func histogram(
     _ name: String, _ labels: KeyValuePairs<String, String>, _ distribution: Distribution, isCoarse: Bool = false
   ) {
     let inner = Self.inner(labels)
@@ -77,5 +98,29 @@ struct MetricLines {
     }
     sample("\(name)_sum", inner, "\(Double(distribution.sumMicroseconds) / 1_000_000)")
     sample("\(name)_count", inner, "\(total)")
+  }
+}
+
+extension MetricLines {
+  public mutating func backgroundJobs(_ monitor: JobMonitor) {
+    let jobs = monitor.all
+    let lastSuccess = "background_job_last_success_timestamp_seconds"
+    family(lastSuccess, "gauge", "Unix timestamp of a background job's last success; 0 if none yet.")
+    for job in jobs { sample(lastSuccess, labels: ["name": job.name], "\(job.lastSuccessSeconds)") }
+    family("background_job_failures_total", "counter", "Failed runs of a background job.")
+    for job in jobs { sample("background_job_failures_total", labels: ["name": job.name], "\(job.failures)") }
+  }
+
+  public mutating func requests(_ counters: WebCounters) {
+    family("http_requests_total", "counter", "HTTP requests by operation and status.")
+    let byRoute = counters.byRoute.sorted { ($0.key.operation, $0.key.status) < ($1.key.operation, $1.key.status) }
+    for (key, count) in byRoute {
+      sample("http_requests_total", labels: ["operation": key.operation, "status": "\(key.status)"], "\(count)")
+    }
+    counter("http_answered_bytes_total", "Bytes of HTTP response bodies.", counters.answeredBytes)
+    family("http_request_duration_seconds", "histogram", "Time from request headers to response headers, by operation.")
+    for (operation, distribution) in counters.durations {
+      histogram("http_request_duration_seconds", ["operation": operation], distribution, isCoarse: true)
+    }
   }
 }

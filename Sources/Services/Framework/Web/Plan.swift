@@ -48,16 +48,13 @@ public struct Payer {
   public let plan: Plan
   public let country: String?
 
-  /// - Parameter isSold: whether a customer without a plan has none; a node's canary is no customer.
+  /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
   /// - Throws: 402 then; what the store throws.
-  public init(_ userID: UUID, _ session: StrongSession, isSold: Bool) async throws {
-    let row = try await session.acting(for: .user(userID)).read(
-      "SELECT subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
-    ).first
-    let stored: String? = try row?.optional("subscription")
-    guard stored != nil || row == nil || !isSold else {
-      throw Problem(402, "no-plan", "The account has no plan", "Choose one with PUT /api/v1/billing/subscription.")
-    }
-    (plan, country) = (Plan(stored: stored), try row?.optional("country"))
+  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
+    let user = try await session.acting(for: .user(userID)).read(UserTable.terms(of: userID))
+    let stored = try user?.subscription
+    if let seller, user != nil, stored == nil { throw seller.noPlan }
+    plan = Plan(stored: stored)
+    country = try user?.country
   }
 }

@@ -1,12 +1,12 @@
-/// What the system says of the node's process.
+/// What the system says of this process.
 public struct ProcessFigures: Sendable {
-  public var cpuSeconds: Double
-  public var residentBytes: Int
-  public var virtualBytes: Int
-  public var openFiles: Int
-  public var maxOpenFiles: Int
+  var cpuSeconds: Double
+  var residentBytes: Int
+  var virtualBytes: Int
+  var openFiles: Int
+  var maxOpenFiles: Int
   /// Since the Unix epoch.
-  public var startSeconds: Double
+  var startSeconds: Double
 
   public init(
     cpuSeconds: Double, residentBytes: Int, virtualBytes: Int, openFiles: Int, maxOpenFiles: Int, startSeconds: Double

@@ -43,27 +43,6 @@ public enum ProfileLookup: Sendable {
   case remembered
 }
 
-/// A profile's epoch changes after anything that its home page is made of, so that one small read tells any node
-/// whether what it keeps is still true. Each writer has a cell of its own: no clock hides another's change.
-public struct ProfileEpochs {
-  private let session: AvailableSession
-  private let entropy: any Entropy
-  private let writer: Int64
-
-  public init(session: AvailableSession, entropy: any Entropy) {
-    self.session = session
-    self.entropy = entropy
-    writer = Int64(bitPattern: entropy.next())
-  }
-
-  /// To be called when the change is written.
-  public func advance(_ profileID: UUID) async throws(QueryFailure) {
-    _ = try await session.execute(
-      "UPDATE marquee.profile_epochs SET epoch = ? WHERE profile_id = ? AND writer = ?",
-      [.int(Int64(bitPattern: entropy.next())), .uuid(profileID), .int(writer)])
-  }
-}
-
 /// Loop-bound.
 final class ProfileReader {
   /// Shorter than a deletion hides what is on its way (`Person.endMicroseconds`).
@@ -86,38 +65,30 @@ final class ProfileReader {
   }
 
   private func read(_ id: UUID, of account: Account, _ lookup: ProfileLookup) async throws -> Profile {
-    let found = try await session?.acting(for: .user(account.userID)).execute(Self.reads(id, of: account, lookup))
-    guard let found, let row = found[0].first else {
+    let preferences = ProfileTable.preferences(of: id, userID: account.userID)
+    let lock = ProfileTable.lockID(of: id, userID: account.userID)
+    let terms = lookup == .alone ? nil : UserTable.terms(of: account.userID)
+    let epoch = lookup == .withEpoch ? ProfileEpochs.epoch(of: id) : nil
+    var reads = [preferences.statement, lock.statement]
+    if let terms { reads.append(terms.statement) }
+    if let epoch { reads.append(epoch.statement) }
+    let found = try await session?.acting(for: .user(account.userID)).execute(reads)
+    guard let found, let row = try preferences.decode(found[0]) else {
       throw Problem(404, "no-profile", "This account has no such profile")
     }
-    if let lock = found[1].first, try lock.required("lock_id") != account.lockID {
+    if let lockID = try lock.decode(found[1]), lockID != account.lockID {
       throw Problem(
         403, "pin", "The profile is locked",
         "Send its PIN to POST /api/v1/profiles/\(id)/unlock and use the access token that is returned.")
     }
-    var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.optional("maturity_level"))
-    guard lookup != .alone else { return profile }
-    profile.language = try row.optional("language")
-    profile.isCustomer = !found[2].isEmpty
-    profile.plan = Plan(stored: try found[2].first?.optional("subscription"))
-    profile.country = try found[2].first?.optional("country")
-    for cell in found.dropFirst(3).joined() { profile.epoch ^= try cell.optional("epoch") ?? 0 }
+    var profile = Profile(userID: account.userID, id: id, maturityLevel: try row.maturityLevel)
+    guard let terms else { return profile }
+    let user = try terms.decode(found[2])
+    profile.language = try row.language
+    profile.isCustomer = user != nil
+    profile.plan = Plan(stored: try user?.subscription)
+    profile.country = try user?.country
+    if let epoch { profile.epoch = try epoch.decode(found[3]) }
     return profile
-  }
-
-  private static func reads(_ id: UUID, of account: Account, _ lookup: ProfileLookup) -> [SimpleStatement] {
-    let key: [CQLValue] = [.uuid(account.userID), .uuid(id)]
-    var reads = [
-      SimpleStatement(
-        "SELECT maturity_level, language FROM marquee.profiles WHERE user_id = ? AND profile_id = ?", key),
-      SimpleStatement("SELECT lock_id FROM marquee.profile_locks WHERE user_id = ? AND profile_id = ?", key),
-    ]
-    if lookup != .alone {
-      reads.append(SimpleStatement("SELECT subscription, country FROM marquee.users WHERE user_id = ?", [key[0]]))
-    }
-    if lookup == .withEpoch {
-      reads.append(SimpleStatement("SELECT epoch FROM marquee.profile_epochs WHERE profile_id = ?", [key[1]]))
-    }
-    return reads
   }
 }

@@ -137,3 +137,29 @@ public final class RepeatedRequests {
     return response
   }
 }
+
+/// Makes both listeners honour Idempotency-Key. Loop-bound.
+public final class IdempotencyService: Service {
+  public static var tables: [ServiceTable] { [table] }
+
+  private let host: any ServiceHost
+
+  public init(host: any ServiceHost) { self.host = host }
+
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    guard !host.secrets.all.isEmpty else { return }
+    options.repeated = RepeatedRequests(
+      session: StrongSession(session: host.session.acting(for: .service("web"))), secrets: host.secrets,
+      entropy: host.world.entropy)
+  }
+
+  private static let table = ServiceTable(
+    "marquee_strong.requests",
+    """
+    The response to a request with an Idempotency-Key, for a day: stored under the key's digest, and encrypted with
+    the key.
+    """,
+    """
+    (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB) WITH default_time_to_live = 86400
+    """)
+}

@@ -142,6 +142,10 @@ public struct RequestValue {
     return value
   }
 
+  public func int(in range: ClosedRange<Int>) throws(Problem) -> Int {
+    Int(try integer(in: Int64(range.lowerBound)...Int64(range.upperBound)))
+  }
+
   public func boolean() throws(Problem) -> Bool {
     guard let flag = json.bool else { throw refused("Expected true or false.") }
     return flag

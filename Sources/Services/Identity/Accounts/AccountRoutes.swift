@@ -258,7 +258,7 @@ extension AccountService: Service {
         ])
       ) { request in
         let account = try request.account
-        let plan = self.arePlansSold ? try await Payer(account.userID, self.strong, isSold: true).plan : nil
+        let plan = self.seller == nil ? nil : try await Payer(account.userID, self.strong, seller: self.seller).plan
         let stream = try await self.streams.renew(
           try request.id("stream_id"), of: account.userID, sessionID: account.sessionID, on: plan)
         return WebResponse(

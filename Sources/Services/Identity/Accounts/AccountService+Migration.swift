@@ -4,19 +4,19 @@
 
 import Base
 import Query
+import Web
 
 extension AccountService {
   private static let usersPerPage = 100
 
   /// Makes an account of every user who has none. Running it again changes nothing.
-  /// - Parameter options: with a consistency level at which every row is found.
-  public func migrateUsers(reading session: Session, options: SessionOptions) async throws {
-    var options = options
+  public func migrate(_ migration: Format1Migration) async throws {
+    var options = migration.options
     options.pageSize = Self.usersPerPage
     repeat {
       try Task.checkCancellation()
-      let rows = try await session.execute("SELECT user_id, email FROM marquee.users", options: options)
-      for row in rows { try await migrateUser(try row.required("user_id"), email: try row.optional("email")) }
+      let rows = try await migration.session.execute(UserTable.all.statement.text, options: options)
+      for user in try UserTable.all.decode(rows) { try await migrateUser(try user.id, email: try user.email) }
       options.pagingState = rows.pagingState
     } while options.pagingState != nil
   }

@@ -16,16 +16,13 @@ extension AccountService {
     let locked = profiles.filter { $0.isLocked && !($0.lockID == account.lockID) }.map(\.id)
     person.profileIDs.removeAll(where: locked.contains)
     var members: [JSON.Member] = []
-    let row = try await available.acting(for: .user(userID)).execute(
-      "SELECT email, subscription, country, created_at FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
-    ).first
-    if let row {
-      for name in ["email", "subscription", "country"] {
-        if let value: String = try row.optional(name) { members.append(JSON.Member(name, .string(value))) }
-      }
-      if let value: Int64 = try row.optional("created_at") {
-        members.append(JSON.Member("created_at_ms", .integer(value)))
-      }
+    if let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID)) {
+      members =
+        JSON.present([
+          "email": try user.email.map(JSON.string), "subscription": try user.subscription.map(JSON.string),
+          "country": try user.country.map(JSON.string),
+          "created_at_ms": try user.createdAtMilliseconds.map(JSON.integer),
+        ]).members ?? []
     }
     members += [
       JSON.Member("is_address_confirmed", .bool(record.isConfirmed)), JSON.Member("user_id", .string("\(userID)")),
@@ -43,8 +40,7 @@ extension AccountService {
   /// hears nothing, asks again: the password lets him in until all else is done.
   func erase(_ userID: UUID) async throws {
     let session = available.acting(for: .user(userID))
-    let row = try await session.execute("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(userID)]).first
-    let text: String? = try row?.optional("email")
+    let text = try await session.read(UserTable.user(userID))?.email
     let digest = if let email = text.flatMap(EmailAddress.init) { Hex.encode(try await digest(of: email)) } else { "" }
     let address = try await store.change(userID) { record -> (String, [SimpleStatement]) in
       if let known = record.leaving { return (known, []) }
@@ -54,13 +50,10 @@ extension AccountService {
     for id in person.profileIDs { try await clearAway(profile: id) }
     for service in services() { try await service.forget(account: userID) }
     // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
-    let ofAccount = ["profiles", "profile_locks", "users"].map {
-      SimpleStatement("DELETE FROM marquee.\($0) WHERE user_id = ?", [.uuid(userID)])
-    }
+    let ofAccount = ProfileTable.deleteAll(of: userID) + [UserTable.delete(userID)]
     _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))
     if let address = Hex.decode(address), !address.isEmpty {
-      _ = try await strong.settle(
-        "DELETE FROM marquee_strong.addresses WHERE digest = ? IF user_id = ?", [.blob(address), .uuid(userID)])
+      try await strong.settle(AddressTable.release(address, of: userID))
     }
     try await store.change(userID) { record in
       if record.password == nil, record.signIns.isEmpty, record.profiles.isEmpty { return ((), []) }
@@ -78,30 +71,27 @@ extension AccountService {
   func clearAway(profile id: UUID) async throws {
     for service in services() { try await service.forget(profile: id) }
     _ = try await available.execute(
-      [SimpleStatement("DELETE FROM marquee.profile_epochs WHERE profile_id = ?", [.uuid(id)])],
+      [ProfileEpochs.delete(id)],
       timestampMicroseconds: Person.endMicroseconds(clock))
   }
 
   private func person(_ userID: UUID) async throws -> Person {
-    let rows = try await available.acting(for: .user(userID)).execute(
-      "SELECT profile_id FROM marquee.profiles WHERE user_id = ?", [.uuid(userID)])
-    let shown = try rows.map { row throws(QueryFailure) -> UUID in try row.required("profile_id") }
+    let shown = try await available.acting(for: .user(userID)).read(ProfileTable.profiles(of: userID)).map { try $0.id }
     let known = try await store.read(userID).profiles
     return Person(userID: userID, profileIDs: shown + known.filter { !shown.contains($0) })
   }
 
   private func summary(of userID: UUID) async throws -> JSON {
-    let row = try await available.acting(for: .user(userID)).execute(
-      "SELECT email, subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
-    ).first
-    let (email, country): (String?, String?) = (try row?.optional("email"), try row?.optional("country"))
-    let stored: String? = try row?.optional("subscription")
-    let plan = stored == nil && arePlansSold ? nil : Plan(stored: stored)
+    let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
+    let email = try user?.email
+    let country = try user?.country
+    let stored = try user?.subscription
+    let plan = stored == nil && seller != nil ? nil : Plan(stored: stored)
     return .present([
       "email": email.map(JSON.string), "country": country.map(JSON.string), "plan": plan.map { .string($0.rawValue) },
       "max_streams": plan.map { .integer(Int64($0.maxStreams)) },
       "max_lines": plan.map { .integer(Int64($0.maxLines)) },
-      "has_billing": arePlansSold ? true : nil,
+      RouteField.hasSeller.name: seller == nil ? nil : true,
     ])
   }
 
@@ -116,7 +106,7 @@ extension AccountService {
           RouteField("plan", .oneOf(Plan.names), isRequired: false, "Absent until the account subscribes."),
           RouteField("max_streams", .integer, isRequired: false),
           RouteField("max_lines", .integer, isRequired: false, "Highest video resolution, in lines."),
-          RouteField("has_billing", .boolean, isRequired: false, "Whether billing is enabled. See /api/v1/billing."),
+          .hasSeller,
         ])
       ) { request in WebResponse(json: try await self.summary(of: request.account.userID)) },
       Route(
@@ -126,9 +116,8 @@ extension AccountService {
         answers: [(204, "The country was set."), (400, "There is no such country."), Self.noQuorum]
       ) { request in
         let userID = try request.account.userID
-        _ = try await self.available.acting(for: .user(userID)).execute(
-          "UPDATE marquee.users SET country = ? WHERE user_id = ?",
-          [.text(try request.json["country"].country()), .uuid(userID)])
+        let update = UserTable.set(country: try request.json["country"].country(), of: userID)
+        try await self.available.acting(for: .user(userID)).write(update)
         return WebResponse(204)
       },
       Route(

@@ -52,17 +52,15 @@ public final class AccountService {
   let bearerTokens: BearerTokens?
   /// Nil: no letters are written.
   let post: Post?
-  private let world: World
   let timeUUIDs: TimeUUIDs
-  private var backgroundJobs: [BackgroundJob] = []
   let clock: any Clock
   let logger: Logger
-  /// Whether an account has a plan only by paying for it; otherwise a new one has the smallest.
-  public var arePlansSold = false
-  /// All services of the node, which know things about people, too.
-  public var services: () -> [any Service] = { [] }
+  /// Without one, a new account has the smallest plan.
+  let seller: (any PlanSeller)?
+  /// All services of the node, which store things about people too.
+  let services: () -> [any Service]
   /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
-  public var areUsersMigrating: () -> Bool = { false }
+  private let areUsersMigrating: () -> Bool
   /// The next part of a stream's media addresses; throws where it may not go on.
   let mediaPass: (PlayingStream) async throws -> String
 
@@ -70,10 +68,14 @@ public final class AccountService {
     session: Session, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     world: World,
     bearerTokens: BearerTokens?, passwords: PasswordChecker.Configuration = .init(),
-    post: Post? = nil, logger: Logger = .silent,
+    post: Post?, seller: (any PlanSeller)?, logger: Logger, services: @escaping () -> [any Service],
+    areUsersMigrating: @escaping () -> Bool,
     mediaPass: @escaping (PlayingStream) async throws -> String
   ) {
     self.logger = logger
+    self.seller = seller
+    self.services = services
+    self.areUsersMigrating = areUsersMigrating
     self.mediaPass = mediaPass
     strong = StrongSession(session: session)
     self.available = available
@@ -85,19 +87,23 @@ public final class AccountService {
     tokens = bearerTokens.map(SessionTokens.init)
     self.bearerTokens = bearerTokens
     self.post = post
-    self.world = world
     timeUUIDs = world.timeUUIDs
   }
 
-  public func start() {
-    let list = store.signOuts
-    backgroundJobs = [BackgroundJob("follow_sign_outs", every: SignOutList.interval, world) { try await list.follow() }]
-    guard let post else { return }
-    backgroundJobs.append(
-      BackgroundJob("send_email", every: Self.deliveryInterval, world) { [weak self] in try await self?.deliver(post) })
+  public static var settings: [any SettingsGroup.Type] { [EmailSettings.self] }
+
+  public static var tables: [ServiceTable] {
+    let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables + Post.tables
+    return available + AddressTable.tables + AccountStore.tables + SignOutList.tables
   }
 
-  public func stop() { for job in backgroundJobs { job.stop() } }
+  public var jobs: [BackgroundJob] {
+    let signOuts = BackgroundJob("follow_sign_outs", every: SignOutList.interval) { _ in
+      try await self.store.signOuts.follow()
+    }
+    guard let post else { return [signOuts] }
+    return [signOuts, emailJob(post)]
+  }
 
   var nowMilliseconds: Int64 { clock.wallMicroseconds / 1000 }
 
@@ -130,21 +136,21 @@ public final class AccountService {
   /// Writes what else belongs to an account; at its first sign-in where whoever signed up did not get so far.
   private func complete(_ userID: UUID, _ email: EmailAddress, country: String?, name: String) async throws {
     let session = available.acting(for: .user(userID))
-    let known = try await session.execute("SELECT user_id FROM marquee.users WHERE user_id = ?", [.uuid(userID)])
+    let known = try await session.read(UserTable.user(userID))
     // Who is being erased does not come back by a device that was signing in meanwhile.
-    guard known.isEmpty, try await store.read(userID).leaving == nil else { return }
+    guard known == nil, try await store.read(userID).leaving == nil else { return }
     // Made of the account's: whoever comes so far again finds it there.
     let profileID = UUID(random: userID.low, userID.high)
     try await add(ProfileDetails(name: name), profileID, to: userID)
-    _ = try await session.execute(
-      "INSERT INTO marquee.users (user_id, email, subscription, country, created_at) VALUES (?, ?, ?, ?, ?)",
-      [.uuid(userID), .text(email.text), arePlansSold ? .unset : "basic", .text(country), .timestamp(nowMilliseconds)])
+    let plan: Plan? = seller == nil ? .basic : nil
+    try await session.write(
+      UserTable.insert(userID, email: email.text, plan: plan, country: country, atMilliseconds: nowMilliseconds))
   }
 
   /// - Returns: whether the address is this account's now.
   func claim(_ digest: [UInt8], for userID: UUID) async throws(QueryFailure) -> Bool {
-    let insert = "INSERT INTO marquee_strong.addresses (digest, user_id) VALUES (?, ?) IF NOT EXISTS"
-    if case .applied = try await strong.change(insert, [.blob(digest), .uuid(userID)]) { return true }
+    let insert = AddressTable.claim(digest, for: userID)
+    if case .applied = try await strong.change(insert.text, insert.values) { return true }
     // It was refused, or nobody could say: the account's id in it tells whose it is.
     return try await owner(of: digest) == userID
   }
@@ -152,8 +158,7 @@ public final class AccountService {
   // MARK: Addresses
 
   func owner(of digest: [UInt8]) async throws(QueryFailure) -> UUID? {
-    try await strong.read("SELECT user_id FROM marquee_strong.addresses WHERE digest = ?", [.blob(digest)]).first?
-      .optional("user_id")
+    try await strong.read(AddressTable.owner(of: digest))
   }
 
   func digest(of email: EmailAddress) async throws(QueryFailure) -> [UInt8] {
@@ -162,14 +167,13 @@ public final class AccountService {
 
   /// Whoever needs it first makes it. It is read each time: an operator may have taken the tables away.
   private func addressKey() async throws(QueryFailure) -> [UInt8] {
-    let select = "SELECT secret FROM marquee_strong.secrets WHERE name = 'addresses'"
-    var rows = try await strong.read(select)
-    if rows.isEmpty {
-      let insert = "INSERT INTO marquee_strong.secrets (name, secret) VALUES ('addresses', ?) IF NOT EXISTS"
-      _ = try await strong.change(insert, [.text("\(store.newID())\(store.newID())")])
-      rows = try await strong.read(select)
+    var secret = try await strong.read(AddressTable.key)
+    if secret == nil {
+      let insert = AddressTable.insertKeyIfMissing("\(store.newID())\(store.newID())")
+      _ = try await strong.change(insert.text, insert.values)
+      secret = try await strong.read(AddressTable.key)
     }
-    guard let secret: String = try rows.first?.required("secret") else {
+    guard let secret else {
       throw .request(.overloaded("the key for hashing email addresses could not be read"))
     }
     return [UInt8](secret.utf8)

@@ -15,17 +15,12 @@ import World
 /// What it takes to write letters.
 public struct Post {
   public var mailer: any Mailer
-  /// Whether this node writes what waits in a partition.
-  public var writes: (_ partitionKey: [UInt8]) -> Bool
   /// Where the company's pages are, such as `https://marquee.example`; empty: letters have codes alone.
   public var site: String
-  fileprivate let spawner: Spawner
 
-  public init(mailer: any Mailer, site: String, spawner: Spawner, writes: @escaping (_ partitionKey: [UInt8]) -> Bool) {
+  public init(mailer: any Mailer, site: String) {
     self.mailer = mailer
     self.site = site
-    self.spawner = spawner
-    self.writes = writes
   }
 }
 
@@ -48,13 +43,12 @@ enum LetterKind: String, CaseIterable {
 }
 
 extension AccountService {
-  static let deliveryInterval = Duration.seconds(5)
   /// Between the first two letters of a kind to an address; each time twice as long, until a day has none.
   private static let pauseMilliseconds: Int64 = 600_000
   private static let maxDoublings = 7
   private static let lettersAtOnce = 20
-  /// Each time after twice as long: for 42 minutes in all, and within the hour that `deliver` looks back.
-  private static let maxTries: Int64 = 8
+  /// For 42 minutes in all, and so within the hour that the job looks back.
+  private static let backoff = Backoff(firstSeconds: 10, maxRetries: 8)
   static let noPost = Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
 
   private static let nobody = UUID(high: 0, low: 0)
@@ -77,8 +71,9 @@ extension AccountService {
     try await put(kind, for: userID, tries: 0)
   }
 
-  private func put(_ kind: LetterKind, for userID: UUID, tries: Int64) async throws(QueryFailure) {
-    let pauseSeconds = tries == 0 ? 0 : Self.deliveryInterval.components.seconds << tries
+  private func put(_ kind: LetterKind, for userID: UUID, tries: Int64, after pauseSeconds: Int64 = 0)
+    async throws(QueryFailure)
+  {
     _ = try await available.execute(
       "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
       [
@@ -87,26 +82,17 @@ extension AccountService {
       ])
   }
 
-  /// As an INT is hashed.
-  private static func partitionKey(ofHour hour: Int64) -> [UInt8] {
-    [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: hour >> $0) }
-  }
-
-  /// Writes what has been due the longest.
-  func deliver(_ post: Post) async throws {
-    let now = nowMilliseconds
-    for hour in [Self.hour(at: now) - 1, Self.hour(at: now)] where post.writes(Self.partitionKey(ofHour: hour)) {
-      let rows = try await available.execute(
-        "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id <= maxTimeuuid(?)"
-          + " LIMIT \(Self.lettersAtOnce)", [.int(hour), .timestamp(now)])
-      // Together, so that a mail server that hangs costs the round one timeout.
-      let deliveries = rows.map { row -> () async -> (any Error)? in
-        {
-          do { try await self.deliver(row, ofHour: hour, post) } catch { return error }
-          return nil
-        }
+  /// Sends what has been due the longest. It looks back only an hour, so it cannot be paused.
+  func emailJob(_ post: Post) -> BackgroundJob {
+    BackgroundJob("send_email", every: .seconds(5)) { [self] round in
+      let now = nowMilliseconds
+      for hour in [Self.hour(at: now) - 1, Self.hour(at: now)] where round.owns(Int32(truncatingIfNeeded: hour)) {
+        let rows = try await available.execute(
+          "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id <= maxTimeuuid(?)"
+            + " LIMIT \(Self.lettersAtOnce)", [.int(hour), .timestamp(now)])
+        // Together, so that a mail server that hangs costs the round one timeout.
+        await round.concurrently(Array(rows)) { try await self.deliver($0, ofHour: hour, post) }
       }
-      if let failure = await post.spawner.concurrently(deliveries).compactMap(\.self).first { throw failure }
     }
   }
 
@@ -114,20 +100,19 @@ extension AccountService {
     let tries: Int64 = try row.optional("tries") ?? 0
     let userID: UUID = try row.required("user_id")
     if let kind = LetterKind(rawValue: try row.required("kind")), let failure = try await send(kind, to: userID, post) {
-      let isDropped = failure.isPermanent || tries >= Self.maxTries
+      let pauseSeconds = failure.isPermanent ? nil : Self.backoff.seconds(before: tries + 1)
       logger.warning(
-        isDropped ? "an email was dropped" : "an email could not be sent",
+        pauseSeconds == nil ? "an email was dropped" : "an email could not be sent",
         ["kind": kind.rawValue, "account": "\(userID)", "why": "\(failure)"])
       // Later: the others are not to wait for a server that refuses this one.
-      if !isDropped { try await put(kind, for: userID, tries: tries + 1) }
+      if let pauseSeconds { try await put(kind, for: userID, tries: tries + 1, after: pauseSeconds) }
     }
     _ = try await available.execute(
       "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(hour), .uuid(try row.required("id") as UUID)])
   }
 
   private func send(_ kind: LetterKind, to userID: UUID, _ post: Post) async throws -> MailFailure? {
-    let row = try await available.execute("SELECT email FROM marquee.users WHERE user_id = ?", [.uuid(userID)]).first
-    guard let address: String = try row?.optional("email") else { return nil }
+    guard let address = try await available.read(UserTable.user(userID))?.email else { return nil }
     let code = try await code(kind, for: userID)
     let link =
       post.site.isEmpty ? "Enter this code:" : "Open \(post.site)/\(kind.rawValue)#\(code)\nor enter this code:"
@@ -220,4 +205,26 @@ extension AccountService {
       },
     ]
   }
+}
+
+extension Post {
+  static let tables = [
+    ServiceTable(
+      "marquee.letters",
+      """
+      Emails that wait to be sent: a partition for each hour since 1970. The recipient's address is stored only with
+      the account.
+      """,
+      """
+      (hour INT, id TIMEUUID, user_id UUID, kind TEXT, tries INT, PRIMARY KEY ((hour), id)) WITH gc_grace_seconds =
+      10800
+      """),
+    ServiceTable(
+      "marquee.letters_lately",
+      "How many emails an address has had lately, by its keyed digest, so that nobody can flood it.",
+      """
+      (digest BLOB, kind TEXT, sent INT, next_at TIMESTAMP, PRIMARY KEY ((digest), kind)) WITH default_time_to_live =
+      86400
+      """),
+  ]
 }

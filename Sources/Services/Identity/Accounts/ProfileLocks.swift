@@ -14,18 +14,13 @@ extension AccountService {
     let userID = try request.account.userID
     try await checkAdult(request)
     guard try await profiles(of: userID).contains(where: { $0.id == profileID }) else { throw AccountFailure.noProfile }
-    let key: [CQLValue] = [.uuid(userID), .uuid(profileID)]
     guard let pin else {
-      _ = try await strong.settle(
-        "DELETE FROM marquee.profile_locks WHERE user_id = ? AND profile_id = ? IF EXISTS", key)
+      try await strong.settle(ProfileTable.deleteLockIfExists(of: profileID, userID: userID))
       return
     }
     let lockID = store.newID()
     let hash = try await hashed(pin, from: request.place)
-    // Refused it would be itself, from a try before.
-    _ = try await strong.settle(
-      "UPDATE marquee.profile_locks SET lock_id = ?, pin = ? WHERE user_id = ? AND profile_id = ? IF lock_id != ?",
-      [.uuid(lockID), .text(hash)] + key + [.uuid(lockID)])
+    try await strong.settle(ProfileTable.setLock(of: profileID, userID: userID, lockID: lockID, hashedPIN: hash))
   }
 
   /// Opens a profile on the device that asks.
@@ -33,13 +28,12 @@ extension AccountService {
   private func unlock(_ profileID: UUID, with pin: String, _ request: WebRequest) async throws -> String {
     guard let tokens else { throw AccountFailure.noSecret }
     let account = try request.account
-    let row = try await available.acting(for: .user(account.userID)).execute(
-      "SELECT lock_id, pin FROM marquee.profile_locks WHERE user_id = ? AND profile_id = ?",
-      [.uuid(account.userID), .uuid(profileID)]
-    ).first
-    guard let row else { throw AccountFailure.noPIN }
-    let lockID: UUID = try row.required("lock_id")
-    guard try await isRight(pin, of: [UInt8]("\(profileID)".utf8), from: request.place, try row.required("pin")) else {
+    let read = ProfileTable.lock(of: profileID, userID: account.userID)
+    guard let lock = try await available.acting(for: .user(account.userID)).read(read) else {
+      throw AccountFailure.noPIN
+    }
+    let lockID = lock.id
+    guard try await isRight(pin, of: [UInt8]("\(profileID)".utf8), from: request.place, lock.hashedPIN) else {
       throw AccountFailure.wrongPIN
     }
     return try await open(lockID, on: account, tokens)

@@ -25,17 +25,19 @@ struct ProfileDetails {
 
   init(name: String) { self.name = name }
 
-  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
-    name = try row.optional("name") ?? ""
-    avatar = try row.optional("avatar_url")
-    level = try row.optional("maturity_level")
-    language = try row.optional("language")
+  fileprivate init(_ row: ProfileRow) throws(QueryFailure) {
+    name = try row.name ?? ""
+    avatar = try row.avatarURL
+    level = try row.maturityLevel
+    language = try row.language
   }
 
   /// How much it may watch: who has no level is an adult.
   fileprivate var rank: Int { level.flatMap(Self.levels.firstIndex) ?? Self.levels.count - 1 }
 
-  fileprivate var values: [CQLValue] { [.text(name), .text(avatar), .text(level), .text(language)] }
+  fileprivate var stored: ProfileTable.Details {
+    .init(name: name, avatarURL: avatar, maturityLevel: level, language: language)
+  }
 
   static let fields = [
     RouteField("name", .string), RouteField("avatar_url", .string, isRequired: false),
@@ -76,17 +78,10 @@ extension AccountService {
   private static let needsPassword = (403, "The account password is required, and is missing or wrong.")
 
   func profiles(of userID: UUID) async throws(QueryFailure) -> [KnownProfile] {
-    let found = try await available.acting(for: .user(userID)).execute([
-      SimpleStatement(
-        "SELECT profile_id, name, avatar_url, maturity_level, language FROM marquee.profiles WHERE user_id = ?",
-        [.uuid(userID)]),
-      SimpleStatement("SELECT profile_id, lock_id FROM marquee.profile_locks WHERE user_id = ?", [.uuid(userID)]),
-    ])
-    var locks: [UUID: UUID] = [:]
-    for row in found[1] { locks[try row.required("profile_id")] = try row.required("lock_id") }
-    return try found[0].map { row throws(QueryFailure) in
-      let id: UUID = try row.required("profile_id")
-      return KnownProfile(id: id, details: try ProfileDetails(row), lockID: locks[id])
+    let (rows, locks) = try await available.acting(for: .user(userID)).read(
+      ProfileTable.profiles(of: userID), ProfileTable.lockIDs(of: userID))
+    return try rows.map { row throws(QueryFailure) in
+      KnownProfile(id: try row.id, details: try ProfileDetails(row), lockID: locks[try row.id])
     }
   }
 
@@ -132,17 +127,11 @@ extension AccountService {
       guard record.profiles.count < Self.maxProfiles else { throw AccountFailure.tooManyProfiles }
       return ((), [AccountStore.add(profile: id, to: userID)])
     }
-    _ = try await available.acting(for: .user(userID)).execute(
-      "INSERT INTO marquee.profiles (user_id, profile_id, name, avatar_url, maturity_level, language)"
-        + " VALUES (?, ?, ?, ?, ?, ?)",
-      [.uuid(userID), .uuid(id)] + profile.values)
+    try await available.acting(for: .user(userID)).write(ProfileTable.insert(id, userID: userID, profile.stored))
   }
 
   private func set(_ profile: ProfileDetails, _ id: UUID, of userID: UUID) async throws {
-    let update =
-      "UPDATE marquee.profiles SET name = ?, avatar_url = ?, maturity_level = ?, language = ?"
-      + " WHERE user_id = ? AND profile_id = ? IF EXISTS"
-    guard try await strong.settle(update, profile.values + [.uuid(userID), .uuid(id)]) else {
+    guard try await strong.settle(ProfileTable.updateIfExists(id, userID: userID, profile.stored)) else {
       throw AccountFailure.noProfile
     }
   }
@@ -151,8 +140,7 @@ extension AccountService {
     let known = try await profiles(of: userID)
     guard known.contains(where: { $0.id != id }) else { throw AccountFailure.lastProfile }
     guard !known.contains(where: { $0.id == id && $0.isLocked }) else { throw AccountFailure.locked }
-    _ = try await strong.settle(
-      "DELETE FROM marquee.profiles WHERE user_id = ? AND profile_id = ? IF EXISTS", [.uuid(userID), .uuid(id)])
+    try await strong.settle(ProfileTable.deleteIfExists(id, userID: userID))
     // The record has it until all is done, for who asks again. Any other id may be a stranger's.
     let isOwn = try await store.read(userID).profiles.contains(id) || known.contains { $0.id == id }
     if isOwn { try await clearAway(profile: id) }

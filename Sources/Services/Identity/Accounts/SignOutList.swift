@@ -136,3 +136,18 @@ public final class SignOutList {
     SessionOptions(consistency: isAlone() ? .one : .quorum, context: context)
   }
 }
+
+extension SignOutList {
+  static let tables = [
+    ServiceTable(
+      "marquee_strong.sign_outs",
+      """
+      Sessions that are being ended, by minutes since 1970. Every node follows this list at QUORUM to close their
+      access tokens.
+      """,
+      """
+      (minute INT, at TIMESTAMP, session_id UUID, PRIMARY KEY ((minute), at, session_id)) WITH default_time_to_live =
+      600 AND gc_grace_seconds = 10800
+      """)
+  ]
+}

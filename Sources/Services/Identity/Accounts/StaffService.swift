@@ -160,3 +160,14 @@ extension StaffService: Service {
     ]
   }
 }
+
+extension StaffService {
+  public static let tables = [
+    ServiceTable(
+      "marquee_strong.staff",
+      "All staff in one partition (team is 'all'): a scrypt hash, and the roles content, support and operator.",
+      """
+      (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name))
+      """)
+  ]
+}

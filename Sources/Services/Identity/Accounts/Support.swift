@@ -44,22 +44,18 @@ extension AccountService {
       },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
-        summary: "Changes an account's plan. Available only when billing is disabled.",
+        summary: "Changes an account's plan. Available only when plans are free.",
         body: .json([RouteField("plan", .oneOf(Plan.names))]),
         answers: [
-          (204, "The plan was changed."), (400, "No such plan."), (409, "Billing is enabled."), Self.absent,
+          (204, "The plan was changed."), (400, "No such plan."), (409, "Plans are sold."), Self.absent,
           Self.noQuorum,
         ]
       ) { request in
         let plan = try request.json["plan"].oneOf(Plan.names)
         let userID = try await self.customerID(request)
-        guard !self.arePlansSold else {
-          throw Problem(
-            409, "plans-are-sold", "Plans cannot be set directly while billing is enabled",
-            "Use marquee billing credit, extend or gift instead.")
-        }
-        let update = "UPDATE marquee.users SET subscription = ? WHERE user_id = ? IF EXISTS"
-        guard try await self.strong.settle(update, [.text(plan), .uuid(userID)]) else { throw Self.noAccount }
+        if let seller = self.seller { throw seller.planIsBought }
+        let update = UserTable.set(plan: Plan(stored: plan), of: userID, ifExists: true)
+        guard try await self.strong.settle(update) else { throw Self.noAccount }
         return WebResponse(204)
       },
       Route(
@@ -94,11 +90,9 @@ extension AccountService {
   }
 
   private func customer(_ userID: UUID) async throws -> CustomerAccount {
-    let row = try await strong.read(
-      "SELECT subscription, country FROM marquee.users WHERE user_id = ?", [.uuid(userID)]
-    ).first
+    let user = try await strong.read(UserTable.terms(of: userID))
     return CustomerAccount(
-      userID: userID, plan: try row?.optional("subscription"), country: try row?.optional("country"),
+      userID: userID, plan: try user?.subscription, country: try user?.country,
       signIns: try await signIns(userID), streams: try await streams.playing(userID),
       downloads: try await downloads.kept(userID))
   }

@@ -70,6 +70,9 @@ public final class CanaryService {
     self.isServing = isServing
   }
 
+  public static var settings: [any SettingsGroup.Type] { [CanarySettings.self] }
+  public static var tables: [ServiceTable] { StoreProbes.tables }
+
   private func tick() {
     guard isServing() else { return }
     let now = world.clock.now
@@ -101,17 +104,17 @@ public final class CanaryService {
     }
   }
 
-  private var report: JSON {
+  private var report: CanaryReport {
     let lines = probes.map { probe in
-      JSON.object([
-        "name": .string(probe.name), "count": .integer(Int64(probe.count)), "failures": .integer(Int64(probe.failures)),
-        "budget_left": .integer(Int64(probe.budget.left(at: world.clock.now))), "state": .string(probe.state),
-      ])
+      CanaryReport.Probe(
+        name: probe.name, count: probe.count, failures: probe.failures,
+        budgetLeft: probe.budget.left(at: world.clock.now),
+        state: probe.state)
     }
     let objective =
       "\(ErrorBudget.objectivePercent)% succeed within \(Self.timeoutSeconds) s:"
       + " each probe may fail \(ErrorBudget.allowedFailures) times in \(ErrorBudget.windowDays) days"
-    return .object(["objective": .string(objective), "probes": .array(lines)])
+    return CanaryReport(objective: objective, probes: lines)
   }
 }
 
@@ -121,18 +124,13 @@ extension CanaryService: Service {
   public func stop() { timer?.stop() }
 
   public var routes: [Route] {
-    let line = [
-      RouteField("name", .string), RouteField("count", .integer), RouteField("failures", .integer),
-      RouteField("budget_left", .integer, "Failures left in the error budget."),
-      RouteField("state", .string, "The last outcome: ok, or why it fails or waits."),
-    ]
-    return [
+    [
       Route(
         .get, "/canary", access: reading, listener: .admin, operation: "canary",
         summary: "Returns the results of this node's canary probes since it started.",
         answers: [(200, "One entry per probe.")],
-        result: .json([RouteField("objective", .string), RouteField("probes", .array(of: .object(line)))])
-      ) { _ in WebResponse(json: self.report) }
+        result: .response(CanaryReport.self)
+      ) { _ in WebResponse(self.report) }
     ]
   }
 

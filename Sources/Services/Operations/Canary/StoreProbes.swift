@@ -2,6 +2,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 /// Loop-bound.
@@ -44,4 +45,21 @@ public final class StoreProbes {
     case .unknown: throw ProbeFailure(description: "the outcome is unknown")
     }
   }
+}
+
+extension StoreProbes {
+  static let tables = [
+    ServiceTable(
+      "marquee.canary",
+      "A row for each node, which its canary writes and reads each second.",
+      """
+      (node UUID PRIMARY KEY, beat BIGINT)
+      """),
+    ServiceTable(
+      "marquee_strong.canary",
+      "A row for each node, which its canary changes each second.",
+      """
+      (node UUID PRIMARY KEY, beat BIGINT)
+      """),
+  ]
 }

@@ -5,6 +5,7 @@ import Base
 import Crypto
 import HTTP
 import Query
+import Titles
 import Web
 import World
 
@@ -16,7 +17,7 @@ public final class ViewerProbes {
 
   private let session: AvailableSession
   private let viewer: UUID
-  private let dispatcher: Dispatcher
+  private let dispatcher: () -> Dispatcher
   private let bearerTokens: BearerTokens?
   private let clock: any Clock
   private var hasProfile = false
@@ -25,7 +26,8 @@ public final class ViewerProbes {
 
   /// - Parameter bearerTokens: nil: the API admits nobody, and is not probed.
   public init(
-    session: AvailableSession, hostID: UUID, dispatcher: Dispatcher, bearerTokens: BearerTokens?, clock: any Clock
+    session: AvailableSession, hostID: UUID, dispatcher: @escaping () -> Dispatcher, bearerTokens: BearerTokens?,
+    clock: any Clock
   ) {
     self.session = session
     self.dispatcher = dispatcher
@@ -53,21 +55,17 @@ public final class ViewerProbes {
 
   /// Around the ring.
   private func nextTitle() async throws -> String? {
-    let select = "SELECT video_id FROM marquee.encodes"
-    if let title,
-      let row = try await session.execute("\(select) WHERE token(video_id) > token(?) LIMIT 1", [.text(title)]).first
-    {
-      return try row.optional("video_id")
+    if let title, let next = try await session.read(EncodeTable.page(.length, after: title, limit: 1)).first {
+      return try next.videoID
     }
-    return try await session.execute("\(select) LIMIT 1").first?.optional("video_id")
+    return try await session.read(EncodeTable.page(.length, limit: 1)).first?.videoID
   }
 
   private func ask(_ method: HTTPMethod, _ path: String, body: [UInt8] = []) async throws -> Answer {
     let head = try head(method, path, bodyBytes: body.count)
     if !hasProfile {
-      _ = try await session.execute(
-        "INSERT INTO marquee.profiles (user_id, profile_id, name, maturity_level) VALUES (?, ?, 'canary', 'adult')",
-        [.uuid(viewer), .uuid(viewer)])
+      try await session.write(
+        ProfileTable.insert(viewer, userID: viewer, .init(name: "canary", maturityLevel: "adult")))
     }
     let answer = Answer(await serve(head, body))
     hasProfile = answer.problem != "no-profile"
@@ -91,12 +89,12 @@ public final class ViewerProbes {
   }
 
   private func serve(_ head: RequestHead, _ body: [UInt8]) async -> WebResponse {
-    switch dispatcher.decide(head) {
+    switch dispatcher().decide(head) {
     case .answer(let response): return response
     case .serve(var admitted):
       admitted.time = Self.playback
       return await suspend { resume in
-        dispatcher.serve(admitted, head, body: RequestBody(body), local: Self.place, peer: Self.place, answer: resume)
+        dispatcher().serve(admitted, head, body: RequestBody(body), local: Self.place, peer: Self.place, answer: resume)
       }
     }
   }

@@ -7,6 +7,8 @@ import KeyServer
 import Media
 import MediaStore
 import Report
+import Titles
+import Web
 import World
 
 extension Attempt {
@@ -215,9 +217,10 @@ extension Attempt {
       videoID: job.videoID, title: job.title, jobID: job.id, attemptID: assignment.attemptID,
       segmentMilliseconds: title.segmentMicroseconds / 1000, durationMilliseconds: length)
     publication.chapters = .array(plan.source.chapters.compactMap { $0.json(withinMilliseconds: length) })
-    publication.quality = .object([
-      "verdict": .string(Verdict(remarks).rawValue), "remarks": .array(remarks.map(\.json)),
-    ])
+    let findings = remarks.map {
+      QualityReport.Finding(code: $0.code.rawValue, verdict: $0.verdict.rawValue, text: $0.text)
+    }
+    publication.quality = QualityReport(verdict: Verdict(remarks).rawValue, findings: findings).json
     return publication
   }
 }

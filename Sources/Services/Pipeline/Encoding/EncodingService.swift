@@ -12,6 +12,7 @@ import KeyServer
 import Media
 import MediaStore
 import Query
+import Titles
 import Web
 import World
 
@@ -75,7 +76,7 @@ public final class EncodingService {
   let files: FileStore
   let upkeep: Upkeep
   private let scrubInterval: Duration
-  private var backgroundJobs: [BackgroundJob] = []
+  let workerCount: Int
   let subtitles: SubtitleFiles
   let takeStill: TakeStill
   private let holdings: Holdings
@@ -94,8 +95,7 @@ public final class EncodingService {
 
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
-    options: EncodingOptions, keyServer: KeyServer? = nil, logger: Logger = .silent,
-    takeStill: @escaping TakeStill = { _, _ in }
+    options: EncodingOptions, keyServer: KeyServer?, logger: Logger, takeStill: @escaping TakeStill
   ) {
     self.world = world
     self.localHostID = localHostID
@@ -103,6 +103,7 @@ public final class EncodingService {
     self.logger = logger
     self.takeStill = takeStill
     tools = options.tools
+    workerCount = options.workers
     var recipe = options.recipe
     recipe.drmSystems = keyServer?.systems ?? []
     (self.recipe, threads) = (recipe, ThreadBudget(threads: options.threads))
@@ -135,17 +136,18 @@ public final class EncodingService {
     precondition(task == nil, "the encoding service was started twice")
     world.jobs.register(Self.jobName)
     task = world.spawner.spawn { await self.live() }
-    backgroundJobs = upkeep.backgroundJobs(scrubbingEvery: scrubInterval)
-    backgroundJobs.append(
-      BackgroundJob("replicate_media", every: Self.roundPause, world) { try await self.holdings.keep() })
-    backgroundJobs.append(
-      BackgroundJob("sweep_encode_pieces", every: Self.failurePause, world) { try await self.pieces.sweep() })
+  }
+
+  public var jobs: [BackgroundJob] {
+    upkeep.backgroundJobs(scrubbingEvery: scrubInterval) + [
+      BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
+      BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.pieces.sweep() },
+    ]
   }
 
   /// Ends the rounds and kills what runs; the jobs go to other nodes when the heartbeats have ended.
   public func stop() {
     task?.cancel()
-    for job in backgroundJobs { job.stop() }
     for attempt in attempts.values { attempt.cancel() }
   }
 
@@ -239,8 +241,8 @@ public final class EncodingService {
     let staying = directory.members().filter { !$0.isLeaving }.map(\.hostID)
     publication.holders = publication.holders.filter(staying.contains)
     guard !publication.holders.isEmpty else { throw EncodingFailure.heldFilesGone }
-    let word = JSON.object(["by": .string(editor), "reason": .string(reason), "at_ms": .integer(store.nowMilliseconds)])
-    publication.quality = publication.quality.adding([JSON.Member("overruled", word)])
+    let overruling = QualityReport.Overruling(editor: editor, reason: reason, atMilliseconds: store.nowMilliseconds)
+    publication.quality = publication.quality.adding([JSON.Member("overruled", overruling.json)])
     try await store.publish(publication, job.lastTask.id)
     return try await self.job(id)
   }

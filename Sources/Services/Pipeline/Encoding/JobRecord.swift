@@ -6,6 +6,7 @@
 
 import Base
 import Media
+import Web
 import World
 
 /// How far a task is. The raw values are kept in rows and shown by the API: they never change.
@@ -204,7 +205,7 @@ public struct JobRecord: Hashable, Sendable {
   }
 
   /// 0 to 100.
-  private var progress: Double {
+  var progress: Double {
     guard chunks > 0, lastTask.state != .done else { return Double(lastTask.progressPercent) }
     return tasks.reduce(0) { sum, task in
       let stage = stage(of: task.id.number)
@@ -215,32 +216,29 @@ public struct JobRecord: Hashable, Sendable {
   }
 
   /// As the API shows it.
-  public var json: JSON {
+  var shown: EncodeJob {
     let task = foremost
     let reason = state == .cancelled ? nil : task.reason ?? (state == .failed ? task.failure?.description : nil)
-    return JSON.present([
-      "job_id": .string(id.description), "video_id": .string(videoID), "title": title.map(JSON.string),
-      "state": .string(state.shownName), "progress_percent": .integer(Int64(progress)),
-      "attempt": .integer(Int64(task.attempt?.number ?? 0)), "upload_id": .string(uploadID.description),
-      "priority": .integer(Int64(priority)), "recipe": recipe.json,
-      "quick_job_id": quickJob.map { .string($0.id.description) },
-      "chunks": chunks > 0 ? .integer(Int64(chunks)) : nil,
-      "worker": task.attempt.map { .string($0.worker) }, "reason": reason.map(JSON.string),
-      "quality": try? task.quality.map { try JSON(parsing: $0) },
-    ]).adding(pace.members ?? [])
+    var job = EncodeJob(
+      id: "\(id)", videoID: videoID, title: title, state: state.shownName, progressPercent: Int(progress),
+      attempt: Int(task.attempt?.number ?? 0), uploadID: "\(uploadID)", priority: priority,
+      recipe: RecipeSettings(response: recipe.json), quickJobID: quickJob?.id.description,
+      chunks: chunks > 0 ? chunks : nil, worker: task.attempt?.worker, reason: reason)
+    job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }
+    addPace(to: &job)
+    return job
   }
 
   /// As if each frame went through all stages before the next began; by the clocks of those who work on it.
-  private var pace: JSON {
-    guard let frames = tasks[0].frames else { return .object([]) }
+  private func addPace(to job: inout EncodeJob) {
+    guard let frames = tasks[0].frames else { return }
     let done = Double(frames) * progress / 100
     let heardAt = tasks.compactMap(\.attempt?.heardAt).max() ?? 0
     let seconds = (Double(heardAt) - Double(tasks[0].beganAt ?? heardAt)) / 1000
     let rate = done >= 1 && seconds >= 1 && !isOver && !isPaused ? done / seconds : nil
-    return .present([
-      "frames": .integer(Int64(frames)), "frames_done": .integer(Int64(done)),
-      "frames_per_second": rate.map { .number(($0 * 10).rounded() / 10) },
-      "seconds_left": rate.map { .integer(Int64(min((Double(frames) - done) / $0, 1e9))) },
-    ])
+    job.frames = frames
+    job.framesDone = Int(done)
+    job.framesPerSecond = rate.map { ($0 * 10).rounded() / 10 }
+    job.secondsLeft = rate.map { Int64(min((Double(frames) - done) / $0, 1e9)) }
   }
 }

@@ -7,27 +7,27 @@ import Query
 import World
 
 /// Loop-bound.
-public struct Format1Jobs {
+struct Format1Jobs {
   private static let jobsPerPage = 100
 
   private let session: Session
   private let store: JobStore
 
-  public init(session: Session, clock: any Clock) {
+  init(session: Session, clock: any Clock) {
     self.session = session
     store = JobStore(session: session, clock: clock)
   }
 
   /// Every write has a timestamp of the old job, so copying again undoes nothing that has happened since.
   /// - Parameters:
-  ///   - table: the old table, in the keyspace `marquee`.
+  ///   - table: the old table's qualified name.
   ///   - options: with a consistency level at which every row is found.
-  public func copy(from table: String, options: SessionOptions) async throws {
+  func copy(from table: String, options: SessionOptions) async throws {
     var reading = options
     reading.pageSize = Self.jobsPerPage
     repeat {
       try Task.checkCancellation()
-      let rows = try await session.execute("SELECT * FROM marquee.\(table)", options: reading)
+      let rows = try await session.execute("SELECT * FROM \(table)", options: reading)
       for row in rows { try await copy(row, options: options) }
       reading.pagingState = rows.pagingState
     } while reading.pagingState != nil

@@ -1,4 +1,4 @@
-// The encoding service's rows, in CQL through the session (tables: Cluster/schema/marquee.cql).
+// The encoding service's rows, in CQL through the session (tables: JobStore+Tables.swift).
 //
 // Query first: a job with its tasks is one partition (encode_jobs); a shard of open jobs is one partition
 // (open_encode_jobs), so is what a worker was given (encode_assignments), and so are all workers (encode_workers). A
@@ -10,8 +10,11 @@
 import Base
 import Media
 import Query
+import Titles
+import Web
 import World
 
+extension Publication: PublishedEncode {}
 extension TaskState: RowValue {}
 extension MediaFailure.Code: RowValue {}
 
@@ -287,18 +290,15 @@ final class JobStore {
 
   /// How a title is encrypted as it is published now.
   func protection(of videoID: String) async throws(QueryFailure) -> Recipe.Protection? {
-    let rows = try await session.execute("SELECT variants FROM marquee.encodes WHERE video_id = ?", [.text(videoID)])
-    let variants: String? = try rows.first?.optional("variants")
-    return (try? JSON(parsing: variants ?? ""))?[0]?["protection"]?.string.flatMap(Recipe.Protection.init)
+    let variants = try await session.read(EncodeTable.read(.origin, of: videoID))?.variants
+    return variants?.first?["protection"]?.string.flatMap(Recipe.Protection.init)
   }
 
   /// The title's published encode: whether it is a quick one, and when its job was made, in Unix milliseconds.
   func published(_ videoID: String) async throws(QueryFailure) -> (isQuick: Bool, createdAt: Int64)? {
-    let text = "SELECT job_id, encoding_profile FROM marquee.encodes WHERE video_id = ?"
-    guard let row = try await session.execute(text, [.text(videoID)]).first else { return nil }
-    let job: UUID? = try row.optional("job_id")
-    let profile: String? = try row.optional("encoding_profile")
-    return (profile == Publication.quickProfile, job.flatMap { TimeUUIDs.milliseconds(of: $0) } ?? .min)
+    guard let encode = try await session.read(EncodeTable.read(.origin, of: videoID)) else { return nil }
+    let createdAt = try encode.jobID.flatMap { TimeUUIDs.milliseconds(of: $0) }
+    return (try encode.profile == Publication.quickProfile, createdAt ?? .min)
   }
 
   /// Whether the title's published encode is to stay. A full encode beats a quick one; among equals the later job wins.
@@ -337,28 +337,23 @@ final class JobStore {
   /// A page of all published titles.
   /// - Parameter last: video id of the page's last title before; nil for the first.
   func titles(after last: String?, isExact: Bool = false) async throws(QueryFailure) -> [PlacedTitle] {
-    func page(_ more: String) async throws(QueryFailure) -> Rows {
-      try await read(
-        "SELECT video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at\(more)"
-          + " FROM marquee.encodes" + (last == nil ? "" : " WHERE token(video_id) > token(?)")
-          + " LIMIT \(Self.pageTitles)", last.map { [.text($0)] } ?? [], isExact: isExact)
+    func page(_ columns: EncodeTable.Columns) async throws(QueryFailure) -> [EncodeRow] {
+      let page = EncodeTable.page(columns, after: last, limit: Self.pageTitles)
+      return try page.decode(await read(page.statement.text, page.statement.values, isExact: isExact))
     }
     // The table of an older release has no reports, and its titles have to move all the same.
-    let rows: Rows
-    do { rows = try await page(", report") } catch {
+    let rows: [EncodeRow]
+    do { rows = try await page(.files) } catch {
       guard case .invalid = error, !isExact else { throw error }
-      rows = try await page("")
+      rows = try await page(.filesWithoutReport)
     }
     // A row that somebody has deleted in part names nothing.
     return try rows.map { row throws(QueryFailure) in
-      let playlists: [String?] = [
-        try row.optional("dash_path"), try row.optional("hls_path"), try row.optional("trick_play_path"),
-      ]
-      let report: String? = try? row.optional("report")
+      let playlists = [try row.dashPath, try row.hlsPath, try row.trickPlayPath]
+      let report = try? row.report
       return PlacedTitle(
-        videoID: try row.required("video_id"),
-        roots: Publication.roots(playlists, report: try? JSON(parsing: report ?? "")),
-        holders: try row.optional("holders") ?? [], heldAt: try row.optional("held_at") ?? 0)
+        videoID: try row.videoID, roots: Publication.roots(playlists, report: report), holders: try row.holders,
+        heldAt: try row.heldAtMicroseconds ?? 0)
     }
   }
 
@@ -392,8 +387,7 @@ final class JobStore {
 
   /// A title's files stand on other nodes now; unless it was published anew meanwhile, with others.
   func move(_ title: PlacedTitle, to holders: [String]) async throws(QueryFailure) {
-    var statement = SimpleStatement(
-      "UPDATE marquee.encodes SET holders = ? WHERE video_id = ?", [.texts(set: holders), .text(title.videoID)])
+    var statement = EncodeTable.set(holders: holders, of: title.videoID)
     if case (var held, let seconds)? = title.waiting {
       held.holders = holders
       statement = SimpleStatement(
@@ -406,34 +400,20 @@ final class JobStore {
   /// Tells the catalog the measured length, and name and type where it has none. These are dated back, so that an
   /// editor wins whom the read has missed: to the job's start, or without a quorum to before everything.
   private func enter(_ title: Publication, as name: String) async throws(QueryFailure) {
-    let id = CQLValue.text(title.videoID)
-    let known = try? await exactSession.execute(
-      "SELECT title FROM marquee.videos WHERE video_id = ?", [id], consistency: .localQuorum)
-    let knownName: String? = try known?.first?.optional("title")
-    if knownName == nil {
-      try await insert(
-        "INSERT INTO marquee.videos (video_id, title, type) VALUES (?, ?, 'movie')", [id, .text(name)],
-        at: known == nil ? 1 : TimeUUIDs.milliseconds(of: title.jobID) ?? 1)
+    let read = TitleTable.name(of: title.videoID)
+    let known = try? await exactSession.execute(read.statement.text, read.statement.values, consistency: .localQuorum)
+    if try known.flatMap(read.decode) == nil {
+      let film = TitleTable.insertFilm(title.videoID, named: name)
+      try await insert(film.text, film.values, at: known == nil ? 1 : TimeUUIDs.milliseconds(of: title.jobID) ?? 1)
     }
-    _ = try await session.execute(
-      "UPDATE marquee.videos SET duration_ms = ? WHERE video_id = ?", [.bigint(title.durationMilliseconds), id])
+    try await session.write(TitleTable.set(durationMilliseconds: title.durationMilliseconds, of: title.videoID))
   }
 
   /// Publishes: the catalog's row first, if there is a title, then the one row that makes it playable, then the task's
   /// end.
   func publish(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
     if let name = title.title { try await enter(title, as: name) }
-    _ = try await session.execute(
-      "INSERT INTO marquee.encodes (video_id, job_id, attempt_id, encoding_profile, dash_path, hls_path, variants,"
-        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path,"
-        + " chapters, quality, report) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-      [
-        .text(title.videoID), .uuid(title.jobID), .uuid(title.attemptID), .text(title.profile), .text(title.dashPath),
-        .text(title.hlsPath), .text(title.variants.text), .text(title.audioTracks.text),
-        .text(title.subtitleTracks.text), .int(title.segmentMilliseconds), .bigint(title.durationMilliseconds),
-        .texts(set: title.holders), .timestamp(nowMilliseconds), .text(title.trickPlayPath), .text(title.chapters.text),
-        .text(title.quality.text), .text(title.report.text),
-      ])
+    try await session.write(EncodeTable.insert(title, atMilliseconds: nowMilliseconds))
     try await update(
       task, "outcome = ?, quality = ?, progress_percent = 100, failure = null, failure_details = null",
       [.text(TaskState.done.rawValue), .text(title.quality.text)])

@@ -4,6 +4,8 @@ import Base
 import Media
 import Query
 import Report
+import Titles
+import Web
 
 /// What becomes the `encodes` row.
 struct Publication: Sendable {
@@ -87,16 +89,21 @@ extension Publication {
     ])
     variants = .array(
       title.videos.enumerated().map { number, video in
-        JSON.present([
-          "bitrate": .integer((video.track.averageBitrate + 500) / 1000), "resolution": .string(video.rung.label),
-          "codec": .string(video.coding.codec.rawValue), "hdr": video.coding.hdr.map { .string($0.rawValue) },
-          "manifest_url": .string(MediaPath.published(manifests[number].name).text),
-          "segment_duration_ms": .integer(segmentMilliseconds), "width": .integer(Int64(video.rung.size.width)),
-          "height": .integer(Int64(video.rung.size.height)),
-          "in_place_of": video.twinOf.map { .string($0.label) },
-          "peak_bitrate": .integer((video.track.peakBitrate + 999) / 1000), "vmaf": report.vmaf(ofRung: number),
-          "protection": recipe.protection.map { .string($0.rawValue) }, "drm_systems": recipe.json["drm_systems"],
-        ])
+        var rendition = VideoRendition.blank
+        rendition.bitrate = (video.track.averageBitrate + 500) / 1000
+        rendition.resolution = video.rung.label
+        rendition.codec = video.coding.codec.rawValue
+        rendition.hdr = video.coding.hdr?.rawValue
+        rendition.manifestURL = MediaPath.published(manifests[number].name).text
+        rendition.segmentMilliseconds = segmentMilliseconds
+        rendition.width = video.rung.size.width
+        rendition.height = video.rung.size.height
+        rendition.inPlaceOf = video.twinOf?.label
+        rendition.peakBitrate = (video.track.peakBitrate + 999) / 1000
+        rendition.vmaf = report.vmaf(ofRung: number).map { APIVerbatim($0) }
+        rendition.protection = recipe.protection?.rawValue
+        rendition.drmSystems = recipe.licensers.isEmpty ? nil : recipe.licensers.map(\.rawValue)
+        return rendition.json
       })
     audioTracks = .array(
       title.audios.map { audio in

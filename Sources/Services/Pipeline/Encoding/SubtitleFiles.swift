@@ -118,3 +118,14 @@ final class SubtitleFiles {
     return (id, track)
   }
 }
+
+extension SubtitleFiles {
+  static let tables = [
+    ServiceTable(
+      "marquee.subtitles",
+      "Subtitles that were uploaded for a title (track is en, en.forced or en.sdh). Each encode of it publishes them.",
+      """
+      (video_id TEXT, track TEXT, webvtt TEXT, PRIMARY KEY ((video_id), track))
+      """)
+  ]
+}

@@ -4,6 +4,7 @@
 import Base
 import Media
 import Query
+import Web
 import World
 
 /// Loop-bound.
@@ -40,4 +41,15 @@ public struct TitleKeys {
     guard let row = rows.first else { return nil }
     return (try row.required("video_id"), (try row.required("content_key") as Blob).bytes)
   }
+}
+
+extension TitleKeys {
+  static let tables = [
+    ServiceTable(
+      "marquee_strong.title_keys",
+      "A title's content key, by the name under which players ask for it.",
+      """
+      (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB)
+      """)
+  ]
 }

@@ -32,10 +32,10 @@ final class Upkeep {
 
   func backgroundJobs(scrubbingEvery interval: Duration) -> [BackgroundJob] {
     [
-      BackgroundJob("scrub_media", every: min(interval, .seconds(600)), world) {
+      BackgroundJob("scrub_media", every: min(interval, .seconds(600)), isPausable: true) { _ in
         try await self.scrub(ifOlderThan: interval)
       },
-      BackgroundJob("collect_media", every: Self.collectPause, world) { try await self.collect() },
+      BackgroundJob("collect_media", every: Self.collectPause, isPausable: true) { _ in try await self.collect() },
     ]
   }
 

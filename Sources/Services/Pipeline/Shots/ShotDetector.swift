@@ -1,6 +1,6 @@
 // Finds where a film's shots begin, from thumbnails of its frames. What needs pictures is asked as they pass through a
 // window of two seconds: was that a flash, was that a dissolve. Cuts and fades are read from the frames' numbers at the
-// end (`Timeline`). `Cluster/Workloads/shots.py` measures it; its seeds 1 to 12 set the thresholds.
+// end (`Timeline`). `Cluster/Benchmarks/shots.py` measures it; its seeds 1 to 12 set the thresholds.
 
 public struct ShotDetector: Sendable {
   /// ffmpeg's `-vf` that makes the thumbnails, for `-f rawvideo`.

@@ -1,4 +1,4 @@
-// The player's own rule; Sources/Site/player/abr.js is the same, operation by operation, and a test holds them
+// The player's own rule; Sources/UI/Site/player/abr.js is the same, operation by operation, and a test holds them
 // together.
 //
 // It looks 16 seconds ahead at the segments' real sizes, since a rung's mean says little of one shot. A plan is a rung

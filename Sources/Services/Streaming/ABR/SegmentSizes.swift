@@ -9,7 +9,8 @@ public struct SegmentSizes: Sendable {
     let lines = TableLine.all(in: text).filter { !$0.isComment }
     for line in lines.drop(while: { $0.text.prefix { !$0.isNumber }.count(where: \.isLetter) > 1 }) {
       for cell in line.cells(" ") {
-        guard let size = Double(cell), size == size.rounded(), (1...1e9).contains(size), !TableLine.mayBeGrouped(cell)
+        guard let size = Double(cell), size == size.rounded(), (1...1e9).contains(size),
+          TraceNumber(cell)?.mayBeGrouped != true
         else {
           throw TraceFailure(
             line: line.number,

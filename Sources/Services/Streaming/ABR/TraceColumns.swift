@@ -6,6 +6,14 @@ struct TraceColumns {
     var index: Int
     /// The size of its unit in seconds, or in Mbit/s.
     var scale = 1.0
+    let isTime: Bool
+
+    /// A cell's own unit counts before the header's. Nil for a unit of the other column.
+    func scale(of number: TraceNumber) -> Double? {
+      if number.isTimeOfDay { return isTime ? 1 : nil }
+      guard let unit = number.unit else { return scale }
+      return isTime ? TraceColumns.seconds(unit) : TraceColumns.megabits(unit)
+    }
   }
 
   private static let timeWords: Set = ["time", "timestamp", "elapsed", "t", "s", "sec", "secs", "second", "seconds"]
@@ -19,8 +27,8 @@ struct TraceColumns {
     (["mi"], 1.048576),
   ]
 
-  private(set) var time = Column(name: "time", index: 0)
-  private(set) var rate = Column(name: "rate", index: 1)
+  private(set) var time = Column(name: "time", index: 0, isTime: true)
+  private(set) var rate = Column(name: "rate", index: 1, isTime: false)
   /// How many cells a row may have.
   private(set) var count = 2
 
@@ -53,7 +61,7 @@ struct TraceColumns {
   /// The words of each column's name; empty if there is no header. It may be a comment, and have a row for units.
   private static func header(_ head: ArraySlice<TableLine>, _ separator: Character, columns: Int) -> [[String]] {
     let lines = head.suffix(3).reversed().map { names(in: $0, separator) }
-    let headers = lines.filter { $0.count >= columns && $0.allSatisfy { TableLine.number($0) == nil } }
+    let headers = lines.filter { $0.count >= columns && $0.allSatisfy { TraceNumber($0) == nil } }
     let width = headers.first?.count ?? 0
     return (0..<width).map { index in headers.filter { $0.count == width }.flatMap { words($0[index]) } }
   }
@@ -91,8 +99,13 @@ struct TraceColumns {
     words.contains { rateWords.contains($0.lowercased()) || megabits($0) != nil }
   }
 
+  /// The size of a unit such as `s` or `ms`.
+  static func seconds(_ word: String) -> Double? {
+    ["s", "sec", "secs", "seconds"].contains(word.lowercased()) ? 1 : timeUnits[word.lowercased()]
+  }
+
   /// The size of a unit such as `kbps`, `Mbit` or `MB`. A capital B means bytes, except in a word of capitals.
-  private static func megabits(_ word: String) -> Double? {
+  static func megabits(_ word: String) -> Double? {
     let lowered = word.lowercased()
     for (names, scale) in prefixes {
       for unit in names.filter(lowered.hasPrefix).map({ lowered.dropFirst($0.count) }) {

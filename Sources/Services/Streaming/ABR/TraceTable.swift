@@ -24,13 +24,13 @@ struct TableLine {
       let isComment = !hasError && line.first { !$0.isWhitespace } == "#"
       let content = isComment ? line.drop { $0 == "#" || $0.isWhitespace } : line.prefix { $0 != "#" || hasError }
       let isBlank = content.allSatisfy { $0.isWhitespace || $0 == "\"" || separators.contains($0) }
-      return isBlank ? nil : TableLine(number: index + 1, text: content, isComment: isComment)
+      return isBlank || line.hasPrefix("```") ? nil : TableLine(number: index + 1, text: content, isComment: isComment)
     }
   }
 
   /// The separator that splits the line into the most numbers.
   var separator: Character {
-    func count(_ separator: Character) -> Int { cells(separator).count { Self.number($0) != nil } }
+    func count(_ separator: Character) -> Int { cells(separator).count { TraceNumber($0) != nil } }
     // In `0, 1.5` the space is only padding, and in `0,5 1,5` the commas are decimal marks.
     if text.contains(", ") || text.contains(" ,"), !text.contains(where: { ";\t|".contains($0) }) { return "," }
     return Self.separators.first { count($0) >= 2 } ?? Self.separators.first { cells($0).count >= 2 } ?? " "
@@ -39,14 +39,14 @@ struct TableLine {
   /// Whether it is a row of data. A title such as `Trip 3 of 12` is not.
   var hasNumbers: Bool {
     let cells = cells(separator)
-    let count = cells.count { Self.number($0) != nil }
+    let count = cells.count { TraceNumber($0) != nil }
     return !isComment && count >= 2 && (separator != " " || count == cells.count)
   }
 
   /// Whether a line above the first row is a row too, and not a header or a title.
   func isDamagedRow(like row: TableLine) -> Bool {
     let cells = cells(row.separator)
-    let hasNumber = cells.contains { Self.number($0) != nil }
+    let hasNumber = cells.contains { TraceNumber($0) != nil }
     let isMostlyDigits = text.contains(where: \.isNumber) && text.count(where: \.isLetter) < 4
     return isMostlyDigits || (hasNumber && cells.count == row.cells(row.separator).count)
   }
@@ -65,19 +65,17 @@ struct TableLine {
       return cell
     }
     while cells.last?.isEmpty == true { cells.removeLast() }
-    return cells
+    return isSpaced ? Self.joiningUnits(cells) : cells
   }
 
-  /// With a decimal point or a decimal comma.
-  static func number(_ cell: Substring) -> Double? {
-    guard cell.utf8.allSatisfy({ "0123456789.,+-eE".utf8.contains($0) }) else { return nil }
-    return Double(String(cell.map { $0 == "," ? "." : $0 }))
-  }
-
-  /// Whether the mark in a number could separate thousands, as in `1,234`.
-  static func mayBeGrouped(_ cell: Substring) -> Bool {
-    let groups = cell.split { $0 == "," || $0 == "." }
-    return groups.count == 2 && groups[0].count <= 3 && groups[0].first != "0" && groups[1].count == 3
+  /// In `0 s 850 kbps`, each unit belongs to the number before it.
+  private static func joiningUnits(_ cells: [Substring]) -> [Substring] {
+    guard cells.contains(where: { $0.first?.isLetter == true }) else { return cells }
+    var joined: [Substring] = []
+    for cell in cells {
+      if cell.first?.isLetter == true, !joined.isEmpty { joined[joined.count - 1] += cell } else { joined.append(cell) }
+    }
+    return joined.allSatisfy { TraceNumber($0) != nil } ? joined : cells
   }
 }
 
@@ -118,27 +116,46 @@ struct TraceTable {
   }
 
   private func values(_ column: TraceColumns.Column) throws(TraceFailure) -> [Double] {
-    var values: [Double] = []
-    var marked: [(line: Int, cell: Substring)] = []
+    var numbers: [TraceNumber] = []
     for (line, cells) in rows {
       guard cells.count <= columns.count else {
         throw TraceFailure(line: line, "expected \(columns.count) columns, not \(cells.count)")
       }
       let cell = column.index < cells.count ? cells[column.index] : ""
-      guard let value = TableLine.number(cell) else {
+      guard let number = TraceNumber(cell), column.scale(of: number) != nil else {
         throw TraceFailure(line: line, "the \(column.name) must be a number, not \"\(cell.prefix(40))\"")
       }
-      values.append(value * column.scale)
-      if cell.contains(",") || cell.contains(".") { marked.append((line, cell)) }
+      numbers.append(number)
     }
-    let commas = marked.filter { $0.cell.contains(",") }
-    // Small units make thousands likely, and so do decimal points in other rows.
-    let isAllGrouped = column.scale < 0.01 && marked.allSatisfy { TableLine.mayBeGrouped($0.cell) }
-    var doubtful = commas.count < marked.count ? commas : []
-    if isAllGrouped { doubtful = marked }
-    if let (line, cell) = doubtful.first(where: { TableLine.mayBeGrouped($0.cell) }) {
-      throw TraceFailure(line: line, "\(cell) is ambiguous; write numbers without thousands separators")
+    if numbers.contains(where: { $0.unit != nil && column.scale(of: $0) != column.scale }),
+      let bare = numbers.firstIndex(where: { $0.unit == nil && $0.value(groupedBy: nil) != 0 })
+    {
+      throw TraceFailure(line: rows[bare].line, "the \(column.name) needs a unit, because other rows have one")
+    }
+    let mark = numbers.lazy.compactMap(\.groupMark).first
+    if mark == nil { try refuseAmbiguous(numbers, in: column) }
+    var values: [Double] = []
+    var days = 0.0
+    for (number, row) in zip(numbers, rows) {
+      guard let value = number.value(groupedBy: mark), let scale = column.scale(of: number) else {
+        throw TraceFailure(line: row.line, "\(number.digits) has another decimal mark than the rest of its column")
+      }
+      // The trace has passed midnight.
+      if number.isTimeOfDay, let last = values.last, last - (value + days * 86_400) > 43_200 { days += 1 }
+      values.append(value * scale + days * 86_400)
     }
     return values
+  }
+
+  private func refuseAmbiguous(_ numbers: [TraceNumber], in column: TraceColumns.Column) throws(TraceFailure) {
+    let marked = numbers.indices.filter { numbers[$0].digits.contains { $0 == "," || $0 == "." } }
+    let commas = marked.filter { numbers[$0].digits.contains(",") }
+    // Small units make thousands likely, and so do decimal points in other rows.
+    let isAllGrouped = marked.allSatisfy { numbers[$0].mayBeGrouped && (column.scale(of: numbers[$0]) ?? 1) < 0.01 }
+    var doubtful = commas.count < marked.count ? commas : []
+    if isAllGrouped { doubtful = marked }
+    guard let index = doubtful.first(where: { numbers[$0].mayBeGrouped }) else { return }
+    throw TraceFailure(
+      line: rows[index].line, "\(numbers[index].digits) is ambiguous; write numbers without thousands separators")
   }
 }

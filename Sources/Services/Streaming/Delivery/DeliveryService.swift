@@ -23,8 +23,8 @@ public final class DeliveryService: Service {
   private let maxFileBytes: UInt64
   private let world: World
   private let pieces: String
-  /// Nil: no title has a key.
-  public var licences: Licences?
+  private let licences: Licences
+  private let edges: (any EdgeDirectory)?
 
   /// - Parameters:
   ///   - store: the published files.
@@ -38,9 +38,11 @@ public final class DeliveryService: Service {
     world: World, store: FileStore, addresses: MediaAddresses, uploads: String, pieces: String = "pieces",
     secrets: SecretRing,
     maxFileBytes: UInt64,
-    maxUploadsBytes: Int64
+    maxUploadsBytes: Int64, licences: Licences, edges: (any EdgeDirectory)?
   ) {
-    files = MediaFiles(store: store, addresses: addresses)
+    self.edges = edges
+    self.licences = licences
+    files = MediaFiles(source: store, addresses: addresses)
     (self.store, disk) = (store, world.disk)
     self.addresses = addresses
     (self.world, self.pieces, clock) = (world, pieces, world.clock)
@@ -73,6 +75,7 @@ public final class DeliveryService: Service {
         + " published file. Supports range requests.",
       answers: [
         (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),
+        (307, "For an edge that fills its cache: another node has the file."),
         (403, "The URL is invalid or has expired, or it is the key URL of a title that was taken down."),
         (404, "No such file on this node."),
         (412, "If-Match does not match the file."), (416, "The range is outside the file."),
@@ -81,12 +84,28 @@ public final class DeliveryService: Service {
       result: .binary
     ) { request in
       let grant = try self.grant(request.parameters["path"] ?? "")
-      guard grant.file.hasSuffix(".\(PublishedFile.keyType)") else {
-        return try await self.files.serve(grant, request.head)
-      }
-      guard let licences = self.licences else { throw Problem.notFound() }
-      return try await licences.fetch(grant)
+      if grant.playback == MediaAddresses.fillPlayback { return try await self.fill(grant, request) }
+      if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await self.licences.fetch(grant) }
+      return try await self.files.serve(grant, request.head, steering: self.steering(request))
     }
+  }
+
+  /// Nil unless the URL names an edge that serves.
+  private func steering(_ request: WebRequest) -> SteeredManifest? {
+    guard let list = request.head.target.parameter(Pathway.parameter), let serving = edges?.edges(listedIn: list),
+      !serving.isEmpty
+    else { return nil }
+    return SteeredManifest(edges: serving, origin: request.arrival.origin, pass: request.head.target.segments[1])
+  }
+
+  /// An edge is sent to a holder, so that this node need not fetch a whole file for one range of it.
+  private func fill(_ grant: MediaAddresses.Grant, _ request: WebRequest) async throws -> WebResponse {
+    guard let file = PublishedFile(name: grant.file), let holder = try await store.locate(file)?.address else {
+      return try await files.serve(grant, request.head)
+    }
+    var response = WebResponse(307)
+    response.head.add("Location", request.arrival.origin(ofNode: holder) + request.head.target.text)
+    return response
   }
 
   /// The address is a playback's like any other, and ends with its stream.
@@ -103,10 +122,9 @@ public final class DeliveryService: Service {
       ], result: .binary
     ) { request in
       let grant = try self.grant(request.parameters["path"] ?? "")
-      guard let licences = self.licences else { throw Problem.notFound() }
       let system = try request.query.optional("system")?.oneOf(DRMSystem.allCases.map(\.rawValue))
       let challenge = try await request.body.collect(maxBytes: Licences.maxChallengeBytes)
-      return try await licences.answer(challenge, of: system.flatMap(DRMSystem.init), grant)
+      return try await self.licences.answer(challenge, of: system.flatMap(DRMSystem.init), grant)
     }
   }
 
@@ -128,12 +146,12 @@ public final class DeliveryService: Service {
           (201, "Stored."), (404, "The file name is invalid."),
           (422, "The body's SHA-256 does not match the file name."), (507, "Not enough disk space."),
         ],
-        result: .json(Self.fileFields)
+        result: .response(ReceivedFile.self)
       ) { request in
         let (directory, file) = try place(request)
         let received = try await FileReceiver(world: self.world, directory: directory).receive(
           file.name, body: request.body, announcedBytes: request.announcedBytes, expectedSHA256: file.sha256)
-        return WebResponse(201, json: received.json)
+        return WebResponse(received, status: 201)
       },
       Route(
         .get, path, access: .node, operation: "fetchPiece",
@@ -147,15 +165,7 @@ public final class DeliveryService: Service {
   }
 
   private func grant(_ path: String) throws(Problem) -> MediaAddresses.Grant {
-    do throws(MediaAddresses.Refusal) { return try addresses.grant(path, nowSeconds: clock.wallSeconds) } catch {
-      guard error == .expired else {
-        throw Problem(
-          403, "address", "The media URL is invalid", "Request a playback manifest and use the URLs in it.")
-      }
-      throw Problem(
-        403, "address-ended", "The media URL has expired",
-        "Renew the stream, and replace the path segment after /media/ with the new media_pass.")
-    }
+    do { return try addresses.grant(path, nowSeconds: clock.wallSeconds) } catch { throw error.problem }
   }
 
   /// A copy of a published file from another node, checked against its digest.
@@ -168,7 +178,7 @@ public final class DeliveryService: Service {
         (201, "Stored."), (400, "The file name is invalid."), (422, "The body's SHA-256 does not match the file name."),
         (507, "Not enough disk space."),
       ],
-      result: .json(Self.fileFields)
+      result: .response(ReceivedFile.self)
     ) { request in
       let path = request.parameters["path"] ?? ""
       guard let file = PublishedFile(name: path) else {
@@ -178,7 +188,7 @@ public final class DeliveryService: Service {
         path, body: request.body, announcedBytes: request.announcedBytes, expectedSHA256: file.sha256)
       // Its checksums are made now, so that no viewer waits for them.
       self.spawner.spawn { try? await self.store.mend(file) }
-      return WebResponse(201, json: received.json)
+      return WebResponse(received, status: 201)
     }
   }
 
@@ -209,14 +219,13 @@ public final class DeliveryService: Service {
           (413, "The file is too large, or it exceeds the upload quota on this node."),
           (507, "Not enough disk space."),
         ],
-        result: .json([RouteField("upload_id", .string, format: "uuid")] + Self.fileFields)
+        result: .response(ReceivedUpload.self)
       ) { request in
         let id = try Self.uploadID(request)
         guard try await self.uploads.precondition(id, request.head) == .holds else { throw Problem.preconditionFailed }
         let received = try await self.uploads.receive(
           id, of: request.bearer?.subject ?? "", body: request.body, announcedBytes: request.announcedBytes)
-        guard case .object(let members) = received.json else { throw Problem.inside() }
-        return WebResponse(201, json: .object([JSON.Member("upload_id", .string(id.description))] + members))
+        return WebResponse(ReceivedUpload(id: "\(id)", file: received), status: 201)
       },
       Route(
         .get, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "fetchUpload",
@@ -235,18 +244,8 @@ public final class DeliveryService: Service {
     ]
   }
 
-  /// What is told of a file that was received.
-  static let fileFields = [
-    RouteField("size_bytes", .integer, format: "int64"),
-    RouteField("sha256", .string, "64 hexadecimal digits."),
-  ]
-
   static func uploadID(_ request: WebRequest) throws(Problem) -> UUID {
     guard let id = UUID(request.parameters["upload_id"] ?? "") else { throw .badRequest("upload_id is not a UUID.") }
     return id
   }
-}
-
-extension ReceivedFile {
-  var json: JSON { .object(["size_bytes": .integer(sizeBytes), "sha256": .string(sha256)]) }
 }

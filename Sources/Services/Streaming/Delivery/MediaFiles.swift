@@ -8,59 +8,71 @@ import HTTP
 import Media
 import MediaStore
 import Web
-import World
 
-/// What a file is sent as: as it is, or a manifest for one playback.
-private enum Content {
-  /// The first stretch of each range that was asked for is checked.
-  case file(any DiskFile, PublishedFile, FileStore)
-  case bytes([UInt8])
+/// A file's bytes, as far as one request needs them.
+public struct MediaContent {
+  /// Players ask for all that is left of a title, and hang up after a little: so much is checked at a time.
+  public static let stretchBytes = 4 << 20
 
-  var sizeBytes: Int64 {
-    switch self {
-    case .file(let file, _, _): file.sizeBytes
-    case .bytes(let bytes): Int64(bytes.count)
-    }
+  let sizeBytes: Int64
+  let parts: (Range<Int64>) -> [WebBodyPart]
+
+  /// - Parameter parts: is given one of the ranges that the file was opened for.
+  public init(sizeBytes: Int64, parts: @escaping (Range<Int64>) -> [WebBodyPart]) {
+    self.sizeBytes = sizeBytes
+    self.parts = parts
   }
 
-  /// Players ask for all that is left of a film, and hang up after a little: so much is checked at a time.
-  static func stretch(of range: Range<Int64>) -> Range<Int64> { range.prefix(4 << 20) }
-
-  /// - Parameter range: within its size.
-  func parts(_ range: Range<Int64>) -> [WebBodyPart] {
-    switch self {
-    case .bytes(let bytes): return [.bytes(Array(bytes[Int(range.lowerBound)..<Int(range.upperBound)]))]
-    case .file(let opened, let file, let store):
-      let rest = Self.stretch(of: range).upperBound..<range.upperBound
-      let later = WebBodyPart.later(count: Int64(rest.count)) {
-        let opened = try await store.open(file) { [Self.stretch(of: rest).clamped(to: 0..<$0)] }
-        return Content.file(opened, file, store).parts(rest)
-      }
-      return [.file(opened, offset: range.lowerBound, count: rest.lowerBound - range.lowerBound)]
-        + (rest.isEmpty ? [] : [later])
-    }
+  init(_ bytes: [UInt8]) {
+    self.init(sizeBytes: Int64(bytes.count)) { [.bytes(Array(bytes[Int($0.lowerBound)..<Int($0.upperBound)]))] }
   }
 }
 
-/// The node's media directory, served. Loop-bound.
-final class MediaFiles {
-  private let store: FileStore
-  private let addresses: MediaAddresses
+/// A node's store, or an edge's cache. Neither gives out a byte that it has not checked.
+public protocol MediaSource: AnyObject {
+  /// - Parameter ranges: those that will be sent, by the file's size.
+  func content(of file: PublishedFile, for ranges: (Int64) -> [Range<Int64>]) async throws -> MediaContent
+  /// A playlist or a manifest.
+  func text(_ file: PublishedFile) async throws -> String
+  func checksums(of file: PublishedFile) async throws -> BlockChecksums
+}
 
-  init(store: FileStore, addresses: MediaAddresses) { (self.store, self.addresses) = (store, addresses) }
+/// Loop-bound.
+public final class MediaFiles {
+  /// With this query parameter, a fill request gets the file's signed `BlockChecksums` instead of its bytes.
+  public static let checksumsParameter = "checksums"
+
+  private let source: any MediaSource
+  private let addresses: MediaAddresses
+  private var tags = BoundedCache<PublishedFile, String>(capacity: 4096)
+
+  public init(source: any MediaSource, addresses: MediaAddresses) {
+    self.source = source
+    self.addresses = addresses
+  }
 
   /// The answer to a GET or HEAD of one file.
-  func serve(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws -> WebResponse {
-    let (content, name) = try await content(grant, head)
+  /// - Parameter steering: applies if the file is an MPD or a multivariant playlist.
+  public func serve(_ grant: MediaAddresses.Grant, _ head: RequestHead, steering: SteeredManifest? = nil) async throws
+    -> WebResponse
+  {
+    guard let file = PublishedFile(name: grant.file) else { throw Problem.notFound() }
+    let isFill = grant.playback == MediaAddresses.fillPlayback
+    if isFill, head.target.parameter(Self.checksumsParameter) != nil {
+      let signed = addresses.signed(try await source.checksums(of: file).encoded, about: file)
+      return WebResponse(200, contentType: "application/octet-stream", bytes: signed)
+    }
+    let (content, tag) =
+      PublishedFile.namesOthers(file.name) && !isFill
+      ? try await manifest(file, grant, head, steering) : try await stored(file, head)
     let sizeBytes = content.sizeBytes
-    let tag = Self.entityTag(name, sizeBytes: sizeBytes)
     var answer = ResponseHead(200)
     answer.add("ETag", tag)
     answer.add("Accept-Ranges", "bytes")
     answer.add("Cache-Control", "private, max-age=31536000, immutable")
-    let contentType = Self.contentType(grant.file)
+    let contentType = Self.contentType(file.type)
     // A report shows what a clip and an editor have said: it may run nothing, and fetch nothing.
-    if grant.file.hasSuffix(".html") {
+    if file.type == "html" {
       answer.add("Content-Security-Policy", "default-src 'none'; img-src data:; style-src 'unsafe-inline'; sandbox")
     }
     switch Precondition(head, tag: tag) {
@@ -92,7 +104,7 @@ final class MediaFiles {
   /// Several ranges as multipart/byteranges (RFC 9110 section 14.6). The boundary need not be random: ranges of
   /// a file cannot be told from a boundary by guessing, since each part has its length.
   private static func multipart(
-    _ head: ResponseHead, _ content: Content, _ ranges: [Range<Int64>], contentType: String, sizeBytes: Int64
+    _ head: ResponseHead, _ content: MediaContent, _ ranges: [Range<Int64>], contentType: String, sizeBytes: Int64
   ) -> WebResponse {
     let boundary = "marquee-byteranges-5f2b8c1d"
     var head = head
@@ -115,27 +127,36 @@ final class MediaFiles {
     return RangeRequest(isRanged ? head.value(of: "range") : nil, sizeBytes: sizeBytes)
   }
 
-  /// With a name of its own for its tag.
-  private func content(_ grant: MediaAddresses.Grant, _ head: RequestHead) async throws -> (Content, name: String) {
-    guard let file = PublishedFile(name: grant.file) else { throw Problem.notFound() }
-    guard PublishedFile.namesOthers(file.name) else {
-      let opened = try await store.open(file) { sizeBytes in
-        let tag = Self.entityTag(file.name, sizeBytes: sizeBytes)
-        guard head.method == .get, Precondition(head, tag: tag) == .holds else { return [] }
-        return switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
-        case .whole: [Content.stretch(of: 0..<sizeBytes)]
-        case .ranges(let ranges): ranges.map(Content.stretch)
-        case .unsatisfiable: []
-        }
+  private func stored(_ file: PublishedFile, _ head: RequestHead) async throws -> (MediaContent, tag: String) {
+    var tag = ""
+    let content = try await source.content(of: file) { sizeBytes in
+      tag = tags.get(file) ?? Self.entityTag(file.name, sizeBytes: sizeBytes)
+      guard head.method == .get, Precondition(head, tag: tag) == .holds else { return [] }
+      return switch Self.wanted(head, tag: tag, sizeBytes: sizeBytes) {
+      case .whole: [0..<sizeBytes]
+      case .ranges(let ranges): ranges
+      case .unsatisfiable: []
       }
-      return (.file(opened, file, store), file.name)
     }
-    var text = try await store.text(file)
+    tags.set(file, tag)
+    return (content, tag)
+  }
+
+  /// A manifest as one playback gets it.
+  private func manifest(
+    _ file: PublishedFile, _ grant: MediaAddresses.Grant, _ head: RequestHead, _ steering: SteeredManifest?
+  ) async throws -> (MediaContent, tag: String) {
+    var text = try await source.text(file)
     if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
-    let hasBrowserKeys = head.target.text.hasSuffix("?" + Encryption.browserKeysQuery)
+    let hasBrowserKeys = head.target.parameters.contains { "\($0.name)=\($0.value)" == Encryption.browserKeysQuery }
     if hasBrowserKeys { text = Encryption.forBrowserKeys(text) }
-    let addressed = addresses.addressed(text, for: grant.playback)
-    return (.bytes(Array(addressed.utf8)), "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)")
+    text = addresses.addressed(text, for: grant.playback)
+    var name = "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)"
+    if let steering {
+      text = steering.applied(to: text)
+      name = text
+    }
+    return (MediaContent(Array(text.utf8)), Self.entityTag(name, sizeBytes: Int64(text.utf8.count)))
   }
 
   /// The same on every holder, so that a player may go on at another node.
@@ -143,9 +164,9 @@ final class MediaFiles {
     "\"" + Hex.encode(SHA256.digest([UInt8]("\(path)|\(sizeBytes)".utf8)).prefix(12)) + "\""
   }
 
-  /// By the name's ending.
-  static func contentType(_ path: String) -> String {
-    switch path.split(separator: ".").last {
+  /// - Parameter type: the name's ending.
+  static func contentType(_ type: String) -> String {
+    switch type {
     case "mpd": "application/dash+xml"
     case "m3u8": "application/vnd.apple.mpegurl"
     case "m4s", "cmfv", "cmfa": "video/iso.segment"
@@ -161,20 +182,15 @@ final class MediaFiles {
   }
 }
 
-extension FileStoreFailure: ProblemConvertible {
+extension MediaAddresses.Refusal: ProblemConvertible {
   public var problem: Problem {
-    guard self == .damaged else { return .notFound() }
-    return Problem(
-      503, "damaged", "The file is damaged or missing on this node", "No intact copy is reachable. Try again later.",
-      retryAfterSeconds: 5)
-  }
-}
-
-extension WebResponse {
-  /// A file as it stands, for another node.
-  init(whole file: any DiskFile) {
-    self.init(head: ResponseHead(200), parts: [.file(file, offset: 0, count: file.sizeBytes)])
-    head.add("Content-Type", "application/octet-stream")
-    head.add("Cache-Control", "no-store")
+    switch self {
+    case .invalid:
+      Problem(403, "address", "The media URL is invalid", "Request a playback manifest and use the URLs in it.")
+    case .expired:
+      Problem(
+        403, "address-ended", "The media URL has expired",
+        "Renew the stream, and replace the path segment after /media/ with the new media_pass.")
+    }
   }
 }

@@ -137,10 +137,6 @@ final class ResumableUploads {
 
   var routes: [Route] {
     let path = MediaPath.upload("{upload_id:uuid}").text
-    let offset = [
-      RouteField(
-        "offset", .integer, format: "int64", "The byte position in the source file at which the upload continues.")
-    ]
     let refusals = [
       (400, "The request is malformed."),
       (409, "Earlier bytes are missing, the upload_id is already in use, or a newer request has taken over."),
@@ -150,38 +146,37 @@ final class ResumableUploads {
       Route(
         .get, path + "/bytes", access: .content, operation: "uploadOffset",
         summary: "Returns the offset at which to resume an upload, whichever nodes received it; 0 for a new upload.",
-        answers: [(200, "The offset.")] + refusals, result: .json(offset)
+        answers: [(200, "The offset.")] + refusals, result: .response(UploadOffset.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
         var bytes = try await size(upload.id)
         if bytes == nil { bytes = try await writing(upload) { try await gather(upload, $0) } }
-        return WebResponse(json: .object(["offset": .integer(bytes ?? 0)]))
+        return WebResponse(UploadOffset(offset: bytes ?? 0))
       },
       Route(
         .put, path + "/bytes", access: .content, maxBodyBytes: UInt64(maxBytes), operation: "uploadBytes",
         summary: "Uploads all or part of a source file from an offset. Bytes received before an interruption are kept.",
-        body: .binary, query: offset, answers: [(200, "The next offset.")] + refusals, result: .json(offset)
+        body: .binary, query: UploadOffset.fields, answers: [(200, "The next offset.")] + refusals,
+        result: .response(UploadOffset.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
         let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
-        return WebResponse(json: .object(["offset": .integer(bytes)]))
+        return WebResponse(UploadOffset(offset: bytes))
       },
       Route(
         .put, path + "/checksum", access: .content, operation: "endUpload",
         summary: "Completes an upload by verifying its checksum. Create its encode job on the same node.",
-        body: .json([RouteField("sha256", .string, "The SHA-256 of the whole file, as 64 hexadecimal digits.")]),
+        body: .request(UploadChecksum.self),
         answers: [
           (200, "The upload is complete."), (404, "No bytes have been received."),
           (422, "The checksum does not match. The upload is deleted."),
         ]
           + refusals,
-        result: .json(DeliveryService.fileFields)
+        result: .response(ReceivedFile.self)
       ) { [self] request in
-        let (upload, digest) = (try Upload(request, secrets), try request.json["sha256"].text().lowercased())
-        guard digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else {
-          throw request.json["sha256"].refused("Expected 64 hexadecimal digits.")
-        }
-        return WebResponse(json: try await writing(upload) { try await end(upload, sha256: digest, $0) }.json)
+        let upload = try Upload(request, secrets)
+        let digest = try UploadChecksum(request: request.json).sha256
+        return WebResponse(try await writing(upload) { try await end(upload, sha256: digest, $0) })
       },
     ]
   }

@@ -27,7 +27,7 @@ struct DRM {
       "type": .string(system?.rawValue ?? "clearkey"), "scheme": scheme,
       "license_url": .string(key + (system.map { "?system=\($0.rawValue)" } ?? "")),
       "certificate_url": system == .fairplay ? .string(key) : nil,
-      "hls_eme": .string(url(hls) + "?" + Encryption.browserKeysQuery),
+      "hls_eme": .string(Encryption.forBrowserKeys(url: url(hls))),
     ])
   }
 }

@@ -45,11 +45,9 @@ struct Feature: Equatable, Sendable {
 }
 
 extension PlaybackService {
-  func feature(_ request: ManifestRequest, for profile: Profile) async throws -> Feature {
-    // An encode of which the catalogue says nothing is a film without a rating.
-    let title = try await findTitle(request.videoID) ?? Title(id: request.videoID, title: "")
-    guard title.isLive(atMilliseconds: world.clock.wallMilliseconds) else { throw PlaybackFailure.noTitle }
-    let bookmark = try await bookmark(of: title.id, profile).map(Bookmark.init)
+  func feature(of title: Title, _ request: ManifestRequest, bookmark: Bookmark?, _ profile: Profile) async throws
+    -> Feature
+  {
     var feature = Feature(title: title, episode: try title.episode(named: request.videoID, request.episodeID))
     var regular = bookmark.flatMap { title.episode($0.episodeID)?.isSpecial == false ? $0 : nil }
     if let bookmark, title.isInSpecial(bookmark) {
@@ -70,12 +68,8 @@ extension PlaybackService {
     return feature
   }
 
-  /// With `written_at`, its timestamp.
-  func bookmark(of videoID: String, _ profile: Profile) async throws -> ResultRow? {
-    try await session.acting(for: .user(profile.userID)).execute(
-      "SELECT episode_id, position_ms, completed, WRITETIME(completed) AS written_at FROM marquee.bookmarks"
-        + " WHERE profile_id = ? AND video_id = ?", [.uuid(profile.id), .text(videoID)]
-    ).first
+  func bookmark(of videoID: String, _ profile: Profile) async throws -> ViewingRow? {
+    try await session.acting(for: .user(profile.userID)).read(ViewingTable.bookmark(of: videoID, profileID: profile.id))
   }
 }
 

@@ -1,6 +1,7 @@
 // What a device is given to play a title: where its manifests are, where it left off, which tracks it may expect.
 
 import Base
+import Media
 
 /// The answer to a manifest request.
 struct Manifest: Equatable, Sendable {
@@ -37,6 +38,8 @@ struct Manifest: Equatable, Sendable {
   var drm: JSON?
   /// The other nodes that are up and hold its files.
   var otherOrigins: [String] = []
+  /// The best first.
+  var edges: [Pathway] = []
 
   var json: JSON {
     JSON.object([
@@ -49,7 +52,12 @@ struct Manifest: Equatable, Sendable {
         "video": .array(video.map(Self.json)), "audio": .array(audio.map(Self.json)),
         "subtitles": .array(subtitles.map(Self.json)),
       ]),
-    ]).adding(feature.members(chapters: chapters))
+    ]).adding(feature.members(chapters: chapters) + edgeMembers)
+  }
+
+  private var edgeMembers: [JSON.Member] {
+    let listed = edges.map { JSON.object(["id": .string($0.id), "origin": .string($0.origin)]) }
+    return edges.isEmpty ? [] : [JSON.Member("edges", .array(listed))]
   }
 
   private static func json(_ track: VideoTrack) -> JSON {

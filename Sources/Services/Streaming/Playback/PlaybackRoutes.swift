@@ -1,7 +1,6 @@
 // The playback service over HTTP.
 
 import Base
-import Media
 import Titles
 import Web
 
@@ -50,9 +49,9 @@ extension PlaybackService: Service {
         ],
         result: .json(Manifest.fields + Feature.fields)
       ) { request in
+        let client = PlaybackClient(profile: try request.profile, reached: request.arrival, address: request.host)
         let manifest = try await self.manifest(
-          ManifestRequest(request.json), request.ids.time, for: request.profile, of: request.account,
-          reached: request.arrival, from: request.host)
+          ManifestRequest(request.json), request.ids.time, for: client, of: request.account)
         return WebResponse(json: manifest.json)
       },
       Route(
@@ -60,10 +59,10 @@ extension PlaybackService: Service {
         summary: "Lists published titles, 100 per page.",
         query: [RouteField("after", .string, isRequired: false, "The last video_id of the previous page.")],
         answers: [(200, "The titles, each with its manifests."), (503, "Too few nodes are up.")],
-        result: .json([RouteField("titles", .array(of: .object(Self.titleFields)))])
+        result: .response(APIList<EncodedTitle>.self)
       ) { request in
         WebResponse(
-          json: try await self.titles(
+          try await self.encodedTitles(
             after: request.query.optional("after")?.text(), reached: request.arrival))
       },
       Route(
@@ -72,10 +71,10 @@ extension PlaybackService: Service {
         answers: [
           (200, "The encoding metadata."), (404, "No such title."), (503, "All nodes that store the title are down."),
         ],
-        result: .json(Self.encodingFields)
+        result: .response(TitleEncoding.self)
       ) { request in
         WebResponse(
-          json: try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
+          try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
       },
       Route(
         .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
@@ -138,32 +137,16 @@ extension Manifest {
     .object([
       RouteField("resume_position_ms", .integer, format: "int64", "0 means from the beginning.")
     ]))
-  fileprivate static let manifests = RouteField.Kind.object([
-    RouteField("dash", .string, format: "uri"), RouteField("hls", .string, format: "uri"),
-  ])
-  fileprivate static let drm = RouteField.Kind.object([
-    RouteField("type", .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue))),
-    RouteField("scheme", .oneOf(["cenc", "cbcs"])),
-    RouteField("license_url", .string, format: "uri", "A media URL: update it with each new media_pass."),
-    RouteField("certificate_url", .string, format: "uri", isRequired: false, "The FairPlay certificate."),
-    RouteField(
-      "hls_eme", .string, format: "uri", "HLS playlist for players that use the browser's EME, such as hls.js."),
-  ])
-  fileprivate static let trackFields = [
-    RouteField("language", .string), RouteField("format", .string),
-    RouteField(
-      "kind", .string, isRequired: false,
-      "For subtitles: full, forced or sdh. For audio: main, original, commentary or description."),
-    RouteField("label", .string, isRequired: false), RouteField("is_default", .boolean, isRequired: false),
-  ]
-
   /// What `json` has.
   static let fields = [
     RouteField("video_id", .string),
     RouteField("playback_session_id", .string, format: "uuid", "Send it with this playback's position reports."),
-    RouteField("manifests", manifests),
+    RouteField("manifests", .object(ManifestURLs.fields)),
     RouteField("other_origins", .array(of: .string), "Other origins at which the same media URLs are valid."),
-    RouteField("drm", .nullable(drm), "Null if the title is not encrypted."), bookmarksField,
+    RouteField(
+      "edges", .array(of: .object([RouteField("id", .string), RouteField("origin", .string)])), isRequired: false,
+      "Edge caches at which the same media URLs are valid, the best first. The manifests name them as pathways."),
+    RouteField("drm", .nullable(EncodeFields.drm), "Null if the title is not encrypted."), bookmarksField,
     RouteField(
       "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
       "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."),
@@ -176,56 +159,8 @@ extension Manifest {
             of: .object([
               RouteField("bitrate", .integer, "In kbit/s."), RouteField("resolution", .string),
               RouteField("hdr", .string, isRequired: false),
-            ]))), RouteField("audio", .array(of: .object(trackFields))),
-        RouteField("subtitles", .array(of: .object(trackFields))),
+            ]))), RouteField("audio", .array(of: .object(EncodeFields.track))),
+        RouteField("subtitles", .array(of: .object(EncodeFields.track))),
       ])),
-  ]
-}
-
-extension PlaybackService {
-  private static let titleFields = [
-    RouteField("video_id", .string), RouteField("title", .string, "Empty if the title is not in the catalogue."),
-    RouteField("duration_ms", .integer, format: "int64"),
-    RouteField(
-      "manifests", Manifest.manifests, isRequired: false, "Absent while all nodes that store the title are down."),
-  ]
-
-  private static let encodingFields = [
-    RouteField("video_id", .string), RouteField("encoding_profile", .string),
-    RouteField("manifests", Manifest.manifests),
-    RouteField(
-      "variants",
-      .array(
-        of: .object([
-          RouteField("bitrate", .integer, "In kbit/s."), RouteField("resolution", .string),
-          RouteField("codec", .string), RouteField("hdr", .string, isRequired: false),
-          RouteField("manifest_url", .string, format: "uri", "The rendition's HLS playlist."),
-          RouteField("segment_duration_ms", .integer), RouteField("width", .integer), RouteField("height", .integer),
-          RouteField("peak_bitrate", .integer, "In kbit/s."),
-          RouteField(
-            "in_place_of", .string, isRequired: false,
-            "Marks an alternate rendition. It replaces the next variant for viewers whose plan includes it."),
-          RouteField("protection", .string, isRequired: false),
-          RouteField(
-            "vmaf", .object(["mean", "harmonic", "worst_shot"].map { RouteField($0, .number) }), isRequired: false,
-            "Absent for the fixed ladder, which is not measured."),
-        ]))),
-    RouteField("drm", Manifest.drm, isRequired: false),
-    RouteField(
-      "report",
-      .object([
-        RouteField("summary", .string), RouteField("page_url", .string, format: "uri", "The report as one HTML file."),
-        RouteField("shots_url", .string, format: "uri", "JSON: each shot's bitrate, VMAF, bytes and CPU seconds."),
-      ]), isRequired: false),
-    RouteField(
-      "audio_tracks",
-      .array(
-        of: .object(
-          Manifest.trackFields + [
-            RouteField("codec", .string),
-            RouteField("bitrate", .integer, "In kbit/s."),
-          ]))),
-    RouteField("subtitle_tracks", .array(of: .object(Manifest.trackFields))), EncodeFields.chapters,
-    EncodeFields.quality,
   ]
 }

@@ -8,8 +8,24 @@ import World
 extension PlaybackService {
   private static let maxShown = 50
 
+  /// Records whether `decide` allows or refuses.
+  func recording<Answer>(
+    _ videoID: String, _ sessionID: UUID, for profile: Profile, _ decide: () async throws -> Answer
+  )
+    async throws -> Answer
+  {
+    do {
+      let answer = try await decide()
+      await note(videoID, sessionID, for: profile)
+      return answer
+    } catch {
+      await note(videoID, sessionID, for: profile, refusal: Problem(error))
+      throw error
+    }
+  }
+
   /// Notes what was decided. An answer does not wait for more than one replica to have it, and is given without any.
-  func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem? = nil) async {
+  private func note(_ videoID: String, _ sessionID: UUID, for profile: Profile, refusal: Problem? = nil) async {
     _ = try? await session.acting(for: .user(profile.userID)).execute(
       "INSERT INTO marquee.playback_decisions (user_id, playback_session_id, profile_id, video_id, refusal, why)"
         + " VALUES (?, ?, ?, ?, ?, ?)",
@@ -39,6 +55,11 @@ extension PlaybackService {
     }
   }
 
+  public func forget(account userID: UUID) async throws {
+    let deletion = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)])
+    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
+  }
+
   var decisionsRoute: Route {
     Route(
       .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
@@ -63,4 +84,15 @@ extension PlaybackService {
       return WebResponse(json: .object(["decisions": .array(try await self.decisions(about: userID))]))
     }
   }
+}
+
+extension PlaybackService {
+  static let decisionsTable = ServiceTable(
+    "marquee.playback_decisions",
+    "Which playback requests were allowed and which were refused, for 90 days. refusal is the problem's type.",
+    """
+    (user_id UUID, playback_session_id TIMEUUID, profile_id UUID, video_id TEXT, refusal TEXT, why TEXT, PRIMARY KEY
+    ((user_id), playback_session_id)) WITH CLUSTERING ORDER BY (playback_session_id DESC) AND default_time_to_live =
+    7776000
+    """)
 }

@@ -32,7 +32,7 @@ public struct KeptTitle: Equatable, Sendable {
   }
 }
 
-/// Who keeps count of downloads; `Node` knows.
+/// Who keeps count of downloads.
 public protocol DownloadKeeper {
   /// - Throws: where the device may not keep the title.
   func keep(_ question: DownloadQuestion) async throws -> KeptTitle
@@ -71,15 +71,16 @@ extension PlaybackService {
     let account = try request.account
     let profile = try request.profile
     let id = request.ids.time
-    let (manifest, kept) = try await decide(
-      wish, id, for: profile, reached: request.arrival, from: request.host, lasting: Self.fetchSeconds
-    ) { plan, playedID in
-      try await self.downloads.keep(
+    let client = PlaybackClient(profile: profile, reached: request.arrival, address: request.host)
+    return try await recording(wish.videoID, id, for: profile) {
+      let grant = try await facts(wish, for: client).decide()
+      let manifest = try manifest(of: grant, wish, id, for: client, lasting: Self.fetchSeconds)
+      let kept = try await downloads.keep(
         DownloadQuestion(
           id: id, account: account, profileID: profile.id, device: wish.device.esn ?? wish.device.type,
-          videoID: playedID, limit: plan.maxDownloads))
+          videoID: grant.feature.playedID, limit: grant.plan.maxDownloads))
+      return DownloadAnswer(manifest: manifest, kept: kept)
     }
-    return DownloadAnswer(manifest: manifest, kept: kept)
   }
 
   /// Asks all anew. What is gone for good gives its place back.

@@ -12,24 +12,24 @@ extension PlaybackService {
     let profile = try request.profile
     let cursors = Cursors(of: "history \(profile.id)")
     let state = try cursors.place(request.query).map { Hex.decode($0) ?? [] }
+    let read = ViewingTable.history(of: profile.id)
     let rows: Rows
     do {
       rows = try await session.execute(
-        "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
-          + " FROM marquee.viewing_history WHERE profile_id = ?", [.uuid(profile.id)], pageSize: Self.pageViewings,
+        read.statement.text, read.statement.values, pageSize: Self.pageViewings,
         pagingState: state)
     } catch {
       // The store knows its own pages by their seal.
       throw state != nil && error.problem.status == 500 ? Cursors.refusal : error.problem
     }
     let admits = shelf.filter(for: try shelf.viewer(of: request))
-    let viewings = try rows.map { row in
-      let title = shelf.number(of: try row.required("video_id")).flatMap {
+    let viewings = try read.decode(rows).map { row in
+      let title = shelf.number(of: try row.videoID).flatMap {
         admits($0) ? shelf.slots[$0].card?.title : nil
       }
       let names = JSON.present([
         "title": title.map { .string($0.text(in: profile.language).title) },
-        "episode": title?.episode(try row.optional("episode_id")).map { .string($0.label) },
+        "episode": title?.episode(try row.bookmark.episodeID).map { .string($0.label) },
       ])
       return try Self.position(row, of: profile.id).adding(names.members ?? [])
     }
@@ -38,25 +38,19 @@ extension PlaybackService {
 
   /// As if it had never been watched.
   private func removeViewings(of videoID: String, _ profile: Profile) async throws {
-    let key: [CQLValue] = [.uuid(profile.id), .text(videoID)]
-    let writtenAt: Int64? = try await bookmark(of: videoID, profile)?.optional("written_at")
+    let writtenAt = try await bookmark(of: videoID, profile)?.writtenAtMicroseconds
     let timestamp = max(session.nextTimestamp(), writtenAt ?? 0)
     sittings.remove(Sitting.Key(profileID: profile.id, videoID: videoID))
-    try await session.scan(
-      "SELECT watched_at, video_id FROM marquee.viewing_history WHERE profile_id = ?", [key[0]], pageRows: 500,
-      spawner: world.spawner
-    ) { rows in
-      let deletions = try rows.filter { try $0.required("video_id") == videoID }.map { row in
-        SimpleStatement(
-          "DELETE FROM marquee.viewing_history WHERE profile_id = ? AND video_id = ? AND watched_at = ?",
-          key + [.timestamp(try row.required("watched_at") as Int64)])
+    try await session.scan(ViewingTable.history(of: profile.id), pageRows: 500, spawner: world.spawner) { rows in
+      let deletions = try rows.filter { try $0.videoID == videoID }.map { row in
+        ViewingTable.deleteViewing(of: videoID, profileID: profile.id, atMilliseconds: try row.atMilliseconds)
       }
       _ = try await session.execute(deletions, timestampMicroseconds: timestamp)
       return true
     }
     // Made-up ids leave no tombstones.
     if writtenAt != nil || shelf[videoID] != nil {
-      let deletion = SimpleStatement("DELETE FROM marquee.bookmarks WHERE profile_id = ? AND video_id = ?", key)
+      let deletion = ViewingTable.deleteBookmark(of: videoID, profileID: profile.id)
       _ = try await session.execute([deletion], timestampMicroseconds: timestamp)
     }
     try await epochs.advance(profile.id)

@@ -2,6 +2,7 @@
 
 import Base
 import Query
+import Titles
 import Web
 
 extension PlaybackService {
@@ -13,14 +14,9 @@ extension PlaybackService {
     var bookmarks: [JSON] = []
     var histories: [JSON] = []
     for profileID in person.profileIDs {
-      let found = try await session.execute([
-        SimpleStatement(
-          "SELECT video_id, episode_id, position_ms, completed, updated_at AS at FROM marquee.bookmarks"
-            + " WHERE profile_id = ?", [.uuid(profileID)]),
-        SimpleStatement(
-          "SELECT video_id, episode_id, progress_ms AS position_ms, completed, watched_at AS at"
-            + " FROM marquee.viewing_history WHERE profile_id = ? AND watched_at < ? LIMIT \(Self.maxHistoryRows)",
-          [.uuid(profileID), .timestamp(milliseconds)]),
+      let found = try await session.read([
+        ViewingTable.bookmarks(of: profileID),
+        ViewingTable.history(of: profileID, before: milliseconds, limit: Self.maxHistoryRows),
       ])
       bookmarks += try found[0].map { row throws(QueryFailure) in try Self.position(row, of: profileID) }
       let history = try found[1].map { row throws(QueryFailure) in try Self.position(row, of: profileID) }
@@ -36,29 +32,23 @@ extension PlaybackService {
     ]
   }
 
-  static func position(_ row: ResultRow, of profileID: UUID) throws(QueryFailure) -> JSON {
+  static func position(_ row: ViewingRow, of profileID: UUID) throws(QueryFailure) -> JSON {
+    let bookmark = try row.bookmark
     var members = [
       JSON.Member("profile_id", .string("\(profileID)")),
-      JSON.Member("video_id", .string(try row.required("video_id"))),
-      JSON.Member("position_ms", .integer(try row.optional("position_ms") ?? 0)),
-      JSON.Member("completed", .bool(try row.optional("completed") ?? false)),
-      JSON.Member("at_ms", .integer(try row.optional("at") ?? 0)),
+      JSON.Member("video_id", .string(try row.videoID)),
+      JSON.Member("position_ms", .integer(bookmark.positionMilliseconds)),
+      JSON.Member("completed", .bool(bookmark.isCompleted)),
+      JSON.Member("at_ms", .integer(try row.atMilliseconds)),
     ]
-    if let episode: String = try row.optional("episode_id") {
+    if let episode = bookmark.episodeID {
       members.append(JSON.Member("episode_id", .string(episode)))
     }
     return .object(members)
   }
 
   public func forget(profile profileID: UUID) async throws {
-    let deletions = ["bookmarks", "viewing_history"].map {
-      SimpleStatement("DELETE FROM marquee.\($0) WHERE profile_id = ?", [.uuid(profileID)])
-    }
+    let deletions = ViewingTable.deleteAll(of: profileID)
     _ = try await session.execute(deletions, timestampMicroseconds: Person.endMicroseconds(world.clock))
-  }
-
-  public func forget(account userID: UUID) async throws {
-    let deletion = SimpleStatement("DELETE FROM marquee.playback_decisions WHERE user_id = ?", [.uuid(userID)])
-    _ = try await session.execute([deletion], timestampMicroseconds: Person.endMicroseconds(world.clock))
   }
 }

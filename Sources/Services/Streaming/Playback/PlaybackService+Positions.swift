@@ -73,17 +73,17 @@ extension PlaybackService {
   {
     var sitting = sitting
     let row = try await bookmark(of: sitting.report.videoID, profile)
-    let writtenAt: Int64 = try row?.optional("written_at") ?? 0
+    let writtenAt = try row?.writtenAtMicroseconds ?? 0
     if !isLate { sitting.timestamp = max(sitting.timestamp, writtenAt &+ 1) }
     if writtenAt < sitting.timestamp - Self.newPlayMicroseconds {
       let viewer = shelf.viewer(profile, plan: profile.plan, country: profile.country, address: address)
       // A position is kept whatever becomes of the charts.
-      try? await countPlay(
+      try? await plays.count(
         Play(profile, videoID: sitting.report.videoID, viewer: viewer, atMilliseconds: sitting.watchedAt))
     }
     let isNewest = sitting.timestamp > writtenAt
     try await write(sitting, isNewest: isNewest)
-    guard isNewest else { return try row.map(Bookmark.init)?.resumeMilliseconds ?? 0 }
+    guard isNewest else { return try row?.bookmark.resumeMilliseconds ?? 0 }
     let replaced = sittings.get(sitting.key)
     sittings.set(sitting.key, sitting)
     if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
@@ -95,11 +95,6 @@ extension PlaybackService {
       isNewest ? [sitting.history, sitting.bookmark] : [sitting.history], timestampMicroseconds: sitting.timestamp)
     try await epochs.advance(sitting.profileID)
   }
-
-  public func start() {
-    backgroundJob = BackgroundJob("close_sittings", every: .seconds(1), world) { try await self.endSilentSittings() }
-  }
-  public func stop() { backgroundJob?.stop() }
 
   func endSilentSittings() async throws {
     while let sitting = sittings.oldestValue, world.clock.now - sitting.heardAt > Sitting.maxSilence {
@@ -143,17 +138,15 @@ extension PlaybackService {
   }
 
   private func length(of named: PlayedTitle) async throws -> TitleLength {
-    let title = try await findTitle(named.videoID)
+    let title = try await titles.title(holding: named.videoID)
     let episode = try title?.episode(named: named.videoID, named.episodeID)
     if episode == nil, title?.episodes.isEmpty == false { throw PlaybackFailure.noEpisode }
-    let encode = try await session.execute(
-      "SELECT duration_ms FROM marquee.encodes WHERE video_id = ?", [.text(episode?.id ?? named.videoID)]
-    ).first
+    let encode = try await session.read(EncodeTable.read(.length, of: episode?.id ?? named.videoID))
     let isKnown = title?.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
     guard isKnown ?? (encode != nil) else { throw PlaybackFailure.noTitle }
     let told = episode == nil ? title?.durationMilliseconds : episode?.durationMilliseconds
     return TitleLength(
       title: PlayedTitle(videoID: title?.id ?? named.videoID, episodeID: episode?.id ?? named.episodeID),
-      milliseconds: try encode?.optional("duration_ms") ?? told ?? .max, until: world.clock.now + .seconds(600))
+      milliseconds: try encode?.durationMilliseconds ?? told ?? .max, until: world.clock.now + .seconds(600))
   }
 }

@@ -23,12 +23,11 @@ extension PlaybackService {
     guard let number = shelf.number(of: request.parameters["video_id"] ?? ""), shelf.filter(for: viewer)(number),
       let title = shelf.slots[number].card?.title, title.firstEpisode.map({ admits($0, viewer) }) ?? true
     else { throw Shelf.noTitle }
-    let encode = try await session.acting(for: .user(profile.userID)).execute(
-      "SELECT trick_play_path, holders FROM marquee.encodes WHERE video_id = ?",
-      [.text(title.firstEpisode?.id ?? title.id)]
-    ).first
-    guard let encode, let file: String = try encode.optional("trick_play_path") else { throw PlaybackFailure.noTitle }
-    let (playback, origin) = (request.ids.time, try liveOrigin(encode.required("holders"), request.arrival))
+    let encode = try await session.acting(for: .user(profile.userID)).read(
+      EncodeTable.read(.thumbnails, of: title.firstEpisode?.id ?? title.id))
+    guard let encode, let file = try encode.trickPlayPath else { throw PlaybackFailure.noTitle }
+    let playback = request.ids.time
+    let origin = try liveOrigin(encode.holders, request.arrival)
     let pass = addresses.pass(for: playback, nowSeconds: world.clock.wallSeconds)
     return origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
   }

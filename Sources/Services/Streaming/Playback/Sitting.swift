@@ -2,6 +2,7 @@
 
 import Base
 import Query
+import Titles
 
 struct Sitting {
   struct Key: Hashable {
@@ -13,14 +14,6 @@ struct Sitting {
   static let maxSilence = Duration.seconds(15)
   /// How far the history may be behind the bookmark: five minutes, and a twentieth of the title.
   private static let maxLagMilliseconds: Int64 = 300_000
-  /// Two years.
-  private static let keeping = " USING TTL 63072000"
-  private static let bookmarkText =
-    "INSERT INTO marquee.bookmarks (profile_id, video_id, episode_id, position_ms, completed, updated_at)"
-    + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
-  private static let historyText =
-    "INSERT INTO marquee.viewing_history (profile_id, video_id, episode_id, progress_ms, completed, watched_at)"
-    + " VALUES (?, ?, ?, ?, ?, ?)" + keeping
 
   var profileID: UUID
   /// The last one.
@@ -34,8 +27,12 @@ struct Sitting {
   var settledPosition: Int64
 
   var key: Key { Key(profileID: profileID, videoID: report.videoID) }
-  var bookmark: SimpleStatement { statement(Self.bookmarkText, at: timestamp / 1000) }
-  var history: SimpleStatement { statement(Self.historyText, at: watchedAt) }
+  var bookmark: SimpleStatement {
+    ViewingTable.setBookmark(position, of: report.videoID, profileID: profileID, atMilliseconds: timestamp / 1000)
+  }
+  var history: SimpleStatement {
+    ViewingTable.setViewing(position, of: report.videoID, profileID: profileID, atMilliseconds: watchedAt)
+  }
 
   /// Whether it is the same player's next report.
   func isFollowed(by next: PositionReport, at now: Instant) -> Bool {
@@ -55,12 +52,8 @@ struct Sitting {
     return !next.isCompleted && step >= .zero && step <= Self.maxSilence * 2
   }
 
-  private func statement(_ text: String, at milliseconds: Int64) -> SimpleStatement {
-    SimpleStatement(
-      text,
-      [
-        .uuid(profileID), .text(report.videoID), .text(report.episodeID), .bigint(report.positionMilliseconds),
-        .boolean(report.isCompleted), .timestamp(milliseconds),
-      ])
+  private var position: Bookmark {
+    Bookmark(
+      episodeID: report.episodeID, positionMilliseconds: report.positionMilliseconds, isCompleted: report.isCompleted)
   }
 }

@@ -46,7 +46,7 @@ public final class EngineRunner: StatementRunner {
   }
 
   private func found(_ cql: String) throws(QueryFailure) -> PreparedStatement {
-    if let known = statements.get(cql), known.epoch == engine.schema.epoch { return known }
+    if let known = statements.get(cql), known.epoch == engine.epoch { return known }
     let statement = try engine.prepare(cql, keyspace: keyspace)
     statements.set(cql, statement)
     return statement

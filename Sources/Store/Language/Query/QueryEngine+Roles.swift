@@ -13,11 +13,13 @@ extension QueryEngine {
     _ statement: RoleStatement, keyspace: String?, for principal: Principal,
     _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
   ) throws(QueryFailure) {
-    let plan = RolePlan(schema: schema, authorizer: authorizer, principal: principal, keyspace: keyspace)
+    let plan = RolePlan(
+      schema: schema, roles: metadata.snapshot.cluster.roles, authorizer: authorizer, principal: principal,
+      keyspace: keyspace)
     switch try plan.outcome(of: statement) {
     case .nothing: completion(.success(.void))
     case .rows(let columns, let rows):
-      let page = try Description.page((columns, rows), pageSize: nil, state: nil, epoch: schema.epoch)
+      let page = try Description.page((columns, rows), pageSize: nil, state: nil, epoch: epoch)
       completion(.success(QueryResult(.rows(page))))
     case .change(let change, let warnings):
       let warned = { (result: Result<QueryResult, QueryFailure>) in

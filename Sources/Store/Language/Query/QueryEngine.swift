@@ -133,14 +133,16 @@ public final class QueryEngine {
 
   /// What seals the statement's paging states.
   func pagingSeal(_ statement: PreparedStatement) -> PagingSeal {
-    PagingSeal(secret: schema.secret.isEmpty ? ownSecret : schema.secret, statement: statement)
+    let shared = metadata.snapshot.cluster.secret.bytes
+    return PagingSeal(secret: shared.isEmpty ? ownSecret : shared, statement: statement)
   }
 
   public var preparedCount: Int { prepared.count }
   var schema: Schema { metadata.snapshot.schema }
+  var epoch: UInt32 { metadata.snapshot.epoch }
 
   var systemView: SystemView {
-    let own = schema.version
+    let own = metadata.snapshot.cluster.version
     return SystemView(
       snapshot: metadata.snapshot, schemaVersion: { [self] in schemaVersion?($0) ?? own }, generation: startSeconds,
       sizeEstimates: { [self] in sizeEstimates?($0, $1) ?? [] })
@@ -153,7 +155,7 @@ public final class QueryEngine {
   public func prepare(_ text: String, keyspace: String?) throws(QueryFailure) -> PreparedStatement {
     let id = PreparedStatement.id(text: text, keyspace: keyspace)
     let known = prepared.get(id)
-    if let known, known.text == text, known.epoch == schema.epoch { return known }
+    if let known, known.text == text, known.epoch == epoch { return known }
     let statement = try bound(text, keyspace: keyspace, id: id, previous: known?.resultColumns)
     if statement.isUse { return statement }
     keep(statement)
@@ -173,7 +175,7 @@ public final class QueryEngine {
 
   /// The statement itself, or the same bound anew where the schema has changed since.
   func current(_ statement: PreparedStatement) throws(QueryFailure) -> PreparedStatement {
-    if statement.epoch == schema.epoch { return statement }
+    if statement.epoch == epoch { return statement }
     let renewed = try bound(
       statement.text, keyspace: statement.keyspace, id: statement.id, previous: statement.resultColumns)
     keep(renewed)
@@ -204,7 +206,7 @@ public final class QueryEngine {
       let parsed = try CQLParser.parse(text)
       let statement = try Binder.bind(parsed, source: AllKeyspaces(schema: schema), keyspace: keyspace)
       return PreparedStatement(
-        id: id, text: text, keyspace: keyspace, epoch: schema.epoch, statement: statement,
+        id: id, text: text, keyspace: keyspace, epoch: epoch, statement: statement,
         subject: meter.subject(of: statement.body, text: text), previous: previous)
     } catch { throw QueryFailure(error) }
   }
@@ -356,7 +358,7 @@ public final class QueryEngine {
 
   private func planContext(_ keyspace: String?) -> SchemaPlan.Context {
     SchemaPlan.Context(
-      keyspace: keyspace, schema: schema, newTableID: UUID(random: random(), random()),
+      keyspace: keyspace, cluster: metadata.snapshot.cluster, newTableID: UUID(random: random(), random()),
       nowMicroseconds: nextMicroseconds(),
       datacenters: Set(metadata.snapshot.members.map(\.datacenter)))
   }
@@ -367,7 +369,7 @@ public final class QueryEngine {
   ) {
     counters.schemaChanges += 1
     guard var change else { return completion(.success(.void)) }
-    if schema.secret.isEmpty { change.newSecret = ownSecret }
+    if metadata.snapshot.cluster.secret.bytes.isEmpty { change.newSecret = ownSecret }
     changer.change(change) { [self, change] outcome in
       if let failure = QueryFailure(outcome, of: change) { return refuse(failure, completion) }
       guard outcome == .changed, let event = SchemaChangeEvent(change) else { return completion(.success(.void)) }
@@ -409,7 +411,7 @@ public final class QueryEngine {
     let answer = try Description.answer(
       describe, keyspace: keyspace, snapshot, ranges: placement.map(metadata.replicaMap))
     let page = try Description.page(
-      answer, pageSize: options.pageSize, state: options.pagingState, epoch: snapshot.schema.epoch)
+      answer, pageSize: options.pageSize, state: options.pagingState, epoch: snapshot.epoch)
     completion(.success(QueryResult(.rows(page))))
   }
 }

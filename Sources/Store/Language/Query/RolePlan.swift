@@ -14,6 +14,7 @@ struct RolePlan {
   }
 
   let schema: Schema
+  let roles: Roles
   let authorizer: Authorizer
   let principal: Principal
   /// In which names that are not qualified are looked up.
@@ -89,7 +90,7 @@ struct RolePlan {
   }
 
   private func checkAlteration(of name: String, _ options: RoleStatement.Options) throws(QueryFailure) {
-    if options.isSuperuser != nil, schema.roles(of: principal.name).union([principal.name]).contains(name) {
+    if options.isSuperuser != nil, roles.effectiveRoles(of: principal.name).union([principal.name]).contains(name) {
       throw .unauthorized(
         "You aren't allowed to alter your own superuser status or that of a role granted to you")
     }
@@ -103,7 +104,7 @@ struct RolePlan {
 
   private func checkDrop(of name: String) throws(QueryFailure) {
     try require(.drop, .role(name))
-    if schema.roles[name]?.isSuperuser == true, !isSuperuser {
+    if roles[name]?.isSuperuser == true, !isSuperuser {
       throw .unauthorized("Only superusers can drop a role with superuser status")
     }
     if name == principal.name { throw .invalid("Cannot DROP primary role for current login") }
@@ -141,7 +142,7 @@ struct RolePlan {
         throw .unauthorized(error.message)
       }
     }
-    guard let known = schema.roles[role] else { throw .invalid("Role \(role) doesn't exist") }
+    guard let known = roles[role] else { throw .invalid("Role \(role) doesn't exist") }
     guard exists(resource) else { throw .invalid("Resource \(resource) doesn't exist") }
     let grant = RoleGrant(role: role, resource: resource.name, permissions: Set(actions.map(\.rawValue)))
     return (grant, known.permissions[resource.name] ?? [])
@@ -176,7 +177,7 @@ struct RolePlan {
     case .allKeyspaces, .allRoles: true
     case .keyspace(let name), .allTables(let name): all.hasKeyspace(name)
     case .table(let keyspace, let name): all.table(keyspace, name) != nil
-    case .role(let name): schema.roles[name] != nil
+    case .role(let name): roles[name] != nil
     }
   }
 
@@ -256,38 +257,38 @@ extension RolePlan {
   private func roles(
     of grantee: String?, isRecursive: Bool, seesAll: Bool
   ) throws(QueryFailure) -> [(String, Role)] {
-    if let grantee, schema.roles[grantee] == nil { throw .invalid("<role \(grantee)> doesn't exist") }
-    let own = schema.roles(of: principal.name)
+    if let grantee, roles[grantee] == nil { throw .invalid("<role \(grantee)> doesn't exist") }
+    let own = roles.effectiveRoles(of: principal.name)
     if let grantee, !seesAll, !own.contains(grantee) {
       throw .unauthorized("You are not authorized to view roles granted to \(grantee) ")
     }
     let names: Set<String>
     if let grantee = grantee ?? (seesAll ? nil : principal.name) {
-      names = isRecursive ? schema.roles(of: grantee) : (schema.roles[grantee]?.memberships ?? []).union([grantee])
+      names = isRecursive ? roles.effectiveRoles(of: grantee) : (roles[grantee]?.memberships ?? []).union([grantee])
     } else {
-      names = Set(schema.roles.keys)
+      names = Set(roles.byName.keys)
     }
-    return schema.roles.filter { names.contains($0.key) }.sorted { $0.key < $1.key }
+    return roles.byName.filter { names.contains($0.key) }.sorted { $0.key < $1.key }
   }
 
   private func listPermissions(
     _ permissions: RoleStatement.Permissions, _ named: NamedResource?, _ grantee: String?, isRecursive: Bool,
     seesAll: Bool
   ) throws(QueryFailure) -> Outcome {
-    if let grantee, schema.roles[grantee] == nil { throw .invalid("<role \(grantee)> doesn't exist") }
+    if let grantee, roles[grantee] == nil { throw .invalid("<role \(grantee)> doesn't exist") }
     var wanted: [Resource]?
     if let named {
       let resource = try resource(named)
       guard exists(resource) else { throw .invalid("\(resource) doesn't exist") }
       wanted = isRecursive ? resource.withParents : [resource]
     }
-    let own = schema.roles(of: principal.name)
+    let own = roles.effectiveRoles(of: principal.name)
     guard seesAll || grantee.map({ own.contains($0) }) ?? false else {
       throw .unauthorized("You are not authorized to view \(grantee ?? "everyone")'s permissions")
     }
-    let names = grantee.map { schema.roles(of: $0) } ?? Set(schema.roles.keys)
+    let names = grantee.map { roles.effectiveRoles(of: $0) } ?? Set(roles.byName.keys)
     var rows: [[[UInt8]]] = []
-    for (name, role) in schema.roles.sorted(by: { $0.key < $1.key }) where names.contains(name) {
+    for (name, role) in roles.byName.sorted(by: { $0.key < $1.key }) where names.contains(name) {
       for (resourceName, granted) in role.permissions.sorted(by: { $0.key < $1.key }) {
         guard let found = Resource(name: resourceName), wanted?.contains(found) ?? true else { continue }
         for action in Action.allCases.map(\.rawValue) where granted.contains(action) && permissions.include(action) {

@@ -1,4 +1,4 @@
-// What roles may do, as the schema of the moment has it (CassandraAuthorizer.java, CassandraRoleManager.java).
+// What roles may do, according to the current metadata (CassandraAuthorizer.java, CassandraRoleManager.java).
 
 import Access
 import Base
@@ -6,8 +6,8 @@ import Data
 
 extension Authorizer {
   /// Asks the roles.
-  public static func byRoles(_ schema: @escaping () -> Schema) -> Authorizer {
-    let rules = RoleRules(schema)
+  public static func byRoles(_ cluster: @escaping () -> ClusterMetadata) -> Authorizer {
+    let rules = RoleRules(cluster)
     return Authorizer(isAllowed: rules.allows, isSuperuser: rules.isSuperuser)
   }
 }
@@ -22,18 +22,18 @@ private final class RoleRules {
     var permission: Permission
   }
 
-  private let schema: () -> Schema
+  private let cluster: () -> ClusterMetadata
   private var epoch: UInt32 = 0
   /// What was asked in this epoch: each statement that runs asks.
   private var answers = BoundedCache<Question, Bool>(capacity: 4096)
 
-  init(_ schema: @escaping () -> Schema) { self.schema = schema }
+  init(_ cluster: @escaping () -> ClusterMetadata) { self.cluster = cluster }
 
   func isSuperuser(_ principal: Principal) -> Bool {
     guard case .role(let name) = principal else { return principal != .anonymous && principal.isAdministrator }
-    let schema = schema()
-    if !schema.hasSuperuser { return name == Schema.firstAdministrator }
-    return schema.roles(of: name).contains { schema.roles[$0]?.isSuperuser ?? false }
+    let cluster = cluster()
+    if !cluster.roles.hasSuperuser { return name == Roles.firstAdministrator }
+    return cluster.roles.effectiveRoles(of: name).contains { cluster.roles[$0]?.isSuperuser ?? false }
   }
 
   func allows(_ principal: Principal, _ permission: Permission) -> Bool {
@@ -42,28 +42,28 @@ private final class RoleRules {
     case .service, .user: return true
     case .anonymous: return false
     case .role(let name):
-      let schema = schema()
-      if schema.epoch != epoch {
+      let cluster = cluster()
+      if cluster.epoch != epoch {
         answers.removeAll()
-        epoch = schema.epoch
+        epoch = cluster.epoch
       }
       let question = Question(role: name, permission: permission)
       if let answer = answers.get(question) { return answer }
-      let answer = isSuperuser(principal) || allows(name, permission, schema)
+      let answer = isSuperuser(principal) || allows(name, permission, cluster)
       answers.set(question, answer)
       return answer
     }
   }
 
-  private func allows(_ name: String, _ permission: Permission, _ schema: Schema) -> Bool {
+  private func allows(_ name: String, _ permission: Permission, _ cluster: ClusterMetadata) -> Bool {
     switch (permission.action, permission.resource) {
     case (.describe, .allKeyspaces), (.describe, .keyspace): return true
     case (.select, .table(let keyspace, _)) where Self.readable.contains(keyspace): return true
     default: break
     }
     let resources = permission.resource.withParents.map(\.name)
-    return schema.roles(of: name).contains { role in
-      let granted = schema.roles[role]?.permissions ?? [:]
+    return cluster.roles.effectiveRoles(of: name).contains { role in
+      let granted = cluster.roles[role]?.permissions ?? [:]
       return resources.contains { granted[$0]?.contains(permission.action.rawValue) ?? false }
     }
   }

@@ -10,7 +10,7 @@ extension SchemaPlan {
     let beginning = SchemaChange(
       keyspace: keyspace, table: statement.table.name, isConditional: statement.ifExists,
       .alterTable(.addColumns([], ifNotExists: false)))
-    return try complete(beginning, context.schema) { (change) throws(QueryFailure) in
+    return try complete(beginning, context.cluster) { (change) throws(QueryFailure) in
       switch statement.change {
       case .add(let definitions, let ifNotExists):
         var columns: [Column] = []
@@ -25,7 +25,7 @@ extension SchemaPlan {
         let renames = renames.map { TableAlteration.Rename(from: $0.from, to: $0.to) }
         change.action = .alterTable(.renameColumns(renames, ifExists: ifExists))
       case .properties(let properties):
-        let old = context.schema.table(keyspace, statement.table.name)?.options ?? TableOptions()
+        let old = context.cluster.schema.table(keyspace, statement.table.name)?.options ?? TableOptions()
         change.action = .alterTable(.setOptions(try TableOptionCatalog.change(properties, of: old)))
       case .alterType: throw .invalid("Altering column types is no longer supported")
       case .dropCompactStorage: throw .invalid("Cannot DROP COMPACT STORAGE on table without COMPACT STORAGE")

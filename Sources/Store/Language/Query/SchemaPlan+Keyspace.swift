@@ -21,7 +21,7 @@ extension SchemaPlan {
     let beginning = SchemaChange(
       keyspace: name, isConditional: statement.ifNotExists,
       .createKeyspace(.simple(Replication.defaultFactor), durableWrites: true))
-    return try complete(beginning, context.schema) { (change) throws(QueryFailure) in
+    return try complete(beginning, context.cluster) { (change) throws(QueryFailure) in
       try checkProperties(statement.properties)
       let wanted = try replication(statement.properties, name, context)
       if wanted == .unchanged { throw .invalid("Missing mandatory option 'replication'") }
@@ -36,7 +36,7 @@ extension SchemaPlan {
     try checkModifiable(statement.name)
     let beginning = SchemaChange(
       keyspace: statement.name, isConditional: statement.ifExists, .alterKeyspace(.unchanged, durableWrites: nil))
-    return try complete(beginning, context.schema) { (change) throws(QueryFailure) in
+    return try complete(beginning, context.cluster) { (change) throws(QueryFailure) in
       try checkProperties(statement.properties)
       let replication = try replication(statement.properties, statement.name, context)
       change.action = .alterKeyspace(replication, durableWrites: try durableWrites(statement.properties))

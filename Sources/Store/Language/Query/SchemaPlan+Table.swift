@@ -12,7 +12,7 @@ extension SchemaPlan {
     let beginning = SchemaChange(
       keyspace: keyspace, table: name, isConditional: statement.ifNotExists,
       .createTable(id: context.newTableID, columns: [], options: TableOptions()))
-    return try complete(beginning, context.schema) { (change) throws(QueryFailure) in
+    return try complete(beginning, context.cluster) { (change) throws(QueryFailure) in
       guard isValidName(name) else {
         throw .configuration(
           "\(keyspace).\(name): Table name must not be empty or not contain non-alphanumeric-underscore characters (got"

@@ -12,7 +12,7 @@ enum SchemaPlan {
     /// What unqualified names are looked up in.
     var keyspace: String?
     /// As this node has it.
-    var schema: Schema
+    var cluster: ClusterMetadata
     /// The id of a table that is made.
     var newTableID: UUID
     /// Later than every write of this node before: until when a dropped column's values are gone.
@@ -37,7 +37,7 @@ enum SchemaPlan {
   /// Reads the rest of a statement into its change. Cassandra looks at what exists first: a fault in the rest is told
   /// only where this node's schema takes what was read before the fault.
   static func complete(
-    _ beginning: SchemaChange, _ schema: Schema, _ read: (inout SchemaChange) throws(QueryFailure) -> Void
+    _ beginning: SchemaChange, _ cluster: ClusterMetadata, _ read: (inout SchemaChange) throws(QueryFailure) -> Void
   ) throws(QueryFailure) -> SchemaChange? {
     var change = beginning
     let fault: QueryFailure
@@ -46,7 +46,7 @@ enum SchemaPlan {
       return change
     } catch { fault = error }
     do throws(SchemaConflict) {
-      if try schema.applying(change) === schema { return nil }
+      if try cluster.applying(change) === cluster { return nil }
     } catch { throw QueryFailure(error, of: change) }
     throw fault
   }

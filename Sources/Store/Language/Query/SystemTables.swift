@@ -68,7 +68,7 @@ extension SystemView {
   // MARK: - Roles
 
   private var roles: [(name: String, role: Role)] {
-    snapshot.schema.roles.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    snapshot.cluster.roles.byName.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
   /// Hashes of passwords are shown to nobody.
@@ -118,7 +118,7 @@ extension SystemView {
     row.int("broadcast_port", Int32(local.internodePort))
     row.int("listen_port", Int32(local.internodePort))
     row.int("rpc_port", Int32(local.cqlPort))
-    describe(local, in: &row, version: snapshot.schema.version)
+    describe(local, in: &row, version: snapshot.cluster.version)
     return row
   }
 

@@ -1,5 +1,5 @@
-// Among which nodes the rows are spread, who is coming to them and who is going. It stands in the schema, so that
-// whoever knows an epoch knows the places that belong to it.
+// The topology section of the cluster metadata: which nodes hold rows, and which are joining or leaving. A node that
+// knows an epoch therefore knows that epoch's replicas.
 
 import Base
 import Ring
@@ -119,6 +119,30 @@ public struct DataHosts: Hashable, Sendable {
     return next
   }
 
+  /// The topology after a keyspace with tables gets another placement: new replicas are filled before they are read.
+  /// - Parameter after: nil if the keyspace is dropped.
+  func respreading(
+    _ keyspace: String, from before: Placement, to after: Placement?, since epoch: UInt32
+  ) throws(SchemaConflict) -> DataHosts {
+    guard before != after else { return self }
+    if let transition, let respread = transition.respread, respread.keyspace == keyspace,
+      after == nil || after == respread.before && transition.step != .reading
+    {
+      // The keyspace is dropped, or the change under way is taken back.
+      var next = self
+      next.transition = nil
+      return next
+    }
+    guard after != nil else { return self }
+    return try beginning(Transition(Transition.Respread(keyspace: keyspace, before: before), since: epoch))
+  }
+
+  /// The unfinished replication change that the next topology drops because another transition goes first.
+  func respread(cancelledBy next: DataHosts) -> Transition.Respread? {
+    guard let transition, transition.step != .reading, next.transition?.respread == nil else { return nil }
+    return transition.respread
+  }
+
   private mutating func end(_ transition: Transition) {
     ids += transition.joining.map(\.hostID)
     joined += transition.joining
@@ -150,7 +174,13 @@ public enum HostsChange: Equatable, Sendable {
 extension DataHosts {
   static let maxHosts = 10_000
 
-  /// - Parameter version: of the schema's form; before 4 nobody could join or leave.
+  /// The oldest version of the base record that can hold this topology, so that older releases can read it.
+  var recordVersion: UInt8 {
+    if log != nil { return 5 }
+    return self == DataHosts(ids) ? 3 : 4
+  }
+
+  /// - Parameter version: the base record's; before 4 nobody could join or leave.
   func encode(to writer: inout ByteWriter, version: UInt8) {
     writer.count(ids.count)
     for host in ids { writer.uuid(host) }

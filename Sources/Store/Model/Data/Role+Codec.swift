@@ -2,10 +2,14 @@
 
 import Base
 
-extension [String: Role] {
+extension Roles: TaggedSection {
+  static var tag: UInt8 { 6 }
+
+  var isEmpty: Bool { byName.isEmpty }
+
   func encode(to writer: inout ByteWriter) {
-    writer.count(count)
-    for (name, role) in sorted(by: { $0.key < $1.key }) {
+    writer.count(byName.count)
+    for (name, role) in byName.sorted(by: { $0.key < $1.key }) {
       writer.lengthPrefixed(name)
       writer.flag(role.isSuperuser)
       writer.flag(role.canLogIn)
@@ -20,8 +24,8 @@ extension [String: Role] {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    self = [:]
-    for _ in 0..<(try reader.count(max: Schema.maxRoles)) {
+    self.init()
+    for _ in 0..<(try reader.count(max: Roles.maxCount)) {
       let name = try reader.lengthPrefixedString()
       var role = Role()
       role.isSuperuser = try reader.flag()
@@ -32,7 +36,7 @@ extension [String: Role] {
         let resource = try reader.lengthPrefixedString()
         role.permissions[resource] = try Set(from: &reader)
       }
-      self[name] = role
+      byName[name] = role
     }
   }
 }
@@ -45,7 +49,7 @@ extension Set<String> {
 
   fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
     self = []
-    for _ in 0..<(try reader.count(max: Schema.maxRoles)) { insert(try reader.lengthPrefixedString()) }
+    for _ in 0..<(try reader.count(max: Roles.maxCount)) { insert(try reader.lengthPrefixedString()) }
   }
 }
 

@@ -1,85 +1,35 @@
-// Who may be let in, and what he may do: part of the schema, so that every node has the same roles, changed in one
-// order. Permissions and what they are about stand here as names; room Access knows what they mean.
+// The section of the cluster metadata that holds the roles, and the rules by which they change.
 
-import Base
-
-/// Somebody who speaks CQL, or a name for what several may do.
-public struct Role: Equatable, Sendable {
-  public var isSuperuser = false
-  public var canLogIn = false
-  /// As credentials files have it, without the name; empty: no password lets anybody in.
-  public var password = ""
-  /// Roles whose permissions are its own, too.
-  public var memberships: Set<String> = []
-  /// Names of permissions by the name of what they are about.
-  public var permissions: [String: Set<String>] = [:]
-
-  public init() {}
-}
-
-/// Permissions on one thing, of one role.
-public struct RoleGrant: Equatable, Sendable {
-  public var role: String
-  public var resource: String
-  public var permissions: Set<String>
-
-  public init(role: String, resource: String, permissions: Set<String>) {
-    self.role = role
-    self.resource = resource
-    self.permissions = permissions
-  }
-}
-
-public enum RoleChange: Equatable, Sendable {
-  /// What a statement says of a role; nil leaves it as it is.
-  public struct Options: Equatable, Sendable {
-    public var isSuperuser: Bool?
-    public var canLogIn: Bool?
-    public var password: String?
-
-    public init(isSuperuser: Bool? = nil, canLogIn: Bool? = nil, password: String? = nil) {
-      self.isSuperuser = isSuperuser
-      self.canLogIn = canLogIn
-      self.password = password
-    }
-  }
-
-  case create(String, Options)
-  case alter(String, Options)
-  case drop(String)
-  case grant(RoleGrant)
-  case revoke(RoleGrant)
-  case join(member: String, role: String)
-  case leave(member: String, role: String)
-}
-
-extension Schema {
-  static let maxRoles = 10_000
-  /// Whom every cluster has from the beginning, though he stands here only once there are others: where nobody is a
-  /// superuser, he is.
+public struct Roles: Equatable, Sendable {
+  static let maxCount = 10_000
+  /// The superuser of a cluster that has no other. It is stored only once a role has been changed.
   public static let firstAdministrator = "cassandra"
 
-  public var hasSuperuser: Bool { roles.values.contains(where: \.isSuperuser) }
+  public internal(set) var byName: [String: Role] = [:]
 
-  /// A role and all whose permissions it has.
-  public func roles(of name: String) -> Set<String> {
+  public subscript(name: String) -> Role? { byName[name] }
+
+  public var hasSuperuser: Bool { byName.values.contains(where: \.isSuperuser) }
+
+  /// A role and all roles whose permissions it inherits.
+  public func effectiveRoles(of name: String) -> Set<String> {
     var found: Set<String> = []
     var next = [name]
     while let name = next.popLast() {
-      guard let role = roles[name], found.insert(name).inserted else { continue }
+      guard let role = byName[name], found.insert(name).inserted else { continue }
       next += role.memberships
     }
     return found
   }
 
-  /// The roles as they are behind a change; the same where there is nothing to do.
-  func roles(behind change: RoleChange, isConditional: Bool) throws(SchemaConflict) -> [String: Role] {
-    var roles = roles
+  /// The roles after a change; equal to these if there is nothing to do.
+  func applying(_ change: RoleChange, isConditional: Bool) throws(SchemaConflict) -> Roles {
+    var roles = byName
     if !hasSuperuser { roles[Self.firstAdministrator] = Role().changed(.init(isSuperuser: true, canLogIn: true)) }
     switch change {
     case .create(let name, let options):
       guard roles[name] == nil else { return try unchanged(.roleExists, name, isConditional) }
-      guard roles.count < Self.maxRoles else { throw SchemaConflict(.tooManyRoles) }
+      guard roles.count < Self.maxCount else { throw SchemaConflict(.tooManyRoles) }
       roles[name] = Role().changed(options)
     case .alter(let name, let options):
       guard let role = roles[name] else { return try unchanged(.roleMissing, name, isConditional) }
@@ -99,8 +49,8 @@ extension Schema {
       roles[grant.role]?.permissions[grant.resource] = left.isEmpty ? nil : left
     case .join(let member, let role):
       for name in [role, member] where roles[name] == nil { throw SchemaConflict(.roleMissing, column: name) }
-      if self.roles(of: member).contains(role) { throw SchemaConflict(.roleIsMember, column: member, other: role) }
-      if self.roles(of: role).contains(member) { throw SchemaConflict(.roleIsMember, column: role, other: member) }
+      if effectiveRoles(of: member).contains(role) { throw SchemaConflict(.roleIsMember, column: member, other: role) }
+      if effectiveRoles(of: role).contains(member) { throw SchemaConflict(.roleIsMember, column: role, other: member) }
       roles[member]?.memberships.insert(role)
     case .leave(let member, let role):
       for name in [role, member] where roles[name] == nil { throw SchemaConflict(.roleMissing, column: name) }
@@ -108,34 +58,29 @@ extension Schema {
         throw SchemaConflict(.roleIsNoMember, column: member, other: role)
       }
     }
-    return roles
+    return Roles(byName: roles)
   }
 
   private func unchanged(
     _ reason: SchemaConflict.Reason, _ name: String, _ isConditional: Bool
-  ) throws(SchemaConflict) -> [String: Role] {
-    // As it was.
-    if isConditional { return roles }
+  ) throws(SchemaConflict) -> Roles {
+    if isConditional { return self }
     throw SchemaConflict(reason, column: name)
   }
-}
 
-extension [String: Role] {
-  /// Without what is about a keyspace or table that is gone: another one of its name is nobody's.
-  func forgetting(_ resource: String) -> [String: Role] {
-    mapValues { role in
+  /// Removes the permissions on a dropped keyspace or table, so that a new one of that name does not inherit them.
+  mutating func revokeAll(on resource: String) {
+    byName = byName.mapValues { role in
       var role = role
       role.permissions = role.permissions.filter { $0.key != resource && !$0.key.hasPrefix(resource + "/") }
       return role
     }
   }
 
-  /// Who makes something may do everything with it, where he is a role.
-  func granting(_ grant: RoleGrant?) -> [String: Role] {
-    guard let grant, self[grant.role] != nil else { return self }
-    var roles = self
-    roles[grant.role]?.permissions[grant.resource, default: []].formUnion(grant.permissions)
-    return roles
+  /// Gives a creator its permissions on what it created. Does nothing if the creator is not a role.
+  mutating func grant(_ grant: RoleGrant?) {
+    guard let grant else { return }
+    byName[grant.role]?.permissions[grant.resource, default: []].formUnion(grant.permissions)
   }
 }
 

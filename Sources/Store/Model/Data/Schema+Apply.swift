@@ -1,5 +1,5 @@
-// Applies a change to a schema: pure, the same on every node, one epoch higher. What the change does not name is
-// shared with the schema before, so the cost is that of the change.
+// Applies DDL to the schema. What a change does not name is shared with the previous schema, so the cost is that of
+// the change.
 
 import Base
 import Ring
@@ -13,112 +13,27 @@ extension Schema {
     var added: [Table] = []
   }
 
-  /// The next epoch's schema; this one itself where the change's condition leaves nothing to do.
-  /// - Parameter members: all who are members now, whether they answer or not, with the tokens that they are to have;
-  ///   not needed once it is known who holds rows.
-  public func applying(_ change: SchemaChange, members: [Member] = []) throws(SchemaConflict) -> Schema {
-    guard epoch < Self.maxEpoch else { throw SchemaConflict(.lastEpoch) }
-    if case .takeOver(let bytes) = change.action {
-      guard let newer = try? Schema(encoded: bytes, known: self), newer.epoch > epoch else { return self }
-      return newer
-    }
-    if case .raiseLevel(let next) = change.action {
-      guard next > level else { return self }
-      return Schema(
-        epoch: epoch + 1, keyspaces: keyspaces, secret: secret, dataHosts: dataHosts, roles: roles, level: next,
-        tablesByID: tablesByID)
-    }
-    if case .hosts(let change) = change.action {
-      guard let hosts = try dataHosts.applying(change, epoch: epoch, members: members) else { return self }
-      return Schema(
-        epoch: epoch + 1, keyspaces: keyspaces(under: hosts), secret: secret, dataHosts: hosts, roles: roles,
-        level: level, tablesByID: tablesByID)
-    }
-    if case .role(let roleChange) = change.action {
-      var roles = try roles(behind: roleChange, isConditional: change.isConditional)
-      // Who has made nothing gets nothing.
-      guard roles != self.roles else { return self }
-      roles = roles.granting(change.creator)
-      return Schema(
-        epoch: epoch + 1, keyspaces: keyspaces, secret: secret.isEmpty ? change.newSecret : secret,
-        dataHosts: dataHosts, roles: roles, level: level, tablesByID: tablesByID)
-    }
-    guard let edit = try edit(for: change) else { return self }
+  func applying(_ edit: Edit, toKeyspace name: String) -> Schema {
     var keyspaces = keyspaces
-    keyspaces[change.keyspace] = edit.keyspace
+    keyspaces[name] = edit.keyspace
     var tablesByID = tablesByID
     for table in edit.removed { tablesByID[table.id] = nil }
     for table in edit.added { tablesByID[table.id] = table }
-    var hosts = tablesByID.isEmpty ? dataHosts.withoutTables : dataHosts
-    if !tablesByID.isEmpty { hosts.begin(members) }
-    if let old = keyspace(change.keyspace) { hosts = try respread(old, to: edit.keyspace, hosts) }
-    return Schema(
-      epoch: epoch + 1, keyspaces: keyspaces, secret: secret.isEmpty ? change.newSecret : secret, dataHosts: hosts,
-      roles: roles(behind: change), level: level, tablesByID: tablesByID)
+    return Schema(keyspaces: keyspaces, tablesByID: tablesByID)
   }
 
-  private func roles(behind change: SchemaChange) -> [String: Role] {
-    switch change.action {
-    case .dropKeyspace: roles.forgetting("data/\(change.keyspace)")
-    case .dropTable: roles.forgetting("data/\(change.keyspace)/\(change.table)")
-    default: roles.granting(change.creator)
-    }
-  }
-
-  /// Where the copies of a keyspace with tables are to be others, they are filled before anybody reads them.
-  private func respread(
-    _ old: Keyspace, to new: Keyspace?, _ hosts: DataHosts
-  ) throws(SchemaConflict) -> DataHosts {
-    let before = old.replication.placement
-    let after = new?.replication.placement
-    guard let before, before != after, !old.tables.isEmpty else { return hosts }
-    if let transition = hosts.transition, let respread = transition.respread, respread.keyspace == old.name,
-      after == nil || after == respread.before && transition.step != .reading
-    {
-      // It is dropped, or all stays as it was.
-      var hosts = hosts
-      hosts.transition = nil
-      return hosts
-    }
-    guard after != nil else { return hosts }
-    let respread = Transition.Respread(keyspace: old.name, before: before)
-    return try hosts.beginning(Transition(respread, since: epoch + 1))
-  }
-
-  /// Copies that were to go elsewhere stay where they are when something else goes first.
-  private func keyspaces(under hosts: DataHosts) -> [String: Keyspace] {
-    guard let transition = dataHosts.transition, transition.step != .reading, let respread = transition.respread,
-      hosts.transition?.respread == nil, let keyspace = keyspace(respread.keyspace)
-    else { return keyspaces }
-    var keyspaces = keyspaces
-    keyspaces[keyspace.name] = Keyspace(
-      name: keyspace.name, replication: Replication(respread.before), durableWrites: keyspace.durableWrites,
-      tables: keyspace.tables)
-    return keyspaces
-  }
-
-  /// The same as the metadata log begins with: a schema of epoch 0 is nobody's.
-  /// - Parameters:
-  ///   - secret: random bytes for one that has none yet.
-  ///   - level: the newest that all members support.
-  public func founded(secret: [UInt8], level: FeatureLevel) -> Schema {
-    Schema(
-      epoch: max(epoch, 1), keyspaces: keyspaces, secret: self.secret.isEmpty ? secret : self.secret,
-      dataHosts: dataHosts, roles: roles, level: max(level, self.level), tablesByID: tablesByID)
-  }
-
-  /// What a new metadata log begins with where the one before was lost.
-  public func goingOn(inLog log: UUID) throws(SchemaConflict) -> Schema {
-    guard epoch < Self.maxEpoch - Self.maxLostChanges else { throw SchemaConflict(.lastEpoch) }
-    var hosts = dataHosts
-    hosts.log = log
-    return Schema(
-      epoch: epoch + Self.maxLostChanges, keyspaces: keyspaces, secret: secret, dataHosts: hosts, roles: roles,
-      level: level, tablesByID: tablesByID)
+  /// Puts back the replication that a keyspace had before an ALTER KEYSPACE that was cancelled.
+  func reverting(_ respread: Transition.Respread) -> Schema {
+    guard let altered = keyspace(respread.keyspace) else { return self }
+    let reverted = Keyspace(
+      name: altered.name, replication: Replication(respread.before), durableWrites: altered.durableWrites,
+      tables: altered.tables)
+    return applying(Edit(keyspace: reverted), toKeyspace: altered.name)
   }
 
   /// Nil where there is nothing to do.
-  func edit(for change: SchemaChange) throws(SchemaConflict) -> Edit? {
+  /// - Parameter incarnation: for a table that the change creates or truncates.
+  func edit(for change: SchemaChange, incarnation: UInt32) throws(SchemaConflict) -> Edit? {
     let name = change.keyspace
     switch change.action {
     case .createKeyspace(let replication, let durableWrites):
@@ -137,14 +52,14 @@ extension Schema {
       guard let owner = keyspaces[name] else { throw SchemaConflict(.keyspaceMissing) }
       guard owner.tables[change.table] == nil else { return try change.settled(.tableExists) }
       let table = Table(
-        id: id, incarnation: epoch + 1, keyspace: name, name: change.table, columns: columns, options: options,
+        id: id, incarnation: incarnation, keyspace: name, name: change.table, columns: columns, options: options,
         nextColumnID: UInt16(clamping: columns.count))
       try checkRoom(for: table)
       return Edit(keyspace: owner.setting(table, named: table.name), added: [table])
     case .alterTable(let alteration):
       return try replacing(change) { (old) throws(SchemaConflict) in try old.changed(alteration) }
     case .dropTable: return try replacing(change) { _ in nil }
-    case .truncateTable: return try replacing(change) { $0.changed(incarnation: epoch + 1) }
+    case .truncateTable: return try replacing(change) { $0.changed(incarnation: incarnation) }
     case .renameTable(let id, let newName): return try renaming(change, id: id, to: newName)
     case .hosts, .takeOver, .role, .raiseLevel: return nil
     }

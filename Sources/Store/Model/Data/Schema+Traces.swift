@@ -7,8 +7,7 @@ import Base
 extension Schema {
   /// Marks where in storage the built-in tables lie: above every epoch that a schema will reach, and fixed, so that
   /// nodes which have never spoken agree on it.
-  private static let firstBuiltInIncarnation: UInt32 = 0xFFFF_FF00
-  static let maxEpoch = firstBuiltInIncarnation - 1
+  static let firstBuiltInIncarnation: UInt32 = 0xFFFF_FF00
 
   /// Kept with replicas, unlike the keyspaces that each node computes (room Query).
   public static let traces = Keyspace(

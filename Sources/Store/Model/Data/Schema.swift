@@ -1,5 +1,4 @@
-// Keyspaces, tables and columns as immutable values: a node reads one snapshot of them at a time, and a change
-// makes a new snapshot with a higher epoch.
+// The CQL schema: keyspaces, tables and columns as immutable values. It is one section of `ClusterMetadata`.
 
 import Base
 import Ring
@@ -213,60 +212,24 @@ public final class Keyspace: Sendable {
   }
 }
 
-/// All keyspaces that users made, at one epoch. Of the system's, traces are stored and known to every schema
-/// (Schema+Traces.swift), the others computed (room Query).
-public final class Schema: ByteCodable, Sendable {
-  /// Grows by one with every change; who has the higher epoch has the newer schema.
-  public let epoch: UInt32
-  /// What drivers compare to see whether nodes agree.
-  public let version: UUID
+/// The keyspaces that users created. Every schema also knows `system_traces` (Schema+Traces.swift); the Query module
+/// computes the other system keyspaces.
+public final class Schema: Sendable {
   public let keyspaces: [String: Keyspace]
-  /// Random bytes that the cluster's nodes share and no client knows, made with the first change: what a node signs
-  /// with them, every other one recognises. Empty before.
-  public let secret: [UInt8]
-  public let dataHosts: DataHosts
-  /// By name.
-  public let roles: [String: Role]
-  /// What the cluster's nodes may write to disk and send to one another.
-  public let level: FeatureLevel
   /// All tables of `keyspaces`.
   let tablesByID: [UUID: Table]
 
-  /// More than those who are lost for good can have decided without any other hearing of it: what they knew must not
-  /// look newer, should one of them come back.
-  static let maxLostChanges: UInt32 = 1_000
-  static let maxSecretBytes = 64
-
-  public convenience init(
-    epoch: UInt32, keyspaces: [String: Keyspace], secret: [UInt8] = [], dataHosts: DataHosts = DataHosts(),
-    roles: [String: Role] = [:], level: FeatureLevel = .initial
-  ) {
+  public convenience init(keyspaces: [String: Keyspace]) {
     let tables = keyspaces.values.lazy.flatMap { $0.tables.values }.map { ($0.id, $0) }
-    self.init(
-      epoch: epoch, keyspaces: keyspaces, secret: secret, dataHosts: dataHosts, roles: roles, level: level,
-      tablesByID: Dictionary(tables) { first, _ in first })
+    self.init(keyspaces: keyspaces, tablesByID: Dictionary(tables) { first, _ in first })
   }
 
-  init(
-    epoch: UInt32, keyspaces: [String: Keyspace], secret: [UInt8], dataHosts: DataHosts, roles: [String: Role],
-    level: FeatureLevel, tablesByID: [UUID: Table]
-  ) {
-    precondition(secret.count <= Self.maxSecretBytes, "a secret of \(secret.count) bytes")
-    self.epoch = epoch
+  init(keyspaces: [String: Keyspace], tablesByID: [UUID: Table]) {
     self.keyspaces = keyspaces
-    self.secret = secret
-    self.dataHosts = dataHosts
-    self.roles = roles
-    self.level = level
     self.tablesByID = tablesByID
-    version = Self.version(epoch: epoch)
   }
 
-  /// Changes are put in order by one node, so the epoch alone names the schema: the version is the epoch in a UUID's
-  /// clothes.
-  public static func version(epoch: UInt32) -> UUID { UUID(random: 0x6D61_7271_7565_6500, UInt64(epoch)) }
-
-  public static let empty = Schema(epoch: 0, keyspaces: [:])
+  static let empty = Schema(keyspaces: [:])
 
   public var hasTables: Bool { !tablesByID.isEmpty }
 

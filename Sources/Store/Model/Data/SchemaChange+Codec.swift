@@ -23,7 +23,7 @@ extension SchemaChange: ByteCodable {
     keyspace = try reader.lengthPrefixedString()
     table = try reader.lengthPrefixedString()
     isConditional = try reader.flag()
-    newSecret = try reader.lengthPrefixed(max: Schema.maxSecretBytes)
+    newSecret = try reader.lengthPrefixed(max: ClusterSecret.maxBytes)
     action = try Action(from: &reader, version: version)
     creator = version >= 3 ? try RoleGrant(from: &reader) : nil
   }

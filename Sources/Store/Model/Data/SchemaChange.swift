@@ -46,7 +46,7 @@ public struct SchemaChange: Equatable, Sendable {
   /// IF [NOT] EXISTS: nothing happens where the keyspace or table is missing, or is there already.
   public var isConditional: Bool
   public var action: Action
-  /// Random bytes for a schema that has no secret yet (`Schema.secret`).
+  /// Random bytes for a cluster that has no `ClusterSecret` yet.
   public var newSecret: [UInt8]
   /// Who makes a keyspace, a table or a role may do everything with it.
   public var creator: RoleGrant?

@@ -24,7 +24,7 @@ public final class MarksExchange {
     call = Call(.repairMarks, context.peers)
     call.serve { epoch, _, answer in
       // A replica that knows of the asker's move lets no further repair set its marks.
-      guard context.metadata.snapshot.schema.epoch >= epoch else { return answer(.failure(.outdated)) }
+      guard context.metadata.snapshot.epoch >= epoch else { return answer(.failure(.outdated)) }
       // Nor may a round that is waiting to commit: the asker would get neither its limit nor the tombstones below it.
       replica.abandonRounds()
       var all = ReplicaMarks()
@@ -91,7 +91,7 @@ public final class Refill {
   /// this node holds and serves needs none.
   private func parts(of run: Run) -> [(table: Table, range: TokenRange, others: [UUID])] {
     let schema = context.metadata.snapshot.schema
-    let lost = schema.dataHosts.transition.map { $0.isLost ? $0.leaving : [] } ?? []
+    let lost = context.metadata.snapshot.topology.transition.map { $0.isLost ? $0.leaving : [] } ?? []
     return run.shares.flatMap { share -> [(table: Table, range: TokenRange, others: [UUID])] in
       guard let table = schema.table(id: share.table) else { return [] }
       let ranges =
@@ -110,7 +110,7 @@ public final class Refill {
     var left = hosts.count
     guard left > 0 else { return fetch(run, distrusting: []) }
     for host in hosts {
-      exchange.call.ask(context.metadata.snapshot.schema.epoch, of: host) { [self] answer in
+      exchange.call.ask(context.metadata.snapshot.epoch, of: host) { [self] answer in
         answers[host] = try? answer.get()
         left -= 1
         guard left == 0, run === self.run else { return }

@@ -64,7 +64,7 @@ public final class RepairContext {
   /// Since 1970, by the cluster's clock.
   var nowSeconds: Int64 { coordinator.nowSeconds }
   /// Below this level some nodes may run a release that knows nothing of repair.
-  var isEnabled: Bool { metadata.snapshot.schema.level >= .three }
+  var isEnabled: Bool { metadata.snapshot.level >= .three }
 
   /// All tables with replicas, in a fixed order.
   var tables: [Table] {

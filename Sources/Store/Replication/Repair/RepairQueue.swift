@@ -104,7 +104,7 @@ final class RepairQueue {
       let (verb, pronoun) = down.count == 1 ? ("is", "it") : ("are", "them")
       return "\(down.joined(separator: ", ")) \(verb) down; start, replace or remove \(pronoun), and repair again"
     }
-    let isMoving = context.metadata.snapshot.schema.dataHosts.transition != nil
+    let isMoving = context.metadata.snapshot.topology.transition != nil
     return isMoving ? "nodes are joining or leaving; repair again when that has finished" : nil
   }
 

@@ -92,7 +92,7 @@ final class RepairReplica {
   private func begin(_ request: RepairBegin, _ answer: @escaping Reply<UInt64>) throws(PeerFailure) {
     let target = request.target
     let table = try readable(target)
-    let hosts = context.metadata.snapshot.schema.dataHosts
+    let hosts = context.metadata.snapshot.topology
     guard hosts.transition == nil else { throw .failed("nodes are joining or leaving") }
     guard context.parts(of: table, target.range).allSatisfy({ Set($0.replicas) == Set(request.replicas) }) else {
       throw .outdated
@@ -163,7 +163,7 @@ final class RepairReplica {
     guard let session = sessions.get(target.round), session.range.contains(target.range) else {
       throw .failed("it has restarted during the repair, or another replica is rebuilding")
     }
-    guard session.hosts == context.metadata.snapshot.schema.dataHosts else { throw .outdated }
+    guard session.hosts == context.metadata.snapshot.topology else { throw .outdated }
     return session
   }
 

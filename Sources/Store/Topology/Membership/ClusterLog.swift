@@ -73,6 +73,11 @@ final class ClusterLog {
   /// Whether this node has the log.
   var isHere: Bool { core != nil }
 
+  /// Empty until this node has the log.
+  var voters: Set<UUID> { core?.voters ?? [] }
+
+  var isLeader: Bool { core?.isLeader ?? false }
+
   /// Whether all that the log has was handed on.
   var isSettled: Bool { core.map { applied == $0.log.lastIndex } ?? false }
 
@@ -141,7 +146,7 @@ final class ClusterLog {
   func regain() { if isLost, (try? LogRecords.regain(in: store)) != nil { lostSince = nil } }
 
   /// False for a log that was lost with most of who kept it, as far as this node knows.
-  private func goesOn(_ log: UUID) -> Bool { log == metadata.snapshot.schema.dataHosts.log ?? log }
+  private func goesOn(_ log: UUID) -> Bool { log == metadata.snapshot.topology.log ?? log }
 
   /// Leaves a log that does not go on.
   /// - Returns: whether it had one.

@@ -3,18 +3,27 @@
 import Base
 import Data
 import Metadata
+import Peers
 
-extension SchemaOrderer {
+public struct LevelGate {
+  private let metadata: Metadata
+  private let peers: Peers
+
+  init(metadata: Metadata, peers: Peers) {
+    self.metadata = metadata
+    self.peers = peers
+  }
+
   /// The newest level that every member supports. A member that has not been heard counts with the cluster's level.
   public var commonLevel: FeatureLevel {
     let snapshot = metadata.snapshot
-    let levels = snapshot.members.map { peers.agreedLevel(with: $0.hostID) ?? snapshot.schema.level }
-    return max(levels.min() ?? .initial, snapshot.schema.level)
+    let levels = snapshot.members.map { peers.agreedLevel(with: $0.hostID) ?? snapshot.level }
+    return max(levels.min() ?? .initial, snapshot.level)
   }
 
   /// Why a change cannot be made at the cluster's level; nil if it can.
-  func levelRefusal(of change: SchemaChange) -> String? {
-    let current = metadata.snapshot.schema.level
+  func refusal(of change: SchemaChange) -> String? {
+    let current = metadata.snapshot.level
     if case .raiseLevel(let level) = change.action, level > current {
       let obstacles = obstacles(to: level)
       return obstacles.isEmpty ? nil : obstacles.joined(separator: "; ")

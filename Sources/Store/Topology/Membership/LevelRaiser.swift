@@ -5,6 +5,7 @@
 import Base
 import Data
 import Metadata
+import Peers
 import Storage
 import World
 
@@ -13,7 +14,11 @@ public final class LevelRaiser {
   public static let maxHoldSeconds: Int64 = 366 * 86_400
   private static let holdName = "HOLD"
 
-  private let orderer: SchemaOrderer
+  private let service: MetadataService
+  private let reports: any MemberReports
+  private let metadata: Metadata
+  private let peers: Peers
+  private let world: World
   private let store: Store
   private let delay: Duration
   private let started: Instant
@@ -21,28 +26,35 @@ public final class LevelRaiser {
   private var heldUntil: Int64
   private var isRaising = false
 
-  public init(orderer: SchemaOrderer, store: Store, delay: Duration) {
-    self.orderer = orderer
+  public init(
+    service: MetadataService, reports: any MemberReports, store: Store, metadata: Metadata, peers: Peers, world: World,
+    log: Logger, delay: Duration
+  ) {
+    self.service = service
+    self.reports = reports
+    self.metadata = metadata
+    self.peers = peers
+    self.world = world
     self.store = store
     self.delay = delay
-    started = orderer.world.clock.now
+    started = world.clock.now
     do throws(StorageFailure) {
       let text = String(decoding: try store.readBeside(Self.holdName) ?? [], as: UTF8.self)
       heldUntil = max(0, Int64(text) ?? 0)
     } catch {
       // Raising the level cannot be undone, so a hold of unknown length goes on.
-      heldUntil = orderer.world.clock.wallSeconds + Self.maxHoldSeconds
-      orderer.log.warning(
+      heldUntil = world.clock.wallSeconds + Self.maxHoldSeconds
+      log.warning(
         "the feature level stays held until marquee upgrade hold or finalize is run", ["why": "\(error)"])
     }
   }
 
-  private var level: FeatureLevel { orderer.metadata.snapshot.schema.level }
-  private var supported: FeatureLevel { orderer.peers.supportedLevel }
+  private var level: FeatureLevel { metadata.snapshot.level }
+  private var supported: FeatureLevel { peers.supportedLevel }
 
   /// For how much longer this node keeps the level from rising. A hold also covers a release that is not installed yet.
   public var ownWaitSeconds: UInt32 {
-    let clock = orderer.world.clock
+    let clock = world.clock
     let delayed = level < supported ? (delay - (clock.now - started)).components.seconds : 0
     return UInt32(clamping: max(delayed, heldUntil - clock.wallSeconds))
   }
@@ -50,22 +62,22 @@ public final class LevelRaiser {
   /// The longest wait of any member that answers. At the newest level it is this node's own, since what the others
   /// last said may be a delay that has just ended.
   public var longestWait: (seconds: UInt32, address: String) {
-    let snapshot = orderer.metadata.snapshot
+    let snapshot = metadata.snapshot
     var longest = (seconds: ownWaitSeconds, address: snapshot.local.address)
     for member in snapshot.members where level < supported {
-      let seconds = orderer.vitals(member.hostID)?.levelWaitSeconds ?? 0
+      let seconds = reports.vitals(of: member.hostID)?.levelWaitSeconds ?? 0
       if seconds > longest.seconds { longest = (seconds, member.address) }
     }
     return longest
   }
 
   /// The members that keep the cluster from this node's newest level, each with the remedy.
-  public var obstacles: [String] { level < supported ? orderer.obstacles(to: supported) : [] }
+  public var obstacles: [String] { level < supported ? service.levels.obstacles(to: supported) : [] }
 
   /// Keeps the level as it is for so long, also across restarts; replaces an earlier hold of this node.
   /// - Throws: `diskFull`, `io`.
   public func hold(seconds: Int64) throws(StorageFailure) {
-    let until = orderer.world.clock.wallSeconds + seconds
+    let until = world.clock.wallSeconds + seconds
     try store.keepBeside(Self.holdName, Array("\(until)".utf8))
     heldUntil = until
   }
@@ -73,13 +85,13 @@ public final class LevelRaiser {
   /// Raises the level now, whoever asks to wait.
   public func raise(completion: @escaping (SchemaOutcome) -> Void) {
     guard level < supported else { return completion(.unchanged) }
-    orderer.change(SchemaChange(keyspace: "", .raiseLevel(supported)), completion: completion)
+    service.requester.change(SchemaChange(keyspace: "", .raiseLevel(supported)), completion: completion)
   }
 
   /// Once a second.
   public func raiseIfDue() {
-    guard level < supported, orderer.isLeader, !isRaising, obstacles.isEmpty,
-      orderer.metadata.snapshot.members.allSatisfy({ orderer.vitals($0.hostID)?.levelWaitSeconds == 0 })
+    guard level < supported, service.isLeader, !isRaising, obstacles.isEmpty,
+      metadata.snapshot.members.allSatisfy({ reports.vitals(of: $0.hostID)?.levelWaitSeconds == 0 })
     else { return }
     isRaising = true
     raise { [weak self] _ in self?.isRaising = false }

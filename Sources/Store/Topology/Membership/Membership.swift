@@ -64,7 +64,7 @@ public final class Membership {
     started = world.clock.now
     nextComplaint = started + Self.minComplaintPause
     let local = NodeState(
-      member: member, generation: identity.record.generation, schemaEpoch: metadata.snapshot.schema.epoch)
+      member: member, generation: identity.record.generation, schemaEpoch: metadata.snapshot.epoch)
     core = GossipCore(local: local, seeds: seeds.map { ($0.host, $0.port) }, configuration: configuration)
     gossip = Notice(.gossip, peers)
     vitals = VitalsExchange(metadata: metadata, peers: peers, world: world, log: log)
@@ -81,13 +81,13 @@ public final class Membership {
       step { $0.received(states, from: from, now: world.clock.now, into: &$1) }
       if isSomebodyBehind { judgeEpochs() }
     }
-    announcedEpoch = metadata.snapshot.schema.epoch
-    peers.level = metadata.snapshot.schema.level
+    announcedEpoch = metadata.snapshot.epoch
+    peers.level = metadata.snapshot.level
     peers.epoch = { [unowned self] in announcedEpoch }
     peers.onGreeted = { [unowned self] host, epoch in
       greetedEpochs[host] = epoch
       judgeEpochs()
-      if epoch > metadata.snapshot.schema.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
+      if epoch > metadata.snapshot.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
     }
     peers.onLost = { [unowned self] host in
       step { $0.connectionLost(host, into: &$1) }
@@ -135,11 +135,11 @@ public final class Membership {
   private var isStranger: Bool {
     let snapshot = metadata.snapshot
     let hearsOthers = snapshot.members.contains { $0.hostID != snapshot.localHostID && metadata.isAlive($0.hostID) }
-    return !seeds.isEmpty && snapshot.schema.epoch == 0 && !hearsOthers
+    return !seeds.isEmpty && snapshot.epoch == 0 && !hearsOthers
   }
 
   private func settleIfJudged() {
-    let epoch = metadata.snapshot.schema.epoch
+    let epoch = metadata.snapshot.epoch
     let isBehind = core.states.contains { $0.schemaEpoch > epoch && core.isAlive($0.member.hostID) }
     if unjudged.isEmpty, !isBehind, !isStranger { settle() }
   }
@@ -184,10 +184,10 @@ public final class Membership {
     return max(greetedEpochs[hostID] ?? 0, state(of: hostID)?.schemaEpoch ?? 0)
   }
 
-  private func hasLeft(_ hostID: UUID) -> Bool { metadata.snapshot.schema.dataHosts.left.contains(hostID) }
+  private func hasLeft(_ hostID: UUID) -> Bool { metadata.snapshot.topology.left.contains(hostID) }
 
   private func judgeEpochs() {
-    let hosts = metadata.snapshot.schema.dataHosts
+    let hosts = metadata.snapshot.topology
     // Nobody has joined or left since the first table was made: there is one ring.
     guard hosts.leastEpoch > 0 else { return refuse([]) }
     let behind = metadata.snapshot.members.map(\.hostID).filter {
@@ -219,7 +219,7 @@ public final class Membership {
   /// would be given rows, too.
   private func forgetGhosts() {
     let snapshot = metadata.snapshot
-    guard snapshot.schema.dataHosts.ids.isEmpty else { return }
+    guard snapshot.topology.ids.isEmpty else { return }
     let living = snapshot.members.filter { metadata.isAlive($0.hostID) }
     for ghost in snapshot.members where !metadata.isAlive(ghost.hostID) && living.contains(where: ghost.hasAddress) {
       core.forget(ghost.hostID)
@@ -231,7 +231,7 @@ public final class Membership {
   public func tell(loadBytes: Int64) { core.setLocal(loadBytes: loadBytes) }
 
   /// Whether each seed was heard or cannot be reached, and nobody who was heard has a newer schema than this node.
-  public var isCurrent: Bool { isNewest(metadata.snapshot.schema.epoch) }
+  public var isCurrent: Bool { isNewest(metadata.snapshot.epoch) }
 
   /// Whether each seed was heard or cannot be reached, and nobody who was heard has a schema newer than `epoch`.
   public func isNewest(_ epoch: UInt32) -> Bool {
@@ -247,7 +247,7 @@ public final class Membership {
   /// member: a seed that has left since is missed no more.
   public var seedTroubles: [(seed: Endpoint, why: String)] {
     let members = metadata.snapshot.members
-    let isJoined = members.count > 1 && !metadata.snapshot.schema.dataHosts.ids.isEmpty
+    let isJoined = members.count > 1 && !metadata.snapshot.topology.ids.isEmpty
     return seeds.compactMap { seed in
       let isMember = members.contains { $0.address == seed.host && $0.internodePort == seed.port }
       return isJoined && !isMember ? nil : peers.trouble(at: seed).map { (seed, $0) }
@@ -267,7 +267,7 @@ public final class Membership {
     complain()
     step { $0.tick(now: world.clock.now, random: world.entropy.next(), into: &$1) }
     // A pull that failed is tried again as long as somebody has more.
-    let epoch = metadata.snapshot.schema.epoch
+    let epoch = metadata.snapshot.epoch
     let ahead = core.states.filter { $0.schemaEpoch > epoch && metadata.isAlive($0.member.hostID) }
     if let newest = ahead.max(by: { $0.schemaEpoch < $1.schemaEpoch }) { onNewerSchema(newest.member.hostID) }
   }
@@ -275,11 +275,11 @@ public final class Membership {
   private func changed(_ change: Metadata.Change) {
     switch change {
     case .schema(let old):
-      peers.level = metadata.snapshot.schema.level
+      peers.level = metadata.snapshot.level
       judgeEpochs()
       if settled != nil { settleIfJudged() }
       for state in core.states where core.isAlive(state.member.hostID) { takeIn(state.member.hostID) }
-      guard old.dataHosts != metadata.snapshot.schema.dataHosts else { return announce() }
+      guard old.topology != metadata.snapshot.topology else { return announce() }
       // Who refuses requests under an old ring goes by what is said of the asker: so that is said when there are none.
       drains += 1
       afterCurrentRequests { [unowned self] in
@@ -307,7 +307,7 @@ public final class Membership {
   /// Tells all others at once which schema this node has: drivers that wait for agreement ask any node.
   private func announce() {
     guard drains == 0 else { return }
-    announcedEpoch = metadata.snapshot.schema.epoch
+    announcedEpoch = metadata.snapshot.epoch
     core.setLocal(schemaEpoch: announcedEpoch)
     sendLocalToAll()
   }
@@ -344,7 +344,7 @@ public final class Membership {
         metadata.setAlive(hostID, false)
         hasNewDead = true
       case .schemaEpoch(let epoch, let hostID):
-        if epoch > metadata.snapshot.schema.epoch, metadata.snapshot.member(hostID) != nil { onNewerSchema(hostID) }
+        if epoch > metadata.snapshot.epoch, metadata.snapshot.member(hostID) != nil { onNewerSchema(hostID) }
       }
     }
     if hasNewMembers { remember() }
@@ -353,13 +353,13 @@ public final class Membership {
 
   /// Who has spoken itself, or stands in the log: what others say makes nobody a member.
   private func isBelieved(_ hostID: UUID) -> Bool {
-    let hosts = metadata.snapshot.schema.dataHosts
+    let hosts = metadata.snapshot.topology
     return core.hasSpoken(hostID) || !hosts.ids.isEmpty && hosts.admits(hostID)
   }
 
   /// Makes a living node a member that was left out until the schema had a place for it.
   private func takeIn(_ hostID: UUID) {
-    guard !metadata.isAlive(hostID), isBelieved(hostID), metadata.snapshot.schema.dataHosts.admits(hostID),
+    guard !metadata.isAlive(hostID), isBelieved(hostID), metadata.snapshot.topology.admits(hostID),
       let state = state(of: hostID)
     else { return }
     metadata.put(state.member)

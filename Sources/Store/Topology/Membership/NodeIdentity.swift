@@ -63,12 +63,12 @@ public final class NodeIdentity {
       let hostID = world.entropy.uuid()
       record = NodeRecord(
         clusterName: clusterName, hostID: hostID, tokens: Member.tokens(for: hostID, count: tokenCount),
-        datacenter: datacenter, rack: rack, generation: 0, schema: .empty, members: [])
+        datacenter: datacenter, rack: rack, generation: 0, cluster: .empty, members: [])
     }
     guard record.clusterName == clusterName else {
       throw .anotherCluster("the data directory belongs to cluster \"\(record.clusterName)\", not \"\(clusterName)\"")
     }
-    if record.schema.dataHosts.left.contains(record.hostID) { throw .hasLeft }
+    if record.cluster.topology.left.contains(record.hostID) { throw .hasLeft }
     for (key, kept, wanted) in [
       ("num_tokens", "\(record.tokens.count)", "\(tokenCount)"), ("datacenter", record.datacenter, datacenter),
       ("rack", record.rack, rack),
@@ -79,7 +79,7 @@ public final class NodeIdentity {
     record.rack = rack
     record.generation = max(record.generation + 1, world.clock.wallSeconds)
     do throws(StorageFailure) {
-      try store.markFormat(of: record.schema.level)
+      try store.markFormat(of: record.cluster.level)
       try store.persistLocal(Self.key, record.encoded)
     } catch { throw .storage(error) }
     store.willCommit.append { [weak self] in self?.writeIfChanged() }
@@ -93,7 +93,7 @@ public final class NodeIdentity {
     guard stored == nil || store.gaps.hasRecords(prefix: key) else { return stored }
     let copy = store.keptBeside(copyName).flatMap { try? NodeRecord(decoding: $0) }
     let newest = [stored, copy].compactMap(\.self).max {
-      ($0.generation, $0.schema.epoch, $0.members.count) < ($1.generation, $1.schema.epoch, $1.members.count)
+      ($0.generation, $0.cluster.epoch, $0.members.count) < ($1.generation, $1.cluster.epoch, $1.members.count)
     }
     // Somebody has deleted the database, and left the copy.
     guard newest == nil ? !store.hasGaps : store.hasGaps else { throw .lost }
@@ -118,14 +118,14 @@ public final class NodeIdentity {
     }
   }
 
-  /// Keeps a schema.
+  /// Keeps the cluster metadata.
   /// - Parameter synced: called once, later: nil when it is on disk, else why it is not.
-  func persist(_ schema: Schema, synced: @escaping (StorageFailure?) -> Void) throws(StorageFailure) {
-    let old = record.schema
-    if schema.level > old.level { try store.markFormat(of: schema.level) }
-    try change { $0.schema = schema }
+  func persist(_ cluster: ClusterMetadata, synced: @escaping (StorageFailure?) -> Void) throws(StorageFailure) {
+    let old = record.cluster
+    if cluster.level > old.level { try store.markFormat(of: cluster.level) }
+    try change { $0.cluster = cluster }
     store.afterSync { [self] failure in
-      if failure != nil, record.schema === schema { record.schema = old }
+      if failure != nil, record.cluster === cluster { record.cluster = old }
       synced(failure)
     }
   }

@@ -19,13 +19,13 @@ public struct NodeRecord: Sendable {
   public var rack: String
   /// The gossip generation of the last life.
   public var generation: Int64
-  public var schema: Schema
+  public var cluster: ClusterMetadata
   /// The other members, as last heard of.
   public var members: [Member]
 
   public init(
     clusterName: String, hostID: UUID, tokens: [Token], datacenter: String, rack: String, generation: Int64,
-    schema: Schema, members: [Member]
+    cluster: ClusterMetadata, members: [Member]
   ) {
     self.clusterName = clusterName
     self.hostID = hostID
@@ -33,7 +33,7 @@ public struct NodeRecord: Sendable {
     self.datacenter = datacenter
     self.rack = rack
     self.generation = generation
-    self.schema = schema
+    self.cluster = cluster
     self.members = members
   }
 
@@ -45,7 +45,7 @@ public struct NodeRecord: Sendable {
     writer.count(tokens.count)
     for token in tokens { writer.int64(token) }
     writer.int64(generation)
-    schema.encode(to: &writer)
+    cluster.encode(to: &writer)
     writer.count(members.count)
     for member in members { member.encode(to: &writer) }
     writer.lengthPrefixed(datacenter)
@@ -65,7 +65,7 @@ public struct NodeRecord: Sendable {
     tokens = []
     for _ in 0..<(try reader.count(max: Self.maxTokens)) { tokens.append(try reader.int64()) }
     generation = try reader.int64()
-    schema = try Schema(from: &reader)
+    cluster = try ClusterMetadata(from: &reader)
     members = []
     for _ in 0..<(try reader.count(max: Self.maxMembers)) { members.append(try Member(from: &reader)) }
     datacenter = version >= 2 ? try reader.lengthPrefixedString() : ""

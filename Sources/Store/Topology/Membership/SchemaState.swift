@@ -1,5 +1,5 @@
-// What the metadata log leads to: the schema, and what became of the last changes, so that one that is asked for twice
-// is made once.
+// What the metadata log leads to: the cluster metadata, and the outcomes of the last changes, so that a change that
+// is requested twice is applied once.
 
 import Base
 import Data
@@ -44,11 +44,11 @@ struct SchemaState: ByteCodable {
   /// Changes whose outcome is known: more than are under way at once.
   static let maxSettled = 2048
 
-  private(set) var schema: Schema
+  private(set) var cluster: ClusterMetadata
   /// The oldest first.
   private var settled: [Settled] = []
 
-  init(_ schema: Schema) { self.schema = schema }
+  init(_ cluster: ClusterMetadata) { self.cluster = cluster }
 
   func outcome(of id: UUID) -> SchemaOutcome? { settled.last { $0.id == id }?.outcome }
 
@@ -63,15 +63,15 @@ struct SchemaState: ByteCodable {
 
   private mutating func make(_ command: SchemaCommand) -> SchemaOutcome {
     do throws(SchemaConflict) {
-      let next = try schema.applying(command.change, members: command.members)
-      guard next !== schema else { return .unchanged }
-      schema = next
+      let next = try cluster.applying(command.change, members: command.members)
+      guard next !== cluster else { return .unchanged }
+      cluster = next
       return .changed
     } catch { return .conflict(error) }
   }
 
   func encode(to writer: inout ByteWriter) {
-    schema.encode(to: &writer)
+    cluster.encode(to: &writer)
     writer.count(settled.count)
     for change in settled {
       writer.uuid(change.id)
@@ -80,7 +80,7 @@ struct SchemaState: ByteCodable {
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
-    schema = try Schema(from: &reader)
+    cluster = try ClusterMetadata(from: &reader)
     for _ in 0..<(try reader.count(max: Self.maxSettled)) {
       settled.append(Settled(id: try reader.uuid(), outcome: try SchemaOutcome(from: &reader)))
     }

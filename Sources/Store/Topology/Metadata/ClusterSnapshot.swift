@@ -1,5 +1,5 @@
-// What a node knows of the cluster at one moment, unchangeable: members, ring, schema. Requests read one snapshot from
-// begin to end; a change is a new snapshot.
+// What a node knows of the cluster at one moment, unchangeable: members, ring, metadata. Requests read one snapshot
+// from begin to end; a change is a new snapshot.
 
 import Base
 import Data
@@ -8,27 +8,35 @@ import Ring
 public final class ClusterSnapshot: Sendable {
   public let clusterName: String
   public let localHostID: UUID
-  public let schema: Schema
+  public let cluster: ClusterMetadata
   public let ring: TokenRing
+  /// Stored beside `cluster` because every request reads them.
+  public let schema: Schema
+  public let epoch: UInt32
 
-  public init(clusterName: String, localHostID: UUID, schema: Schema, ring: TokenRing) {
+  public init(clusterName: String, localHostID: UUID, cluster: ClusterMetadata, ring: TokenRing) {
     self.clusterName = clusterName
     self.localHostID = localHostID
-    self.schema = schema
+    self.cluster = cluster
     self.ring = ring
+    schema = cluster.schema
+    epoch = cluster.epoch
   }
 
-  /// - Parameter members: those that are known; who has joined is known from the schema at least.
-  public convenience init(clusterName: String, localHostID: UUID, schema: Schema, members: [Member]) {
-    let hosts = schema.dataHosts
+  /// - Parameter members: those that are known; the topology adds those that have joined.
+  public convenience init(clusterName: String, localHostID: UUID, cluster: ClusterMetadata, members: [Member]) {
+    let hosts = cluster.topology
     var all = members.filter { hosts.admits($0.hostID) || $0.hostID == localHostID }.map(hosts.placed)
     for member in hosts.joined + (hosts.transition?.joining ?? []) {
       if !all.contains(where: { $0.hostID == member.hostID }) { all.append(member) }
     }
     self.init(
-      clusterName: clusterName, localHostID: localHostID, schema: schema,
+      clusterName: clusterName, localHostID: localHostID, cluster: cluster,
       ring: TokenRing(members: all, transition: hosts.transition))
   }
+
+  @inlinable public var topology: DataHosts { cluster.topology }
+  @inlinable public var level: FeatureLevel { cluster.level }
 
   /// By host id.
   public var members: [Member] { ring.members }

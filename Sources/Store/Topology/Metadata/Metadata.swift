@@ -18,8 +18,8 @@ public final class Metadata {
   private var observers: [(Change) -> Void] = []
 
   public enum Change {
-    /// From the old schema to the current one.
-    case schema(from: Schema)
+    /// The cluster metadata has a new epoch; any section may have changed.
+    case schema(from: ClusterMetadata)
     case memberAdded(Member)
     case memberRemoved(Member)
     case memberChanged(Member)
@@ -39,21 +39,21 @@ public final class Metadata {
 
   public func isAlive(_ hostID: UUID) -> Bool { alive.contains(hostID) }
 
-  /// Takes a schema whose epoch is higher; says whether it was. Members that it leaves out are none any more, and those
+  /// Takes metadata whose epoch is higher; says whether it was. Members that it leaves out are none any more, and those
   /// that it brings are.
   @discardableResult
-  public func adopt(_ schema: Schema) -> Bool {
-    let old = snapshot.schema
-    guard schema.epoch > old.epoch else { return false }
-    let hosts = schema.dataHosts
+  public func adopt(_ cluster: ClusterMetadata) -> Bool {
+    let old = snapshot.cluster
+    guard cluster.epoch > old.epoch else { return false }
+    let hosts = cluster.topology
     precondition(hosts.admits(snapshot.localHostID), "a schema without this node: \(hosts)")
     let known = snapshot.members
     for stranger in known where !hosts.admits(stranger.hostID) { setAlive(stranger.hostID, false) }
-    if hosts != old.dataHosts { maps = [:] }
+    if hosts != old.topology { maps = [:] }
     mapOf = [:]
     lastMap = nil
     snapshot = ClusterSnapshot(
-      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, schema: schema, members: known)
+      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, cluster: cluster, members: known)
     publish(.schema(from: old))
     for member in known where snapshot.member(member.hostID) == nil { publish(.memberRemoved(member)) }
     for member in snapshot.members where !known.contains(where: { $0.hostID == member.hostID }) {
@@ -64,9 +64,9 @@ public final class Metadata {
 
   /// Takes a member in, or its new place; not one that the schema leaves out, whatever it says of itself.
   public func put(_ member: Member) {
-    let member = snapshot.schema.dataHosts.placed(member)
+    let member = snapshot.topology.placed(member)
     let known = snapshot.member(member.hostID)
-    guard known != member, snapshot.schema.dataHosts.admits(member.hostID) else { return }
+    guard known != member, snapshot.topology.admits(member.hostID) else { return }
     setMembers(snapshot.members.filter { $0.hostID != member.hostID } + [member])
     publish(known == nil ? .memberAdded(member) : .memberChanged(member))
   }
@@ -79,7 +79,7 @@ public final class Metadata {
 
   private func setMembers(_ members: [Member]) {
     snapshot = ClusterSnapshot(
-      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, schema: snapshot.schema, members: members)
+      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, cluster: snapshot.cluster, members: members)
     maps = [:]
     mapOf = [:]
     lastMap = nil
@@ -104,7 +104,7 @@ public final class Metadata {
 
   private func makeReplicaMap(keyspace: String) -> ReplicaMap? {
     guard let placement = snapshot.schema.keyspace(keyspace)?.replication.placement else { return nil }
-    let former = snapshot.schema.dataHosts.transition?.former(of: keyspace)
+    let former = snapshot.topology.transition?.former(of: keyspace)
     let map = former.map { snapshot.ring.replicaMap(placement, former: $0) } ?? replicaMap(placement)
     mapOf[keyspace] = map
     return map

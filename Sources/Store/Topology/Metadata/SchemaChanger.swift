@@ -6,8 +6,8 @@ import Data
 
 /// Has the schema changed.
 public protocol SchemaChanger: AnyObject {
-  /// Has a change applied (`Schema.applying`) after all that were ordered before it; completes when this node has the
-  /// new schema.
+  /// Has a change applied (`ClusterMetadata.applying`) after all that were ordered before it; completes when
+  /// this node has the new metadata.
   func change(_ change: SchemaChange, completion: @escaping (SchemaOutcome) -> Void)
 }
 

@@ -3,6 +3,9 @@
 /** This page's node first. */
 export const nodes = [...new Set([location.origin, ...document.querySelector("meta[name=nodes]").content.split(" ").filter(Boolean)])]
 
+/** The edge caches that this page may fetch media from. */
+export const edges = document.querySelector("meta[name=edges]").content.split(" ").filter(Boolean)
+
 /** A problem document (RFC 9457), or a failure of this side's under a name of its own. */
 export class Problem extends Error {
   constructor(kind, members = {}) {

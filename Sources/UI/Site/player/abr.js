@@ -1,4 +1,4 @@
-// Which rung to fetch next: Sources/Services/ABR/Outlook.swift, which says why, operation by operation.
+// Which rung to fetch next: Sources/Services/Streaming/ABR/Outlook.swift, which says why, operation by operation.
 
 export const MAX_BUFFER_SECONDS = 60
 const AHEAD_SECONDS = 16, FIRST_SECONDS = 4

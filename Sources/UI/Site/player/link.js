@@ -1,42 +1,71 @@
-// Fetches media: with the newest pass, from whichever node answers.
+// Fetches media: with the newest pass, from the playback's edge caches, else from whichever node answers.
 import {pause} from "../frame/dom.js"
-import {Problem, nodes} from "../frame/net.js"
+import {Problem, edges, nodes} from "../frame/net.js"
 
 /** A node that sends nothing for so long is left, and the next gets twice as long; a licence server four times. */
 const SILENCE_MILLISECONDS = 2500, MAX_TRIES = 5
+/** An edge that has failed is left alone for so long, whatever the steering manifest says. */
+const EDGE_REST_MILLISECONDS = 30_000
 
 export class Link {
+  #failedAt = new Map()
+
   /** `renew` gets a new pass; it is called where the last one has ended. */
   constructor(manifest, renew) {
     const first = new URL(manifest.manifests.dash)
     // Holders first. Any other node fetches what it lacks.
-    this.origins = [...new Set([first.origin, ...manifest.other_origins, ...nodes])].filter(origin => nodes.includes(origin))
+    this.nodes = [...new Set([first.origin, ...manifest.other_origins, ...nodes])].filter(origin => nodes.includes(origin))
+    this.edges = (manifest.edges ?? []).filter(edge => edges.includes(edge.origin))
+    this.origins = [...this.edges.map(edge => edge.origin), ...this.nodes]
     this.pass = first.pathname.split("/")[2]
     this.renew = renew
   }
 
+  /** Follows the steering manifest until the signal ends it. Without an answer the order stays. */
+  async steer(signal) {
+    for (let seconds = 1, turn = 0; this.edges.length && !signal.aborted;) {
+      await pause(seconds * 1000, signal)
+      try {
+        const url = `${this.nodes[turn % this.nodes.length]}/api/v1/steering?edges=${this.edges.map(edge => edge.id)}`
+        const steering = await (await fetch(url, {signal: AbortSignal.any([signal, AbortSignal.timeout(SILENCE_MILLISECONDS)])})).json()
+        const isRested = ({origin}) => !(performance.now() - this.#failedAt.get(origin) < EDGE_REST_MILLISECONDS)
+        const chosen = steering["PATHWAY-PRIORITY"].flatMap(id => this.edges.filter(edge => edge.id === id && isRested(edge)))
+        this.origins = [...new Set([...chosen.map(edge => edge.origin), ...this.origins.filter(origin => nodes.includes(origin)), ...this.origins])]
+        seconds = steering.TTL
+      } catch {
+        turn++
+      }
+    }
+  }
+
   /** An address of media as it is good now. */
-  address(url) {
+  address(url, origin = this.origins[0]) {
     const {pathname, search} = new URL(url)
-    return `${this.origins[0]}/media/${this.pass}/${pathname.split("/").slice(3).join("/")}${search}`
+    return `${origin}/media/${this.pass}/${pathname.split("/").slice(3).join("/")}${search}`
   }
 
   async text(url, signal) { return new TextDecoder().decode(await this.bytes(url, {signal})) }
 
   /** `range` is `[first, last]`; a `body` is posted; `progress` is told the bytes so far. Throws a `Problem`, or the signal's reason. */
   async bytes(url, options) {
+    // Only nodes give out licences.
+    const usable = () => this.origins.filter(origin => !options.body || nodes.includes(origin))
+    const spare = usable().filter(origin => !nodes.includes(origin)).length
     for (let tries = 0; ; tries++) {
-      const origin = this.origins[0]
+      const [origin] = usable(), isEdge = !nodes.includes(origin), late = Math.max(0, tries - spare)
       try {
-        return await read(this.address(url), options, SILENCE_MILLISECONDS << Math.min(tries + (options.body ? 2 : 0), 2))
+        return await read(this.address(url, origin), options, SILENCE_MILLISECONDS << Math.min(late + (options.body ? 2 : 0), 2))
       } catch (error) {
         options.signal.throwIfAborted()
-        const problem = error instanceof Problem ? error : new Problem("network")
-        if (tries + 1 >= MAX_TRIES) throw problem
-        if (problem.kind === "address-ended") await this.renew()
-        else if (!problem.isPassing && problem.status !== 404) throw problem
-        else if (origin === this.origins[0]) this.origins.push(this.origins.shift())
-        if (tries + 1 >= Math.min(this.origins.length, 3)) await pause(200 << tries, options.signal)
+        let problem = error instanceof Problem ? error : new Problem("network")
+        if (problem.kind === "address-ended") problem = await this.renew().then(() => null, failure => failure)
+        if (late + 1 >= MAX_TRIES) throw problem ?? error
+        if (problem && !problem.isPassing && problem.status !== 404 && !(isEdge && problem === error)) throw problem
+        if (problem && origin === usable()[0]) {
+          this.origins = [...this.origins.filter(other => other !== origin), origin]
+          this.#failedAt.set(origin, performance.now())
+        }
+        if (tries + 1 >= spare + Math.min(this.nodes.length, 3)) await pause(200 << late, options.signal)
       }
     }
   }

@@ -61,6 +61,7 @@ export class Playback {
     const {video, signal, fail} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
     // What does not get through is no reason to stop a film; that the stream is ended is one.
     every(RENEW_SECONDS * 1000, signal, () => this.#renew().catch(problem => [402, 403, 409].includes(problem.status) && fail(problem)))
+    this.link.steer(signal)
     every(REPORT_SECONDS * 1000, signal, () => video.paused || this.#report(engine))
     every(HEARTBEAT_SECONDS * 1000, signal, () => this.#tell())
     on("pause", () => this.#report(engine))

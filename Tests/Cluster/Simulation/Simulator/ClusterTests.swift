@@ -29,7 +29,7 @@ import Testing
       cluster.run(
         seconds: 60,
         until: {
-          cluster.isWhole && cluster.hosts.allSatisfy { $0.node?.schemaOrderer.voters.count == cluster.hosts.count }
+          cluster.isWhole && cluster.hosts.allSatisfy { $0.node?.metadataService.voters.count == cluster.hosts.count }
         })
     }
 
@@ -49,7 +49,7 @@ import Testing
       return outcomes.map { if case .answered(let response)? = $0 { response } else { nil } }
     }
 
-    func epochs() -> [UInt32?] { cluster.hosts.map { $0.node?.metadata.snapshot.schema.epoch } }
+    func epochs() -> [UInt32?] { cluster.hosts.map { $0.node?.metadata.snapshot.epoch } }
 
     deinit { for host in cluster.hosts { host.kill() } }
   }
@@ -121,7 +121,7 @@ import Testing
     let dropped = both("DROP TABLE k.t", "CREATE TABLE k.t (z int PRIMARY KEY)")
     let columns = bench.cluster.hosts.map { $0.node?.metadata.snapshot.schema.table("k", "t")?.columns.map(\.name) }
     #expect(columns == Array(repeating: changes(dropped) == 2 ? ["z"] : nil, count: 3))
-    #expect(Set(bench.cluster.hosts.map { $0.node?.metadata.snapshot.schema.encoded }).count == 1)
+    #expect(Set(bench.cluster.hosts.map { $0.node?.metadata.snapshot.cluster.encoded }).count == 1)
   }
 
   @Test func theNextSeedOrdersAndTheFirstCatchesUp() {
@@ -198,7 +198,7 @@ import Testing
     for key in 0..<200 { #expect(bench.ask("INSERT INTO k.t (a, b) VALUES (\(key), 1)", host: key % 3) == .void) }
     for key in 0..<20 { #expect(bench.ask("DELETE FROM k.t WHERE a = \(key)", host: key % 3) == .void) }
     let host = bench.cluster.grow()
-    #expect(bench.cluster.run(seconds: 60, until: { host.node?.metadata.snapshot.schema.dataHosts.ids.count == 4 }))
+    #expect(bench.cluster.run(seconds: 60, until: { host.node?.metadata.snapshot.topology.ids.count == 4 }))
     #expect(bench.cluster.run(seconds: 60, until: { bench.cluster.isSettled && bench.cluster.isWhole }))
     let node = try #require(host.node)
     let map = try #require(node.metadata.replicaMap(keyspace: "k"))
@@ -223,7 +223,7 @@ import Testing
     #expect(isSchemaChange(bench.ask(Self.makeKeyspace, host: 0)))
     #expect(isSchemaChange(bench.ask("CREATE TABLE k.t (a int PRIMARY KEY)", host: 0)))
     let newcomer = bench.cluster.grow()
-    func hosts() -> DataHosts? { bench.cluster.hosts[0].node?.metadata.snapshot.schema.dataHosts }
+    func hosts() -> DataHosts? { bench.cluster.hosts[0].node?.metadata.snapshot.topology }
     #expect(bench.cluster.run(seconds: 60, until: { hosts()?.transition != nil }))
     let gone = bench.cluster.hosts[2]
     gone.kill()

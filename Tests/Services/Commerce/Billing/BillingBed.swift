@@ -107,18 +107,17 @@ final class BillingBed {
     provider = TestProvider(
       session: StrongSession(session: Session(runner: providerRunner, principal: .anonymous)), world: loop.world)
     stripe = FakeStripe(loop)
-    var options = BillingOptions(provider: provider)
+    var options = BillingOptions(provider: provider, featureLevel: { [level] in level.current })
     if usesStripe {
       options.provider = Stripe(url: "http://stripe", key: "", webhookSecret: [1], fetch: stripe, clock: loop.clock)
     }
-    options.featureLevel = { [level] in level.current }
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     if hasListener {
       (options.events, options.mailer) = ((["http://books.example/in"], Listener.secret, listener), listener)
     }
     self.options = options
     service = Self.node("a", runner, options, loop)
-    site = Site(RouteTable(service.routes + provider.routes), loop: loop)
+    site = Site(RouteTable(service.routes + (usesStripe ? provider.routes : [])), loop: loop)
   }
 
   private static func node(_ name: String, _ runner: WatchedRunner, _ options: BillingOptions, _ loop: TestLoop)
@@ -127,8 +126,7 @@ final class BillingBed {
     let service = BillingService(
       session: QuorumSession(session: Session(runner: runner, principal: .anonymous)), options: options,
       world: loop.world,
-      bearerTokens: BearerTokens(secret: Site.secret), holder: name
-    ) { _ in true }
+      bearerTokens: BearerTokens(secret: Site.secret), holder: name)
     // Tests send webhooks by themselves.
     (options.provider as? TestProvider)?.deliver = { _, _ in }
     return service
@@ -204,7 +202,7 @@ final class BillingBed {
   }
 
   /// A round may fail: tests cut the provider and the store off on purpose, and check the outcome.
-  func round() throws { try loop.run { _ = try? await self.service.schedule?.round() } }
+  func round() throws { try loop.run { _ = try? await self.service.runSchedule() } }
 
   /// The schedule runs each half day.
   func pass(days: Int) throws {
@@ -256,4 +254,8 @@ final class BillingBed {
 
 extension Day {
   fileprivate var noonMicroseconds: Int64 { (start(in: nil) + 43_200_000) * 1000 }
+}
+
+extension BillingService {
+  func runSchedule() async throws { try await schedule?.job.runOnce(in: world) }
 }

@@ -30,13 +30,12 @@ private final class HeldMail: Mailer {
 
   init() throws {
     bed = try BillingBed()
-    var options = BillingOptions(provider: bed.provider)
+    var options = BillingOptions(provider: bed.provider, featureLevel: { .initial })
     options.mailer = mail
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     service = BillingService(
       session: QuorumSession(session: Session(runner: bed.runner, principal: .anonymous)), options: options,
-      world: bed.loop.world, bearerTokens: nil, holder: "a"
-    ) { _ in true }
+      world: bed.loop.world, bearerTokens: nil, holder: "a")
     bed.provider.deliver = { _, _ in }
   }
 
@@ -50,7 +49,7 @@ private final class HeldMail: Mailer {
   /// Runs a round after `wait`, and fails if that takes more than five seconds.
   private func round(after wait: Duration, meanwhile: () -> Void = {}) throws {
     bed.loop.pass(wait)
-    let outcome = bed.loop.world.start { try await self.service.schedule?.round() }
+    let outcome = bed.loop.world.start { try await self.service.runSchedule() }
     for _ in 0..<5 {
       bed.loop.drain()
       meanwhile()

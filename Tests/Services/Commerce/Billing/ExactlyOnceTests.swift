@@ -29,12 +29,12 @@ import Web
     let runner = ["SELECT body", "IF NOT EXISTS"].contains(statement) ? bed.providerRunner : bed.runner
     _ = try bed.books()
     runner.holds = statement
-    let first = bed.loop.world.start { _ = try? await bed.service.schedule?.round() }
+    let first = bed.loop.world.start { _ = try? await bed.service.runSchedule() }
     bed.loop.drain()
     let wake = try #require(runner.held)
     bed.loop.pass(.seconds(21))
     let other = bed.otherNode()
-    try bed.loop.run { try await other.schedule?.round() }
+    try bed.loop.run { try await other.runSchedule() }
     #expect(try charges == 2 && bed.books().documents.map(\.serial) == [1, 2])
     wake()
     bed.loop.drain()

@@ -46,6 +46,18 @@ import Web
     #expect(mistake?.description.contains("Prices are in minor units") == true)
   }
 
+  @Test func otherSpellingsGiveTheSameBook() throws {
+    let text = try book().text
+    let decimals = ["799", "725", "40000000", "45000000"].reduce(text) { $0.replacing(":\($1)", with: ":\($1).0") }
+    let dates = ["1 Jan 2027", "01.01.2027", "1/1/2027"].map { text.replacing("2027-01-01", with: $0) }
+    for other in dates + [decimals, text.replacing("40000000", with: #""40,000,000""#)] {
+      #expect(try PriceBook.normalized(JSON(parsing: other)).text == text)
+    }
+    #expect(throws: PriceBook.Mistake.self) {
+      try version(JSON(parsing: text.replacing("2027-01-01", with: "3/4/2027")))
+    }
+  }
+
   @Test func everyCurrencyOfISO4217HasItsDecimals() throws {
     #expect(Currency.byCode.count == 161)
     for code in Currency.byCode.keys { _ = try version(book(currency: code, basic: "300000")) }

@@ -38,7 +38,8 @@ private final class CatalogBed {
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     set(level: "adult")
     written = { [unowned self] in upheavals }
-    bed.engine.watch(CatalogService.watchedTables, except: CatalogService.principal) { [unowned self] in
+    bed.engine.watch(Set(CatalogService.watchedTables.map(\.qualifiedName)), except: .service(CatalogService.principal))
+    { [unowned self] in
       service.touched(String(decoding: $0, as: UTF8.self))
     }
   }

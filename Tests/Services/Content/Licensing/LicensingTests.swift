@@ -28,7 +28,7 @@ import Web
     }
     let runner = EngineRunner(engine: bed.engine)
     service = LicensingService(session: Session(runner: runner, principal: .service("licensing")), world: loop.world) {
-      $0 == "81.2.69.142" ? "GB" : nil
+      nil
     }
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     token = site.token(subject: "sam", scopes: ["operations"])
@@ -39,12 +39,9 @@ import Web
   }
 
   private func refusal(country: String?, from address: String = "10.0.0.9") throws -> LicenceRefusal? {
-    do {
-      try site.loop.run {
-        try await self.service.check("80100172", plan: .basic, country: country, address: address)
-      }
-      return nil
-    } catch let refusal as LicenceRefusal { return refusal }
+    let viewer = Viewer(plan: .basic, countries: [country, address == "81.2.69.142" ? "GB" : nil])
+    let rights = try site.loop.run { try await self.service.rights(of: "80100172") }
+    return rights.refusal(of: viewer, nowMilliseconds: site.loop.clock.wallMilliseconds)
   }
 
   @Test func rightsAreSetAndTakenAway() throws {
@@ -64,13 +61,23 @@ import Web
     #expect(try refusal(country: "FR") == nil)
   }
 
+  @Test func aSeriesCanBeTakenDown() throws {
+    #expect(bed.error("INSERT INTO marquee.videos (video_id, type) VALUES ('80100172', 'series')") == "")
+    #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
+    let shelf = Shelf(clock: site.loop.clock)
+    shelf.link("pilot", to: "80100172")
+    #expect(throws: LicenceRefusal.takenDown) {
+      try site.loop.run { try await self.service.checkGoingOn("pilot", shelf: shelf) }
+    }
+  }
+
   @Test func aTakeDownEndsAll() throws {
     #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).problem == "no-title")
     #expect(bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('80100172')") == "")
     #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
     #expect(try refusal(country: "GB") == .takenDown)
     #expect(throws: LicenceRefusal.takenDown) {
-      try site.loop.run { try await self.service.checkGoingOn("80100172") }
+      try site.loop.run { try await self.service.checkGoingOn("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
     }
     #expect(try ask(.get, "").json?["taken_down_why"] == "a court's order")
     #expect(try ask(.delete, "/take-down").status == 204)
@@ -78,7 +85,7 @@ import Web
     // What has ended may be seen to its end by who has begun.
     #expect(try ask(.post, "/windows", #"{"ends_at_ms":1}"#).status == 201)
     #expect(try refusal(country: "GB") == .ended)
-    try site.loop.run { try await self.service.checkGoingOn("80100172") }
+    try site.loop.run { try await self.service.checkGoingOn("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
   }
 
   @Test(arguments: [

@@ -29,8 +29,8 @@ import World
   private func node(counts: Bool = true) -> EventService {
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      cluster: Counting(isMine: { _ in counts }, handedOver: { 0 }), findTitle: company.findTitle)
-    company.serve(service)
+      upheavals: { 0 }, titles: company, experiments: PlayLog())
+    company.serve(service, owns: counts)
     return service
   }
 
@@ -68,7 +68,7 @@ import World
     try tell(Array(events[..<3]))
     company.pass(seconds: 11)
     try tell(Array(events[1...]))
-    first.stop()
+    company.stop(first)
     node()
     company.pass(seconds: 70)
     #expect(

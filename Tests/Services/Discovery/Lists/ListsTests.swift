@@ -20,7 +20,7 @@ import Web
     company = try Company()
     for id in ["a", "b", "c"] { company.add(title: id) }
     service = ListService(
-      session: company.session, shelf: company.shelf, world: company.loop.world, findTitle: company.findTitle)
+      session: company.session, shelf: company.shelf, world: company.loop.world, titles: company)
     company.serve(service)
   }
 

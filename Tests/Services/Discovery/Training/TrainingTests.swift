@@ -23,9 +23,8 @@ import Web
 
   private func node(_ name: String, trains: Bool) -> TrainingService {
     let service = TrainingService(
-      session: company.session, shelf: company.shelf, world: company.loop.world, holder: name
-    ) { trains }
-    company.serve(service)
+      session: company.session, shelf: company.shelf, world: company.loop.world, holder: name)
+    company.serve(service, owns: trains)
     return service
   }
 
@@ -74,7 +73,8 @@ import Web
   @Test func whoHasLostTheLeasePublishesNothing() throws {
     try watch(["a", "b"], 1)
     let trainer = node("1", trains: true)
-    let outcome = company.loop.world.start { try await trainer.trainIfDue() }
+    let round = JobRound(spawner: company.loop.world.spawner) { _ in true }
+    let outcome = company.loop.world.start { try await trainer.trainIfDue(round) }
     // Up to where it waits for the worker.
     while company.loop.executor.run() {}
     #expect(company.bed.rows("SELECT fence FROM marquee_strong.recommenders") == ["1"])

@@ -22,7 +22,7 @@ private final class Alone: MediaDirectory {
   init() {
     let others = OtherNodes(world: loop.world, directory: Alone(), localHostID: "a", bearerTokens: nil)
     store = FileStore(world: loop.world, directory: "media", others: others)
-    let bytes = [UInt8](repeating: 7, count: 2 * Fingerprint.blockBytes + 9)
+    let bytes = [UInt8](repeating: 7, count: 2 * BlockChecksums.blockBytes + 9)
     file = PublishedFile(sha256: Hex.encode(SHA256.digest(bytes)), type: "mp4")
     contents = loop.disk.put(store.path(file), bytes)
   }
@@ -30,14 +30,14 @@ private final class Alone: MediaDirectory {
   private func served() -> [Bool] {
     loop.pass(.seconds(10))
     return (0..<3).map { (block: Int) in
-      let start = Int64(block * Fingerprint.blockBytes)
+      let start = Int64(block * BlockChecksums.blockBytes)
       return (try? loop.run { _ = try await self.store.open(self.file) { _ in [start..<start + 1] } }) != nil
     }
   }
 
   @Test func aRottenBlockIsRefusedAndTheOthersAreServed() {
     #expect(served() == [true, true, true])
-    contents.bytes[Fingerprint.blockBytes + 5] = 6
+    contents.bytes[BlockChecksums.blockBytes + 5] = 6
     #expect(served() == [true, false, true])
   }
 

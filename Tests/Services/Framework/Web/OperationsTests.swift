@@ -27,9 +27,9 @@ private final class OperationsBed {
     }
     let session = AvailableSession(
       session: Session(runner: EngineRunner(engine: bed.engine), principal: .service("web")), clock: loop.clock)
-    let filters = FilterService(session: session, world: loop.world)
+    let filters = FilterService(
+      session: session, world: loop.world, operations: { ["play", "browse"] }, isMember: { _ in false })
     let audit = AuditService(session: session, world: loop.world)
-    filters.operations = { ["play", "browse"] }
     var serve = {}
     let routes = ["play", "browse"].map { name in
       Route(.get, "/\(name)", access: .user, operation: name, summary: "", answers: []) { _ in

@@ -35,6 +35,7 @@ final class AccountBed {
   private let post: Post
   let bed: TestBed
   let site: Site
+  let others = OtherServices()
   let streams: Streams
   let downloads: Downloads
   let service: AccountService
@@ -58,12 +59,14 @@ final class AccountBed {
     downloads = Downloads(store: store, clock: loop.clock)
     var passwords = PasswordChecker.Configuration()
     passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
-    post = Post(mailer: letterbox, site: "https://marquee.example", spawner: loop.world.spawner) { _ in true }
+    post = Post(mailer: letterbox, site: "https://marquee.example")
+    let others = others
     service = AccountService(
       session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
-      post: post, mediaPass: { "pass of \($0.id)" })
+      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
+      mediaPass: { "pass of \($0.id)" })
     var isCutOff = { false }
     var options = DispatcherOptions()
     options.repeated = RepeatedRequests(
@@ -95,7 +98,9 @@ final class AccountBed {
   }
 
   /// What the node does every few seconds.
-  func deliver() throws { try site.loop.run { try await self.service.deliver(self.post) } }
+  func deliver() throws {
+    try site.loop.run { try await self.service.emailJob(self.post).runOnce(in: self.site.loop.world) }
+  }
 
   func signUp(_ email: String = "ada@example.org") throws -> SiteAnswer {
     try site.ask(
@@ -384,9 +389,9 @@ final class AccountBed {
   @Test func aLetterOutlastsAnAbsentServer() throws {
     _ = try bed.signUp()
     func deliver(for duration: Duration) throws {
-      for _ in 0..<Int(duration / AccountService.deliveryInterval) {
+      for _ in 0..<Int(duration / Duration.seconds(5)) {
         try bed.deliver()
-        bed.pass(AccountService.deliveryInterval)
+        bed.pass(Duration.seconds(5))
       }
     }
     bed.letterbox.failure = MailFailure("the server is away")
@@ -418,7 +423,7 @@ final class AccountBed {
     }
     let other = Other()
     let device = try bed.signUp()
-    bed.service.services = { [other] }
+    bed.others.all = [other]
     let data = try bed.ask(.get, "/api/v1/account/data?before_ms=7", as: device).json
     #expect(data?["email"] == "ada@example.org" && data?["seen"]?.integer == 1 && data?["before"]?.integer == 7)
     #expect(data?["profiles"]?.array?.count == 1 && data?["sessions"]?.array?.count == 1)
@@ -569,4 +574,8 @@ final class AccountBed {
     let erasure = try bed.ask(.post, "/api/v1/account/erasure", as: device, json: "{\(password)}")
     #expect(erasure.status == 204 && bed.bed.rows("SELECT * FROM marquee.profile_locks") == [])
   }
+}
+
+final class OtherServices {
+  var all: [any Service] = []
 }

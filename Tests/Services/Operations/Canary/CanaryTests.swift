@@ -38,8 +38,9 @@ import World
         .post, "/api/v1/playback/manifest", access: .profile, operation: "manifest", summary: "", body: .json(fields),
         answers: [], handler: handler),
     ])
+    let dispatcher = Site(routes, loop: loop, store: runner).dispatcher
     let viewer = ViewerProbes(
-      session: session, hostID: node, dispatcher: Site(routes, loop: loop, store: runner).dispatcher,
+      session: session, hostID: node, dispatcher: { dispatcher },
       bearerTokens: BearerTokens(secret: Site.secret), clock: loop.clock)
     let canary = CanaryService(
       store: StoreProbes(session: session, hostID: node, clock: loop.clock), viewer: viewer, world: loop.world,

@@ -238,7 +238,7 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
   @Test func theAPIShowsStateProgressAndReason() {
     var last = record(task(7), .failed, attempt: 2, failure: MediaFailure(.unreadable, "moov atom not found"))
     last.progressPercent = 12
-    let json = job(7, last).json
+    let json = job(7, last).shown.json
     #expect(json["job_id"]?.string == "00000000-0000-0000-0000-000000000007")
     #expect(json["state"]?.string == "failed" && json["progress_percent"]?.integer == 12)
     #expect(json["reason"]?.string == "the source cannot be read: moov atom not found")
@@ -248,17 +248,18 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
 
   @Test func aPassingFailureThatEndedAJobIsSaidToBeTheLastOfSome() {
     let last = record(task(1), .failed, attempt: 4, failure: MediaFailure(.workerDied))
-    #expect(job(1, last).json["reason"]?.string == "4 attempts failed; last error: the worker node stopped responding")
+    #expect(
+      job(1, last).shown.json["reason"]?.string == "4 attempts failed; last error: the worker node stopped responding")
   }
 
   @Test func aJobIsPublishedWhenAllItsTasksAreDone() {
     let done = record(task(1, 0), .done, attempt: 1)
-    #expect(job(1, done).json["state"]?.string == "published" && job(1, done).isOver)
+    #expect(job(1, done).shown.json["state"]?.string == "published" && job(1, done).isOver)
     var half = chunked(done: 2)
     (half.tasks[0].frames, half.tasks[0].beganAt) = (1000, now - 41_000)
-    #expect(half.json["state"] == "searching" && half.json["progress_percent"] == 41 && !half.isOver)
-    #expect(half.json["frames_per_second"] == .number(10) && half.json["seconds_left"] == 59)
-    #expect(chunked(done: 7).json["state"] == "published" && !chunked(done: 6).isOver)
+    #expect(half.shown.json["state"] == "searching" && half.shown.json["progress_percent"] == 41 && !half.isOver)
+    #expect(half.shown.json["frames_per_second"] == .number(10) && half.shown.json["seconds_left"] == 59)
+    #expect(chunked(done: 7).shown.json["state"] == "published" && !chunked(done: 6).isOver)
   }
 
   @Test func shardsAreWithinBoundsAndKeysAreInts() {

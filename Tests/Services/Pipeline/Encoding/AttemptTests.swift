@@ -171,7 +171,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
       try await bed.service.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
     }
     #expect(try bed.run { try await bed.service.job(job.id) } == job)
-    #expect(job.json["state"]?.string == "queued" && job.uploadNode == "a" && job.videoID == "film")
+    #expect(job.shown.state == "queued" && job.uploadNode == "a" && job.videoID == "film")
     #expect(throws: EncodingFailure.noUpload) {
       try bed.run {
         try await bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 8))

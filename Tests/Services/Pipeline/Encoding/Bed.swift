@@ -8,6 +8,7 @@ import Query
 import ServicesSchema
 import TestStore
 import TestWorld
+import Web
 import World
 
 @testable import Encoding
@@ -148,6 +149,7 @@ final class Bed {
   let session: Session
   let world: World
   let service: EncodingService
+  private let jobRunner: JobRunner
 
   /// - Parameters:
   ///   - other: a node of the same cluster.
@@ -172,7 +174,13 @@ final class Bed {
     service = EncodingService(
       session: session, world: world, directory: members, localHostID: host,
       files: FileStore(world: world, directory: "media", others: others),
-      options: EncodingOptions(tools: tools))
+      options: EncodingOptions(tools: tools), keyServer: nil, logger: .silent, takeStill: { _, _ in })
+    jobRunner = JobRunner(world: world, session: AvailableSession(session: session, clock: world.clock)) { _ in true }
+  }
+
+  func start() {
+    service.start()
+    jobRunner.start(service.jobs)
   }
 
   /// A job's.

@@ -37,7 +37,7 @@ extension Bed {
     let id = try #require(made.json?["job_id"]?.string)
     #expect(made.header("Location") == "/api/v1/encodes/\(id)")
     bed.seams.tools = { _, _ in ([], ["moov atom not found"], .exited(code: 1)) }
-    bed.service.start()
+    bed.start()
     bed.pass(10)
     let job = try bed.ask("encode", parameters: ["job_id": id])
     #expect(job.status == 200)

@@ -26,7 +26,7 @@ import World
     let job = try bed.run {
       try await bed.service.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
     }
-    bed.service.start()
+    bed.start()
     return job.id
   }
 
@@ -72,7 +72,7 @@ import World
     for bed in [a, b] { bed.seams.tools = tools(nil) }
     b.seams.answer = { _ in .success(FetchResponse(status: 200, headers: [], body: [], bodyBytes: 1)) }
     let id = try start(a)
-    b.service.start()
+    b.start()
     a.pass(10, with: b)
     let task = try task(a, id)
     #expect(task.state == .analysing && task.attempt?.worker == "a" && task.progressPercent > 0)
@@ -122,7 +122,7 @@ import World
       pages.append(try bed.run { try await store.openJobs(shard: 0, after: last) })
     }
     #expect(pages.map(\.count) == [JobStore.pageJobs, JobStore.pageJobs, 1, 0] && pages.flatMap(\.self) == ids)
-    bed.service.start()
+    bed.start()
     bed.pass(6)
     #expect(try task(bed, ids[ids.count - 1]).state == .analysing)
     #expect(try task(bed, ids[0]).reason == "the node that stores the source is down")
@@ -184,7 +184,8 @@ import World
     try bed.run { try await store.fail(TaskID(job: id, number: 5), MediaFailure(.workerDied)) }
     let late = try finish(5, attempt: 4)
     #expect(
-      late.isOver && late.json["state"] == "failed" && late.json["reason"] == "the worker node stopped responding")
+      late.isOver && late.shown.json["state"] == "failed"
+        && late.shown.json["reason"] == "the worker node stopped responding")
   }
 
   @Test func aNodeRunsNoMoreToolsThanItHasThreads() {
@@ -221,7 +222,7 @@ import World
     try bed.run { try await store.progress(task, state: .copying, percent: 99) }
     // Another attempt that was named before anybody there heard of this one's end.
     try bed.run { try await store.fail(task, MediaFailure(.clipGone)) }
-    let json = try bed.run { try await bed.service.job(id) }.json
+    let json = try bed.run { try await bed.service.job(id) }.shown.json
     #expect(json["state"]?.string == "published" && json["reason"] == nil)
     #expect(bed.store.rows("SELECT title, duration_ms FROM marquee.videos") == ["Film|9000"])
     #expect(bed.store.rows("SELECT dash_path, holders FROM marquee.encodes") == ["a.mpd|{'a', 'b'}"])

@@ -64,7 +64,7 @@ extension MemoryDisk {
   @Test(arguments: [false, true]) func aNodeThatLeavesGivesItsTitlesToOthersFirst(isTableOld: Bool) throws {
     if isTableOld { #expect(bed.store.error("ALTER TABLE marquee.encodes DROP report") == "") }
     try publish(["a", "b"])
-    bed.service.start()
+    bed.start()
     bed.pass(2)
     #expect(sent.isEmpty && !bed.service.isOwing)
     bed.members.nodes[0].isLeaving = true
@@ -78,7 +78,7 @@ extension MemoryDisk {
   @Test func anEncodeThatWaitsForAnEditorMovesAsWell() throws {
     try hold(manifest)
     bed.members.nodes[0].isLeaving = true
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     var holders: [String] = []
     try bed.run { try await self.bed.service.store.eachTitle(isExact: false) { holders += $0.holders } }
@@ -94,7 +94,7 @@ extension MemoryDisk {
   @Test func aNodeThatComesBackGetsTheCopyThatWasMissing() throws {
     try publish(["a", "b"])
     (bed.members.replicationFactor, bed.members.nodes[2].isLive) = (3, false)
-    bed.service.start()
+    bed.start()
     bed.pass(2)
     bed.members.nodes[2].isLive = true
     bed.pass(2)
@@ -130,7 +130,7 @@ extension MemoryDisk {
     try publish(["a"])
     bed.members.nodes[0].isLeaving = true
     for other in 1...2 { bed.members.nodes[other].isLive = false }
-    bed.service.start()
+    bed.start()
     bed.pass(30)
     #expect(try holders() == ["a"] && bed.service.isOwing)
     bed.members.nodes[2].isLive = true
@@ -142,7 +142,7 @@ extension MemoryDisk {
     try publish(["a", "b"])
     bed.members.nodes[0].isLeaving = true
     bed.seams.answer = { _ in .success(FetchResponse(status: 422, headers: [], body: [], bodyBytes: 0)) }
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     #expect(try holders() == ["b"] && !bed.service.isOwing)
   }
@@ -154,7 +154,7 @@ extension MemoryDisk {
     }
     _ = try bed.run { try await self.bed.session.execute("INSERT INTO marquee.encodes (video_id) VALUES ('other')") }
     bed.members.nodes[0].isLeaving = true
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     #expect(!bed.service.isOwing)
   }
@@ -166,14 +166,14 @@ extension MemoryDisk {
     _ = try bed.run { try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload) }
     disk.files = [:]
     bed.members.nodes[0].isLeaving = true
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     #expect(!bed.service.isOwing && sent.isEmpty)
   }
 
   @Test func whatARemovedNodeHadIsCopiedAnew() throws {
     try publish(["a", "gone"])
-    bed.service.start()
+    bed.start()
     bed.pass(2)
     let holders = try holders()
     #expect(holders.count == 2 && holders.contains("a") && !holders.contains("gone"))
@@ -196,7 +196,7 @@ extension MemoryDisk {
       try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload)
     }
     bed.members.nodes[0].isLeaving = true
-    bed.service.start()
+    bed.start()
     bed.pass(2)
     let moved = try bed.run { try await self.bed.service.job(job.id) }
     #expect(["b", "c"].contains(moved.uploadNode) && !bed.service.isOwing)

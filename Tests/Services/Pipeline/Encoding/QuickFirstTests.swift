@@ -39,8 +39,8 @@ extension Bed {
     let other = Bed("b", beside: bed)
     let made = try bed.encode(quickFirst)
     bed.seams.tools = { _, _ in ([], [], nil) }
-    bed.service.start()
-    other.service.start()
+    bed.start()
+    other.start()
     bed.pass(10, with: other)
     #expect(try bed.job(made, "quick_job_id").state == .probing)
     let full = try bed.job(made, "job_id")
@@ -52,7 +52,7 @@ extension Bed {
   @Test func theFullJobRunsAfterAQuickOneThatFailed() throws {
     let made = try bed.encode(quickFirst)
     bed.seams.tools = { _, number in ([], ["moov atom not found"], number == 1 ? .exited(code: 1) : nil) }
-    bed.service.start()
+    bed.start()
     bed.pass(10)
     #expect(try bed.job(made, "quick_job_id").state == .failed)
     #expect(try bed.job(made, "job_id").state == .probing)
@@ -86,13 +86,13 @@ extension Bed {
 @Suite struct UnfitToolsTests {
   @Test func aJobIsRefusedUntilANodeWithFitToolsIsThere() throws {
     let unfit = Bed(toolProblem: "/t/ffmpeg was built without libvmaf")
-    unfit.service.start()
+    unfit.start()
     unfit.pass(2)
     let refusal = try unfit.encode()
     #expect(refusal.problem == "no-encoder")
     #expect(refusal.json?["detail"]?.string?.contains("without libvmaf. Run marquee tools install") == true)
     let fit = Bed("b", beside: unfit)
-    fit.service.start()
+    fit.start()
     unfit.pass(2, with: fit)
     let made = try unfit.encode()
     unfit.pass(3, with: fit)

@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test func oneThatNoJobUsesGoesAfterADay() {
-    bed.service.start()
+    bed.start()
     bed.clock.advance(.seconds(23 * 3600))
     bed.pass(3)
     #expect(bed.seams.files.contains(path))
@@ -36,14 +36,14 @@ import Testing
   @Test func aClipStaysForItsSecondJob() throws {
     for _ in 0..<2 { _ = try makeJob() }
     bed.seams.tools = { _, number in ([], ["Invalid data found"], number == 1 ? .exited(code: 1) : nil) }
-    bed.service.start()
+    bed.start()
     bed.pass(10)
     #expect(bed.seams.commands.count == 2 && bed.seams.files.contains(path))
   }
 
   @Test func aToolThatFillsTheDiskIsEndedAndTheClipStays() throws {
     let id = try makeJob().id
-    bed.service.start()
+    bed.start()
     bed.pass(5)
     bed.seams.freeBytes = 1 << 20
     bed.pass(30)
@@ -54,7 +54,7 @@ import Testing
   @Test func anOpenJobsClipStays() throws {
     _ = try makeJob()
     bed.clock.advance(.seconds(48 * 3600))
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     #expect(bed.seams.files.contains(path))
   }
@@ -63,7 +63,7 @@ import Testing
     _ = try makeJob()
     bed.clock.advance(.seconds(48 * 3600))
     bed.store.replica.isBehind = true
-    bed.service.start()
+    bed.start()
     bed.pass(3)
     #expect(bed.seams.files.contains(path))
   }
@@ -71,7 +71,7 @@ import Testing
   @Test func aJobThatOneReplicaAloneWasToldOfIsFound() throws {
     _ = try makeJob()
     bed.store.replica.isBehind = true
-    bed.service.start()
+    bed.start()
     bed.pass(1)
     #expect(bed.service.openJobs == [.queued: 1])
   }

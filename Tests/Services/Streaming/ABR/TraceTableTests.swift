@@ -12,6 +12,9 @@ import Testing
     "timeMs,bps\n0,1e6\n2500,1250000",
     "# time_ms kB/s\n0 125\n2500 156.25", "time,rate\nms,kbps\n0,1000\n2500,1250", ",0,1\n,2.5,1.25",
     "Mbps,cell,time\n1,a,0\n1.25,b,2.5", "time in ms rate in kbps\n0 1000\n2500 1250",
+    "0 s,1000 kbps\n2500 ms,1.25 Mbit/s", "0 s 1 Mbps\n2.5 s 1250 kbit/s", "s,kbps\n0,\"1,000\"\n2.5,\"1,250.0\"",
+    "s;kbps\n0;1.000\n2,5;1.250,0", "s;kbps\n0;1\u{A0}000\n2,5;1 250", "00:00:00,1\n00:00:02.5,1.25",
+    "```\n0 １\n2.5 1.25\n```",
   ])
   func everyFormGivesTheSameSamples(text: String) throws {
     let values = try TraceTable(text).samples().flatMap { [$0.seconds, $0.megabits] }
@@ -24,11 +27,18 @@ import Testing
     ("0,0,1,25\n5,0,1,25", "line 1: found 4 columns"), ("s;kbps\n0;900\n5;1,250", "line 3: 1,250 is ambiguous"),
     ("0 1.5\n5 1,250", "line 2: 1,250 is ambiguous"), ("0,1\n5,", "line 2: the rate must be a number"),
     ("s;kbps\n0;900\n5;1.250", "line 3: 1.250 is ambiguous"), ("s,Mbps\n#DIV/0!,1\n5,1", "line 2: expected a time"),
-    ("time,rate\nunknown,1\n5,1", "line 2: expected a time"),
+    ("time,rate\nunknown,1\n5,1", "line 2: expected a time"), ("0,1\n5,1 ms", "line 2: the rate must be a number"),
+    ("0,1000 kbps\n5,2000", "line 2: the rate needs a unit"),
+    ("0;1,200.5\n5;1,5", "line 2: 1,5 has another decimal mark"),
   ])
   func aBadLineIsNamed(text: String, message: String) {
     let failure = #expect(throws: TraceFailure.self) { try Trace(text) }
     #expect(failure?.description.hasPrefix(message) == true)
+  }
+
+  @Test func timesOfDayPassMidnight() throws {
+    let samples = try TraceTable("time,Mbps\n2026-01-01 23:59:58,1\n2026-01-02T00:00:03Z,2").samples()
+    #expect(samples[1].seconds - samples[0].seconds == 5)
   }
 
   @Test func segmentSizesAreWholeNumbers() throws {

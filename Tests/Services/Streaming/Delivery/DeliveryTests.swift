@@ -30,7 +30,7 @@ private struct Bed {
     service = DeliveryService(
       world: loop.world, store: store(loop), addresses: Self.addresses, uploads: "uploads",
       secrets: SecretRing(Site.secret), maxFileBytes: 1 << 30,
-      maxUploadsBytes: 100 << 20)
+      maxUploadsBytes: 100 << 20, licences: Licences(server: nil, clock: loop.clock) { _ in nil }, edges: nil)
     site = Site(RouteTable(service.routes), loop: loop)
   }
 
@@ -201,7 +201,9 @@ private struct Bed {
     ("a.mpd", "application/dash+xml"), ("a.m3u8", "application/vnd.apple.mpegurl"), ("a.mp4", "video/mp4"),
     ("a.vtt", "text/vtt; charset=utf-8"), ("a", "application/octet-stream"), ("a.svg", "application/octet-stream"),
   ])
-  func types(path: String, type: String) { #expect(MediaFiles.contentType(path) == type) }
+  func types(path: String, type: String) {
+    #expect(MediaFiles.contentType(String(path.split(separator: ".").last ?? "")) == type)
+  }
 }
 
 @Suite struct UploadTests {
@@ -382,7 +384,7 @@ private struct Bed {
     DeliveryService(
       world: site.loop.world, store: store(site.loop), addresses: Bed.addresses, uploads: "uploads",
       secrets: SecretRing(Site.secret), maxFileBytes: 1,
-      maxUploadsBytes: 1
+      maxUploadsBytes: 1, licences: Licences(server: nil, clock: site.loop.clock) { _ in nil }, edges: nil
     ).start()
     site.loop.drain()
     #expect(Array(site.loop.disk.files.keys) == ["uploads/\(Site.userID)"])

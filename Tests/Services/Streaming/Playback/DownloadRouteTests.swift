@@ -41,27 +41,22 @@ private final class Shelf: DownloadKeeper {
 }
 
 @Suite struct DownloadRouteTests {
-  private final class Rights {
-    var title = Title(id: "v", title: "V")
-    var refusal: Problem?
+  private struct NoStreams: StreamSlots {
+    func claim(_ question: StreamQuestion) { Issue.record("nothing plays") }
   }
 
   private let addresses = MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600)
   private let store = TableStore()
   private let shelf = Shelf()
-  private let rights = Rights()
+  private let titles = OneTitle(Title(id: "v", title: "V"))
   private let site: Site
   private let profile = "00000000-0000-4000-8000-000000000002"
 
   init() throws {
     let loop = TestLoop()
-    let rights = rights
     let service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-      world: loop.world, directory: NoDirectory(), localHostID: "here", addresses: addresses,
-      checkLicence: { _ in if let refusal = rights.refusal { throw refusal } },
-      beginStream: { _ in Issue.record("nothing plays") }, downloads: shelf, shelf: Titles.Shelf(clock: loop.clock),
-      findTitle: { _ in rights.title })
+      loop, directory: NoDirectory(), addresses: addresses, titles: titles, streams: NoStreams(), downloads: shelf)
     site = Site(RouteTable(service.routes), loop: loop, store: store)
     try store.set("profiles", [("maturity_level", .text, "teen")])
     try store.set("users", [("subscription", .text, "standard"), ("country", .text, "GB")])
@@ -107,18 +102,29 @@ private final class Shelf: DownloadKeeper {
 
   /// Support people see what was refused.
   @Test func whoMayNotPlayItMayNotKeepIt() throws {
-    rights.title.rating = "R"
+    titles.title?.rating = "R"
     #expect(try download().problem == "maturity" && shelf.questions.isEmpty)
     let noted = store.runs.filter { $0.table == "playback_decisions" }
     #expect(noted.count == 1 && noted[0].values.contains("maturity"))
   }
 
+  private func license(in country: String, takenDownAt: Int64?) throws {
+    try store.set(
+      "licences",
+      [
+        ("taken_down_at", .timestamp, .timestamp(takenDownAt)), ("taken_down_why", .text, .null),
+        ("id", .uuid, .uuid(UUID(high: 1, low: 1))), ("is_blackout", .boolean, false),
+        ("territories", .set(.text), .texts(set: [country])), ("plans", .set(.text), .null),
+        ("starts_at", .timestamp, .null), ("ends_at", .timestamp, .null),
+      ])
+  }
+
   /// What may be shown again some day keeps its place.
   @Test func whatIsTakenDownGivesItsPlaceBack() throws {
     let id = try download().json?["download_id"]?.string ?? ""
-    rights.refusal = Problem(403, "territory", "Not here")
+    try license(in: "FR", takenDownAt: nil)
     #expect(try renew(id).problem == "territory" && shelf.kept != nil)
-    rights.refusal = Problem(403, "taken-down", "Gone")
+    try license(in: "GB", takenDownAt: 1)
     #expect(try renew(id).problem == "taken-down" && shelf.kept == nil)
   }
 }

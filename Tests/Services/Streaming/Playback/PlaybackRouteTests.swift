@@ -27,10 +27,8 @@ private final class NoDirectory: MediaDirectory {
     let loop = TestLoop()
     let service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-      world: loop.world,
-      directory: NoDirectory(), localHostID: "here",
-      addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), checkLicence: { _ in },
-      beginStream: { _ in }, downloads: NoDownloads(), shelf: Shelf(clock: loop.clock), findTitle: { _ in nil })
+      loop, directory: NoDirectory(), addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600),
+      titles: OneTitle(nil))
     site = Site(RouteTable(service.routes), loop: loop, store: store)
     try store.set("profiles", [("maturity_level", .text, "adult"), ("language", .text, .null)])
   }

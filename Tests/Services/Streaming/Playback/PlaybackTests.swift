@@ -62,9 +62,7 @@ private struct Setup {
     if filled { try store.fill() }
     service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-      world: loop.world,
-      directory: directory, localHostID: host, addresses: Self.addresses, checkLicence: { _ in }, beginStream: { _ in },
-      downloads: NoDownloads(), shelf: Shelf(clock: loop.clock), findTitle: { _ in title })
+      loop, directory: directory, host: host, addresses: Self.addresses, titles: OneTitle(title))
   }
 
   func manifest(level: String? = "adult") throws -> Manifest {
@@ -73,8 +71,9 @@ private struct Setup {
     let account = Account(userID: user, sessionID: nil)
     return try loop.run {
       try await self.service.manifest(
-        request, self.loop.world.timeUUIDs.next(), for: profile, of: account,
-        reached: Arrival(address: "localhost:8080"), from: "10.0.0.9")
+        request, self.loop.world.timeUUIDs.next(),
+        for: PlaybackClient(profile: profile, reached: Arrival(address: "localhost:8080"), address: "10.0.0.9"),
+        of: account)
     }
   }
 
@@ -189,7 +188,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     setup.store.failures["*"] = [.localQuorum: unavailable]
     #expect(try setup.manifest().feature.resumeMilliseconds == 1_823_000)
-    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 5)
+    let tables = setup.store.runs.filter { $0.verb == "SELECT" }.map(\.table).sorted()
+    #expect(tables == ["bookmarks", "bookmarks", "encodes", "encodes", "licences", "users"])
     setup.store.failures["*"]?[.one] = unavailable
     #expect(throws: unavailable) { try setup.manifest() }
   }
@@ -198,7 +198,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     setup.store.failures["bookmarks"] = [.localQuorum: .syntax("no")]
     #expect(throws: QueryFailure.syntax("no")) { try setup.manifest() }
-    #expect(setup.store.runs.count { $0.verb == "SELECT" } == 1)
+    #expect(setup.store.runs.count { $0.table == "bookmarks" } == 1)
   }
 
   @Test func nothingIsThere() throws {
@@ -221,7 +221,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
       ])
     let service = setup.service
     let json = try setup.loop.run {
-      try await service.encoding("v", reached: Arrival(address: "localhost:8080"))
+      try await service.encoding("v", reached: Arrival(address: "localhost:8080")).json
     }
     #expect(
       json.text.unsigned
@@ -232,7 +232,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         + #""audio_tracks":[{"language":"en","format":"aac"}],"subtitle_tracks":[]}"#)
     setup.store.rows["encodes"] = nil
     #expect(throws: PlaybackFailure.noTitle) {
-      try setup.loop.run { try await service.encoding("v", reached: Arrival(address: "")) }
+      try setup.loop.run { try await service.encoding("v", reached: Arrival(address: "")).json }
     }
   }
 
@@ -240,7 +240,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup(filled: false)
     let service = setup.service
     func titles() throws -> String {
-      try setup.loop.run { try await service.titles(after: nil, reached: Arrival(address: "")) }.text
+      try setup.loop.run { try await service.encodedTitles(after: nil, reached: Arrival(address: "")).json }.text
     }
     #expect(try titles() == #"{"titles":[]}"#)
     try setup.store.set(

@@ -22,6 +22,8 @@ private final class NoOthers: MediaDirectory {
 @Suite struct PositionRouteTests {
   private let company: Company
   private let service: PlaybackService
+  private let log = PlayLog()
+  private var plays: [String] { log.plays.map { $0.videoID + $0.viewer.region } }
   private var bed: TestBed { company.bed }
   private var now: Int64 { company.now }
   private let profile = Company.id(1)
@@ -31,7 +33,7 @@ private final class NoOthers: MediaDirectory {
     company = try Company()
     company.add(title: "film")
     company.add(title: "long")
-    let intro = try Marker(RequestValue(JSON(parsing: #"{"kind":"intro","from_ms":0,"to_ms":9}"#)))
+    let intro = try Marker(request: RequestValue(JSON(parsing: #"{"kind":"intro","from_ms":0,"to_ms":9}"#)))
     company.add(title: "series") { series in
       (series.type, series.rating, series.markers) = ("series", "R", [intro])
       series.episodes = (1...3).map { Title.Episode(season: 1, number: $0, id: "e\($0)", title: "Part \($0)") }
@@ -43,10 +45,9 @@ private final class NoOthers: MediaDirectory {
       company.shelf.set(rights: nil, isEncoded: true, of: id)
     }
     service = PlaybackService(
-      session: company.session, world: company.loop.world, directory: NoOthers(), localHostID: "here",
-      addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600),
-      checkLicence: { if $0.videoID == "series", $0.country == "FR" { throw LicenceRefusal.takenDown } },
-      beginStream: { _ in }, downloads: NoDownloads(), shelf: company.shelf, findTitle: company.findTitle)
+      session: company.session, company.loop, directory: NoOthers(),
+      addresses: MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600), shelf: company.shelf,
+      titles: company, plays: log)
     company.serve(service)
   }
 
@@ -64,8 +65,6 @@ private final class NoOthers: MediaDirectory {
   }
 
   @Test func aTitleThatGoesOnCostsOneWrite() throws {
-    var plays: [String] = []
-    service.countPlay = { plays.append($0.videoID + $0.viewer.region) }
     try report(0, of: "long")
     (bed.replica.reads, bed.replica.writes) = ([], [])
     for step in Int64(1)...30 {
@@ -117,7 +116,8 @@ private final class NoOthers: MediaDirectory {
   @Test func anEpisodeHasItsSeriesRatingRightsAndState() throws {
     try company.add(person: 2, level: "teen")
     try company.add(person: 3, country: "FR")
-    #expect(try manifest("e1", as: 2).problem == "maturity" && manifest("e1", as: 3).problem == "taken-down")
+    try company.cql("INSERT INTO marquee_strong.licences (video_id, id, territories) VALUES ('series', uuid(), {'GB'})")
+    #expect(try manifest("e1", as: 2).problem == "maturity" && manifest("e1", as: 3).problem == "territory")
     company.add(title: "e2") { $0.state = .withdrawn }
     #expect(try manifest("e1").status == 200 && manifest("e2").problem == "no-title")
     var series = try #require(company.shelf["series"]?.card?.title)

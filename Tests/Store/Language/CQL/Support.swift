@@ -29,8 +29,7 @@ func schema(_ statements: String...) throws -> Schema {
       id: UUID(high: 1, low: UInt64(number)), incarnation: UInt32(number + 1), keyspace: "ks",
       name: statement.table.name, columns: columns, options: TableOptions(), nextColumnID: UInt16(columns.count))
   }
-  return Schema(
-    epoch: 1, keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(1), tables: tables)])
+  return Schema(keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(1), tables: tables)])
 }
 
 func standardSchema() throws -> Schema {

@@ -107,9 +107,9 @@ private final class Judge {
     let bed = Self.bed(judge)
     judge.refuses = true
     judge.asked = []
-    let epoch = bed.metadata.snapshot.schema.epoch
+    let epoch = bed.metadata.snapshot.epoch
     #expect(bed.error(statement).hasPrefix("unauthorized: User anonymous has no "))
     #expect(judge.asked == ["anonymous: \(permission)"])
-    #expect(bed.metadata.snapshot.schema.epoch == epoch)
+    #expect(bed.metadata.snapshot.epoch == epoch)
   }
 }

@@ -13,9 +13,9 @@ import Testing
   private let bed: TestBed
 
   init() throws {
-    var schema: () -> Schema = { .empty }
-    bed = TestBed(keyspace: nil, authorizer: .byRoles { schema() })
-    schema = { [metadata = bed.metadata] in metadata.snapshot.schema }
+    var cluster: () -> ClusterMetadata = { .empty }
+    bed = TestBed(keyspace: nil, authorizer: .byRoles { cluster() })
+    cluster = { [metadata = bed.metadata] in metadata.snapshot.cluster }
     let cheap = try #require(ScryptParameters(cost: 2, blockSize: 1, parallelism: 1))
     let stored = try #require(StoredPassword(password: [1], salt: Array(1...16), parameters: cheap))
     bed.engine.hashPassword = { $1(.success(stored)) }

@@ -7,16 +7,16 @@ import Testing
 @Suite struct SchemaChangeTests {
   @Test func eventsAndEpochs() {
     let bed = TestBed()
-    #expect(bed.metadata.snapshot.schema.epoch == 1)
+    #expect(bed.metadata.snapshot.epoch == 1)
     #expect(bed.rows("CREATE TABLE t (a int PRIMARY KEY)") == ["CREATED TABLE k t"])
     #expect(bed.rows("CREATE TABLE IF NOT EXISTS t (a int PRIMARY KEY)") == ["void"])
-    #expect(bed.metadata.snapshot.schema.epoch == 2)
+    #expect(bed.metadata.snapshot.epoch == 2)
     #expect(bed.rows("ALTER TABLE t ADD b text") == ["UPDATED TABLE k t"])
     #expect(bed.rows("ALTER KEYSPACE k WITH durable_writes = false") == ["UPDATED KEYSPACE k "])
     #expect(bed.rows("DROP TABLE t") == ["DROPPED TABLE k t"])
     #expect(bed.rows("DROP KEYSPACE IF EXISTS other") == ["void"])
     #expect(bed.rows("DROP KEYSPACE k") == ["DROPPED KEYSPACE k "])
-    #expect(bed.metadata.snapshot.schema.epoch == 6)
+    #expect(bed.metadata.snapshot.epoch == 6)
     #expect(bed.metadata.snapshot.schema.keyspaces.isEmpty)
   }
 
@@ -103,7 +103,7 @@ import Testing
     let bed = TestBed(
       "CREATE TABLE t (p int, c int, v text, PRIMARY KEY (p, c))", "CREATE TABLE keyed (k int PRIMARY KEY)")
     #expect(bed.error(statement) == error, "\(statement)")
-    #expect(bed.metadata.snapshot.schema.epoch == 3, "a refused statement changed the schema")
+    #expect(bed.metadata.snapshot.epoch == 3, "a refused statement changed the schema")
   }
 
   @Test func aNameWithoutAKeyspace() {
@@ -140,9 +140,9 @@ import Testing
     #expect(bed.error("INSERT INTO d (k, l, v) VALUES (1, \(nested), [\(vector)])") == "")
     #expect(bed.rows("SELECT l, similarity_euclidean(v, v) FROM d") == ["\(nested)|1.0"])
     // Another node reads it from the record.
-    let schema = bed.metadata.snapshot.schema
+    let schema = bed.metadata.snapshot.cluster
     let copy = try schema.encoded.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      try Schema(from: &reader)
+      try ClusterMetadata(from: &reader)
     }
     #expect(copy.encoded == schema.encoded)
   }
@@ -182,7 +182,7 @@ import Testing
     #expect(bed.rows("TRUNCATE t") == ["void"])
     let after = try #require(bed.metadata.snapshot.schema.table("k", "t"))
     #expect(after.id == before.id)
-    #expect(after.incarnation == bed.metadata.snapshot.schema.epoch)
+    #expect(after.incarnation == bed.metadata.snapshot.epoch)
     #expect(bed.rows("SELECT * FROM t") == [])
   }
 

@@ -81,12 +81,12 @@ struct RandomSchemaStatements {
     for _ in 0..<2000 { _ = bed.rows(statements.next()) }
     #expect(bed.changer.log.count > 500)
     // Another node that applies the same log.
-    let other = try bed.changer.log.reduce(Schema.empty) { schema, bytes in
+    let other = try bed.changer.log.reduce(ClusterMetadata.empty) { schema, bytes in
       let change = try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
         try SchemaChange(from: &reader)
       }
       return try schema.applying(change)
     }
-    #expect(other.encoded == bed.metadata.snapshot.schema.encoded, "seed \(seed)")
+    #expect(other.encoded == bed.metadata.snapshot.cluster.encoded, "seed \(seed)")
   }
 }

@@ -126,9 +126,9 @@ import Testing
     #expect(bed.error("TRUNCATE system_traces.events") == "invalid: Cannot truncate system tables")
     #expect(bed.error("CREATE TABLE system_traces.x (k int PRIMARY KEY)").hasPrefix("unauthorized: "))
     // A schema that carries it reads as it was written.
-    let schema = bed.metadata.snapshot.schema
-    let again = try? Schema(encoded: schema.encoded)
+    let schema = bed.metadata.snapshot.cluster
+    let again = try? ClusterMetadata(encoded: schema.encoded)
     #expect(again?.encoded == schema.encoded)
-    #expect(again?.secret == schema.secret && schema.secret.count == 32)
+    #expect(again?.secret == schema.secret && schema.secret.bytes.count == 32)
   }
 }

@@ -210,16 +210,16 @@ struct RandomData {
     let table = Table(
       id: UUID(high: 1, low: 1), incarnation: 2, keyspace: "ks", name: "t", columns: columns, options: .init(),
       nextColumnID: 3)
-    let schema = Schema(
-      epoch: 1, keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(3), tables: ["t": table])])
+    let cluster = ClusterMetadata(
+      epoch: 1, schema: Schema(keyspaces: ["ks": Keyspace(name: "ks", replication: .simple(3), tables: ["t": table])]))
     var writer = ByteWriter()
-    schema.encode(to: &writer)
+    cluster.encode(to: &writer)
     let again = try writer.bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
-      try Schema(from: &reader)
+      try ClusterMetadata(from: &reader)
     }
     #expect(again.epoch == 1)
-    #expect(again.table("ks", "t")?.columns == columns)
-    #expect(again.version == schema.version)
+    #expect(again.schema.table("ks", "t")?.columns == columns)
+    #expect(again.version == cluster.version)
   }
 }
 

@@ -67,7 +67,7 @@ import Testing
     try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in try SchemaChange(from: &reader) }
   }
 
-  static func schema(_ changes: [SchemaChange]) throws -> Schema {
+  static func cluster(_ changes: [SchemaChange]) throws -> ClusterMetadata {
     try changes.reduce(.empty) { try $0.applying($1) }
   }
 
@@ -87,30 +87,30 @@ import Testing
         var bytes = Self.encode(change)
         bytes[random.below(bytes.count)] = UInt8(random.below(256))
         guard let damaged = try? Self.decode(bytes) else { continue }
-        _ = try? Self.schema([Self.makeKeyspace, Self.create(0), damaged])
+        _ = try? Self.cluster([Self.makeKeyspace, Self.create(0), damaged])
       }
     }
   }
 
   @Test func everyKindIsOneEpoch() throws {
-    var schema = Schema.empty
+    var cluster = ClusterMetadata.empty
     for change in Self.everyKind {
-      let next = try schema.applying(change)
-      #expect(next.epoch == schema.epoch + 1)
-      #expect(next.secret == [1, 2, 3])
-      #expect(try Schema(encoded: next.encoded).encoded == next.encoded)
-      schema = next
+      let next = try cluster.applying(change)
+      #expect(next.epoch == cluster.epoch + 1)
+      #expect(next.secret.bytes == [1, 2, 3])
+      #expect(try ClusterMetadata(encoded: next.encoded).encoded == next.encoded)
+      cluster = next
     }
-    #expect(schema.keyspaces.isEmpty && schema.tablesByID.isEmpty)
+    #expect(cluster.schema.keyspaces.isEmpty && cluster.schema.tablesByID.isEmpty)
   }
 
   @Test func onlyWhatDiffersIsReadAgain() throws {
-    let known = try Self.schema([Self.makeKeyspace, Self.create(0), Self.create(1)])
+    let known = try Self.cluster([Self.makeKeyspace, Self.create(0), Self.create(1)])
     let next = try known.applying(Self.alter(Self.added("w")))
-    let read = try Schema(encoded: next.encoded, known: known)
+    let read = try ClusterMetadata(encoded: next.encoded, known: known)
     #expect(read.encoded == next.encoded)
-    #expect(read.table("k", "t1") === known.table("k", "t1"))
-    #expect(read.table("k", "t0")?.column(named: "w") != nil)
+    #expect(read.schema.table("k", "t1") === known.schema.table("k", "t1"))
+    #expect(read.schema.table("k", "t0")?.column(named: "w") != nil)
   }
 
   // MARK: - Dropped columns
@@ -120,13 +120,14 @@ import Testing
   }
 
   @Test func aColumnThatComesBackKeepsItsID() throws {
-    let dropped = try Self.schema([Self.makeKeyspace, Self.create(0), Self.drop("v", at: 5)])
-    #expect(dropped.table("k", "t0")?.droppedColumns == [DroppedColumn(Self.columns[2], timestampMicroseconds: 5)])
+    let dropped = try Self.cluster([Self.makeKeyspace, Self.create(0), Self.drop("v", at: 5)])
+    #expect(
+      dropped.schema.table("k", "t0")?.droppedColumns == [DroppedColumn(Self.columns[2], timestampMicroseconds: 5)])
     let type = Self.columns[2].type
     let back = try dropped.applying(Self.alter(Self.added("v", type))).applying(Self.alter(Self.added("w")))
-    #expect(back.table("k", "t0")?.column(named: "v")?.id == 2)
-    #expect(back.table("k", "t0")?.column(named: "w")?.id == 3)
-    #expect(try Schema(encoded: back.encoded).table("k", "t0")?.droppedColumns.count == 1)
+    #expect(back.schema.table("k", "t0")?.column(named: "v")?.id == 2)
+    #expect(back.schema.table("k", "t0")?.column(named: "w")?.id == 3)
+    #expect(try ClusterMetadata(encoded: back.encoded).schema.table("k", "t0")?.droppedColumns.count == 1)
   }
 
   /// Nodes of before dropped columns were kept wrote these.
@@ -142,18 +143,18 @@ import Testing
     old.lengthPrefixed("v")
     let change = try Self.decode(old.take())
     #expect(change == Self.alter(.dropColumns(["v"], timestampMicroseconds: nil, ifExists: true)))
-    let schema = try Self.schema([Self.makeKeyspace, Self.create(0), change])
-    let table = try #require(schema.table("k", "t0"))
+    let cluster = try Self.cluster([Self.makeKeyspace, Self.create(0), change])
+    let table = try #require(cluster.schema.table("k", "t0"))
     #expect(table.droppedColumns.isEmpty && table.hidesCells)
     // Another column, since nothing says what the old one was.
-    #expect(try schema.applying(Self.alter(Self.added("v"))).table("k", "t0")?.column(named: "v")?.id == 3)
+    #expect(try cluster.applying(Self.alter(Self.added("v"))).schema.table("k", "t0")?.column(named: "v")?.id == 3)
     // Version 2 ended a table with its options; version 3 adds the number of its dropped columns, here 0, and to the
     // whole the number of the hosts that hold rows, here 0 too.
-    var record = schema.encoded
+    var record = cluster.encoded
     #expect(record.popLast() == 0)
     #expect(record.popLast() == 0)
     record[0] = 2
-    #expect(try Schema(encoded: record).encoded == schema.encoded)
+    #expect(try ClusterMetadata(encoded: record).encoded == cluster.encoded)
   }
 
   /// As Cassandra 5.0.6 answered `ADD` of the second after a `DROP` of the first.
@@ -175,27 +176,27 @@ import Testing
   // MARK: - What others did meanwhile
 
   @Test func columnsOfTwoClientsGetIDsOfTheirOwn() throws {
-    let schema = try Self.schema([
+    let cluster = try Self.cluster([
       Self.makeKeyspace, Self.create(0), Self.alter(Self.added("a")), Self.alter(Self.added("b", .text)),
     ])
-    #expect(schema.table("k", "t0")?.column(named: "a")?.id == 3)
-    #expect(schema.table("k", "t0")?.column(named: "b")?.id == 4)
+    #expect(cluster.schema.table("k", "t0")?.column(named: "a")?.id == 3)
+    #expect(cluster.schema.table("k", "t0")?.column(named: "b")?.id == 4)
   }
 
   @Test func optionsOfTwoClientsBothStay() throws {
     var time = TableOptionsChange()
     time.defaultTimeToLiveSeconds = 9
-    let schema = try Self.schema([
+    let cluster = try Self.cluster([
       Self.makeKeyspace, Self.create(0), Self.alter(.setOptions(Self.options)), Self.alter(.setOptions(time)),
     ])
-    let options = try #require(schema.table("k", "t0")?.options)
+    let options = try #require(cluster.schema.table("k", "t0")?.options)
     #expect(options.comment == "new" && options.defaultTimeToLiveSeconds == 9 && options.others == ["caching": "{}"])
   }
 
   @Test func whatNoLongerAppliesIsAConflictOrNothing() throws {
-    let schema = try Self.schema([Self.makeKeyspace, Self.create(0)])
+    let cluster = try Self.cluster([Self.makeKeyspace, Self.create(0)])
     func conflict(_ change: SchemaChange) -> SchemaConflict.Reason? {
-      do throws(SchemaConflict) { _ = try schema.applying(change) } catch { return error.reason }
+      do throws(SchemaConflict) { _ = try cluster.applying(change) } catch { return error.reason }
       return nil
     }
     let missing = SchemaChange(keyspace: "k", table: "gone", .dropTable)
@@ -211,7 +212,7 @@ import Testing
     for (change, reason) in cases { #expect(conflict(change) == reason, "\(change)") }
     for var change in [Self.makeKeyspace, Self.create(0), missing] {
       change.isConditional = true
-      #expect(try schema.applying(change) === schema, "\(change)")
+      #expect(try cluster.applying(change) === cluster, "\(change)")
     }
   }
 
@@ -220,55 +221,55 @@ import Testing
   /// Copies that go elsewhere are filled first; until they are read all can stay as it was.
   @Test func copiesOfAKeyspaceWithTablesMoveStepByStep() throws {
     let member = Member(hostID: UUID(high: 1, low: 1), address: "a", datacenter: "d", rack: "r", tokens: [1])
-    let full = try Self.schema([Self.makeKeyspace]).applying(Self.create(0), members: [member])
+    let full = try Self.cluster([Self.makeKeyspace]).applying(Self.create(0), members: [member])
     func alter(_ factor: Int) -> SchemaChange {
       SchemaChange(keyspace: "k", .alterKeyspace(.simple(factor: factor), durableWrites: nil))
     }
     func hosts(_ change: HostsChange) -> SchemaChange { SchemaChange(keyspace: "", .hosts(change)) }
     let moving = try full.applying(alter(1))
-    let transition = try #require(moving.dataHosts.transition)
+    let transition = try #require(moving.topology.transition)
     #expect(transition.former(of: "k") == .simple(3) && transition.former(of: "l") == nil)
-    #expect(try Schema(encoded: moving.encoded).dataHosts == moving.dataHosts)
+    #expect(try ClusterMetadata(encoded: moving.encoded).topology == moving.topology)
     #expect(throws: SchemaConflict(.membersMove)) { try moving.applying(alter(2)) }
     // Who is to get copies is away: that begins anew.
     let waiting = try moving.applying(hosts(.giveUp(since: transition.since)))
-    #expect(waiting.dataHosts.transition == Transition(try #require(transition.respread), since: waiting.epoch))
+    #expect(waiting.topology.transition == Transition(try #require(transition.respread), since: waiting.epoch))
     // A dead node goes first, or an operator takes it back, or the keyspace is dropped.
     let removed = try moving.applying(hosts(.leave([member.hostID], isLost: true)))
     let takenBack = try moving.applying(alter(3))
-    for schema in [removed, takenBack] {
-      #expect(schema.keyspaces["k"]?.replication == .simple(3))
-      #expect(schema.dataHosts.transition?.respread == nil)
+    for cluster in [removed, takenBack] {
+      #expect(cluster.schema.keyspaces["k"]?.replication == .simple(3))
+      #expect(cluster.topology.transition?.respread == nil)
     }
-    #expect(try moving.applying(SchemaChange(keyspace: "k", .dropKeyspace)).dataHosts.transition == nil)
+    #expect(try moving.applying(SchemaChange(keyspace: "k", .dropKeyspace)).topology.transition == nil)
     var next = moving
-    while let transition = next.dataHosts.transition {
+    while let transition = next.topology.transition {
       next = try next.applying(hosts(.proceed(since: transition.latest)))
     }
-    #expect(next.keyspaces["k"]?.replication == .simple(1))
+    #expect(next.schema.keyspaces["k"]?.replication == .simple(1))
     // Without rows there is nothing to move.
-    #expect(try Self.schema([Self.makeKeyspace, alter(1)]).dataHosts.transition == nil)
+    #expect(try Self.cluster([Self.makeKeyspace, alter(1)]).topology.transition == nil)
   }
 
   @Test func aChangeTouchesWhatItNames() throws {
     let other = SchemaChange(keyspace: "other", .createKeyspace(.simple(1), durableWrites: true))
     let tables = (0..<200).flatMap { [Self.create($0), Self.create($0 + 200, in: "other")] }
-    let old = try Self.schema([Self.makeKeyspace, other] + tables)
+    let old = try Self.cluster([Self.makeKeyspace, other] + tables)
     let costs: [(change: SchemaChange, tables: Int)] = [
       (Self.alter(Self.added("a")), 1), (SchemaChange(keyspace: "k", table: "t0", .truncateTable), 1),
       (SchemaChange(keyspace: "k", table: "t0", .dropTable), 1), (Self.create(400), 1),
       (SchemaChange(keyspace: "k", .alterKeyspace(.simple(factor: 1), durableWrites: nil)), 0),
     ]
     for (change, count) in costs {
-      let edit = try #require(try old.edit(for: change))
+      let edit = try #require(try old.schema.edit(for: change, incarnation: old.epoch + 1))
       #expect(max(edit.added.count, edit.removed.count) == count, "\(change)")
       let new = try old.applying(change)
-      #expect(new.keyspaces["other"] === old.keyspaces["other"])
-      let known = Set(old.tables.map(ObjectIdentifier.init))
-      #expect(new.tables.count { !known.contains(ObjectIdentifier($0)) } == edit.added.count, "\(change)")
+      #expect(new.schema.keyspaces["other"] === old.schema.keyspaces["other"])
+      let known = Set(old.schema.tables.map(ObjectIdentifier.init))
+      #expect(new.schema.tables.count { !known.contains(ObjectIdentifier($0)) } == edit.added.count, "\(change)")
       #expect(Self.encode(change).count < 200)
-      let read = try Schema(encoded: new.encoded)
-      #expect(read.tablesByID.mapValues(\.name) == new.tablesByID.mapValues(\.name), "\(change)")
+      let read = try ClusterMetadata(encoded: new.encoded)
+      #expect(read.schema.tablesByID.mapValues(\.name) == new.schema.tablesByID.mapValues(\.name), "\(change)")
     }
   }
 }

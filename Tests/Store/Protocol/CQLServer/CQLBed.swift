@@ -50,7 +50,7 @@ final class DirectChanger: SchemaChanger {
   init(metadata: Metadata) { self.metadata = metadata }
 
   func change(_ change: SchemaChange, completion: @escaping (SchemaOutcome) -> Void) {
-    let old = metadata.snapshot.schema
+    let old = metadata.snapshot.cluster
     do throws(SchemaConflict) {
       let next = try old.applying(change)
       metadata.adopt(next)
@@ -78,7 +78,7 @@ final class CQLBed {
       tokens: Member.tokens(for: id, count: 4))
     metadata = Metadata(
       snapshot: ClusterSnapshot(
-        clusterName: "Test Cluster", localHostID: id, schema: .empty, ring: TokenRing(members: [member])))
+        clusterName: "Test Cluster", localHostID: id, cluster: .empty, ring: TokenRing(members: [member])))
     let engine = QueryEngine(
       metadata: metadata, data: data, changer: DirectChanger(metadata: metadata), authorizer: authorizer,
       clock: net.clock, entropy: TestEntropy(seed: 3))

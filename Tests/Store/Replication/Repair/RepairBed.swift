@@ -66,7 +66,7 @@ final class RepairNode {
     for other in members { peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID) }
     try peers.listen(Endpoint(member.address, 7000))
     let keyspace = Keyspace(name: "k", replication: .simple(3), tables: ["t": table])
-    let schema = Schema(epoch: 5, keyspaces: ["k": keyspace], level: .three)
+    let schema = Schema(keyspaces: ["k": keyspace])
     let local = LocalReplica(store: store) { schema.table(id: $0) }
     let serial = SerialReplica(store: store, replica: local, clock: net.clock, timers: net.timers)
     try serial.load()
@@ -77,7 +77,9 @@ final class RepairNode {
       topology: topology, transport: calls, batchlog: calls, clock: net.clock, timers: net.timers)
     var configuration = RepairConfiguration()
     configuration.bucketBytes = bucketBytes
-    let snapshot = ClusterSnapshot(clusterName: "c", localHostID: host, schema: schema, members: members)
+    let snapshot = ClusterSnapshot(
+      clusterName: "c", localHostID: host, cluster: ClusterMetadata(epoch: 5, schema: schema, level: .three),
+      members: members)
     context = RepairContext(
       configuration: configuration, store: store, metadata: Metadata(snapshot: snapshot), peers: peers,
       coordinator: coordinator, world: world, log: .silent)

@@ -29,7 +29,7 @@ import Testing
   }
 
   private func levels(_ bed: MembershipBed) -> Set<FeatureLevel> {
-    Set(bed.nodes.map(\.metadata.snapshot.schema.level))
+    Set(bed.nodes.map(\.metadata.snapshot.level))
   }
 
   private func rename(_ bed: MembershipBed, id: UUID? = nil) -> SchemaOutcome? {
@@ -47,13 +47,13 @@ import Testing
     for index in 0..<2 { try restart(index, of: bed, as: .newest) }
     bed.net.pass(seconds: 60)
     #expect(levels(bed) == [.initial])
-    #expect(bed.nodes[0].orderer.commonLevel == .initial)
+    #expect(bed.nodes[0].service.levels.commonLevel == .initial)
     let refusal = bed.change(SchemaChange(keyspace: "", .raiseLevel(.newest)), at: bed.nodes[0])
     #expect(refusal == .failed("127.0.0.3 supports only level 2: upgrade it"))
     try restart(2, of: bed, as: .newest)
     bed.net.pass(seconds: 20)
     #expect(levels(bed) == [.initial])
-    #expect(bed.nodes[0].orderer.commonLevel == .newest)
+    #expect(bed.nodes[0].service.levels.commonLevel == .newest)
     bed.net.pass(seconds: 15)
     #expect(levels(bed) == [.newest])
   }

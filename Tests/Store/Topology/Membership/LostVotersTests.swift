@@ -28,7 +28,7 @@ import World
   }
 
   private func transition(_ bed: MembershipBed) -> Transition? {
-    bed.nodes[0].metadata.snapshot.schema.dataHosts.transition
+    bed.nodes[0].metadata.snapshot.topology.transition
   }
 
   /// When a lost disk is replaced, the next one may be lost.
@@ -41,7 +41,7 @@ import World
         for node in bed.nodes {
           guard let transition = transition(bed), transition.step == .filling, !transition.ready.contains(node.host)
           else { continue }
-          node.orderer.isReady(since: transition.since)
+          node.service.topology.isReady(since: transition.since)
         }
         bed.net.pass(.milliseconds(50))
       }
@@ -67,7 +67,7 @@ import World
     }
     bed.net.pass(seconds: 10)
     #expect(others.map(\.isSettled) == [true, true])
-    #expect(!again.isSettled || again.orderer.isLeftOut)
+    #expect(!again.isSettled || again.service.joiner.isLeftOut)
   }
 
   /// Two will be left, of which one keeps the log; but not before the third has handed over its rows.
@@ -76,13 +76,13 @@ import World
     let keyspace = SchemaChange(keyspace: "k", .createKeyspace(.simple(2), durableWrites: true))
     #expect(bed.change(keyspace, at: bed.nodes[0]) == .changed)
     #expect(bed.change(SchemaOrderTests.table("t"), at: bed.nodes[0]) == .changed)
-    bed.nodes[2].orderer.remove { #expect($0 == .changed) }
+    bed.nodes[2].service.topology.remove { #expect($0 == .changed) }
     bed.net.pass(seconds: 10)
     #expect(transition(bed)?.step == .filling)
-    #expect(bed.nodes.map(\.orderer.voters) == bed.nodes.map { _ in Set(bed.nodes.map(\.host)) })
+    #expect(bed.nodes.map(\.service.voters) == bed.nodes.map { _ in Set(bed.nodes.map(\.host)) })
     bed.finish(bed.nodes)
     #expect(bed.nodes[2].hasLeft)
-    #expect(bed.nodes[..<2].contains { $0.orderer.voters.count == 1 })
+    #expect(bed.nodes[..<2].contains { $0.service.voters.count == 1 })
   }
 
   /// It keeps no log then, and most of the others do not either.
@@ -91,13 +91,13 @@ import World
     for _ in 0..<3 {
       try replace(0, bed)
       bed.finish(bed.nodes)
-      #expect(Set(bed.nodes.map(\.orderer.voters).filter { !$0.isEmpty }).count == 1)
+      #expect(Set(bed.nodes.map(\.service.voters).filter { !$0.isEmpty }).count == 1)
     }
   }
 
   private func abandon(_ lost: [MemberNode], at node: MemberNode, _ bed: MembershipBed) -> SchemaOutcome? {
     var outcome: SchemaOutcome?
-    node.orderer.abandon(lost.map(\.host)) { outcome = $0 }
+    node.service.recovery.abandon(lost.map(\.host)) { outcome = $0 }
     for _ in 0..<200 where outcome == nil { bed.net.pass(.milliseconds(100)) }
     return outcome
   }
@@ -143,7 +143,7 @@ import World
           bed.net, UInt64(index + 1), seeds: MembershipBed.seeds, disk: bed.nodes[index].disk)
         bed.net.pass(seconds: 5)
       }
-      #expect(bed.nodes[..<2].count { $0.orderer.isLeader } == 1)
+      #expect(bed.nodes[..<2].count { $0.service.isLeader } == 1)
     }
     #expect(bed.change(SchemaOrderTests.table("u"), at: bed.nodes[1]) == .changed)
     #expect(bed.nodes[..<2].map(\.tables) == [["t", "u"], ["t", "u"]])

@@ -20,10 +20,12 @@ final class MemberNode {
   let metadata: Metadata
   let peers: Peers
   let membership: Membership
-  let orderer: SchemaOrderer
+  let reports: AlteredReports
+  let service: MetadataService
   let raiser: LevelRaiser
   private var raising: RepeatingTimer?
   private(set) var refusal: SchemaOutcome?
+  private(set) var previousOwnerOfAddress: UUID?
   private(set) var hasLeft = false
   /// It knows enough to serve, if it is a member.
   private(set) var isSettled = false
@@ -49,7 +51,7 @@ final class MemberNode {
       hostID: record.hostID, address: endpoint.host, datacenter: "d", rack: "r", tokens: record.tokens)
     metadata = Metadata(
       snapshot: ClusterSnapshot(
-        clusterName: cluster, localHostID: record.hostID, schema: record.schema,
+        clusterName: cluster, localHostID: record.hostID, cluster: record.cluster,
         members: [local] + record.members))
     let hello = Hello(
       clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port,
@@ -57,26 +59,30 @@ final class MemberNode {
     peers = Peers(world: world, identity: hello, logger: supporting == .newest ? log : .silent)
     membership = Membership(
       identity: identity, seeds: seeds, metadata: metadata, peers: peers, world: world, log: log)
-    orderer = SchemaOrderer(
-      seeds: seeds, identity: identity, store: store, metadata: metadata, peers: peers, world: world, log: .silent)
-    raiser = LevelRaiser(orderer: orderer, store: store, delay: .seconds(30))
+    reports = AlteredReports(membership)
+    service = MetadataService(
+      seeds: seeds, replacedNode: replacedNode, identity: identity, reports: reports, store: store, metadata: metadata,
+      peers: peers, world: world, log: .silent)
+    raiser = LevelRaiser(
+      service: service, reports: reports, store: store, metadata: metadata, peers: peers, world: world, log: .silent,
+      delay: .seconds(30))
     raising = world.timers.every(.seconds(1)) { [raiser] in raiser.raiseIfDue() }
     membership.vitals.local = { [raiser] in
       var vitals = Vitals()
       vitals.levelWaitSeconds = raiser.ownWaitSeconds
       return vitals
     }
-    orderer.vitals = { [membership] in membership.vitals.vitals(of: $0) }
-    membership.onNewerSchema = { [orderer] in orderer.pull(from: $0) }
-    orderer.isNewest = { [membership] in membership.isNewest($0) }
-    orderer.knownEpoch = { [membership] in membership.knownEpoch(of: $0) }
-    orderer.replacedNode = replacedNode
-    orderer.onRefused = { [unowned self] in refusal = $0 }
-    orderer.onRemoved = { [unowned self] in hasLeft = true }
+    membership.onNewerSchema = { [service] in service.exchange.pull(from: $0) }
     net.hooks.onTickEnd { [weak self] in self?.store.endTick() ?? false }
     try peers.listen(endpoint)
     membership.start { [unowned self] in isSettled = true }
-    orderer.start()
+    service.start { [unowned self] event in
+      switch event {
+      case .refused(let outcome): refusal = outcome
+      case .addressTaken(let host): previousOwnerOfAddress = host
+      case .removed: hasLeft = true
+      }
+    }
   }
 
   /// As SIGKILL would.
@@ -87,6 +93,22 @@ final class MemberNode {
   }
 
   func isAlive(_ other: MemberNode) -> Bool { metadata.isAlive(other.host) }
+}
+
+/// Gossip's reports, with what a test changes in them.
+final class AlteredReports: MemberReports {
+  private let membership: Membership
+  /// Seems to know no epoch.
+  var deaf: UUID?
+  /// Seems to have had this node's address.
+  var predecessor: UUID?
+
+  init(_ membership: Membership) { self.membership = membership }
+
+  func isNewest(_ epoch: UInt32) -> Bool { membership.isNewest(epoch) }
+  func knownEpoch(of hostID: UUID) -> UInt32 { hostID == deaf ? 0 : membership.knownEpoch(of: hostID) }
+  func hadThisAddress(_ hostID: UUID) -> Bool { hostID == predecessor }
+  func vitals(of hostID: UUID) -> Vitals? { membership.vitals(of: hostID) }
 }
 
 /// Keeps what is logged.
@@ -113,7 +135,7 @@ final class MembershipBed {
   /// Has the schema changed by a node and lets time pass until it is answered.
   func change(_ change: SchemaChange, at node: MemberNode) -> SchemaOutcome? {
     var outcome: SchemaOutcome?
-    node.orderer.change(change) { outcome = $0 }
+    node.service.requester.change(change) { outcome = $0 }
     for _ in 0..<100 where outcome == nil { net.pass(.milliseconds(100)) }
     return outcome
   }
@@ -122,9 +144,9 @@ final class MembershipBed {
   func finish(_ nodes: [MemberNode]) {
     for _ in 0..<20 {
       for node in nodes where !node.hasLeft {
-        guard let transition = node.metadata.snapshot.schema.dataHosts.transition else { continue }
+        guard let transition = node.metadata.snapshot.topology.transition else { continue }
         let isBusy = transition.step == .reading ? transition.leaving.contains(node.host) : transition.step == .filling
-        if isBusy, !transition.ready.contains(node.host) { node.orderer.isReady(since: transition.since) }
+        if isBusy, !transition.ready.contains(node.host) { node.service.topology.isReady(since: transition.since) }
       }
       net.pass(seconds: 1)
     }

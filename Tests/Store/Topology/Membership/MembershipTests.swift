@@ -72,7 +72,7 @@ import World
     #expect(node.members == [node.host])
     #expect(bed.change(SchemaOrderTests.keyspace, at: node) == .changed)
     #expect(bed.change(SchemaOrderTests.table("t"), at: node) == .changed)
-    #expect(node.metadata.snapshot.schema.dataHosts.ids == [node.host])
+    #expect(node.metadata.snapshot.topology.ids == [node.host])
   }
 
   /// Else whoever may speak for itself could have its writes, or have it dead until all nodes were started again.
@@ -134,15 +134,15 @@ import World
     let late = try join(bed, 4)
     bed.net.pass(seconds: 3)
     let all = bed.nodes + [late]
-    func steps() -> [Transition.Step?] { all.map { $0.metadata.snapshot.schema.dataHosts.transition?.step } }
+    func steps() -> [Transition.Step?] { all.map { $0.metadata.snapshot.topology.transition?.step } }
     #expect(steps() == [.filling, .filling, .filling, .filling] && late.tables == ["t"])
     // It goes on when the node says that it has its share, and not before.
     bed.net.pass(seconds: 10)
     #expect(steps() == [.filling, .filling, .filling, .filling])
-    late.orderer.isReady(since: try #require(late.metadata.snapshot.schema.dataHosts.transition).since)
+    late.service.topology.isReady(since: try #require(late.metadata.snapshot.topology.transition).since)
     bed.net.pass(seconds: 3)
     #expect(steps() == [nil, nil, nil, nil])
-    #expect(all.map { Set($0.metadata.snapshot.schema.dataHosts.ids) } == all.map { _ in Set(all.map(\.host)) })
+    #expect(all.map { Set($0.metadata.snapshot.topology.ids) } == all.map { _ in Set(all.map(\.host)) })
     // All know the same places on the ring, which nobody has drawn for itself.
     #expect(Set(all.map(\.metadata.snapshot.members)).count == 1)
     #expect(all.allSatisfy { $0.metadata.snapshot.local.tokens != $0.identity.record.tokens })
@@ -152,20 +152,20 @@ import World
     let bed = try cluster()
     makeTable(bed)
     let node = bed.nodes[0]
-    var schemas: [Schema] = []
+    var schemas: [ClusterMetadata] = []
     node.metadata.observe { [unowned metadata = node.metadata] change in
-      if case .schema = change { schemas.append(metadata.snapshot.schema) }
+      if case .schema = change { schemas.append(metadata.snapshot.cluster) }
     }
     _ = try join(bed, 4)
     bed.net.pass(seconds: 3)
-    func pass(_ old: Schema, _ new: Schema) throws(BrokenInvariant) {
+    func pass(_ old: ClusterMetadata, _ new: ClusterMetadata) throws(BrokenInvariant) {
       try SchemaPassage(old: old, new: new, hostID: node.host, members: node.metadata.snapshot.members)
         .checkInvariants()
     }
     for (old, new) in zip(schemas, schemas.dropFirst()) { try pass(old, new) }
     let filling = try #require(schemas.last)
-    #expect(filling.dataHosts.transition?.step == .filling)
-    for old in schemas where old.dataHosts.transition?.settled == nil && old.dataHosts.transition?.step != .filling {
+    #expect(filling.topology.transition?.step == .filling)
+    for old in schemas where old.topology.transition?.settled == nil && old.topology.transition?.step != .filling {
       #expect(throws: BrokenInvariant.self) { try pass(old, filling) }
     }
   }
@@ -176,12 +176,12 @@ import World
     makeTable(bed)
     let late = try (4...5).map { try MemberNode(bed.net, $0, seeds: MembershipBed.seeds) }
     bed.net.pass(seconds: 8)
-    let transition = try #require(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition)
+    let transition = try #require(bed.nodes[0].metadata.snapshot.topology.transition)
     #expect(transition.step == .filling && Set(transition.joining.map(\.hostID)) == Set(late.map(\.host)))
     #expect(Set(transition.joining.flatMap(\.tokens)).count == 8)
     bed.finish(bed.nodes + late)
     #expect((bed.nodes + late).map(\.members.count) == [5, 5, 5, 5, 5])
-    #expect((bed.nodes + late).allSatisfy { $0.metadata.snapshot.schema.dataHosts.ids.count == 5 })
+    #expect((bed.nodes + late).allSatisfy { $0.metadata.snapshot.topology.ids.count == 5 })
   }
 
   /// A second change of copies waits for the first, and both for who is away.
@@ -193,12 +193,12 @@ import World
     }
     #expect(bed.change(copies(4), at: bed.nodes[1]) == .changed)
     var second: SchemaOutcome?
-    bed.nodes[2].orderer.change(copies(2)) { second = $0 }
+    bed.nodes[2].service.requester.change(copies(2)) { second = $0 }
     bed.net.pass(seconds: 2)
     #expect(second == nil)
     bed.finish(bed.nodes)
     #expect(second == .changed)
-    #expect(bed.nodes.map { $0.metadata.snapshot.schema.dataHosts.transition } == [nil, nil, nil, nil])
+    #expect(bed.nodes.map { $0.metadata.snapshot.topology.transition } == [nil, nil, nil, nil])
     #expect(bed.nodes.map { $0.metadata.replicaMap(keyspace: "k")?.replicas(of: 7).count } == [2, 2, 2, 2])
     bed.nodes[3].kill()
     bed.net.pass(seconds: 2)
@@ -214,7 +214,7 @@ import World
     let more = SchemaChange(keyspace: "k", .alterKeyspace(.simple(factor: 4), durableWrites: nil))
     #expect(bed.change(more, at: bed.nodes[0]) == .changed)
     bed.net.pass(seconds: 2)
-    func step() -> Transition.Step? { bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.step }
+    func step() -> Transition.Step? { bed.nodes[0].metadata.snapshot.topology.transition?.step }
     #expect(step() == .filling)
     bed.nodes[3].kill()
     bed.net.pass(seconds: 70)
@@ -234,12 +234,12 @@ import World
     gone.kill()
     // Nor the writes, which need its word: it is given up soon.
     bed.net.pass(seconds: 3)
-    #expect(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.joining.first?.hostID == gone.host)
+    #expect(bed.nodes[0].metadata.snapshot.topology.transition?.joining.first?.hostID == gone.host)
     bed.net.pass(seconds: 5)
-    #expect(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition == nil)
+    #expect(bed.nodes[0].metadata.snapshot.topology.transition == nil)
     let next = try join(bed, 5)
     bed.net.pass(seconds: 3)
-    #expect(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.joining.first?.hostID == next.host)
+    #expect(bed.nodes[0].metadata.snapshot.topology.transition?.joining.first?.hostID == next.host)
   }
 
   /// How long it was away before is no reason to give it up again.
@@ -251,7 +251,7 @@ import World
     gone.kill()
     bed.net.pass(seconds: 10)
     func isJoining() -> Bool {
-      bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.isJoining(gone.host) ?? false
+      bed.nodes[0].metadata.snapshot.topology.transition?.isJoining(gone.host) ?? false
     }
     #expect(!isJoining())
     let back = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds, disk: gone.disk)
@@ -274,12 +274,12 @@ import World
     makeTable(bed)
     let late = try join(bed, 4)
     bed.net.pass(seconds: 3)
-    late.orderer.giveUpJoining()
+    late.service.joiner.giveUpJoining()
     bed.net.pass(seconds: 10)
-    #expect(bed.nodes.map { $0.metadata.snapshot.schema.dataHosts.transition } == [nil, nil, nil])
-    late.orderer.storesAgain()
+    #expect(bed.nodes.map { $0.metadata.snapshot.topology.transition } == [nil, nil, nil])
+    late.service.joiner.storesAgain()
     bed.net.pass(seconds: 3)
-    #expect(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.joining.first?.hostID == late.host)
+    #expect(bed.nodes[0].metadata.snapshot.topology.transition?.joining.first?.hostID == late.host)
   }
 
   /// A dead one that was to come can be taken back at once, though another is away.
@@ -292,7 +292,7 @@ import World
     bed.nodes[2].kill()
     bed.net.pass(seconds: 2)
     #expect(remove(late, at: bed.nodes[0], bed) == .changed)
-    #expect(bed.nodes[0].metadata.snapshot.schema.dataHosts.transition == nil)
+    #expect(bed.nodes[0].metadata.snapshot.topology.transition == nil)
   }
 
   /// It would read and write alone what it no longer has, and might have rows that no other replica has.
@@ -306,8 +306,8 @@ import World
     #expect(late.refusal == .conflict(SchemaConflict(.memberAway, other: "\(bed.nodes[2].host)")))
     let back = try join(bed, 3, disk: bed.nodes[2].disk)
     bed.net.pass(seconds: 5)
-    #expect(back.metadata.snapshot.schema.dataHosts.transition?.step == .filling)
-    #expect(late.metadata.snapshot.schema.dataHosts.transition?.step == .filling)
+    #expect(back.metadata.snapshot.topology.transition?.step == .filling)
+    #expect(late.metadata.snapshot.topology.transition?.step == .filling)
   }
 
   /// By the same rule: the leader goes on as soon as nobody stands there any more.
@@ -317,17 +317,16 @@ import World
     let late = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds)
     let all = bed.nodes + [late]
     let deaf = bed.nodes[1]
-    let knownEpochs = all.map(\.orderer.knownEpoch)
-    for (node, known) in zip(all, knownEpochs) { node.orderer.knownEpoch = { $0 == deaf.host ? 0 : known($0) } }
+    for node in all { node.reports.deaf = deaf.host }
     bed.net.pass(seconds: 15)
-    func step() -> Transition.Step? { bed.nodes[0].metadata.snapshot.schema.dataHosts.transition?.step }
+    func step() -> Transition.Step? { bed.nodes[0].metadata.snapshot.topology.transition?.step }
     func expect(_ awaited: [AwaitedMember]) {
       let sorted = awaited.sorted { $0.hostID < $1.hostID }
-      #expect(all.filter { $0 !== bed.nodes[2] }.map(\.orderer.awaited) == [sorted, sorted, sorted])
+      #expect(all.filter { $0 !== bed.nodes[2] }.map(\.service.transitions.awaited) == [sorted, sorted, sorted])
     }
     #expect(step() == .writing)
     expect([AwaitedMember(hostID: deaf.host, reason: .unaware)])
-    for (node, known) in zip(all, knownEpochs) { node.orderer.knownEpoch = known }
+    for node in all { node.reports.deaf = nil }
     bed.net.pass(seconds: 5)
     #expect(step() == .filling)
     expect([AwaitedMember(hostID: late.host, reason: .fetching)])
@@ -342,7 +341,7 @@ import World
 
   private func remove(_ node: MemberNode, at other: MemberNode, _ bed: MembershipBed) -> SchemaOutcome? {
     var outcome: SchemaOutcome?
-    other.orderer.remove(node === other ? [] : [node.host]) { outcome = $0 }
+    other.service.topology.remove(node === other ? [] : [node.host]) { outcome = $0 }
     bed.net.pass(seconds: 2)
     return outcome
   }
@@ -354,11 +353,11 @@ import World
     #expect(remove(leaver, at: leaver, bed) == .changed)
     bed.net.pass(seconds: 10)
     #expect(leaver.members.count == 4, "nobody has said that it has the rows")
-    #expect(leaver.orderer.awaited.contains(AwaitedMember(hostID: leaver.host, reason: .handingOver)))
+    #expect(leaver.service.transitions.awaited.contains(AwaitedMember(hostID: leaver.host, reason: .handingOver)))
     bed.finish(bed.nodes)
     #expect(leaver.hasLeft)
     #expect(bed.nodes[..<3].map(\.members.count) == [3, 3, 3])
-    #expect(bed.nodes[..<3].allSatisfy { !$0.orderer.voters.contains(leaver.host) })
+    #expect(bed.nodes[..<3].allSatisfy { !$0.service.voters.contains(leaver.host) })
     leaver.kill()
     #expect(throws: IdentityFailure.self) {
       try MemberNode(bed.net, 4, seeds: MembershipBed.seeds, disk: leaver.disk)
@@ -371,25 +370,26 @@ import World
   @Test func whoAsksWhetherItCouldLeaveStays() throws {
     let bed = try cluster(4)
     makeTable(bed)
-    let schema = bed.nodes[0].metadata.snapshot.schema
-    #expect(bed.nodes.map { $0.orderer.outcome(ofRemoving: []) } == bed.nodes.map { _ in .changed })
+    let schema = bed.nodes[0].metadata.snapshot.cluster
+    #expect(bed.nodes.map { $0.service.topology.outcome(ofRemoving: []) } == bed.nodes.map { _ in .changed })
     let two = bed.nodes[2...].map(\.host)
     #expect(
-      bed.nodes[2].orderer.outcome(ofRemoving: two) == .conflict(SchemaConflict(.tooFewHosts, other: "k")))
-    #expect(bed.nodes[1].orderer.outcome(ofRemoving: [bed.nodes[3].host]) == .conflict(SchemaConflict(.memberLives)))
+      bed.nodes[2].service.topology.outcome(ofRemoving: two) == .conflict(SchemaConflict(.tooFewHosts, other: "k")))
+    #expect(
+      bed.nodes[1].service.topology.outcome(ofRemoving: [bed.nodes[3].host]) == .conflict(SchemaConflict(.memberLives)))
     bed.net.pass(seconds: 5)
-    #expect(bed.nodes.allSatisfy { $0.metadata.snapshot.schema.encoded == schema.encoded })
+    #expect(bed.nodes.allSatisfy { $0.metadata.snapshot.cluster.encoded == schema.encoded })
     #expect(remove(bed.nodes[3], at: bed.nodes[3], bed) == .changed)
-    #expect(bed.nodes[3].orderer.outcome(ofRemoving: []) == .unchanged)
+    #expect(bed.nodes[3].service.topology.outcome(ofRemoving: []) == .unchanged)
     bed.net.pass(seconds: 5)
-    #expect(bed.nodes[2].orderer.outcome(ofRemoving: []) == .conflict(SchemaConflict(.membersMove)))
+    #expect(bed.nodes[2].service.topology.outcome(ofRemoving: []) == .conflict(SchemaConflict(.membersMove)))
   }
 
   /// The one that leads the metadata log, too.
   @Test func whoLeadsLeavesAsWell() throws {
     let bed = try cluster(5)
     makeTable(bed)
-    let leaver = try #require(bed.nodes.first { $0.orderer.isLeader })
+    let leaver = try #require(bed.nodes.first { $0.service.isLeader })
     #expect(remove(leaver, at: leaver, bed) == .changed)
     bed.finish(bed.nodes)
     #expect(leaver.hasLeft)
@@ -419,7 +419,7 @@ import World
     let bed = try cluster(4)
     makeTable(bed)
     let old = bed.nodes[3]
-    let stale = EncodedSchema(old.metadata.snapshot.schema)
+    let stale = EncodedClusterMetadata(old.metadata.snapshot.cluster)
     if hasLeft {
       #expect(remove(old, at: old, bed) == .changed)
       bed.finish(bed.nodes)
@@ -427,19 +427,17 @@ import World
     old.kill()
     bed.net.pass(seconds: 2)
     let new = try MemberNode(bed.net, 4, seeds: MembershipBed.seeds)
-    var owner: UUID?
-    new.orderer.hadThisAddress = { $0 == old.host }
-    new.orderer.onAddressTaken = { owner = $0 }
+    new.reports.predecessor = old.host
     let teller = Peers(
       world: bed.net.world(address: "127.0.0.9"),
       identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000))
     teller.setEndpoint(new.endpoint, of: new.host)
-    let push = Call<EncodedSchema, UInt32>(.pushSchema, teller)
+    let push = Call<EncodedClusterMetadata, UInt32>(.pushSchema, teller)
     var isPushed = false
     push.ask(stale, of: new.host) { isPushed = (try? $0.get()) != nil }
     bed.net.pass(seconds: 5)
     #expect(isPushed)
-    #expect(owner == (hasLeft ? nil : old.host))
+    #expect(new.previousOwnerOfAddress == (hasLeft ? nil : old.host))
     #expect(new.tables == (hasLeft ? ["t"] : []))
   }
 
@@ -452,7 +450,7 @@ import World
     bed.net.pass(seconds: 2)
     let stranger = try join(bed, 3)
     #expect(stranger.refusal == .conflict(SchemaConflict(.addressTaken, other: "\(dead.host)")))
-    #expect(stranger.orderer.isLeftOut)
+    #expect(stranger.service.joiner.isLeftOut)
     stranger.kill()
     bed.net.pass(seconds: 2)
     let new = try MemberNode(bed.net, 3, seeds: MembershipBed.seeds, replacedNode: "127.0.0.3")
@@ -490,7 +488,7 @@ import World
     #expect(back.isAlive(stranger))
     for number in 0..<2 { _ = try join(bed, UInt64(number + 1), disk: bed.nodes[number].disk) }
     #expect(back.tables == ["t"] && stranger.tables == ["t"])
-    #expect(back.metadata.snapshot.schema.dataHosts.transition?.joining.first?.hostID == stranger.host)
+    #expect(back.metadata.snapshot.topology.transition?.joining.first?.hostID == stranger.host)
   }
 
   @Test func twoClustersThatHoldTablesStayApart() throws {
@@ -603,10 +601,10 @@ import World
     hostID: UUID(high: 0, low: 2), address: "127.0.0.2", datacenter: "dc1", rack: "r1", tokens: [3])
 
   @Test func theRecordSurvivesAndTruncationsThrow() throws {
-    let schema = Schema(epoch: 1, keyspaces: ["a": Keyspace(name: "a", replication: .simple(3))])
+    let schema = Schema(keyspaces: ["a": Keyspace(name: "a", replication: .simple(3))])
     let record = NodeRecord(
       clusterName: "c", hostID: UUID(high: 1, low: 2), tokens: [-1, 5], datacenter: "d", rack: "r",
-      generation: 7, schema: schema, members: [Self.member])
+      generation: 7, cluster: ClusterMetadata(epoch: 1, schema: schema), members: [Self.member])
     let again = try NodeRecord(decoding: record.encoded)
     #expect(again.encoded == record.encoded)
     #expect(again.members == [Self.member])

@@ -28,7 +28,7 @@ import World
       #expect(bed.change(Self.table("t\(number)"), at: node) == .changed)
       #expect(bed.nodes.map(\.tables) == bed.nodes.map { _ in (0...number).map { "t\($0)" } })
     }
-    #expect(Set(bed.nodes.map { $0.metadata.snapshot.schema.encoded }).count == 1)
+    #expect(Set(bed.nodes.map { $0.metadata.snapshot.cluster.encoded }).count == 1)
   }
 
   @Test func whyNotIsToldWhereverItWasAsked() throws {
@@ -47,7 +47,7 @@ import World
     _ = bed.change(Self.keyspace, at: bed.nodes[0])
     var answered = 0
     for number in 0..<9 {
-      bed.nodes[number % 3].orderer.change(Self.table("t\(number)")) { _ in answered += 1 }
+      bed.nodes[number % 3].service.requester.change(Self.table("t\(number)")) { _ in answered += 1 }
     }
     for _ in 0..<1000 where answered < 9 { bed.net.pass(.milliseconds(10)) }
     #expect(answered == 9)
@@ -89,7 +89,7 @@ import World
         bed.net, UInt64(index + 1), seeds: MembershipBed.seeds, disk: bed.nodes[index].disk)
     }
     bed.net.pass(seconds: 5)
-    #expect(Set(bed.nodes.map { $0.metadata.snapshot.schema.epoch }).count == 1, "made by all or by none")
+    #expect(Set(bed.nodes.map { $0.metadata.snapshot.epoch }).count == 1, "made by all or by none")
   }
 
   /// Many are decided at once, and the log is cut short in the middle of them.
@@ -97,7 +97,9 @@ import World
     let bed = try MembershipBed(3)
     #expect(bed.change(Self.keyspace, at: bed.nodes[0]) == .changed)
     var outcomes: [SchemaOutcome] = []
-    for number in 0..<600 { bed.nodes[number % 3].orderer.change(Self.table("t\(number)")) { outcomes.append($0) } }
+    for number in 0..<600 {
+      bed.nodes[number % 3].service.requester.change(Self.table("t\(number)")) { outcomes.append($0) }
+    }
     for _ in 0..<80 where outcomes.count < 600 { bed.net.pass(.milliseconds(100)) }
     #expect(outcomes.count { $0 == .changed } == 600)
     for node in bed.nodes { node.kill() }
@@ -108,7 +110,7 @@ import World
     bed.net.pass(seconds: 5)
     #expect(bed.change(Self.table("last"), at: bed.nodes[1]) == .changed)
     #expect(bed.nodes.map(\.tables.count) == [601, 601, 601])
-    #expect(Set(bed.nodes.map { $0.metadata.snapshot.schema.encoded }).count == 1)
+    #expect(Set(bed.nodes.map { $0.metadata.snapshot.cluster.encoded }).count == 1)
   }
 
   /// It would begin a second cluster, whose changes are lost when the others come.
@@ -154,7 +156,7 @@ import World
     bed.net.pass(seconds: 5)
     bed.nodes[2].disk.failAppends(0)
     bed.net.pass(seconds: 10)
-    #expect(bed.nodes.map(\.orderer.voters.count) == [3, 3, 3])
+    #expect(bed.nodes.map(\.service.voters.count) == [3, 3, 3])
   }
 
   @Test func seedsAreNotNeededOnceThereIsALog() throws {
@@ -170,7 +172,7 @@ import World
     bed.nodes[2].kill()
     bed.net.pass(seconds: 2)
     #expect(bed.change(Self.keyspace, at: bed.nodes[0]) == .changed)
-    let epoch = bed.nodes[0].metadata.snapshot.schema.epoch
+    let epoch = bed.nodes[0].metadata.snapshot.epoch
     #expect(bed.nodes.map { bed.nodes[0].membership.schemaEpoch(of: $0.host) } == [epoch, epoch, nil])
   }
 
@@ -187,10 +189,10 @@ import World
     bed.nodes[0].kill()
     bed.nodes[0] = try MemberNode(bed.net, 1, seeds: MembershipBed.seeds)
     bed.net.pass(seconds: 5)
-    #expect(bed.nodes.map { $0.orderer.clusterLog.core?.isLeader ?? false }.count { $0 } == 1)
+    #expect(bed.nodes.map { $0.service.clusterLog.core?.isLeader ?? false }.count { $0 } == 1)
     for number in 0..<3 { #expect(bed.change(Self.table("t\(number)"), at: bed.nodes[number]) == .changed) }
     #expect(bed.nodes.map(\.tables) == bed.nodes.map { _ in ["t0", "t1", "t2"] })
-    #expect(Set(bed.nodes.map { $0.metadata.snapshot.schema.encoded }).count == 1)
+    #expect(Set(bed.nodes.map { $0.metadata.snapshot.cluster.encoded }).count == 1)
   }
 
   /// It was so before the log: the first seed came back while the second one ordered changes, and took its place with
@@ -216,7 +218,9 @@ import World
     for delay in stride(from: 0, to: 40, by: 4) {
       var outcomes: [SchemaOutcome] = []
       let names = (1..<5).map { "t\(delay)n\($0)" }
-      for number in 1..<5 { bed.nodes[number].orderer.change(Self.table(names[number - 1])) { outcomes.append($0) } }
+      for number in 1..<5 {
+        bed.nodes[number].service.requester.change(Self.table(names[number - 1])) { outcomes.append($0) }
+      }
       bed.net.pass(.milliseconds(Int64(delay)))
       // The first one leads whenever it can.
       bed.nodes[0].kill()
@@ -226,7 +230,7 @@ import World
       bed.nodes[0] = try MemberNode(bed.net, 1, seeds: MembershipBed.seeds, disk: bed.nodes[0].disk)
       bed.net.pass(seconds: 4)
     }
-    #expect(Set(bed.nodes.map { $0.metadata.snapshot.schema.encoded }).count == 1)
+    #expect(Set(bed.nodes.map { $0.metadata.snapshot.cluster.encoded }).count == 1)
   }
 
   /// Else it would look for rows where they are no more. It stores the schema as soon as there is room.
@@ -235,12 +239,12 @@ import World
     let full = bed.nodes[0]
     full.disk.setCapacity(bytes: full.disk.usedBytes)
     #expect(bed.change(Self.keyspace, at: bed.nodes[1]) == .changed)
-    #expect(bed.nodes.map { $0.metadata.snapshot.schema.epoch } == [2, 2, 2])
+    #expect(bed.nodes.map { $0.metadata.snapshot.epoch } == [2, 2, 2])
     full.disk.setCapacity(bytes: 1 << 30)
     bed.net.pass(seconds: 3)
     full.kill()
     bed.nodes[0] = try MemberNode(bed.net, 1, seeds: MembershipBed.seeds, disk: full.disk)
-    #expect(bed.nodes[0].metadata.snapshot.schema.epoch == 2)
+    #expect(bed.nodes[0].metadata.snapshot.epoch == 2)
   }
 }
 

@@ -16,14 +16,15 @@ import Testing
   func metadata() -> Metadata {
     Metadata(
       snapshot: ClusterSnapshot(
-        clusterName: "test", localHostID: member(1).hostID, schema: .empty, ring: TokenRing(members: [member(1)])))
+        clusterName: "test", localHostID: member(1).hostID, cluster: .empty, ring: TokenRing(members: [member(1)])))
   }
 
   @Test func onlyANewerSchemaIsTaken() {
     let metadata = metadata()
     let a = Keyspace(name: "a", replication: .simple(1))
-    let first = Schema(epoch: 1, keyspaces: ["a": a])
-    let second = Schema(epoch: 2, keyspaces: ["a": a, "b": Keyspace(name: "b", replication: .simple(1))])
+    let first = ClusterMetadata(epoch: 1, schema: Schema(keyspaces: ["a": a]))
+    let second = ClusterMetadata(
+      epoch: 2, schema: Schema(keyspaces: ["a": a, "b": Keyspace(name: "b", replication: .simple(1))]))
     var changes: [UInt32] = []
     metadata.observe { if case .schema(let old) = $0 { changes.append(old.epoch) } }
     #expect(metadata.adopt(second))

@@ -1,4 +1,4 @@
-// The files of Sources/Site, taken in when this is built. All are texts.
+// The files of Sources/UI/Site, taken in when this is built. All are texts.
 #pragma once
 #include <stddef.h>
 

@@ -25,6 +25,12 @@ int cuv_connect_result(int socket);
 /// Fills `bytes` from the kernel's generator; returns how many it wrote.
 int64_t cuv_random(void *_Nullable bytes, size_t count);
 
+/// Whether a file's first `count` bytes are all in the page cache.
+int cuv_is_in_memory(int file, size_t count);
+
+/// Reads from the page cache alone, without waiting for the disk; returns how many bytes it read.
+int64_t cuv_read_cached(int file, void *_Nullable bytes, size_t count, int64_t offset);
+
 /// Sets a running child's limits and nice value; a negative limit is left as it is.
 int cuv_limit(int pid, int64_t cpu_seconds, int64_t address_space_bytes, int64_t file_size_bytes,
               int64_t descriptors, int nice_value);

@@ -1,0 +1,131 @@
+// The route at which an edge serves players and other edges. It checks signed URLs by itself.
+//
+// It never answers with a 5xx status: hls.js would retry for half a minute, while a 4xx sends it to the next pathway.
+
+import Base
+import Delivery
+import HTTP
+import Media
+import Web
+import World
+
+/// Loop-bound.
+final class EdgeMedia {
+  private struct Checker {
+    let addresses: MediaAddresses
+    let forPlayers: MediaFiles
+    let forEdges: MediaFiles
+  }
+
+  /// A player uses one URL for many ranges, and checking it takes two HMACs.
+  private static let maxKnownURLs = 16_384
+  private static let maxKeyBytes: Int64 = 64 << 10
+
+  private let cache: EdgeCache
+  private let control: ControlLink
+  private let fetch: any Fetch
+  private let graceSeconds: Int64
+  private var checker: Checker?
+  private var known = BoundedCache<String, (grant: MediaAddresses.Grant, endsAt: Int64)>(capacity: maxKnownURLs)
+  private var health: EdgeHealth { cache.health }
+
+  init(cache: EdgeCache, control: ControlLink, fetch: any Fetch, graceSeconds: Int) {
+    self.cache = cache
+    self.control = control
+    self.fetch = fetch
+    self.graceSeconds = Int64(graceSeconds)
+  }
+
+  var route: Route {
+    Route(
+      .get, MediaPath.published("{path...}").text, access: .open, importance: .playback, operation: "media",
+      summary: "Returns a published file, as a node does.",
+      answers: [
+        (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),
+        (403, "The URL is invalid or has expired."), (404, "This edge cannot serve it now."),
+        (412, "If-Match does not match the file."), (416, "The range is outside the file."),
+        (429, "This edge is busy."),
+      ], result: .binary
+    ) { try await self.serve($0) }
+  }
+
+  /// Follows the control link's keys.
+  func updateKeys() {
+    let addresses = control.addresses
+    guard addresses?.keys != checker?.addresses.keys else { return }
+    known.removeAll()
+    checker = addresses.map {
+      Checker(
+        addresses: $0, forPlayers: MediaFiles(source: CacheSource(cache, isForPlayers: true), addresses: $0),
+        forEdges: MediaFiles(source: CacheSource(cache, isForPlayers: false), addresses: $0))
+    }
+  }
+
+  private func serve(_ request: WebRequest) async throws -> WebResponse {
+    guard let checker else { throw refusal(of: EdgeFailure("it is not registered with the nodes")) }
+    let grant = try grant(request.parameters["path"] ?? "", checker.addresses)
+    let isPlayer = grant.playback != MediaAddresses.fillPlayback
+    if isPlayer { countClientData(request.head) }
+    do {
+      guard isPlayer else { return try await checker.forEdges.serve(grant, request.head) }
+      if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await key(request.head) }
+      return try await checker.forPlayers.serve(grant, request.head)
+    } catch let problem as Problem {
+      throw problem
+    } catch {
+      throw isPlayer ? refusal(of: error) : Problem.notFound()
+    }
+  }
+
+  private func grant(_ path: String, _ addresses: MediaAddresses) throws(Problem) -> MediaAddresses.Grant {
+    guard let (grant, endsAt) = known.get(path) ?? verify(path, addresses) else {
+      health.refusals[.invalid, default: 0] += 1
+      throw MediaAddresses.Refusal.invalid.problem
+    }
+    let now = control.nowSeconds
+    if now < endsAt { return grant }
+    // A pass that had expired while a node could have renewed it stays expired.
+    let lastContact = (control.instructions?.timeMilliseconds ?? .max) / 1000
+    guard !control.isConnected, endsAt >= lastContact, now < endsAt + graceSeconds else {
+      health.refusals[.expired, default: 0] += 1
+      throw MediaAddresses.Refusal.expired.problem
+    }
+    health.graceRequests += 1
+    return grant
+  }
+
+  private func verify(_ path: String, _ addresses: MediaAddresses) -> (grant: MediaAddresses.Grant, endsAt: Int64)? {
+    guard let verified = try? addresses.verified(path) else { return nil }
+    known.set(path, verified)
+    return verified
+  }
+
+  /// The cause is not shown, because it names hosts of the operator's network.
+  private func refusal(of error: any Error) -> Problem {
+    if error as? FetchFailure == .busy || error as? DiskFailure == .busy {
+      health.refusals[.busy, default: 0] += 1
+      return Problem(429, "busy", "The edge is busy", "Use the next pathway.", retryAfterSeconds: 1)
+    }
+    health.refusals[.unavailable, default: 0] += 1
+    return .notFound("This edge cannot serve the file now. Use the next pathway.")
+  }
+
+  /// An HLS playlist names its key beside its segments. Only a node may give a key out, so it is never cached.
+  private func key(_ head: RequestHead) async throws -> WebResponse {
+    let answer = try await fetch.send(
+      FetchRequest(.get, control.nodes[0] + head.target.path, maxBodyBytes: Self.maxKeyBytes, timeout: .seconds(5)))
+    guard [200, 403, 429].contains(answer.status) else { throw EdgeFailure("HTTP \(answer.status)") }
+    let type = answer.isSuccess ? "application/octet-stream" : Problem.contentType
+    var response = WebResponse(answer.status, contentType: type, bytes: answer.body)
+    response.head.add("Cache-Control", "no-store")
+    return response
+  }
+
+  /// Common Media Client Data (CTA-5004) comes in the query or in headers. It is no part of a signature or a cache key.
+  private func countClientData(_ head: RequestHead) {
+    let data = head.target.parameter("CMCD") ?? head.value(of: "cmcd-status") ?? head.value(of: "cmcd-session")
+    guard let data else { return }
+    health.clientDataRequests += 1
+    if data.split(separator: ",").contains("bs") { health.starvedRequests += 1 }
+  }
+}

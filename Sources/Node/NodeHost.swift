@@ -1,0 +1,107 @@
+// A node as its services see it.
+
+import Access
+import Base
+import Crypto
+import Data
+import Metadata
+import Query
+import Ring
+import Web
+import World
+
+/// Loop-bound.
+final class NodeHost: ServiceHost {
+  let world: World
+  let log: Logger
+  let settings: Settings
+  let session: Session
+  let availableSession: AvailableSession
+  let secrets: SecretRing
+  let jobRunner: JobRunner
+  let readingAccess: RouteAccess
+  let repairs: RepairRoutes
+  let compactions: CompactionRoutes
+  private unowned let node: Node
+  private let metadata: Metadata
+  private let absences: Absences
+  private let tables: [ServiceTable]
+  /// Set once, before anything runs.
+  var assembled: (services: [any Service], api: Dispatcher)?
+
+  init(_ node: Node, tables: [ServiceTable]) {
+    self.node = node
+    self.tables = tables
+    world = node.world
+    log = node.log
+    settings = node.configuration.services
+    session = node.session
+    metadata = node.metadata
+    secrets = SecretRing(node.configuration.tokenSecret)
+    readingAccess = NodeRoutes.reading(at: node.configuration.listen.admin)
+    repairs = RepairRoutes(node: node)
+    compactions = CompactionRoutes(node: node)
+    let absences = Absences(metadata: metadata, world: world)
+    self.absences = absences
+    availableSession = AvailableSession(
+      session: session, clock: world.clock, wholeUntil: { absences.wholeUntil }, isAlone: { absences.isAlone })
+    jobRunner = JobRunner(world: world, session: availableSession, owns: metadata.isFirstLiveReplica)
+  }
+
+  var hostID: UUID { metadata.snapshot.localHostID }
+  var replicationFactor: Int { max(1, metadata.servicesPlacement?.factor ?? 1) }
+  var featureLevel: FeatureLevel { metadata.snapshot.level }
+  var isAlone: Bool { absences.isAlone }
+  var isServing: Bool { node.isServing }
+  var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
+  var upheavals: UInt64 { UInt64(node.hints.counters.handedOver) &+ UInt64(metadata.snapshot.epoch) }
+  var work: [WorkItem] { repairs.work + compactions.work + node.streams }
+
+  var members: [ClusterMember] {
+    let leaving = metadata.snapshot.topology.transition?.leaving ?? []
+    return metadata.snapshot.members.map { member in
+      ClusterMember(
+        hostID: member.hostID, httpAddress: member.httpAddress, isLive: metadata.isAlive(member.hostID),
+        isLeaving: leaving.contains(member.hostID))
+    }
+  }
+
+  func liveAddress(of hostID: UUID) -> String? {
+    metadata.isAlive(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
+  }
+
+  func isInStep(from level: FeatureLevel) -> Bool {
+    node.metadataService.levels.commonLevel >= level && node.refusedSkewMicroseconds == nil
+  }
+
+  func owns(_ partitionKey: [UInt8]) -> Bool { metadata.isFirstLiveReplica(partitionKey) }
+
+  func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void) {
+    node.engine.watch(Set(tables.map(\.qualifiedName)), except: .service(service), tell: tell)
+  }
+
+  var services: [any Service] { made.services }
+  var apiDispatcher: Dispatcher { made.api }
+
+  private var made: (services: [any Service], api: Dispatcher) {
+    guard let assembled else { preconditionFailure("a service's initialiser asked for the other services") }
+    return assembled
+  }
+}
+
+extension Member {
+  fileprivate var httpAddress: String { Endpoint(address, httpPort).description }
+}
+
+extension Metadata {
+  fileprivate var servicesPlacement: Placement? {
+    snapshot.schema.keyspaces[ServiceTable.mainKeyspace]?.replication.placement
+  }
+
+  fileprivate func isFirstLiveReplica(_ partitionKey: [UInt8]) -> Bool {
+    guard let servicesPlacement else { return false }
+    let map = replicaMap(servicesPlacement)
+    let replicas = map.replicas(of: Murmur3.token(of: partitionKey)).map { map.members[$0].hostID }
+    return replicas.first { isAlive($0) } == snapshot.localHostID
+  }
+}

@@ -1,0 +1,24 @@
+// The cluster's members, as the services that handle media ask for them.
+
+import Base
+import Encoding
+import Media
+import Web
+
+final class HostDirectory: EncodingDirectory {
+  private let host: any ServiceHost
+
+  init(_ host: any ServiceHost) { self.host = host }
+
+  var replicationFactor: Int { host.replicationFactor }
+  var featureLevel: FeatureLevel { host.featureLevel }
+
+  func members() -> [MediaNode] {
+    host.members.map {
+      MediaNode(hostID: $0.hostID.description, httpAddress: $0.httpAddress, isLive: $0.isLive, isLeaving: $0.isLeaving)
+    }
+  }
+
+  func liveAddress(ofNode hostID: String) -> String? { UUID(hostID).flatMap(host.liveAddress) }
+  func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { host.owns(partitionKey) }
+}

@@ -1,0 +1,217 @@
+// The one list of services, and what each is made of.
+
+import Accounts
+import Artwork
+import Base
+import Billing
+import Canary
+import Catalog
+import Crypto
+import Delivery
+import Encoding
+import Events
+import Fleet
+import Home
+import Licensing
+import Lists
+import Media
+import MediaStore
+import Pages
+import Playback
+import Query
+import Titles
+import Training
+import Web
+import World
+
+struct Module {
+  let type: any Service.Type
+  let make: (Assembly) -> (any Service)?
+
+  /// - Parameter make: returns nil if the service is not configured to run.
+  private init<Made: Service>(_ type: Made.Type, _ make: @escaping (Assembly) -> Made?) {
+    self.type = type
+    self.make = make
+  }
+
+  /// In the order of the OpenAPI document. A service that no other needs is made in its line.
+  static var all: [Module] {
+    [
+      Module(AccountService.self) { $0.accounts },
+      Module(StaffService.self) { StaffService(accounts: $0.accounts) },
+      Module(LicensingService.self) { $0.licensing },
+      Module(PlaybackService.self) { $0.playback },
+      Module(EncodingService.self) { $0.encoding },
+      Module(CatalogService.self) { $0.catalog },
+      Module(ArtworkService.self) { $0.artwork },
+      Module(DeliveryService.self) { $0.delivery },
+      Module(FleetService.self) { $0.fleet },
+      Module(HomeService.self) { $0.home },
+      Module(ListService.self) {
+        ListService(session: $0.session, shelf: $0.shelf, world: $0.world, titles: $0.catalog)
+      },
+      Module(EventService.self) { $0.events },
+      Module(TrainingService.self) { $0.training },
+      Module(BillingService.self) { $0.billing },
+      Module(IdempotencyService.self) { IdempotencyService(host: $0.host) },
+      Module(FilterService.self) { $0.filters },
+      Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },
+      Module(JobService.self) { JobService(host: $0.host) },
+      Module(PageService.self) { made in
+        PageService(nodes: { [host = made.host] in host.members.map(\.httpAddress) }, edges: made.fleet.origins)
+      },
+      Module(CanaryService.self) { $0.canary },
+    ]
+  }
+}
+
+/// Makes each service once, when another first needs it. Loop-bound.
+final class Assembly {
+  let host: any ServiceHost
+  let world: World
+  let session: AvailableSession
+  fileprivate let shelf: Shelf
+  fileprivate let billing: BillingService?
+  private let outside: Platform.Outside
+  private let bearerTokens: BearerTokens?
+  private let directory: HostDirectory
+  private let encodingOptions: EncodingOptions
+
+  init(_ host: any ServiceHost, _ outside: Platform.Outside) throws {
+    self.host = host
+    self.outside = outside
+    world = host.world
+    session = host.availableSession
+    shelf = Shelf(clock: world.clock, country: outside.country)
+    bearerTokens = BearerTokens(host.secrets)
+    directory = HostDirectory(host)
+    encodingOptions = EncodingOptions(host.settings, tools: outside.tools)
+    billing = try BillingService.make(
+      host: host, machine: outside.machine, mailer: outside.mailer, site: host.settings[EmailSettings.self].site)
+  }
+
+  var authorization: Authorization {
+    Authorization(
+      bearerTokens: bearerTokens, session: session,
+      isSignedIn: { [accountStore] in try await accountStore.isSignedIn($0, $1) },
+      hasEnded: { [accountStore] in try await accountStore.signOuts.hasEnded($0, isChange: $1) })
+  }
+
+  private func session(of service: String) -> Session { host.session.acting(for: .service(service)) }
+
+  // MARK: Identity
+
+  private lazy var accountStore: AccountStore = {
+    let session = session(of: "accounts")
+    let signOuts = SignOutList(
+      session: session, clock: world.clock, isAlone: { [host] in host.isAlone },
+      isReliable: { [host] in host.isInStep(from: .three) })
+    return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: world.entropy)
+  }()
+
+  private lazy var slots = AccountSlots(
+    streams: Streams(store: accountStore, clock: world.clock, passSeconds: addresses.lifetimeSeconds),
+    downloads: Downloads(store: accountStore, clock: world.clock))
+
+  fileprivate lazy var accounts = AccountService(
+    session: session(of: "accounts"), available: session, store: accountStore, streams: slots.streams,
+    downloads: slots.downloads, world: world, bearerTokens: bearerTokens,
+    post: outside.mailer.map { Post(mailer: $0, site: host.settings[EmailSettings.self].site) }, seller: billing,
+    logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
+    mediaPass: { [licensing, shelf, addresses, clock = world.clock] stream in
+      try await licensing.checkGoingOn(stream.videoID, shelf: shelf)
+      return addresses.pass(for: stream.id, nowSeconds: clock.wallSeconds)
+    })
+
+  // MARK: Content
+
+  fileprivate lazy var catalog: CatalogService = {
+    let catalog = CatalogService(session: session, shelf: shelf, world: world) { [host] in host.upheavals }
+    host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
+      catalog?.touched(String(decoding: key, as: UTF8.self))
+    }
+    return catalog
+  }()
+
+  fileprivate lazy var licensing = LicensingService(
+    session: session(of: "licensing"), world: world, countryProblem: outside.countryProblem)
+
+  fileprivate lazy var artwork = ArtworkService(
+    session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),
+    drawnPoster: catalog.drawnPoster)
+
+  // MARK: Discovery
+
+  fileprivate lazy var training = TrainingService(
+    session: session, shelf: shelf, world: world, holder: host.hostID.description)
+
+  fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world) { [training] in training.current
+  }
+
+  fileprivate lazy var events = EventService(
+    session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
+    titles: catalog, experiments: home)
+
+  // MARK: Encoding and streaming
+
+  /// Where nodes share no secret, nobody else can make a URL.
+  private lazy var addresses = MediaAddresses(
+    secrets: host.secrets.all.isEmpty ? SecretRing(Array(Hex.encode(world.entropy.bytes(32)).utf8)) : host.secrets,
+    lifetimeSeconds: Int64(host.settings[PlaybackSettings.self].mediaPassSeconds))
+
+  private lazy var files = FileStore(
+    world: world, directory: encodingOptions.paths.media,
+    others: OtherNodes(
+      world: world, directory: directory, localHostID: host.hostID.description, bearerTokens: bearerTokens),
+    bucket: outside.bucket, logger: host.log)
+
+  fileprivate lazy var fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
+
+  fileprivate var encoding: EncodingService {
+    EncodingService(
+      session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
+      files: files, options: encodingOptions, keyServer: outside.keyServer, logger: host.log, takeStill: artwork.take)
+  }
+
+  fileprivate var playback: PlaybackService {
+    PlaybackService(
+      session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
+      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: slots, downloads: slots, plays: events,
+      seller: billing, edges: fleet)
+  }
+
+  fileprivate var delivery: DeliveryService {
+    let keys = TitleKeys(session: StrongSession(session: session(of: "delivery")), entropy: world.entropy)
+    let licences = Licences(server: outside.keyServer, clock: world.clock) { [licensing, shelf] name in
+      guard let found = try await keys.key(named: name) else { return nil }
+      try await licensing.checkGoingOn(found.videoID, shelf: shelf)
+      return found
+    }
+    return DeliveryService(
+      world: world, store: files, addresses: addresses, uploads: encodingOptions.paths.uploads,
+      pieces: encodingOptions.paths.pieces, secrets: host.secrets,
+      maxFileBytes: UInt64(clamping: encodingOptions.maxUploadBytes), maxUploadsBytes: encodingOptions.maxUploadsBytes,
+      licences: licences, edges: fleet)
+  }
+
+  // MARK: Operations
+
+  fileprivate var filters: FilterService {
+    FilterService(
+      session: session, world: world, operations: { [host] in host.apiDispatcher.table.routes.map(\.operation) },
+      isMember: { [host] address in
+        host.members.contains { Endpoint($0.httpAddress)?.host == Endpoint(address)?.host }
+      })
+  }
+
+  fileprivate var canary: CanaryService? {
+    guard host.settings[CanarySettings.self].isEnabled else { return nil }
+    let session = session.acting(for: .service("canary"))
+    return CanaryService(
+      store: StoreProbes(session: session, hostID: host.hostID, clock: world.clock),
+      viewer: ViewerProbes(
+        session: session, hostID: host.hostID, dispatcher: { [host] in host.apiDispatcher }, bearerTokens: bearerTokens,
+        clock: world.clock),
+      world: world, reading: host.readingAccess, isServing: { [host] in host.isServing })
+  }
+}

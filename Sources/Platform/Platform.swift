@@ -1,0 +1,56 @@
+// All services together, as a node and the command line take them.
+
+import KeyServer
+import Media
+import MediaStore
+import Web
+import World
+
+public enum Platform {
+  /// The world beyond `World`: real in a process, scripted in the simulator.
+  public struct Outside {
+    let machine: Machine
+    let tools: MediaTools
+    let country: (_ address: String) -> String?
+    let countryProblem: () -> String?
+    let mailer: (any Mailer)?
+    let bucket: Bucket?
+    let keyServer: KeyServer?
+
+    /// - Parameters:
+    ///   - country: an IP address's (ISO 3166); nil if it is unknown.
+    ///   - countryProblem: why `country` cannot be relied on.
+    ///   - mailer: nil if no email is sent.
+    ///   - bucket: nil if only the nodes store media.
+    ///   - keyServer: nil if protected titles use ClearKey.
+    public init(
+      machine: Machine, tools: MediaTools, country: @escaping (_ address: String) -> String?,
+      countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, keyServer: KeyServer?
+    ) {
+      self.machine = machine
+      self.tools = tools
+      self.country = country
+      self.countryProblem = countryProblem
+      self.mailer = mailer
+      self.bucket = bucket
+      self.keyServer = keyServer
+    }
+
+    /// Without countries, email, a bucket or DRM servers.
+    public init(simulated world: World, tools: MediaTools) {
+      self.init(
+        machine: Machine(simulated: world), tools: tools, country: { _ in nil }, countryProblem: { nil }, mailer: nil,
+        bucket: nil, keyServer: nil)
+    }
+  }
+
+  public static var settings: [any SettingsGroup.Type] { Module.all.flatMap { $0.type.settings } }
+  public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } }
+
+  public static func modules(_ outside: Outside) -> ServiceModules {
+    ServiceModules(tables: tables) { host in
+      let assembly = try Assembly(host, outside)
+      return (Module.all.compactMap { $0.make(assembly) }, assembly.authorization)
+    }
+  }
+}

@@ -1,0 +1,56 @@
+// Makes the service from its settings, and what it is to the other services.
+
+import Base
+import Crypto
+import Payments
+import Query
+import ServicesSchema
+import Web
+import World
+
+extension BillingService {
+  /// Nil if plans are free.
+  /// - Parameter site: the base of links in emails.
+  public static func make(host: any ServiceHost, machine: Machine, mailer: (any Mailer)?, site: String) throws
+    -> BillingService?
+  {
+    let settings = host.settings[BillingSettings.self]
+    guard settings.provider != .none else { return nil }
+    try settings.check(on: machine)
+    var options = BillingOptions(
+      provider: try provider(settings, host, machine), featureLevel: { host.featureLevel }, mailer: mailer, site: site)
+    if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }
+    if !settings.subscriberURLs.isEmpty {
+      options.events = (settings.subscriberURLs, try machine.keyLine(settings.eventSecretFile), machine.makeFetch(16))
+    }
+    return BillingService(
+      session: QuorumSession(session: host.session.acting(for: .service("billing")), isAlone: { host.isAlone }),
+      options: options, world: host.world, bearerTokens: BearerTokens(host.secrets), holder: host.hostID.description,
+      logger: host.log)
+  }
+
+  private static func provider(_ settings: BillingSettings, _ host: any ServiceHost, _ machine: Machine) throws
+    -> any PaymentProvider
+  {
+    guard settings.provider == .stripe else {
+      return TestProvider(
+        session: StrongSession(session: host.session.acting(for: .service("payments"))), world: host.world)
+    }
+    return Stripe(
+      url: settings.url, key: try machine.secretLine(settings.keyFile),
+      webhookSecret: Array(try machine.secretLine(settings.webhookSecretFile).utf8), fetch: machine.makeFetch(32),
+      clock: host.world.clock)
+  }
+}
+
+extension BillingService: PlanSeller {
+  public var noPlan: Problem {
+    Problem(402, "no-plan", "The account has no plan", "Choose one with PUT /api/v1/billing/subscription.")
+  }
+
+  public var planIsBought: Problem {
+    Problem(
+      409, "plans-are-sold", "Plans cannot be set directly while billing is enabled",
+      "Use marquee billing credit, extend or gift instead.")
+  }
+}

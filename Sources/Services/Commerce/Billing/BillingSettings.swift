@@ -1,0 +1,66 @@
+// The `billing` section of the configuration.
+
+import Web
+
+public struct BillingSettings: SettingsGroup {
+  public enum Provider: String, CaseIterable, Sendable { case none, test, stripe }
+
+  public var provider = Provider.none
+  var url = "https://api.stripe.com"
+  var keyFile = ""
+  var webhookSecretFile = ""
+  /// With spaces between.
+  var eventURLs = ""
+  var eventSecretFile = ""
+
+  public init() {}
+
+  public static var section: SettingsSection? {
+    SettingsSection("billing", "Subscriptions and payments. Must be the same on every node.")
+  }
+
+  public static var keys: [SettingKey<Self>] {
+    [
+      SettingKey(
+        section: "billing", name: "provider",
+        kind: .choice(\.providerName, Provider.allCases.map(\.rawValue)),
+        comment:
+          "With none, plans are free. With test, plans are sold but no money is charged. With stripe, payments"
+          + " are real."
+      ),
+      SettingKey(
+        section: "billing", name: "url", kind: .text(\.url), comment: "The base URL of the Stripe API."),
+      SettingKey(
+        section: "billing", name: "key_file", kind: .file(\.keyFile),
+        comment: "A file with the Stripe secret key."),
+      SettingKey(
+        section: "billing", name: "webhook_secret_file", kind: .file(\.webhookSecretFile),
+        comment: "A file with the signing secret of the Stripe webhook, which must point to /api/v1/billing/webhooks."),
+      SettingKey(
+        section: "billing", name: "event_urls", kind: .text(\.eventURLs),
+        comment: "Space-separated URLs that receive every billing event of every account."),
+      SettingKey(
+        section: "billing", name: "event_secret_file", kind: .file(\.eventSecretFile),
+        comment: "A file with the secret that signs those events."),
+    ]
+  }
+
+  public func check(on machine: Machine) throws {
+    guard provider != .none else { return }
+    for url in subscriberURLs + [url] where !url.hasPrefix("http://") && !url.hasPrefix("https://") {
+      throw SettingFailure("billing.url and billing.event_urls must be URLs such as https://HOST/PATH, not \(url)")
+    }
+    var files = subscriberURLs.isEmpty ? [] : [(eventSecretFile, "event_secret_file")]
+    if provider == .stripe { files = [(keyFile, "key_file"), (webhookSecretFile, "webhook_secret_file")] + files }
+    for (file, key) in files where try machine.secretLine(file).utf8.count < 16 {
+      throw SettingFailure("billing.\(key) must name a file with a secret of at least 16 characters")
+    }
+  }
+
+  var subscriberURLs: [String] { eventURLs.split(separator: " ").map(String.init) }
+
+  private var providerName: String {
+    get { provider.rawValue }
+    set { provider = Provider(rawValue: newValue) ?? provider }
+  }
+}

@@ -1,0 +1,74 @@
+// The rights of titles. They are strong data (Cluster/docs/design.md, "Strong and available data"): each answer is a
+// serial read, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
+
+import Base
+import Query
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+public final class LicensingService {
+  static let maxWindows = 200
+
+  private let session: StrongSession
+  private let available: AvailableSession
+  private let countryProblem: () -> String?
+  private let world: World
+
+  /// - Parameter countryProblem: why viewers' countries cannot be relied on; nil if they can.
+  public init(session: Session, world: World, countryProblem: @escaping () -> String?) {
+    self.session = StrongSession(session: session)
+    available = AvailableSession(session: session, clock: world.clock)
+    self.countryProblem = countryProblem
+    self.world = world
+  }
+
+  public static var settings: [any SettingsGroup.Type] { [LicensingSettings.self] }
+  public static var tables: [ServiceTable] { [LicenceTable.table] }
+
+  public var findings: [ServiceFinding] {
+    countryProblem().map { [ServiceFinding("countries", $0, remedy: CountryDatabase.remedy)] } ?? []
+  }
+
+  // MARK: Asking
+
+  /// A stream ends when its title is taken down, but not because a window closes.
+  /// An episode ends with its series too.
+  public func checkGoingOn(_ videoID: String, shelf: Shelf) async throws {
+    for id in [videoID, shelf.series(of: videoID)].compactMap(\.self) where try await rights(of: id).takeDown != nil {
+      throw LicenceRefusal.takenDown
+    }
+  }
+
+  func rights(of videoID: String) async throws(QueryFailure) -> TitleRights {
+    try await session.read(LicenceTable.rights(of: videoID))
+  }
+
+  // MARK: Changing
+
+  /// - Returns: false where the title has as many as it may.
+  func add(_ window: RightsWindow, to videoID: String) async throws(QueryFailure) -> Bool {
+    guard try await rights(of: videoID).windows.count < Self.maxWindows else { return false }
+    try await session.settle(LicenceTable.add(window, to: videoID))
+    return true
+  }
+
+  /// - Returns: whether there was one.
+  func remove(_ windowID: UUID, of videoID: String) async throws(QueryFailure) -> Bool {
+    try await session.settle(LicenceTable.deleteIfExists(windowID, of: videoID))
+  }
+
+  /// - Parameter why: nil: it may be shown again.
+  func takeDown(_ videoID: String, why: String?) async throws(QueryFailure) {
+    let now = why == nil ? nil : world.clock.wallMicroseconds / 1000
+    try await session.settle(LicenceTable.takeDown(videoID, atMilliseconds: now, why: why))
+  }
+
+  /// A series has no encode of its own.
+  func isPublished(_ videoID: String) async throws(QueryFailure) -> Bool {
+    let (encode, isSeries) = try await available.read(
+      EncodeTable.read(.length, of: videoID), TitleTable.isSeries(videoID))
+    return encode != nil || isSeries
+  }
+}

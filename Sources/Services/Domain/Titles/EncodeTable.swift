@@ -1,0 +1,122 @@
+// The table of published encodes. Encoding owns it; the services that offer and play titles read it.
+
+import Base
+import Query
+import Web
+
+/// Each property throws unless the read has selected its column.
+public struct EncodeRow {
+  fileprivate let row: ResultRow
+
+  public var videoID: String { get throws(QueryFailure) { try row.required("video_id") } }
+  public var jobID: UUID? { get throws(QueryFailure) { try row.optional("job_id") } }
+  public var profile: String? { get throws(QueryFailure) { try row.optional("encoding_profile") } }
+  public var dashPath: String? { get throws(QueryFailure) { try row.optional("dash_path") } }
+  public var hlsPath: String? { get throws(QueryFailure) { try row.optional("hls_path") } }
+  public var trickPlayPath: String? { get throws(QueryFailure) { try row.optional("trick_play_path") } }
+  public var durationMilliseconds: Int64? { get throws(QueryFailure) { try row.optional("duration_ms") } }
+  /// Host IDs.
+  public var holders: [String] { get throws(QueryFailure) { try row.required("holders") } }
+  /// When `holders` was written.
+  public var heldAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("held_at") } }
+  /// `variants` before it is parsed.
+  public var variantsText: String? { get throws(QueryFailure) { try row.optional("variants") } }
+  public var variants: [JSON] { get throws(QueryFailure) { try json("variants")?.array ?? [] } }
+  public var audioTracks: [JSON] { get throws(QueryFailure) { try json("audio_tracks")?.array ?? [] } }
+  public var subtitleTracks: [JSON] { get throws(QueryFailure) { try json("subtitle_tracks")?.array ?? [] } }
+  public var chapters: JSON? { get throws(QueryFailure) { try json("chapters") } }
+  public var quality: JSON? { get throws(QueryFailure) { try json("quality") } }
+  public var report: JSON? { get throws(QueryFailure) { try json("report") } }
+
+  private func json(_ column: String) throws(QueryFailure) -> JSON? {
+    let text: String? = try row.optional(column)
+    return text.flatMap { try? JSON(parsing: $0) }
+  }
+}
+
+/// An encode as it is published.
+public protocol PublishedEncode {
+  var videoID: String { get }
+  var jobID: UUID { get }
+  var attemptID: UUID { get }
+  var profile: String { get }
+  var dashPath: String { get }
+  var hlsPath: String { get }
+  var trickPlayPath: String? { get }
+  var variants: JSON { get }
+  var audioTracks: JSON { get }
+  var subtitleTracks: JSON { get }
+  var segmentMilliseconds: Int64 { get }
+  var durationMilliseconds: Int64 { get }
+  var holders: [String] { get }
+  var chapters: JSON { get }
+  var quality: JSON { get }
+  var report: JSON { get }
+}
+
+public enum EncodeTable {
+  /// The columns that a read selects.
+  public enum Columns: String {
+    case length = "video_id, duration_ms"
+    case origin = "job_id, encoding_profile, variants"
+    case thumbnails = "trick_play_path, holders"
+    case listing = "video_id, dash_path, hls_path, duration_ms, holders"
+    case playback = "dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, holders"
+    case details = """
+      encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality, report, holders
+      """
+    case files = "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at, report"
+    /// For the table of an older release.
+    case filesWithoutReport =
+      "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at"
+  }
+
+  public static let table = ServiceTable(
+    "marquee.encodes",
+    """
+    A title's published encode, written once its files are on their holders (host IDs). dash_path, hls_path and
+    trick_play_path (the index of the thumbnails) are below /media/ on each holder. variants, audio_tracks and
+    subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, and the names of the report's
+    files.
+    """,
+    """
+    (video_id TEXT PRIMARY KEY, job_id UUID, attempt_id UUID, encoding_profile TEXT, dash_path TEXT, hls_path TEXT,
+    variants TEXT, audio_tracks TEXT, subtitle_tracks TEXT, segment_duration_ms INT, duration_ms BIGINT, holders
+    SET<TEXT>, published_at TIMESTAMP, trick_play_path TEXT, chapters TEXT, quality TEXT, report TEXT)
+    """)
+
+  public static func read(_ columns: Columns, of videoID: String) -> TableRead<EncodeRow?> {
+    TableRead("SELECT \(columns.rawValue) FROM marquee.encodes WHERE video_id = ?", [.text(videoID)]) {
+      $0.first.map(EncodeRow.init)
+    }
+  }
+
+  /// In token order.
+  /// - Parameter last: the video ID at which the previous page ended.
+  public static func page(_ columns: Columns, after last: String? = nil, limit: Int? = nil) -> TableRead<[EncodeRow]> {
+    let start = last == nil ? "" : " WHERE token(video_id) > token(?)"
+    let end = limit.map { " LIMIT \($0)" } ?? ""
+    return TableRead("SELECT \(columns.rawValue) FROM marquee.encodes\(start)\(end)", last.map { [.text($0)] } ?? []) {
+      $0.map(EncodeRow.init)
+    }
+  }
+
+  public static func insert(_ encode: some PublishedEncode, atMilliseconds: Int64) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.encodes (video_id, job_id, attempt_id, encoding_profile, dash_path, hls_path, variants,"
+        + " audio_tracks, subtitle_tracks, segment_duration_ms, duration_ms, holders, published_at, trick_play_path,"
+        + " chapters, quality, report) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      [
+        .text(encode.videoID), .uuid(encode.jobID), .uuid(encode.attemptID), .text(encode.profile),
+        .text(encode.dashPath), .text(encode.hlsPath), .text(encode.variants.text), .text(encode.audioTracks.text),
+        .text(encode.subtitleTracks.text), .int(encode.segmentMilliseconds), .bigint(encode.durationMilliseconds),
+        .texts(set: encode.holders), .timestamp(atMilliseconds), .text(encode.trickPlayPath),
+        .text(encode.chapters.text), .text(encode.quality.text), .text(encode.report.text),
+      ])
+  }
+
+  public static func set(holders: [String], of videoID: String) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.encodes SET holders = ? WHERE video_id = ?", [.texts(set: holders), .text(videoID)])
+  }
+}

@@ -1,0 +1,137 @@
+// The core tables of titles and episodes. Catalog owns them, and completes a title with its publication state.
+
+import Base
+import Query
+import Web
+
+public enum TitleTable {
+  private static let columns =
+    "video_id, title, type, release_year, maturity_rating, genres, cast, synopsis, duration_ms, artwork"
+
+  public static let tables = [
+    ServiceTable(
+      "marquee.videos",
+      "A core table, whose layout is fixed. Films and series.",
+      """
+      (video_id TEXT PRIMARY KEY, title TEXT, type TEXT, release_year INT, maturity_rating TEXT, genres SET<TEXT>,
+      cast LIST<TEXT>, synopsis TEXT, duration_ms BIGINT, artwork MAP<TEXT, TEXT>)
+      """),
+    ServiceTable(
+      "marquee.episodes",
+      "A core table, whose layout is fixed. A series' episodes.",
+      """
+      (series_id TEXT, season_number INT, episode_number INT, episode_id TEXT, title TEXT, synopsis TEXT, duration_ms
+      BIGINT, PRIMARY KEY ((series_id), season_number, episode_number))
+      """),
+  ]
+
+  // MARK: Titles
+
+  public static func title(_ id: String) -> TableRead<Title?> {
+    TableRead("SELECT \(columns) FROM marquee.videos WHERE video_id = ?", [.text(id)]) { rows throws(QueryFailure) in
+      try rows.first.map(Title.init)
+    }
+  }
+
+  /// In token order.
+  public static func titles(after last: String? = nil) -> TableRead<[Title]> {
+    TableRead(
+      "SELECT \(columns) FROM marquee.videos" + (last == nil ? "" : " WHERE token(video_id) > token(?)"),
+      last.map { [.text($0)] } ?? []
+    ) { rows throws(QueryFailure) in try rows.map(Title.init) }
+  }
+
+  public static func exists(_ id: String) -> TableRead<Bool> {
+    TableRead("SELECT video_id FROM marquee.videos WHERE video_id = ?", [.text(id)]) { !$0.isEmpty }
+  }
+
+  public static func name(of id: String) -> TableRead<String?> {
+    TableRead("SELECT title FROM marquee.videos WHERE video_id = ?", [.text(id)]) { rows throws(QueryFailure) in
+      try rows.first?.optional("title")
+    }
+  }
+
+  public static func isSeries(_ id: String) -> TableRead<Bool> {
+    TableRead("SELECT type FROM marquee.videos WHERE video_id = ?", [.text(id)]) { rows throws(QueryFailure) in
+      try rows.first?.optional("type") == "series"
+    }
+  }
+
+  /// Without its episodes.
+  public static func insert(_ title: Title) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.videos (\(columns)) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      [
+        .text(title.id), .text(title.title), .text(title.type), .int(title.year), .text(title.rating),
+        .texts(set: title.genres), .texts(list: title.cast), .text(title.synopsis), .int(title.durationMilliseconds),
+        .texts(map: title.artwork),
+      ])
+  }
+
+  /// Leaves the other columns as they are.
+  public static func insertFilm(_ id: String, named name: String) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.videos (video_id, title, type) VALUES (?, ?, 'movie')", [.text(id), .text(name)])
+  }
+
+  public static func set(durationMilliseconds: Int64, of id: String) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.videos SET duration_ms = ? WHERE video_id = ?", [.bigint(durationMilliseconds), .text(id)])
+  }
+
+  // MARK: Episodes
+
+  public static func episodes(of id: String, limit: Int) -> TableRead<[Title.Episode]> {
+    TableRead("SELECT * FROM marquee.episodes WHERE series_id = ? LIMIT \(limit)", [.text(id)]) {
+      rows throws(QueryFailure) in try rows.map(Title.Episode.init)
+    }
+  }
+
+  public static var allEpisodeIDs: TableRead<[(episode: String, series: String)]> {
+    TableRead("SELECT series_id, episode_id FROM marquee.episodes") { rows throws(QueryFailure) in
+      var ids: [(episode: String, series: String)] = []
+      for row in rows {
+        if let id: String = try row.optional("episode_id") { ids.append((id, try row.required("series_id"))) }
+      }
+      return ids
+    }
+  }
+
+  public static func insert(_ episode: Title.Episode, of id: String) -> SimpleStatement {
+    SimpleStatement(
+      "INSERT INTO marquee.episodes (series_id, season_number, episode_number, episode_id, title, synopsis,"
+        + " duration_ms) VALUES (?, ?, ?, ?, ?, ?, ?)",
+      [
+        .text(id), .int(episode.season), .int(episode.number), .text(episode.id), .text(episode.title),
+        .text(episode.synopsis), .int(episode.durationMilliseconds),
+      ])
+  }
+
+  public static func deleteEpisodes(of id: String) -> SimpleStatement {
+    SimpleStatement("DELETE FROM marquee.episodes WHERE series_id = ?", [.text(id)])
+  }
+}
+
+extension Title {
+  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
+    self.init(id: try row.required("video_id"), title: try row.optional("title") ?? "")
+    type = try row.optional("type") == "series" ? "series" : "movie"
+    year = try row.optional("release_year")
+    rating = try row.optional("maturity_rating")
+    genres = (try row.required("genres") as [String]).sorted()
+    cast = try row.optional("cast") ?? []
+    synopsis = try row.optional("synopsis")
+    durationMilliseconds = try row.optional("duration_ms")
+    artwork = try row.optional("artwork") ?? [:]
+  }
+}
+
+extension Title.Episode {
+  fileprivate init(_ row: ResultRow) throws(QueryFailure) {
+    self.init(
+      season: try row.optional("season_number") ?? 0, number: try row.optional("episode_number") ?? 0,
+      id: try row.optional("episode_id") ?? "", title: try row.optional("title") ?? "")
+    synopsis = try row.optional("synopsis")
+    durationMilliseconds = try row.optional("duration_ms")
+  }
+}

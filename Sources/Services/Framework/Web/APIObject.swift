@@ -1,0 +1,152 @@
+// A JSON object of the API, declared once. Its list of fields writes the JSON, gives the OpenAPI schema, reads a
+// request strictly and reads a response leniently.
+//
+//   struct Hold: APIObject {
+//     static let blank = Hold()
+//     var seconds: Int64 = 0
+//     var reason: String?
+//
+//     mutating func list(_ field: inout APIFields) {
+//       field("seconds", &seconds, "The duration from now.") { try $0.integer(in: 0...3600) }
+//       field("reason", &reason)
+//     }
+//   }
+//
+//   Route(..., body: .request(Hold.self), result: .response(Hold.self)) { WebResponse(try Hold(request: $0.json)) }
+
+import Base
+
+public protocol APIObject: APIValue {
+  /// The value that reading starts from. A field that the JSON lacks keeps what it has here.
+  static var blank: Self { get }
+  /// Names every field, in the order in which they are written.
+  mutating func list(_ field: inout APIFields)
+  /// Checks the rules that involve several fields, once a request has been read.
+  mutating func validate(_ request: RequestValue) throws(Problem)
+}
+
+extension APIObject {
+  public mutating func validate(_ request: RequestValue) throws(Problem) {}
+
+  public var json: JSON {
+    var copy = self
+    return .object(APIFields.members { copy.list(&$0) })
+  }
+
+  /// The JSON without the fields that only responses have.
+  public var requestJSON: JSON {
+    var copy = self
+    return .object(copy.visit(.write(isRequest: true)).members)
+  }
+
+  /// The schema of a response.
+  public static var fields: [RouteField] { schema(isRequest: false) }
+
+  /// Reads a response of any release. Unknown fields are ignored, as are values of another type.
+  public init(response: JSON) {
+    self = .blank
+    _ = visit(.readResponse(response))
+  }
+
+  /// Reads a request. Unknown fields are refused.
+  public init(request: RequestValue) throws(Problem) {
+    self = .blank
+    try read(request.object(of: Self.schema(isRequest: true).map(\.name)))
+  }
+
+  /// Overwrites the fields that a request has, without looking for unknown ones.
+  public mutating func read(_ request: RequestValue) throws(Problem) {
+    if let problem = visit(.readRequest(request)).problem { throw problem }
+    try validate(request)
+  }
+
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .object(schema(isRequest: isRequest)) }
+  public var apiJSON: JSON { json }
+  public static func apiValue(_ json: JSON) -> Self? { json.members == nil ? nil : Self(response: json) }
+
+  fileprivate static func schema(isRequest: Bool) -> [RouteField] {
+    var value = blank
+    return value.visit(.describe(isRequest: isRequest)).schema
+  }
+
+  private mutating func visit(_ action: APIFields.Action) -> APIFields {
+    var fields = APIFields(action: action)
+    list(&fields)
+    return fields
+  }
+}
+
+/// Visits the fields of an `APIObject` for one action.
+public struct APIFields {
+  public enum Presence {
+    /// An optional is left out when it is nil. Any other value is always written, and a request must have it.
+    case standard
+    /// Always written, but a request may leave it out.
+    case defaulted
+    /// An optional that is written as null when it is nil.
+    case nullable
+    /// As `standard` in a response, and unknown in a request.
+    case responseOnly
+  }
+
+  fileprivate enum Action {
+    case write(isRequest: Bool)
+    case describe(isRequest: Bool)
+    case readResponse(JSON)
+    case readRequest(RequestValue)
+  }
+
+  fileprivate let action: Action
+  fileprivate var members: [JSON.Member] = []
+  fileprivate var schema: [RouteField] = []
+  /// The first field of a request that was refused.
+  fileprivate var problem: Problem?
+
+  /// Writes a part of an object's fields.
+  public static func members(_ list: (inout APIFields) -> Void) -> [JSON.Member] {
+    var fields = APIFields(action: .write(isRequest: false))
+    list(&fields)
+    return fields.members
+  }
+
+  /// Declares a field.
+  /// - Parameters:
+  ///   - kind: the schema, if it is narrower than the type's.
+  ///   - read: reads the field of a request, if it has other limits than the type's. It throws a `Problem`.
+  public mutating func callAsFunction<Value: APIValue>(
+    _ name: String, _ value: inout Value, _ note: String = "", presence: Presence = .standard,
+    kind: RouteField.Kind? = nil, format: String? = nil, read: ((RequestValue) throws -> Value)? = nil
+  ) {
+    let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
+    switch action {
+    case .write(let isRequest):
+      if isRequest, presence == .responseOnly { return }
+      let json = value.apiJSON
+      if json != .null || presence == .nullable { members.append(JSON.Member(name, json)) }
+    case .describe(let isRequest):
+      if isRequest, presence == .responseOnly { return }
+      let plain = kind ?? Value.apiKind(isRequest: isRequest)
+      let shown = presence == .nullable ? .nullable(plain) : plain
+      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note))
+    case .readResponse(let json):
+      if let member = json[name], let found = Value.apiValue(member) { value = found }
+    case .readRequest(let request):
+      guard problem == nil, presence != .responseOnly else { return }
+      if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }
+      do {
+        if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
+      } catch {
+        problem = error as? Problem ?? .inside("\(error)")
+      }
+    }
+  }
+}
+
+extension RouteBody {
+  public static func request(_ type: (some APIObject).Type) -> RouteBody { .json(type.schema(isRequest: true)) }
+  public static func response(_ type: (some APIObject).Type) -> RouteBody { .json(type.fields) }
+}
+
+extension WebResponse {
+  public init(_ object: some APIObject, status: Int = 200) { self.init(status, json: object.json) }
+}

@@ -1,0 +1,64 @@
+// Shows operators all work of a node in one list, and lets them pause background jobs.
+
+import HTTP
+
+/// Loop-bound.
+public final class JobService: Service {
+  public static var tables: [ServiceTable] { [JobPauses.table] }
+
+  private let host: any ServiceHost
+
+  public init(host: any ServiceHost) { self.host = host }
+
+  private var paused: [String] { host.jobRunner.pausableNames.filter(host.jobRunner.pauses.lastKnown.contains) }
+
+  public var gauges: [ServiceGauge] {
+    [ServiceGauge("background_jobs_paused", "Background jobs that operators have paused.", paused.count)]
+  }
+
+  public var findings: [ServiceFinding] {
+    paused.map { ServiceFinding("jobs", "\($0) is paused", remedy: "run marquee work resume \($0)") }
+  }
+
+  /// What cannot be read does not hide the rest: the list matters most when the store is in trouble.
+  private func list() async -> WorkList {
+    var list = WorkList()
+    var names: Set<String> = []
+    do { names = try await host.jobRunner.pauses.read() } catch { list.problems.append(Problem(error).text) }
+    list.jobs = host.jobRunner.items(paused: names) + host.work
+    for service in host.services {
+      do { list.jobs += try await service.work() } catch { list.problems.append(Problem(error).text) }
+    }
+    return list
+  }
+
+  private func pauseRoute(_ method: HTTPMethod, operation: String, summary: String) -> Route {
+    Route(
+      method, "/jobs/{name}/pause", access: .operations, listener: .admin, operation: operation, summary: summary,
+      answers: [
+        (204, "Every node follows within seconds. A round that has begun runs to its end."),
+        (404, "No job of this name can be paused."), (503, "The schema is not loaded, or too few nodes are up."),
+      ]
+    ) { [host] request in
+      let names = host.jobRunner.pausableNames
+      guard let name = request.parameters["name"], names.contains(name) else {
+        throw Problem(
+          404, "unknown-job", "Not a job that can be paused", "Choose one of \(names.joined(separator: ", ")).")
+      }
+      try await host.jobRunner.pauses.set(name, isPaused: method == .put)
+      return WebResponse(204)
+    }
+  }
+
+  public var routes: [Route] {
+    [
+      Route(
+        .get, "/jobs", access: .operations, listener: .admin, operation: "jobs",
+        summary: "Lists this node's background jobs, repairs, compactions and streams, and the cluster's open encodes.",
+        answers: [(200, "The list.")], result: .response(WorkList.self)
+      ) { _ in WebResponse(await self.list()) },
+      pauseRoute(.put, operation: "pauseJob", summary: "Pauses a background job on all nodes, until it is resumed."),
+      pauseRoute(.delete, operation: "resumeJob", summary: "Resumes a paused background job."),
+    ]
+  }
+}

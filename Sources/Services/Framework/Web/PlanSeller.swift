@@ -1,0 +1,14 @@
+// All that other services know of billing. Where there is no seller, plans are free and support sets them.
+
+public protocol PlanSeller: AnyObject {
+  /// For a customer who wants to play without a subscription.
+  var noPlan: Problem { get }
+  /// For support, who wants to set a plan directly.
+  var planIsBought: Problem { get }
+}
+
+extension RouteField {
+  /// Tells an app that there is a `PlanSeller`.
+  public static let hasSeller = RouteField(
+    "has_billing", .boolean, isRequired: false, "Whether billing is enabled. See /api/v1/billing.")
+}

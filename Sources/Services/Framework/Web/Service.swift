@@ -1,0 +1,119 @@
+// A service is a module that declares its settings, tables, routes, background jobs and metrics, and its part in export
+// and erasure. Platform/Modules.swift lists them all; the node knows only this interface.
+
+import Base
+import Query
+import World
+
+/// Somebody with an account, and those who watch with it.
+public struct Person: Sendable {
+  public var userID: UUID
+  public var profileIDs: [UUID]
+
+  public init(userID: UUID, profileIDs: [UUID]) {
+    self.userID = userID
+    self.profileIDs = profileIDs
+  }
+
+  /// What deletes somebody's things hides what was on its way to them, for some minutes: their ids never come again.
+  public static func endMicroseconds(_ clock: any Clock) -> Int64 { clock.wallMicroseconds + 600_000_000 }
+}
+
+/// Loop-bound.
+public protocol Service: AnyObject {
+  /// Its keys of the configuration file.
+  static var settings: [any SettingsGroup.Type] { get }
+  /// The tables that it owns. They exist also where the service is not configured to run.
+  static var tables: [ServiceTable] { get }
+
+  var routes: [Route] { get }
+  var jobs: [BackgroundJob] { get }
+  /// Its metrics, besides its requests, which are counted by route.
+  var gauges: [ServiceGauge] { get }
+  /// What `marquee doctor` should say about how it is set up.
+  var findings: [ServiceFinding] { get }
+  /// Whether something that only this node has must go to others before the node may leave.
+  var isOwing: Bool { get }
+
+  /// Work under way that is not one of its `jobs`, for the operators' list.
+  func work() async throws -> [WorkItem]
+  /// What it stores about a person, for the export: one or more fields of its own.
+  /// - Parameter milliseconds: since 1970; of long lists, only what is older.
+  func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member]
+  /// Deletes what it stores about an account, besides its profiles. It may be called again.
+  func forget(account userID: UUID) async throws
+  /// Deletes what it stores about a profile. It may be called again.
+  func forget(profile profileID: UUID) async throws
+  /// Converts its rows of format 1. It may be called again, or on two nodes at once.
+  func migrate(_ migration: Format1Migration) async throws
+  /// Takes part in every request of a listener.
+  func configure(_ options: inout DispatcherOptions, for listener: RouteListener)
+  /// Called once, before its jobs start.
+  func start()
+  /// Requests under way end by themselves.
+  func stop()
+}
+
+extension Service {
+  public static var settings: [any SettingsGroup.Type] { [] }
+  public static var tables: [ServiceTable] { [] }
+  public var routes: [Route] { [] }
+  public var jobs: [BackgroundJob] { [] }
+  public var gauges: [ServiceGauge] { [] }
+  public var findings: [ServiceFinding] { [] }
+  public var isOwing: Bool { false }
+  public func work() async throws -> [WorkItem] { [] }
+  public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] { [] }
+  public func forget(account userID: UUID) async throws {}
+  public func forget(profile profileID: UUID) async throws {}
+  public func migrate(_ migration: Format1Migration) async throws {}
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {}
+  public func start() {}
+  public func stop() {}
+}
+
+public struct ServiceFinding {
+  public let subject: String
+  public let text: String
+  public let remedy: String
+  /// Whether the node cannot do work that it is configured for. Otherwise it is a warning.
+  public let isFailure: Bool
+
+  public init(_ subject: String, _ text: String, remedy: String, isFailure: Bool = false) {
+    self.subject = subject
+    self.text = text
+    self.remedy = remedy
+    self.isFailure = isFailure
+  }
+}
+
+public struct Format1Migration {
+  public let session: Session
+  /// With a consistency level at which every row is found.
+  public let options: SessionOptions
+  /// By a table's name, the qualified name of the table that has its old rows, while that exists.
+  public let retiredTables: [String: String]
+
+  public init(session: Session, options: SessionOptions, retiredTables: [String: String]) {
+    self.session = session
+    self.options = options
+    self.retiredTables = retiredTables
+  }
+}
+
+/// A number that goes up and down; only up, where its name ends in `_total`.
+public struct ServiceGauge {
+  /// As Prometheus has it, without the prefix `marquee_`.
+  public var name: String
+  public var help: String
+  public var value: Int
+  /// Where several have one name, which stand one behind the other: what tells them apart.
+  public var label: (name: String, value: String)?
+
+  public init(_ name: String, _ help: String, _ value: Int, label: (name: String, value: String)? = nil) {
+    self.name = name
+    self.help = help
+    self.value = value
+    self.label = label
+  }
+}

@@ -1,0 +1,80 @@
+// What a node gives its services, and what it gets back.
+
+import Base
+import Crypto
+import Query
+import World
+
+public struct ClusterMember {
+  public let hostID: UUID
+  /// `host:port`.
+  public let httpAddress: String
+  public let isLive: Bool
+  public let isLeaving: Bool
+
+  public init(hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool) {
+    self.hostID = hostID
+    self.httpAddress = httpAddress
+    self.isLive = isLive
+    self.isLeaving = isLeaving
+  }
+}
+
+/// Loop-bound.
+public protocol ServiceHost: AnyObject {
+  var world: World { get }
+  var log: Logger { get }
+  var settings: Settings { get }
+  var session: Session { get }
+  /// The same, for what must always answer.
+  var availableSession: AvailableSession { get }
+  /// The cluster's token secrets; there may be none.
+  var secrets: SecretRing { get }
+  var jobRunner: JobRunner { get }
+  /// What a route needs that only reads the node's state.
+  var readingAccess: RouteAccess { get }
+
+  var hostID: UUID { get }
+  /// With this node.
+  var members: [ClusterMember] { get }
+  /// A member's `httpAddress`; nil if it is down or unknown.
+  func liveAddress(of hostID: UUID) -> String?
+  /// The services' main keyspace's, over all datacenters.
+  var replicationFactor: Int { get }
+  var featureLevel: FeatureLevel { get }
+  /// Whether this node is the whole cluster.
+  var isAlone: Bool { get }
+  /// False while the node starts, joins or leaves.
+  var isServing: Bool { get }
+  /// Whether rows of format 1 are still being converted.
+  var isMigrating: Bool { get }
+  /// Whether every member supports at least this level, and this node's clock agrees with theirs.
+  func isInStep(from level: FeatureLevel) -> Bool
+  /// Changes whenever rows have come or gone without a write at that moment: by hints, or by a schema change.
+  var upheavals: UInt64 { get }
+  /// The node's repairs, compactions and streams.
+  var work: [WorkItem] { get }
+
+  /// Whether this node is the first live replica of a partition of the main keyspace.
+  func owns(_ partitionKey: [UInt8]) -> Bool
+  /// Reports the partition key of each write to these tables through this node. A node has one watcher.
+  func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void)
+
+  /// All services. Not available to their initialisers.
+  var services: [any Service] { get }
+  /// The public listener's. Not available to the services' initialisers.
+  var apiDispatcher: Dispatcher { get }
+}
+
+/// The services of a node.
+public struct ServiceModules {
+  public typealias Make = (any ServiceHost) throws -> (services: [any Service], authorization: Authorization)
+
+  public let tables: [ServiceTable]
+  public let make: Make
+
+  public init(tables: [ServiceTable], make: @escaping Make) {
+    self.tables = tables
+    self.make = make
+  }
+}

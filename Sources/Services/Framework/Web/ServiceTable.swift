@@ -1,0 +1,111 @@
+// A table of a service. It is declared in the file of its accessor, the only place whose CQL may name it (`Tools/tidy`
+// checks that), and listed in the `tables` of the service that owns it.
+
+import Query
+import World
+
+public struct ServiceTable: Sendable {
+  /// For data that must stay available, and for data that must be right.
+  public static let keyspaces = [mainKeyspace, "marquee_strong"]
+  public static let mainKeyspace = "marquee"
+
+  public let keyspace: String
+  public let name: String
+  public let comment: String
+  /// What follows the name in CREATE TABLE.
+  public let definition: String
+  /// Whether a deleted row must leave every file at once.
+  public let isPersonal: Bool
+  /// Tells by its columns' names whether a stored table has format 1's primary key. Nil if the key has not changed.
+  public let isFormat1: (@Sendable (Set<String>) -> Bool)?
+
+  /// - Parameter qualifiedName: as `keyspace.table`.
+  public init(
+    _ qualifiedName: String, _ comment: String, _ definition: String, isPersonal: Bool = false,
+    isFormat1: (@Sendable (Set<String>) -> Bool)? = nil
+  ) {
+    keyspace = String(qualifiedName.prefix { $0 != "." })
+    precondition(Self.keyspaces.contains(keyspace), "\(qualifiedName) is in no keyspace of the services")
+    name = String(qualifiedName.dropFirst(keyspace.count + 1))
+    self.comment = comment
+    self.definition = definition
+    self.isPersonal = isPersonal
+    self.isFormat1 = isFormat1
+  }
+
+  public var qualifiedName: String { "\(keyspace).\(name)" }
+
+  /// Creates the keyspaces and these tables.
+  /// - Parameter replication: as in CREATE KEYSPACE.
+  public static func statements(creating tables: [ServiceTable], replication: String) -> [String] {
+    keyspaces.flatMap { keyspace in
+      ["CREATE KEYSPACE IF NOT EXISTS \(keyspace) WITH replication = \(replication)"]
+        + tables.filter { $0.keyspace == keyspace }.map {
+          "CREATE TABLE IF NOT EXISTS \($0.qualifiedName) \($0.definition)"
+        }
+    }
+  }
+}
+
+/// A SELECT and the type of its result. The caller chooses the session, and so the consistency. What uses it is
+/// inlinable, so that a request does not pay for looking generic types up.
+public struct TableRead<Value> {
+  public let statement: SimpleStatement
+  public let decode: (Rows) throws(QueryFailure) -> Value
+
+  @inlinable
+  public init(_ text: String, _ values: [CQLValue] = [], decode: @escaping (Rows) throws(QueryFailure) -> Value) {
+    statement = SimpleStatement(text, values)
+    self.decode = decode
+  }
+}
+
+extension AvailableSession {
+  @inlinable
+  public func read<Value>(_ read: TableRead<Value>) async throws(QueryFailure) -> Value {
+    try read.decode(await execute(read.statement.text, read.statement.values))
+  }
+
+  /// In one round trip.
+  @inlinable
+  public func read<Value>(_ reads: [TableRead<Value>]) async throws(QueryFailure) -> [Value] {
+    try zip(reads, await execute(reads.map { $0.statement })).map { read, rows throws(QueryFailure) in
+      try read.decode(rows)
+    }
+  }
+
+  /// In one round trip.
+  @inlinable
+  public func read<First, Second>(_ first: TableRead<First>, _ second: TableRead<Second>) async throws(QueryFailure)
+    -> (First, Second)
+  {
+    let found = try await execute([first.statement, second.statement])
+    return (try first.decode(found[0]), try second.decode(found[1]))
+  }
+
+  /// - Parameter take: is given each page, and says whether to go on.
+  public func scan<Page>(_ read: TableRead<Page>, pageRows: Int, spawner: Spawner, take: (Page) async throws -> Bool)
+    async throws
+  {
+    try await scan(read.statement.text, read.statement.values, pageRows: pageRows, spawner: spawner) {
+      try await take(read.decode($0))
+    }
+  }
+
+  public func write(_ statement: SimpleStatement) async throws(QueryFailure) {
+    _ = try await execute(statement.text, statement.values)
+  }
+}
+
+extension StrongSession {
+  @inlinable
+  public func read<Value>(_ read: TableRead<Value>) async throws(QueryFailure) -> Value {
+    try read.decode(await self.read(read.statement.text, read.statement.values))
+  }
+
+  /// - Returns: whether the conditional write was applied.
+  @discardableResult
+  public func settle(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {
+    try await settle(statement.text, statement.values)
+  }
+}

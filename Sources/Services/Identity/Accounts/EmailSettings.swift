@@ -1,0 +1,62 @@
+// The `mail` section of the configuration.
+
+import Web
+import World
+
+public struct EmailSettings: SettingsGroup {
+  /// Empty: no email is sent.
+  public var url = ""
+  public var sender = ""
+  public var user = ""
+  public var passwordFile = ""
+  public var tls = MailTLS.auto
+  public var authorityFile = ""
+  /// Where the company's pages are.
+  public var site = ""
+
+  public init() {}
+
+  public static var section: SettingsSection? {
+    SettingsSection("mail", "Email to customers, such as password resets. Must be the same on every node.")
+  }
+
+  public static var keys: [SettingKey<Self>] {
+    [
+      SettingKey(
+        section: "mail", name: "url", kind: .text(\.url),
+        comment:
+          "The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A path"
+          + " sets the EHLO name, as in smtp://HOST:25/node1.example.org; the default is this machine's short host"
+          + " name. If empty, no email is sent."
+      ),
+      SettingKey(
+        section: "mail", name: "from", kind: .text(\.sender), comment: "The sender's email address."),
+      SettingKey(
+        section: "mail", name: "user", kind: .text(\.user),
+        comment: "The SMTP user, who logs in only over TLS. If empty, there is no login."),
+      SettingKey(
+        section: "mail", name: "password_file", kind: .file(\.passwordFile),
+        comment: "A file with the SMTP user's password."),
+      SettingKey(
+        section: "mail", name: "tls", kind: .choice(\.tlsName, MailTLS.allCases.map(\.rawValue)),
+        comment:
+          "With auto, STARTTLS is used if offered, and the certificate is verified unless the server is on loopback."
+          + " With required, which user and ca_file imply, TLS is always used and verified. With unverified, any"
+          + " certificate is accepted. With none, STARTTLS is not used."),
+      SettingKey(
+        section: "mail", name: "ca_file", kind: .file(\.authorityFile),
+        comment: "A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs."),
+      SettingKey(
+        section: "mail", name: "site", kind: .text(\.site),
+        comment:
+          "The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain only"
+          + " the codes."
+      ),
+    ]
+  }
+
+  private var tlsName: String {
+    get { tls.rawValue }
+    set { tls = MailTLS(rawValue: newValue) ?? tls }
+  }
+}

@@ -1,0 +1,68 @@
+// A recipe in the API: what an editor may choose, and what a job shows of its recipe.
+
+import Media
+import Web
+
+extension Recipe.Profile: APIValue {}
+extension Recipe.Preset: APIValue {}
+extension VideoCodec: APIValue {}
+extension DRMSystem: APIValue {}
+
+/// In a request, nil leaves a setting at its default.
+public struct RecipeSettings: APIObject, Sendable {
+  public static let blank = Self()
+  public var profile: Recipe.Profile?
+  public var preset: Recipe.Preset?
+  public var codecs: [VideoCodec]?
+  public var targetVMAF: Int?
+  public var floorVMAF: Int?
+  public var protection: String?
+  var drmSystems: [DRMSystem]?
+  var chunkSeconds = 0
+  var loudnessLUFS = 0
+  public var isQuickFirst: Bool?
+  public var isQuick: Bool?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("profile", &profile)
+    field("preset", &preset)
+    field("codecs", &codecs, "One bitrate ladder is encoded for each codec.") { list in
+      let codecs = VideoCodec.allCases.filter(try [VideoCodec](request: list).contains)
+      if codecs.isEmpty { throw list.refused("Specify at least one codec.") }
+      return codecs
+    }
+    field("target_vmaf", &targetVMAF, "Target mean VMAF of the top rendition, 30 to 97.") {
+      try $0.int(in: Recipe.vmafRange)
+    }
+    let target = targetVMAF ?? Recipe.vmafRange.upperBound
+    field(
+      "floor_vmaf", &floorVMAF,
+      "Minimum VMAF of any shot in the top rendition, from 30 to target_vmaf. Default: 5 below the target."
+    ) { try $0.int(in: Recipe.vmafRange.lowerBound...target) }
+    field(
+      "protection", &protection,
+      "Encryption scheme. Default: the scheme of the title's published encode, otherwise none.",
+      kind: .oneOf(Recipe.protections)
+    ) { try $0.oneOf(Recipe.protections) }
+    field("drm_systems", &drmSystems, presence: .responseOnly)
+    field("chunk_seconds", &chunkSeconds, presence: .responseOnly)
+    field("loudness_lufs", &loudnessLUFS, presence: .responseOnly)
+    field("quick_first", &isQuickFirst, "Publishes one fast rendition first, then replaces it.")
+    field("quick", &isQuick, "This job makes the one fast rendition of quick_first.", presence: .responseOnly)
+  }
+
+  func applied(to defaults: Recipe) throws(Problem) -> Recipe {
+    var recipe = defaults
+    recipe.profile = profile ?? defaults.profile
+    recipe.preset = preset ?? defaults.preset
+    recipe.codecs = codecs ?? defaults.codecs
+    recipe.targetVMAF = targetVMAF ?? defaults.targetVMAF
+    recipe.floorVMAF = floorVMAF ?? max(Recipe.vmafRange.lowerBound, recipe.targetVMAF - 5)
+    recipe.isQuickFirst = isQuickFirst ?? false
+    if let protection { recipe.protection = Recipe.Protection(rawValue: protection) }
+    if recipe.protection != nil, !recipe.drmSystems.isEmpty, recipe.licensers.isEmpty {
+      throw .badRequest("FairPlay is the only DRM system configured, and it requires cbcs.", pointer: "/protection")
+    }
+    return recipe
+  }
+}

@@ -1,0 +1,49 @@
+// The JSON of the routes that receive files.
+
+import Web
+
+extension ReceivedFile: APIObject {
+  static let blank = ReceivedFile(sizeBytes: 0, sha256: "")
+
+  mutating func list(_ field: inout APIFields) {
+    field("size_bytes", &sizeBytes)
+    field("sha256", &sha256, "64 hexadecimal digits.")
+  }
+}
+
+struct ReceivedUpload: APIObject {
+  static let blank = Self()
+  var id = ""
+  var file = ReceivedFile.blank
+
+  mutating func list(_ field: inout APIFields) {
+    field("upload_id", &id, format: "uuid")
+    file.list(&field)
+  }
+}
+
+struct UploadOffset: APIObject {
+  static let blank = Self()
+  var offset: Int64 = 0
+
+  mutating func list(_ field: inout APIFields) {
+    field("offset", &offset, "The byte position in the source file at which the upload continues.")
+  }
+}
+
+public struct UploadChecksum: APIObject, Sendable {
+  public static let blank = Self(sha256: "")
+  var sha256: String
+
+  public init(sha256: String) { self.sha256 = sha256 }
+
+  public mutating func list(_ field: inout APIFields) {
+    field("sha256", &sha256, "The SHA-256 of the whole file, as 64 hexadecimal digits.") {
+      let digest = try $0.text().lowercased()
+      guard digest.utf8.count == 64, digest.allSatisfy(\.isHexDigit) else {
+        throw $0.refused("Expected 64 hexadecimal digits.")
+      }
+      return digest
+    }
+  }
+}

@@ -1,0 +1,106 @@
+// The routes that edges and players call, on the public listener.
+
+import Base
+import Crypto
+import EdgeAPI
+import HTTP
+import Media
+import Placement
+import Web
+import World
+
+extension FleetService {
+  /// From an edge's own site, and from the rest of its region.
+  private static let maxSitePeers = 8
+  private static let maxRegionPeers = 4
+
+  var playerAndEdgeRoutes: [Route] {
+    let refusals = [
+      (401, "No edge of this name is registered, or the token is not signed with its key."),
+      (503, "This node has not read the registry yet."),
+    ]
+    return [
+      // hls.js never asks again after a 429, and this kind of route has no rate limit.
+      Route(
+        .get, Pathway.steeringPath, access: .open, importance: .playback, operation: "steering",
+        summary:
+          "Returns a content steering manifest for HLS and DASH. It orders the edges that the query parameter edges"
+          + " lists, drops those that are down or draining, and ends with the origin.",
+        answers: [(200, "The steering manifest, as JSON.")], result: .binary
+      ) { request in
+        let edges = self.edges(listedIn: request.head.target.parameter(Pathway.parameter) ?? "")
+        let priority = JSON.array((edges.map(\.id) + [Pathway.originID]).map(JSON.string))
+        let seconds = Int64(self.host.settings[FleetSettings.self].steeringSeconds)
+        return WebResponse(
+          json: .object([
+            "VERSION": .integer(1), "TTL": .integer(seconds), "PATHWAY-PRIORITY": priority,
+            "SERVICE-LOCATION-PRIORITY": priority,
+          ]))
+      },
+      Route(
+        .post, EdgePath.checkIn("{name}"), access: .open, importance: .playback, operation: "edgeCheckIn",
+        summary: "Takes an edge's report. It needs a bearer token that is signed with the edge's key.",
+        body: .request(EdgeReport.self), answers: [(200, "Its instructions, sealed with its key.")] + refusals,
+        result: .binary
+      ) { request in
+        let (edge, key, tokenID) = try self.authenticate(request)
+        self.take(try EdgeReport(request: request.json), of: edge.record.name)
+        var instructions = self.instructions(for: edge)
+        instructions.tokenID = tokenID
+        return Self.bytes(instructions.sealed(with: key, nonce: self.host.world.entropy.bytes(SealingKey.nonceBytes)))
+      },
+      Route(
+        .get, EdgePath.list("{list}", of: "{name}"), access: .open, importance: .playback, operation: "edgeList",
+        summary: "Returns an edge's list plan or allowed. It needs a bearer token that is signed with the edge's key.",
+        answers: [(200, "The list."), (404, "There is no such list now.")] + refusals, result: .binary
+      ) { request in
+        let name = try self.authenticate(request).edge.record.name
+        guard let list = EdgeList(rawValue: request.parameters["list"] ?? "") else { throw Problem.notFound() }
+        let document: DocumentName = list == .plan ? .plan(of: name) : .allowed
+        guard let bytes = try await self.documents.read(document, version: self.versions[document]) else {
+          throw Problem.notFound("There is no plan yet, or a new one has just replaced it.")
+        }
+        return Self.bytes(bytes)
+      },
+    ]
+  }
+
+  private static func bytes(_ bytes: [UInt8]) -> WebResponse {
+    var response = WebResponse(200, contentType: "application/octet-stream", bytes: bytes)
+    response.head.add("Cache-Control", "no-store")
+    return response
+  }
+
+  private func authenticate(_ request: WebRequest) throws(Problem) -> (
+    edge: RegisteredEdge, key: EdgeKey, tokenID: String
+  ) {
+    guard let registered else { throw .busy("It has not read the registry of edges yet.") }
+    guard let edge = registered[request.parameters["name"] ?? ""], let key = EdgeKey(edge.key),
+      let authorization = request.head.value(of: "authorization"),
+      let tokenID = key.verify(authorization: authorization, nowSeconds: host.world.clock.wallSeconds)
+    else {
+      throw Problem(401, "edge-key", "Unknown edge, or wrong key", "Use the name and the key of marquee edge add.")
+    }
+    return (edge, key, tokenID)
+  }
+
+  private func instructions(for edge: RegisteredEdge) -> EdgeInstructions {
+    let record = edge.record
+    var instructions = EdgeInstructions.blank
+    instructions.timeMilliseconds = host.world.clock.wallMilliseconds
+    instructions.mediaKeys = addresses.keys
+    instructions.capacityBytes = record.capacityBytes
+    instructions.isDraining = edge.isDraining
+    instructions.fill = record.fill
+    instructions.fillRequestMilliseconds = versions.time(of: .fillRequest)
+    instructions.planVersion = versions[.plan(of: record.name)]
+    instructions.allowedVersion = versions[.allowed]
+    // The largest are the likeliest to have a file.
+    let others = statuses.filter { ($0.state == .up || $0.state == .draining) && $0.record.name != record.name }
+      .map(\.record).sorted { $0.capacityBytes > $1.capacityBytes }
+    let site = others.filter { $0.site == record.site }.prefix(Self.maxSitePeers)
+    let region = others.filter { $0.site != record.site && $0.region == record.region }.prefix(Self.maxRegionPeers)
+    instructions.peers = (site + region).map { EdgeInstructions.Peer(url: $0.url, isInSite: $0.site == record.site) }
+    return instructions
+  }
+}

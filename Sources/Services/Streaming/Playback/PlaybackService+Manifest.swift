@@ -1,0 +1,119 @@
+// A manifest request: gather the facts concurrently, decide (PlaybackFacts.swift), claim a stream slot, and record the
+// outcome. A film takes six store round trips in sequence: the profile, two for the facts, two for the slot, and the
+// record. A series takes more, because its episode is known only from the first facts.
+
+import Base
+import Media
+import Query
+import Titles
+import Web
+import World
+
+/// Who asks for a manifest, and how.
+struct PlaybackClient {
+  var profile: Profile
+  /// How the client has come to this node, which is preferred if it holds the title itself.
+  var reached: Arrival
+  var address: String
+}
+
+extension PlaybackService {
+  private static let maxCachedVariantsBytes = 8 << 10
+
+  /// - Parameter sessionID: the playback's, of version 1.
+  func manifest(_ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account)
+    async throws -> Manifest
+  {
+    try await recording(request.videoID, sessionID, for: client.profile) {
+      let grant = try await facts(request, for: client).decide()
+      let manifest = try manifest(of: grant, request, sessionID, for: client)
+      try await streams.claim(
+        StreamQuestion(
+          id: sessionID, account: account, device: request.device.esn ?? request.device.type,
+          videoID: grant.feature.playedID, plan: grant.plan))
+      return manifest
+    }
+  }
+
+  /// Reads ahead what a film needs. Whatever turns out to belong to another ID is read afterwards.
+  /// - Throws: where the request names nothing that could be played.
+  func facts(_ request: ManifestRequest, for client: PlaybackClient) async throws -> PlaybackFacts {
+    let profile = client.profile
+    let session = session.acting(for: .user(profile.userID))
+    let likelyID = shelf.series(of: request.videoID) ?? request.videoID
+    let likelyPlayedID = request.episodeID ?? request.videoID
+    let spawner = world.spawner
+    let stored = spawner.begin {
+      try await session.read(
+        ViewingTable.bookmark(of: likelyID, profileID: profile.id), EncodeTable.read(.playback, of: likelyPlayedID))
+    }
+    let payer = spawner.begin { try await Payer(profile.userID, session.strong, seller: self.seller) }
+    let likelyRights = beginReadingRights(of: likelyID, session)
+
+    // An encode of which the catalogue says nothing is a film without a rating.
+    let title = try await titles.title(holding: request.videoID) ?? Title(id: request.videoID, title: "")
+    guard title.isLive(atMilliseconds: world.clock.wallMilliseconds) else { throw PlaybackFailure.noTitle }
+    var (bookmark, encode) = try await stored.result().get()
+    var rights = [likelyRights]
+    if title.id != likelyID {
+      rights = [beginReadingRights(of: title.id, session)]
+      bookmark = try await self.bookmark(of: title.id, profile)
+    }
+    let feature = try await feature(of: title, request, bookmark: try bookmark?.bookmark, profile)
+    if let episode = feature.episode { rights.append(beginReadingRights(of: episode.id, session)) }
+    if feature.playedID != likelyPlayedID {
+      encode = try await session.read(EncodeTable.read(.playback, of: feature.playedID))
+    }
+    var results: [Result<TitleRights, any Error>] = []
+    for read in rights { results.append(await read.result()) }
+    return PlaybackFacts(
+      feature: feature, episodeTitle: feature.episode.flatMap { shelf[$0.id]?.card?.title }, encode: encode,
+      payer: await payer.result(), rights: results, maturity: Maturity(level: profile.maturityLevel),
+      addressCountry: shelf.country(client.address), nowMilliseconds: world.clock.wallMilliseconds)
+  }
+
+  private func beginReadingRights(of videoID: String, _ session: AvailableSession) -> Pending<TitleRights> {
+    world.spawner.begin { try await session.strong.read(LicenceTable.rights(of: videoID)) }
+  }
+
+  /// Most requests are for a few titles, and this is the longest JSON of their rows.
+  private func variants(of encode: EncodeRow) throws(QueryFailure) -> [JSON] {
+    guard let text = try encode.variantsText, text.utf8.count <= Self.maxCachedVariantsBytes else {
+      return try encode.variants
+    }
+    if let known = parsedVariants.get(text) { return known }
+    let variants = try encode.variants
+    parsedVariants.set(text, variants)
+    return variants
+  }
+
+  /// - Parameter seconds: how long its URLs last; nil for as long as usual.
+  /// - Throws: where no live node has the files, or the device has no DRM system for them.
+  func manifest(
+    of grant: PlaybackGrant, _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient,
+    lasting seconds: Int64? = nil
+  ) throws -> Manifest {
+    let encode = grant.encode
+    let reached = client.reached
+    let edges =
+      edgeDirectory?.edges(
+        for: client.address, isSecure: reached.isSecure, videoID: grant.feature.playedID, playback: sessionID) ?? []
+    let holders = try encode.holders
+    let origin = try liveOrigin(holders, reached)
+    let variants = try variants(of: encode)
+    let drm = try DRM(variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
+    let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
+    func url(_ file: String) -> String {
+      let query = file == grant.dashPath || file == grant.hlsPath ? Pathway.query(naming: edges) : ""
+      // The published manifests name all renditions; delivery cuts them to the plan.
+      let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.maxLines, playback: sessionID)
+      return origin + addresses.path(grant, pass: pass).text + query
+    }
+    return Manifest(
+      videoID: request.videoID, sessionID: sessionID, dashURL: url(grant.dashPath), hlsURL: url(grant.hlsPath),
+      feature: grant.feature, video: Self.videoTracks(variants, grant.plan), audio: Self.tracks(try encode.audioTracks),
+      subtitles: Self.tracks(try encode.subtitleTracks), trickPlayURL: try encode.trickPlayPath.map(url),
+      chapters: try encode.chapters?.array ?? [], drm: drm?.json(hls: grant.hlsPath, url: url),
+      otherOrigins: origins(of: holders, reached).filter { $0 != origin }, edges: edges)
+  }
+}

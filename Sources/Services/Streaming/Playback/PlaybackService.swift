@@ -1,0 +1,200 @@
+// Starting to play (PlaybackService+Manifest.swift), and remembering where one stopped
+// (PlaybackService+Positions.swift).
+//
+// All but the plan, the licence and the count of streams is available data (Cluster/docs/design.md, "Strong and
+// available data"): it answers as long as one replica does (see `AvailableSession`). It writes bookmarks,
+// viewing_history and playback_decisions and no other table.
+
+import Base
+import Media
+import Query
+import Titles
+import Web
+import World
+
+/// The playback service. Loop-bound.
+public final class PlaybackService {
+  let session: AvailableSession
+  let world: World
+  private let directory: any MediaDirectory
+  private let localHostID: String
+  let addresses: MediaAddresses
+  let streams: any StreamSlots
+  let downloads: any DownloadKeeper
+  let shelf: Shelf
+  let titles: any TitleSource
+  let plays: any PlayCounter
+  let seller: (any PlanSeller)?
+  let edgeDirectory: (any EdgeDirectory)?
+  let epochs: ProfileEpochs
+  private let hasBucket: Bool
+  /// The titles that positions were reported in lately, by what the reports call them.
+  var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
+  /// By their text.
+  var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
+  /// Who reports here, the most silent last.
+  var sittings = BoundedCache<Sitting.Key, Sitting>(capacity: 131_072)
+
+  /// - Parameters:
+  ///   - localHostID: this node's host id in text.
+  ///   - hasBucket: whether a bucket has all files, so that this node can fetch what no living holder has.
+  ///   - plays: is told when a profile's reports begin.
+  public init(
+    session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
+    addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
+    downloads: any DownloadKeeper, plays: any PlayCounter, seller: (any PlanSeller)?, edges: (any EdgeDirectory)?
+  ) {
+    edgeDirectory = edges
+    self.session = session
+    self.world = world
+    self.directory = directory
+    self.localHostID = localHostID
+    self.addresses = addresses
+    self.hasBucket = hasBucket
+    self.shelf = shelf
+    self.titles = titles
+    self.streams = streams
+    self.downloads = downloads
+    self.plays = plays
+    self.seller = seller
+    epochs = ProfileEpochs(session: session, entropy: world.entropy)
+  }
+
+  public static var settings: [any SettingsGroup.Type] { [PlaybackSettings.self] }
+  public static var tables: [ServiceTable] { ViewingTable.tables + [decisionsTable] }
+
+  public var jobs: [BackgroundJob] {
+    [BackgroundJob("close_sittings", every: .seconds(1)) { _ in try await self.endSilentSittings() }]
+  }
+
+  /// This node where it holds the title, else another live holder: drawn by lot, so that none gets all.
+  func liveOrigin(_ holders: [String], _ reached: Arrival) throws(PlaybackFailure) -> String {
+    if holders.contains(localHostID) { return reached.origin }
+    let live = origins(of: holders, reached)
+    if live.isEmpty, hasBucket { return reached.origin }
+    guard !live.isEmpty else { throw .noLiveHolder }
+    return live[Int(world.entropy.below(UInt64(live.count)))]
+  }
+
+  /// Those of other nodes that are up.
+  func origins(of holders: [String], _ reached: Arrival) -> [String] {
+    holders.sorted().filter { $0 != localHostID }.compactMap(directory.liveAddress).map(reached.origin)
+  }
+
+  /// The published variants that the plan includes, the best first; without those whose twin it includes.
+  static func videoTracks(_ items: [JSON], _ plan: Plan) -> [Manifest.VideoTrack] {
+    var isReplaced = false
+    let tracks = items.compactMap { item -> Manifest.VideoTrack? in
+      let isBehindTwin = isReplaced
+      isReplaced = false
+      guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
+        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin
+      else { return nil }
+      isReplaced = item["in_place_of"] != nil
+      return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: item["hdr"]?.string)
+    }
+    return tracks.sorted { $0.bitrate > $1.bitrate }
+  }
+
+  static func tracks(_ items: [JSON]) -> [Manifest.AudioTrack] {
+    items.compactMap { item in
+      guard let language = item["language"]?.string, let format = item["format"]?.string else { return nil }
+      return Manifest.AudioTrack(
+        language: language, format: format, kind: item["kind"]?.string,
+        label: item["label"]?.string, isDefault: item["is_default"] == true)
+    }
+  }
+
+  // MARK: what is published
+
+  /// Published titles a page.
+  private static let pageTitles = 100
+
+  /// A page of the published titles, in token order.
+  /// - Parameter last: the video ID at which the previous page ended.
+  func encodedTitles(after last: String?, reached: Arrival) async throws -> APIList<EncodedTitle> {
+    let rows = try await session.read(EncodeTable.page(.listing, after: last, limit: Self.pageTitles))
+    let names = try await session.read(rows.map { TitleTable.name(of: try $0.videoID) })
+    let preview = Preview(addresses, world)
+    return APIList(
+      try zip(rows, names).map { row, name in
+        var title = EncodedTitle.blank
+        title.videoID = try row.videoID
+        title.title = name ?? ""
+        title.durationMilliseconds = try row.durationMilliseconds ?? 0
+        if let origin = try? liveOrigin(try row.holders, reached) {
+          title.manifests = try preview.manifests(of: row, at: origin)
+        }
+        return title
+      })
+  }
+
+  /// With URLs on a live holder.
+  func encoding(_ videoID: String, reached: Arrival) async throws -> TitleEncoding {
+    guard let encode = try await session.read(EncodeTable.read(.details, of: videoID)) else {
+      throw PlaybackFailure.noTitle
+    }
+    let origin = try liveOrigin(try encode.holders, reached)
+    let preview = Preview(addresses, world)
+    var encoding = TitleEncoding.blank
+    encoding.videoID = videoID
+    encoding.profile = try encode.profile ?? ""
+    encoding.manifests = try preview.manifests(of: encode, at: origin)
+    encoding.variants = try encode.variants.map { APIVerbatim(preview.addressed($0, at: origin)) }
+    encoding.audioTracks = try encode.audioTracks
+    encoding.subtitleTracks = try encode.subtitleTracks
+    encoding.chapters = try encode.chapters
+    encoding.quality = try encode.quality.map { APIVerbatim($0) }
+    encoding.drm = try DRM(encode.variants, of: videoID, for: [])?.json(hls: encode.hlsPath ?? "") {
+      preview.address($0, at: origin)
+    }
+    encoding.report = preview.report(try encode.report, at: origin)
+    return encoding
+  }
+}
+
+/// Addresses for who makes titles, and looks at them without a stream.
+private struct Preview {
+  private static let lifetimeSeconds: Int64 = 12 * 3600
+
+  private let addresses: MediaAddresses
+  private let playback: UUID
+  private let pass: String
+
+  init(_ addresses: MediaAddresses, _ world: World) {
+    self.addresses = addresses
+    playback = world.timeUUIDs.next()
+    pass = addresses.pass(
+      for: playback, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: Self.lifetimeSeconds)
+  }
+
+  func address(_ file: String, at origin: String) -> String {
+    origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
+  }
+
+  /// Nil for a title of an older release.
+  func report(_ stored: JSON?, at origin: String) -> TitleEncoding.Report? {
+    guard let page = stored?["page"]?.string, let shots = stored?["shots"]?.string else { return nil }
+    var report = TitleEncoding.Report.blank
+    report.summary = stored?["summary"]?.string ?? ""
+    report.pageURL = address(page, at: origin)
+    report.shotsURL = address(shots, at: origin)
+    return report
+  }
+
+  func manifests(of encode: EncodeRow, at origin: String) throws(QueryFailure) -> ManifestURLs {
+    ManifestURLs(
+      dash: address(try encode.dashPath ?? "", at: origin), hls: address(try encode.hlsPath ?? "", at: origin))
+  }
+
+  /// A variant with its manifest's path made a URL.
+  func addressed(_ variant: JSON, at origin: String) -> JSON {
+    guard case .object(var members) = variant else { return variant }
+    let beginning = MediaPath.published("").text
+    for (index, member) in members.enumerated() where member.key == "manifest_url" {
+      guard let path = member.value.string, path.hasPrefix(beginning) else { continue }
+      members[index].value = .string(address(String(path.dropFirst(beginning.count)), at: origin))
+    }
+    return .object(members)
+  }
+}

@@ -1,0 +1,42 @@
+// The services around playback, as its tests script them.
+
+import Base
+import Media
+import Query
+import TestCompany
+import TestWorld
+import Titles
+import Web
+
+@testable import Playback
+
+struct NoDownloads: DownloadKeeper {
+  func keep(_ question: DownloadQuestion) async throws -> KeptTitle { throw Problem.notFound() }
+  func find(_ id: UUID, of account: Account) async throws -> KeptTitle { throw Problem.notFound() }
+  func end(_ id: UUID, of account: Account) async throws {}
+}
+
+struct FreeStreams: StreamSlots {
+  func claim(_ question: StreamQuestion) {}
+}
+
+final class OneTitle: TitleSource {
+  var title: Title?
+
+  init(_ title: Title?) { self.title = title }
+  func title(holding id: String) -> Title? { title }
+}
+
+extension PlaybackService {
+  convenience init(
+    session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
+    addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
+    downloads: any DownloadKeeper = NoDownloads(), plays: PlayLog = PlayLog()
+  ) {
+    self.init(
+      session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,
+      hasBucket: false, shelf: shelf ?? Shelf(clock: loop.clock), titles: titles, streams: streams,
+      downloads: downloads,
+      plays: plays, seller: nil, edges: nil)
+  }
+}
