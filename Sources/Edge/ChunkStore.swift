@@ -138,13 +138,13 @@ final class ChunkStore {
 
   // MARK: Writing
 
-  /// Makes room for a chunk, and creates its empty file. `finish` or `remove` must follow.
+  /// Evicts what a chunk needs space for, and creates its empty file. `finish` or `remove` must follow.
   func create(_ chunk: Chunk, of file: CachedFile) async throws -> any DiskFile {
     files[file.key, default: (file, 0)].chunks += 1
     let bytes = Int64(file.range(of: chunk).count)
     let evicted = index.insert(chunk, bytes: bytes, isProtected: planned.contains(file.key))
     await delete(evicted)
-    guard !evicted.contains(chunk) else { throw EdgeFailure("the cache has no room") }
+    guard !evicted.contains(chunk) else { throw EdgeFailure("the cache has no space") }
     await fileTurns.wait(for: file.key)
     defer { fileTurns.end(file.key) }
     // Also for a known directory, which somebody may have deleted.

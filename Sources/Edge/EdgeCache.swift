@@ -138,9 +138,14 @@ final class CacheSource: MediaSource {
   }
 
   private func parts(_ range: Range<Int64>, of file: CachedFile) async throws -> [WebBodyPart] {
+    parts(range, of: file, from: try await cache.piece(range, of: file, mayFetch: isForPlayers))
+  }
+
+  /// What is ready of a range, and a part that waits for the rest.
+  func parts(_ range: Range<Int64>, of file: CachedFile, from start: EdgeCache.Piece) -> [WebBodyPart] {
     var parts: [WebBodyPart] = []
     var rest = range
-    var next: EdgeCache.Piece? = try await cache.piece(rest, of: file, mayFetch: isForPlayers)
+    var next: EdgeCache.Piece? = start
     while let piece = next {
       parts.append(.file(piece.file, offset: piece.offset, count: piece.count))
       if isForPlayers { cache.health.playerBytes += piece.count } else { cache.health.peerBytes += piece.count }

@@ -17,27 +17,43 @@ final class EdgeMedia {
     let forEdges: MediaFiles
   }
 
+  /// A URL whose signature has been checked.
+  private final class KnownURL {
+    let grant: MediaAddresses.Grant
+    let endsAt: Int64
+    /// These two are set once a player has been served the file as it is stored.
+    weak var file: CachedFile?
+    var representation: Representation?
+
+    init(grant: MediaAddresses.Grant, endsAt: Int64) {
+      self.grant = grant
+      self.endsAt = endsAt
+    }
+  }
+
   /// A player uses one URL for many ranges, and checking it takes two HMACs.
   private static let maxKnownURLs = 16_384
   private static let maxKeyBytes: Int64 = 64 << 10
 
   private let cache: EdgeCache
+  private let forPlayers: CacheSource
   private let control: ControlLink
   private let fetch: any Fetch
   private let graceSeconds: Int64
   private var checker: Checker?
-  private var known = BoundedCache<String, (grant: MediaAddresses.Grant, endsAt: Int64)>(capacity: maxKnownURLs)
+  private var known = BoundedCache<String, KnownURL>(capacity: maxKnownURLs)
   private var health: EdgeHealth { cache.health }
 
   init(cache: EdgeCache, control: ControlLink, fetch: any Fetch, graceSeconds: Int) {
     self.cache = cache
+    forPlayers = CacheSource(cache, isForPlayers: true)
     self.control = control
     self.fetch = fetch
     self.graceSeconds = Int64(graceSeconds)
   }
 
   var route: Route {
-    Route(
+    let route = Route(
       .get, MediaPath.published("{path...}").text, access: .open, importance: .playback, operation: "media",
       summary: "Returns a published file, as a node does.",
       answers: [
@@ -47,6 +63,8 @@ final class EdgeMedia {
         (429, "This edge is busy."),
       ], result: .binary
     ) { try await self.serve($0) }
+    route.shortcut = { self.serveAtOnce($0, path: $1["path"] ?? "") }
+    return route
   }
 
   /// Follows the control link's keys.
@@ -56,20 +74,33 @@ final class EdgeMedia {
     known.removeAll()
     checker = addresses.map {
       Checker(
-        addresses: $0, forPlayers: MediaFiles(source: CacheSource(cache, isForPlayers: true), addresses: $0),
+        addresses: $0, forPlayers: MediaFiles(source: forPlayers, addresses: $0),
         forEdges: MediaFiles(source: CacheSource(cache, isForPlayers: false), addresses: $0))
     }
   }
 
+  /// Nearly every request: one more range at a URL that has not expired, whose start is cached and checked.
+  private func serveAtOnce(_ head: RequestHead, path: String) -> WebResponse? {
+    guard let url = known.get(path), control.nowSeconds < url.endsAt, let file = url.file,
+      let representation = url.representation, case .ranges(let ranges)? = representation.body(for: head),
+      ranges.count == 1, let start = cache.readyPiece(ranges[0], of: file)
+    else { return nil }
+    countClientData(head)
+    return representation.answer(range: ranges[0], parts: forPlayers.parts(ranges[0], of: file, from: start))
+  }
+
   private func serve(_ request: WebRequest) async throws -> WebResponse {
     guard let checker else { throw refusal(of: EdgeFailure("it is not registered with the nodes")) }
-    let grant = try grant(request.parameters["path"] ?? "", checker.addresses)
+    let url = try validURL(request.parameters["path"] ?? "", checker.addresses)
+    let grant = url.grant
     let isPlayer = grant.playback != MediaAddresses.fillPlayback
     if isPlayer { countClientData(request.head) }
     do {
       guard isPlayer else { return try await checker.forEdges.serve(grant, request.head) }
       if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await key(request.head) }
-      return try await checker.forPlayers.serve(grant, request.head)
+      let response = try await checker.forPlayers.serve(grant, request.head)
+      if url.file == nil { remember(url) }
+      return response
     } catch let problem as Problem {
       throw problem
     } catch {
@@ -77,27 +108,36 @@ final class EdgeMedia {
     }
   }
 
-  private func grant(_ path: String, _ addresses: MediaAddresses) throws(Problem) -> MediaAddresses.Grant {
-    guard let (grant, endsAt) = known.get(path) ?? verify(path, addresses) else {
+  private func remember(_ url: KnownURL) {
+    guard !PublishedFile.namesOthers(url.grant.file), let published = PublishedFile(name: url.grant.file),
+      let file = cache.store.file(published), file.published.sha256 == published.sha256
+    else { return }
+    url.file = file
+    url.representation = Representation(published, sizeBytes: file.sizeBytes)
+  }
+
+  private func validURL(_ path: String, _ addresses: MediaAddresses) throws(Problem) -> KnownURL {
+    guard let url = known.get(path) ?? verify(path, addresses) else {
       health.refusals[.invalid, default: 0] += 1
       throw MediaAddresses.Refusal.invalid.problem
     }
     let now = control.nowSeconds
-    if now < endsAt { return grant }
+    if now < url.endsAt { return url }
     // A pass that had expired while a node could have renewed it stays expired.
     let lastContact = (control.instructions?.timeMilliseconds ?? .max) / 1000
-    guard !control.isConnected, endsAt >= lastContact, now < endsAt + graceSeconds else {
+    guard !control.isConnected, url.endsAt >= lastContact, now < url.endsAt + graceSeconds else {
       health.refusals[.expired, default: 0] += 1
       throw MediaAddresses.Refusal.expired.problem
     }
     health.graceRequests += 1
-    return grant
+    return url
   }
 
-  private func verify(_ path: String, _ addresses: MediaAddresses) -> (grant: MediaAddresses.Grant, endsAt: Int64)? {
-    guard let verified = try? addresses.verified(path) else { return nil }
-    known.set(path, verified)
-    return verified
+  private func verify(_ path: String, _ addresses: MediaAddresses) -> KnownURL? {
+    guard let (grant, endsAt) = try? addresses.verified(path) else { return nil }
+    let url = KnownURL(grant: grant, endsAt: endsAt)
+    known.set(path, url)
+    return url
   }
 
   /// The cause is not shown, because it names hosts of the operator's network.

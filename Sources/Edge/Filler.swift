@@ -115,7 +115,7 @@ final class Filler {
       let total = bytes + Int64(chunk.range(in: item.sizeBytes).count)
       let isAffordable = ledger.bytes + total <= instructions.fill.dailyBytes
       guard isAffordable, cache.store.index.canProtect(total) else {
-        if chunks.isEmpty { return isAffordable ? .noRoom : .dailyLimit }
+        if chunks.isEmpty { return isAffordable ? .noSpace : .dailyLimit }
         break
       }
       chunks.append(chunk)

@@ -35,6 +35,23 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(try bed.get(bed.path(file), "Range: bytes=0-9,5-20").body == bed.upstream.files[file])
   }
 
+  @Test func furtherRangesAtOneURLAreCheckedLikeTheFirst() throws {
+    let bed = try EdgeBed()
+    let file = bed.publish(bytes: 7 * mebibyte)
+    let path = bed.path(file, seconds: 5)
+    func serves(_ range: ClosedRange<Int>) throws -> Bool {
+      let answer = try bed.get(path, "Range: bytes=\(range.lowerBound)-\(range.upperBound)")
+      return answer.status == 206 && answer.body[...] == bed.upstream.files[file]?[range]
+    }
+    #expect(try serves(0...99) && serves(100...199) && serves(2_000_000...3_000_000))
+    #expect(try bed.get(path, "Range: bytes=0-99\r\nIf-None-Match: *").status == 304)
+    #expect(try bed.get(path, "Range: bytes=0-99\r\nIf-Range: \"other\"").status == 200)
+    bed.chunk(0, of: file)?.bytes[150] ^= 1
+    #expect(try serves(100...199) && bed.metric("damaged_chunks_total") == 1)
+    bed.pass(seconds: 6)
+    #expect(try bed.get(path, "Range: bytes=100-199").status == 403)
+  }
+
   @Test func badSignaturesAreRefusedAndCounted() throws {
     let bed = try EdgeBed()
     let file = bed.publish(bytes: 100)
@@ -154,7 +171,7 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     bed.pass(seconds: 1)
     bed.loop.disk.freeBytes = 10 << 30
     bed.pass(seconds: 3)
-    #expect(bed.upstream.report.usedBytes == 6 * mebibyte && bed.upstream.report.fillState == .noRoom)
+    #expect(bed.upstream.report.usedBytes == 6 * mebibyte && bed.upstream.report.fillState == .noSpace)
   }
 
   /// Whatever happens, a response is a prefix of the right bytes, and the cache stays within its capacity.

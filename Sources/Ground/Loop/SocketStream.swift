@@ -14,7 +14,10 @@ import World
   /// Queued output above which `drained` becomes due.
   static let highWaterBytes = 262_144
   /// A file's bytes sent in one turn, so that one viewer does not hold up the loop.
-  static let maxFileBytesPerTurn = 1_048_576
+  static let maxFileBytesPerTurn = 4 << 20
+  /// How far a file may be queued in the kernel ahead of the network. By default that is several megabytes, so that a
+  /// thousand slow viewers exhaust the machine's TCP memory, and all its connections stall.
+  private static let maxUnsentFileBytes: Int32 = 256 << 10
   /// An output buffer that grew larger than this is given back when it is empty.
   static let maxKeptBufferBytes = 32_768
   /// Sent bytes at the front of the buffer that are worth moving the rest for. A slow reader may never empty it.
@@ -49,6 +52,7 @@ import World
   private var hasEnded = false
   private var wantsWrite = false
   private var isDrainDue = false
+  private var hasSentFiles = false
   private var events: Int32 = 0
   private var timer: TimerToken?
   private var ending: (sentBytes: UInt64, lingeredBytes: Int) = (0, 0)
@@ -145,9 +149,17 @@ import World
       loop.later { completion(false) }
       return
     }
+    prepareForFiles()
     setOutputAside()
     pieces.append(FilePiece(descriptor: file.descriptor, offset: offset, rest: count, completion: completion))
     markDirty()
+  }
+
+  func prepareForFiles() {
+    guard !hasSentFiles, state == .open else { return }
+    hasSentFiles = true
+    var bytes = Self.maxUnsentFileBytes
+    unsafe setsockopt(socket, Int32(IPPROTO_TCP), TCP_NOTSENT_LOWAT, &bytes, socklen_t(MemoryLayout<Int32>.size))
   }
 
   /// Sends what waits; called at a tick's end for each dirty stream, and when the socket is writable again.

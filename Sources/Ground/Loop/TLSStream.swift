@@ -36,6 +36,8 @@ import World
 
   /// Read at once from a file that is not in the page cache.
   private static let fileReadBytes = 131_072
+  /// Fewer than without TLS, because each byte is encrypted on the loop.
+  private static let maxFileBytesPerTurn = 1 << 20
 
   let socket: SocketStream
   var handler: (any StreamHandler)?
@@ -135,13 +137,14 @@ import World
     guard phase == .open || phase == .handshaking || phase == .connecting, offset >= 0, count >= 0 else {
       return loop.later { completion(false) }
     }
+    socket.prepareForFiles()
     waiting.append(.file(FilePiece(file: file, offset: offset, rest: count, completion: completion)))
     markDirty()
   }
 
   /// Goes on with the files while the socket takes more; it says when it does again.
   private func sendWaiting() {
-    var budget = SocketStream.maxFileBytesPerTurn
+    var budget = Self.maxFileBytesPerTurn
     while phase == .open, socket.state == .open, !isReadingFile {
       switch waiting.first {
       case nil:

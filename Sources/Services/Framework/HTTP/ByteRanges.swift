@@ -19,8 +19,9 @@ public enum RangeRequest: Equatable, Sendable {
   /// Reads `bytes=0-99,200-,-50` for a representation of `sizeBytes`.
   public init(_ field: String?, sizeBytes: Int64) {
     self = .whole
-    guard let field, field.lowercased().hasPrefix("bytes=") else { return }
-    let specifications = field.dropFirst(6).split(separator: ",", omittingEmptySubsequences: false)
+    guard let bytes = field.map({ Array($0.utf8) }), bytes.starts(with: "bytes=".utf8, by: { $0.asciiLowercased == $1 })
+    else { return }
+    let specifications = bytes.dropFirst(6).split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
     guard specifications.count <= Self.maxRangeCount else { return }
     var ranges: [Range<Int64>] = []
     for specification in specifications {
@@ -33,11 +34,11 @@ public enum RangeRequest: Equatable, Sendable {
   }
 
   /// nil: malformed. .some(nil): well formed, and not there.
-  private static func range(_ text: Substring, _ sizeBytes: Int64) -> Range<Int64>?? {
-    let trimmed = text.drop { $0 == " " || $0 == "\t" }.prefix { $0 != " " && $0 != "\t" }
-    let parts = trimmed.split(separator: "-", omittingEmptySubsequences: false)
-    guard parts.count == 2 else { return nil }
-    guard let first = number(parts[0]), let last = number(parts[1]) else { return nil }
+  private static func range(_ text: ArraySlice<UInt8>, _ sizeBytes: Int64) -> Range<Int64>?? {
+    let trimmed = text.drop(while: isSpace).prefix { !isSpace($0) }
+    guard let dash = trimmed.firstIndex(of: UInt8(ascii: "-")), let first = number(trimmed[..<dash]),
+      let last = number(trimmed[(dash + 1)...])
+    else { return nil }
     switch (first, last) {
     case (nil, nil): return nil
     case (nil, let suffix?):
@@ -50,9 +51,11 @@ public enum RangeRequest: Equatable, Sendable {
   }
 
   /// nil: not a number. .some(nil): empty. Numbers past Int64 count as its greatest.
-  private static func number(_ text: Substring) -> Int64?? {
+  private static func number(_ text: ArraySlice<UInt8>) -> Int64?? {
     if text.isEmpty { return .some(nil) }
-    guard text.utf8.allSatisfy(\.isASCIIDigit) else { return nil }
-    return .some(Int64(text) ?? .max)
+    guard text.allSatisfy(\.isASCIIDigit) else { return nil }
+    return text.reduce(0) { $0 > (Int64.max - 9) / 10 ? Int64.max : $0 * 10 + Int64($1 - UInt8(ascii: "0")) }
   }
+
+  private static func isSpace(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
 }

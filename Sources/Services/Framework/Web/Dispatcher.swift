@@ -135,6 +135,7 @@ public final class Dispatcher {
       guard load.admits(route.importance) else {
         return .answer(counted(route.operation, completed(shed(Load.refusal)), requestID(head)))
       }
+      if let response = takeShortcut(route, head, parameters) { return .answer(response) }
       do throws(Problem) {
         let bearer = try authorization.authorize(route.access, head, nowSeconds: clock.wallSeconds)
         let context = context(of: head, for: route, isKnown: bearer != nil)
@@ -143,6 +144,14 @@ public final class Dispatcher {
         return .answer(counted(route.operation, completed(error.response), requestID(head)))
       }
     }
+  }
+
+  private func takeShortcut(_ route: Route, _ head: RequestHead, _ parameters: [String: String]) -> WebResponse? {
+    guard let shortcut = route.shortcut else { return nil }
+    let began = clock.exactNow
+    guard let response = shortcut(head, parameters) else { return nil }
+    counters.ended(route.operation, after: clock.exactNow - began)
+    return counted(route.operation, completed(response), requestID(head))
   }
 
   /// Runs the route's handler in a task of its own. Always answers, once.

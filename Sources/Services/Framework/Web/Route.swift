@@ -105,6 +105,11 @@ public final class Route {
   /// What answers from 400 on have; nil: a problem document.
   public let failure: RouteBody?
   public let handler: Handler
+  /// For an open route that is not rate-limited or filtered: answers at once from the head and the path's parameters,
+  /// which saves a task. Where it returns nil, `handler` runs.
+  public var shortcut: ((RequestHead, [String: String]) -> WebResponse?)? {
+    didSet { precondition(access == .open, "\(operation) would skip its access check") }
+  }
 
   let segments: [Segment]
   let literalCount: Int

@@ -26,7 +26,7 @@ public struct EdgeReport: APIObject, Equatable, Sendable {
     case noPlan = "no_plan"
     case waiting, filling, failing, complete
     case dailyLimit = "daily_limit"
-    case noRoom = "no_room"
+    case noSpace = "no_space"
   }
 
   public mutating func list(_ field: inout APIFields) {

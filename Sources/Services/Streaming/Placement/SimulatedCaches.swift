@@ -77,10 +77,10 @@ struct OracleCache {
 
   init(files: [SitePlanner.File], popularity: [Double], capacityBytes: Int64) {
     isHeld = [Bool](repeating: false, count: files.count)
-    var room = capacityBytes
+    var freeBytes = capacityBytes
     let ranked = files.map { popularity[$0.title] * $0.share }.enumerated().sorted { $0.element > $1.element }
-    for (index, _) in ranked where files[index].bytes <= room {
-      room -= files[index].bytes
+    for (index, _) in ranked where files[index].bytes <= freeBytes {
+      freeBytes -= files[index].bytes
       isHeld[index] = true
     }
   }
@@ -90,16 +90,16 @@ struct OracleCache {
 
 struct LRUCache {
   private var sizes = BoundedCache<Int, Int64>(capacity: 1 << 24)
-  private var room: Int64
+  private var freeBytes: Int64
 
-  init(capacityBytes: Int64) { room = capacityBytes }
+  init(capacityBytes: Int64) { freeBytes = capacityBytes }
 
   /// - Returns: whether it was a hit.
   mutating func request(_ file: Int, bytes: Int64) -> Bool {
     if sizes.get(file) != nil { return true }
     sizes.set(file, bytes)
-    room -= bytes
-    while room < 0, let (_, freed) = sizes.removeOldest() { room += freed }
+    freeBytes -= bytes
+    while freeBytes < 0, let (_, freed) = sizes.removeOldest() { freeBytes += freed }
     return false
   }
 }

@@ -65,7 +65,7 @@ public struct SitePlanner: Sendable {
     for (file, isPlaced) in placed(by: previous).enumerated() where isPlaced { values[file] *= Self.incumbency }
     let ranked = values.enumerated().filter { $0.element > 0 }.sorted { $0.element > $1.element }
     let traffic = totalTraffic(demand)
-    var room = edges.map { Int64(Double($0.capacityBytes) * Self.plannedShare) }
+    var freeBytes = edges.map { Int64(Double($0.capacityBytes) * Self.plannedShare) }
     var plan = Plan(repeating: [], count: edges.count)
     // A new edge takes its share of the popular titles. Otherwise a file stays where it is.
     var holders: [Int: [Int]] = [:]
@@ -78,8 +78,8 @@ public struct SitePlanner: Sendable {
       var copies = 1 + Int(edgesBusy / Self.maxTrafficShare)
       var order = preferences[file.title]
       if let held = holders[index] { order = order.filter(held.contains) + order.filter { !held.contains($0) } }
-      for edge in order where copies > 0 && room[edge] >= file.bytes {
-        room[edge] -= file.bytes
+      for edge in order where copies > 0 && freeBytes[edge] >= file.bytes {
+        freeBytes[edge] -= file.bytes
         plan[edge].append(index)
         copies -= 1
       }

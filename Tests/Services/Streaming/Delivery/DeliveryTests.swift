@@ -202,7 +202,7 @@ private struct Bed {
     ("a.vtt", "text/vtt; charset=utf-8"), ("a", "application/octet-stream"), ("a.svg", "application/octet-stream"),
   ])
   func types(path: String, type: String) {
-    #expect(MediaFiles.contentType(String(path.split(separator: ".").last ?? "")) == type)
+    #expect(Representation.contentType(String(path.split(separator: ".").last ?? "")) == type)
   }
 }
 
