@@ -133,6 +133,8 @@ def open_stream(scheme: str, path: str, context: ssl.SSLContext) -> socket.socke
     stream = socket.socket()
     stream.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65_536)
     stream.settimeout(30)
+    # One IP address may have only half of an edge's connections.
+    stream.bind((f"127.0.3.{random.randrange(1, 255)}", 0))
     stream.connect((EDGE, PORTS[scheme]))
     if scheme == "https":
         stream = context.wrap_socket(stream)

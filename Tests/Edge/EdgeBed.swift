@@ -199,15 +199,17 @@ final class EdgeBed {
   func begin(_ path: String, _ field: String = "Accept: */*", isAdmin: Bool = false) throws -> Request {
     let request = Request()
     let head = try Site.head("GET \(path) HTTP/1.1\r\nHost: localhost\r\n\(field)")
-    guard let dispatcher = (isAdmin ? server?.adminListener : server?.listener)?.dispatcher,
-      case .serve(let admitted) = dispatcher.decide(head)
-    else { return request }
-    let here = Endpoint("127.0.0.1", 1)
-    dispatcher.serve(admitted, head, body: .empty, local: here, peer: here) { response in
+    guard let dispatcher = (isAdmin ? server?.adminListener : server?.listener)?.dispatcher else { return request }
+    func take(_ response: WebResponse) {
       request.answer.status = response.head.status
-      self.loop.world.spawner.spawn {
+      loop.world.spawner.spawn {
         request.answer.isWhole = (try? await Self.send(response.parts, to: request)) != nil
       }
+    }
+    let here = Endpoint("127.0.0.1", 1)
+    switch dispatcher.decide(head) {
+    case .answer(let response): take(response)
+    case .serve(let admitted): dispatcher.serve(admitted, head, body: .empty, local: here, peer: here, answer: take)
     }
     return request
   }

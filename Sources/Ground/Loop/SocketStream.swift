@@ -15,9 +15,10 @@ import World
   static let highWaterBytes = 262_144
   /// A file's bytes sent in one turn, so that one viewer does not hold up the loop.
   static let maxFileBytesPerTurn = 4 << 20
-  /// How far a file may be queued in the kernel ahead of the network. By default that is several megabytes, so that a
-  /// thousand slow viewers exhaust the machine's TCP memory, and all its connections stall.
-  private static let maxUnsentFileBytes: Int32 = 256 << 10
+  /// How much of their files all connections together may queue in the kernel ahead of the network. Its default is
+  /// megabytes for each, so that a thousand slow viewers exhaust the machine's TCP memory and all connections stall.
+  private static let maxUnsentFileBytes = 128 << 20
+  private static let minUnsentFileBytesEach = 32 << 10
   /// An output buffer that grew larger than this is given back when it is empty.
   static let maxKeptBufferBytes = 32_768
   /// Sent bytes at the front of the buffer that are worth moving the rest for. A slow reader may never empty it.
@@ -52,7 +53,7 @@ import World
   private var hasEnded = false
   private var wantsWrite = false
   private var isDrainDue = false
-  private var hasSentFiles = false
+  private var unsentLimit: Int32 = 0
   private var events: Int32 = 0
   private var timer: TimerToken?
   private var ending: (sentBytes: UInt64, lingeredBytes: Int) = (0, 0)
@@ -149,16 +150,19 @@ import World
       loop.later { completion(false) }
       return
     }
-    prepareForFiles()
+    limitUnsentBytes()
     setOutputAside()
     pieces.append(FilePiece(descriptor: file.descriptor, offset: offset, rest: count, completion: completion))
     markDirty()
   }
 
-  func prepareForFiles() {
-    guard !hasSentFiles, state == .open else { return }
-    hasSentFiles = true
-    var bytes = Self.maxUnsentFileBytes
+  /// Gives the socket its share of `maxUnsentFileBytes`, rounded so that it seldom changes.
+  func limitUnsentBytes() {
+    guard state == .open else { return }
+    let halvings = Int.bitWidth - (loop.counters.connections - 1).leadingZeroBitCount
+    var bytes = Int32(max(Self.minUnsentFileBytesEach, Self.maxUnsentFileBytes >> halvings))
+    guard bytes != unsentLimit else { return }
+    unsentLimit = bytes
     unsafe setsockopt(socket, Int32(IPPROTO_TCP), TCP_NOTSENT_LOWAT, &bytes, socklen_t(MemoryLayout<Int32>.size))
   }
 
@@ -234,7 +238,8 @@ import World
       if budget <= 0 { return .success(false) }
       var offset = off_t(file.offset)
       loop.counters.sends += 1
-      let count = unsafe sendfile(socket, file.descriptor.number, &offset, min(Int(file.rest), budget))
+      let wanted = min(Int(file.rest), budget)
+      let count = unsafe sendfile(socket, file.descriptor.number, &offset, wanted)
       if count < 0 {
         if errno == EINTR { continue }
         return errno == EAGAIN ? .success(false) : .failure(Self.sendFailure(errno, fileCall: true))
@@ -243,6 +248,8 @@ import World
       budget -= count
       sentBytes += UInt64(count)
       pieces.advanceFile(by: Int64(count))
+      // The socket is full: another call would look up pages only to drop them.
+      if count < wanted { return .success(false) }
     }
     if let completion = pieces.removeFirstFile() { loop.later { completion(true) } }
     return .success(true)

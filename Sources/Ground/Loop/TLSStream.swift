@@ -137,7 +137,7 @@ import World
     guard phase == .open || phase == .handshaking || phase == .connecting, offset >= 0, count >= 0 else {
       return loop.later { completion(false) }
     }
-    socket.prepareForFiles()
+    socket.limitUnsentBytes()
     waiting.append(.file(FilePiece(file: file, offset: offset, rest: count, completion: completion)))
     markDirty()
   }
