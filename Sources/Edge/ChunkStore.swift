@@ -63,7 +63,9 @@ final class ChunkStore {
   func load() async throws {
     try await world.disk.makeDirectories(CachedFile.root)
     for group in try await world.disk.list(CachedFile.root) {
-      for name in (try? await world.disk.list("\(CachedFile.root)/\(group)")) ?? [] {
+      let names = (try? await world.disk.list("\(CachedFile.root)/\(group)")) ?? []
+      // Anything else is not the edge's to delete.
+      for name in names where PublishedFile(name: name) != nil {
         let directory = "\(CachedFile.root)/\(group)/\(name)"
         if await !load(name, in: directory) { try? await world.disk.remove(directory) }
       }
@@ -144,7 +146,7 @@ final class ChunkStore {
     let bytes = Int64(file.range(of: chunk).count)
     let evicted = index.insert(chunk, bytes: bytes, isProtected: planned.contains(file.key))
     await delete(evicted)
-    guard !evicted.contains(chunk) else { throw EdgeFailure("the cache has no space") }
+    guard !evicted.contains(chunk) else { return try await createNameless() }
     await fileTurns.wait(for: file.key)
     defer { fileTurns.end(file.key) }
     // Also for a known directory, which somebody may have deleted.
@@ -157,6 +159,14 @@ final class ChunkStore {
     }
     try await world.disk.remove(file.path(of: chunk))
     return try await world.disk.open(file.path(of: chunk), .create)
+  }
+
+  /// A small cache may have no space beside its plan. The chunk is then passed on, and not kept.
+  private func createNameless() async throws -> any DiskFile {
+    let path = "\(CachedFile.root)/\(Hex.encode(world.entropy.bytes(8)))"
+    let file = try await world.disk.open(path, .create)
+    try await world.disk.remove(path)
+    return file
   }
 
   /// Every block of it was checked as it arrived.

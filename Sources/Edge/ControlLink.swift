@@ -26,6 +26,9 @@ final class ControlLink {
 
   /// Nil before the first check-in, and while the nodes reject this edge.
   private(set) var instructions: EdgeInstructions?
+  private(set) var isRejected = false
+  /// The last check-in was no later than this. After a restart it is known only to within `saveInterval`.
+  private(set) var lastContactSeconds = Int64.max
   /// The one that answered last comes first.
   private(set) var nodes: [String]
   private let name: String
@@ -63,6 +66,7 @@ final class ControlLink {
       let stored = EdgeInstructions(sealed: Array(bytes.dropFirst(8)), with: key)
     else { return }
     instructions = stored
+    lastContactSeconds = (stored.timeMilliseconds + Self.saveInterval.wholeMilliseconds) / 1000
     anchor = (max(stored.timeMilliseconds, world.clock.wallMilliseconds + offset), world.clock.now)
   }
 
@@ -84,6 +88,7 @@ final class ControlLink {
     guard rejections > 0 else { throw EdgeFailure("no node answers (\(causes.joined(separator: "; ")))") }
     if instructions != nil { try? await world.disk.remove(Self.stateFile) }
     instructions = nil
+    isRejected = true
     throw EdgeFailure("the nodes do not know edge \(name) with this key: check name and key_file, or marquee edge add")
   }
 
@@ -101,6 +106,7 @@ final class ControlLink {
       tokenCorrectionSeconds = theirs - nowSeconds
       return try await checkIn(report, at: node, mayCorrectTime: false)
     }
+    guard answer.status != 404 else { throw EdgeFailure("HTTP 404; nodes must list the nodes' public ports") }
     guard answer.isSuccess else { throw EdgeFailure("HTTP \(answer.status)") }
     guard let received = EdgeInstructions(sealed: answer.body, with: key), received.tokenID == id else {
       throw EdgeFailure("its answer is not sealed with this edge's key")
@@ -116,6 +122,8 @@ final class ControlLink {
     compared.timeMilliseconds = instructions?.timeMilliseconds ?? 0
     let isSaveDue = compared != instructions || savedAt.map { now - $0 >= Self.saveInterval } ?? true
     instructions = received
+    isRejected = false
+    lastContactSeconds = received.timeMilliseconds / 1000
     anchor = (received.timeMilliseconds, now)
     tokenCorrectionSeconds = 0
     connectedAt = now

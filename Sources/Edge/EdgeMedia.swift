@@ -124,8 +124,7 @@ final class EdgeMedia {
     let now = control.nowSeconds
     if now < url.endsAt { return url }
     // A pass that had expired while a node could have renewed it stays expired.
-    let lastContact = (control.instructions?.timeMilliseconds ?? .max) / 1000
-    guard !control.isConnected, url.endsAt >= lastContact, now < url.endsAt + graceSeconds else {
+    guard !control.isConnected, url.endsAt >= control.lastContactSeconds, now < url.endsAt + graceSeconds else {
       health.refusals[.expired, default: 0] += 1
       throw MediaAddresses.Refusal.expired.problem
     }

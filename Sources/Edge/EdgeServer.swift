@@ -112,6 +112,11 @@ public final class EdgeServer {
     return isFull ? "its disk is full" : cache.health.diskTrouble
   }
 
+  private var whyUnavailable: String? {
+    if control.isRejected { return "it is not registered with this name and key; see marquee edge list" }
+    return trouble ?? (control.instructions?.isDraining == true ? "it is draining" : nil)
+  }
+
   private var report: EdgeReport {
     var report = EdgeReport.blank
     report.trouble = trouble.map { String($0.prefix(200)) }
@@ -144,8 +149,8 @@ public final class EdgeServer {
       summary: "Says whether players should be sent here.", answers: [(200, "Yes."), (503, "No; see detail.")],
       result: .binary
     ) { _ in
-      if let cause = self.trouble ?? (self.control.instructions?.isDraining == true ? "it is draining" : nil) {
-        throw Problem(503, "edge", "The edge takes no new players", cause)
+      if let cause = self.whyUnavailable {
+        return Problem(503, "edge", "The edge takes no new players", cause).response
       }
       return WebResponse(json: .object(["status": "ok", "name": .string(self.settings.name)]))
     }

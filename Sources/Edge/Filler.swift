@@ -121,12 +121,21 @@ final class Filler {
       chunks.append(chunk)
       bytes = total
     }
-    let due = world.clock.now + .seconds(Double(bytes * 8) / Double(instructions.fill.bitsPerSecond))
+    let began = world.clock.now
     state = .filling
     guard await fetch(chunks, of: item) else { return nil }
     ledger.bytes += bytes
-    try await world.spawner.sleep(due - world.clock.now)
+    try await keepRate(bytes: bytes, since: began)
     return nil
+  }
+
+  /// Waits in steps, because an operator may raise the rate meanwhile.
+  private func keepRate(bytes: Int64, since began: Instant) async throws {
+    while let rate = control.instructions?.fill.bitsPerSecond {
+      let left = (began + .seconds(Double(bytes * 8) / Double(rate))) - world.clock.now
+      try await world.spawner.sleep(min(left, .seconds(1)))
+      if left <= .seconds(1) { return }
+    }
   }
 
   private func isOpen(_ instructions: EdgeInstructions) -> Bool {

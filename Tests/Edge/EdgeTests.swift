@@ -94,6 +94,25 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(try bed.get(later).status == 403)
   }
 
+  @Test func aRestartInAnOutageRevivesNoPass() throws {
+    let bed = try EdgeBed()
+    let file = bed.publish(bytes: 100)
+    let path = bed.path(file, seconds: 10)
+    #expect(try bed.get(path).status == 200)
+    bed.pass(seconds: 20)
+    bed.upstream.faults[node] = .down
+    try bed.restart()
+    #expect(try bed.get(path).status == 403 && bed.serves(file))
+  }
+
+  @Test func aRestartLeavesOtherProgramsFiles() throws {
+    let bed = try EdgeBed()
+    try bed.loop.run { try await bed.loop.disk.makeDirectories("cache/pip/http") }
+    bed.loop.disk.put("cache/pip/http/theirs", [1])
+    try bed.restart()
+    #expect(bed.loop.disk.files["cache/pip/http/theirs"] != nil)
+  }
+
   @Test func aRemovedEdgeStopsServing() throws {
     let bed = try EdgeBed()
     let file = bed.publish(bytes: 100)
@@ -247,6 +266,24 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     bed.loop.clock.advance(.seconds(86_400))
     bed.pass(seconds: 10)
     #expect(bed.upstream.ranges.count == 9 && bed.upstream.report.fillState == .complete)
+  }
+
+  @Test func aRaisedRateAppliesAtOnce() throws {
+    let bed = try EdgeBed { $0.instructions.fill.bitsPerSecond = 100_000 }
+    bed.plan((0..<2).map { _ in bed.publish(bytes: mebibyte) })
+    bed.pass(seconds: 5)
+    bed.upstream.instructions.fill.bitsPerSecond = 1_000_000_000
+    bed.pass(seconds: 5)
+    #expect(bed.upstream.report.fillState == .complete)
+  }
+
+  @Test func aMissIsPassedOnWhenThePlanLeavesNoSpace() throws {
+    let bed = try EdgeBed { $0.instructions.capacityBytes = Int64(5 * mebibyte) }
+    let planned = bed.publish(bytes: 4 * mebibyte)
+    bed.plan([planned])
+    bed.pass(seconds: 5)
+    #expect(try bed.serves(bed.publish(bytes: 3 * mebibyte)) && bed.chunk(1, of: planned) != nil)
+    #expect(bed.loop.disk.files.values.reduce(0) { $0 + $1.bytes.count } <= 5 * mebibyte)
   }
 
   @Test func aMissingFileHoldsUpNoOther() throws {
