@@ -131,7 +131,10 @@ def bad_commands(cluster, directory):
     for name, change, words in [
         ("edge-1", {}, "already"),
         ("new", {"--url": "new.example"}, "http://"),
+        ("new", {"--url": "http://127.0.1.999"}, "--url: Expected"),
         ("new", {"--capacity": "much"}, "500M"),
+        ("new", {"--capacity": "17TiB"}, "--capacity: Expected"),
+        ("new", {"--fill-rate": "100MB"}, "bits per second"),
         ("new", {"--prefixes": "10.0.0.1/8"}, "host bits"),
         ("new", {"--fill-window": "2-14"}, "02:00-14:00"),
     ]:
@@ -139,6 +142,7 @@ def bad_commands(cluster, directory):
             "edge", "add", name, *(word for pair in (usual | change).items() for word in pair), *connection
         )
         assert done.returncode != 0 and words in done.stderr and not (directory / "key").exists(), done.stderr
+    cluster.marquee("config", "check", cluster.directory / "edge-1" / "edge.yaml")
     done = cluster.run("edge", "--config", cluster.directory / "edge-1" / "edge.yaml")
     assert done.returncode == 1 and "another edge uses" in done.stderr
 

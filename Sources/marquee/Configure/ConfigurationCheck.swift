@@ -1,4 +1,4 @@
-// `marquee config check`: what would keep a node from starting, found without opening a port or its data.
+// `marquee config check`: what would keep a node or an edge from starting, found without opening a port or its data.
 
 import Base
 import Loop
@@ -15,6 +15,10 @@ struct ConfigurationCheck {
   init(path: String) {
     self.path = path
     do {
+      if Self.isOfEdge(path) {
+        _ = try EdgeConfiguration(path: path)
+        return
+      }
       let file = try ConfigurationReader.read(file: path)
       if let note = ConfigurationReader.encodingNote(ofFile: path) { warnings.lines.append(note) }
       if Set(file.hostAddresses).count < file.hostAddresses.count { add("host_addresses lists an address twice") }
@@ -27,6 +31,11 @@ struct ConfigurationCheck {
     } catch {
       add("\(error)")
     }
+  }
+
+  private static func isOfEdge(_ path: String) -> Bool {
+    let lines = (try? Files.decodedText(path))?.text.split(whereSeparator: \.isNewline) ?? []
+    return lines.contains { $0.hasPrefix("cache_directory:") }
   }
 
   private mutating func add(_ message: String) {

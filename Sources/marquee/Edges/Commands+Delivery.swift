@@ -34,7 +34,11 @@ extension Command {
           OptionRule(name: "--cache", value: "PERCENT", help: "A site's share of the catalogue's bytes (default: 10)."),
           OptionRule(name: "--tier", value: "PERCENT", help: "A regional tier's share of them (default: 60)."),
           OptionRule(name: "--seed", value: "S", help: "The same seed gives the same result (default: 1)."),
-        ], notes: "A year takes some minutes. Hit rates leave out the first 28 days, and all fills.", simulate),
+        ],
+        notes:
+          "A year takes some minutes; --days 60 is a quick run. With far fewer titles or plays, the forecast has too"
+          + " little to learn from. Hit rates leave out all fills and the first 28 days (half of a shorter run). The"
+          + " oracle knows the true popularity.", simulate),
     ]
   }
 
@@ -60,8 +64,9 @@ extension Command {
       let filled = DeliveryText.bytes(reports.reduce(0) { $0 + $1.filledBytes })
       return "filled \(filled) of \(DeliveryText.bytes(reports.reduce(0) { $0 + $1.plannedBytes }))"
     }
-    return CommandResult(
-      status.json, DeliveryText.edges(status.edges), status: status.edges.allSatisfy(\.isFilled) ? 0 : 1)
+    let unfilled = status.edges.filter { !$0.isFilled }.map(\.record.name)
+    let ending = unfilled.isEmpty ? "" : "\nnot filled: \(unfilled.joined(separator: ", ")); see STATE and FILL above"
+    return CommandResult(status.json, DeliveryText.edges(status.edges) + ending, status: unfilled.isEmpty ? 0 : 1)
   }
 
   /// Asks for the status until `progress` returns nil, and shows what it returns on a terminal.

@@ -77,13 +77,11 @@ extension Command {
     let path = Files.absolute(arguments.text("--save-key") ?? "")
     guard Files.type(of: path) == nil else { throw CommandFailure("\(path) exists; name a new file for the key") }
     // Before the edge is registered, since its key is shown only once.
-    try Files.write("", to: path, mode: 0o600)
-    do {
-      let added = try operate(.post, "/edges", arguments, "the edge", body: .bytes(record.json.utf8))
-      try Files.write(AddedEdge(response: added).key + "\n", to: path, mode: 0o600)
-    } catch {
-      Files.remove(path)
-      throw error
+    try Files.write("\n", to: path, mode: 0o600)
+    Files.remove(path)
+    let added = AddedEdge(response: try send(record, .post, "/edges", arguments))
+    do { try Files.write(added.key + "\n", to: path, mode: 0o600) } catch {
+      throw CommandFailure("\(error). The key is lost: run marquee edge remove \(record.name), and add it again")
     }
     return CommandResult(
       record.json.adding([JSON.Member("key_file", .string(path))]), "added: \(record.name); its key is in \(path)")
@@ -96,8 +94,28 @@ extension Command {
       throw CommandFailure("there is no edge \(name); marquee edge list shows their names", status: 2)
     }
     try record.apply(arguments)
-    _ = try operate(.put, "/edges/\(inPath(name))", arguments, "the edge", body: .bytes(record.json.utf8))
+    _ = try send(record, .put, "/edges/\(inPath(name))", arguments)
     return CommandResult(record.json, "updated: \(name)")
+  }
+
+  /// A refusal names the option, where the node names a JSON field.
+  private static func send(_ record: EdgeRecord, _ method: FetchMethod, _ path: String, _ arguments: Arguments) throws
+    -> JSON
+  {
+    let options = [
+      "/url": "--url", "/site": "--site", "/region": "--region", "/countries": "--countries",
+      "/capacity_bytes": "--capacity", "/prefixes": "--prefixes", "/fill/window": "--fill-window",
+      "/fill/bits_per_second": "--fill-rate", "/fill/daily_bytes": "--fill-limit",
+    ]
+    do {
+      return try operate(method, path, arguments, "the edge", body: .bytes(record.json.utf8))
+    } catch let failure as CommandFailure {
+      for (field, option) in options {
+        guard let cause = "\(failure)".split(separator: " \(field)").dropFirst().first else { continue }
+        throw UsageFailure(message: option + cause.drop { $0 != ":" })
+      }
+      throw failure
+    }
   }
 
   private static func change(_ arguments: Arguments, _ method: FetchMethod, _ suffix: String, outcome: String) throws
@@ -128,6 +146,9 @@ extension EdgeRecord {
     case let given?: prefixes = given
     }
     fill.window = arguments.text("--fill-window") ?? fill.window
+    if let rate = arguments.text("--fill-rate"), rate.hasSuffix("B") {
+      throw UsageFailure(message: "--fill-rate is in bits per second, such as 800M, and \(rate) is in bytes")
+    }
     fill.bitsPerSecond = try arguments.quantity("--fill-rate") ?? fill.bitsPerSecond
     fill.dailyBytes = try arguments.quantity("--fill-limit") ?? fill.dailyBytes
   }

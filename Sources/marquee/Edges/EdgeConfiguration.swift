@@ -105,6 +105,9 @@ struct EdgeConfiguration {
     settings.nodes = settings.nodes.compactMap(EdgeRecord.origin)
     self.settings = settings
     let keyPath = absolute(file.keyFile)
+    guard Files.exists(keyPath), !Files.isFolder(keyPath) else {
+      throw CommandFailure("key_file: there is no file \(keyPath); copy the file that marquee edge add wrote")
+    }
     guard let key = EdgeKey(try NodeProcess.secretLine(keyPath).filter { !$0.isWhitespace }) else {
       throw CommandFailure("key_file: \(keyPath) has no key; copy the file that marquee edge add wrote")
     }

@@ -47,7 +47,7 @@ extension Command {
       .reporting(["cluster", "status"], "Shows whether each node is running and responding.", options: [directory]) {
         try ClusterCommands($0).status()
       },
-      command("kill", "Kills node N (SIGKILL).", ["N"]) { try $0.send(SIGKILL, done: "killed") },
+      command("kill", "Kills node N, or edge-N (SIGKILL).", ["N"]) { try $0.send(SIGKILL, done: "killed") },
       command("pause", "Pauses node N (SIGSTOP).", ["N"]) { try $0.send(SIGSTOP, done: "paused") },
       command("resume", "Resumes a paused node N (SIGCONT).", ["N"]) { try $0.send(SIGCONT, done: "resumed") },
       command("stop", "Drains and stops node N (SIGTERM).", ["N"]) { try $0.stopOne() },

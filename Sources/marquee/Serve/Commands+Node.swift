@@ -37,7 +37,7 @@ extension Command {
         notes: "With --json, describes every key: its type, allowed values and default."
       ) { _ in CommandResult(ConfigurationFile.defaults.keysJSON(of: .node), ConfigurationFile.sample) },
       .reporting(
-        ["config", "check"], "Validates a configuration file without starting a node.", positions: ["FILE"],
+        ["config", "check"], "Validates a node's or an edge's configuration file.", positions: ["FILE"],
         notes:
           "Also loads the secrets, certificates and other files that it names, so run it as the node's user. It"
           + " opens no port and changes nothing. Exits with 1 if there is a problem."

@@ -1,5 +1,6 @@
 // An edge as operators register it.
 
+import Base
 import Media
 import Placement
 import Web
@@ -66,12 +67,19 @@ public struct EdgeRecord: APIObject, Equatable, Sendable {
     let text = (url.hasSuffix("/") ? String(url.dropLast()) : url).lowercased()
     guard let scheme = ["http://", "https://"].first(where: text.hasPrefix) else { return nil }
     let parts = text.dropFirst(scheme.count).split(separator: ":", omittingEmptySubsequences: false)
-    guard parts.count <= 2, !parts[0].isEmpty,
-      parts[0].allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || ".-".contains($0)) })
-    else { return nil }
+    guard parts.count <= 2, isHost(parts[0]) else { return nil }
     guard parts.count == 2 else { return text }
     guard let port = UInt16(parts[1]), port > 0 else { return nil }
     return scheme + parts[0] + (port == (scheme == "http://" ? 80 : 443) ? "" : ":\(port)")
+  }
+
+  private static func isHost(_ text: Substring) -> Bool {
+    let labels = text.split(separator: ".", omittingEmptySubsequences: false)
+    if labels.last?.allSatisfy(\.isNumber) == true { return InternetAddress.bytes(String(text)) != nil }
+    return labels.allSatisfy { label in
+      !label.isEmpty && label.first != "-"
+        && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
+    }
   }
 
   private static func prefix(_ value: RequestValue) throws(Problem) -> String {
@@ -121,6 +129,7 @@ public struct FillSettings: APIObject, Equatable, Sendable {
   private static func minutes(of window: String) -> (start: Int64, length: Int64)? {
     if window == "always" { return (0, dayMinutes) }
     let times = window.split(separator: "-", omittingEmptySubsequences: false).map { time -> Int64? in
+      if time == "24:00" { return 0 }
       let parts = time.split(separator: ":", omittingEmptySubsequences: false).map { UInt8($0).map(Int64.init) }
       guard parts.count == 2, let hour = parts[0], let minute = parts[1], hour < 24, minute < 60 else { return nil }
       return hour * 60 + minute
