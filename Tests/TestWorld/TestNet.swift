@@ -145,7 +145,7 @@ public final class NetStream: ByteStream {
   public private(set) var isFinishing = false
   private var isClosed = false
   private var output = ByteWriter()
-  private var inbox: [UInt8] = []
+  private var inbox: ArraySlice<UInt8> = []
   private var hasPeerEnded = false
   private var isDelivering = false
   private var wasFull = false
@@ -205,7 +205,7 @@ public final class NetStream: ByteStream {
     guard !isPaused, !isClosed else { return }
     if !inbox.isEmpty {
       let piece = Array(inbox.prefix(net.pieceBytes))
-      inbox.removeFirst(piece.count)
+      inbox = inbox.dropFirst(piece.count)
       receivedBytes += UInt64(piece.count)
       if !isFinishing { piece.withReader { (reader: inout ByteReader) in handler?.received(reader.rest()) } }
     }

@@ -90,7 +90,7 @@ import World
       #expect(starts == [0, 0, 0, 0, 0, 0])
       #expect(pair.server.stream?.queuedBytes == 18 << 20)
       loop.run(until: { pair.client.received.count >= 18 << 20 })
-      let isWhole = pair.client.received == Array(pieces.joined())
+      let isWhole = pair.client.received == pieces.reduce([], +)
       #expect(isWhole)
     }
   }

@@ -113,7 +113,8 @@ private func withBench(_ body: (Bench) throws -> Void) throws {
       let identity = TestIdentity(bench.directory + "/a", authority: TestAuthority("authority"))
       let (server, client, _) = try bench.pair(identity.server, identity.client)
       let world = try bench.loop.makeWorld(root: bench.directory, logger: .silent)
-      let content = (0..<30_000_000).map { UInt8(truncatingIfNeeded: $0 >> 8 ^ $0) }
+      let pattern = (0..<62_500).map { UInt8(truncatingIfNeeded: $0 >> 8 ^ $0) }
+      let content = (0..<480).reduce(into: [UInt8]()) { bytes, _ in bytes += pattern }
       let file = runAsync(bench.loop, world) { () async -> (any DiskFile)? in
         try? await world.disk.replace("clip", with: content)
         return try? await world.disk.open("clip", .read)

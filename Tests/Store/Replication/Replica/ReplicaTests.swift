@@ -2,12 +2,12 @@ import Base
 import Data
 import Peers
 import Ring
-import Storage
 import TestWorld
 import Testing
 import World
 
 @testable import Replica
+@testable import Storage
 
 extension PartitionKey {
   /// The key of a table that has one int for it.
@@ -44,6 +44,8 @@ final class ReplicaBench {
     var options = StoreOptions()
     // Reads that are made to fail are meant for the replica.
     options.scrubInterval = .seconds(3_600)
+    // Some tests let days pass.
+    options.maintenanceInterval = .seconds(60)
     options.durability = durability
     return Store(home: .simulated(disk, directory: "/db"), options: options, timers: timers, wake: {})
   }
