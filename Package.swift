@@ -7,9 +7,9 @@ import PackageDescription
 /// (`Sources/Ground/Base/Core.swift`).
 let checksInvariants = Context.environment["MARQUEE_INVARIANTS"] == "1"
 let invariants: [SwiftSetting] = checksInvariants ? [.define("INVARIANTS")] : []
-/// One compiler run for each module does much less work in all than one for each batch of files.
+/// One compiler run for each module is much less work than one for each batch of files and one for the interface.
 let wholeModule = SwiftSetting.unsafeFlags(
-  ["-whole-module-optimization", "-num-threads", "1"], .when(configuration: .debug))
+  ["-whole-module-optimization", "-num-threads", "1", "-no-emit-module-separately-wmo"], .when(configuration: .debug))
 let settings: [SwiftSetting] =
   invariants + [
     wholeModule,
