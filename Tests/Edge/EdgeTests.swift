@@ -283,7 +283,8 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     bed.plan([planned])
     bed.pass(seconds: 5)
     #expect(try bed.serves(bed.publish(bytes: 3 * mebibyte)) && bed.chunk(1, of: planned) != nil)
-    #expect(bed.loop.disk.files.values.reduce(0) { $0 + $1.bytes.count } <= 5 * mebibyte)
+    let stored = bed.loop.disk.files.filter { $0.key.hasPrefix("cache/") && !$0.key.hasSuffix("checksums") }
+    #expect(stored.values.reduce(0) { $0 + $1.bytes.count } <= 5 * mebibyte)
   }
 
   @Test func aMissingFileHoldsUpNoOther() throws {

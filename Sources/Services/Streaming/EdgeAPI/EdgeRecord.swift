@@ -128,8 +128,8 @@ public struct FillSettings: APIObject, Equatable, Sendable {
   /// A window may span midnight.
   private static func minutes(of window: String) -> (start: Int64, length: Int64)? {
     if window == "always" { return (0, dayMinutes) }
-    let times = window.split(separator: "-", omittingEmptySubsequences: false).map { time -> Int64? in
-      if time == "24:00" { return 0 }
+    let text = window.replacing("-24:00", with: "-00:00")
+    let times = text.split(separator: "-", omittingEmptySubsequences: false).map { time -> Int64? in
       let parts = time.split(separator: ":", omittingEmptySubsequences: false).map { UInt8($0).map(Int64.init) }
       guard parts.count == 2, let hour = parts[0], let minute = parts[1], hour < 24, minute < 60 else { return nil }
       return hour * 60 + minute
