@@ -69,7 +69,7 @@ struct JSONRecords {
     }
   }
 
-  private static func record(_ bytes: [UInt8], line: Int) -> Record {
+  private static func record(_ bytes: [UInt8], line: Int, repairsLeft: Int = 32) -> Record {
     do {
       guard let members = try JSON(parsing: bytes).members else {
         return Record(line: line, problem: "Expected a JSON object, in braces.")
@@ -80,6 +80,16 @@ struct JSONRecords {
       return Record(line: line, names: members.map(\.key), cells: members.map { .value($0.value) })
     } catch {
       let faultLine = line + bytes.prefix(error.offset).count { $0 == 0x0A }
+      let before = bytes.prefix(error.offset)
+      let rest = bytes.dropFirst(error.offset)
+      // Python writes a missing value of pandas as NaN.
+      if rest.starts(with: "NaN".utf8), repairsLeft > 0 {
+        return record(Array(before) + "null".utf8 + rest.dropFirst(3), line: line, repairsLeft: repairsLeft - 1)
+      }
+      let isAtEnd = rest.first == closeBrace || rest.first == closeBracket
+      if isAtEnd, before.last(where: { $0 > 0x20 }) == comma {
+        return Record(line: faultLine, problem: "Invalid JSON: remove the comma before the closing bracket.")
+      }
       return Record(line: faultLine, problem: "Invalid JSON: \(error.reason.shortened).")
     }
   }

@@ -240,7 +240,7 @@ struct CellReader {
       let name = item["name"] ?? item["Name"] ?? item
       guard RecordCell.value(name).shown != nil else { continue }
       let reader = CellReader(target: target, cell: .value(name), conventions: conventions, warn: warn)
-      names.append(.string(Self.oneLine(try reader.text())))
+      names.append(.string(Self.oneLine(try reader.text()).withoutPadding))
     }
     return .array(names)
   }

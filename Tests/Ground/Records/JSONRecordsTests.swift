@@ -21,10 +21,18 @@ import Testing
     #expect(try Reading(#"{"films":[{"id":9}],"id":1}"#).records.map(\.names) == [["films", "id"]])
   }
 
+  @Test func pythonsNaNIsAnEmptyValue() throws {
+    #expect(try Reading(#"{"id":1,"a":NaN,"b":"NaN","c":NaN}"#).rows == [cells(1, .null, "NaN", .null)])
+  }
+
+  @Test func aTrailingCommaIsNamed() throws {
+    #expect(try Reading(#"{"id":1, }"#).records.first?.problem?.contains("remove the comma") == true)
+  }
+
   @Test func aBadRecordCostsOnlyItself() throws {
     let lines = try Reading("no JSON\n{\"id\":1\n{\"id\":2}\n[3]")
     #expect(lines.refusedLines == [1, 2, 4] && lines.rows == [cells(2)])
-    let array = try Reading("[\n{\"id\":\nNaN},\n7,\n{\"id\":2}]")
+    let array = try Reading("[\n{\"id\":\nnope},\n7,\n{\"id\":2}]")
     #expect(array.refusedLines == [3, 4] && array.rows == [cells(2)])
     #expect(try Reading("[{\"id\":1},\n{\"id\":2}").failure?.message.contains("complete") == true)
   }

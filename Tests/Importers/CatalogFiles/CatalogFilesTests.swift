@@ -58,7 +58,7 @@ private struct Reading {
       ("rating", "PG-13", #""PG-13""#), ("rating", "12", #""12""#), ("maturity_rating", "6", #""6""#),
       ("genre", "Drama|War", #"["Drama","War"]"#), ("actors", "Lon Chaney, Jr., Ann", #"["Lon Chaney, Jr.","Ann"]"#),
       ("cast", #"['O\'Neil', "D'Arcy"]"#, #"["O'Neil","D'Arcy"]"#),
-      ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#),
+      ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#), ("genres", #"[" War "]"#, #"["War"]"#),
       ("live_from", "1970-01-02T01:00+01:00", "86400000"), ("ratings.de", "FSK 6", #"{"DE":"FSK 6"}"#),
     ] as [(String, String, String?)])
   func valuesAreReadAsTyped(column: String, cell: String, wanted: String?) throws {
