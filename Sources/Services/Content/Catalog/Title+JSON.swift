@@ -1,4 +1,4 @@
-// A title as editors send it, and as it stands in the store: the columns of `videos` and `episodes`
+// A title as editors send it, and as it is stored: the columns of `videos` and `episodes`
 // (Cluster/docs/cql.md, "Core tables"), the rest as JSON in `publications`.
 
 import Base
@@ -175,7 +175,11 @@ extension Title {
     guard let members = (try? JSON(parsing: text))?.members,
       let known = try? Title(RequestValue(.object([JSON.Member("title", "x")] + members)), id: id)
     else { return }
-    (popularity, state, liveFromMilliseconds) = (known.popularity, known.state, known.liveFromMilliseconds)
-    (translations, ratings, markers) = (known.translations, known.ratings, known.markers)
+    popularity = known.popularity
+    state = known.state
+    liveFromMilliseconds = known.liveFromMilliseconds
+    translations = known.translations
+    ratings = known.ratings
+    markers = known.markers
   }
 }

@@ -78,7 +78,8 @@ extension TitleRights {
       window.isBlackout = try row.optional("is_blackout") ?? false
       window.territories = Set(try row.required("territories") as [String])
       window.plans = Set(try row.required("plans") as [String])
-      (window.startsAt, window.endsAt) = (try row.optional("starts_at"), try row.optional("ends_at"))
+      window.startsAt = try row.optional("starts_at")
+      window.endsAt = try row.optional("ends_at")
       windows.append(window)
     }
   }
