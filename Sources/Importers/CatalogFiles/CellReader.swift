@@ -77,6 +77,7 @@ struct CellReader {
     case .popularity: return try wholeNumber(number?.rounded(), "Expected a number from 0 to 1000.")
     case .liveFrom: return try time()
     case .genres, .cast: return try list()
+    case .artwork where !target.path.isEmpty: return .string(try address())
     default: return target.path.isEmpty ? try structure() : .string(try text().withoutPadding)
     }
   }
@@ -112,12 +113,20 @@ struct CellReader {
 
   private func identifier() throws(Mismatch) -> String {
     let id = try text().withoutPadding
+    // ="007" makes a spreadsheet keep the zeros.
+    if id.count > 3, id.hasPrefix("=\""), id.hasSuffix("\"") { return String(id.dropFirst(2).dropLast()) }
     guard Int64(id) == nil, id.first?.isNumber == true, TypedNumber.value(id) != nil else { return id }
     guard !id.lowercased().contains("e+") else {
       throw Mismatch(message: "A spreadsheet has rounded the ID. Format the column as text and enter it again.")
     }
     if id.hasSuffix(".0") { warn("The ID looks like a reformatted number, and is used as it is written.") }
     return id
+  }
+
+  private func address() throws(Mismatch) -> String {
+    let text = try text().withoutPadding
+    if !text.contains(where: "/.:".contains) { warn("The value is no URL or path. Of a link, only its text is read.") }
+    return text
   }
 
   /// A score of 8 must not be read as the age 8, which would show the title to children.

@@ -1,4 +1,5 @@
-// Genres and names in one cell: "Drama; War", "Drama|War", "Drama, War", a JSON array or a Python list.
+// Genres and names in one cell: "Drama; War", "Drama|War", "Drama, War", "Drama / War", or an array of JSON, Python or
+// PostgreSQL.
 
 import Base
 import Records
@@ -10,8 +11,11 @@ enum TypedList {
 
   static func items(_ text: String) -> [JSON] {
     if text.hasPrefix("["), let items = json(text)?.array { return items }
+    if text.hasPrefix("{"), text.hasSuffix("}") { return postgresItems(text.dropFirst().dropLast()) }
     let text = text.replacing("\r\n", with: "\n")
-    guard let separator = separators.first(where: text.contains) else { return [.string(text)] }
+    guard let separator = separators.first(where: text.contains) else {
+      return text.split(separator: " / ").map { .string(String($0)) }
+    }
     var items: [String] = []
     for item in text.split(separator: separator).map(\.withoutPadding) where !item.isEmpty {
       if separator == ",", nameSuffixes.contains(item), !items.isEmpty {
@@ -21,6 +25,21 @@ enum TypedList {
       }
     }
     return items.map(JSON.string)
+  }
+
+  private static func postgresItems(_ text: Substring) -> [JSON] {
+    var items = [""]
+    var isQuoted = false
+    var rest = text
+    while let character = rest.popFirst() {
+      switch character {
+      case "\"": isQuoted.toggle()
+      case "," where !isQuoted: items.append("")
+      case "\\": items[items.count - 1].append(rest.popFirst() ?? character)
+      default: items[items.count - 1].append(character)
+      }
+    }
+    return items.filter { $0 != "NULL" }.map(JSON.string)
   }
 
   /// The plainest text that `items` reads back unchanged.

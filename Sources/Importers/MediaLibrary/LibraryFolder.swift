@@ -141,7 +141,9 @@ final class LibraryFolder {
   private func readNFO(_ file: LibraryFile) -> Result<NFO?, LibraryMessage> {
     do {
       let nfo = try NFO(reader.disk.read(file.path, maxBytes: NFO.maxBytes))
-      for note in nfo?.notes ?? [] { reader.note(file.path, note) }
+      for note in nfo?.notes ?? ["ignored: it has no XML, so it gives no title and no rating"] {
+        reader.note(file.path, note)
+      }
       return .success(nfo)
     } catch {
       reader.refuse(file.path, "\(error)")

@@ -37,8 +37,11 @@ struct NFO {
     year = ["year", "premiered", "releasedate"].flatMap(lines).compactMap(Self.year).first
     season = lines("season").compactMap { Int($0) }.first { (0...10_000).contains($0) }
     episode = lines("episode").compactMap { Int($0) }.first { (0...100_000).contains($0) }
-    genres = lines("genre").flatMap { $0.split(separator: " / ").map(String.init) }
-    cast = lines("actor/name")
+    let genreLines = lines("genre") + lines("genres/genre")
+    genres = genreLines.flatMap { $0.split(separator: " / ").map(String.init) }
+    cast = (element.all("actor") + element.all("actors/actor")).compactMap { actor in
+      actor.children.isEmpty ? actor.text.singleLine : actor.lines("name").first
+    }.filter { !$0.isEmpty }
     synopsis = (element.all("plot") + element.all("outline")).map { Self.paragraphs($0.text) }.first { !$0.isEmpty }
     ratings = Self.ratings(of: element)
     // A video of several episodes has a root element for each.

@@ -43,6 +43,11 @@ private struct Reading {
     #expect(reading.reader.columnUses[2] == ColumnUse(name: "year", field: "release_year", example: "2019"))
   }
 
+  @Test func aQuotedIDIsUnwrappedAndALinksTextIsReported() throws {
+    let reading = try Reading("id\ttitle\tposter", "=\"007\"\tA\tLink")
+    #expect(reading.titles.first?["video_id"] == "007" && reading.warnings.first?.contains("no URL") == true)
+  }
+
   @Test(
     arguments: [
       ("Release Year", "1927.0", "1927"), ("year", "1.927", "1927"), ("Jahr", "１９２７", "1927"),
@@ -57,6 +62,7 @@ private struct Reading {
       ("duration", "90 min.", "5400000"), ("type", "TV Show", #""series""#), ("Status", "Published", #""live""#),
       ("rating", "PG-13", #""PG-13""#), ("rating", "12", #""12""#), ("maturity_rating", "6", #""6""#),
       ("genre", "Drama|War", #"["Drama","War"]"#), ("actors", "Lon Chaney, Jr., Ann", #"["Lon Chaney, Jr.","Ann"]"#),
+      ("genre", "Drama / War", #"["Drama","War"]"#), ("cast", #"{Ann,"Chaney, Lon"}"#, #"["Ann","Chaney, Lon"]"#),
       ("cast", #"['O\'Neil', "D'Arcy"]"#, #"["O'Neil","D'Arcy"]"#),
       ("genres", "[{'id': 1, 'name': 'War'}]", #"["War"]"#), ("genres", #"[" War "]"#, #"["War"]"#),
       ("live_from", "1970-01-02T01:00+01:00", "86400000"), ("ratings.de", "FSK 6", #"{"DE":"FSK 6"}"#),

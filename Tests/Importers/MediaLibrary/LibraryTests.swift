@@ -39,6 +39,11 @@ private struct Tree: LibraryDisk {
     return library
   }
 
+  @Test func anNFOWithoutXMLIsNamed() {
+    let library = read("A (1990)/A.mkv", "A (1990)/movie.nfo=https://example.org/title/1")
+    #expect(library.summary == ["A 1990"] && library.notes.map(\.path) == ["/Media/A (1990)/movie.nfo"])
+  }
+
   @Test func filmsGetTheirFoldersNamesAndFiles() {
     let library = read(
       "A (1990)/A (1990) - 1080p.mkv", "A (1990)/A (1990) - 720p.mkv", "A (1990)/Folder.JPG", "B.mp4", "B.II.divx",

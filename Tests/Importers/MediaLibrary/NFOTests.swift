@@ -21,6 +21,12 @@ import XML
         == #"{"title":"Tom & Jerry","release_year":1940,"synopsis":"a <b> &amp;","genres":["A","B"],"cast":["Tom"]}"#)
   }
 
+  @Test func listsMayBeWrappedAndActorsPlain() throws {
+    let text = "<movie><title>A</title><genres><genre>War</genre></genres><actor>Ann</actor></movie>"
+    #expect(
+      JSON.object(try nfo(text).members(or: TitleName("x"))).text == #"{"title":"A","genres":["War"],"cast":["Ann"]}"#)
+  }
+
   @Test(arguments: [
     ("Salt & Smoke", "Salt & Smoke"), ("R&D; Q&A", "R&D; Q&A"), ("Caf&eacute;&nbsp;&#233;&#xE9;", "Café éé"),
     ("I <3 you", "I <3 you"), ("A <i>long</i> day<br>out", "A long day out"), ("a\u{1B}b&#27;c&#xD800;", "a b c"),

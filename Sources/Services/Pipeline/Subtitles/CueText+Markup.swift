@@ -18,10 +18,15 @@ extension CueText {
         case UInt8(ascii: "{"): take(upTo: "}", from: &rest) { $0.apply(braces: $1) }
         case UInt8(ascii: "&"): take(upTo: ";", from: &rest) { $0.apply(reference: $1) }
         case UInt8(ascii: "\\"): hasEscapes && takeEscape(from: &rest)
+        case 0x1B: take(upTo: "m", from: &rest) { Self.isTerminalColour($1) }
         default: false
         }
       if !isMarkup { append(byte) }
     }
+  }
+
+  private static func isTerminalColour(_ code: Bytes) -> Bool {
+    code.first == UInt8(ascii: "[") && code.dropFirst().allSatisfy { $0.isDigit || $0 == UInt8(ascii: ";") }
   }
 
   /// Removes the bytes up to a closing character from `rest`, if `apply` knows them as markup.

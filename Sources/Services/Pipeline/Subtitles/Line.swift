@@ -12,7 +12,11 @@ struct Line {
   let bytes: Bytes
 
   var isBlank: Bool { bytes.isEmpty }
-  var isNumber: Bool { !bytes.isEmpty && bytes.allSatisfy(\.isDigit) }
+  /// `2`, or `2.` as a word processor numbers it.
+  var isNumber: Bool {
+    let digits = bytes.last == UInt8(ascii: ".") ? bytes.dropLast() : bytes
+    return !digits.isEmpty && digits.allSatisfy(\.isDigit)
+  }
 
   /// Splits at LF, CR LF and CR, and at the CR CR LF of a file that was converted twice.
   static func split(_ text: String) -> [Line] {
@@ -40,8 +44,8 @@ struct Line {
 extension UInt8 {
   var isDigit: Bool { (0x30...0x39).contains(self) }
   var isLetter: Bool { (0x61...0x7A).contains(lowercased) }
-  /// A space or a control character.
-  var isSpace: Bool { self <= 0x20 }
+  /// A space or a control character other than ESC, which starts a terminal's colour code.
+  var isSpace: Bool { self <= 0x20 && self != 0x1B }
   var lowercased: UInt8 { (0x41...0x5A).contains(self) ? self + 0x20 : self }
 }
 

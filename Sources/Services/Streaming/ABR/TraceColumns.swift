@@ -31,6 +31,7 @@ struct TraceColumns {
   private(set) var rate = Column(name: "rate", index: 1, isTime: false)
   /// How many cells a row may have.
   private(set) var count = 2
+  private(set) var hasRateUnit = false
 
   /// - Parameter head: the lines before the first row.
   init(head: ArraySlice<TableLine>, separator: Character, firstRow: [Substring], line: Int) throws(TraceFailure) {
@@ -55,7 +56,9 @@ struct TraceColumns {
     guard isAligned || !(rates.isEmpty || times.isEmpty) else { return }
     let all = Array(words.joined())
     time.scale = (isAligned ? words[time.index] : all).compactMap { Self.timeUnits[$0.lowercased()] }.first ?? 1
-    rate.scale = (isAligned ? words[rate.index] : all).compactMap(Self.megabits).first ?? 1
+    let rateScale = (isAligned ? words[rate.index] : all).compactMap(Self.megabits).first
+    rate.scale = rateScale ?? 1
+    hasRateUnit = rateScale != nil
   }
 
   /// The words of each column's name; empty if there is no header. It may be a comment, and have a row for units.

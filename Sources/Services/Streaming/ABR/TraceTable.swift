@@ -89,6 +89,10 @@ struct TraceTable {
   }
 
   private static let maxHeadLines = 100
+  /// Without a unit, larger rates are more likely kbit/s.
+  private static let maxVagueMegabits = 500.0
+  /// Larger times are milliseconds since 1970, or a smaller unit.
+  private static let maxEpochSeconds = 1e11
 
   private let rows: [(line: Int, cells: [Substring])]
   private let columns: TraceColumns
@@ -112,7 +116,12 @@ struct TraceTable {
   func samples() throws(TraceFailure) -> [Sample] {
     let times = try values(columns.time)
     let rates = try values(columns.rate)
-    return rows.indices.map { Sample(line: rows[$0].line, seconds: times[$0], megabits: rates[$0]) }
+    let hasUnit = columns.hasRateUnit || rows.contains { TraceNumber($0.cells[columns.rate.index])?.unit != nil }
+    guard hasUnit || rates.count(where: { $0 > Self.maxVagueMegabits }) * 2 <= rates.count else {
+      throw TraceFailure(line: nil, "the rates are high for Mbit/s; add a header with their unit, such as s,kbps")
+    }
+    let perSecond = [1, 1e3, 1e6].first { times[0] / $0 < Self.maxEpochSeconds } ?? 1e9
+    return rows.indices.map { Sample(line: rows[$0].line, seconds: times[$0] / perSecond, megabits: rates[$0]) }
   }
 
   private func values(_ column: TraceColumns.Column) throws(TraceFailure) -> [Double] {

@@ -21,6 +21,7 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
     ("{\\an8}{\\i1}a{\\i0}\\Nb", "<i>a</i>\nb"), ("C:\\New\\home", "C:\\New\\home"),
     ("&lt; &#39;&quot; &#60; R&D", "&lt; '\" &lt; R&amp;D"), ("<script>x</script>", "&lt;script&gt;x&lt;/script&gt;"),
     ("10:30 -> 11:00", "10:30 -&gt; 11:00"), ("a\n\nb", "a\nb"), ("1984", "1984"), ("a\u{1B}b", "ab"),
+    ("\u{1B}[1;32mgreen\u{1B}[0m [5m]", "green [5m]"),
   ])
   func subRipTextStaysText(text: String, published: String) throws {
     #expect(try cues("1\n00:00:01,000 --> 00:00:02,000\n\(text)\n") == [Self.times + published])
@@ -71,6 +72,10 @@ private func cues(_ file: String) throws(SubtitleFailure) -> [String] {
       line.count <= 2 ? parts[String(line.prefix(1))].map { $0 + line.dropFirst() } ?? String(line) : String(line)
     }
     #expect(try cues(lines.joined(separator: lineEnd)) == Self.two)
+  }
+
+  @Test func aCuesNumberMayEndInAFullStop() throws {
+    #expect(try cues("1.\n00:01,0 --> 00:02,0\nOne\n\n2.\n00:03,25 --> 00:04,5\nTwo") == Self.two)
   }
 
   @Test func aNumberCanBeDialogue() throws {

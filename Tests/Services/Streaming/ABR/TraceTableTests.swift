@@ -29,11 +29,16 @@ import Testing
     ("s;kbps\n0;900\n5;1.250", "line 3: 1.250 is ambiguous"), ("s,Mbps\n#DIV/0!,1\n5,1", "line 2: expected a time"),
     ("time,rate\nunknown,1\n5,1", "line 2: expected a time"), ("0,1\n5,1 ms", "line 2: the rate must be a number"),
     ("0,1000 kbps\n5,2000", "line 2: the rate needs a unit"),
-    ("0;1,200.5\n5;1,5", "line 2: 1,5 has another decimal mark"),
+    ("0;1,200.5\n5;1,5", "line 2: 1,5 has another decimal mark"), ("0 1250\n5 2250", "the rates are high"),
   ])
   func aBadLineIsNamed(text: String, message: String) {
     let failure = #expect(throws: TraceFailure.self) { try Trace(text) }
     #expect(failure?.description.hasPrefix(message) == true)
+  }
+
+  @Test(arguments: ["", "000", "000000"]) func timesSince1970MayHaveAnyUnit(zeros: String) throws {
+    let samples = try TraceTable("timestamp,mbps\n1700000000\(zeros),1\n1700000005\(zeros),2").samples()
+    #expect(samples[1].seconds - samples[0].seconds == 5)
   }
 
   @Test func timesOfDayPassMidnight() throws {
