@@ -22,13 +22,14 @@ let settings: [SwiftSetting] =
 /// optimiser takes most of a release build's time, so these are compiled without it.
 let coldModules: Set = [
   "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Workloads",
-  "Canary", "Ledger", "Payments", "Billing", "EdgeAPI",
+  "Canary", "Ledger", "Payments", "Billing", "EdgeAPI", "Backup",
 ]
 /// The build that checks invariants only simulates, and a simulated run spends next to no time in these folders.
 let coldWhenSimulating = [
   "Sources/Importers", "Sources/Edge", "Sources/UI", "Sources/Ground/Loop", "Sources/Ground/Records",
   "Sources/Ground/Text", "Sources/Services/Identity", "Sources/Services/Content", "Sources/Services/Discovery",
   "Sources/Services/Streaming", "Sources/Services/Pipeline/Subtitles", "Sources/Services/Domain/Media",
+  "Sources/Services/Operations",
 ]
 func settings(of module: Module) -> [SwiftSetting] {
   let isIdle = checksInvariants && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
@@ -199,6 +200,12 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Operations/Canary", imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Web", "World"],
     tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Operations/Archive",
+    imports: ["Base", "Codec", "Crypto", "Data", "HTTP", "MediaStore", "Ring", "World", "XML"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Services/Operations/Backup",
+    imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Ring", "Web", "World"], tests: nil),
   Module("Sources/UI/Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
@@ -207,7 +214,8 @@ let modules: [Module] = [
   Module(
     "Sources/Platform",
     imports: [
-      "Accounts", "Artwork", "Base", "Billing", "Canary", "Catalog", "Crypto", "Delivery", "Encoding", "Events",
+      "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "Crypto", "Delivery", "Encoding",
+      "Events",
       "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media", "MediaStore", "Pages", "Playback", "Query", "Titles",
       "Training", "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
@@ -232,13 +240,15 @@ let modules: [Module] = [
   Module(
     "Cluster/Simulation/Simulator",
     imports: [
-      "Base", "Billing", "Checkers", "Codec", "Coordinator", "Crypto", "Data", "Encoding", "Media", "Node", "Platform",
+      "Archive", "Backup", "Base", "Billing", "Checkers", "Codec", "Coordinator", "Crypto", "Data", "Encoding", "Media",
+      "Node", "Platform",
       "Query", "Repair", "Ring", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
     ], tests: ["Access", "Client", "Frames"], exclude: ["seeds.txt"]),
   Module(
     "Sources/marquee",
     imports: [
-      "ABR", "Access", "Accounts", "Base", "Billing", "CCommit", "CYAML", "Canary", "Catalog", "CatalogFiles",
+      "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CYAML", "Canary", "Catalog",
+      "CatalogFiles",
       "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Fleet", "Frames", "KeyServer",
       "Ledger", "Licensing", "Loop", "Media", "MediaLibrary", "MediaStore", "Migration", "Node", "Placement",
       "Platform", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles",

@@ -39,6 +39,7 @@ stage() {
     "$folder"/share/{marquee,doc/marquee,man/man1,bash-completion/completions,zsh/site-functions}
   strip --remove-section=.comment -o "$folder/bin/marquee" "$binary"
   chmod 755 "$folder/bin/marquee"
+  install -m 755 "$root/Tools/nodetool" "$folder/bin/marquee-nodetool"
   with_prefix "$prefix" "$deploy/marquee.service" >"$folder/lib/systemd/system/marquee.service"
   with_prefix "$prefix" "$deploy/marquee-edge.service" >"$folder/lib/systemd/system/marquee-edge.service"
   with_prefix "$prefix" "$deploy/host-up.conf" >"$folder/share/marquee/host-up.conf"
@@ -46,6 +47,7 @@ stage() {
   "$binary" completion bash >"$folder/share/bash-completion/completions/marquee"
   "$binary" completion zsh >"$folder/share/zsh/site-functions/_marquee"
   "$binary" help --man | gzip -9n >"$folder/share/man/man1/marquee.1.gz"
-  install -m 644 "$deploy/grafana-dashboard.json" "$root/Cluster/schema/prices.json" "$folder/share/marquee"
+  install -m 644 "$deploy"/{grafana-dashboard.json,prometheus-alerts.yaml} "$root/Cluster/schema/prices.json" \
+    "$folder/share/marquee"
   install -m 644 "$deploy/third-party-notices.txt" "$root"/Cluster/docs/*.md "$folder/share/doc/marquee"
 }

@@ -190,3 +190,10 @@ CREATE TABLE IF NOT EXISTS paused_jobs (scope TEXT, name TEXT, PRIMARY KEY ((sco
 
 -- A row for each node, which its canary writes and reads each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
+
+-- The backup targets that are told of erasures, in one partition (scope is 'all').
+CREATE TABLE IF NOT EXISTS backup_targets (scope TEXT, target TEXT, PRIMARY KEY ((scope), target));
+
+-- The erasures that a backup target has not been told of yet.
+CREATE TABLE IF NOT EXISTS backup_erasures (target TEXT, id UUID, kind TEXT, erased_at TIMESTAMP, PRIMARY KEY
+  ((target), id));

@@ -65,6 +65,11 @@ CREATE TABLE IF NOT EXISTS billing_due (shard INT, due_at TIMESTAMP, user_id UUI
 -- The lease of each shard of billing_due.
 CREATE TABLE IF NOT EXISTS billing_shards (shard INT PRIMARY KEY, fence BIGINT, holder TEXT, held_until TIMESTAMP);
 
+-- Each restore from a backup, in one partition (scope is 'all'). The last row has the suffix of the current invoice
+-- series, and says whether billing and email are paused.
+CREATE TABLE IF NOT EXISTS billing_restores (scope TEXT, restored_second BIGINT, series_suffix TEXT, is_paused
+  BOOLEAN, PRIMARY KEY ((scope), restored_second));
+
 -- Which document has which number in a seller's year (a series, such as EU-2026). last is the highest.
 CREATE TABLE IF NOT EXISTS invoice_numbers (series TEXT, last BIGINT STATIC, user_id UUID, document BIGINT, serial
   BIGINT, PRIMARY KEY ((series), user_id, document));

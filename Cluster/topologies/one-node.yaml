@@ -239,6 +239,16 @@ recovery:
   # 0 disables the check.
   max_clock_skew_ms: 2000
 
+# Local snapshots, in the folder snapshots of data_directory.
+snapshots:
+  # If true, the node takes a snapshot before DROP TABLE, DROP KEYSPACE and TRUNCATE.
+  auto_snapshot: false
+  # An automatic snapshot is removed after this many seconds.
+  auto_snapshot_ttl_seconds: 86400
+  # The node refuses to take more snapshots than this. Automatic ones count separately, and a new one
+  # replaces the oldest.
+  max_count: 32
+
 # Email to customers, such as password resets. Must be the same on every node.
 mail:
   # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A
@@ -335,3 +345,28 @@ billing:
   event_urls: ""
   # A file with the secret that signs those events.
   event_secret_file: ""
+
+# Backups. See `marquee help backup`.
+backup:
+  # Turns continuous backup on: s3://BUCKET/FOLDER, or the absolute path of a folder that all nodes
+  # share.
+  target: ""
+  # Encrypts all backups with the key in this file: at least 32 random characters.
+  key_file: ""
+  # The S3 server, as https://HOST. If empty, Amazon S3 in s3_region.
+  s3_endpoint: ""
+  # The bucket's region.
+  s3_region: us-east-1
+  # The keys for s3:// targets, as in media.s3_credentials_file.
+  s3_credentials_file: ""
+  # The time between two base backups.
+  base_interval_s: 86400
+  # How far back a restore can go.
+  retention_s: 604800
+  # The time between restore tests. 0: none.
+  test_interval_s: 86400
+  # What a backup may read each second.
+  rate_mib: 64
+  # Writes that a node keeps while the target is unreachable. Beyond it, some seconds cannot be
+  # restored.
+  spool_mib: 1024

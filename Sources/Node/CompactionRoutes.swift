@@ -1,4 +1,4 @@
-// The admin routes behind `marquee compact`: starting a compaction on this node, and its progress.
+// The admin routes behind `marquee compact`: starting a compaction, flush or cleanup on this node, and its progress.
 
 import Base
 import Data
@@ -11,6 +11,7 @@ import World
 struct CompactionRoutes {
   private struct Run {
     var id: UUID
+    var request: CompactionRequest
     var job: CompactionJob
     var incarnations: [UInt32]
     var bytesBefore: Int64
@@ -25,14 +26,15 @@ struct CompactionRoutes {
     [
       Route(
         .post, "/compactions", access: .operations, listener: .admin, operation: "startCompaction",
-        summary: "Starts a compaction of a table, a keyspace or all data on this node.",
-        body: .request(TableSelection.self),
+        summary: "Starts a compaction of a table, a keyspace or all data on this node, or a flush or cleanup.",
+        body: .request(CompactionRequest.self),
         answers: [
           (202, "The compaction has started."), (400, "The request is malformed."),
-          (404, "The keyspace or table does not exist."), (429, "Too many compactions are running."),
+          (404, "The keyspace or table does not exist."), (409, "A cleanup cannot run now; see detail."),
+          (429, "Too many compactions are running."),
         ],
         result: .response(CompactionProgress.self)
-      ) { request in WebResponse(progress(of: try start(TableSelection(request: request.json))), status: 202) },
+      ) { request in WebResponse(progress(of: try start(CompactionRequest(request: request.json))), status: 202) },
       Route(
         .get, "/compactions/{id:uuid}", access: NodeRoutes.reading(at: node.configuration.listen.admin),
         listener: .admin, operation: "compactionProgress",
@@ -45,22 +47,40 @@ struct CompactionRoutes {
 
   var work: [WorkItem] {
     runs.all.map { run in
-      let failure = run.job.failure.map(Self.text)
+      let failure = Self.failure(of: run.job)
       return WorkItem(
         .compaction, "\(run.id)", .init(isDone: run.job.isDone, hasFailed: failure != nil), detail: failure)
     }
   }
 
-  private func start(_ selection: TableSelection) throws(Problem) -> Run {
+  var running: [CompactionStatistics.Job] {
+    runs.all.filter { !$0.job.isDone }.map { run in
+      CompactionStatistics.Job(
+        id: "\(run.id)", kind: run.request.kind, keyspace: run.request.selection.keyspaceName,
+        table: run.request.selection.tableName, bytesScanned: Int64(run.job.scannedBytes))
+    }
+  }
+
+  private func start(_ request: CompactionRequest) throws(Problem) -> Run {
     let schema = node.metadata.snapshot.schema
-    let named = try selection.tables(in: schema)
+    let named = try request.selection.tables(in: schema)
     let tables = named ?? (schema.tables + Schema.traces.tables.values.sorted { $0.name < $1.name })
     let incarnations = tables.map(\.incarnation)
+    if request.kind == .cleanup, !node.tidy() {
+      throw Problem(
+        409, "ring-changing", "Cannot clean up now",
+        "The ring is changing, or this node is rebuilding. It cleans up automatically afterwards; see marquee status.")
+    }
     let id = node.world.entropy.uuid()
     return try runs.add(id) {
       let bytesBefore = bytes(of: incarnations)
-      let job = node.store.compact(incarnations: incarnations, includesRecords: named == nil)
-      return Run(id: id, job: job, incarnations: incarnations, bytesBefore: bytesBefore)
+      let job =
+        switch request.kind {
+        case .compaction: node.store.compact(incarnations: incarnations, includesRecords: named == nil)
+        case .flush: node.store.flush()
+        case .cleanup: node.store.cleanUp()
+        }
+      return Run(id: id, request: request, job: job, incarnations: incarnations, bytesBefore: bytesBefore)
     }
   }
 
@@ -77,7 +97,11 @@ struct CompactionRoutes {
       id: "\(run.id)", isDone: job.isDone, tables: run.incarnations.count, bytesScanned: Int64(job.scannedBytes),
       bytesBefore: run.bytesBefore, bytesAfter: bytes(of: run.incarnations),
       tombstonesPurged: Int(job.purgedTombstones),
-      hasSkipped: job.hasSkipped, failure: job.failure.map(Self.text))
+      hasSkipped: job.hasSkipped, failure: Self.failure(of: job))
+  }
+
+  private static func failure(of job: CompactionJob) -> String? {
+    job.isInterrupted ? "the ring has changed" : job.failure.map(text)
   }
 
   /// A full disk's description says how much space is needed.

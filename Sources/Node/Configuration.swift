@@ -160,6 +160,7 @@ public struct Configuration: Hashable, Sendable {
   public var limits = Limits()
   public var timeouts = Timeouts()
   public var recovery = Recovery()
+  public var snapshots = Snapshots()
   /// After its start, a node keeps the cluster's feature level from rising for so long.
   public var featureLevelDelaySeconds = 3_600
 

@@ -54,6 +54,24 @@ public struct RepairProgress: APIObject, Sendable {
   }
 }
 
+public enum CompactionKind: String, CaseIterable, APIValue, Sendable {
+  case compaction, flush, cleanup
+}
+
+struct CompactionRequest: APIObject {
+  static let blank = Self()
+  var selection = TableSelection.blank
+  var kind = CompactionKind.compaction
+
+  mutating func list(_ field: inout APIFields) {
+    selection.list(&field)
+    field(
+      "kind", &kind,
+      "A flush writes the memtable to disk, and a cleanup deletes the ranges that this node no longer replicates. Both"
+        + " cover all tables.", presence: .defaulted)
+  }
+}
+
 public struct CompactionProgress: APIObject, Sendable {
   public static let blank = Self()
   public var id = ""

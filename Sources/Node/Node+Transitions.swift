@@ -69,12 +69,15 @@ extension Node {
   /// What went to others with its range is deleted: were the range to come back, rows that were deleted meanwhile would
   /// come back with it. Only while nothing moves, since who gains a range may be written to before all else;
   /// and not behind damage, which may have taken this node back to an older ring.
-  func tidy() {
+  /// - Returns: whether the deletion may run now.
+  @discardableResult
+  func tidy() -> Bool {
     let snapshot = metadata.snapshot
     let hosts = snapshot.topology
     let isWhole = hosts.ids.allSatisfy { snapshot.member($0) != nil }
     guard hosts.transition == nil, isWhole, rowsStanding != .rebuilding, hosts.ids.contains(snapshot.localHostID) else {
-      return store.deleteStrays([])
+      store.deleteStrays([])
+      return false
     }
     store.deleteStrays(
       snapshot.schema.tables.flatMap { table -> [StrayRange] in
@@ -83,6 +86,7 @@ extension Node {
         else { return [] }
         return map.foreignRanges(of: local).map { StrayRange(incarnation: table.incarnation, range: $0) }
       })
+    return true
   }
 
   /// Once a second, where this node leaves: while others fetch its rows, services take away what is here alone. When
@@ -116,17 +120,21 @@ extension Node {
     for host in members.sorted() where !metadata.isAlive(host) { hints.handOver(to: host, heir: heir) }
   }
 
+  static let drainedAdvice = "This node is drained or stopping. Restart it first."
+
   /// Has nodes leave the cluster.
   /// - Parameters:
   ///   - hostIDs: as `TopologyRequests.remove` takes them.
   ///   - completion: nil where that has begun, else why it cannot.
   public func remove(_ hostIDs: [UUID] = [], completion: @escaping (_ refusal: String?) -> Void) {
+    if isShuttingDown { return completion(Self.drainedAdvice) }
     metadataService.topology.remove(hostIDs) { completion(Self.refusal($0)) }
   }
 
   /// Goes on without members that are lost for good (`LogRecovery.abandon`).
   /// - Parameter completion: as `remove` has it.
   public func abandon(_ hostIDs: [UUID], completion: @escaping (_ refusal: String?) -> Void) {
+    if isShuttingDown { return completion(Self.drainedAdvice) }
     metadataService.recovery.abandon(hostIDs) { completion(Self.refusal($0)) }
   }
 

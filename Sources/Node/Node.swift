@@ -34,6 +34,11 @@ public final class Node {
   public let engine: QueryEngine
   /// The services' door to data.
   public let session: Session
+  let storedTables: StoredTables
+  let writeLog: WriteLog
+  let snapshots: LocalSnapshots
+  let snapshotEraser: SnapshotEraser
+  let snapshotCalls: SnapshotCalls
   let peers: Peers
   let replicaCalls: ReplicaCalls
   let serialReplica: SerialReplica
@@ -59,6 +64,9 @@ public final class Node {
   /// The members that this node knew answer or do not.
   private(set) var isSettled = false
   private var isClosed = false
+  /// Set once the node has begun to drain or to stop. Only a restart ends that.
+  private(set) var isShuttingDown = false
+  private var afterShutdown: [() -> Void] = []
   /// Why the others refuse this node, as last logged.
   private var lastRefusal: String?
   /// What keeps this node from joining.
@@ -93,18 +101,9 @@ public final class Node {
     self.log = log
     world.jobs.logger = log
     identity = try Self.open(store, configuration, world: world, log: log)
-    let record = identity.record
-    let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
-
-    let metadata = Metadata(
-      snapshot: ClusterSnapshot(
-        clusterName: configuration.clusterName, localHostID: record.hostID, cluster: record.cluster,
-        members: [local] + record.members.filter { $0.hostID != record.hostID }))
+    let metadata = Self.makeMetadata(configuration, identity)
     self.metadata = metadata
-    let hello = Hello(
-      clusterName: configuration.clusterName, hostID: record.hostID, epoch: 0, address: local.address,
-      port: local.internodePort)
-    peers = Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
+    peers = Self.makePeers(configuration, hostID: identity.record.hostID, world: world, log: log)
     membership = Membership(
       identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log)
     metadataService = MetadataService(
@@ -115,9 +114,7 @@ public final class Node {
       log: log, delay: .seconds(configuration.featureLevelDelaySeconds))
 
     replica = LocalReplica(store: store) { metadata.snapshot.schema.table(id: $0) }
-    replica.erases = Self.isPersonal(among: tables)
     hints = Self.makeHints(configuration, world: world, store: store, metadata: metadata, log: log)
-    store.keepsForOthers = { [hints] in hints.count() > 0 }
     batchlog = Self.makeBatchlog(configuration, world: world, store: store, metadata: metadata, log: log)
     replicaCalls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
     serialReplica = SerialReplica(store: store, replica: replica, clock: world.clock, timers: world.timers)
@@ -128,6 +125,16 @@ public final class Node {
     coordinator = RequestCoordinator(
       topology: ClusterTopology(metadata: metadata), transport: replicaCalls, batchlog: replicaCalls,
       clock: world.clock, timers: world.timers, configuration: configuration.coordinator)
+    writeLog = WriteLog(
+      store: store, replica: replica, batchlog: batchlog, peers: peers, clock: world.clock,
+      nowSeconds: { [coordinator] in coordinator.nowSeconds }, cluster: { metadata.snapshot.cluster })
+    storedTables = StoredTables(
+      metadata: metadata, coordinator: coordinator, changer: metadataService.requester, world: world)
+    snapshots = try LocalSnapshots(
+      configuration.snapshots, personal: PersonalTables(among: tables), store: store, metadata: metadata, world: world,
+      log: log)
+    snapshotEraser = SnapshotEraser(snapshots, store: store, stored: storedTables, world: world, log: log)
+    snapshotCalls = SnapshotCalls(snapshots, eraser: snapshotEraser, peers: peers, metadata: metadata, world: world)
     repairParts = RepairParts(
       RepairContext(
         configuration: configuration.repair, store: store, metadata: metadata, peers: peers, coordinator: coordinator,
@@ -152,9 +159,20 @@ public final class Node {
     connectRepair()
   }
 
-  private static func isPersonal(among tables: [ServiceTable]) -> (Table) -> Bool {
-    let personal = tables.filter(\.isPersonal)
-    return { table in personal.contains { $0.name == table.name && $0.keyspace == table.keyspace } }
+  private static func makeMetadata(_ configuration: Configuration, _ identity: NodeIdentity) -> Metadata {
+    let record = identity.record
+    let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
+    return Metadata(
+      snapshot: ClusterSnapshot(
+        clusterName: configuration.clusterName, localHostID: record.hostID, cluster: record.cluster,
+        members: [local] + record.members.filter { $0.hostID != record.hostID }))
+  }
+
+  private static func makePeers(_ configuration: Configuration, hostID: UUID, world: World, log: Logger) -> Peers {
+    let hello = Hello(
+      clusterName: configuration.clusterName, hostID: hostID, epoch: 0, address: configuration.listen.address,
+      port: configuration.listen.internode.port)
+    return Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
   }
 
   private static func makeFilling(
@@ -201,6 +219,11 @@ public final class Node {
   }
 
   private func connectParts() {
+    store.keepsForOthers = { [unowned self] in hints.count() > 0 || writeLog.spool.holdsErased }
+    replica.erases = snapshots.personal.isOriginal
+    replica.onErasure = { [snapshotEraser] (table: Table, partition: Partition) throws(StorageFailure) in
+      try snapshotEraser.noteErasure(of: partition, in: table)
+    }
     coordinator.serial = serialCalls
     serialCalls.serveReads { [coordinator] read, _, answer in
       let request = ReadRequest(
@@ -260,12 +283,16 @@ public final class Node {
   private func schemaChanged(from old: ClusterMetadata) {
     let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
+    writeLog.noteDefinitions()
     let kept = Set(new.schema.tables.map(\.incarnation))
+    let dropped = old.schema.tables.filter { !kept.contains($0.incarnation) }
+    snapshots.takeAutomatic(of: dropped, in: old)
     do throws(StorageFailure) {
-      for table in old.schema.tables where !kept.contains(table.incarnation) {
+      for table in dropped {
         serialReplica.drop(incarnation: table.incarnation)
         try store.drop(incarnation: table.incarnation)
       }
+      try snapshotEraser.noteDropped(dropped)
     } catch {
       // Its keys stay and are not read any more: space is lost, nothing else.
       log.error("cannot delete the rows of a dropped table", ["failure": "\(error)"])
@@ -311,6 +338,8 @@ public final class Node {
       logClock()
       handOver()
       levelRaiser.raiseIfDue()
+      snapshots.tick()
+      snapshotEraser.tick()
     }
     membership.tell(loadBytes: loadBytes)
     loadTimer = world.timers.every(.seconds(5)) { [unowned self] in membership.tell(loadBytes: loadBytes) }
@@ -370,6 +399,20 @@ public final class Node {
 
   /// Tells the other nodes and the drivers, takes no new requests, lets what is under way end, then closes the store.
   public func stop(completion: @escaping () -> Void) {
+    shutDown { [self] in
+      do throws(StorageFailure) { try store.close() } catch {
+        log.error("the store did not close cleanly", ["failure": "\(error)"])
+      }
+      completion()
+    }
+  }
+
+  /// All of `stop` except closing the store. It may be called again.
+  func shutDown(completion: @escaping () -> Void) {
+    if isClosed { return completion() }
+    afterShutdown.append(completion)
+    guard !isShuttingDown else { return }
+    isShuttingDown = true
     metadataService.stop()
     secondTimer?.stop()
     loadTimer?.stop()
@@ -381,25 +424,24 @@ public final class Node {
     let patience = Duration.milliseconds(configuration.timeouts.writeMilliseconds)
     membership.stop { [self] in
       cql.takeLeave(as: metadata.snapshot.local) { [self] in
-        drain { [self] in closeWhenIdle(by: world.clock.now + patience, completion) }
+        drain { [self] in closeWhenIdle(by: world.clock.now + patience) }
       }
     }
   }
 
   /// Other nodes have passed conditional writes on to this one, and writes that were answered may need hints.
-  private func closeWhenIdle(by deadline: Instant, _ completion: @escaping () -> Void) {
+  private func closeWhenIdle(by deadline: Instant) {
     guard coordinator.inFlight == 0 || world.clock.now >= deadline else {
-      world.timers.schedule(after: .milliseconds(10)) { [self] in closeWhenIdle(by: deadline, completion) }
+      world.timers.schedule(after: .milliseconds(10)) { [self] in closeWhenIdle(by: deadline) }
       return
     }
     isClosed = true
     peers.close()
     repairs.missedWrites.store()
     identity.copy()
-    do throws(StorageFailure) { try store.close() } catch {
-      log.error("the store did not close cleanly", ["failure": "\(error)"])
-    }
-    completion()
+    let waiting = afterShutdown
+    afterShutdown = []
+    for completion in waiting { completion() }
   }
 
   /// Takes no new requests, and lets what is under way end. A client that never reads its answers is not waited for.

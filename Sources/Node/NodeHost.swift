@@ -19,6 +19,7 @@ final class NodeHost: ServiceHost {
   let availableSession: AvailableSession
   let secrets: SecretRing
   let jobRunner: JobRunner
+  let backupSource: (tables: StoredTables, logs: any WriteLogs)?
   let readingAccess: RouteAccess
   let repairs: RepairRoutes
   let compactions: CompactionRoutes
@@ -45,7 +46,10 @@ final class NodeHost: ServiceHost {
     self.absences = absences
     availableSession = AvailableSession(
       session: session, clock: world.clock, wholeUntil: { absences.wholeUntil }, isAlone: { absences.isAlone })
-    jobRunner = JobRunner(world: world, session: availableSession, owns: metadata.isFirstLiveReplica)
+    jobRunner = JobRunner(
+      world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring },
+      owns: metadata.isFirstLiveReplica)
+    backupSource = (node.storedTables, NodeWriteLogs(node.writeLog))
   }
 
   var hostID: UUID { metadata.snapshot.localHostID }
@@ -54,6 +58,7 @@ final class NodeHost: ServiceHost {
   var isAlone: Bool { absences.isAlone }
   var isServing: Bool { node.isServing }
   var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
+  var isRestoring: Bool { metadata.isRestoring }
   var upheavals: UInt64 { UInt64(node.hints.counters.handedOver) &+ UInt64(metadata.snapshot.epoch) }
   var work: [WorkItem] { repairs.work + compactions.work + node.streams }
 
@@ -94,6 +99,8 @@ extension Member {
 }
 
 extension Metadata {
+  fileprivate var isRestoring: Bool { snapshot.schema.keyspaces[StoredTables.restoreKeyspace] != nil }
+
   fileprivate var servicesPlacement: Placement? {
     snapshot.schema.keyspaces[ServiceTable.mainKeyspace]?.replication.placement
   }

@@ -33,12 +33,23 @@ struct NodeMetrics {
     coordinator(&lines)
     storage(&lines)
     compaction(&lines)
+    snapshots(&lines)
     tables(&lines)
     repair(&lines)
     cluster(&lines)
     services(&lines)
     lines.backgroundJobs(node.world.jobs)
     return lines.text
+  }
+
+  private func snapshots(_ lines: inout MetricLines) {
+    lines.gauge("snapshots", "Local snapshots on this node.", node.snapshots.complete.count)
+    lines.gauge(
+      "snapshots_bytes", "Size of the snapshots' files that live data does not share.",
+      Int(node.snapshots.usage.totalExclusiveBytes))
+    lines.counter(
+      "auto_snapshot_failures_total", "Automatic snapshots that could not be taken before a DROP or TRUNCATE.",
+      node.snapshots.automaticFailures)
   }
 
   private func requests(_ lines: inout MetricLines) {

@@ -27,7 +27,8 @@ struct RepairRoutes {
         body: .request(RepairRequest.self),
         answers: [
           (202, "The repair has started."), (400, "The request is malformed."),
-          (404, "The keyspace or table does not exist."), (409, "The cluster's feature level is too low."),
+          (404, "The keyspace or table does not exist."),
+          (409, "The cluster's feature level is too low, or the node is drained."),
           (429, "Too many repairs are running."),
         ],
         result: .response(RepairProgress.self)
@@ -54,6 +55,7 @@ struct RepairRoutes {
   private func start(_ request: RepairRequest) throws(Problem) -> Run {
     let tables = try request.selection.tables(in: node.metadata.snapshot.schema)
     let isDryRun = request.isDryRun
+    if node.isShuttingDown { throw .drained }
     if let refusal = node.repairs.refusal { throw Problem(409, "level", "Repair is not available yet", refusal) }
     let id = node.world.entropy.uuid()
     return try runs.add(id) {

@@ -35,6 +35,13 @@ struct TableSelection: APIObject {
     return [table]
   }
 
+  /// All tables that any of them names; all tables of the schema if there is no selection.
+  static func tables(of selections: [TableSelection], in schema: Schema) throws(Problem) -> [Table] {
+    var ids: Set<UUID> = []
+    for selection in selections { ids.formUnion((try selection.tables(in: schema) ?? schema.tables).map(\.id)) }
+    return schema.tables.filter { selections.isEmpty || ids.contains($0.id) }
+  }
+
   private func remedy(for name: String, among names: [String], statement: String) -> String {
     guard let similar = names.filter({ $0.lowercased() == name.lowercased() }).min() else {
       return "Check the name with \(statement) in cqlsh."

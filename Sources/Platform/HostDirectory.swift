@@ -12,6 +12,7 @@ final class HostDirectory: EncodingDirectory {
 
   var replicationFactor: Int { host.replicationFactor }
   var featureLevel: FeatureLevel { host.featureLevel }
+  var isRestoring: Bool { host.isRestoring }
 
   func members() -> [MediaNode] {
     host.members.map {

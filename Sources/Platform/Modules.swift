@@ -2,6 +2,7 @@
 
 import Accounts
 import Artwork
+import Backup
 import Base
 import Billing
 import Canary
@@ -53,6 +54,7 @@ struct Module {
       Module(EventService.self) { $0.events },
       Module(TrainingService.self) { $0.training },
       Module(BillingService.self) { $0.billing },
+      Module(DisabledBilling.self) { $0.billing == nil ? DisabledBilling(host: $0.host) : nil },
       Module(IdempotencyService.self) { IdempotencyService(host: $0.host) },
       Module(FilterService.self) { $0.filters },
       Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },
@@ -61,6 +63,7 @@ struct Module {
         PageService(nodes: { [host = made.host] in host.members.map(\.httpAddress) }, edges: made.fleet.origins)
       },
       Module(CanaryService.self) { $0.canary },
+      Module(BackupService.self) { $0.backup },
     ]
   }
 }
@@ -72,6 +75,7 @@ final class Assembly {
   let session: AvailableSession
   fileprivate let shelf: Shelf
   fileprivate let billing: BillingService?
+  fileprivate let backup: BackupService?
   private let outside: Platform.Outside
   private let bearerTokens: BearerTokens?
   private let directory: HostDirectory
@@ -86,6 +90,7 @@ final class Assembly {
     bearerTokens = BearerTokens(host.secrets)
     directory = HostDirectory(host)
     encodingOptions = EncodingOptions(host.settings, tools: outside.tools)
+    backup = try BackupService(host: host, stores: outside.backupStores)
     billing = try BillingService.make(
       host: host, machine: outside.machine, mailer: outside.mailer, site: host.settings[EmailSettings.self].site)
   }
@@ -113,10 +118,17 @@ final class Assembly {
     streams: Streams(store: accountStore, clock: world.clock, passSeconds: addresses.lifetimeSeconds),
     downloads: Downloads(store: accountStore, clock: world.clock))
 
+  private var post: Post? {
+    guard let mailer = outside.mailer else { return nil }
+    var post = Post(mailer: mailer, site: host.settings[EmailSettings.self].site)
+    if let billing { post.isPaused = billing.isPaused }
+    return post
+  }
+
   fileprivate lazy var accounts = AccountService(
     session: session(of: "accounts"), available: session, store: accountStore, streams: slots.streams,
     downloads: slots.downloads, world: world, bearerTokens: bearerTokens,
-    post: outside.mailer.map { Post(mailer: $0, site: host.settings[EmailSettings.self].site) }, seller: billing,
+    post: post, seller: billing,
     logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     mediaPass: { [licensing, shelf, addresses, clock = world.clock] stream in
       try await licensing.checkGoingOn(stream.videoID, shelf: shelf)

@@ -1,5 +1,6 @@
 // All services together, as a node and the command line take them.
 
+import Backup
 import KeyServer
 import Media
 import MediaStore
@@ -16,6 +17,7 @@ public enum Platform {
     let mailer: (any Mailer)?
     let bucket: Bucket?
     let keyServer: KeyServer?
+    let backupStores: BackupStores
 
     /// - Parameters:
     ///   - country: an IP address's (ISO 3166); nil if it is unknown.
@@ -25,7 +27,8 @@ public enum Platform {
     ///   - keyServer: nil if protected titles use ClearKey.
     public init(
       machine: Machine, tools: MediaTools, country: @escaping (_ address: String) -> String?,
-      countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, keyServer: KeyServer?
+      countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, keyServer: KeyServer?,
+      backupStores: BackupStores
     ) {
       self.machine = machine
       self.tools = tools
@@ -34,13 +37,14 @@ public enum Platform {
       self.mailer = mailer
       self.bucket = bucket
       self.keyServer = keyServer
+      self.backupStores = backupStores
     }
 
     /// Without countries, email, a bucket or DRM servers.
-    public init(simulated world: World, tools: MediaTools) {
+    public init(simulated world: World, tools: MediaTools, backupStores: BackupStores = .none) {
       self.init(
         machine: Machine(simulated: world), tools: tools, country: { _ in nil }, countryProblem: { nil }, mailer: nil,
-        bucket: nil, keyServer: nil)
+        bucket: nil, keyServer: nil, backupStores: backupStores)
     }
   }
 

@@ -17,7 +17,8 @@ struct Marquee {
     // Rows, configurations and logs are for who runs the node alone.
     umask(0o077)
     Console.reserveDescriptors()
-    let status = run(Array(CommandLine.arguments.dropFirst()))
+    let words = Array(CommandLine.arguments.dropFirst())
+    let status = NodetoolProgram.isNamed(by: CommandLine.arguments.first) ? NodetoolProgram.run(words) : run(words)
     guard let failure = Console.outputFailure else { exit(status) }
     complain("the output is incomplete: \(failure)")
     exit(max(status, 1))

@@ -3,9 +3,9 @@
 import Base
 import Data
 import Testing
-import Web
 
 @testable import Node
+@testable import Web
 
 private func refusal(_ body: () throws -> Void) -> Problem? {
   do { try body() } catch { return error as? Problem }

@@ -221,7 +221,8 @@ private struct AuditedAccount {
       )
       let credited = documents.filter { $0.number("corrects") == place }.reduce(0) { $0 &+ $1.number("total") }
       expect(total >= credited && tax >= 0, "more is credited than invoice \(place) has")
-      let series = "\(document["seller"]?.text("id") ?? "")-\(document.text("day").prefix(4))"
+      let suffix = document["series_suffix"]?.string.map { "-\($0)" } ?? ""
+      let series = "\(document["seller"]?.text("id") ?? "")-\(document.text("day").prefix(4))\(suffix)"
       guard let serial = document["serial"]?.integer else {
         underWay.append("document \(place) has not heard of its number yet")
         continue
@@ -252,10 +253,12 @@ private struct AuditedAccount {
       let (invoice, refunded) = (
         payment.number("invoice"), payment.refunded("succeeded") &+ payment.refunded("pending")
       )
+      // A charge that matched no invoice after a restore has gone to the account's credit in full.
+      let total = invoice == 0 ? 0 : document(invoice)?.number("total")
       expect(
-        payment.number("amount") &+ payment.number("from_credit") == document(invoice)?.number("total"),
+        payment.number("amount") &+ payment.number("from_credit") == total,
         "payment \(place) is not its invoice's total")
-      expect(paid.count { $0.number("invoice") == invoice } == 1, "invoice \(invoice) is paid twice")
+      expect(invoice == 0 || paid.count { $0.number("invoice") == invoice } == 1, "invoice \(invoice) is paid twice")
       expect(refunded <= payment.number("amount"), "more is refunded than payment \(place) has")
       expect(
         payment["dispute"] == "lost" || payment.number("reclaimed") == 0,

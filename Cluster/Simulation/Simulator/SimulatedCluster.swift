@@ -20,6 +20,7 @@ public final class SimulatedCluster {
   public var problems: [String] = []
   /// A node's store reported a failure after which it has to stop.
   var onDiskFailure: (SimulatedHost) -> Void = { _ in }
+  let bucket = SimulatedBucket()
   /// The nodes'.
   var log = Logger.silent
 

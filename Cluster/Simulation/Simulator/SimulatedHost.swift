@@ -1,6 +1,7 @@
 // A simulated machine: an address, a disk that outlives its processes, a clock of its own, and a process that can be
 // killed, frozen and started again.
 
+import Backup
 import Base
 import Billing
 import Data
@@ -94,7 +95,15 @@ public final class SimulatedHost {
     var configuration = cluster.configuration(of: self)
     configuration.services[EncodingSettings.self].chunkSeconds = 1
     if cluster.swarm.workloads.contains("billing") { configuration.services[BillingSettings.self].provider = .test }
-    let modules = Platform.modules(Platform.Outside(simulated: process.world, tools: ScriptedTools.tools))
+    if cluster.swarm.workloads.contains("backups") {
+      configuration.services[BackupSettings.self].target = SimulatedBucket.address
+      configuration.services[BackupSettings.self].baseIntervalSeconds = 20
+    }
+    let stores = BackupStores(key: nil, chunkBytes: 400) { [bucket = cluster.bucket, unowned process] _ in
+      bucket.store(for: process.world)
+    }
+    let modules = Platform.modules(
+      Platform.Outside(simulated: process.world, tools: ScriptedTools.tools, backupStores: stores))
     do {
       let node = try Node(
         configuration: configuration, world: process.world, store: store, log: cluster.log, tables: modules.tables)

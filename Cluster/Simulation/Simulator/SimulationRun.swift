@@ -188,6 +188,7 @@ public final class SimulationRun {
   private func heal() -> Bool {
     isHealing = true
     faults.stop()
+    cluster.bucket.isFaulty = false
     cluster.network.healAll()
     for host in cluster.hosts {
       host.resume()

@@ -87,7 +87,8 @@ enum Files {
   /// Makes the directories of an absolute path that are missing.
   static func makeDirectories(_ path: String) throws(SystemFailure) {
     if unsafe mkdir(path, 0o755) == 0 || errno == EEXIST {
-      guard try status(path)?.isDirectory == true else { throw SystemFailure("mkdir", ENOTDIR) }
+      // With the dot, a link to a directory counts too.
+      guard (try? status(path + "/."))?.isDirectory == true else { throw SystemFailure("mkdir", ENOTDIR) }
       return
     }
     guard errno == ENOENT, path != "/", !path.isEmpty else { throw SystemFailure("mkdir") }

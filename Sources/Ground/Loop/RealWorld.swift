@@ -21,4 +21,9 @@ extension Loop {
       workers: workers, fetch: fetch ?? CurlFetch(loop: self), tick: self,
       spawner: Spawner(executor: executor, timers: self))
   }
+
+  /// A disk with threads of its own, so that a file system that hangs holds up nothing else.
+  public func makeDisk(root: String, threads: Int) throws(DiskFailure) -> any Disk {
+    try LocalDisk(root: root, loop: self, workers: Threads(loop: self, threads: threads))
+  }
 }

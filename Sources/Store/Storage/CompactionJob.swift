@@ -1,4 +1,4 @@
-// A compaction that an operator has asked for.
+// A compaction, flush or cleanup that an operator has asked for.
 
 /// Loop-bound.
 public final class CompactionJob {
@@ -9,6 +9,8 @@ public final class CompactionJob {
   public internal(set) var failure: StorageFailure?
   /// Whether it left out rows that are being rebuilt.
   public internal(set) var hasSkipped = false
+  /// Whether a change of the ring ended a cleanup early.
+  public internal(set) var isInterrupted = false
   /// Its sweeps and rewrites that are not finished.
   var openParts = 0
 
@@ -29,5 +31,32 @@ extension Store {
     if includesRecords { rewrite(KeySpan(prefix: [StorageKey.localNamespace]), for: job) }
     wakeMaintenance()
     return job
+  }
+
+  /// Writes the memtable, which all tables share, to an SSTable.
+  public func flush() -> CompactionJob {
+    let job = CompactionJob()
+    job.openParts = 1
+    maintenance.rewrites.append(Rewrite(span: KeySpan(start: [], end: []), stage: .waitingToFlush, job: job))
+    wakeMaintenance()
+    return job
+  }
+
+  /// A job that ends when the ranges last given to `deleteStrays` are deleted.
+  public func cleanUp() -> CompactionJob {
+    let job = CompactionJob()
+    guard !maintenance.strays.isEmpty else { return job }
+    job.openParts = 1
+    maintenance.cleanups.append(job)
+    wakeMaintenance()
+    return job
+  }
+
+  func endCleanups(_ mark: (CompactionJob) -> Void = { _ in }) {
+    for job in maintenance.cleanups {
+      mark(job)
+      job.openParts = 0
+    }
+    maintenance.cleanups = []
   }
 }

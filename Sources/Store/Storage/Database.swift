@@ -1,5 +1,5 @@
-// LevelDB as a safe Swift type. The only file, with SimulatedDisk.swift, that sees the C shim; everything unsafe of
-// this room stands here: pointers from the shim are used within one call and never kept.
+// LevelDB as a safe Swift type. Only this file, Folder.swift and SimulatedDisk.swift see the C shim, and have unsafe
+// code. Pointers from the shim are used within one call and never kept.
 
 import Base
 import CLevelDB
@@ -73,6 +73,10 @@ enum WritePressure: Int32 {
   }
 
   // MARK: Life
+
+  /// Keeps its compactions from delaying the store's. Call it before `open`.
+  /// - Parameter isPaused: it compacts nothing, and must only be read.
+  func useOwnThread(isPaused: Bool) { unsafe mq_db_use_own_thread(handle, isPaused) }
 
   func open() throws(StorageFailure) {
     let code = unsafe mq_db_open(handle)
@@ -165,6 +169,22 @@ enum WritePressure: Int32 {
     }
   }
   var isCompacting: Bool { unsafe mq_db_is_compacting(handle) }
+
+  /// The same, but it blocks.
+  func compactNow(from: [UInt8], to: [UInt8]) throws(StorageFailure) {
+    compact(from: from, to: to)
+    try check(unsafe mq_db_finish_compacting(handle))
+  }
+
+  // MARK: Checkpoints
+
+  func holdFiles() throws(StorageFailure) -> Checkpoint {
+    var files = mq_checkpoint()
+    try check(unsafe mq_db_hold_files(handle, &files))
+    return Checkpoint(files: files)
+  }
+
+  func releaseFiles() { unsafe mq_db_release_files(handle) }
 
   // MARK: Damage
 

@@ -63,7 +63,7 @@ struct ReadCache {
   }
 
   private let maxBytes: Int
-  private var bytes = 0
+  private(set) var bytes = 0
   private var answers: [Key: Answers] = [:]
   /// In order of arrival; one that was used since it last came to the front goes round again (CLOCK).
   private var order: [Key] = []
@@ -72,6 +72,8 @@ struct ReadCache {
   private var changing: [Key] = []
 
   init(maxBytes: Int) { self.maxBytes = maxBytes }
+
+  var partitionCount: Int { answers.count }
 
   /// - Returns: also what the answer costs in bytes.
   mutating func find(prefix: [UInt8], _ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {

@@ -21,7 +21,7 @@ struct ErasureRewrite {
 }
 
 extension Store {
-  private static let prefix = Array("erase/".utf8)
+  static let erasurePrefix = Array("erase/".utf8)
 
   /// How far a partition is.
   private enum Step: UInt8 {
@@ -30,7 +30,7 @@ extension Store {
 
   /// Has what is deleted of a partition leave the files; for the pending batch, which has the deletion.
   public func erase(_ partition: PartitionKey, incarnation: UInt32) {
-    var key = Self.prefix
+    var key = Self.erasurePrefix
     StorageKey.appendPartition(incarnation: incarnation, partition, to: &key)
     putGathered(key, [Step.deleted.rawValue])
     isErasing = true
@@ -38,17 +38,17 @@ extension Store {
   }
 
   /// Whether the life before has left something to do.
-  func hasErasures() throws(StorageFailure) -> Bool { try !scanLocal(prefix: Self.prefix, limit: 1).isEmpty }
+  func hasErasures() throws(StorageFailure) -> Bool { try !scanLocal(prefix: Self.erasurePrefix, limit: 1).isEmpty }
 
   /// One bounded step.
   /// - Returns: whether there is nothing to do now.
   func eraseStep() throws(StorageFailure) -> Bool {
     guard isErasing else { return true }
     if database.isCompacting || database.pressure != .none { return false }
-    let records = try scanLocal(prefix: Self.prefix, limit: 1000)
+    let records = try scanLocal(prefix: Self.erasurePrefix, limit: 1000)
     isErasing = !records.isEmpty
     if let record = records.first(where: { $0.value != [Step.rewritten.rawValue] }) {
-      let partition = Array(record.key.dropFirst(Self.prefix.count))
+      let partition = Array(record.key.dropFirst(Self.erasurePrefix.count))
       if record.value == [Step.deleted.rawValue] {
         // Merging would make distrusted entries look new, so it waits until they are discarded or trusted again.
         guard try isTrusted(partition) else { return true }
@@ -104,12 +104,7 @@ extension Store {
     var entries: [Entry] = []
     var keys: [[UInt8]] = []
     while iterator.isValid, iterator.keyHasPrefix(prefix) {
-      let end = iterator.keyCount - StorageKey.sequenceBytes
-      guard end > prefix.count, let kind = EntryKind(rawValue: iterator.keyByte(prefix.count)) else {
-        throw .corrupt("a data key of unknown kind")
-      }
-      entries.append(
-        Entry(kind: kind, clustering: iterator.key(from: prefix.count + 1, to: end), value: iterator.value))
+      entries.append(try iterator.storedEntry(prefixBytes: prefix.count))
       keys.append(iterator.key)
       try iterator.next()
     }

@@ -35,9 +35,13 @@ struct MaintenanceState {
   var sampled: UInt32?
   /// The table whose sampling sweep goes at full speed, and where that began.
   var compacting: (incarnation: UInt32, start: [UInt8], hasWrapped: Bool)?
+  /// IDs of the tables whose automatic compaction an operator has disabled.
+  var pausedTables: Set<UUID> = []
 
   var discards: [Removal] = []
   var strays: [Removal] = []
+  /// Operators' jobs that end when `strays` is empty.
+  var cleanups: [CompactionJob] = []
   var dropping: Removal?
   /// Incarnations whose last entries are deleted by the pending batch.
   var finishedDrops: [UInt32] = []
@@ -177,6 +181,7 @@ extension Store {
       try dropStep(of: incarnation)
     } else if !maintenance.strays.isEmpty {
       maintenance.strays = try step(maintenance.strays)
+      if maintenance.strays.isEmpty { endCleanups() }
     } else if !maintenance.sweeps.isEmpty {
       try stepFirst(of: \.sweeps)
     } else if maintenance.compacting != nil {
@@ -193,6 +198,7 @@ extension Store {
 
   /// Nothing is lost if the queue is full: sampling comes by later.
   func enqueue(_ sweep: Sweep, isUrgent: Bool) {
+    guard !isPaused(sweep.span.incarnation) else { return }
     let queue = isUrgent ? \MaintenanceState.urgentSweeps : \MaintenanceState.sweeps
     let waiting = maintenance[keyPath: queue]
     // The first may be under way, and past the rows in question.
@@ -218,6 +224,7 @@ extension Store {
       throw error
     }
     isOver = sweep.isDone
+    if isOver { counters.compactions += 1 }
   }
 
   func step(_ sweep: Sweep) throws(StorageFailure) -> SweepTally {
@@ -267,6 +274,7 @@ extension Store {
       job.failure = failure
       job.openParts -= 1
     }
+    endCleanups { $0.failure = failure }
     maintenance.sweeps.removeAll { $0.job != nil }
     for index in maintenance.rewrites.indices { maintenance.rewrites[index].job = nil }
   }

@@ -80,6 +80,7 @@ extension Store {
 
   /// Deletes these in the background, in place of those that were named before. Nothing is remembered over a restart.
   public func deleteStrays(_ strays: [StrayRange]) {
+    if strays.isEmpty { endCleanups { $0.isInterrupted = true } }
     maintenance.strays = strays.map { Removal(KeySpan(incarnation: $0.incarnation, $0.range), .stray) }
   }
 

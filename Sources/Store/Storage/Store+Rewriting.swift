@@ -6,6 +6,8 @@ import Base
 struct Rewrite {
   enum Stage {
     case waiting
+    /// An operator's flush, which rewrites no files.
+    case waitingToFlush
     /// The memtable is flushed first: a file that holds both a value and its marker may be placed in the last level,
     /// which LevelDB rewrites only when a file above overlaps it.
     case flushing
@@ -44,10 +46,14 @@ extension Store {
     case .waiting:
       flushMemtable()
       maintenance.rewrites[0].stage = .flushing
+    case .waitingToFlush:
+      flushMemtable()
+      maintenance.rewrites[0].stage = .rewriting
     case .flushing:
       guard rewriteFiles(of: next.span) else { return }
       maintenance.rewrites[0].stage = .rewriting
     case .rewriting:
+      noteMemtableSwitch()
       maintenance.rewrites.removeFirst()
       next.job?.openParts -= 1
     }
@@ -59,12 +65,21 @@ extension Store {
   /// Runs in the background. Flush the memtable first.
   /// - Returns: whether it has started.
   func rewriteFiles(of span: KeySpan) -> Bool {
+    let end = database.markEnds(of: span)
+    guard commit(), broken == nil else { return false }
+    database.compact(from: span.start, to: end)
+    return true
+  }
+}
+
+extension Database {
+  /// Puts the two markers of a `Rewrite` into the pending batch.
+  /// - Returns: the key of the second.
+  func markEnds(of span: KeySpan) -> [UInt8] {
     // No entry has these keys: an entry's key ends with a sequence number, which these bytes never are.
     let suffix = [UInt8](repeating: 0, count: StorageKey.sequenceBytes)
-    database.delete(span.start + suffix)
-    database.delete(span.end + suffix)
-    guard commit(), broken == nil else { return false }
-    database.compact(from: span.start, to: span.end + suffix)
-    return true
+    delete(span.start + suffix)
+    delete(span.end + suffix)
+    return span.end + suffix
   }
 }

@@ -57,7 +57,7 @@ extension Store {
       last == .max ? nil : try firstIncarnation(from: last + 1)
     }
     maintenance.sampled = following == nil ? try firstIncarnation(from: 0) : following
-    guard let incarnation = maintenance.sampled else { return true }
+    guard let incarnation = maintenance.sampled, !isPaused(incarnation) else { return true }
     let state = state(of: incarnation)
     guard !isPaced || maintenance.tick >= state.sampling.nextTick else { return false }
     defer { state.sampling.nextTick = maintenance.tick + Self.ticksBetweenSamples << state.sampling.doublings }
@@ -87,6 +87,7 @@ extension Store {
     rewritePassed(of: sweep)
     state.sampling.wastefulSince = nil
     maintenance.compacting = nil
+    counters.compactions += 1
   }
 
   /// - Parameter weight: of this step in the running means.

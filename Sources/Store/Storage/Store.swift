@@ -287,7 +287,9 @@ public final class Store {
       key.removeLast(key.count - prefixBytes)
     }
     bytesUntilWriteSample -= bytes
-    state(of: incarnation).unflushedBytes += bytes
+    let state = state(of: incarnation)
+    state.unflushedBytes += bytes
+    state.writes += 1
     counters.mutations += 1
     keyBuffer = key
     return pendingTicket
@@ -352,10 +354,7 @@ public final class Store {
     maintenance.finishedDrops = []
     maintenance.hasPendingChanges = false
     if !unwrittenMarks.writing.isEmpty { unwrittenMarks.writing = [] }
-    if countedLog != database.newestLog {
-      countedLog = database.newestLog
-      for state in tables.values { state.unflushedBytes = 0 }
-    }
+    noteMemtableSwitch()
     rangeIndexes.didCommit()
     sequences.committed()
     heads.committed()
@@ -364,6 +363,12 @@ public final class Store {
     foldedBytes = 0
     settleCommitted()
     return true
+  }
+
+  func noteMemtableSwitch() {
+    guard countedLog != database.newestLog else { return }
+    countedLog = database.newestLog
+    for state in tables.values { state.unflushedBytes = 0 }
   }
 
   private func settleCommitted() {

@@ -19,6 +19,8 @@ public struct StoreCounters: Sendable {
   public var sweptBytes: UInt64 = 0
   public var reclaimedBytes: UInt64 = 0
   public var purgedTombstones: UInt64 = 0
+  /// Compactions of a table or of a part of one that have ended.
+  public var compactions: UInt64 = 0
   /// Times that rows were quarantined.
   public var quarantines: UInt64 = 0
   public var corruptions: UInt64 = 0
@@ -57,6 +59,8 @@ public struct StoreShape: Sendable {
   public var filesAtLevel: [Int]
   /// Block cache and memtables, bytes.
   public var memoryBytes: UInt64
+  public var rowCacheBytes: Int
+  public var rowCachePartitions: Int
   public var freeBytes: UInt64
   /// About what LevelDB has beyond its levels' targets, bytes: what compaction has still to do.
   public var compactionDebtBytes: UInt64
@@ -83,7 +87,8 @@ extension Store {
   public func shape() -> StoreShape {
     let files = (0..<7).map(database.filesAtLevel)
     return StoreShape(
-      filesAtLevel: files, memoryBytes: database.memoryBytes, freeBytes: database.freeBytes,
+      filesAtLevel: files, memoryBytes: database.memoryBytes, rowCacheBytes: cache.bytes,
+      rowCachePartitions: cache.partitionCount, freeBytes: database.freeBytes,
       compactionDebtBytes: compactionDebt(files))
   }
 

@@ -13,6 +13,7 @@ final class TableState {
   var graceSeconds: Int64?
   /// Written since LevelDB last switched its memtable.
   var unflushedBytes = 0
+  var writes: UInt64 = 0
   /// Reads that the row cache did not answer, and the tombstones and dead rows that they met.
   var reads: UInt64 = 0
   var tombstonesRead: UInt64 = 0
@@ -77,6 +78,10 @@ public struct PurgeClock: Equatable, Sendable {
 public struct TableUsage: Equatable, Sendable {
   /// An estimate of what it takes in SSTables and the memtable.
   public var sizeBytes: UInt64
+  /// The memtable's part of that.
+  public var memtableBytes: UInt64
+  /// Mutations applied since the node started.
+  public var writes: UInt64
   /// An estimate from samples: overwritten, shadowed and expired data, and tombstones.
   public var deadBytes: UInt64
   /// Since the node started: reads that the row cache did not answer, and the tombstones and dead rows that they met.
@@ -105,7 +110,8 @@ extension Store {
     let state = state(of: incarnation)
     let size = approximateBytes(incarnation: incarnation) + UInt64(state.unflushedBytes)
     return TableUsage(
-      sizeBytes: size, deadBytes: UInt64(Double(size) * state.sampling.deadShare), reads: state.reads,
+      sizeBytes: size, memtableBytes: UInt64(state.unflushedBytes), writes: state.writes,
+      deadBytes: UInt64(Double(size) * state.sampling.deadShare), reads: state.reads,
       tombstonesRead: state.tombstonesRead, tombstonesPerRead: state.tombstonesPerRead)
   }
 }

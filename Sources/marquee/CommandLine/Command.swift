@@ -58,9 +58,10 @@ struct Command {
 
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
-      + [printSchemaCommand] + workCommands + repairCommands + contextCommands + credentialsCommands + accountCommands
+      + [printSchemaCommand] + workCommands + repairCommands + backupCommands + contextCommands + credentialsCommands
+      + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
-      + migrateCommands + searchCommands
+      + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + installCommands + otherCommands + helpCommands

@@ -37,7 +37,9 @@ extension Command {
       },
       .reporting(
         ["nodetool"], "Shows the equivalent of a nodetool command.", positions: ["[COMMAND]"],
-        notes: "Each equivalent, followed by the nodetool commands that it replaces:\n\n\(Nodetool.text.dropLast())"
+        notes:
+          "For scripts, marquee-nodetool runs the everyday commands with Cassandra's flags and output.\n\n"
+          + "Each equivalent, followed by the nodetool commands that it replaces:\n\n\(Nodetool.text.dropLast())"
       ) { arguments in
         guard let name = arguments.words.first else { return CommandResult(Nodetool.json(of: nil), Nodetool.text) }
         guard let answer = Nodetool.answer(to: name) else {

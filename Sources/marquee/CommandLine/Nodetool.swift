@@ -24,13 +24,19 @@ enum Nodetool {
     NodetoolRow("ring describering", "marquee ring"),
     NodetoolRow("version", "marquee version"),
     NodetoolRow("help", "marquee help"),
-    NodetoolRow("drain stopdaemon", "marquee cluster stop N, or SIGTERM"),
+    NodetoolRow("stopdaemon", "marquee cluster stop N, or SIGTERM"),
+    NodetoolRow("drain disablegossip", "marquee-nodetool drain"),
     NodetoolRow("reloadssl", "automatic, or send SIGHUP"),
-    NodetoolRow("tablestats cfstats tablehistograms cfhistograms toppartitions", metrics),
-    NodetoolRow("proxyhistograms tpstats netstats gcstats clientstats", metrics),
-    NodetoolRow("compactionstats compactionhistory statushandoff", metrics),
+    NodetoolRow("tablestats cfstats", "marquee-nodetool tablestats"),
+    NodetoolRow("tablehistograms cfhistograms", "marquee-nodetool tablehistograms"),
+    NodetoolRow("toppartitions", "curl http://127.0.0.1:10000/partitions"),
+    NodetoolRow("tpstats gcstats clientstats compactionhistory statushandoff", metrics),
     NodetoolRow("compact garbagecollect", "marquee compact (also automatic)"),
-    NodetoolRow("flush cleanup", "automatic"),
+    NodetoolRow("upgradesstables", "automatic"),
+    NodetoolRow(
+      "flush cleanup proxyhistograms netstats compactionstats getendpoints refreshsizeestimates disablebinary"
+        + " enablebinary statusbinary disableautocompaction enableautocompaction statusautocompaction"
+        + " getlogginglevels setlogginglevel", "the same command of marquee-nodetool"),
     NodetoolRow("decommission", "marquee decommission"),
     NodetoolRow("removenode assassinate", "marquee removenode"),
     NodetoolRow("bootstrap", "marquee cluster add"),
@@ -38,8 +44,11 @@ enum Nodetool {
     NodetoolRow("repair", "marquee repair (also automatic)"),
     NodetoolRow("scrub verify", "automatic, or marquee storage check"),
     NodetoolRow("move", notYet),
-    NodetoolRow("snapshot listsnapshots clearsnapshot import refresh", notYet),
-    NodetoolRow("settraceprobability getendpoints truncatehints", notYet),
+    NodetoolRow("snapshot", "marquee snapshot take"),
+    NodetoolRow("listsnapshots", "marquee snapshot list"),
+    NodetoolRow("clearsnapshot", "marquee snapshot clear"),
+    NodetoolRow("import refresh", "marquee snapshot restore"),
+    NodetoolRow("settraceprobability truncatehints", notYet),
   ]
 
   /// What to say to who asks for one of nodetool's commands; nil for other words.

@@ -109,6 +109,7 @@ extension ConfigurationKey {
         name: "limits", comment: "At a limit, a client gets OVERLOADED or HTTP 429, or has to wait."),
       ConfigurationSection(name: "timeouts", comment: "How long a coordinator waits for replicas, in milliseconds."),
       recoverySection,
+      snapshotsSection,
     ] + Platform.settings.compactMap { $0.section }.map { ConfigurationSection(name: $0.name, comment: $0.comment) }
   }
 
@@ -118,7 +119,7 @@ extension ConfigurationKey {
   /// In the order of the file.
   static var all: [ConfigurationKey] {
     top + listen + clientEncryption + adminEncryption + serverEncryption + logging + memory + limits + timeouts
-      + recovery + serviceKeys.map(ConfigurationKey.init)
+      + recovery + snapshots + serviceKeys.map(ConfigurationKey.init)
   }
 
   static var serviceKeys: [SettingKey<ConfigurationFile>] {

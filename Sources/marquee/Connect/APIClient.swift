@@ -60,7 +60,8 @@ struct APIClient {
     let json = try? JSON(parsing: response.body)
     guard !response.isSuccess else { return json ?? .null }
     // A problem document's words where there is one.
-    let words = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }.joined(separator: ": ")
+    let parts = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }
+    let words = parts.filter { !$0.isEmpty }.joined(separator: ": ")
     let advice = self.advice(status: response.status).map { " (\($0))" } ?? ""
     let isFinal = (400..<500).contains(response.status) && response.status != 429
     throw CommandFailure(

@@ -1,6 +1,7 @@
 // What operators ask of a node's admin endpoint: `marquee status` and `marquee ring`, laid out as nodetool does, and
 // `marquee decommission` and `marquee removenode`, which wait until the node has left.
 
+import Backup
 import Base
 import Canary
 import Crypto
@@ -18,9 +19,7 @@ extension Command {
 
   static var operatorCommands: [Command] {
     [
-      .remote(["status"], "Shows each node's state, load and ownership, like nodetool status.") {
-        try show($0, \.status)
-      },
+      .remote(["status"], "Shows each node's state, load and ownership, like nodetool status.", status),
       .remote(["ring"], "Shows the token ring, like nodetool ring.") { try show($0, \.ring) },
       .remote(
         ["doctor"], "Reviews a node's configuration for risks and suggests fixes.",
@@ -68,6 +67,18 @@ extension Command {
       return CommandResult(result, lines: statements, status: 1)
     }
     return CommandResult(result, lines: statements.isEmpty ? ["-- the schema is up to date"] : statements)
+  }
+
+  private static func status(_ arguments: Arguments) throws -> CommandResult {
+    var result = try show(arguments, \.status)
+    // A node of an older release has no such route.
+    guard let json = try? read(BackupStatus.path, arguments, { $0 }) else { return result }
+    let text = BackupStatus(response: json).text
+    guard !text.isEmpty else { return result }
+    result.json = result.json.adding([JSON.Member("backup", json)])
+    while result.text.hasSuffix("\n") { result.text.removeLast() }
+    result.text += "\n\n" + text
+    return result
   }
 
   private static func show(_ arguments: Arguments, _ text: (RingText) -> String) throws -> CommandResult {

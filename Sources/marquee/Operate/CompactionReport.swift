@@ -10,7 +10,7 @@ struct CompactionReport: JobReport {
   private static let printedFields = ["tables", "bytes_before", "bytes_after", "tombstones_purged"]
 
   private let json: JSON
-  private let job: CompactionProgress
+  let job: CompactionProgress
 
   init?(_ json: JSON) {
     self.json = json

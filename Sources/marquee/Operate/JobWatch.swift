@@ -34,13 +34,16 @@ struct JobWatch<Report: JobReport> {
   private let isInterrupted: () -> Bool
 
   /// - Returns: the report of the job that has ended.
-  static func run(_ body: JSON, _ arguments: Arguments) throws -> Report {
+  static func run(_ body: JSON, _ arguments: Arguments, onStart: @escaping (Report) -> Void = { _ in }) throws -> Report
+  {
     let client = try APIClient(arguments, scope: "operations", listener: .admin)
     var isInterrupted = false
     let interrupt = { isInterrupted = true }
     return try RealLoop.run(onSignal: interrupt) { world in
       let watch = JobWatch(client: client, world: world, isInterrupted: { isInterrupted })
-      return try await watch.follow(try await watch.start(body))
+      let first = try await watch.start(body)
+      onStart(first)
+      return try await watch.follow(first)
     }
   }
 

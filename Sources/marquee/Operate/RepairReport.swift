@@ -13,7 +13,7 @@ struct RepairReport: JobReport {
   private static let maxNamedTables = 3
 
   private let json: JSON
-  private let job: RepairProgress
+  let job: RepairProgress
 
   init?(_ json: JSON) {
     self.json = json

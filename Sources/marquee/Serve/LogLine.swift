@@ -6,27 +6,29 @@ import Node
 import World
 
 /// One line for each event on standard error: time, level, event, then its facts.
-final class LineLog: LogSink {
+final class LineLog: AdjustableLogSink {
   /// Written at every level: `ServedNode` tells by them whether a node crashed or was stopped.
   private static let lifecycleEvents = ["serving", "stopped"]
 
   private let clock: any Clock
-  private let settings: Configuration.Logging
+  private let format: Configuration.Logging.Format
+  var level: LogLevel
 
   private init(clock: any Clock, _ settings: Configuration.Logging) {
     self.clock = clock
-    self.settings = settings
+    format = settings.format
+    level = settings.level
   }
 
   static func logger(clock: any Clock, _ settings: Configuration.Logging) -> Logger {
-    Logger(sink: LineLog(clock: clock, settings), minimum: min(settings.level, .info))
+    Logger(sink: LineLog(clock: clock, settings), minimum: .debug)
   }
 
   func write(level: LogLevel, event: String, facts: [(String, String)]) {
-    guard level >= settings.level || Self.lifecycleEvents.contains(event) else { return }
+    guard level >= self.level || Self.lifecycleEvents.contains(event) else { return }
     let time = CivilTime.timestampText(milliseconds: clock.wallMicroseconds / 1000, separator: "T")
     let all = [("time", time), ("level", "\(level)"), ("event", event)] + facts
-    Console.error((settings.format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n")
+    Console.error((format == .json ? LogLine.json(all) : LogLine.text(all)) + "\n")
   }
 }
 

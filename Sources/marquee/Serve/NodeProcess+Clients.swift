@@ -1,6 +1,9 @@
-// Builds a node's clients of mail, S3 and DRM servers from the configuration, and refuses settings that cannot work.
+// Builds a node's clients of mail, S3, DRM and backup targets from the configuration, and refuses settings that cannot
+// work.
 
 import Accounts
+import Archive
+import Backup
 import Base
 import Encoding
 import KeyServer
@@ -10,6 +13,9 @@ import MediaStore
 import World
 
 extension NodeProcess {
+  /// Backups have threads of their own, so a target that hangs holds up no viewer.
+  private static let backupThreads = 6
+
   /// Nil if no email is sent.
   static func mailer(_ mail: EmailSettings, loop: Loop, world: World) throws -> CurlMailer? {
     if mail.url.isEmpty { return nil }
@@ -50,6 +56,34 @@ extension NodeProcess {
     }
     let credentials = try AWSCredentialsFile(path: media.credentialsFile, clock: world.clock, log: log)
     return Bucket(world: world, url: media.bucketURL, region: media.region) { credentials.current }
+  }
+
+  static func backupStores(_ backup: BackupSettings, loop: Loop, world: World, log: Logger) throws -> BackupStores {
+    let key = backup.keyFile.isEmpty ? nil : try SecretFile.trimmedKey(at: backup.keyFile)
+    guard backup.endpoint.isEmpty || isWebURL(backup.endpoint) else {
+      throw CommandFailure("backup.s3_endpoint must be https://HOST, not \(backup.endpoint)")
+    }
+    var endpoint = backup.endpoint.isEmpty ? "https://s3.\(backup.region).amazonaws.com" : backup.endpoint
+    if !endpoint.hasSuffix("/") { endpoint += "/" }
+    let path = backup.credentialsFile
+    let credentials = path.isEmpty ? nil : try AWSCredentialsFile(path: path, clock: world.clock, log: log)
+    var disk: (any Disk)?
+    var fetch: (any Fetch)?
+    return BackupStores(key: key) { address in
+      guard let bucket = address.bucket else {
+        let opened = try disk ?? loop.makeDisk(root: "/", threads: backupThreads)
+        disk = opened
+        return FolderStore(disk: opened, folder: address.folder, world: world)
+      }
+      guard let credentials else {
+        throw BackupFailure("\(address) requires backup.s3_credentials_file in the node's configuration")
+      }
+      fetch = fetch ?? CurlFetch(loop: loop, threads: backupThreads, keepsConnections: true)
+      let client = S3Client(
+        world: world, fetch: fetch, url: endpoint + bucket, region: backup.region, names: .backup, maxAttempts: 6
+      ) { credentials.current }
+      return S3Store(client: client, folder: address.folder, workers: world.workers)
+    }
   }
 
   static func keyServer(_ drm: DRMSettings, loop: Loop, log: Logger) throws -> KeyServer? {

@@ -2,6 +2,7 @@
 
 import Access
 import Accounts
+import Backup
 import Base
 import Data
 import Encoding
@@ -48,12 +49,13 @@ enum NodeProcess {
     loop: Loop, log: Logger
   ) throws -> Int32 {
     for path in secretFiles(configuration) { try Files.checkSecret(path) }
+    for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
     let authenticator = try authenticator(configuration, world: world, log: log)
     let countries = try countries(configuration)
-    let countryProblem = { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) }
+    let countryProblem = CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds)
     try Files.makeFolders(configuration.dataDirectory)
-    warn(of: configuration, tools: tools.check, countryProblem: countryProblem(), log: log)
+    warn(of: configuration, tools: tools.check, countryProblem: countryProblem, log: log)
     let store = Store(
       home: .directory(configuration.dataDirectory), options: configuration.storeOptions, timers: loop,
       wake: loop.waker)
@@ -64,13 +66,7 @@ enum NodeProcess {
       status = 1
       loop.stop()
     }
-    let settings = configuration.services
-    let modules = Platform.modules(
-      Platform.Outside(
-        machine: machine(loop), tools: tools, country: { countries?.country(of: $0) }, countryProblem: countryProblem,
-        mailer: try mailer(settings[EmailSettings.self], loop: loop, world: world),
-        bucket: try bucket(settings[MediaSettings.self], world, log: log),
-        keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log)))
+    let modules = Platform.modules(try outside(configuration.services, tools, countries, loop: loop, world, log: log))
     let node = try Node(
       configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
       authenticator: authenticator)
@@ -114,6 +110,18 @@ enum NodeProcess {
     return status
   }
 
+  private static func outside(
+    _ settings: Settings, _ tools: MediaTools, _ countries: CountryDatabase?, loop: Loop, _ world: World, log: Logger
+  ) throws -> Platform.Outside {
+    Platform.Outside(
+      machine: machine(loop), tools: tools, country: { countries?.country(of: $0) },
+      countryProblem: { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) },
+      mailer: try mailer(settings[EmailSettings.self], loop: loop, world: world),
+      bucket: try bucket(settings[MediaSettings.self], world, log: log),
+      keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log),
+      backupStores: try backupStores(settings[BackupSettings.self], loop: loop, world: world, log: log))
+  }
+
   /// The steps of a start that read only the configuration and the files that it names, for `marquee config check`.
   static func checks(_ configuration: Configuration, loop: Loop, log: Logger) -> [() throws -> Void] {
     func world() throws -> World { try loop.makeWorld(root: "/", workerThreads: 1) }
@@ -127,6 +135,7 @@ enum NodeProcess {
       { _ = try mailer(services[EmailSettings.self], loop: loop, world: world()) },
       { _ = try bucket(services[MediaSettings.self], world(), log: log) },
       { _ = try keyServer(services[DRMSettings.self], loop: loop, log: log) },
+      { _ = try backupStores(services[BackupSettings.self], loop: loop, world: world(), log: log) },
     ]
     for group in Platform.settings { steps.append { try services.check(group, on: machine(loop)) } }
     return steps + [{ warnOfSharedAuthority(configuration, log: log) }]

@@ -61,6 +61,7 @@ extension Command {
           "FROM and UNTIL are days such as 2026-12-01; UNTIL is exclusive. Debits are positive and revenue is"
           + " negative. Revenue is recognized daily. Reads the billing tables over CQL.",
         statement),
+      resumeBillingCommand,
     ]
   }
 

@@ -28,6 +28,16 @@ enum SecretFile {
     return try key(in: Files.unmarked(path, maxBytes: maxBytes), path: path)
   }
 
+  /// A key that must be the same however its file was saved again: without a byte order mark or outer white space.
+  static func trimmedKey(at path: String) throws -> [UInt8] {
+    try Files.checkSecret(path)
+    let bytes = try Files.unmarked(path, maxBytes: maxBytes).filter { $0 != 0x0D }
+    var text = Substring(String(decoding: bytes, as: UTF8.self)).drop(while: \.isWhitespace)
+    while text.last?.isWhitespace == true { text.removeLast() }
+    // A key of random bytes is no text.
+    return try key(in: String(validating: bytes, as: UTF8.self) == nil ? bytes : Array(text.utf8), path: path)
+  }
+
   /// A signing key: the first line. Its other holders have the same bytes, so a mark is part of it too.
   static func keyLine(at path: String) throws -> [UInt8] {
     try Files.checkSecret(path)

@@ -70,6 +70,11 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .repairFinish: _ = checked(RepairFinish.self, in: payload)
   case .repairCommit: _ = checked(RepairCommit.self, in: payload)
   case .repairMarks: _ = checked(UInt32.self, in: payload)
+  case .drainCapture: _ = value(CaptureRequest.self, in: payload)
+  case .findSnapshot: _ = value(SnapshotQuery.self, in: payload)
+  case .readSnapshot: _ = value(SnapshotRead.self, in: payload)
+  // JSON, which is read like an operator's request.
+  case .manageSnapshots: break
   case .progress: _ = checked(UInt64.self, in: payload)
   case .answer, .pullSchema, .ping, .challenge, .settle: break
   case .sealedHello: open(payload)
@@ -109,6 +114,7 @@ private func readAnswer(_ number: UInt8, _ payload: [UInt8]) {
   case 233: _ = checked(Digests.self, in: payload)
   case 234: _ = checked(Difference.self, in: payload)
   case 235: _ = checked(ReplicaMarks.self, in: payload)
+  case 236: _ = value(LogSegment.self, in: payload)
   default: break
   }
 }

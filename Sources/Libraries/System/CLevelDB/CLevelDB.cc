@@ -8,6 +8,7 @@
 #include <atomic>
 #include <memory>
 #include <thread>
+#include <tuple>
 
 #include "Inspection.h"
 #include "Scrubber.h"
@@ -192,6 +193,8 @@ void mq_db_free(mq_db* handle) {
   delete handle;
 }
 
+void mq_db_use_own_thread(mq_db* handle, bool isPaused) { handle->env->UseOwnThread(isPaused); }
+
 int32_t mq_db_open(mq_db* handle) {
   if (handle->db != nullptr) return mq_ok;
   (void)handle->env->CreateDir(handle->directory);
@@ -224,6 +227,8 @@ int32_t mq_db_close(mq_db* handle) {
   int error = handle->env->StopSyncThread();
   handle->FinishCompacting();
   handle->scrubber->Finish();
+  // LevelDB waits for its scheduled work, which ends at once when it sees that the database is closing.
+  handle->env->Resume();
   handle->db.reset();
   return error == 0 ? static_cast<int32_t>(mq_ok) : handle->Code(handle->env->Fail("sync the log", error));
 }
@@ -344,6 +349,29 @@ void mq_db_compact(mq_db* handle, const uint8_t* from, size_t fromCount, const u
 }
 
 bool mq_db_is_compacting(const mq_db* handle) { return handle->compacting; }
+
+int32_t mq_db_finish_compacting(mq_db* handle) {
+  if (handle->db == nullptr) return handle->Closed();
+  handle->FinishCompacting();
+  // LevelDB reports a failed compaction only to the next write.
+  leveldb::WriteBatch empty;
+  return handle->Code(handle->db->Write(leveldb::WriteOptions(), &empty), true);
+}
+
+int32_t mq_db_hold_files(mq_db* handle, mq_checkpoint* checkpoint) {
+  if (handle->db == nullptr) return handle->Closed();
+  marquee::ShimEnv& env = *handle->env;
+  std::tie(checkpoint->manifest, checkpoint->manifest_bytes) = env.HoldFiles();
+  // Only this thread appends to the log, or starts a new one.
+  checkpoint->log = env.newestLog;
+  std::string log = env.directory().PathOf(marquee::LogName(checkpoint->log));
+  Status status = env.GetFileSize(log, &checkpoint->log_bytes);
+  if (status.ok()) return mq_ok;
+  env.ReleaseFiles();
+  return handle->Code(status);
+}
+
+void mq_db_release_files(mq_db* handle) { handle->env->ReleaseFiles(); }
 
 bool mq_db_scrub(mq_db* handle) { return handle->db != nullptr && handle->scrubber->Step(handle->db.get()); }
 

@@ -231,6 +231,11 @@ Status ShimEnv::NewRandomAccessFile(const std::string& path, leveldb::RandomAcce
 Status ShimEnv::NewWritableFile(const std::string& path, leveldb::WritableFile** result) {
   *result = nullptr;
   if (killed_) return Fail("create " + path, EIO);
+  {
+    // After it was opened again, LevelDB may reuse the number of a file that it had abandoned.
+    std::lock_guard<std::mutex> guard(holdsMutex_);
+    heldFiles_.erase(path);
+  }
   std::shared_ptr<File> file;
   int error = files_->OpenFile(path, Open::kCreate, &file);
   if (error != 0) return Fail("create " + path, error);
@@ -267,7 +272,7 @@ Status ShimEnv::GetChildren(const std::string& directory, std::vector<std::strin
 
 Status ShimEnv::RemoveFile(const std::string& path) {
   if (killed_) return Fail("remove " + path, EIO);
-  int error = files_->Remove(path);
+  int error = RemoveUnlessHeld(path);
   levelsStale = true;
   if (LogNumber(path) != 0) {
     lastState_.LogRemoved(LogNumber(path));
@@ -281,6 +286,41 @@ Status ShimEnv::RemoveFile(const std::string& path) {
     if (!simulated_) event_(2);
   }
   return error == 0 ? Status::OK() : Fail("remove " + path, error);
+}
+
+int ShimEnv::RemoveUnlessHeld(const std::string& path) {
+  {
+    std::lock_guard<std::mutex> guard(holdsMutex_);
+    if (holds_ > 0) {
+      heldFiles_.insert(path);
+      return 0;
+    }
+  }
+  // A hold that begins now gets a manifest that no longer needs this file.
+  return files_->Remove(path);
+}
+
+std::pair<uint64_t, uint64_t> ShimEnv::HoldFiles() {
+  std::lock_guard<std::mutex> guard(holdsMutex_);
+  holds_ += 1;
+  return syncedManifest_;
+}
+
+void ShimEnv::ReleaseFiles() {
+  std::lock_guard<std::mutex> guard(holdsMutex_);
+  holds_ -= 1;
+  if (holds_ > 0) return;
+  // LevelDB removes a file again with its next compaction, should this fail.
+  for (const auto& path : heldFiles_) (void)files_->Remove(path);
+  heldFiles_.clear();
+}
+
+int ShimEnv::ManifestSynced(uint64_t number, uint64_t bytes) {
+  {
+    std::lock_guard<std::mutex> guard(holdsMutex_);
+    syncedManifest_ = {number, bytes};
+  }
+  return lastState_.ManifestSynced(number, bytes);
 }
 
 Status ShimEnv::CreateDir(const std::string& path) {
@@ -336,6 +376,16 @@ Status ShimEnv::UnlockFile(leveldb::FileLock* lock) {
 void ShimEnv::Schedule(void (*function)(void*), void* argument) {
   if (simulated_) {
     scheduled_.emplace_back(function, argument);
+  } else if (hasOwnThread_) {
+    // LevelDB schedules one piece of work at a time, and waits for it before it closes.
+    std::thread([this, function, argument] {
+      {
+        std::unique_lock<std::mutex> guard(mutex_);
+        resumed_.wait(guard, [this] { return !isPaused_; });
+      }
+      isCompacting = true;
+      function(argument);
+    }).detach();
   } else {
     using Work = std::pair<void (*)(void*), void*>;
     auto run = [](void* opaque) {
@@ -345,6 +395,17 @@ void ShimEnv::Schedule(void (*function)(void*), void* argument) {
     };
     EnvWrapper::Schedule(run, new Work(function, argument));
   }
+}
+
+void ShimEnv::UseOwnThread(bool isPaused) {
+  hasOwnThread_ = true;
+  isPaused_ = isPaused;
+}
+
+void ShimEnv::Resume() {
+  std::lock_guard<std::mutex> guard(mutex_);
+  isPaused_ = false;
+  resumed_.notify_all();
 }
 
 Status ShimEnv::NewLogger(const std::string&, leveldb::Logger** result) {

@@ -66,6 +66,10 @@ class ShimEnv final : public leveldb::EnvWrapper {
   /// Simulated: runs what was scheduled, and what that schedules. Never called from inside LevelDB.
   void RunScheduled();
 
+  /// See `mq_db_use_own_thread`.
+  void UseOwnThread(bool isPaused);
+  void Resume();
+
   // Called on the loop's thread around LevelDB's calls.
   void OpenBegan();
   void StartSyncThread();
@@ -82,6 +86,9 @@ class ShimEnv final : public leveldb::EnvWrapper {
   void RunSync();
   /// Syncs all that is written by now, on the calling thread. Returns an errno.
   int SyncAll();
+  /// Puts off the removal of files until `ReleaseFiles`. Returns the manifest's number and its synced length.
+  std::pair<uint64_t, uint64_t> HoldFiles();
+  void ReleaseFiles();
   void Kill() { killed_ = true; }
   leveldb::Status Fail(const std::string& what, int error);
   /// The tables that were read lately, the newest of each thread first.
@@ -108,7 +115,7 @@ class ShimEnv final : public leveldb::EnvWrapper {
 
   // For the file objects.
   void TableIsRead(uint64_t table);
-  int ManifestSynced(uint64_t number, uint64_t bytes) { return lastState_.ManifestSynced(number, bytes); }
+  int ManifestSynced(uint64_t number, uint64_t bytes);
   int AppendLog(Log& log, const char* data, size_t count);
   int SyncLog(Log& log);
   void CloseLog(const std::shared_ptr<Log>& log);
@@ -119,6 +126,7 @@ class ShimEnv final : public leveldb::EnvWrapper {
  private:
   void SyncLoop();
   void ReplaceFiles();
+  int RemoveUnlessHeld(const std::string& path);
 
   Files* const files_;
   const std::string directory_;
@@ -130,6 +138,11 @@ class ShimEnv final : public leveldb::EnvWrapper {
 
   std::deque<std::pair<void (*)(void*), void*>> scheduled_;
   bool running_ = false;
+
+  bool hasOwnThread_ = false;
+  /// Guarded by `mutex_`.
+  bool isPaused_ = false;
+  std::condition_variable resumed_;
 
   /// Held while the directory is synced: who comes second must not go on before that is done.
   std::mutex namesMutex_;
@@ -146,6 +159,12 @@ class ShimEnv final : public leveldb::EnvWrapper {
   std::map<std::string, std::string> replacements_;
   /// Logs that exist: more than one means that a memtable waits for its flush.
   std::set<std::string> liveLogs_;
+
+  std::mutex holdsMutex_;
+  int holds_ = 0;
+  /// The paths that LevelDB has removed during a hold.
+  std::set<std::string> heldFiles_;
+  std::pair<uint64_t, uint64_t> syncedManifest_;
 
   /// Enough for what one read or one compaction looks at before LevelDB says that something was wrong.
   static constexpr size_t kTablesRead = 32;

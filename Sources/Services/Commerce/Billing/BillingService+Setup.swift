@@ -16,9 +16,10 @@ extension BillingService {
   {
     let settings = host.settings[BillingSettings.self]
     guard settings.provider != .none else { return nil }
-    try settings.check(on: machine)
     var options = BillingOptions(
       provider: try provider(settings, host, machine), featureLevel: { host.featureLevel }, mailer: mailer, site: site)
+    // A restore changes the schema when it begins and when it ends.
+    options.restoreEpoch = { host.isRestoring ? nil : host.upheavals }
     if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }
     if !settings.subscriberURLs.isEmpty {
       options.events = (settings.subscriberURLs, try machine.keyLine(settings.eventSecretFile), machine.makeFetch(16))
@@ -33,8 +34,7 @@ extension BillingService {
     -> any PaymentProvider
   {
     guard settings.provider == .stripe else {
-      return TestProvider(
-        session: StrongSession(session: host.session.acting(for: .service("payments"))), world: host.world)
+      return TestProvider(session: host.availableSession.acting(for: .service("payments")), world: host.world)
     }
     return Stripe(
       url: settings.url, key: try machine.secretLine(settings.keyFile),

@@ -23,6 +23,8 @@ struct BillingOptions {
   var mailer: (any Mailer)?
   /// The base of links in emails.
   var site = ""
+  /// As `RestoreLog` takes it.
+  var restoreEpoch: () -> UInt64? = { 0 }
 }
 
 /// Loop-bound.
@@ -46,6 +48,9 @@ public final class BillingService {
   private let numbers: InvoiceNumbers
   private let subscribers: [Subscriber]
   private(set) var schedule: Schedule?
+  /// This node's last comparison with the provider.
+  var reconciliation: Reconciliation?
+  var reconciliationTask: SpawnedTask?
   /// By what the metrics call them.
   var counts: [String: [String: Int]] = [:]
 
@@ -57,19 +62,20 @@ public final class BillingService {
     let (strong, clock) = (session.strong, world.clock)
     (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
     (codes, numbers) = (Codes(session: strong), InvoiceNumbers(session: strong))
+    let restores = RestoreLog(session: strong, world: world, epoch: options.restoreEpoch)
     let systems = options.events.map { events in
       events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
     }
     let customer = options.mailer.map {
-      [Subscriber.customer($0, site: options.site, session: session, world: world, logger: logger)]
+      [Subscriber.customer($0, site: options.site, session: session, restores: restores, world: world, logger: logger)]
     }
     hasSystems = systems != nil
     featureLevel = options.featureLevel
     subscribers = (systems ?? []) + (customer ?? [])
     store = BillingStore(
-      session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices), clock: clock,
-      subscribers: subscribers.map(\.name))
-    schedule = Schedule(session: session, world: world, holder: holder) { [weak self] in
+      session: session, prices: Prices(session: strong, clock: clock, example: options.examplePrices),
+      restores: restores, clock: clock, subscribers: subscribers.map(\.name))
+    schedule = Schedule(session: session, restores: restores, world: world, holder: holder) { [weak self] in
       try await self?.look(at: $0, dueBy: $1) ?? []
     }
     (provider as? TestProvider)?.deliver = { [weak self] in _ = try await self?.take(webhook: $0, signature: $1) }
@@ -100,8 +106,10 @@ public final class BillingService {
     try await mirror(record)
   }
 
-  /// Brings its money up to date, as far as the provider answers.
+  /// Brings its money up to date, as far as the provider answers. Every new charge and refund begins here.
   func settle(_ record: inout BillingRecord) async throws {
+    // The calendar waits too, so a customer whose renewal falls due keeps the plan.
+    guard !record.restore.isPaused else { return }
     for _ in 0..<Self.maxSteps {
       let hasMoved = try await store.change(&record) { $0.books.catchUp() }
       do {
@@ -183,13 +191,14 @@ public final class BillingService {
       options: SessionOptions(timestampMicroseconds: record.tasks.planStamp))
   }
 
-  /// - Returns: by their places, the numbers of the documents that have none.
-  func serials(of record: BillingRecord) async throws -> [Int: Int64] {
-    var serials: [Int: Int64] = [:]
+  /// - Returns: by their indices, the documents that had no number, each with its number.
+  func newlyNumbered(of record: BillingRecord) async throws -> [Int: Document] {
+    var documents: [Int: Document] = [:]
     for (index, document) in record.books.documents.enumerated() where document.serial == nil {
-      serials[index] = try await numbers.serial(of: Int64(index) + 1, of: record.id, in: document.series)
+      documents[index] = try await numbers.numbered(
+        document, at: Int64(index) + 1, of: record.id, suffixes: record.restore.seriesSuffixes)
     }
-    return serials
+    return documents
   }
 
   /// - Returns: by subscriber, the last event that it has had.
@@ -234,13 +243,15 @@ public final class BillingService {
   private func runTasks(_ record: inout BillingRecord) async throws {
     try await settle(&record)
     try await mirror(record)
-    let (before, serials, told) = (record, try await serials(of: record), try await tell(of: record))
+    let before = record
+    let documents = try await newlyNumbered(of: record)
+    let told = try await tell(of: record)
     var isForgotten = false
     if before.books.standing.isErased, before.books.pending == nil, let customer = before.books.standing.customerID {
       isForgotten = (try? await provider.removeCustomer(customer)) != nil
     }
     try await store.change(&record) { record in
-      for (index, serial) in serials { record.books.documents[index].serial = serial }
+      for (index, document) in documents { record.books.documents[index] = document }
       // Unless a replay was asked for meanwhile.
       if record.tasks.told == before.tasks.told { record.tasks.told = told }
       if isForgotten { record.books.standing.customerID = nil }
@@ -254,20 +265,21 @@ extension BillingService: Service {
   public static var settings: [any SettingsGroup.Type] { [BillingSettings.self] }
 
   public static var tables: [ServiceTable] {
-    BillingStore.tables + [Schedule.shardLeases] + InvoiceNumbers.tables + Prices.tables + TestProvider.tables
+    let own = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table] + InvoiceNumbers.tables + Prices.tables
+    return own + TestProvider.tables
   }
 
   /// The test provider has pages of its own.
   public var routes: [Route] {
-    let own = customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes
+    let own = customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes + resumeRoutes
     return own + ((provider as? TestProvider)?.routes ?? [])
   }
 
-  public var jobs: [BackgroundJob] { schedule.map { [$0.job] } ?? [] }
+  public var jobs: [BackgroundJob] { schedule.map { [$0.job, pauseJob] } ?? [] }
 
   public var findings: [ServiceFinding] {
-    guard provider is TestProvider else { return [] }
-    return [
+    guard provider is TestProvider else { return pauseFindings }
+    return pauseFindings + [
       ServiceFinding("billing", "anyone can get any plan with a test card", remedy: "set billing.provider: stripe")
     ]
   }
@@ -281,13 +293,15 @@ extension BillingService: Service {
     let late = ServiceGauge(
       "billing_late_seconds", "Seconds that the most overdue account has waited for billing.",
       schedule?.lateSeconds ?? 0)
+    let paused = ServiceGauge(
+      "billing_paused", "1 while billing and email are paused after a restore.", store.restores.wasPaused ? 1 : 0)
     return total("payments", "Payments completed by this node, by outcome.", by: "outcome", ["succeeded", "failed"])
       + total(
         "webhooks", "Payment provider webhooks, by outcome. A stray one reports a charge that is not in the ledger.",
         by: "outcome",
         WebhookOutcome.allCases.map(\.rawValue))
       + total("provider_failures", "Failed calls to the payment provider.")
-      + total("event_failures", "Failed deliveries of billing events and emails.") + [late]
+      + total("event_failures", "Failed deliveries of billing events and emails.") + [late, paused]
   }
 
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] {

@@ -42,6 +42,7 @@ struct BillingRecord {
   fileprivate(set) var version: Int64 = 0
   var books: Books
   var tasks = Tasks()
+  var restore = RestoreState()
   /// Has the change written though it may change nothing, and the account put off until it is due next.
   var isLookedAt = false
 }
@@ -62,12 +63,17 @@ final class BillingStore {
   let strong: StrongSession
   let session: QuorumSession
   let prices: Prices
+  let restores: RestoreLog
   private let clock: any Clock
   /// Their names in `Tasks.told`.
   private let subscribers: [String]
 
-  init(session: QuorumSession, prices: Prices, clock: any Clock, subscribers: [String]) {
-    (self.session, self.prices, self.clock, self.subscribers) = (session, prices, clock, subscribers)
+  init(session: QuorumSession, prices: Prices, restores: RestoreLog, clock: any Clock, subscribers: [String]) {
+    self.session = session
+    self.prices = prices
+    self.restores = restores
+    self.clock = clock
+    self.subscribers = subscribers
     strong = session.strong
   }
 
@@ -86,6 +92,8 @@ final class BillingStore {
   private func readPortions(_ id: UUID) async throws -> BillingRecord {
     var record = BillingRecord(
       id: id, books: Books(prices: try await prices.book(), nowMilliseconds: clock.wallMilliseconds))
+    record.restore = try await restores.state()
+    record.books.seriesSuffix = record.restore.seriesSuffixes.last
     let kinds = "('account', 'adjustment', 'document', 'payment', 'tasks')"
     for row in try await strong.read(
       "SELECT version, kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN \(kinds)", [.uuid(id)])
@@ -218,6 +226,10 @@ extension ResultRow {
 }
 
 extension BillingStore {
+  static var hasAccounts: TableRead<Bool> {
+    TableRead("SELECT user_id FROM marquee_strong.billing LIMIT 1") { $0.first != nil }
+  }
+
   /// The longest due first.
   static func due(in shard: Int, milliseconds: ClosedRange<Int64>) -> TableRead<[(account: UUID, row: Schedule.Row)]> {
     TableRead(

@@ -9,6 +9,9 @@ import Web
 
 extension BillingService {
   static let noQuorum = (503, "Too few nodes are up, or the payment provider is unavailable.")
+  static let unavailable = (
+    503, "Too few nodes are up, the payment provider is unavailable, or billing is paused after a restore."
+  )
   /// As how many wishes a page for a card counts.
   private static let setupWeight: Int64 = 5
   private static let root = "/api/v1/billing"
@@ -45,12 +48,10 @@ extension BillingService {
       change(
         .put, "/subscription/ending", "cancelSubscription",
         "Cancels the subscription or undoes a cancellation. Cancelling immediately credits the unused days.",
-        [RouteField("when", .oneOf(["period_end", "now", "never"]))]
+        [RouteField("when", .oneOf(["period_end", "now", "never"]))], worksWhilePaused: true
       ) { request, record in
         let when = try request.json["when"].oneOf(["period_end", "now", "never"])
-        try await self.act(on: &record, isSettledFirst: when == "never") {
-          try when == "now" ? $0.endNow() : $0.setEnding(when != "never", pauseMonths: 0)
-        }
+        try await self.cancel(&record, when: when)
       },
       change(
         .put, "/subscription/pause", "pauseSubscription",
@@ -71,7 +72,7 @@ extension BillingService {
       change(
         .post, "/refresh", "refreshBilling",
         "Fetches the latest state from the payment provider. Call it on return from the provider's page.",
-        nil
+        nil, worksWhilePaused: true
       ) { _, record in
         try await self.act(on: &record) { _ in }
       },
@@ -84,7 +85,7 @@ extension BillingService {
         answers: [
           (201, "The URL to open."), (400, "The request is malformed."), (403, "The account is deleted."),
           (422, "No plans are sold in the account's country."), (429, "The daily limit of billing changes is reached."),
-          Self.noQuorum,
+          Self.unavailable,
         ],
         result: .json([RouteField("url", .string, format: "uri")]), handler: beginSetup),
     ]
@@ -92,7 +93,7 @@ extension BillingService {
 
   private func change(
     _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
-    _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
+    worksWhilePaused: Bool = false, _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
   ) -> Route {
     Route(
       method, Self.root + path, access: .account, operation: operation, summary: summary,
@@ -104,10 +105,11 @@ extension BillingService {
         (403, "The account is deleted."),
         (404, "No such code."), (409, "The request conflicts with the account's billing state."),
         (422, "No plans are sold in the account's country."),
-        (429, "The daily limit of billing changes is reached."), Self.noQuorum,
+        (429, "The daily limit of billing changes is reached."), Self.unavailable,
       ], result: .json(Overview.fields)
     ) { request in
       var record = try await self.own(request)
+      if !worksWhilePaused { try record.restore.requireRunning() }
       let before = record.books.payments.count
       // While the provider is away one can still cancel.
       do { try await self.takeCard(&record) } catch let failure as ProviderFailure {
@@ -159,6 +161,14 @@ extension BillingService {
     try await act(on: &record) { try $0.choose(plan, with: promotion, expectedTotal: expected, returnURL: url) }
   }
 
+  private func cancel(_ record: inout BillingRecord, when: String) async throws {
+    let isPaused = record.restore.isPaused
+    try await act(on: &record, isSettledFirst: when == "never") {
+      try when == "now" ? $0.endNow() : $0.setEnding(when != "never", pauseMonths: 0)
+      if isPaused { $0.noteCancellation(when != "never") }
+    }
+  }
+
   private func abandon(_ request: WebRequest, _ record: inout BillingRecord) async throws {
     guard let place = record.books.pending, let payment = record.books.payments.last,
       payment.returnURL != nil || payment.actionURL != nil, let id = payment.providerID
@@ -181,6 +191,7 @@ extension BillingService {
   private func beginSetup(_ request: WebRequest) async throws -> WebResponse {
     let url = try Self.returnURL(request)
     var record = try await own(request)
+    try record.restore.requireRunning()
     try await takeCard(&record)
     let country = try await country(of: record.id)
     var moved = record.books

@@ -2,6 +2,7 @@
 // document that is asked about twice has one, and whoever dies before its account hears of it loses none.
 
 import Base
+import Ledger
 import Query
 import Web
 import World
@@ -18,8 +19,25 @@ final class InvoiceNumbers {
 
   init(session: StrongSession) { self.session = session }
 
+  /// Numbers a document in the current series, unless it has a number from before a restore.
+  /// - Parameter suffixes: as `RestoreState.seriesSuffixes`.
+  func numbered(_ document: Document, at place: Int64, of account: UUID, suffixes: [String]) async throws -> Document {
+    var numbered = document
+    // The old cluster may have used any later number of an earlier series.
+    for next in suffixes.dropFirst(suffixes.firstIndex { $0 == document.seriesSuffix }.map { $0 + 1 } ?? 0) {
+      let rows = try await session.read(
+        "SELECT serial FROM \(Self.table) WHERE series = ? AND user_id = ? AND document = ?",
+        [.text(numbered.series), .uuid(account), .int(place)])
+      numbered.serial = try rows.first?.optional("serial")
+      if numbered.serial != nil { return numbered }
+      numbered.seriesSuffix = next
+    }
+    numbered.serial = try await serial(of: place, of: account, in: numbered.series)
+    return numbered
+  }
+
   /// - Parameter document: its place within its account; it must have been written.
-  func serial(of document: Int64, of account: UUID, in series: String) async throws -> Int64 {
+  private func serial(of document: Int64, of account: UUID, in series: String) async throws -> Int64 {
     await turns.wait(for: series)
     defer { turns.end(series) }
     let key: [CQLValue] = [.text(series), .uuid(account), .int(document)]

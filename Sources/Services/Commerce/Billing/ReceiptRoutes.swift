@@ -35,7 +35,7 @@ extension BillingService {
   /// With all its documents' numbers, which the schedule may not have come to yet.
   func numbered(_ id: UUID) async throws -> BillingRecord {
     var record = try await store.read(id)
-    for (index, serial) in try await serials(of: record) { record.books.documents[index].serial = serial }
+    for (index, document) in try await newlyNumbered(of: record) { record.books.documents[index] = document }
     return record
   }
 

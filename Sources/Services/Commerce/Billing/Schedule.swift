@@ -29,13 +29,18 @@ final class Schedule {
 
   private let session: QuorumSession
   private let world: World
+  private let restores: RestoreLog
   private let look: (UUID, [Row]) async throws -> [Row]
   private let lease: JobLease
   private var shards = [Shard](repeating: Shard(), count: Int(BillingStore.shards))
 
   /// - Parameter look: does what is due of an account, and says which of its rows may go.
-  init(session: QuorumSession, world: World, holder: String, look: @escaping (UUID, [Row]) async throws -> [Row]) {
+  init(
+    session: QuorumSession, restores: RestoreLog, world: World, holder: String,
+    look: @escaping (UUID, [Row]) async throws -> [Row]
+  ) {
     self.session = session
+    self.restores = restores
     self.world = world
     self.look = look
     lease = JobLease(
@@ -47,6 +52,7 @@ final class Schedule {
 
   var job: BackgroundJob {
     BackgroundJob("billing_schedule", every: .seconds(2), isPausable: true) { [self] round in
+      guard try await !restores.state().isPaused else { return }
       let owned = shards.indices.filter { round.owns(Int32($0)) }
       for shard in shards.indices where !owned.contains(shard) { shards[shard] = Shard() }
       await round.each(owned) { try await work(on: $0, round) }

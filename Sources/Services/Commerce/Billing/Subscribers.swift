@@ -54,13 +54,17 @@ final class Subscriber {
   ]
 
   /// Emails the customer. An email is retried for five days, unless its address cannot receive any.
-  static func customer(_ mailer: any Mailer, site: String, session: QuorumSession, world: World, logger: Logger)
-    -> Subscriber
-  {
+  static func customer(
+    _ mailer: any Mailer, site: String, session: QuorumSession, restores: RestoreLog, world: World, logger: Logger
+  ) -> Subscriber {
     let clock = world.clock
     let sender = EmailSender(mailer: mailer, timers: world.timers)
     let subscriber = Subscriber("mail", clock) { account, number, event in
-      guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000,
+      guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000
+      else { return }
+      // The old cluster has probably sent what was due before a restore, and the emails about its own later charges.
+      let restoredSeconds = try await restores.state().restoredSeconds ?? 0
+      guard event.isReconciled != true, event.atMilliseconds >= restoredSeconds * 1000,
         let address = try await session.email(of: account)
       else { return }
       let link = site.isEmpty ? "" : "\nYour plan, card and receipts: \(site)/membership\n"

@@ -65,6 +65,7 @@ extension BillingService {
         .put, "/adjustments/{number}", "reviewAdjustment", "Approves or rejects a pending adjustment.",
         [RouteField("is_approved", .boolean)]
       ) { request, record in
+        try record.restore.requireRunning()
         let (place, isApproved) = (
           Int64(request.parameters["number"] ?? "") ?? 0, try request.json["is_approved"].boolean()
         )
@@ -100,7 +101,7 @@ extension BillingService {
         (200, "The result, in its stored form."), Self.malformed,
         (403, "An adjustment cannot be approved by its author."),
         (404, "The account has no billing history."),
-        Self.unsuited, (422, "No plans are sold in the account's country."), Self.noQuorum,
+        Self.unsuited, (422, "No plans are sold in the account's country."), Self.unavailable,
       ], result: .json([])
     ) { request in
       var record = try await self.store.read(request.parameter("user_id").uuid())
@@ -110,6 +111,7 @@ extension BillingService {
   }
 
   private func adjust(_ request: WebRequest, _ record: inout BillingRecord) async throws -> JSON {
+    try record.restore.requireRunning()
     var asked = Adjustment()
     asked.kind =
       Adjustment.Kind(rawValue: try request.json["kind"].oneOf(Adjustment.Kind.allCases.map(\.rawValue))) ?? .credit

@@ -22,7 +22,8 @@ extension BillingService {
       answers: [
         (200, "The event was accepted. It changed billing records only if the outcome is applied."),
         (400, "The signature is invalid or has expired."),
-        (404, "The event refers to an unknown customer or payment."), (413, "The body is too large."), Self.noQuorum,
+        (404, "The event refers to an unknown customer or payment."), (413, "The body is too large."),
+        Self.unavailable,
       ], result: .json([RouteField("outcome", .oneOf(WebhookOutcome.allCases.map(\.rawValue)))])
     ) { request in
       let body = try await request.body.collect(maxBytes: Self.maxWebhookBytes)
@@ -32,6 +33,8 @@ extension BillingService {
   }
 
   func take(webhook body: [UInt8], signature: String?) async throws -> WebhookOutcome {
+    // The provider sends it again later.
+    try await store.restores.state().requireRunning()
     do {
       try WebhookSignature.check(
         signature, of: body, secret: provider.webhookSecret, nowSeconds: world.clock.wallSeconds)

@@ -19,6 +19,8 @@ public struct Books {
   public var nowMilliseconds: Int64
   /// What is due on a day is done so long after its beginning.
   public var delayMilliseconds: Int64 = 0
+  /// The `Document.seriesSuffix` of new documents.
+  public var seriesSuffix: String?
 
   public init(prices: PriceBook, nowMilliseconds: Int64) {
     (self.prices, self.nowMilliseconds) = (prices, nowMilliseconds)
@@ -95,6 +97,7 @@ public struct Books {
   mutating func issue(_ draft: Document) -> Int64 {
     var document = draft
     document.day = today
+    document.seriesSuffix = seriesSuffix
     documents.append(document)
     let (place, sign): (Int64, Int64) = (Int64(documents.count), document.corrects == nil ? 1 : -1)
     let (about, net) = ("document \(place)", sign * (document.total - document.tax))

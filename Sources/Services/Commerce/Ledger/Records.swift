@@ -29,6 +29,8 @@ public struct Document: StoredObject, Sendable {
 
   /// Its place in its seller's year; it gets one within seconds.
   public var serial: Int64?
+  /// Tells its series from those that were in use before a restore from a backup.
+  public var seriesSuffix: String?
   /// The invoice that a credit note is about.
   public var corrects: Int64?
   public var day = Day()
@@ -44,7 +46,7 @@ public struct Document: StoredObject, Sendable {
   public var why = ""
 
   /// What is numbered without gaps.
-  public var series: String { "\(seller.id)-\(day.year)" }
+  public var series: String { "\(seller.id)-\(day.year)" + (seriesSuffix.map { "-\($0)" } ?? "") }
   /// `EU-2026-000042`.
   public var number: String? {
     serial.map { "\(series)-\(String(repeating: "0", count: max(0, 6 - "\($0)".count)))\($0)" }
@@ -53,6 +55,7 @@ public struct Document: StoredObject, Sendable {
   public init() {}
   public mutating func list(_ member: inout Members) {
     member("serial", &serial)
+    member("series_suffix", &seriesSuffix)
     member("corrects", &corrects)
     member("day", &day)
     member("seller", &seller)
@@ -91,7 +94,8 @@ public struct Payment: StoredObject, Sendable {
   public var currency = ""
   /// What the card pays, and what the account's credit does.
   public var amount: Int64 = 0, fromCredit: Int64 = 0
-  /// A purchase has one only once it is paid.
+  /// A purchase has one only once it is paid. A charge that was credited after a restore has none, and its
+  /// `fromCredit` is the negative of its amount.
   public var invoice: Int64?
   public var cardID = ""
   /// Where the customer comes back from the bank's page; nil: nobody is there.
@@ -177,6 +181,8 @@ public struct Event: StoredObject, Sendable {
   /// What the account may watch after it.
   public var plan: Plan?
   var document: Int64?, payment: Int64?
+  /// True if it was recorded after a restore, for something that the old cluster did.
+  public var isReconciled: Bool?
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -187,6 +193,7 @@ public struct Event: StoredObject, Sendable {
     member("plan", &plan)
     member("document", &document)
     member("payment", &payment)
+    member("is_reconciled", &isReconciled)
   }
 }
 

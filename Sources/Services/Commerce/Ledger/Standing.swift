@@ -87,6 +87,8 @@ public struct Standing: StoredObject, Sendable {
   /// Why the subscription has to end as soon as no payment is pending.
   public var mustEnd: String?
   public var isErased = false
+  /// When the customer cancelled, if billing was paused after a restore at that time.
+  var cancelledMilliseconds: Int64?
   /// By so much its calendar is ahead, with the test provider.
   public var daysAhead: Int64 = 0
   /// How much it has asked for on the last day that it did.
@@ -112,6 +114,7 @@ public struct Standing: StoredObject, Sendable {
     member("is_card_warned", &isCardWarned)
     member("must_end", &mustEnd)
     member("is_erased", &isErased)
+    member("cancelled_ms", &cancelledMilliseconds)
     member("days_ahead", &daysAhead)
     member("wish_day", &wishDay)
     member("wishes", &wishes)

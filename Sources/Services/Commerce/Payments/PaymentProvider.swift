@@ -76,4 +76,6 @@ public protocol PaymentProvider: AnyObject {
   /// Under one reference it refunds once, ever.
   func refund(_ amount: Int64, of payment: Payment, _ reference: Reference) async throws(ProviderFailure) -> Outcome
   func dispute(_ id: String) async throws(ProviderFailure) -> Dispute
+  /// All charges and refunds with a reference that were created since then, in any order.
+  func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction]
 }

@@ -17,7 +17,7 @@ public final class Stripe: PaymentProvider {
   private static let lastingErrors = [400, 402, 404, 500]
 
   public let webhookSecret: [UInt8]
-  private let client: StripeClient
+  let client: StripeClient
 
   /// - Parameters:
   ///   - url: `https://api.stripe.com`.
@@ -65,9 +65,12 @@ public final class Stripe: PaymentProvider {
   public func card(ofSetup id: String) async throws(ProviderFailure) -> Card? {
     let session = try await client.ask(
       .get, "checkout/sessions/\(id.percentEncoded)", [("expand[]", "setup_intent.payment_method")], bearing: [404])
-    guard session["status"] == "complete", let method = session["setup_intent"]?["payment_method"],
-      let details = method["card"]
-    else { return nil }
+    guard session["status"] == "complete" else { return nil }
+    return try Self.card(ofMethod: session["setup_intent"]?["payment_method"])
+  }
+
+  static func card(ofMethod method: JSON?) throws(ProviderFailure) -> Card? {
+    guard let method, let details = method["card"] else { return nil }
     var card = Card()
     (card.id, card.brand, card.lastDigits) = try (method.text("id"), details.text("brand"), details.text("last4"))
     (card.year, card.month) = try (details.amount("exp_year"), details.amount("exp_month"))
@@ -129,7 +132,7 @@ public final class Stripe: PaymentProvider {
     try await client.ask(.get, "payment_intents/\(id.percentEncoded)", Self.withFee)
   }
 
-  private static func outcome(ofIntent intent: JSON) throws(ProviderFailure) -> Outcome {
+  static func outcome(ofIntent intent: JSON) throws(ProviderFailure) -> Outcome {
     let id = try intent.text("id")
     switch try intent.text("status") {
     case "succeeded":
@@ -157,7 +160,7 @@ public final class Stripe: PaymentProvider {
     scales[currency].map { amount * $0.stripe / $0.iso } ?? amount
   }
 
-  private static func isoAmount(_ amount: Int64, in currency: String) -> Int64 {
+  static func isoAmount(_ amount: Int64, in currency: String) -> Int64 {
     scales[currency].map { amount * $0.iso / $0.stripe } ?? amount
   }
 
@@ -190,6 +193,10 @@ public final class Stripe: PaymentProvider {
     // Somebody has to look: the customer may have a part of it.
     case let why?: throw ProviderFailure("Stripe rejected a refund: \(why)")
     }
+    return try Self.outcome(ofRefund: refund)
+  }
+
+  static func outcome(ofRefund refund: JSON) throws(ProviderFailure) -> Outcome {
     let states: [String: Payment.State] = ["succeeded": .succeeded, "failed": .failed, "canceled": .failed]
     return Outcome(states[try refund.text("status")] ?? .pending, id: try refund.text("id"))
   }

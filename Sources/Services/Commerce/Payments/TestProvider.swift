@@ -68,11 +68,15 @@ public final class TestProvider: PaymentProvider {
   public let webhookSecret: [UInt8]
   /// Where its webhooks go: a body and its signature.
   public var deliver: ([UInt8], String) async throws -> Void = { _, _ in }
+  private let available: AvailableSession
   private let session: StrongSession
   let world: World
 
-  public init(session: StrongSession, world: World) {
-    (self.session, self.world, webhookSecret) = (session, world, world.entropy.bytes(32))
+  public init(session: AvailableSession, world: World) {
+    available = session
+    self.session = session.strong
+    self.world = world
+    webhookSecret = world.entropy.bytes(32)
   }
 
   public func removeCustomer(_ id: String) {}
@@ -86,7 +90,11 @@ public final class TestProvider: PaymentProvider {
   }
 
   public func card(ofSetup id: String) async throws(ProviderFailure) -> Card? {
-    guard let kind = try await record(id).card.flatMap(TestCard.init) else { return nil }
+    card(of: try await record(id))
+  }
+
+  private func card(of record: TestRecord) -> Card? {
+    guard let kind = record.card.flatMap(TestCard.init) else { return nil }
     var card = Card()
     (card.id, card.brand, card.lastDigits) = (kind.rawValue, "test", kind.lastDigits)
     (card.year, card.month) = (Day(atMilliseconds: world.clock.wallMilliseconds).year + 2, 12)
@@ -166,6 +174,32 @@ public final class TestProvider: PaymentProvider {
       reference: Reference(found.reference), paymentID: found.payment ?? "",
       state: Payment.Dispute(rawValue: found.state),
       amount: found.amount, fees: [Fee(found.fee, in: found.currency)])
+  }
+
+  public func transactions(sinceSeconds: Int64) async throws(ProviderFailure) -> [ProviderTransaction] {
+    var transactions: [ProviderTransaction] = []
+    do {
+      try await available.scan("SELECT body FROM \(Self.table)", pageRows: 1000, spawner: world.spawner) { rows in
+        let records = try rows.compactMap { TestRecord(try JSON(parsing: $0.required("body") as String)) }
+        transactions += records.filter { $0.madeMilliseconds >= sinceSeconds * 1000 }.compactMap(transaction)
+        return true
+      }
+    } catch { throw ProviderFailure("\(error)") }
+    return transactions
+  }
+
+  /// Nil for a setup or a dispute.
+  private func transaction(of record: TestRecord) -> ProviderTransaction? {
+    guard !record.id.hasPrefix("dp_"), let reference = Reference(record.reference) else { return nil }
+    var transaction = ProviderTransaction(
+      account: reference.account, payment: reference.payment, refund: reference.refund, outcome: outcome(of: record))
+    transaction.amount = record.amount
+    transaction.currency = record.currency
+    transaction.milliseconds = record.madeMilliseconds
+    transaction.chargeID = record.payment
+    transaction.customerID = "cus_\(reference.account)"
+    transaction.card = card(of: record)
+    return transaction
   }
 
   private func outcome(of record: TestRecord) -> Outcome {

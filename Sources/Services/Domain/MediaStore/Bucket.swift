@@ -1,5 +1,5 @@
-// An S3 bucket: published files stand under media/, clips that may be encoded under sources/. libcurl signs. An object
-// is there whole or not at all: each request names its body's SHA-256, and parts show only once they are joined.
+// The media bucket: published files are under media/, and sources that may be encoded under sources/. A large file is
+// uploaded in parts, which show only once they are joined.
 
 import Base
 import Crypto
@@ -12,23 +12,16 @@ public struct Bucket {
   public static let sourcesPrefix = "sources/"
   /// One is in memory at a time; S3 takes 10,000.
   private static let partBytes = 32 << 20
-  private static let maxAttempts = 4
-  /// The longest wait before the first retry. It doubles with each further one.
-  private static let firstBackoffMilliseconds: UInt64 = 500
 
   private let world: World
-  private let url: String
-  private let region: String
-  private let keys: () -> AWSKeys
+  private let client: S3Client
 
   /// - Parameters:
   ///   - url: `https://HOST/BUCKET` or `https://BUCKET.HOST`.
   ///   - keys: called for each request, because temporary credentials change.
   public init(world: World, url: String, region: String, keys: @escaping () -> AWSKeys) {
     self.world = world
-    self.url = url.hasSuffix("/") ? url : url + "/"
-    self.region = region
-    self.keys = keys
+    client = S3Client(world: world, url: url, region: region, names: .media, maxAttempts: 4, keys: keys)
   }
 
   static func key(_ file: PublishedFile) -> String { "media/\(file.name)" }
@@ -87,48 +80,16 @@ public struct Bucket {
     guard try await has(file) else { throw MediaFailure(.bucketFailed, "POST \(key): the server dropped the upload") }
   }
 
-  /// - Parameters:
-  ///   - query: in the order and spelling that is signed.
-  ///   - isExpected: whether an error response is returned instead of thrown.
   @discardableResult
   private func ask(
     _ method: FetchMethod, _ key: String, _ query: String = "", body: FetchBody = .none, sha256: String? = nil,
     sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16, passing isExpected: (S3Error) -> Bool = { _ in false }
   ) async throws(MediaFailure) -> FetchResponse {
-    let path = key.split(separator: "/").map { String($0).percentEncoded }.joined(separator: "/")
-    let request = FetchRequest(
-      method, url + path + (query.isEmpty ? "" : "?" + query),
-      headers: [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))], body: body, sink: sink,
-      maxBodyBytes: maxBytes, timeout: nil)
-    switch await sendWithRetries(request) {
-    case .failure(let error):
-      let isTooLarge = sink != .bytes && error == .tooLarge(maxBodyBytes: maxBytes)
-      throw MediaFailure(isTooLarge ? .unsupported : .bucketFailed, "\(method.rawValue) \(key): \(error)")
-    case .success(let answer):
-      guard let error = S3Error(answer), !isExpected(error) else { return answer }
-      throw MediaFailure(.bucketFailed, "\(method.rawValue) \(key): \(error)")
-    }
-  }
-
-  /// Retries with exponential backoff and jitter. Every request here is safe to repeat.
-  private func sendWithRetries(_ unsigned: FetchRequest) async -> Result<FetchResponse, FetchFailure> {
-    var request = unsigned
-    var retries = 0
-    while true {
-      request.signing = FetchSigning(service: "s3", region: region, keys: keys())
-      let result = await suspend { world.fetch.start(request, progress: nil, completion: $0) }
-      guard retries + 1 < Self.maxAttempts, Self.isTransient(result) else { return result }
-      let half = (Self.firstBackoffMilliseconds << retries) / 2
-      do { try await world.spawner.sleep(.milliseconds(half + world.entropy.below(half))) } catch { return result }
-      retries += 1
-    }
-  }
-
-  private static func isTransient(_ result: Result<FetchResponse, FetchFailure>) -> Bool {
-    switch result {
-    case .success(let answer): S3Error(answer)?.isTransient ?? false
-    case .failure(.unreachable), .failure(.timedOut), .failure(.broken), .failure(.busy): true
-    case .failure: false
+    do {
+      return try await client.ask(
+        method, key, query, body: body, sha256: sha256, sink: sink, maxBytes: maxBytes, passing: isExpected)
+    } catch {
+      throw MediaFailure(sink != .bytes && error.isTooLarge ? .unsupported : .bucketFailed, error.description)
     }
   }
 }

@@ -209,9 +209,13 @@ public final class FileStore {
     // The bucket first: what is here is all that remembers it.
     if let bucket, try await isOld() { try await bucket.remove(file) }
     guard try await isOld() else { return false }
+    try await removeLocalCopy(of: file)
+    return true
+  }
+
+  public func removeLocalCopy(of file: PublishedFile) async throws {
     open.remove(file)
     try await world.disk.remove(path(file))
     try await world.disk.remove("\(sumsDirectory)/\(file.name)")
-    return true
   }
 }

@@ -2,7 +2,7 @@
 
 import World
 
-struct S3Error: CustomStringConvertible {
+public struct S3Error {
   private static let transientStatuses: Set = [408, 429, 500, 502, 503, 504]
   /// These also come with the status 400, or with 200 when parts are joined.
   private static let transientCodes: Set = ["InternalError", "SlowDown", "RequestTimeout", "ServiceUnavailable"]
@@ -13,7 +13,9 @@ struct S3Error: CustomStringConvertible {
   private let region: String?
 
   /// Nil for a success. Joining parts can fail after the server has sent the status 200.
-  init?(_ response: FetchResponse) {
+  init?(_ response: FetchResponse, to method: FetchMethod) {
+    // An object's own bytes may look like an error.
+    if response.isSuccess, method == .get { return nil }
     status = response.status
     code = response.element("Code")
     region = response.header("x-amz-bucket-region") ?? response.element("Region")
@@ -23,23 +25,26 @@ struct S3Error: CustomStringConvertible {
   var isTransient: Bool { Self.transientStatuses.contains(status) || Self.transientCodes.contains(code ?? "") }
 
   /// A missing bucket has the status 404 too.
-  var isMissingKey: Bool { status == 404 && (code == nil || code == "NoSuchKey") }
+  public var isMissingKey: Bool { status == 404 && (code == nil || code == "NoSuchKey") }
 
-  var description: String {
-    "HTTP status \(status)" + (code.map { " \($0)" } ?? "") + (remedy.map { ". \($0)" } ?? "")
+  func text(_ names: S3Client.SettingNames) -> String {
+    "HTTP status \(status)" + (code.map { " \($0)" } ?? "") + (remedy(names).map { ". \($0)" } ?? "")
   }
 
-  private var remedy: String? {
+  private func remedy(_ names: S3Client.SettingNames) -> String? {
     switch code {
-    case "NoSuchBucket", "InvalidBucketName": "Check the bucket's name in media.s3_url, or create the bucket"
+    case "NoSuchBucket", "InvalidBucketName": "Check the bucket's name in \(names.bucket), or create the bucket"
+    case "QuotaExceeded", "XMinioStorageFull": "The bucket is full"
     case "AccessDenied":
       "Allow s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload and s3:ListBucket. Without"
         + " s3:ListBucket, a missing object gives this error too"
-    case "InvalidAccessKeyId", "SignatureDoesNotMatch": "Check the keys in media.s3_credentials_file"
-    case "ExpiredToken", "InvalidToken", "InvalidTokenId": "Renew the session token in media.s3_credentials_file"
+    case "InvalidAccessKeyId", "SignatureDoesNotMatch": "Check the keys in \(names.section).s3_credentials_file"
+    case "ExpiredToken", "InvalidToken", "InvalidTokenId":
+      "Renew the session token in \(names.section).s3_credentials_file"
     case "RequestTimeTooSkewed": "Correct this machine's clock"
     case "PermanentRedirect", "TemporaryRedirect", "AuthorizationHeaderMalformed":
-      "Set media.s3_region and the host in media.s3_url to the bucket's region" + (region.map { ", \($0)" } ?? "")
+      "Set \(names.section).s3_region and the host in \(names.host) to the bucket's region"
+        + (region.map { ", \($0)" } ?? "")
     default: nil
     }
   }

@@ -63,6 +63,8 @@ public struct DispatcherOptions {
   public var filters: FilterService?
   /// Notes what is changed.
   public var audit: AuditService?
+  /// Why no request is served now, if that is so.
+  public var refusal: (() -> Problem?)?
   /// The status with which requests are shed.
   public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.
@@ -207,6 +209,7 @@ public final class Dispatcher {
 
   private func handle(_ admitted: AdmittedRequest, _ request: inout WebRequest) async throws -> WebResponse {
     try takeTurn(admitted, from: request.place)
+    if admitted.route.access != .node, let problem = options.refusal?() { throw problem }
     if let bearer = admitted.bearer { try await authorization.checkSession(of: bearer, for: admitted.route) }
     if let members = admitted.route.members {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))

@@ -21,15 +21,25 @@ public final class JobRunner {
   let pauses: JobPauses
   private let world: World
   private let owns: (_ partitionKey: [UInt8]) -> Bool
+  private let isHeld: () -> Bool
   private var entries: [Entry] = []
 
   /// - Parameters:
   ///   - session: nil in a process without a store, whose jobs cannot be paused.
+  ///   - isHeld: while it is true, no round begins.
   ///   - owns: as `ServiceHost.owns`.
-  public init(world: World, session: AvailableSession?, owns: @escaping (_ partitionKey: [UInt8]) -> Bool) {
+  public init(
+    world: World, session: AvailableSession?, isHeld: (() -> Bool)?,
+    owns: @escaping (_ partitionKey: [UInt8]) -> Bool
+  ) {
+    self.isHeld = isHeld ?? { false }
     self.world = world
     self.owns = owns
     pauses = JobPauses(session: session, clock: world.clock)
+  }
+
+  public convenience init(world: World, session: AvailableSession?, owns: @escaping (_ partitionKey: [UInt8]) -> Bool) {
+    self.init(world: world, session: session, isHeld: nil, owns: owns)
   }
 
   public func start(_ jobs: [BackgroundJob]) {
@@ -52,7 +62,7 @@ public final class JobRunner {
 
   /// Each round has its own `RequestContext`, which tells it at which consistency it was answered.
   private func beginRound(of entry: Entry) {
-    guard !entry.isBusy else { return }
+    guard !entry.isBusy, !isHeld() else { return }
     entry.isBusy = true
     entry.task = RequestContext(id: "").starting {
       world.spawner.spawn { [self] in

@@ -44,6 +44,12 @@ public protocol Service: AnyObject {
   func forget(account userID: UUID) async throws
   /// Deletes what it stores about a profile. It may be called again.
   func forget(profile profileID: UUID) async throws
+  /// Adds the files that its rows refer to. It may be called again.
+  func backUp(filesTo archive: any FileArchive) async throws
+  /// Adapts its restored rows to the new cluster. It is called again if the restore is resumed.
+  func finish(_ restore: Restore) async throws
+  /// Erases an account that a restore has brought back. It follows `finish`, and may be called again.
+  func eraseAgain(account userID: UUID) async throws
   /// Converts its rows of format 1. It may be called again, or on two nodes at once.
   func migrate(_ migration: Format1Migration) async throws
   /// Takes part in every request of a listener.
@@ -66,6 +72,9 @@ extension Service {
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] { [] }
   public func forget(account userID: UUID) async throws {}
   public func forget(profile profileID: UUID) async throws {}
+  public func backUp(filesTo archive: any FileArchive) async throws {}
+  public func finish(_ restore: Restore) async throws {}
+  public func eraseAgain(account userID: UUID) async throws {}
   public func migrate(_ migration: Format1Migration) async throws {}
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {}
   public func start() {}

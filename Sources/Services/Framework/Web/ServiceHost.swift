@@ -31,6 +31,8 @@ public protocol ServiceHost: AnyObject {
   /// The cluster's token secrets; there may be none.
   var secrets: SecretRing { get }
   var jobRunner: JobRunner { get }
+  /// The store below CQL, for backups. Nil where there is no real store.
+  var backupSource: (tables: StoredTables, logs: any WriteLogs)? { get }
   /// What a route needs that only reads the node's state.
   var readingAccess: RouteAccess { get }
 
@@ -48,6 +50,8 @@ public protocol ServiceHost: AnyObject {
   var isServing: Bool { get }
   /// Whether rows of format 1 are still being converted.
   var isMigrating: Bool { get }
+  /// Whether the cluster is being restored from a backup. Requests and background jobs wait until that has finished.
+  var isRestoring: Bool { get }
   /// Whether every member supports at least this level, and this node's clock agrees with theirs.
   func isInStep(from level: FeatureLevel) -> Bool
   /// Changes whenever rows have come or gone without a write at that moment: by hints, or by a schema change.

@@ -35,6 +35,18 @@ public struct ServiceTable: Sendable {
 
   public var qualifiedName: String { "\(keyspace).\(name)" }
 
+  /// What the names of its restored copies begin with. That is how erasures find the copies of a personal table.
+  public var copyName: String { name + "_restored" }
+
+  public var copyNamingRule: String {
+    "\(qualifiedName) holds personal data. So that erasures reach the copy, its name must begin with"
+      + " \(keyspace).\(copyName)"
+  }
+
+  public func isOrHasCopy(keyspace: String, name: String) -> Bool {
+    keyspace == self.keyspace && (name == self.name || name.hasPrefix(copyName))
+  }
+
   /// Creates the keyspaces and these tables.
   /// - Parameter replication: as in CREATE KEYSPACE.
   public static func statements(creating tables: [ServiceTable], replication: String) -> [String] {

@@ -1,7 +1,7 @@
-// One entry of `GET /jobs`: a background job, a repair, a compaction, a stream of data or an encode.
+// One entry of `GET /jobs`: a background job, a repair, a compaction, a stream of data, an encode or a backup.
 
 public struct WorkItem: APIObject {
-  public enum Kind: String, CaseIterable, APIValue { case background, repair, compaction, stream, encode }
+  public enum Kind: String, CaseIterable, APIValue { case background, repair, compaction, stream, encode, backup }
   public enum State: String, CaseIterable, APIValue { case idle, queued, running, paused, failed, done }
 
   public static var blank: WorkItem { WorkItem(.background, "", .idle) }

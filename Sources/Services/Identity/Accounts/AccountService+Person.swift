@@ -67,6 +67,8 @@ extension AccountService {
     }
   }
 
+  public func eraseAgain(account userID: UUID) async throws { try await erase(userID) }
+
   /// Deletes what the services keep about a profile.
   func clearAway(profile id: UUID) async throws {
     for service in services() { try await service.forget(profile: id) }

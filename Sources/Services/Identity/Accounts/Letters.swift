@@ -17,6 +17,8 @@ public struct Post {
   public var mailer: any Mailer
   /// Where the company's pages are, such as `https://marquee.example`; empty: letters have codes alone.
   public var site: String
+  /// Whether emails wait for an operator, as they do after a restore from a backup.
+  public var isPaused: () async throws -> Bool = { false }
 
   public init(mailer: any Mailer, site: String) {
     self.mailer = mailer
@@ -82,7 +84,7 @@ extension AccountService {
       ])
   }
 
-  /// Sends what has been due the longest. It looks back only an hour, so it cannot be paused.
+  /// Sends what has been due the longest. It looks back only an hour, so it keeps running while emails are paused.
   func emailJob(_ post: Post) -> BackgroundJob {
     BackgroundJob("send_email", every: .seconds(5)) { [self] round in
       let now = nowMilliseconds
@@ -90,9 +92,29 @@ extension AccountService {
         let rows = try await available.execute(
           "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id <= maxTimeuuid(?)"
             + " LIMIT \(Self.lettersAtOnce)", [.int(hour), .timestamp(now)])
+        if rows.first != nil, try await post.isPaused() {
+          if hour < Self.hour(at: now) { await round.each(Array(rows)) { try await postpone($0, ofHour: hour) } }
+          continue
+        }
         // Together, so that a mail server that hangs costs the round one timeout.
         await round.concurrently(Array(rows)) { try await self.deliver($0, ofHour: hour, post) }
       }
+    }
+  }
+
+  /// Moves an email into the current hour, so that it outlasts a pause.
+  private func postpone(_ row: ResultRow, ofHour hour: Int64) async throws {
+    if let kind = LetterKind(rawValue: try row.required("kind")) {
+      try await put(kind, for: row.required("user_id"), tries: row.optional("tries") ?? 0)
+    }
+    try await remove(row, ofHour: hour)
+  }
+
+  /// Drops the emails that were queued at the restored second: the old cluster has probably sent them.
+  public func finish(_ restore: Restore) async throws {
+    let hour = Self.hour(at: restore.seconds * 1000)
+    for queued in hour - 1...hour + 1 {
+      _ = try await available.execute("DELETE FROM marquee.letters WHERE hour = ?", [.int(queued)])
     }
   }
 
@@ -107,6 +129,10 @@ extension AccountService {
       // Later: the others are not to wait for a server that refuses this one.
       if let pauseSeconds { try await put(kind, for: userID, tries: tries + 1, after: pauseSeconds) }
     }
+    try await remove(row, ofHour: hour)
+  }
+
+  private func remove(_ row: ResultRow, ofHour hour: Int64) async throws {
     _ = try await available.execute(
       "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(hour), .uuid(try row.required("id") as UUID)])
   }

@@ -153,6 +153,14 @@ public final class EncodingService {
 
   public var isOwing: Bool { holdings.isOwing }
 
+  private var mediaBackup: MediaBackup {
+    MediaBackup(
+      world: world, directory: directory, localHostID: localHostID, files: files, copies: copies, store: store)
+  }
+
+  public func backUp(filesTo archive: any FileArchive) async throws { try await mediaBackup.backUp(to: archive) }
+  public func finish(_ restore: Restore) async throws { try await mediaBackup.finish(restore) }
+
   /// Attempts under way here, for metrics.
   public var runningAttempts: Int { attempts.count }
 
@@ -160,6 +168,7 @@ public final class EncodingService {
     try? await world.disk.remove(paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
+      while directory.isRestoring { do { try await world.spawner.sleep(pause) } catch { return } }
       do throws(QueryFailure) {
         try await workerRound()
         try await assignerRound()

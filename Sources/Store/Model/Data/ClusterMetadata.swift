@@ -35,6 +35,11 @@ public final class ClusterMetadata: Sendable {
   @inlinable public var secret: ClusterSecret { sections.secret }
   @inlinable public var level: FeatureLevel { sections.level }
 
+  /// The schema and the roles, without the topology and the secret: what a backup keeps.
+  public var definitions: ClusterMetadata {
+    ClusterMetadata(epoch: epoch, sections: Sections(schema: schema, roles: roles, level: level))
+  }
+
   /// The schema version that drivers compare to see whether nodes agree.
   public var version: UUID { Self.version(epoch: epoch) }
 

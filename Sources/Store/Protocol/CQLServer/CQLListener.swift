@@ -69,6 +69,8 @@ public final class CQLListener {
     sweepTimer = sweepTimer ?? world.timers.every(.seconds(5)) { [weak self] in self?.sweep() }
   }
 
+  public var isListening: Bool { !listeners.isEmpty }
+
   public func serve() {
     isServing = true
     for connection in sortedConnections { connection.serve() }
@@ -227,10 +229,15 @@ public final class CQLListener {
     isDraining = true
     drained = completion
     sweepTimer?.stop()
+    stopListening()
+    finishDraining()
+  }
+
+  /// Closes the port, and each connection once its requests are answered. `listen` opens the port again.
+  public func stopListening() {
     for listener in listeners { listener.close() }
     listeners = []
     for connection in sortedConnections { connection.drain() }
-    finishDraining()
   }
 
   private func finishDraining() {

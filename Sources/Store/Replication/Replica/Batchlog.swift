@@ -66,6 +66,7 @@ public final class Batchlog {
   /// Writes mutations at their own timestamps to all their replicas, with hints for those that do not answer; completes
   /// once, with whether each replica has it or has a hint.
   public var replay: ([Mutation], WriteDate, @escaping (Bool) -> Void) -> Void = { _, _, done in done(false) }
+  unowned var writeLog: WriteLog?
   private var entries: [UUID: Entry] = [:]
   /// In the order they fall due; an entry that is gone, or falls due later by now, is passed over.
   private var queue: [(due: Instant, id: UUID)] = []
@@ -147,6 +148,7 @@ public final class Batchlog {
     let record = BatchRecord.encode(madeSeconds: clock.wallSeconds, body: body, with: compressor)
     do throws(StorageFailure) { try store.putLocal(Self.key(id), record) } catch { throw PeerFailure(error) }
     add(id, bytes: record.count)
+    if let writeLog, writeLog.isActive { writeLog.note(batch: id, body: body) }
     store.afterStored { [weak self] failure in
       guard let self else { return }
       if let failure {
@@ -158,6 +160,17 @@ public final class Batchlog {
         sometimes("batch kept")
         completion(.success(Acknowledgement()))
       }
+    }
+  }
+
+  /// Adds the batches that are not done yet.
+  func addWaiting(to records: inout WriteRecords) throws(StorageFailure) {
+    for id in entries.keys.sorted() {
+      guard let bytes = try store.getLocal(Self.key(id)), let record = try? BatchRecord(decoding: bytes) else {
+        continue
+      }
+      let seconds = LoggedBatchRequest.date(of: id)?.seconds ?? record.madeSeconds
+      for mutation in record.mutations { records.append(mutation, seconds: seconds) }
     }
   }
 

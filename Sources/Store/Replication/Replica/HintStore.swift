@@ -360,8 +360,11 @@ public final class HintStore {
     } else {
       guard (try? store.deleteLocal(key)) != nil else { return }
     }
-    change(host, count: -count, bytes: -freed)
-    batch.changes.append((host, -count, -freed))
+    // Damage can bring back records that were deleted, and those were not counted.
+    let counted = min(count, self.count(for: host))
+    freed = min(freed, hosts[host]?.bytes ?? 0)
+    change(host, count: -counted, bytes: -freed)
+    batch.changes.append((host, -counted, -freed))
   }
 
   // MARK: Saying what was dropped

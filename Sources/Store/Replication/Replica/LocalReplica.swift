@@ -24,8 +24,11 @@ public final class LocalReplica {
   private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
   /// Hears of each write that nobody has decided about.
   var willWrite: (Mutation) -> Void = { _ in }
+  unowned var writeLog: WriteLog?
   /// Whether what is deleted of a table has to leave the files: it is about a person.
   public var erases: (Table) -> Bool = { _ in false }
+  /// Hears of each partition deletion in such a table. What it writes goes into the same batch.
+  public var onErasure: (Table, Partition) throws(StorageFailure) -> Void = { _, _ in }
   /// Whether a command reaches rows that are missing here, and that no other node has.
   public var isOnlyReplica: (ReadCommand) -> Bool = { _ in false }
   /// False while this node does not know which of its quarantined entries may be rows that others have purged.
@@ -76,10 +79,10 @@ public final class LocalReplica {
   /// - Parameters:
   ///   - date: nil if it cannot be too old.
   ///   - isOwn: this node has made it of a client's statement, and need not look at it again.
-  ///   - isDecided: whoever has decided it knows it.
+  ///   - decidedSeconds: when it was first proposed, if it is a lightweight transaction.
   /// - Throws: what is refused at once; then nothing completes.
   public func apply(
-    _ mutation: Mutation, date: WriteDate? = nil, isOwn: Bool = false, isDecided: Bool = false,
+    _ mutation: Mutation, date: WriteDate? = nil, isOwn: Bool = false, decidedSeconds: Int64? = nil,
     completion: @escaping Call<Mutation, Acknowledgement>.Completion
   ) throws(PeerFailure) {
     let table = try known(mutation.table, mutation.incarnation)
@@ -90,11 +93,17 @@ public final class LocalReplica {
       sometimes("expired write refused")
       throw .expired
     }
-    if !isDecided { willWrite(mutation) }
+    if decidedSeconds == nil { willWrite(mutation) }
     do throws(StorageFailure) {
       let ticket = try store.apply(mutation)
+      // Without a date, what this node makes itself is streamed from other replicas.
+      if let writeLog, writeLog.isActive, !(date?.isCopy ?? isOwn) {
+        writeLog.note(mutation, seconds: decidedSeconds ?? date?.seconds)
+      }
       if mutation.partition.entries.first?.kind == .partitionDeletion, erases(table) {
+        writeLog?.spool.noteErasure()
         store.erase(mutation.partition.key, incarnation: mutation.incarnation)
+        try onErasure(table, mutation.partition)
       }
       if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket { waiting.append((ticket, [])) }
       waiting[waiting.count - 1].completions.append(completion)

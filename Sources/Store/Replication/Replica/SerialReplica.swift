@@ -450,7 +450,8 @@ public final class SerialReplica {
       release(entry)
       return completion(.success(Acknowledgement()))
     }
-    try replica.apply(Self.mutation(proposal, entry.place), isDecided: true) { [self] outcome in
+    let mutation = Self.mutation(proposal, entry.place)
+    try replica.apply(mutation, decidedSeconds: proposal.origin.seconds) { [self] outcome in
       if case .success = outcome { written(entry) } else { written(entry, isStored: false) }
       completion(outcome)
     }

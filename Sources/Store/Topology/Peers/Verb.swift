@@ -77,6 +77,17 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   /// Tells how far a node's disk has come (`RollbackDetector`).
   case progress = 47
 
+  // Backup
+  /// Asks for what a node has stored while a backup runs.
+  case drainCapture = 48
+
+  // Snapshots
+  /// Takes, lists or clears a node's snapshots.
+  case manageSnapshots = 49
+  /// Asks which ranges of a table a snapshot has.
+  case findSnapshot = 50
+  case readSnapshot = 51
+
   /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
   var level: FeatureLevel {
     switch self {
@@ -85,7 +96,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .settle, .readSerially, .decide, .gossip, .pullSchema, .pushSchema, .orderSchema, .log, .vitals:
       .initial
     case .repairBegin, .repairPlan, .repairDigests, .repairDifference, .repairWrite, .repairFinish, .repairCommit,
-      .repairMarks, .progress:
+      .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot:
       .three
     }
   }
@@ -94,7 +105,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   public var lane: Lane {
     switch self {
     case .handOver, .bequeath, .fetch, .fetchDigest, .repairBegin, .repairPlan, .repairDigests, .repairDifference,
-      .repairWrite, .repairFinish, .repairCommit, .repairMarks:
+      .repairWrite, .repairFinish, .repairCommit, .repairMarks, .drainCapture, .readSnapshot:
       .bulk
     default: .requests
     }

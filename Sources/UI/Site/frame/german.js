@@ -183,6 +183,7 @@ export const GERMAN = {
   "One screen at a time, up to {0}": "Ein Bildschirm zur selben Zeit, bis {0}",
   "Open Marquee in a tab of its own, and sign in there.": "Öffne Marquee in einem eigenen Tab und melde dich dort an.",
   "Original": "Original",
+  "Payments are on hold for now. Please try again later.": "Zahlungen sind gerade ausgesetzt. Bitte versuche es später.",
   "Our payment provider isn’t answering. Please try again in a moment.": "Unser Zahlungsdienst antwortet nicht. Bitte versuche es gleich noch einmal.",
   "Password": "Passwort",
   "Pause": "Pause",

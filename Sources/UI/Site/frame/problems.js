@@ -17,7 +17,7 @@ const list = () => ({label: t("Go to My List"), href: "/my-list"})
 const WORDS = [
   ["network", () => navigator.onLine ? t("We can’t reach Marquee right now. Check your connection.") : t("You’re offline. We’ll go on as soon as you’re back.")],
   ["busy rate unavailable catalog injected", () => t("A lot is going on at our end. Please try again in a moment.")],
-  ["blocked no-keyspace no-secret", () => t("This part of Marquee is closed for a little while. Please try again later.")],
+  ["blocked no-keyspace no-secret restoring", () => t("This part of Marquee is closed for a little while. Please try again later.")],
   ["no-holder damaged drm-server", () => t("We can’t get to this title just now. Please try again in a moment.")],
   ["address address-ended", () => t("This has been paused for a while, and needs a fresh start.")],
   ["token signed-out", () => t("You’ve been signed out on this device."), signIn],
@@ -45,6 +45,7 @@ const WORDS = [
   ["no-plan", () => t("To watch, you need a plan."), plans],
   ["plan-changed", () => t("Your plan has changed.")],
   ["provider", () => t("Our payment provider isn’t answering. Please try again in a moment.")],
+  ["billing-paused", () => t("Payments are on hold for now. Please try again later.")],
   ["declined", () => t("Your card didn’t go through, and nothing was charged. Try another card.")],
   ["no-card", () => t("Add a card first."), membership],
   ["no-price", () => t("Marquee isn’t sold in your country yet."), account],

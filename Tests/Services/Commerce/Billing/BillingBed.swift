@@ -105,7 +105,8 @@ final class BillingBed {
     )
     listener = Listener(loop)
     provider = TestProvider(
-      session: StrongSession(session: Session(runner: providerRunner, principal: .anonymous)), world: loop.world)
+      session: AvailableSession(session: Session(runner: providerRunner, principal: .anonymous), clock: loop.clock),
+      world: loop.world)
     stripe = FakeStripe(loop)
     var options = BillingOptions(provider: provider, featureLevel: { [level] in level.current })
     if usesStripe {

@@ -24,6 +24,7 @@ final class FakeStripe: Fetch, FetchTransfer {
 
   struct Intent {
     var fields: [String: String]
+    var created: Int64 = 0
     var status = "requires_confirmation"
     var error = JSON.null
   }
@@ -31,6 +32,7 @@ final class FakeStripe: Fetch, FetchTransfer {
   private let loop: TestLoop
   private var cache: [String: (form: String, answer: Answer, seconds: Int64)] = [:]
   private var made = 0
+  private var refundObjects: [JSON] = []
   /// By call, such as `POST payment_intents/ID/confirm`: answers given instead of doing the work, and after doing it.
   var instead: [String: Answer] = [:]
   var after: [String: Answer] = [:]
@@ -97,11 +99,10 @@ final class FakeStripe: Fetch, FetchTransfer {
         ?? .error(404, "invalid_request_error", "resource_missing")
     case "POST checkout/sessions": return Answer(body: .object(["id": .string("cs_\(made)"), "url": "https://page"]))
     case "GET checkout/sessions/ID":
-      let card = JSON.object(["brand": "visa", "last4": "4242", "exp_year": 2040, "exp_month": 1])
-      let method = JSON.object(["id": .string("pm_\(number)"), "card": card])
-      return Answer(body: .object(["status": "complete", "setup_intent": .object(["payment_method": method])]))
+      let setup = JSON.object(["payment_method": method("pm_\(number)")])
+      return Answer(body: .object(["status": "complete", "setup_intent": setup]))
     case "POST payment_intents":
-      intents.append(Intent(fields: fields))
+      intents.append(Intent(fields: fields, created: loop.clock.wallSeconds))
       return fields["confirm"] == nil ? Answer(body: intent(intents.count - 1)) : confirm(intents.count - 1)
     case "POST payment_intents/ID/confirm": return confirm(number)
     case "POST payment_intents/ID/cancel":
@@ -109,15 +110,41 @@ final class FakeStripe: Fetch, FetchTransfer {
       intents[number].status = "canceled"
       return Answer(body: intent(number))
     case "GET payment_intents/ID": return Answer(body: intent(number))
+    case "GET payment_intents" where fields["customer"] == nil: return page(of: intents.indices.map(intent), fields)
+    case "GET refunds" where fields["payment_intent"] == nil: return page(of: refundObjects, fields)
     case "GET payment_intents": return Answer(body: .object(["data": .array(intents.indices.reversed().map(intent))]))
     case "GET refunds": return Answer(body: .object(["data": .array([])]))
     case "POST refunds":
       guard fields["amount"] != "13" else { return .invalid("balance_insufficient") }
       refunds.append(Int64(fields["amount"] ?? "") ?? 0)
-      return Answer(body: .object(["id": .string("re_\(made)"), "status": "succeeded"]))
+      return Answer(body: addRefund(fields))
     case "GET disputes/ID": return Answer(body: dispute(of: number))
     default: return .error(404, "invalid_request_error")
     }
+  }
+
+  /// Newest first, and only two at a time, so that every list has pages.
+  private func page(of objects: [JSON], _ fields: [String: String]) -> Answer {
+    let since = Int64(fields["created[gte]"] ?? "") ?? 0
+    var rest = objects.reversed().filter { ($0["created"]?.integer ?? 0) >= since }[...]
+    if let last = fields["starting_after"] { rest = rest.drop { $0["id"]?.string != last }.dropFirst() }
+    return Answer(body: .object(["data": .array(Array(rest.prefix(2))), "has_more": .bool(rest.count > 2)]))
+  }
+
+  private func addRefund(_ fields: [String: String]) -> JSON {
+    let refund = JSON.object([
+      "id": .string("re_\(made)"), "status": "succeeded", "created": .integer(loop.clock.wallSeconds),
+      "amount": .integer(refunds.last ?? 0), "currency": "eur",
+      "payment_intent": .string(fields["payment_intent"] ?? ""),
+      "metadata": .object(["reference": .string(fields["metadata[reference]"] ?? "")]),
+    ])
+    refundObjects.append(refund)
+    return refund
+  }
+
+  private func method(_ id: String) -> JSON {
+    let card = JSON.object(["brand": "visa", "last4": "4242", "exp_year": 2040, "exp_month": 1])
+    return .object(["id": .string(id), "card": card])
   }
 
   private func confirm(_ number: Int) -> Answer {
@@ -138,6 +165,9 @@ final class FakeStripe: Fetch, FetchTransfer {
     return .object([
       "id": .string("pi_\(number)"), "status": .string(intent.status), "last_payment_error": intent.error,
       "metadata": .object(["reference": .string(intent.fields["metadata[reference]"] ?? "")]),
+      "created": .integer(intent.created), "amount": .integer(Int64(intent.fields["amount"] ?? "") ?? 0),
+      "currency": .string(intent.fields["currency"] ?? ""), "customer": .string(intent.fields["customer"] ?? ""),
+      "payment_method": method(intent.fields["payment_method"] ?? ""),
     ])
   }
 

@@ -32,7 +32,7 @@ final class Letterbox: Mailer {
 
 final class AccountBed {
   let letterbox = Letterbox()
-  private let post: Post
+  var post: Post
   let bed: TestBed
   let site: Site
   let others = OtherServices()

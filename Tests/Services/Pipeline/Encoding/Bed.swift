@@ -130,6 +130,7 @@ extension TestBed {
 }
 
 final class Members: EncodingDirectory {
+  let isRestoring = false
   var nodes: [MediaNode]
   var replicationFactor = 2
   var featureLevel = FeatureLevel.newest

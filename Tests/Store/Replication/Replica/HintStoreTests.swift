@@ -238,6 +238,12 @@ private final class HintBed {
     #expect(bed.sent.count == 4)
   }
 
+  @Test func aRecordThatWasNeverCountedLeavesNoNegativeCount() throws {
+    let bed = try HintBed()
+    bed.hints.forget(HintStore.hostPrefix(bed.host), of: bed.host, count: 5, bytes: 100)
+    #expect(bed.hints.count() == 0 && bed.hints.bytes == 0)
+  }
+
   @Test func hintsSurviveARestart() throws {
     let bed = try HintBed()
     bed.keep(1)

@@ -137,6 +137,9 @@ typedef struct mq_counters {
 
 mq_db *mq_db_new(const char *directory, mq_disk *disk, mq_options options, mq_event_function event, void *context);
 void mq_db_free(mq_db *db);
+/// All databases of a process share one thread for flushes and compactions. This gives one its own, before it is opened.
+/// If it `is_paused`, nothing is compacted until it is closed, and nothing may be written to it.
+void mq_db_use_own_thread(mq_db *db, bool is_paused);
 
 /// Locks the directory, cuts torn ends off the logs, recovers, and starts the sync thread. A directory that has held a
 /// database never gets a new one. `mq_db_damage` has what was cut, or why it is `mq_corruption`.
@@ -178,6 +181,36 @@ int32_t mq_db_sync(mq_db *db);
 /// at a time; nothing where the database is not open, or its disk is simulated.
 void mq_db_compact(mq_db *db, const uint8_t *from, size_t from_count, const uint8_t *to, size_t to_count);
 bool mq_db_is_compacting(const mq_db *db);
+/// Blocks until that has ended, and reports its failure.
+int32_t mq_db_finish_compacting(mq_db *db);
+
+// Checkpoints: copies of an open database that share its tables as hard links. Only on the machine's own disk.
+
+/// A consistent state: a manifest and the newest log, each with its length.
+typedef struct mq_checkpoint {
+  uint64_t manifest;
+  uint64_t manifest_bytes;
+  uint64_t log;
+  uint64_t log_bytes;
+} mq_checkpoint;
+
+/// Notes the current state. No file is deleted until each call that succeeded has had its `mq_db_release_files`.
+int32_t mq_db_hold_files(mq_db *db, mq_checkpoint *checkpoint);
+void mq_db_release_files(mq_db *db);
+
+// These block, may be called on any thread, and return an errno.
+
+/// Makes the empty folder `to` a database with a held state of the one in `from`, and syncs it.
+int32_t mq_checkpoint_write(mq_checkpoint checkpoint, const char *from, const char *to);
+/// Both sync the parent. A folder that exists is fine for the first.
+int32_t mq_folder_make(const char *path);
+int32_t mq_folder_rename(const char *from, const char *to);
+/// Removes a folder and its contents. For this and the next, a missing folder is an empty one.
+int32_t mq_folder_remove(const char *path);
+typedef void (*mq_folder_visitor)(void *context, const char *name, bool is_folder, uint64_t inode, int64_t bytes);
+int32_t mq_folder_list(const char *path, mq_folder_visitor visit, void *context);
+const char *mq_error_text(int32_t error);
+bool mq_error_is_disk_full(int32_t error);
 
 // Damage.
 

@@ -1,26 +1,25 @@
 // The jobs that operators have started on this node, by ID. They are kept in memory only.
 
 import Base
-import Web
 
 /// Loop-bound.
-final class JobList<Job> {
+public final class JobList<Job> {
   static var maxRunning: Int { 4 }
   static var maxFinished: Int { 16 }
 
-  /// `repair` or `compaction`.
+  /// Such as `repair`.
   private let kind: String
   private let isDone: (Job) -> Bool
   /// The oldest is first.
   private var entries: [(id: UUID, job: Job)] = []
 
-  init(of kind: String, isDone: @escaping (Job) -> Bool) {
+  public init(of kind: String, isDone: @escaping (Job) -> Bool) {
     self.kind = kind
     self.isDone = isDone
   }
 
   /// - Parameter start: not called if too many jobs are running.
-  func add(_ id: UUID, start: () -> Job) throws(Problem) -> Job {
+  public func add(_ id: UUID, start: () -> Job) throws(Problem) -> Job {
     let finished = entries.filter { isDone($0.job) }.map(\.id)
     guard entries.count - finished.count < Self.maxRunning else {
       throw Problem(
@@ -35,9 +34,9 @@ final class JobList<Job> {
     return job
   }
 
-  var all: [Job] { entries.map(\.job) }
+  public var all: [Job] { entries.map(\.job) }
 
-  func job(_ id: UUID?) throws(Problem) -> Job {
+  public func job(_ id: UUID?) throws(Problem) -> Job {
     guard let entry = entries.first(where: { $0.id == id }) else {
       throw Problem(
         404, "unknown-job", "Unknown \(kind)",
@@ -48,7 +47,7 @@ final class JobList<Job> {
 }
 
 extension WorkItem.State {
-  init(isDone: Bool, hasFailed: Bool) {
+  public init(isDone: Bool, hasFailed: Bool) {
     let end: Self = hasFailed ? .failed : .done
     self = isDone ? end : .running
   }

@@ -1,0 +1,142 @@
+// A running restore of one table: it merges the nodes' snapshots page by page, and writes the rows to a new table.
+//
+// The rows keep their write times, so writing them again does no harm. An interrupted restore is simply run again.
+
+import Base
+import Data
+import Metadata
+import Peers
+import Query
+import Ring
+import Web
+import World
+
+/// Loop-bound.
+final class SnapshotRestore {
+  private typealias Source = SnapshotRestorePlan.Source
+
+  /// How long a node may be busy.
+  private static let patience = Duration.seconds(120)
+  private static let retryPause = Duration.milliseconds(250)
+
+  private(set) var progress: SnapshotRestoreProgress
+  private let plan: SnapshotRestorePlan
+  private let copy: TableCopy
+  private let calls: SnapshotCalls
+  private let stored: StoredTables
+  private let world: World
+  /// The live table whose erasures apply to the rows.
+  private let personal: ServiceTable?
+  /// Those that have not failed.
+  private var sources: [Source]
+  private var missing: [TokenRange] = []
+
+  init(
+    id: UUID, _ plan: SnapshotRestorePlan, personal: PersonalTables, calls: SnapshotCalls, stored: StoredTables,
+    world: World
+  ) {
+    self.plan = plan
+    self.calls = calls
+    self.stored = stored
+    self.world = world
+    self.personal = personal.original(of: plan.original.table)
+    copy = TableCopy(of: plan.original.table)
+    sources = plan.sources
+    progress = SnapshotRestoreProgress(id: "\(id)", table: "\(plan.keyspace).\(plan.table)", warnings: plan.warnings)
+  }
+
+  private var schema: Schema { stored.metadata.snapshot.schema }
+
+  func run() async {
+    do {
+      let target = try await createTable()
+      for segment in TokenSet.segments(of: sources.map(\.part.tokens)) { try await restore(segment, to: target) }
+      // A partial copy keeps its mark, so that it can be completed when the other nodes are back.
+      if missing.isEmpty { try await stored.change(copy.completion(keyspace: plan.keyspace, name: plan.table)) }
+    } catch {
+      progress.failure = (error as? QueryFailure)?.message ?? "\(error)"
+    }
+    progress.isDone = true
+  }
+
+  private func createTable() async throws(QueryFailure) -> Table {
+    if schema.keyspaces[plan.keyspace] == nil {
+      let old = plan.original.keyspace
+      try await stored.change(
+        SchemaChange(
+          keyspace: plan.keyspace, isConditional: true,
+          .createKeyspace(old.replication, durableWrites: old.durableWrites)))
+    }
+    if schema.table(plan.keyspace, plan.table) == nil {
+      try await stored.change(
+        copy.creation(
+          keyspace: plan.keyspace, name: plan.table, id: world.entropy.uuid(), comment: plan.unfinishedComment))
+    }
+    guard let table = schema.table(plan.keyspace, plan.table), table.options.comment == plan.unfinishedComment else {
+      throw .invalid("Another client has created or dropped table \(progress.table) meanwhile")
+    }
+    return table
+  }
+
+  private func restore(_ segment: TokenRange, to target: Table) async throws {
+    var cursor: ReadCursor?
+    repeat {
+      guard let page = try await read(segment, after: cursor) else {
+        missing.append(TokenRange(first: cursor?.key.token ?? segment.first, last: segment.last))
+        progress.missingPercent = TokenSet(missing).percent
+        if plan.request.allowsPartial { return }
+        let lost = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.part.tokens.ranges)))
+        throw QueryFailure.invalid(SnapshotRestorePlan.text(of: lost, progress.warnings))
+      }
+      let partitions = try await withoutErased(page.partitions).compactMap { try copy.translate($0) }
+      try await stored.write(partitions, to: target)
+      for partition in partitions { progress.rows += partition.entries.count { $0.kind == .row } }
+      cursor = page.hasMore ? page.end(isReversed: false) : nil
+      progress.donePercent = TokenSet([TokenRange(first: .min, last: cursor?.key.token ?? segment.last)]).percent
+    } while cursor != nil
+  }
+
+  /// - Returns: nil if no source is left for the segment.
+  private func read(_ segment: TokenRange, after cursor: ReadCursor?) async throws -> ReadResponse? {
+    let reads = sources.filter { $0.part.tokens.contains(segment.first) }.map { source -> () async -> ReadResponse? in
+      { await self.read(segment, after: cursor, from: source) }
+    }
+    let pages = await world.spawner.concurrently(reads).compactMap { $0 }
+    return pages.isEmpty ? nil : try ReadResponse.merged(pages, isReversed: false)
+  }
+
+  /// A source that fails is not asked again.
+  private func read(_ segment: TokenRange, after cursor: ReadCursor?, from source: Source) async -> ReadResponse? {
+    let read = SnapshotRead(
+      name: source.name, incarnation: source.part.table.incarnation, range: segment, cursor: cursor)
+    let deadline = world.clock.now + Self.patience
+    while true {
+      switch await calls.read(read, at: source.member) {
+      case .success(let page): return page
+      case .failure(let failure):
+        let isBusy =
+          failure == .overloaded || (failure == .unreachable && stored.metadata.isAlive(source.member.hostID))
+        if isBusy, world.clock.now < deadline, (try? await world.spawner.sleep(Self.retryPause)) != nil { continue }
+        sources.removeAll { $0.member.hostID == source.member.hostID }
+        progress.warnings.append("\(source.member.address): \(failure.snapshotText)")
+        return nil
+      }
+    }
+  }
+
+  /// A source may not have heard of an erasure yet, so the live table's tombstones are applied, too.
+  private func withoutErased(_ partitions: [Partition]) async throws -> [Partition] {
+    guard let personal, let first = partitions.first, let last = partitions.last else { return partitions }
+    var tombstones: [PartitionKey: Partition] = [:]
+    if let live = schema.table(personal.keyspace, personal.name) {
+      let range = TokenRange(first: first.key.token, last: last.key.token)
+      for tombstone in try await PersonalTables.erasures(in: range, of: live, from: stored) {
+        tombstones[tombstone.key] = tombstone
+      }
+    }
+    return try partitions.compactMap { partition -> Partition? in
+      let merged = try tombstones[partition.key].map { try Partition.merged([partition, $0]) } ?? partition
+      return merged == merged.tombstone ? nil : merged
+    }
+  }
+}

@@ -1,0 +1,119 @@
+// What a restore from a snapshot reads and creates. Making the plan changes nothing, and refuses what cannot work.
+
+import Base
+import Data
+import Metadata
+import Peers
+import Ring
+import Web
+
+struct SnapshotRestorePlan {
+  /// One node's snapshot.
+  struct Source {
+    let member: Member
+    let name: String
+    let isAutomatic: Bool
+    let part: SnapshotTable
+  }
+
+  let request: SnapshotRestoreRequest
+  let sources: [Source]
+  /// The newest definition among the sources.
+  let original: SnapshotTable
+  /// For each of the other nodes, why it is no source.
+  let warnings: [String]
+
+  var keyspace: String { request.newKeyspace ?? request.keyspace }
+  var table: String { request.newTable ?? request.table }
+  /// The new table's comment until it is complete. The same restore may go on with such a table.
+  var unfinishedComment: String {
+    let source = original.table
+    return "Unfinished restore of \(source.qualifiedName) (\(source.incarnation)) from snapshot \(request.name)"
+  }
+
+  init(_ request: SnapshotRestoreRequest, calls: SnapshotCalls) async throws(Problem) {
+    self.request = request
+    var query = SnapshotQuery(name: request.name, keyspace: request.keyspace, table: request.table)
+    var answers = await calls.find(query)
+    guard let newest = Self.sources(in: answers).max(by: { $0.part.definition.epoch < $1.part.definition.epoch }) else {
+      throw Self.absence(of: request, answers)
+    }
+    let incarnation = newest.part.table.incarnation
+    if newest.isAutomatic {
+      // A node that was down has taken its snapshot later, and perhaps under another name.
+      query.incarnation = incarnation
+      answers = await calls.find(query)
+    }
+    let sources = Self.sources(in: answers).filter { $0.part.table.incarnation == incarnation }
+    self.sources = sources
+    original = newest.part
+    warnings = answers.filter { answer in !sources.contains { $0.member.hostID == answer.member.hostID } }.map(
+      Self.text)
+  }
+
+  /// - Throws: if the restore would touch an existing table, escape erasures, or lose ranges without permission.
+  func check(in schema: Schema, personal: PersonalTables) throws(Problem) {
+    if keyspace != request.keyspace, schema.keyspaces[keyspace] == nil {
+      throw Problem(404, "unknown-keyspace", "Unknown keyspace \(keyspace)", "Create it first, or name another one.")
+    }
+    let source = personal.original(of: original.table)
+    if let source, personal.original(keyspace: keyspace, name: table)?.qualifiedName != source.qualifiedName {
+      throw .badRequest("\(source.copyNamingRule).", pointer: "/new_table")
+    }
+    if let existing = schema.table(keyspace, table), existing.options.comment != unfinishedComment {
+      throw Problem(
+        409, "table-exists", "Table \(keyspace).\(table) exists",
+        "A restore never changes an existing table. Give a new name with --as.")
+    }
+    let missing = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.part.tokens.ranges)))
+    guard missing.isEmpty || request.allowsPartial else {
+      throw Problem(409, "incomplete-snapshot", "The snapshot is incomplete", Self.text(of: missing, warnings))
+    }
+  }
+
+  static func text(of missing: TokenSet, _ warnings: [String]) -> String {
+    let reasons = warnings.isEmpty ? "" : " (\(warnings.joined(separator: "; ")))"
+    return
+      "About \(max(1, Int(missing.percent.rounded())))% of the token ranges are in no reachable snapshot\(reasons)."
+      + " Start the nodes that are down, or restore the rest with --allow-partial."
+  }
+
+  private static func sources(in answers: [SnapshotCalls.Answer<SnapshotMatch>]) -> [Source] {
+    answers.compactMap { answer in
+      guard case .success(.found(let name, let isAutomatic, let part)) = answer.result else { return nil }
+      return Source(member: answer.member, name: name, isAutomatic: isAutomatic, part: part)
+    }
+  }
+
+  private static func text(of answer: SnapshotCalls.Answer<SnapshotMatch>) -> String {
+    let why =
+      switch answer.result {
+      case .failure(let failure): failure.snapshotText
+      case .success(.noSnapshot): "it has no such snapshot"
+      case .success(.noTable): "its snapshot does not have the table"
+      case .success(.found): "its snapshot has an earlier table of that name"
+      }
+    return "\(answer.member.address): \(why)"
+  }
+
+  private static func absence(
+    of request: SnapshotRestoreRequest, _ answers: [SnapshotCalls.Answer<SnapshotMatch>]
+  ) -> Problem {
+    if answers.contains(where: { if case .success(.noTable) = $0.result { true } else { false } }) {
+      return Problem(
+        404, "unknown-table", "Snapshot \(request.name) has no table \(request.keyspace).\(request.table)",
+        "See its tables with marquee snapshot list \(request.name).")
+    }
+    let failed = answers.filter { if case .failure = $0.result { true } else { false } }
+    guard !failed.isEmpty else { return .unknownSnapshot(request.name) }
+    return Problem(
+      409, "incomplete-snapshot", "No node can read snapshot \(request.name)",
+      "\(failed.map(text).joined(separator: "; ")). Check it with marquee snapshot list.")
+  }
+}
+
+extension Problem {
+  static func unknownSnapshot(_ name: String) -> Problem {
+    Problem(404, "unknown-snapshot", "Unknown snapshot \(name)", "See the names with marquee snapshot list.")
+  }
+}

@@ -1,0 +1,130 @@
+// The admin routes behind `marquee snapshot`. The node that is asked passes a request on to every member.
+
+import Base
+import Data
+import Metadata
+import Peers
+import Ring
+import Web
+import World
+
+/// Loop-bound.
+struct SnapshotRoutes {
+  private static let localField = RouteField("local", .boolean, isRequired: false, "Whether only this node is meant.")
+  private static let noNode = (status: 503, meaning: "No node could do it.")
+
+  private unowned let node: Node
+  private let restores = JobList<SnapshotRestore>(of: "restore") { $0.progress.isDone }
+
+  init(node: Node) { self.node = node }
+
+  private var reading: RouteAccess { NodeRoutes.reading(at: node.configuration.listen.admin) }
+
+  var routes: [Route] { snapshotRoutes + restoreRoutes }
+
+  private var snapshotRoutes: [Route] {
+    [
+      Route(
+        .post, "/snapshots", access: .operations, listener: .admin, operation: "takeSnapshot",
+        summary: "Takes a snapshot on every node, or on this one.", body: .request(SnapshotRequest.self),
+        answers: [
+          (201, "At least one node has taken it."), (400, "The request is malformed."),
+          (404, "A keyspace or table does not exist."), (409, "The name is taken, or there are too many snapshots."),
+          Self.noNode,
+        ],
+        result: .response(SnapshotList.self)
+      ) { request in WebResponse(try await take(SnapshotRequest(request: request.json)), status: 201) },
+      Route(
+        .get, "/snapshots", access: reading, listener: .admin, operation: "snapshots",
+        summary: "Lists the snapshots of every node, or of this one.", query: [Self.localField],
+        answers: [(200, "The snapshots."), Self.noNode], result: .response(SnapshotList.self)
+      ) { request in WebResponse(try await manage(.list, isLocal: Self.isLocal(request))) },
+      Route(
+        .delete, "/snapshots", access: .operations, listener: .admin, operation: "clearSnapshots",
+        summary: "Removes all snapshots from every node, or from this one.", query: [Self.localField],
+        answers: [(200, "The snapshots that were removed."), Self.noNode], result: .response(SnapshotList.self)
+      ) { request in WebResponse(try await manage(.clear(name: nil), isLocal: Self.isLocal(request))) },
+      Route(
+        .delete, "/snapshots/{name}", access: .operations, listener: .admin, operation: "clearSnapshot",
+        summary: "Removes a snapshot from every node, or from this one.", query: [Self.localField],
+        answers: [(200, "The snapshots that were removed."), (404, "No node has the snapshot."), Self.noNode],
+        result: .response(SnapshotList.self)
+      ) { request in
+        let name = request.parameters["name"] ?? ""
+        // Between nodes, an empty name means all snapshots.
+        guard !name.isEmpty else { throw Problem.unknownSnapshot(name) }
+        let removed = try await manage(.clear(name: name), isLocal: Self.isLocal(request))
+        guard !removed.snapshots.isEmpty || !removed.failures.isEmpty else { throw Problem.unknownSnapshot(name) }
+        return WebResponse(removed)
+      },
+    ]
+  }
+
+  private var restoreRoutes: [Route] {
+    [
+      Route(
+        .post, "/snapshot-restores", access: .operations, listener: .admin, operation: "startSnapshotRestore",
+        summary: "Starts to copy a table from the nodes' snapshots into a new table.",
+        body: .request(SnapshotRestoreRequest.self),
+        answers: [
+          (202, "The restore has started."), (400, "The request is malformed."),
+          (404, "The snapshot, its table or the new keyspace does not exist."),
+          (409, "The new table exists, or some ranges are in no reachable snapshot."),
+          (429, "Too many restores are running."),
+        ],
+        result: .response(SnapshotRestoreProgress.self)
+      ) { request in WebResponse(try await restore(SnapshotRestoreRequest(request: request.json)), status: 202) },
+      Route(
+        .get, "/snapshot-restores/{id:uuid}", access: reading, listener: .admin, operation: "snapshotRestoreProgress",
+        summary: "Returns the progress or the result of a restore from a snapshot.",
+        answers: [(200, "The restore."), (404, "This node does not know the restore; it may have restarted.")],
+        result: .response(SnapshotRestoreProgress.self)
+      ) { request in WebResponse(try restores.job(UUID(request.parameters["id"] ?? "")).progress) },
+    ]
+  }
+
+  private static func isLocal(_ request: WebRequest) throws(Problem) -> Bool {
+    try request.query.optional("local")?.boolean() ?? false
+  }
+
+  private func take(_ request: SnapshotRequest) async throws(Problem) -> SnapshotList {
+    var request = request
+    let name = request.name ?? "\(node.world.clock.wallMicroseconds / 1_000)"
+    request.name = name
+    _ = try TableSelection.tables(of: request.tables, in: node.metadata.snapshot.schema)
+    try node.snapshots.checkRoom(for: name)
+    return try await manage(.take(request), isLocal: request.isLocal)
+  }
+
+  private func manage(_ command: SnapshotCommand, isLocal: Bool) async throws(Problem) -> SnapshotList {
+    let answers = await node.snapshotCalls.manage(command, isLocal: isLocal)
+    var list = SnapshotList()
+    for answer in answers {
+      switch answer.result {
+      case .success(let outcome):
+        list.snapshots += outcome.list.snapshots
+        list.exclusiveBytes += outcome.list.exclusiveBytes
+      case .failure(let failure):
+        list.failures.append(SnapshotList.Failure(node: answer.member.address, why: failure.snapshotText))
+      }
+    }
+    guard list.failures.count < answers.count else {
+      let reasons = list.failures.map { "\($0.node): \($0.why)" }.joined(separator: "; ")
+      throw Problem(503, "snapshot-failed", "No node could do it", "\(reasons). Fix that, and try again.")
+    }
+    return list
+  }
+
+  private func restore(_ request: SnapshotRestoreRequest) async throws(Problem) -> SnapshotRestoreProgress {
+    let plan = try await SnapshotRestorePlan(request, calls: node.snapshotCalls)
+    try plan.check(in: node.metadata.snapshot.schema, personal: node.snapshots.personal)
+    let id = node.world.entropy.uuid()
+    let restore = try restores.add(id) {
+      SnapshotRestore(
+        id: id, plan, personal: node.snapshots.personal, calls: node.snapshotCalls, stored: node.storedTables,
+        world: node.world)
+    }
+    node.world.spawner.spawn { await restore.run() }
+    return restore.progress
+  }
+}

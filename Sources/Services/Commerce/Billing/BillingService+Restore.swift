@@ -1,0 +1,74 @@
+// Billing's part in a restore from a backup: the pause, and the routes that end it. A comparison can take longer than a
+// request may, so one request starts it and others poll it.
+
+import Base
+import Query
+import Web
+import World
+
+extension BillingService {
+  private static let resumptionPath = "/billing/resumption"
+
+  public func finish(_ restore: Restore) async throws {
+    try await store.restores.add(restore)
+    restore.notes.append(
+      "Billing and email are paused. Stop the old cluster if it still runs, check `marquee billing resume --dry-run`,"
+        + " then run `marquee billing resume`.")
+  }
+
+  /// Whether billing and all email wait for an operator.
+  public func isPaused() async throws -> Bool { try await store.restores.state().isPaused }
+
+  /// Keeps the finding and the metric current on a node that gets no billing requests.
+  var pauseJob: BackgroundJob {
+    BackgroundJob("billing_pause", every: .seconds(2)) { _ in _ = try await self.store.restores.state() }
+  }
+
+  var pauseFindings: [ServiceFinding] {
+    guard store.restores.wasPaused else { return [] }
+    return [
+      ServiceFinding("billing", "billing and email are paused after a restore", remedy: "run `marquee billing resume`")
+    ]
+  }
+
+  var resumeRoutes: [Route] {
+    [
+      Route(
+        .post, Self.resumptionPath, access: .operations, listener: .admin, operation: "resumeBilling",
+        summary: "Starts comparing a restored ledger with the payment provider, after which billing and email resume.",
+        body: .json([RouteField("is_dry_run", .boolean, isRequired: false, "Only report what would be recorded.")]),
+        answers: [
+          (202, "The comparison has started. Poll this node for its result."), (400, "The request is malformed."),
+          (409, "This node is already comparing."), Self.noQuorum,
+        ], result: .response(ResumeReport.self), handler: startReconciliation),
+      Route(
+        .get, Self.resumptionPath, access: .operations, listener: .admin, operation: "billingResumption",
+        summary: "Returns the progress or the result of this node's last comparison with the payment provider.",
+        answers: [(200, "The report."), (404, "This node has made no comparison since it started.")],
+        result: .response(ResumeReport.self)
+      ) { _ in
+        guard let report = self.reconciliation?.report else {
+          throw Problem(
+            404, "no-comparison", "This node has made no comparison since it started", "Run `marquee billing resume`.")
+        }
+        return WebResponse(report)
+      },
+    ]
+  }
+
+  private func startReconciliation(_ request: WebRequest) async throws -> WebResponse {
+    let isDryRun = try request.json.optional("is_dry_run")?.boolean() ?? false
+    let restore = try await store.restores.state()
+    guard reconciliation?.report.state != .running else {
+      throw Problem(409, "comparing", "A comparison with the payment provider is running", "Wait for it to finish.")
+    }
+    let started = Reconciliation(
+      store: store, provider: provider, spawner: world.spawner, restore: restore, isDryRun: isDryRun)
+    reconciliation = started
+    // With a context of its own, so that the request's deadline does not apply.
+    reconciliationTask = RequestContext(id: "").starting { world.spawner.spawn { await started.run() } }
+    return WebResponse(started.report, status: 202)
+  }
+
+  public func stop() { reconciliationTask?.cancel() }
+}

@@ -1,0 +1,21 @@
+// Stands in for billing while `billing.provider` is none. A ledger that is restored into such a cluster still needs its
+// pause, or enabling billing later would charge customers again.
+
+import Query
+import Web
+
+/// Loop-bound.
+public final class DisabledBilling: Service {
+  private let host: any ServiceHost
+
+  public init(host: any ServiceHost) { self.host = host }
+
+  public func finish(_ restore: Restore) async throws {
+    let session = host.availableSession.acting(for: .service("billing"))
+    guard try await session.read(BillingStore.hasAccounts) else { return }
+    try await RestoreLog(session: session.strong, world: host.world, epoch: { nil }).add(restore)
+    restore.notes.append(
+      "The backup has a billing ledger, but billing.provider is none. Once you set it, billing and email are paused"
+        + " until you run `marquee billing resume`.")
+  }
+}

@@ -1,0 +1,154 @@
+// An open backup target. Every object but the marker, the erasures and the locks is in an `Envelope`.
+//
+//     marquee-backup.json    the format, the cluster that writes here, and a check of the key
+//     backups/NAME           a base backup's `Manifest`, written last
+//     data/AB/HASH           a chunk of rows, of logged writes or of a media file, named by its contents
+//     media/AB/NAME          the chunks of a media file
+//     published/NAME         media files that were published between two base backups
+//     log/PERIOD/NAME        a part of one node's write log (`LogObject`)
+//     erasures/PERIOD/NAME   an `Erasure`
+//     locks/NAME             a `TargetLock`
+//     last-test              the outcome of the last restore test
+
+import Base
+import Crypto
+import World
+
+/// Loop-bound.
+public final class BackupTarget {
+  public enum Use {
+    case reading
+    /// Needs no key, so that erasures still reach a target from before the key was changed.
+    case addingErasures
+    /// Only the cluster that began a target may add backups and logs.
+    case writing(cluster: String, mayBegin: Bool)
+  }
+
+  private static let markerKey = "marquee-backup.json"
+  private static let format: Int64 = 1
+  private static let maxMarkerBytes = 4096
+  /// What a new target's folder may already have.
+  private static let harmlessNames: Set = ["lost+found", FolderStore.temporaryFolder, markerKey]
+
+  public let address: TargetAddress
+  /// The ID of the cluster whose backups these are.
+  public private(set) var cluster = ""
+  /// Bytes that were written through this object.
+  public private(set) var uploadedBytes: Int64 = 0
+  let store: any ObjectStore
+  let world: World
+  private let envelope: Envelope
+
+  /// - Parameter key: nil if backups are not encrypted.
+  public init(_ address: TargetAddress, store: any ObjectStore, key: [UInt8]?, for use: Use, world: World) async throws
+  {
+    self.address = address
+    self.store = store
+    self.world = world
+    envelope = Envelope(key: key)
+    var stored = try await store.get(Self.markerKey, maxBytes: Self.maxMarkerBytes)
+    if stored == nil, case .writing(let cluster, mayBegin: true) = use { stored = try await begin(for: cluster) }
+    guard let stored else {
+      throw BackupFailure(
+        "\(address) has no backups yet, or is no target: check the name, and that the node can see it")
+    }
+    let marker = (try? JSON(parsing: stored)) ?? .null
+    try check(marker: marker)
+    if case .addingErasures = use { return }
+    try check(keyOf: marker)
+    if case .writing(let own, _) = use, own != cluster {
+      throw BackupFailure("\(address) has the backups of another cluster: give this cluster a folder of its own")
+    }
+  }
+
+  private func begin(for cluster: String) async throws -> [UInt8]? {
+    let names = try await store.list("")
+    // Another node may have been faster.
+    if names.contains(Self.markerKey) { return try await store.get(Self.markerKey, maxBytes: Self.maxMarkerBytes) }
+    if let other = names.first(where: { !Self.harmlessNames.contains($0) }) {
+      throw BackupFailure("\(address) contains \"\(other)\" but no \(Self.markerKey): choose a new or empty folder")
+    }
+    let marker = JSON.present([
+      "format": .integer(Self.format), "cluster": .string(cluster), "key_check": envelope.keyCheck.map(JSON.string),
+    ]).utf8
+    try await store.put(Self.markerKey, marker)
+    return marker
+  }
+
+  private func check(marker: JSON) throws(BackupFailure) {
+    guard let format = marker["format"]?.integer, let cluster = marker["cluster"]?.string else {
+      throw BackupFailure(
+        "\(address)/\(Self.markerKey) is not valid: check the name, and backup.s3_endpoint for a bucket")
+    }
+    guard format == Self.format else {
+      throw BackupFailure("\(address) has backups of format \(format): use the release that made them, or a newer one")
+    }
+    self.cluster = cluster
+  }
+
+  /// An unencrypted target is refused too. Otherwise, whoever can write to the bucket could pass off a forged backup.
+  private func check(keyOf marker: JSON) throws(BackupFailure) {
+    switch (marker["key_check"]?.string, envelope.keyCheck) {
+    case (let theirs, let ours) where theirs == ours: break
+    case (nil, _):
+      throw BackupFailure("\(address) is not encrypted: use a node without backup.key_file, or begin a new target")
+    case (_, nil): throw BackupFailure("\(address) is encrypted: name its key in the node's backup.key_file")
+    default:
+      throw BackupFailure(
+        "the key in backup.key_file is not the one that \(address) is encrypted with: use a node that has that key")
+    }
+  }
+
+  // MARK: Objects
+
+  func put(_ key: String, _ bytes: [UInt8]) async throws {
+    let nonce = world.entropy.bytes(SealingKey.nonceBytes)
+    let wrapped = try await world.workers.run { [envelope] in envelope.wrap(bytes, as: key, nonce: nonce) }
+    try await store.put(key, wrapped)
+    uploadedBytes += Int64(wrapped.count)
+  }
+
+  /// - Returns: nil if there is no such object.
+  func find(_ key: String) async throws -> [UInt8]? {
+    guard let stored = try await store.get(key, maxBytes: Envelope.maxBytes) else { return nil }
+    guard let bytes = try await world.workers.run({ [envelope] in envelope.unwrap(stored, as: key) }) else {
+      throw damage(key)
+    }
+    return bytes
+  }
+
+  func get(_ key: String) async throws -> [UInt8] {
+    guard let bytes = try await find(key) else { throw absence(key) }
+    return bytes
+  }
+
+  func get<Value>(_ key: String, _ decode: (inout ByteReader) throws(DecodeError) -> Value) async throws -> Value {
+    let bytes = try await get(key)
+    do { return try bytes.withReader(decode) } catch { throw damage(key) }
+  }
+
+  func damage(_ key: String) -> BackupFailure {
+    BackupFailure("\(address)/\(key) is truncated or altered", isDamage: true)
+  }
+
+  private func absence(_ key: String) -> BackupFailure { BackupFailure("\(address)/\(key) is missing", isDamage: true) }
+
+  // MARK: Chunks
+
+  static func key(ofChunk name: String) -> String { "data/\(name.prefix(2))/\(name)" }
+
+  /// Uploads the bytes unless the target has them. The caller must hold a lock.
+  /// - Returns: the chunk's name.
+  public func putChunk(_ bytes: [UInt8]) async throws -> String {
+    let name = try await world.workers.run { [envelope] in envelope.name(of: bytes) }
+    let key = Self.key(ofChunk: name)
+    if try await !store.has(key) { try await put(key, bytes) }
+    return name
+  }
+
+  // MARK: The last test
+
+  public func record(test outcome: JSON) async throws { try await put("last-test", outcome.utf8) }
+
+  public func lastTest() async throws -> JSON? { try await find("last-test").flatMap { try? JSON(parsing: $0) } }
+}

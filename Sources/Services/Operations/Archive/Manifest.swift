@@ -1,0 +1,130 @@
+// A base backup: each table's rows, read over some time, and all writes of that time. Together they give the cluster as
+// it was at one second.
+
+import Base
+import Data
+
+public struct BaseName: Hashable, Sendable, CustomStringConvertible {
+  /// The second that it restores, since 1970.
+  public let seconds: Int64
+  /// When it began to read.
+  public let beganSeconds: Int64
+  private let suffix: String
+
+  public init(seconds: Int64, beganSeconds: Int64, random: [UInt8]) {
+    self.seconds = seconds
+    self.beganSeconds = beganSeconds
+    suffix = Hex.encode(random)
+  }
+
+  public init?(_ text: String) {
+    let parts = text.split(separator: "-")
+    guard parts.count == 3, let seconds = Int64(seconds: parts[0]), let took = Int64(seconds: parts[1]),
+      let random = Hex.decode(parts[2])
+    else { return nil }
+    self.init(seconds: seconds, beganSeconds: seconds - took, random: random)
+    if description != text { return nil }
+  }
+
+  public var description: String { "\(seconds.padded)-\(seconds - beganSeconds)-\(suffix)" }
+  var key: String { "backups/\(self)" }
+}
+
+public struct Manifest {
+  public struct Chunk {
+    let name: String
+    let tokens: TokenRange
+
+    public init(name: String, tokens: TokenRange) {
+      self.name = name
+      self.tokens = tokens
+    }
+  }
+
+  /// The schema and the roles at the backup's second.
+  public var definitions = ClusterMetadata.empty
+  /// By the tables' incarnations.
+  public var tables: [UInt32: [Chunk]] = [:]
+  /// Chunks of `LoggedWrite`s.
+  public var writes: [String] = []
+  public var files: [String] = []
+  public var rows: Int64 = 0
+  /// The size of the rows before compression.
+  public var rowBytes: Int64 = 0
+
+  public init() {}
+
+  var chunkNames: [String] { tables.sorted { $0.key < $1.key }.flatMap { $0.value.map(\.name) } + writes }
+
+  fileprivate var encoded: [UInt8] {
+    var writer = ByteWriter()
+    writer.lengthPrefixed(definitions.encoded)
+    writer.count(Int(rows))
+    writer.count(Int(rowBytes))
+    writer.list(tables.sorted { $0.key < $1.key }) { writer, table in
+      writer.uint32(table.key)
+      writer.list(table.value) { writer, chunk in
+        writer.lengthPrefixed(chunk.name)
+        writer.int64(chunk.tokens.first)
+        writer.int64(chunk.tokens.last)
+      }
+    }
+    writer.names(writes)
+    writer.names(files)
+    return writer.take()
+  }
+
+  fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
+    definitions = try ClusterMetadata(encoded: try reader.lengthPrefixed())
+    rows = Int64(try reader.number())
+    rowBytes = Int64(try reader.number())
+    for _ in 0..<(try reader.count(max: SchemaChange.maxTables)) {
+      let incarnation = try reader.uint32()
+      var chunks: [Chunk] = []
+      for _ in 0..<(try reader.count(max: reader.remaining)) {
+        let name = try reader.name()
+        let first = try reader.int64()
+        chunks.append(Chunk(name: name, tokens: TokenRange(first: first, last: max(first, try reader.int64()))))
+      }
+      tables[incarnation] = chunks
+    }
+    writes = try reader.names()
+    files = try reader.names()
+  }
+}
+
+extension BackupTarget {
+  /// The oldest is first.
+  public func bases() async throws -> [BaseName] { try await store.list("backups").compactMap(BaseName.init) }
+
+  public func manifest(of base: BaseName) async throws -> Manifest { try await get(base.key, Manifest.init) }
+
+  /// Makes the backup restorable. All of its objects must be in the target.
+  public func commit(_ manifest: Manifest, as base: BaseName, under lock: TargetLock) async throws {
+    try await lock.keep()
+    try await put(base.key, manifest.encoded)
+    do { try await lock.keep() } catch {
+      try? await store.remove(base.key)
+      throw error
+    }
+  }
+}
+
+extension ByteWriter {
+  mutating func names(_ names: [String]) { list(names) { $0.lengthPrefixed($1) } }
+}
+
+extension ByteReader {
+  /// A chunk's or a file's name, which becomes part of a key.
+  mutating func name() throws(DecodeError) -> String {
+    let name = try lengthPrefixedString(max: 128)
+    guard name.utf8.count > 2, name.first != ".", !name.contains("/") else { throw .badValue("name") }
+    return name
+  }
+
+  mutating func names() throws(DecodeError) -> [String] {
+    var names: [String] = []
+    for _ in 0..<(try count(max: remaining)) { names.append(try name()) }
+    return names
+  }
+}

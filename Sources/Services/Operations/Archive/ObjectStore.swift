@@ -1,0 +1,47 @@
+// Where backups are kept: named objects in a folder or in an S3 bucket.
+
+/// Keys are paths with `/` between their parts. Loop-bound.
+public protocol ObjectStore: AnyObject {
+  /// When it returns, the object is durable. Readers never see a part of it.
+  func put(_ key: String, _ bytes: [UInt8]) async throws
+  /// - Returns: nil if there is no such object.
+  func get(_ key: String, maxBytes: Int) async throws -> [UInt8]?
+  func has(_ key: String) async throws -> Bool
+  /// The sorted names of the objects and folders directly in a folder.
+  /// - Parameters:
+  ///   - folder: empty for the top.
+  ///   - name: only greater names are listed.
+  func list(_ folder: String, after name: String) async throws -> [String]
+  /// Removes an object or an emptied folder. One that does not exist is no error.
+  func remove(_ key: String) async throws
+}
+
+extension ObjectStore {
+  func list(_ folder: String) async throws -> [String] { try await list(folder, after: "") }
+}
+
+/// Tells the operator the cause and the remedy.
+public struct BackupFailure: Error, CustomStringConvertible {
+  public let description: String
+  /// Whether an object is missing or altered, so that trying again will not help.
+  public let isDamage: Bool
+
+  public init(_ description: String, isDamage: Bool = false) {
+    self.description = description
+    self.isDamage = isDamage
+  }
+}
+
+extension Int64 {
+  /// Seconds since 1970 in an object's name, so that names sort by time.
+  var padded: String {
+    let digits = String(self)
+    return String(repeating: "0", count: Swift.max(0, 10 - digits.count)) + digits
+  }
+
+  /// Nil for anything but a plausible number of seconds.
+  init?(seconds text: some StringProtocol) {
+    guard let value = Int64(text), (0..<1 << 40).contains(value) else { return nil }
+    self = value
+  }
+}

@@ -1,0 +1,185 @@
+// The JSON of the backup routes.
+
+import Archive
+import Base
+import Web
+
+public struct BackupRequest: APIObject {
+  public enum Action: String, CaseIterable, APIValue { case create, list, verify, prune, restore, test, forget }
+
+  public static var blank: BackupRequest { BackupRequest(.list) }
+  private static let maxMilliseconds: Int64 = 253_402_300_799_000
+
+  public var action: Action
+  public var target: String?
+  public var atMilliseconds: Int64?
+  public var keyspace: String?
+  public var table: String?
+  public var newKeyspace: String?
+  public var newTable: String?
+  public var merges = false
+  public var keepSeconds: Int64?
+  public var rateMebibytes: Int?
+  public var isDryRun = false
+
+  public init(_ action: Action) { self.action = action }
+
+  public mutating func list(_ field: inout APIFields) {
+    field("action", &action)
+    field("target", &target, "A folder on the node's machine, or s3://BUCKET/FOLDER. The default is backup.target.") {
+      try $0.text(maxBytes: TargetAddress.maxBytes)
+    }
+    field("at_ms", &atMilliseconds, "restore: the time, rounded down to a second. The default is the newest.") {
+      try $0.integer(in: 0...Self.maxMilliseconds)
+    }
+    field("keyspace", &keyspace, "restore: with table, the one table to restore.")
+    field("table", &table)
+    field("new_keyspace", &newKeyspace, "restore: where that table goes. The default is its own keyspace.")
+    field("new_table", &newTable, "restore: its new name. The default is its own.")
+    field("merge", &merges, "restore: adds the rows to the table itself.", presence: .defaulted)
+    field("keep_s", &keepSeconds, "prune: how far back to keep. The default is backup.retention_s.") {
+      try $0.integer(in: 0...1 << 32)
+    }
+    field("rate_mib", &rateMebibytes, "MiB a second, in place of backup.rate_mib.") {
+      try $0.int(in: 1...BackupSettings.maxRateMebibytes)
+    }
+    field("dry_run", &isDryRun, "prune: deletes nothing.", presence: .defaulted)
+  }
+
+  public mutating func validate(_ request: RequestValue) throws(Problem) {
+    guard (keyspace == nil) == (table == nil), table != nil || (newKeyspace == nil && newTable == nil && !merges) else {
+      throw request.refused("To restore one table, give both keyspace and table.")
+    }
+    guard !isDryRun || action == .prune else { throw request.refused("Only prune has a dry run.") }
+    for (name, limit) in [(keyspace, 48), (newKeyspace, 48), (table, 222), (newTable, 222)] {
+      guard let name else { continue }
+      let isWord = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
+      guard isWord, (1...limit).contains(name.count) else {
+        throw request.refused("The name \"\(name.prefix(64))\" must be 1 to \(limit) letters, digits and underscores.")
+      }
+    }
+  }
+}
+
+/// Each action fills the fields that concern it.
+public struct BackupResult: APIObject {
+  public struct Base: APIObject {
+    public static var blank: Base { Base() }
+
+    public var id = ""
+    public var atMilliseconds: Int64 = 0
+    public var rows: Int64 = 0
+    public var rowBytes: Int64 = 0
+    public var files = 0
+
+    public mutating func list(_ field: inout APIFields) {
+      field("id", &id)
+      field("at_ms", &atMilliseconds, "The second that it restores.")
+      field("rows", &rows, "With the deleted rows that are not purged yet.")
+      field("row_bytes", &rowBytes, "Before compression.")
+      field("media_files", &files)
+    }
+  }
+
+  public struct Window: APIObject {
+    public static var blank: Window { Window() }
+
+    public var fromMilliseconds: Int64 = 0
+    public var toMilliseconds: Int64 = 0
+
+    public mutating func list(_ field: inout APIFields) {
+      field("from_ms", &fromMilliseconds)
+      field("to_ms", &toMilliseconds)
+    }
+  }
+
+  public static var blank: BackupResult { BackupResult() }
+
+  public var target = ""
+  public var backups: [Base]?
+  public var windows: [Window]?
+  public var uploadedBytes: Int64?
+  public var objects: Int?
+  public var removedBackups: [String]?
+  public var atMilliseconds: Int64?
+  public var tables: [String]?
+  public var rows: Int?
+  public var erasures: Int?
+  public var newestErasureMilliseconds: Int64?
+  public var notes: [String] = []
+  public var problems: [String] = []
+
+  public mutating func list(_ field: inout APIFields) {
+    field("target", &target)
+    field("backups", &backups, "create, list: the complete base backups.")
+    field("windows", &windows, "list, verify: the seconds that can be restored.")
+    field("uploaded_bytes", &uploadedBytes, "create: what the target did not have yet.")
+    field("objects", &objects, "verify: the objects that were read. prune: those that were deleted.")
+    field("removed_backups", &removedBackups, "prune: their IDs.")
+    field("at_ms", &atMilliseconds, "restore, test: the second that was restored.")
+    field("tables", &tables, "restore, test: the tables.")
+    field("rows", &rows, "test: the rows that were compared.")
+    field("erasures", &erasures, "restore: the accounts that were erased again, or left out.")
+    field("newest_erasure_ms", &newestErasureMilliseconds, "restore: the newest erasure since the base backup.")
+    field("notes", &notes, "What to know or do next.")
+    field("problems", &problems, "What is damaged or missing.")
+  }
+}
+
+public struct BackupJobReport: APIObject {
+  public static let path = "/backup-jobs"
+  public static var blank: BackupJobReport { BackupJobReport() }
+
+  public var id = ""
+  public var isDone = false
+  public var phase = ""
+  public var done: Int64 = 0
+  public var total: Int64 = 0
+  public var bytes: Int64 = 0
+  public var result: BackupResult?
+  public var failure: String?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id, format: "uuid")
+    field("is_done", &isDone)
+    field("phase", &phase)
+    field("done", &done, "The phase's steps that have ended.")
+    field("total", &total, "All steps of the phase; 0 if that is not known.")
+    field("bytes", &bytes, "Read so far.")
+    field("result", &result, "Once it has succeeded.")
+    field("failure", &failure, "Once it has failed: the cause and the remedy.")
+  }
+}
+
+public struct BackupStatus: APIObject {
+  public static let path = "/backup"
+  public static var blank: BackupStatus { BackupStatus() }
+
+  public var target: String?
+  public var restorableMilliseconds: Int64?
+  var lastTestMilliseconds: Int64?
+  public var isRestoring = false
+  public var problems: [String] = []
+
+  public mutating func list(_ field: inout APIFields) {
+    field("target", &target, "Absent without continuous backup.")
+    field("restorable_ms", &restorableMilliseconds, "The newest second that can be restored.")
+    field("last_test_ms", &lastTestMilliseconds, "When the last restore test ended.")
+    field("is_restoring", &isRestoring, "Whether a restore of the whole cluster is unfinished.")
+    field("problems", &problems)
+  }
+}
+
+extension BackupResult.Base {
+  init(_ name: BaseName, _ manifest: Manifest) {
+    self.init(
+      id: "\(name)", atMilliseconds: name.seconds * 1000, rows: manifest.rows, rowBytes: manifest.rowBytes,
+      files: manifest.files.count)
+  }
+}
+
+extension BackupResult.Window {
+  init(_ seconds: ClosedRange<Int64>) {
+    self.init(fromMilliseconds: seconds.lowerBound * 1000, toMilliseconds: seconds.upperBound * 1000)
+  }
+}

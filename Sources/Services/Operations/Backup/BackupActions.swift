@@ -1,0 +1,108 @@
+// Carries out what an operator asks for.
+
+import Archive
+import Base
+import Query
+import Web
+
+/// Loop-bound.
+struct BackupActions {
+  let context: BackupContext
+  let continuous: ContinuousBackup?
+  let progress: BackupProgress
+
+  func run(_ request: BackupRequest, on address: TargetAddress) async throws -> BackupResult {
+    switch request.action {
+    case .create: return try await BaseBackup(context: context, progress: progress).run(to: address)
+    case .list: return try await list(try await context.open(address))
+    case .verify: return try await verify(try await context.open(address))
+    case .prune: return try await prune(try await context.open(address), request)
+    case .restore:
+      let target = try await context.open(address)
+      return try await context.reading(target, progress) { try await restore(from: target, request) }
+    case .test:
+      guard let continuous, continuous.shipper.address == address else {
+        throw BackupFailure("only continuous backup can be tested: set backup.target, or use `marquee backup verify`")
+      }
+      return try await continuous.test(progress)
+    case .forget:
+      guard continuous?.shipper.address != address else {
+        throw BackupFailure("\(address) is in use: first remove backup.target from the nodes' configuration")
+      }
+      try await context.erasures.unregister(address)
+      return BackupResult(target: "\(address)")
+    }
+  }
+
+  private func list(_ target: BackupTarget) async throws -> BackupResult {
+    progress.begin("Listing")
+    var result = BackupResult(target: "\(target.address)", backups: [])
+    var sound: [BaseName] = []
+    for base in try await target.bases() {
+      do {
+        result.backups?.append(BackupResult.Base(base, try await target.manifest(of: base)))
+        sound.append(base)
+      } catch let failure as BackupFailure where failure.isDamage {
+        // Unless it was pruned just now.
+        if try await target.bases().contains(base) { result.problems.append(failure.description) }
+      }
+    }
+    result.windows = try await target.windows(of: sound).map(BackupResult.Window.init)
+    return result
+  }
+
+  private func verify(_ target: BackupTarget) async throws -> BackupResult {
+    let verification = Verification(target)
+    try await context.reading(target, progress) {
+      progress.begin("Verifying")
+      try await verification.run { bytes, done, total in
+        progress.advance(to: done, of: total)
+        try await progress.count(bytes: bytes)
+      }
+    }
+    guard !verification.bases.isEmpty else { throw BackupFailure("\(target.address) has no complete backup") }
+    let windows = try await target.windows(of: verification.bases).map(BackupResult.Window.init)
+    var result = BackupResult(
+      target: "\(target.address)", windows: windows, objects: verification.objects, problems: verification.problems)
+    if !verification.damagedBases.isEmpty {
+      let times = verification.damagedBases.map { timeText($0.seconds) }.joined(separator: ", ")
+      result.notes.append("These backups cannot be restored whole: \(times).")
+    }
+    if verification.damagedBases.isEmpty, let gaps = try? await context.plan(from: target, at: nil).gapWarnings {
+      result.problems += gaps
+      if !gaps.isEmpty, continuous?.shipper.address == target.address { continuous?.shipper.relist() }
+    }
+    if !result.problems.isEmpty {
+      result.notes.append(
+        "Delete the altered objects, and run `marquee backup create --to \(target.address)`. It uploads again what the"
+          + " cluster still has. Older backups that stay damaged go with `marquee backup prune`.")
+    }
+    return result
+  }
+
+  private func prune(_ target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
+    let cutoff = context.tables.nowSeconds - (request.keepSeconds ?? Int64(context.settings.retentionSeconds))
+    return try await context.locking(request.isDryRun ? .shared : .exclusive, of: target, progress) { lock in
+      progress.begin("Pruning")
+      let pruning = Pruning(target, under: lock, isDryRun: request.isDryRun)
+      try await pruning.run(cutoffSeconds: cutoff)
+      return BackupResult(
+        target: "\(target.address)", objects: pruning.removedObjects,
+        removedBackups: pruning.removedBases.map(\.description))
+    }
+  }
+
+  private func restore(from target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
+    progress.begin("Planning")
+    let seconds = request.atMilliseconds.map { $0 / 1000 }
+    guard let keyspace = request.keyspace, let table = request.table else {
+      return try await ClusterRestore(context: context, progress: progress, target: target).run(at: seconds)
+    }
+    let restore = TableRestore(
+      context: context, progress: progress, target: target,
+      shipper: continuous?.shipper.address == target.address ? continuous?.shipper : nil,
+      source: TableName(keyspace: keyspace, table: table),
+      destination: TableName(keyspace: request.newKeyspace ?? keyspace, table: request.newTable ?? table))
+    return try await restore.run(at: seconds, merges: request.merges)
+  }
+}

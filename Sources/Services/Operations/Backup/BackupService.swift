@@ -1,0 +1,198 @@
+// The backup service: the operators' jobs, continuous backup, and erasures for the targets.
+
+import Archive
+import Base
+import Query
+import Web
+import World
+
+/// Loop-bound.
+public final class BackupService: Service {
+  private final class Job {
+    let id: UUID
+    let request: BackupRequest
+    let progress: BackupProgress
+    var task: SpawnedTask?
+    var result: BackupResult?
+    var failure: String?
+
+    init(id: UUID, request: BackupRequest, progress: BackupProgress) {
+      self.id = id
+      self.request = request
+      self.progress = progress
+    }
+
+    var isDone: Bool { result != nil || failure != nil }
+
+    var report: BackupJobReport {
+      BackupJobReport(
+        id: "\(id)", isDone: isDone, phase: progress.phase, done: progress.done, total: progress.total,
+        bytes: progress.bytes, result: result, failure: failure)
+    }
+  }
+
+  public static var settings: [any SettingsGroup.Type] { [BackupSettings.self] }
+  public static var tables: [ServiceTable] { ErasureOutbox.tables }
+  /// `marquee status` waits no longer for a target.
+  private static let statusPatience = Duration.seconds(2)
+
+  private let context: BackupContext
+  private let continuous: ContinuousBackup?
+  private let started = JobList<Job>(of: "backup job") { $0.isDone }
+
+  /// Must be made before the node takes writes. Nil on a host without a real store.
+  public init?(host: any ServiceHost, stores: BackupStores) throws {
+    guard let source = host.backupSource else { return nil }
+    let context = BackupContext(host: host, tables: source.tables, logs: source.logs, stores: stores)
+    let address = try context.settings.continuousTarget()
+    try source.logs.spool(for: address?.description, maxBytes: context.settings.maxSpoolBytes)
+    self.context = context
+    continuous = address.map { ContinuousBackup(context, address: $0) }
+  }
+
+  public var jobs: [BackgroundJob] {
+    let erasures = BackgroundJob("ship_erasures", every: .seconds(2)) { [context] _ in
+      try await context.erasures.deliver { try await context.open($0, for: .addingErasures) }
+    }
+    return [erasures] + (continuous?.jobs ?? [])
+  }
+
+  public func forget(account userID: UUID) async throws { try await context.erasures.add(.account, userID) }
+  public func forget(profile profileID: UUID) async throws { try await context.erasures.add(.profile, profileID) }
+
+  public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
+    guard listener == .api else { return }
+    options.refusal = { [host = context.host] in
+      guard host.isRestoring else { return nil }
+      return Problem(503, "restoring", "The service is being restored", "Try again later.", retryAfterSeconds: 60)
+    }
+  }
+
+  public func stop() {
+    for job in started.all { job.task?.cancel() }
+    continuous?.shipper.stop()
+  }
+
+  // MARK: What operators see
+
+  public var gauges: [ServiceGauge] {
+    let restorable = continuous.map { Int($0.shipper.restorableSeconds ?? 0) }
+    let test = continuous?.lastTest
+    return [
+      ServiceGauge("backup_continuous", "1 if continuous backup is configured.", continuous == nil ? 0 : 1),
+      ServiceGauge(
+        "backup_restorable_timestamp_seconds", "The newest second that continuous backup can restore; 0 if none.",
+        restorable ?? 0),
+      ServiceGauge("backup_spool_bytes", "This node's writes that wait to be shipped.", context.logs.spooledBytes),
+      ServiceGauge("backup_test_failed", "1 if the last restore test failed.", test?.problems.isEmpty == false ? 1 : 0),
+      ServiceGauge(
+        "backup_test_timestamp_seconds", "When the last restore test ended; 0 if none has.", Int(test?.seconds ?? 0)),
+    ]
+  }
+
+  private var problems: [String] {
+    (continuous?.shipper.problems ?? []) + (continuous?.lastTest?.problems ?? []).map { "a restore test failed: \($0)" }
+  }
+
+  public var findings: [ServiceFinding] {
+    problems.map { ServiceFinding("backup", $0, remedy: "see \"Troubleshooting\" in the manual's backup page") }
+  }
+
+  public func work() async throws -> [WorkItem] {
+    var items = started.all.filter { !$0.isDone || $0.failure != nil }.map { job in
+      item("\(job.id)", job.progress, of: job.request.action, failure: job.failure)
+    }
+    if let progress = continuous?.running { items.append(item("scheduled", progress, of: .create, failure: nil)) }
+    return items
+  }
+
+  private func item(_ name: String, _ progress: BackupProgress, of action: BackupRequest.Action, failure: String?)
+    -> WorkItem
+  {
+    let detail = "\(action.rawValue): \(failure ?? progress.phase)"
+    var item = WorkItem(.backup, name, failure == nil ? .running : .failed, detail: detail)
+    if progress.total > 0 { item.setProgress(progress.done, of: progress.total) }
+    return item
+  }
+
+  private func status() async -> BackupStatus {
+    if let shipper = continuous?.shipper {
+      var isRefreshed = false
+      context.world.spawner.spawn {
+        try? await shipper.refresh(ifOlderThan: .seconds(1))
+        isRefreshed = true
+      }
+      let deadline = context.world.clock.now + Self.statusPatience
+      while !isRefreshed, context.world.clock.now < deadline {
+        guard (try? await context.world.spawner.sleep(.milliseconds(10))) != nil else { break }
+      }
+    }
+    return BackupStatus(
+      target: continuous?.shipper.address.description,
+      restorableMilliseconds: continuous?.shipper.restorableSeconds.map { $0 * 1000 },
+      lastTestMilliseconds: continuous?.lastTest.map { $0.seconds * 1000 }, isRestoring: context.host.isRestoring,
+      problems: problems)
+  }
+
+  // MARK: Jobs
+
+  private func start(_ request: BackupRequest) throws(Problem) -> Job {
+    let address: TargetAddress?
+    do { address = try request.target.map(TargetAddress.init) ?? continuous?.shipper.address } catch {
+      throw .badRequest("\(error)", pointer: "/target")
+    }
+    guard let address else {
+      let naming = "Name a target with \(request.action == .create ? "--to" : "--from"), or set"
+      let remedy = request.action == .test ? "Set" : naming
+      throw Problem(400, "no-target", "Continuous backup is off", "\(remedy) backup.target in the configuration.")
+    }
+    if request.action == .restore, started.all.contains(where: { $0.request.action == .restore && !$0.isDone }) {
+      throw Problem(409, "restoring", "A restore is running on this node", "Follow it with `marquee work list`.")
+    }
+    // An empty cluster has no clients to leave time for.
+    let usualRate = request.action == .restore && request.table == nil ? nil : context.settings.bytesPerSecond
+    let progress = BackupProgress(
+      world: context.world, bytesPerSecond: request.rateMebibytes.map { $0 << 20 } ?? usualRate)
+    let id = context.world.entropy.uuid()
+    return try started.add(id) {
+      let job = Job(id: id, request: request, progress: progress)
+      job.task = RequestContext(id: "").starting { context.world.spawner.spawn { await self.run(job, on: address) } }
+      return job
+    }
+  }
+
+  private func run(_ job: Job, on address: TargetAddress) async {
+    let actions = BackupActions(context: context, continuous: continuous, progress: job.progress)
+    do { job.result = try await actions.run(job.request, on: address) } catch {
+      let text = Task.isCancelled ? "the node is stopping: run the command again" : operatorText(error)
+      job.failure = text
+      context.host.log.warning("a backup job failed", ["action": job.request.action.rawValue, "why": text])
+    }
+  }
+
+  public var routes: [Route] {
+    [
+      Route(
+        .get, BackupStatus.path, access: context.host.readingAccess, listener: .admin, operation: "backupStatus",
+        summary: "Returns the state of continuous backup.", answers: [(200, "The state.")],
+        result: .response(BackupStatus.self)
+      ) { _ in WebResponse(await self.status()) },
+      Route(
+        .post, BackupJobReport.path, access: .operations, listener: .admin, operation: "startBackupJob",
+        summary: "Starts to create, list, verify, prune, restore or test backups, or to forget a target.",
+        body: .request(BackupRequest.self),
+        answers: [
+          (202, "The job has started."), (400, "The request is malformed."),
+          (409, "A restore is running on this node."), (429, "Too many jobs are running."),
+        ],
+        result: .response(BackupJobReport.self)
+      ) { request in WebResponse(try self.start(BackupRequest(request: request.json)).report, status: 202) },
+      Route(
+        .get, "\(BackupJobReport.path)/{id:uuid}", access: .operations, listener: .admin, operation: "backupJob",
+        summary: "Returns the progress or the result of a backup job.",
+        answers: [(200, "The job."), (404, "This node does not know the job; it may have restarted.")],
+        result: .response(BackupJobReport.self)
+      ) { request in WebResponse(try self.started.job(UUID(request.parameters["id"] ?? "")).report) },
+    ]
+  }
+}

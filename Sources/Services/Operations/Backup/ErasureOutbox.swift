@@ -1,0 +1,114 @@
+// Tells every target that has this cluster's backups about each erasure. An erasure waits in a table until its target
+// has it, so a target that is unreachable holds up nobody's erasure.
+
+import Archive
+import Base
+import Query
+import Web
+import World
+
+/// Loop-bound.
+final class ErasureOutbox {
+  static let tables = [
+    ServiceTable(
+      "marquee.backup_targets", "The backup targets that are told of erasures, in one partition (scope is 'all').",
+      "(scope TEXT, target TEXT, PRIMARY KEY ((scope), target))"),
+    ServiceTable(
+      "marquee.backup_erasures", "The erasures that a backup target has not been told of yet.",
+      "(target TEXT, id UUID, kind TEXT, erased_at TIMESTAMP, PRIMARY KEY ((target), id))"),
+  ]
+  private static let pollInterval = Duration.seconds(60)
+  /// Only some nodes may see a folder. The others report it once it has waited for so long.
+  private static let overdueSeconds: Int64 = 600
+  private static let pageRows = 500
+
+  private let session: AvailableSession
+  private let clock: any Clock
+  private var nextPoll: Instant
+  private var failure: BackupFailure?
+
+  init(session: AvailableSession, clock: any Clock) {
+    self.session = session
+    self.clock = clock
+    nextPoll = clock.now + Self.pollInterval
+  }
+
+  func targets() async throws(QueryFailure) -> [String] {
+    do {
+      let rows = try await session.execute("SELECT target FROM marquee.backup_targets WHERE scope = 'all'")
+      return try rows.map { row throws(QueryFailure) in try row.required("target") }
+    } catch {
+      // During an upgrade the table may not exist yet, and then there is no backup either.
+      guard error.saysSchemaIsMissing else { throw error }
+      return []
+    }
+  }
+
+  func register(_ target: TargetAddress) async throws(QueryFailure) {
+    let insert = "INSERT INTO marquee.backup_targets (scope, target) VALUES ('all', ?) IF NOT EXISTS"
+    _ = try await session.strong.settle(insert, [.text("\(target)")])
+  }
+
+  func unregister(_ target: TargetAddress) async throws {
+    let known = try await targets()
+    guard known.contains("\(target)") else {
+      let others = known.isEmpty ? "" : ". These are: \(known.joined(separator: ", "))"
+      throw BackupFailure("\(target) is not registered\(others)")
+    }
+    _ = try await session.execute("DELETE FROM marquee.backup_erasures WHERE target = ?", [.text("\(target)")])
+    let delete = "DELETE FROM marquee.backup_targets WHERE scope = 'all' AND target = ? IF EXISTS"
+    _ = try await session.strong.settle(delete, [.text("\(target)")])
+    nextPoll = clock.now
+  }
+
+  func add(_ kind: Erasure.Kind, _ id: UUID) async throws(QueryFailure) {
+    for target in try await targets() {
+      _ = try await session.execute(
+        "INSERT INTO marquee.backup_erasures (target, id, kind, erased_at) VALUES (?, ?, ?, ?)",
+        [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(clock.wallMilliseconds)])
+      nextPoll = clock.now
+    }
+  }
+
+  /// Acts at once after an erasure through this node, and otherwise now and then.
+  func deliver(open: (TargetAddress) async throws -> BackupTarget) async throws {
+    if clock.now >= nextPoll {
+      nextPoll = clock.now + Self.pollInterval
+      failure = nil
+      for target in try await targets() { try await deliver(to: target, open: open) }
+    }
+    if let failure { throw failure }
+  }
+
+  /// Those that still wait for a target.
+  func waiting(for target: String) async throws(QueryFailure) -> [Erasure] {
+    let rows = try await session.execute(
+      "SELECT id, kind, erased_at FROM marquee.backup_erasures WHERE target = ? LIMIT ?",
+      [.text(target), .int(Self.pageRows)])
+    return try rows.map { row throws(QueryFailure) in
+      let milliseconds: Int64 = try row.required("erased_at")
+      return Erasure(
+        kind: Erasure.Kind(rawValue: try row.required("kind")) ?? .profile, id: try row.required("id"),
+        seconds: milliseconds / 1000)
+    }
+  }
+
+  private func deliver(to name: String, open: (TargetAddress) async throws -> BackupTarget) async throws {
+    let erasures = try await waiting(for: name)
+    guard let oldest = erasures.map(\.seconds).min() else { return }
+    do {
+      let target = try await open(try TargetAddress(name))
+      for erasure in erasures {
+        try await target.append(erasure)
+        _ = try await session.execute(
+          "DELETE FROM marquee.backup_erasures WHERE target = ? AND id = ?", [.text(name), .uuid(erasure.id)])
+      }
+      if erasures.count == Self.pageRows { nextPoll = clock.now }
+    } catch {
+      guard clock.wallSeconds - oldest > Self.overdueSeconds else { return }
+      failure = BackupFailure(
+        "erasures cannot be added to \(name): \(operatorText(error)). If its backups are gone, run"
+          + " `marquee backup forget \(name)`")
+    }
+  }
+}

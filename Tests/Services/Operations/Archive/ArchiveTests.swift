@@ -1,0 +1,187 @@
+// Chunks, log coverage, locks and pruning, on a folder in memory.
+
+import Base
+import Data
+import Ring
+import TestWorld
+import Testing
+import World
+
+@testable import Archive
+
+@Suite struct RowChunkerTests {
+  private func partition(_ number: Int, rows: Range<Int> = 0..<1, value: UInt8 = 0) -> Partition {
+    let key = Array("\(number)".utf8)
+    let entries = rows.map {
+      Entry(kind: .row, clustering: UInt32($0).encoded, value: .init(repeating: value, count: 50))
+    }
+    return Partition(key: PartitionKey(token: Murmur3.token(of: key), bytes: key), entries: entries)
+  }
+
+  private func chunks(_ pages: [[Partition]]) -> [[UInt8]] {
+    var chunker = RowChunker(meanBytes: 1000)
+    let complete = pages.flatMap { chunker.add($0) }
+    return (complete + [chunker.finish()].compactMap(\.self)).map(\.bytes)
+  }
+
+  @Test func aNewRowChangesFewChunksAndAllRowsComeBack() throws {
+    var table = (0..<1000).map { partition($0) }.sorted { PartitionKey.precedes($0.key, $1.key) }
+    let after = chunks([table])
+    #expect(try after.flatMap { try $0.withReader(RowChunk.partitions) } == table)
+    table.remove(at: 100)
+    #expect(after.count > 30 && (1...3).contains(Set(after).subtracting(chunks([table])).count))
+  }
+
+  @Test func pagesOfAWidePartitionLeaveNoTrace() {
+    func page(_ rows: Range<Int>) -> [Partition] {
+      var wide = partition(1, rows: rows)
+      wide.entries.insert(Entry(kind: .staticRow, clustering: [], value: [1]), at: 0)
+      return [wide]
+    }
+    #expect(chunks([page(0..<300)]) == chunks([page(0..<7), page(7..<211), page(211..<300)]))
+  }
+}
+
+@Suite struct LogCoverageTests {
+  private func stretch(_ host: UInt64, _ from: Int64, _ until: Int64, needed: Int = 2, isLate: Bool = false)
+    -> LogCoverage.Stretch
+  {
+    LogCoverage.Stretch(hostID: UUID(high: 0, low: host), from: from, until: until, needed: needed, isLate: isLate)
+  }
+
+  @Test func oneNodeMayBeMissingAndTwoLeaveAGapUntilOneCatchesUp() {
+    var coverage = LogCoverage()
+    for one in [stretch(1, 0, 100), stretch(2, 0, 40), stretch(3, 30, 60), stretch(2, 70, 100), stretch(1, 0, 100)] {
+      coverage.add(one)
+    }
+    #expect(coverage.spans == [0..<60, 70..<100])
+    #expect(coverage.reach(from: 10) == 57 && coverage.reach(from: 65) == 65)
+    // The cluster has grown since.
+    coverage.add(stretch(3, 60, 100, needed: 5, isLate: true))
+    #expect(coverage.spans == [0..<100])
+  }
+
+  @Test func aSegmentCountsOnlyWithAllItsParts() {
+    var coverage = LogCoverage()
+    coverage.add(stretch(1, 10, 20, needed: 1), part: 2)
+    coverage.add(stretch(1, 10, 10, needed: 1), part: 1)
+    #expect(coverage.spans.isEmpty)
+    coverage.add(stretch(1, 10, 10, needed: 1), part: 0)
+    #expect(coverage.spans == [10..<20])
+  }
+}
+
+@Suite struct TargetTests {
+  private let loop = TestLoop()
+  private let target: BackupTarget
+
+  init() throws {
+    let world = loop.world
+    let store = FolderStore(disk: loop.disk, folder: "t", world: world)
+    target = try loop.run {
+      try await BackupTarget(
+        TargetAddress("/t"), store: store, key: nil, for: .writing(cluster: "c", mayBegin: true), world: world)
+    }
+  }
+
+  private func lock(_ kind: TargetLock.Kind, host: UInt64) throws -> TargetLock {
+    let holder = TargetLock.Holder(hostID: UUID(high: 0, low: host), entropy: loop.world.entropy)
+    return try loop.run { try await TargetLock.take(kind, of: target, by: holder) }
+  }
+
+  private func backUp(at seconds: Int64, chunks: [UInt8], file: String) throws {
+    let lock = try lock(.shared, host: 1)
+    loop.disk.put("film", file)
+    try loop.run {
+      var manifest = Manifest()
+      for byte in chunks { manifest.writes.append(try await target.putChunk([byte])) }
+      try await target.put(file: file, from: loop.disk.open("film", .read)) { _ in }
+      manifest.files = [file]
+      try await target.commit(manifest, as: BaseName(seconds: seconds, beganSeconds: seconds, random: [1]), under: lock)
+      await lock.release()
+    }
+  }
+
+  private func prune(cutoff: Int64) throws -> [Int64] {
+    let lock = try lock(.exclusive, host: 1)
+    return try loop.run {
+      try await Pruning(target, under: lock, isDryRun: false).run(cutoffSeconds: cutoff)
+      await lock.release()
+      let verification = Verification(target)
+      try await verification.run { _, _, _ in }
+      #expect(verification.problems.isEmpty)
+      return verification.bases.map(\.seconds)
+    }
+  }
+
+  private func count(in folder: String) -> Int { loop.disk.files.keys.count { $0.hasPrefix("t/\(folder)/") } }
+
+  @Test func pruningKeepsSharedObjectsAndTheNewestBackup() throws {
+    try backUp(at: 10_000, chunks: [1, 2], file: "old.mp4")
+    try backUp(at: 20_000, chunks: [2, 3], file: "new.mp4")
+    try backUp(at: 30_000, chunks: [4], file: "new.mp4")
+    #expect(try prune(cutoff: 15_000) == [20_000, 30_000])
+    #expect(count(in: "data") == 4 && count(in: "media") == 1)
+    #expect(try prune(cutoff: 90_000) == [30_000])
+    #expect(count(in: "data") == 2)
+  }
+
+  @Test func pruningKeepsTheBaseAndTheLogThatTheCutoffNeeds() throws {
+    for seconds: Int64 in [10_000, 20_000, 30_000] { try backUp(at: seconds, chunks: [1], file: "a.mp4") }
+    for seconds in stride(from: Int64(10_000), through: 30_000, by: 1000) {
+      let segment = LogSegment(number: 0, from: seconds - 1000, until: seconds, records: WriteRecords(), hasMore: false)
+      try loop.run { try await target.ship(segment, hostID: UUID(high: 0, low: 1), needed: 1, nowSeconds: seconds) }
+    }
+    #expect(try prune(cutoff: 25_000) == [20_000, 30_000])
+    #expect(try loop.run { try await target.windows(of: target.bases()) } == [20_000...29_997, 30_000...30_000])
+    #expect(count(in: "log") == 12)
+  }
+
+  @Test func nothingIsPrunedWhileAManifestIsDamaged() throws {
+    try backUp(at: 10_000, chunks: [1], file: "a.mp4")
+    try backUp(at: 20_000, chunks: [2], file: "b.mp4")
+    loop.disk.files["t/backups/0000020000-0-01"]?.rot(at: 12)
+    #expect(throws: BackupFailure.self) { try prune(cutoff: 90_000) }
+    #expect(count(in: "backups") == 2 && count(in: "data") == 4)
+  }
+
+  @Test func aBackupBlocksPruningUntilItsLockIsVoid() throws {
+    let running = try lock(.shared, host: 1)
+    #expect(throws: BackupFailure.self) { try lock(.exclusive, host: 2) }
+    loop.pass(.seconds(200))
+    // Its holder gives up before others ignore it.
+    #expect(throws: BackupFailure.self) { try loop.run { try await running.keep() } }
+    #expect(throws: BackupFailure.self) { try lock(.exclusive, host: 2) }
+    loop.pass(.seconds(101))
+    _ = try lock(.exclusive, host: 2)
+    // A node that has restarted knows that its own lock is void.
+    _ = try lock(.shared, host: 2)
+  }
+
+  @Test func erasuresReachATargetWhateverTheNodesKey() throws {
+    let erasure = Erasure(kind: .account, id: UUID(high: 1, low: 2), seconds: 100)
+    let found = try loop.run {
+      let key = [UInt8](repeating: 7, count: 32)
+      try await BackupTarget(target.address, store: target.store, key: key, for: .addingErasures, world: loop.world)
+        .append(erasure)
+      return try await target.erasures(after: BaseName(seconds: 90, beganSeconds: 90, random: []))
+    }
+    #expect(found == [erasure])
+  }
+
+  @Test func aFullTargetCanBePruned() throws {
+    try backUp(at: 100, chunks: [1], file: "old.mp4")
+    try backUp(at: 200, chunks: [2], file: "new.mp4")
+    loop.disk.put("t/published/Thumbs.db", "")
+    loop.disk.fullAfterBytes = 0
+    _ = try prune(cutoff: 300)
+    #expect(count(in: "backups") == 1)
+  }
+
+  @Test func aFullTargetSaysSoAndKeepsNoPartOfAnObject() {
+    loop.disk.fullAfterBytes = 0
+    let failure = #expect(throws: BackupFailure.self) { try loop.run { try await target.putChunk([1]) } }
+    #expect(failure?.description.contains("is full") == true)
+    #expect(Array(loop.disk.files.keys) == ["t/marquee-backup.json"])
+  }
+}
