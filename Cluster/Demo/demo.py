@@ -22,6 +22,7 @@ import webbrowser
 import zlib
 from pathlib import Path
 
+import backups
 import billing
 import fleet
 import library
@@ -92,6 +93,7 @@ class Demo:
         self.forget_a_password()
         self.read_the_canary()
         self.drill()
+        self.undo_a_drop()
         self.resume_elsewhere()
         self.damage_a_store()
         self.grow()
@@ -561,6 +563,19 @@ class Demo:
         done = self.cluster.run("drill", "--seconds", 2, "--directory", self.cluster.directory)
         self._show(done.stdout)
         expect(done.returncode == 0 and "no operation failed" in done.stdout, f"the drill exited {done.returncode}: {done.stderr}")
+
+    def undo_a_drop(self):
+        self.step(
+            "the viewing history is dropped by mistake, and comes back from a backup",
+            "`marquee backup create`, DROP TABLE, then `marquee backup restore --table --merge`.",
+        )
+        target, table = self.cluster.directory / "backups", "marquee.viewing_history"
+        shutil.rmtree(target, ignore_errors=True)
+        self._show(self.cluster.marquee(*backups.words(self.cluster, "create", "--to", target)))
+        cqlsh(1, "-e", f"DROP TABLE {table}")
+        wait_until(lambda: "viewing_history" in cqlsh(1, "-e", "DESCRIBE TABLES"), 60, "the services create it again, empty")
+        self._show(self.cluster.marquee(*backups.words(self.cluster, "restore", "--from", target, "--table", table, "--merge")))
+        self.say(f"{self._read('QUORUM'):,} rows read back, each as it was written")
 
     def resume_elsewhere(self):
         self.step(

@@ -31,7 +31,7 @@ def test_usage_errors_say_what_was_wrong(_directory):
         (["clutser", "up"], "unknown command clutser"),
         (["cluster", "grow"], "unknown command cluster grow; choose one of: up, down, status"),
         (["cluster"], "cluster requires a subcommand; choose one of: up, down, status"),
-        (["tablestats"], "nodetool tablestats in Marquee: curl http://127.0.0.1:10000/metrics"),
+        (["tablestats"], "nodetool tablestats in Marquee: marquee-nodetool tablestats"),
         (["encode", __file__, "--video-id", "a/b"], "--video-id a/b: An ID must be 1 to 128 characters"),
         (["cluster", "up", "--node", "3"], "did you mean --nodes?"),
         (["cluster", "up", "--nodes", "many"], "--nodes must be from 1 to 9, not many"),

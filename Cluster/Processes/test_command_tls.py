@@ -7,6 +7,7 @@ from certificates import Authority
 from cluster import MARQUEE, address, wait_until
 from command_line import User, private_file, tls_sections
 from harness import running_cluster
+from nodetool import Nodetool
 
 HTTPS = ", https_port: 8443"
 # One command for each listener.
@@ -44,6 +45,11 @@ def test_commands_use_tls_and_passwords(directory, authority):
         user.succeeds("status", "--context", "none", "--node", f"https://{address(1)}", SSL_CERT_FILE=ca[1])
         for command in (["status"], ["titles", "--node", f"{address(1)}:8443"], ["billing", "audit"]):
             assert "requires TLS; name the CA" in user.fails(*command, "--context", "none", *secret)
+
+        nodetool = Nodetool(cluster)
+        User(nodetool.home).succeeds("context", "set", "tls", "--node", address(1), *secret, *ca)
+        assert nodetool.run("--ssl", "--context", "tls", "flush", has_secret=False).returncode == 0
+        assert "requires TLS; name the CA" in nodetool.fails("status", 1)
 
         migrate = ["migrate", "--from", "localhost", *login, "--keyspaces", "marquee_strong", "--verify"]
         assert user.json(*migrate, "--from-ca-file", authority.certificate)["is_equal"]

@@ -136,7 +136,7 @@ def test_the_readme_links_every_page_of_the_manual():
 
 def test_the_readmes_stay_short():
     assert (ROOT / "README.md").stat().st_size <= 7_000
-    assert (ROOT / "Sources" / "README.md").stat().st_size <= 20_000
+    assert all(path.stat().st_size <= 20_000 for path in (ROOT / "Sources").rglob("README.md"))
 
 
 def test_every_command_and_flag_exists(commands):

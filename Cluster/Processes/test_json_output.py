@@ -19,6 +19,8 @@ EMAIL = "ada@example.org"
 WITHOUT_JSON = {"serve", "edge", "host up", "sim", "twin", "completion", "init", "tools install"}
 # test_command_tls.py runs these, on a machine with several nodes.
 NOT_RUN_HERE = {"host status", "host drain", "host down"}
+# It needs continuous backup; test_backup_history.py reads its JSON.
+NOT_RUN_HERE.add("backup test")
 
 
 def field_names(value):
@@ -68,6 +70,7 @@ def test_every_command_prints_one_json_document(directory):
         user.check("context list")
         assert user.check("schema apply")["statements"]
         operating(user, authority)
+        backing_up(user, directory / "backups")
         content(user, directory)
         edges(user)
         customers(user)
@@ -122,6 +125,7 @@ def operating(user, authority):
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
         *("recommend train", "recommend status"),
+        *("snapshot take --name a", "snapshot list", "snapshot restore a marquee.profiles --as b", "snapshot clear a"),
         *("work list", "work pause recount_plays", "work resume recount_plays", "schema print marquee"),
     ):
         user.check(line)
@@ -137,6 +141,13 @@ def operating(user, authority):
     user.check(
         "migrate --keyspaces marquee_strong --verify --from-ca-file", authority.certificate, "--from", address(2)
     )
+
+
+def backing_up(user, target):
+    user.check("backup create --to", target)
+    for line in ("list", "verify", "prune", "restore --table marquee.profiles --as c"):
+        user.check(f"backup {line} --from", target)
+    user.check("backup forget", target)
 
 
 def content(user, directory):
@@ -193,6 +204,7 @@ def customers(user):
         *("staff list", "staff remove sam"),
     ):
         user.check(line)
+    assert not user.check("billing resume")["is_paused"]
     assert user.check("billing audit")["accounts"] == 1
     accounts = user.check("billing statement 2020-01-01 2100-01-01")["accounts"]
     assert accounts and sum(account["closing"] for account in accounts) == 0

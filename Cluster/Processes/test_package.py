@@ -9,12 +9,14 @@ from cluster import MARQUEE, ROOT
 
 COMMON_FILES = [
     "bin/marquee",
+    "bin/marquee-nodetool",
     "lib/systemd/system/marquee.service",
     "lib/systemd/system/marquee-edge.service",
     "share/bash-completion/completions/marquee",
     "share/doc/marquee/installing.md",
     "share/man/man1/marquee.1.gz",
     "share/marquee/host-up.conf",
+    "share/marquee/prometheus-alerts.yaml",
 ]
 
 
@@ -65,6 +67,7 @@ def test_a_prefix_gets_copies_and_a_failed_upgrade_changes_nothing(directory):
         assert (prefix / name).stat().st_size > 0
     assert not any(path.is_symlink() for path in prefix.rglob("*"))
     assert run(prefix / "bin/marquee", "version") == run(MARQUEE, "version")
+    assert "describecluster" in run(prefix / "bin/marquee-nodetool", "help")
     assert f'ExecStart="{prefix}/bin/marquee" serve' in (prefix / "lib/systemd/system/marquee.service").read_text()
 
     (prefix / "share/man").rename(prefix / "share/moved")

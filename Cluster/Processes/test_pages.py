@@ -39,7 +39,9 @@ NOT_FOR_VIEWERS = set("""artwork-kind changes-gone digest disk-full exists exper
 internal job-over leaving media-type member-stays method no-account no-filter no-job no-member no-upload no-window node not-an-image not-held not-subtitles
 offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder
-edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table""".split())
+edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
+backup no-target comparing no-comparison cannot-listen drained ring-changing table-exists
+incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot""".split())
 
 
 def rides(directory):

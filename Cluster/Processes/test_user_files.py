@@ -29,6 +29,9 @@ class Platform:
         assert done.returncode == 0, done
         return done
 
+    def titles(self):
+        return [json.loads(line) for line in self.run("export").stdout.splitlines()]
+
 
 @contextmanager
 def platform(directory, configuration="", nodes=1):
@@ -66,6 +69,24 @@ def test_control_characters_do_not_reach_the_terminal(directory):
             done = made.run(*words)
             printed = done.stdout + done.stderr
             assert "lear" in printed and not set(printed) & {"\x1b", "\x9b", "\u202e"}, done
+
+
+def test_a_catalogue_may_have_common_column_names_and_empty_cells(directory):
+    file = directory / "films.csv"
+    file.write_text("id;title;year;synopsis\nkid;The Kid;1921;\n")
+    with platform(directory) as made:
+        done = made.run("import", file)
+        assert [(title["video_id"], title["release_year"]) for title in made.titles()] == [("kid", 1921)], done
+
+
+def test_series_with_the_same_season_folder_stay_apart(directory):
+    for number, series in enumerate(("Tides", "Dunes"), 1):
+        folder = directory / "library" / series / "Saison 1"
+        folder.mkdir(parents=True)
+        (folder / f"S01E0{number}.mkv").write_text(series)
+    with platform(directory) as made:
+        made.run("import", "--jellyfin", directory / "library")
+        assert {title["title"]: len(title["episodes"]) for title in made.titles()} == {"Tides": 1, "Dunes": 1}
 
 
 def test_subtitles_keep_their_text_and_times(directory):

@@ -1,0 +1,129 @@
+"""The Prometheus alert rules: when they fire, by promtool, and the metrics and runbook entries that they name."""
+
+import json
+import re
+import shutil
+import subprocess
+
+import pytest
+from cluster import ROOT
+from test_docs import read
+
+RULES = ROOT / "Cluster" / "deploy" / "prometheus-alerts.yaml"
+DOCS = ROOT / "Cluster" / "docs"
+# Longer than any rule waits. Each series has one sample a minute.
+MINUTES = 50 * 60
+# As (first value, change per minute).
+ZERO = (0, 0)
+ONE = (1, 0)
+RISING = (0, 1)
+NOW = (0, 60)
+# A counter that rose long ago.
+SETTLED = (7, 0)
+
+# For each alert and each of its series: the healthy values, and the faulty ones.
+CASES = {
+    "NodeDown": {"up": (ONE, ZERO)},
+    "NodeUnreachable": {"marquee_cluster_members_up": ((3, 0), (2, 0)), "marquee_cluster_members": ((3, 0), (3, 0))},
+    "CanaryFailing": {"marquee_canary_failures_total": (SETTLED, RISING)},
+    "RequestsUnavailable": {"marquee_request_unavailables_total": (SETTLED, RISING)},
+    "RequestsTimingOut": {"marquee_request_timeouts_total": (SETTLED, RISING)},
+    "RowsQuarantined": {"marquee_storage_quarantined": (ZERO, ONE)},
+    "CommitsFailing": {"marquee_storage_failed_commits_total": (SETTLED, RISING)},
+    "ClockSkew": {"marquee_clock_skew_seconds": ((0.4, 0), (-0.6, 0))},
+    "MediaLost": {"marquee_media_unmended_titles": (ZERO, ONE)},
+    "BackupBehind": {"marquee_backup_restorable_timestamp_seconds": (NOW, (-400, 60))},
+    "BackupTestFailed": {"marquee_backup_test_failed": (ZERO, ONE)},
+    "DiskFilling": {"marquee_storage_free_bytes": ((10**11, -(10**7)), (10**11, -3 * 10**7))},
+    "ReplicaBehind": {"marquee_replica_behind": (ZERO, ONE)},
+    "RepairOverdue": {"marquee_repair_oldest_unrepaired_seconds": ((80000, 0), NOW)},
+    "DataRolledBack": {"marquee_rollbacks_total": (ZERO, ONE)},
+    "WritesExpiring": {"marquee_expired_writes_total": (SETTLED, RISING)},
+    "DataFileDamaged": {"marquee_storage_damaged_tables_total": (SETTLED, RISING)},
+    "MediaFileDamaged": {"marquee_media_damaged_total": (SETTLED, RISING)},
+    "MetadataLogLost": {"marquee_metadata_log_lost": (ZERO, ONE)},
+    "EdgeDown": {'marquee_edges,state="down"': (ZERO, ONE), 'marquee_edges,state="up"': (ONE, ONE)},
+    "Overloaded": {"marquee_cql_overloaded_total": (SETTLED, RISING)},
+    "ErrorBudgetSpent": {"marquee_canary_error_budget_left": (ZERO, (-1, 0))},
+    "DeadData": {
+        "marquee_table_dead_bytes": ((2 * 10**9, 0), (3 * 10**9, 0)),
+        "marquee_table_size_bytes": ((5 * 10**9, 0), (5 * 10**9, 0)),
+    },
+    "TombstoneReads": {
+        "marquee_table_tombstones_read_total": ((0, 90), (0, 110)),
+        "marquee_table_local_reads_total": (RISING, RISING),
+    },
+    "JobFailing": {"marquee_background_job_failures_total": (SETTLED, RISING)},
+    "BillingPaused": {"marquee_billing_paused": (ZERO, ONE)},
+    "BillingLate": {"marquee_billing_late_seconds": ((60, 0), NOW)},
+    "StrayCharge": {
+        'marquee_billing_webhooks_total,outcome="stray"': (SETTLED, RISING),
+        'marquee_billing_webhooks_total,outcome="other"': (RISING, RISING),
+    },
+    "BackupMissing": {
+        "marquee_backup_restorable_timestamp_seconds": (ZERO, ZERO),
+        "marquee_backup_continuous": (ZERO, ONE),
+    },
+    "BackupSpoolLarge": {"marquee_backup_spool_bytes": ((10**6, 0), (0, 10**6))},
+    "BackupTestOverdue": {"marquee_backup_test_timestamp_seconds": ((86400, 0), ONE)},
+}
+
+
+def rules():
+    """The text of each rule, by its alert's name."""
+    return {text.split()[0]: text for text in RULES.read_text().split("- alert: ")[1:]}
+
+
+def job(name):
+    """Each case has a job of its own, so an alert that fires for another's series is noticed."""
+    return "marquee" if name == "NodeDown" else name
+
+
+def scenario(*, is_faulty):
+    series = []
+    for name, metrics in CASES.items():
+        for metric, (healthy, faulty) in metrics.items():
+            first, step = faulty if is_faulty else healthy
+            metric_name, *labels = metric.split(",")
+            selector = ",".join([f'job="{job(name)}"', *labels])
+            series.append({"series": f"{metric_name}{{{selector}}}", "values": f"{first}{step:+}x{MINUTES}"})
+    firing = [{"labels": f'{{alertname="Marquee{name}",job="{job(name)}"}}', "value": 1} for name in CASES]
+    check = {
+        "expr": 'count by (alertname, job) (ALERTS{alertstate="firing"})',
+        "eval_time": f"{MINUTES}m",
+        "exp_samples": firing if is_faulty else [],
+    }
+    return {"interval": "1m", "input_series": series, "promql_expr_test": [check]}
+
+
+@pytest.mark.peers
+def test_each_alert_fires_for_its_fault_and_for_no_other(directory):
+    promtool = shutil.which("promtool")
+    if promtool is None:
+        pytest.skip("promtool is not here (Debian's package prometheus)")
+    assert set(rules()) == {f"Marquee{name}" for name in CASES}
+    tests = [scenario(is_faulty=False), scenario(is_faulty=True)]
+    path = directory / "rules-test.yaml"
+    path.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "30m", "tests": tests}))
+    for words in (["check", "rules", RULES], ["test", "rules", path]):
+        done = subprocess.run([promtool, *words], capture_output=True, text=True, timeout=120)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_each_alert_links_to_the_section_that_the_runbook_gives_for_it():
+    rows = read(DOCS / "runbook.md").text.splitlines()
+    problems = []
+    for name, text in rules().items():
+        page, anchor = re.search(r"runbook: (\S+)#(\S+)", text).groups()
+        if not (DOCS / page).exists() or anchor not in read(DOCS / page).anchors:
+            problems.append(f"{name}: there is no {page}#{anchor}")
+        if not any(f"`{name}`" in row and f"({page.removeprefix('runbook.md')}#{anchor})" in row for row in rows):
+            problems.append(f"{name}: the runbook has no row with this link")
+    assert not problems, "\n".join(problems)
+
+
+def test_each_metric_of_an_alert_is_in_the_reference():
+    named = set(re.findall(r"marquee_\w+", RULES.read_text()))
+    documented = set(re.findall(r"^\| `(marquee_\w+)`", (DOCS / "reference-metrics.md").read_text(), re.MULTILINE))
+    assert named
+    assert named - documented == set()

@@ -1,0 +1,162 @@
+"""Local snapshots on a real cluster: restoring tables, the snapshots before DROP and TRUNCATE, damage, and erasure."""
+
+import random
+import string
+
+from bulk_data import write_rows
+from cassandra import ConsistencyLevel
+from cluster import address, load_schemas, wait_until
+from harness import running_cluster
+from maintenance import NODES, RF1_KEYSPACE, admin, admin_options, start, stop, total
+from strict_load import KEYSPACE, session
+from test_accounts import PASSWORD, ask, sign_up
+
+CONFIGURATION = "snapshots: {auto_snapshot: true, max_count: 3}\n"
+ROWS = 200
+
+
+def refusal(cluster, line):
+    done = cluster.run("snapshot", *line.split(), *admin_options(cluster))
+    assert done.returncode in (1, 2), done
+    return done.stderr
+
+
+def names(cluster):
+    return sorted({part["name"] for part in admin(cluster, "snapshot list")["snapshots"]})
+
+
+def folder(cluster, node, name=""):
+    return cluster.directory / f"node-{node}" / "data" / "snapshots" / name
+
+
+def rows(opened, table):
+    return sorted(map(tuple, opened.execute(f"SELECT k, c, v, writetime(v), ttl(v) FROM {table}")))
+
+
+def without_ttls(found):
+    return [(*row[:4], row[4] is not None) for row in found]
+
+
+def test_snapshots_restore_tables_and_forget_erased_accounts(directory):
+    with running_cluster(directory, 3, CONFIGURATION) as cluster:
+        load_schemas()
+        with session(1, ConsistencyLevel.QUORUM) as opened:
+            expected = fill(opened)
+            taking(cluster)
+            restoring(cluster, opened, expected)
+            dropping(cluster, opened, expected)
+            losing_parts(cluster, opened, expected)
+            erasing(cluster, opened)
+
+
+def fill(opened):
+    opened.execute(KEYSPACE % 3)
+    opened.execute(RF1_KEYSPACE)
+    for table in ("t.a", "rf1.a"):
+        opened.execute(f"CREATE TABLE {table} (k int, c int, gone int, v text, PRIMARY KEY (k, c))")
+        values = [(k // 4, k % 4, f"v{k}", 1000 + k, 9000 * (k % 2)) for k in range(ROWS)]
+        insert = f"INSERT INTO {table} (k, c, gone, v) VALUES (?, ?, 1, ?) USING TIMESTAMP ? AND TTL ?"
+        write_rows(opened, insert, values)
+        opened.execute(f"DELETE FROM {table} WHERE k = 7 AND c > 1")
+        opened.execute(f"ALTER TABLE {table} DROP gone")
+    expected = without_ttls(rows(opened, "t.a"))
+    assert len(expected) == ROWS - 2
+    return expected
+
+
+def taking(cluster):
+    taken = admin(cluster, "snapshot take --name first")["snapshots"]
+    assert [part["node"] for part in taken] == [address(node) for node in NODES]
+    assert {"t.a", "rf1.a", "marquee.users"} <= {f"{one['keyspace']}.{one['table']}" for one in taken[0]["tables"]}
+    assert total(cluster, "snapshots") == 3 and total(cluster, "snapshots_bytes") > 0
+    assert "Snapshot first exists" in refusal(cluster, "take --name first")
+    assert "ASCII letters" in refusal(cluster, "take --name ../up")
+    assert "automatic" in refusal(cluster, "take --name dropped-1")
+    assert "Unknown table t.b" in refusal(cluster, "take t b")
+    assert "Unknown snapshot none" in refusal(cluster, "clear none")
+    assert "Unknown snapshot none" in refusal(cluster, "restore none t.a")
+    (local,) = admin(cluster, "snapshot take t.a --name local --local")["snapshots"]
+    assert [table["table"] for table in local["tables"]] == ["a"]
+    assert "has no table rf1.a" in refusal(cluster, "restore local rf1.a --as b")
+    admin(cluster, "snapshot take --name third --local")
+    assert "Too many snapshots" in refusal(cluster, "take")
+    admin(cluster, "snapshot clear third")
+    admin(cluster, "snapshot clear local")
+    admin(cluster, "snapshot take --name brief --ttl 1s")
+    wait_until(lambda: not any(folder(cluster, node, "brief").exists() for node in NODES), 30, "the snapshot expires")
+    assert names(cluster) == ["first"]
+
+
+def restoring(cluster, opened, expected):
+    opened.execute("DELETE FROM t.a WHERE k = 1")
+    assert "Table t.a exists" in refusal(cluster, "restore first t.a")
+    assert admin(cluster, "snapshot restore first t.a --as b", node=2)["warnings"] == []
+    assert without_ttls(rows(opened, "t.b")) == expected
+    assert len(rows(opened, "t.a")) == len(expected) - 4
+
+
+def dropping(cluster, opened, expected):
+    opened.execute("TRUNCATE t.b")
+    opened.execute("DROP KEYSPACE rf1")
+    wait_until(lambda: total(cluster, "snapshots") == 9, 30, "every node has both automatic snapshots")
+    dropped, _, truncated = names(cluster)
+    admin(cluster, f"snapshot restore {truncated} t.b --as c")
+    admin(cluster, f"snapshot restore {dropped} rf1.a")
+    assert without_ttls(rows(opened, "t.c")) == without_ttls(rows(opened, "rf1.a")) == expected
+    assert rows(opened, "t.b") == []
+
+
+def losing_parts(cluster, opened, expected):
+    stop(cluster, 3)
+    assert "in no reachable snapshot" in refusal(cluster, "restore first rf1.a --as t.d")
+    partial = admin(cluster, "snapshot restore first rf1.a --as t.d --allow-partial", exits=1)
+    assert 0 < partial["missing_percent"] < 100 and 0 < len(rows(opened, "t.d")) < len(expected)
+    # What a kill leaves of a snapshot that is being taken.
+    folder(cluster, 3, ".half").mkdir()
+    start(cluster, 3)
+    assert not folder(cluster, 3, ".half").exists()
+    assert admin(cluster, "snapshot restore first rf1.a --as t.d")["missing_percent"] == 0
+    assert without_ttls(rows(opened, "t.d")) == expected
+
+    for file in folder(cluster, 2, "first").glob("MANIFEST-*"):
+        file.unlink()
+    (warning,) = admin(cluster, "snapshot restore first t.a --as e")["warnings"]
+    assert warning.startswith(f"{address(2)}: its snapshot is damaged")
+    assert without_ttls(rows(opened, "t.e")) == expected
+    assert f"first is damaged on {address(2)}" in cluster.marquee("snapshot", "list", *admin_options(cluster))
+
+
+def erasing(cluster, opened):
+    # Letters that compression leaves as they are.
+    erased, kept = ("".join(random.Random(seed).choices(string.ascii_lowercase, k=40)) for seed in (1, 2))
+    status, device = sign_up(1, f"{erased}@example.org")
+    assert (status, sign_up(1, f"{kept}@example.org")[0]) == (201, 201)
+
+    def holders():
+        found = []
+        for path in cluster.directory.rglob("*"):
+            try:
+                if path.is_file() and erased.encode() in path.read_bytes():
+                    found.append(path)
+            except FileNotFoundError:
+                pass
+        return found
+
+    def emails(table):
+        return [row.email for row in opened.execute(f"SELECT email FROM marquee.{table}")]
+
+    admin(cluster, "snapshot take --name people")
+    assert any(path.parent == folder(cluster, 1, "people") for path in holders())
+    assert "marquee.users_restored" in refusal(cluster, "restore people marquee.users --as t.users")
+    admin(cluster, "snapshot restore people marquee.users --as users_restored")
+    assert len(emails("users_restored")) == 2
+    assert ask(1, "POST", "/account/erasure", {"password": PASSWORD}, device["access_token"])[0] == 204
+    cluster.kill(3)
+    start(cluster, 3)
+    admin(cluster, "snapshot restore people marquee.users --as users_restored_later")
+    assert emails("users_restored") == emails("users_restored_later") == [f"{kept}@example.org"]
+    wait_until(lambda: not holders(), 90, "no file of any node holds the email address")
+    # The damaged part could not be rewritten.
+    assert [folder(cluster, node, "first").exists() for node in NODES] == [True, False, True]
+    assert admin(cluster, "snapshot clear --all")["exclusive_bytes"] > 0
+    assert not any(any(folder(cluster, node).iterdir()) for node in NODES)
