@@ -20,8 +20,9 @@ OPERATIONS = 1_600
 # Of so many windows the least counts: a compaction, or gossip on a busy machine, falls into some of them.
 WINDOWS = 3
 # Gossip and compaction's samples go by the clock. That is no operation's cost, and callgrind's slowness would magnify
-# it, so nothing is counted within `Loop.runTimers`.
+# it, so nothing is counted within `Loop.runTimers`, or within `LoopExecutor.run`, where the services' jobs run.
 TIMERS = "*runTimers*"
+JOBS = "*LoopExecutorC3run*"
 ALLOCATORS = ("malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc")
 STARTUP, QUERY, PREPARE, EXECUTE, ERROR = 0x01, 0x07, 0x09, 0x0A, 0x00
 CONSISTENCY = {"ONE": 1, "QUORUM": 4}
@@ -142,7 +143,7 @@ def counted(directory, cluster, nodes, consistency):
     log = open(directory / "callgrind.log", "w")
     node = subprocess.Popen(
         ["valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={out}",
-         f"--toggle-collect={TIMERS}", "--collect-atstart=yes", str(binary), "serve",
+         f"--toggle-collect={TIMERS}", f"--toggle-collect={JOBS}", "--collect-atstart=yes", str(binary), "serve",
          "--config", str(cluster.directory / "node-1" / "marquee.yaml")],
         stdout=log, stderr=log, stdin=subprocess.DEVNULL)
     figures = {}
