@@ -82,11 +82,11 @@ let modules: [Module] = [
   Module("Sources/Ground/XML", imports: ["CExpat"]),
   Module("Sources/Ground/Text", imports: ["CUchardet"]),
   Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CExpat", "CZip", "Text"], system: ["Glibc"]),
-  Module("Sources/Ground/ICU", imports: ["CICU"]),
+  Module("Sources/Ground/ICU", imports: ["CICU"], system: ["Synchronization"]),
   Module(
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module("Sources/Store/Model/Data", imports: ["Base", "CZones", "Ring"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CZones", "ICU", "Ring"]),
   Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
   Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),
@@ -108,7 +108,7 @@ let modules: [Module] = [
     imports: [
       "Base", "Codec", "Coordinator", "Data", "Gossip", "Metadata", "Peers", "Replica", "Ring", "Storage", "World",
     ], tests: ["TestWorld"]),
-  Module("Sources/Store/Language/CQL", imports: ["Base", "Data"], system: ["Glibc"]),
+  Module("Sources/Store/Language/CQL", imports: ["Base", "Crypto", "Data"], system: ["Glibc"]),
   Module(
     "Sources/Store/Language/Query",
     imports: ["Access", "Base", "CQL", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "World"],

@@ -58,6 +58,10 @@ authenticator: AllowAllAuthenticator
 # the first.
 credentials_file: ""
 
+# If true, CREATE ROLE and ALTER ROLE accept a password of fewer than 8 characters or equal to the
+# role's name, as Cassandra does. For test rigs only.
+allow_weak_passwords: false
+
 # CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and
 # REVOKE. Must be the same on every node.
 authorizer: AllowAllAuthorizer

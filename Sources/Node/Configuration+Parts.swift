@@ -46,6 +46,7 @@ extension Configuration {
     engine.readTimeout = .milliseconds(timeouts.readMilliseconds)
     engine.tombstoneWarnThreshold = limits.tombstoneWarnThreshold
     engine.tombstoneFailureThreshold = limits.tombstoneFailureThreshold
+    engine.allowsWeakPasswords = allowsWeakPasswords
     return engine
   }
 

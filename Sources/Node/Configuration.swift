@@ -155,6 +155,10 @@ public struct Configuration: Hashable, Sendable {
   public var authentication = Authentication.allowAll
   /// The file that `Authentication.password` checks against; absolute.
   public var credentialsFile = ""
+  /// Whether roles may have passwords that are short or equal to their names.
+  public var allowsWeakPasswords = false
+  /// For `system_views.settings`: the values of the configuration file by their keys.
+  public var shownSettings: [String: String] = [:]
   public var logging = Logging()
   public var memory = Memory()
   public var limits = Limits()

@@ -44,6 +44,7 @@ public final class Node {
   let serialReplica: SerialReplica
   let stateSweep: StateSweep
   let serialCalls: SerialCalls
+  let indexCalls: IndexCalls
   let identity: NodeIdentity
   let membership: Membership
   public let metadataService: MetadataService
@@ -103,6 +104,7 @@ public final class Node {
     identity = try Self.open(store, configuration, world: world, log: log)
     let metadata = Self.makeMetadata(configuration, identity)
     self.metadata = metadata
+    store.setIndexes(of: metadata.snapshot.schema.tables)
     peers = Self.makePeers(configuration, hostID: identity.record.hostID, world: world, log: log)
     membership = Membership(
       identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log)
@@ -119,6 +121,7 @@ public final class Node {
     replicaCalls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
     serialReplica = SerialReplica(store: store, replica: replica, clock: world.clock, timers: world.timers)
     serialCalls = SerialCalls(peers: peers, replica: serialReplica, calls: replicaCalls)
+    indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, timers: world.timers)
     stateSweep = StateSweep(
       replica: serialReplica, calls: serialCalls, clock: world.clock,
       age: .seconds(configuration.recovery.paxosPurgeGraceSeconds))
@@ -144,8 +147,7 @@ public final class Node {
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
-      clock: world.clock,
-      entropy: world.entropy, configuration: configuration.engine)
+      clock: world.clock, entropy: world.entropy, configuration: configuration.engine)
     let passwords = PasswordChecker(world: world)
     engine.hashPassword = { passwords.hash($0, from: "", completion: $1) }
     session = Session(runner: EngineRunner(engine: engine), principal: .service("node"))
@@ -225,6 +227,10 @@ public final class Node {
       try snapshotEraser.noteErasure(of: partition, in: table)
     }
     coordinator.serial = serialCalls
+    coordinator.lookups = indexCalls
+    engine.isPersonal = snapshots.personal.isOriginal
+    engine.facts.settings = configuration.shownSettings
+    engine.facts.indexes = { [store] in store.indexStates }
     serialCalls.serveReads { [coordinator] read, _, answer in
       let request = ReadRequest(
         keyspace: read.keyspace, command: read.command, consistency: read.isLocal ? .localSerial : .serial)
@@ -284,6 +290,7 @@ public final class Node {
     let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
     writeLog.noteDefinitions()
+    store.setIndexes(of: new.schema.tables)
     let kept = Set(new.schema.tables.map(\.incarnation))
     let dropped = old.schema.tables.filter { !kept.contains($0.incarnation) }
     snapshots.takeAutomatic(of: dropped, in: old)

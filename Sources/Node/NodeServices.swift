@@ -60,7 +60,7 @@ public final class NodeServices {
     let reporter = NodeReporter(node: node, controls: controls, compactions: host.compactions)
     let maintenance =
       host.repairs.routes + host.compactions.routes + controls.routes + TableRoutes(node: node).routes
-      + SnapshotRoutes(node: node).routes + [reporter.route]
+      + IndexRoutes(node: node).routes + SnapshotRoutes(node: node).routes + [reporter.route]
     for route in Self.departures(node) + UpgradeRoutes(node: node).routes + maintenance { operations.add(route) }
     operations.addDocument(version: Self.version, listener: .admin)
     admin = listener(.admin, operations, maxConnections: configuration.limits.adminConnections)

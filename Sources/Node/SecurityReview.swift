@@ -56,6 +56,9 @@ public struct SecurityReview: Equatable, Sendable {
         "certificates",
         (.open, "any client certificate is accepted as a node's", "give server_encryption_options a ca of its own"))
     }
+    if configuration.allowsWeakPasswords {
+      add("passwords", (.look, "roles may have passwords that are easy to guess", "set allow_weak_passwords: false"))
+    }
     for finding in services { add(finding.subject, (finding.isFailure ? .fail : .look, finding.text, finding.remedy)) }
   }
 

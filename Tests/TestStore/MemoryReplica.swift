@@ -75,6 +75,7 @@ public final class MemoryReplica: DataPath, SerialPath {
   ) { read(request, completion: completion) }
 
   public func home(_ keyspace: String, _ token: Token, _ level: Consistency) -> UUID? { nil }
+  public func shortage(_ keyspace: String, _ token: Token, _ level: Consistency) -> RequestFailure? { nil }
 
   public func read(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void) {
     reads.append(request)

@@ -54,6 +54,18 @@ import COpenSSL
   }
 }
 
+/// The digest by an algorithm's usual name, such as SHA-512 or MD5; nil if OpenSSL does not offer it.
+public func namedDigest(_ name: String, of bytes: [UInt8]) -> [UInt8]? {
+  var digest = [UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE))
+  var length = 0
+  guard unsafe EVP_Q_digest(nil, name, nil, bytes, bytes.count, &digest, &length) == 1 else {
+    // TLS reads this thread's error queue.
+    ERR_clear_error()
+    return nil
+  }
+  return Array(digest[..<length])
+}
+
 /// HMAC-SHA256 of `message` under `key` (any length): 32 bytes.
 public func hmacSHA256(key: [UInt8], _ message: [UInt8]) -> [UInt8] {
   var code = [UInt8](repeating: 0, count: SHA256.digestBytes)

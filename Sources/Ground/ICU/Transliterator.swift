@@ -1,6 +1,7 @@
 // One of CLDR's transforms, such as "Latin-ASCII".
 
 import CICU
+import Synchronization
 
 /// Opening one takes milliseconds. Only one thread may use it at a time.
 @safe public final class Transliterator {
@@ -13,6 +14,11 @@ import CICU
     }
     unsafe self.handle = handle
   }
+
+  private static let sharedLatinToASCII = Mutex(Transliterator("Latin-ASCII"))
+
+  /// Removes the accents of Latin letters. Any thread may call it.
+  public static func latinToASCII(_ text: String) -> String { sharedLatinToASCII.withLock { $0(text) } }
 
   deinit { unsafe icu_transliterator_close(handle) }
 

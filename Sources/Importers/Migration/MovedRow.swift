@@ -27,7 +27,7 @@ struct MovedCell: Equatable {
   /// Without elements that are over; nil if nothing is left of it.
   func left(at seconds: Int64) -> MovedCell? {
     if Self.isOver(endSeconds, at: seconds) { return nil }
-    guard elementEnds.contains(where: { Self.isOver($0, at: seconds) }), let parts = try? RowReading.elements(value)
+    guard elementEnds.contains(where: { Self.isOver($0, at: seconds) }), let parts = try? Values.elements(value)
     else { return self }
     let kept = zip(parts, elementEnds).filter { !Self.isOver($0.1, at: seconds) }
     var cell = self
@@ -131,9 +131,9 @@ struct RowReading {
           column: column, value: bytes.value, writtenMicroseconds: written, endSeconds: end(bytes.timesLeft)))
       return
     }
-    let parts = try elements(bytes.value, perElement: shape == .map ? 2 : 1)
-    let times = try elements(bytes.times).map { $0.flatMap(Values.bigint) ?? 0 }
-    let ends = try bytes.timesLeft.map { (left) throws(DecodeError) in try elements(left).map(end) }
+    let parts = try Values.elements(bytes.value, perElement: shape == .map ? 2 : 1)
+    let times = try Values.elements(bytes.times).map { $0.flatMap(Values.bigint) ?? 0 }
+    let ends = try bytes.timesLeft.map { (left) throws(DecodeError) in try Values.elements(left).map(end) }
     let count = shape == .map ? parts.count / 2 : parts.count
     guard times.count == count, ends.map({ $0.count == count }) ?? true else { throw .badValue("element times") }
     if shape == .list {
@@ -148,20 +148,6 @@ struct RowReading {
         MovedCell(
           column: column, element: parts[part] ?? [], value: shape == .map ? parts[part + 1] ?? [] : [],
           writtenMicroseconds: times[index], endSeconds: ends?[index] ?? 0))
-    }
-  }
-
-  /// A collection's parts; times to live have null ones.
-  static func elements(_ bytes: [UInt8], perElement: Int = 1) throws(DecodeError) -> [[UInt8]?] {
-    try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) -> [[UInt8]?] in
-      let count = Int(try reader.int32())
-      guard count >= 0, count <= reader.remaining / 4 else { throw .badLength(count) }
-      var parts: [[UInt8]?] = []
-      for _ in 0..<(count * perElement) {
-        let length = Int(try reader.int32())
-        parts.append(length < 0 ? nil : try reader.bytes(length))
-      }
-      return parts
     }
   }
 }

@@ -27,11 +27,13 @@ struct MovedColumn: Equatable {
   var kind: ColumnKind
   var position = 0
   var isDescending = false
+  /// Each field of a user-defined type that is not frozen is copied like a column. `type` is the field's then.
+  var field: String?
 
-  var shape: Shape { Shape(type: type) }
+  var shape: Shape { field == nil ? Shape(type: type) : .plain }
 
   /// As CQL has it, whatever stands in it.
-  var quoted: String { CQLName.quoted(name) }
+  var quoted: String { CQLName.quoted(name) + (field.map { "." + CQLName.quoted($0) } ?? "") }
 }
 
 enum CQLName {
@@ -50,7 +52,9 @@ struct MovedTable: Equatable {
 
   init(keyspace: String, name: String, columns: [MovedColumn]) {
     func of(_ kind: ColumnKind) -> [MovedColumn] {
-      columns.filter { $0.kind == kind }.sorted { ($0.position, $0.name) < ($1.position, $1.name) }
+      columns.filter { $0.kind == kind }.sorted {
+        ($0.position, $0.name, $0.field ?? "") < ($1.position, $1.name, $1.field ?? "")
+      }
     }
     self.keyspace = keyspace
     self.name = name
@@ -62,6 +66,8 @@ struct MovedTable: Equatable {
   }
 
   var columns: [MovedColumn] { partitionKey + clustering + valueColumns }
+  /// Counters can only be added to, and take no write time.
+  var hasCounters: Bool { valueColumns.first?.type == "counter" }
   /// For people and the state file.
   var fullName: String { "\(keyspace).\(name)" }
   var quotedName: String { "\(CQLName.quoted(keyspace)).\(CQLName.quoted(name))" }
@@ -76,7 +82,7 @@ enum TableStatement: Hashable {
   case select
   /// A row with its own life, as INSERT makes it.
   case insert
-  /// Cells alone; sets and maps gain elements.
+  /// Cells alone; sets and maps gain elements, and counters are added to.
   case update(isStatic: Bool)
   /// An element of a list that is there.
   case setElement(column: Int)
@@ -87,29 +93,32 @@ enum TableStatement: Hashable {
   func text(_ table: MovedTable) -> String {
     let keys = table.partitionKey + table.clustering
     let whole = Self.equal(keys)
+    let time = table.hasCounters ? "" : "USING TIMESTAMP ? "
     switch self {
     case .select: return Self.select(table)
     case .insert:
-      let columns = keys + table.valueColumns[table.places(isStatic: false)]
+      let columns = keys + table.valueColumns[table.places(isStatic: false)].filter { $0.field == nil }
       let marks = columns.map { _ in "?" }.joined(separator: ", ")
       return "INSERT INTO \(table.quotedName) (\(columns.map(\.quoted).joined(separator: ", "))) VALUES (\(marks)) "
         + "USING TIMESTAMP ? AND TTL ?"
     case .update(let isStatic):
       let changes = table.valueColumns[table.places(isStatic: isStatic)].map { column in
-        column.shape.hasElements ? "\(column.quoted) = \(column.quoted) + ?" : "\(column.quoted) = ?"
+        column.shape.hasElements || table.hasCounters
+          ? "\(column.quoted) = \(column.quoted) + ?" : "\(column.quoted) = ?"
       }
-      return "UPDATE \(table.quotedName) USING TIMESTAMP ? AND TTL ? SET \(changes.joined(separator: ", ")) WHERE "
+      let times = table.hasCounters ? "" : "USING TIMESTAMP ? AND TTL ? "
+      return "UPDATE \(table.quotedName) \(times)SET \(changes.joined(separator: ", ")) WHERE "
         + (isStatic ? Self.equal(table.partitionKey) : whole)
     case .setElement(let place):
       return
         "UPDATE \(table.quotedName) USING TIMESTAMP ? AND TTL ? SET \(table.valueColumns[place].quoted)[?] = ? WHERE "
         + (place < table.staticCount ? Self.equal(table.partitionKey) : whole)
-    case .deleteRow: return "DELETE FROM \(table.quotedName) USING TIMESTAMP ? WHERE \(whole)"
+    case .deleteRow: return "DELETE FROM \(table.quotedName) \(time)WHERE \(whole)"
     case .delete(let place):
       let column = table.valueColumns[place]
       let isStatic = place < table.staticCount
       return "DELETE \(column.quoted)\(column.shape.hasElements ? "[?]" : "") FROM \(table.quotedName) "
-        + "USING TIMESTAMP ? WHERE \(isStatic ? Self.equal(table.partitionKey) : whole)"
+        + "\(time)WHERE \(isStatic ? Self.equal(table.partitionKey) : whole)"
     }
   }
 

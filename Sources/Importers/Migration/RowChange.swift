@@ -1,5 +1,6 @@
 // What is written here so that a row is as it is there, as statements. All of them may be done twice: each cell is
 // written or deleted with a time of its own, so the newest write wins, whoever made it and whenever it comes.
+// Counters are the exception: an increment that was made twice is put right by the next comparison.
 
 import Base
 import Data
@@ -27,11 +28,12 @@ enum RowChange: Equatable {
     switch self {
     case .whole(let row):
       guard let row = row.left(at: nowSeconds) else { return [] }
-      return row.isStatic ? builder.updates(row, row.cells) : builder.inserts(row, markerMicroseconds)
+      return row.isStatic || table.hasCounters
+        ? builder.updates(row, row.cells) : builder.inserts(row, markerMicroseconds)
     case .cells(let row): return builder.updates(row, row.left(at: nowSeconds)?.cells ?? [])
     case .deleteCells(let row): return row.cells.map { builder.delete($0, of: row) }
     case .deleteRow(let row, let time):
-      return [Statement(kind: .deleteRow, values: [.bytes(Values.bigint(time))] + builder.keys(row))]
+      return [Statement(kind: .deleteRow, values: builder.using(time) + builder.keys(row))]
     }
   }
 }
@@ -77,7 +79,10 @@ private struct StatementBuilder {
 
   func keys(_ row: MovedRow) -> [BoundValue] { row.key.map { .bytes($0) } }
 
+  func using(_ microseconds: Int64) -> [BoundValue] { table.hasCounters ? [] : [.bytes(Values.bigint(microseconds))] }
+
   private func using(_ times: Times) -> [BoundValue] {
+    if table.hasCounters { return [] }
     let left = times.endSeconds == 0 ? 0 : times.endSeconds - nowSeconds
     return [.bytes(Values.bigint(times.writtenMicroseconds)), .bytes(Values.int(Int32(clamping: left)))]
   }
@@ -133,16 +138,17 @@ private struct StatementBuilder {
     // INSERT replaces a set or a map, which must not hide older elements that are written beside it.
     let (rest, own) = row.cells.reduce(into: ([MovedCell](), [MovedCell]())) { parts, cell in
       let isOwn = Times(cell) == times && (all.count == 1 || cell.element == nil)
-      if isOwn { parts.1.append(cell) } else { parts.0.append(cell) }
+      if isOwn, table.valueColumns[cell.column].field == nil { parts.1.append(cell) } else { parts.0.append(cell) }
     }
-    let insert = RowChange.Statement(
-      kind: .insert, values: keys(row) + values(own, isStatic: false) + using(times))
+    let columns = table.valueColumns[table.places(isStatic: false)]
+    let inserted = zip(columns, values(own, isStatic: false)).filter { $0.0.field == nil }.map(\.1)
+    let insert = RowChange.Statement(kind: .insert, values: keys(row) + inserted + using(times))
     return [insert] + updates(row, rest)
   }
 
   /// A little newer than the list, so that they take the place of what was written with it.
   func elements(_ cell: MovedCell, of row: MovedRow) -> [RowChange.Statement] {
-    let parts = (try? RowReading.elements(cell.value)) ?? []
+    let parts = (try? Values.elements(cell.value)) ?? []
     return zip(parts, cell.elementEnds).enumerated().compactMap { index, element in
       guard let value = element.0, element.1 != cell.endSeconds else { return nil }
       let times = Times(writtenMicroseconds: cell.writtenMicroseconds + 1, endSeconds: element.1)
@@ -156,6 +162,6 @@ private struct StatementBuilder {
     let element = cell.element.map { [BoundValue.bytes($0)] } ?? []
     return RowChange.Statement(
       kind: .delete(column: cell.column),
-      values: element + [.bytes(Values.bigint(cell.writtenMicroseconds))] + keys(row))
+      values: element + using(cell.writtenMicroseconds) + keys(row))
   }
 }

@@ -9,12 +9,17 @@ struct RowDifference: Equatable {
   var changes: [RowChange] = []
   /// Something here is newer than what can have come from there: somebody writes here already, and that stays.
   var isNewerHere = false
+  private let hasCounters: Bool
 
   /// - Parameters:
   ///   - limitMicroseconds: what is here and not there, and no newer than this, is gone there.
   ///   - bareLimitMicroseconds: the same for a row without cells, of which nobody can tell how new it is: it is deleted
   ///     as of then, so that a newer one stays. Nil: it is newer.
-  init(there: MovedRow?, here: MovedRow?, limitMicroseconds: Int64, bareLimitMicroseconds: Int64?) {
+  init(
+    there: MovedRow?, here: MovedRow?, limitMicroseconds: Int64, bareLimitMicroseconds: Int64?,
+    hasCounters: Bool = false
+  ) {
+    self.hasCounters = hasCounters
     switch (there, here) {
     case (nil, nil): break
     case (let there?, nil): changes = [.whole(there)]
@@ -64,6 +69,7 @@ struct RowDifference: Equatable {
 
   /// What to write of a cell that is on both sides.
   private mutating func change(_ there: MovedCell, _ here: MovedCell, _ limit: Int64) -> MovedCell? {
+    if hasCounters { return increment(there, here, limit) }
     let isSame =
       there.value == here.value && there.endSeconds == here.endSeconds && there.elementEnds == here.elementEnds
     if isSame, there.writtenMicroseconds <= here.writtenMicroseconds { return nil }
@@ -76,6 +82,19 @@ struct RowDifference: Equatable {
     if there.writtenMicroseconds <= here.writtenMicroseconds {
       change.writtenMicroseconds = here.writtenMicroseconds + 1
     }
+    return change
+  }
+
+  private mutating func increment(_ there: MovedCell, _ here: MovedCell, _ limit: Int64) -> MovedCell? {
+    guard let wanted = Values.bigint(there.value), let own = Values.bigint(here.value), wanted != own else {
+      return nil
+    }
+    guard here.writtenMicroseconds <= limit else {
+      isNewerHere = true
+      return nil
+    }
+    var change = there
+    change.value = Values.bigint(wanted &- own)
     return change
   }
 }

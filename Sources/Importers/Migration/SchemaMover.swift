@@ -1,4 +1,4 @@
-// Makes here the keyspaces and tables that are there, as far as there is such a thing here, and names what is not.
+// Creates the source's keyspaces, types, tables, indexes and views on the target, and names what it leaves out.
 
 import Base
 import Client
@@ -106,7 +106,7 @@ struct SchemaMover {
       "SELECT keyspace_name, replication, durable_writes FROM system_schema.keyspaces", Self.once)
     let all = rows.compactMap { row -> SourceKeyspace? in
       guard row.count == 3, let name = row[0].flatMap(Values.text), let options = row[1],
-        let parts = try? RowReading.elements(options, perElement: 2).map({ Values.text($0 ?? []) ?? "" })
+        let parts = try? Values.elements(options, perElement: 2).map({ Values.text($0 ?? []) ?? "" })
       else { return nil }
       let pairs = stride(from: 0, to: parts.count, by: 2).map { (parts[$0], parts[$0 + 1]) }
       return SourceKeyspace(
@@ -153,7 +153,13 @@ struct SchemaMover {
       guard parts.count == 4 else { continue }
       let (kind, name, text) = (parts[1], parts[2], parts[3])
       guard kind == "table" else {
-        if kind != "keyspace" { unmade.append("\(kind.replacing("_", with: " ")) \(name)") }
+        let subject = "\(kind.replacing("_", with: " ")) \(name)"
+        if let conditional = Self.ifNotExists(text, kind: kind) {
+          guard case .refused(let reason)? = try await make(conditional) else { continue }
+          notes.append("keyspace \(keyspace): \(subject) is skipped: \(reason)")
+        } else if kind != "keyspace" {
+          unmade.append(subject)
+        }
         continue
       }
       let table = MovedTable(keyspace: keyspace, name: CQLName.plain(name), columns: columns[CQLName.plain(name)] ?? [])
@@ -161,6 +167,8 @@ struct SchemaMover {
         notes.append("table \(table.fullName) is skipped: \(reason)")
       } else {
         tables.append(table)
+        guard text.contains(" MASKED WITH ") else { continue }
+        notes.append("table \(table.fullName) has masks: a user without the UNMASK permission copies masked values")
       }
     }
     if !unmade.isEmpty {
@@ -169,12 +177,15 @@ struct SchemaMover {
     return tables
   }
 
+  /// Nil for what is not a type, an index or a view.
+  private static func ifNotExists(_ text: String, kind: String) -> String? {
+    let word = ["type": " TYPE ", "index": " INDEX ", "materialized_view": " VIEW "][kind]
+    return word.map { text.replacing($0, with: $0 + "IF NOT EXISTS ", maxReplacements: 1) }
+  }
+
   /// Makes a table; tells why it cannot be copied.
   private func problem(_ table: MovedTable, _ text: String) async throws(SessionFailure) -> String? {
     if table.partitionKey.isEmpty { return "its columns are unknown" }
-    if table.columns.contains(where: { $0.type == "counter" }) {
-      return "it has counter columns, which cannot be copied"
-    }
     if case .refused(let reason)? = try await make(text) { return reason }
     let own = try await Self.columns(of: table.keyspace, here)[table.name] ?? []
     if own.isEmpty { return "it does not exist on the target" }
@@ -190,6 +201,7 @@ struct SchemaMover {
     let rows = try await session.rows(
       "SELECT table_name, column_name, type, kind, position, clustering_order FROM system_schema.columns "
         + "WHERE keyspace_name = \(CQLName.literal(keyspace))", once)
+    let types = try await types(of: keyspace, session)
     var tables: [String: [MovedColumn]] = [:]
     let kinds: [String: ColumnKind] = [
       "partition_key": .partitionKey, "clustering": .clustering, "static": .static, "regular": .regular,
@@ -197,12 +209,32 @@ struct SchemaMover {
     for row in rows {
       let texts = row.prefix(4).compactMap { $0.flatMap(Values.text) }
       guard row.count == 6, texts.count == 4, let kind = kinds[texts[3]] else { continue }
-      tables[texts[0], default: []].append(
-        MovedColumn(
-          name: texts[1], type: texts[2], kind: kind, position: Int(row[4].flatMap(Values.int) ?? 0),
-          isDescending: row[5].flatMap(Values.text) == "desc"))
+      let column = MovedColumn(
+        name: texts[1], type: texts[2], kind: kind, position: Int(row[4].flatMap(Values.int) ?? 0),
+        isDescending: row[5].flatMap(Values.text) == "desc")
+      let parts = types[CQLName.plain(column.type)]?.map { field in
+        MovedColumn(name: column.name, type: field.type, kind: kind, position: column.position, field: field.name)
+      }
+      tables[texts[0], default: []] += parts ?? [column]
     }
     return tables
+  }
+
+  /// The fields of user-defined types, by the types' names.
+  private static func types(
+    of keyspace: String, _ session: CQLSession
+  ) async throws(SessionFailure) -> [String: [(name: String, type: String)]] {
+    let rows = try await session.rows(
+      "SELECT type_name, field_names, field_types FROM system_schema.types WHERE keyspace_name = "
+        + CQLName.literal(keyspace), once)
+    func texts(_ list: [UInt8]?) -> [String] {
+      ((try? Values.elements(list ?? [])) ?? []).compactMap { $0.flatMap(Values.text) }
+    }
+    var types: [String: [(name: String, type: String)]] = [:]
+    for row in rows where row.count == 3 {
+      types[row[0].flatMap(Values.text) ?? ""] = zip(texts(row[1]), texts(row[2])).map { (name: $0, type: $1) }
+    }
+    return types
   }
 }
 

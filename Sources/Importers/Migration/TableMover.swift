@@ -33,6 +33,8 @@ struct TableMover {
 
   /// Writes all rows of a slice here, whatever stands here.
   func copy(_ slice: TokenSlice, told: (Int) -> Void) async throws(MigrationFailure) -> Outcome {
+    // An interrupted run may have added some of the counts already.
+    if there.table.hasCounters { return try await align(slice, limitMicroseconds: .max, told: told) }
     let stream = RowStream(there, slice, world: world)
     var outcome = Outcome()
     while let page = try await stream.page() {
@@ -60,13 +62,14 @@ struct TableMover {
       bareLimitMicroseconds = limitMicroseconds
     }
 
-    mutating func difference(_ there: MovedRow?, _ here: MovedRow?) -> RowDifference {
+    mutating func difference(_ there: MovedRow?, _ here: MovedRow?, hasCounters: Bool) -> RowDifference {
       var bareLimit = bareLimitMicroseconds
       if there == nil, let here, here.cells.isEmpty {
         bareLimit = changed.contains(here.key) ? beganMicroseconds : deleted.contains(here.key) ? nil : bareLimit
       }
       let difference = RowDifference(
-        there: there, here: here, limitMicroseconds: limitMicroseconds ?? .min, bareLimitMicroseconds: bareLimit)
+        there: there, here: here, limitMicroseconds: limitMicroseconds ?? .min, bareLimitMicroseconds: bareLimit,
+        hasCounters: hasCounters)
       if !difference.changes.isEmpty, let row = there ?? here {
         if there == nil, row.cells.isEmpty { deleted.insert(row.key) } else { changed.insert(row.key) }
       }
@@ -76,6 +79,12 @@ struct TableMover {
 
   /// Compares a slice and writes what differs, until nothing does.
   func align(_ slice: TokenSlice, told: (Int) -> Void) async throws(MigrationFailure) -> Outcome {
+    try await align(slice, limitMicroseconds: limitMicroseconds, told: told)
+  }
+
+  private func align(_ slice: TokenSlice, limitMicroseconds: Int64?, told: (Int) -> Void) async throws(MigrationFailure)
+    -> Outcome
+  {
     var round = Round(limitMicroseconds: limitMicroseconds)
     var total = try await compare(slice, &round, isPutRight: true, told: told)
     for _ in 1..<Self.rounds where !total.isEqual {
@@ -107,7 +116,8 @@ struct TableMover {
       // Both sides were asked at other moments: what is over by now is left out of both.
       let now = world.clock.wallSeconds
       let difference = round.difference(
-        order <= 0 ? next.there?.row.left(at: now) : nil, order >= 0 ? next.here?.row.left(at: now) : nil)
+        order <= 0 ? next.there?.row.left(at: now) : nil, order >= 0 ? next.here?.row.left(at: now) : nil,
+        hasCounters: there.table.hasCounters)
       if order <= 0, next.there?.row.isStatic == false {
         outcome.rows += 1
         told(1)

@@ -61,7 +61,7 @@ final class TableWriter {
       for statement in batch { statements.append(try await self.statement(statement.kind)) }
       _ = try await session.execute(batchOf: statements) {
         BatchRequest(
-          kind: .unlogged,
+          kind: table.hasCounters ? .counter : .unlogged,
           statements: zip(statements, batch).map {
             BatchRequest.Statement(.prepared($0.prepared.id), values: $1.values)
           },

@@ -18,7 +18,7 @@ struct SnapshotTable: Sendable {
     self.table = table
     self.keyspace = Keyspace(
       name: keyspace.name, replication: keyspace.replication, durableWrites: keyspace.durableWrites,
-      tables: [table.name: table])
+      tables: [table.name: table], types: keyspace.types)
     definition = ClusterMetadata(
       epoch: cluster.epoch, schema: Schema(keyspaces: [keyspace.name: self.keyspace]), level: cluster.level)
     self.tokens = tokens

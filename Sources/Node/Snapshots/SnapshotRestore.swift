@@ -52,7 +52,12 @@ final class SnapshotRestore {
       let target = try await createTable()
       for segment in TokenSet.segments(of: sources.map(\.part.tokens)) { try await restore(segment, to: target) }
       // A partial copy keeps its mark, so that it can be completed when the other nodes are back.
-      if missing.isEmpty { try await stored.change(copy.completion(keyspace: plan.keyspace, name: plan.table)) }
+      if missing.isEmpty {
+        let attachments = copy.attachmentCreations(keyspace: plan.keyspace, name: plan.table)
+        for change in attachments + [copy.completion(keyspace: plan.keyspace, name: plan.table)] {
+          try await stored.change(change)
+        }
+      }
     } catch {
       progress.failure = (error as? QueryFailure)?.message ?? "\(error)"
     }
@@ -68,6 +73,7 @@ final class SnapshotRestore {
           .createKeyspace(old.replication, durableWrites: old.durableWrites)))
     }
     if schema.table(plan.keyspace, plan.table) == nil {
+      for change in copy.typeCreations(keyspace: plan.keyspace) { try await stored.change(change) }
       try await stored.change(
         copy.creation(
           keyspace: plan.keyspace, name: plan.table, id: world.entropy.uuid(), comment: plan.unfinishedComment))

@@ -22,6 +22,8 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
   case closed
   /// One row alone is larger than an answer may be.
   case tooLarge(String)
+  /// An index or a view answers no query until it is built.
+  case indexNotBuilt(percent: Int)
 
   /// Whether no later opening in this life can help.
   var isFatal: Bool {
@@ -37,7 +39,7 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case .corrupt, .needsSalvage: "damaged data"
     case .io: "disk failure"
     case .diskFull: "the disk is full"
-    case .quarantined, .locked, .newerFormat, .syncFailed, .overloaded, .closed, .tooLarge: description
+    case .quarantined, .locked, .newerFormat, .syncFailed, .overloaded, .closed, .tooLarge, .indexNotBuilt: description
     }
   }
 
@@ -53,6 +55,8 @@ public enum StorageFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case .overloaded: "storage is overloaded"
     case .closed: "storage is closed"
     case .tooLarge(let text): "read too large: \(text)"
+    case .indexNotBuilt(let percent):
+      "INDEX_NOT_AVAILABLE (the index or view is \(percent)% built; see marquee index list)"
     }
   }
 }

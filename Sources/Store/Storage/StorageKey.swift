@@ -4,6 +4,7 @@
 //           sequence (8, inverted in 63 bits: the newest first)
 //   local   0, key            the node's own records: host id, schema, hints
 //   meta    2, name           storage's own records: sequence ceiling, marks, dropped incarnations
+//   index   3, ...            see LocalIndex.swift
 //
 // An entry is one mutation's share of one row. The sequence in the key is what makes a blind write right: an older
 // timestamp that arrives later must not hide a newer one. The partition key's zero bytes are escaped as 00 FF and
@@ -18,6 +19,7 @@ enum StorageKey {
   static let localNamespace: UInt8 = 0
   static let dataNamespace: UInt8 = 1
   static let metaNamespace: UInt8 = 2
+  static let indexNamespace: UInt8 = 3
   static let sequenceBytes = 8
   static let maxSequence = UInt64(Int64.max)
   /// Namespace, incarnation, token: where the partition key begins.

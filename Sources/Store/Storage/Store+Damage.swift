@@ -108,6 +108,7 @@ extension Store {
     if hasGaps { putGathered(Self.gapsMark, []) }
     if areMarksDamaged { unwrittenMarks.waiting.formUnion(tables.keys) }
     try mendMeta()
+    try resetDamagedIndexes()
   }
 
   private func probeRecords() throws(StorageFailure) {

@@ -5,6 +5,8 @@
 //   3. the other compactions: after a repair, for an operator, and of a table whose samples show much dead data,
 //   4. sampling the tables (`Sampling`).
 //
+// While indexes have work, it gets every second step (`Store+IndexMaintenance.swift`).
+//
 // LevelDB rewrites files beside these (`Rewrite`). Erasures have their own timer, and their rewrites go first.
 
 import Base
@@ -114,7 +116,7 @@ extension Store {
   private var hasMaintenanceWork: Bool {
     !maintenance.urgentSweeps.isEmpty || !maintenance.sweeps.isEmpty || maintenance.compacting != nil
       || !maintenance.discards.isEmpty || !dropped.isEmpty || !maintenance.strays.isEmpty
-      || !maintenance.rewrites.isEmpty
+      || !maintenance.rewrites.isEmpty || knowsIndexes && indexes.hasWork
   }
 
   private enum StepOutcome { case done, sampledToEnd, waiting, failed }
@@ -164,6 +166,7 @@ extension Store {
       try dropStep(of: incarnation)
       return .done
     }
+    if try indexStep(isPaced: isPaced) { return .done }
     let isUrgent = !maintenance.urgentSweeps.isEmpty && !maintenance.wasUrgent
     maintenance.wasUrgent = isUrgent
     // Looking for the next table could step over the markers that a removal has left.
@@ -266,6 +269,7 @@ extension Store {
     maintenance.discards = maintenance.discards.map { Removal($0.span, $0.reason) }
     maintenance.strays = maintenance.strays.map { Removal($0.span, $0.reason) }
     maintenance.dropping = nil
+    if hasIndexes || !indexes.orphans.isEmpty { indexes.isLoaded = false }
     rangeIndexes.removeAll()
   }
 

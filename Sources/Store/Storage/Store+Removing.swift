@@ -17,7 +17,7 @@ public struct StrayRange: Equatable, Sendable {
 
 struct Removal {
   enum Reason: Equatable {
-    case dropped, stray
+    case dropped, stray, index
     case distrusted(DistrustedRange)
   }
 

@@ -146,6 +146,11 @@ public final class Store {
   var lastState: TableState?
   /// The log that `TableState.unflushedBytes` counts.
   private var countedLog: UInt64 = 0
+  var indexes = LocalIndexes()
+  /// `setIndexes` has been called. Until then the index entries on disk are left alone.
+  var knowsIndexes = false
+  /// Not part of `indexes`, whose every access is checked for exclusivity.
+  var hasIndexes = false
   var unwrittenMarks = UnwrittenMarks()
   /// No mark refuses a write of this date or later.
   var newestLimitSeconds: Int64 = 0
@@ -286,6 +291,7 @@ public final class Store {
       database.put(key, entry.value)
       key.removeLast(key.count - prefixBytes)
     }
+    if hasIndexes { addIndexEntries(of: partition, incarnation: incarnation) }
     bytesUntilWriteSample -= bytes
     let state = state(of: incarnation)
     state.unflushedBytes += bytes

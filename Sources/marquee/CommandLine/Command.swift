@@ -61,7 +61,7 @@ struct Command {
       + [printSchemaCommand] + workCommands + repairCommands + backupCommands + contextCommands + credentialsCommands
       + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
-      + migrateCommands + searchCommands + snapshotCommands
+      + indexCommands + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + installCommands + otherCommands + helpCommands

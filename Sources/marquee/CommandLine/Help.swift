@@ -46,7 +46,7 @@ enum Help {
         Topic("repair compact work", "Reconcile replicas; free space; list all work"),
         Topic("backup snapshot", "Back up and restore the cluster or a table"),
         Topic("edge delivery", "Run and register edge caches; plan their files"),
-        Topic("storage", "Check or salvage a stopped node's data"),
+        Topic("storage index", "Check a stopped node's data; verify an index"),
         Topic("migrate", "Copy keyspaces from a running Cassandra"),
         Topic("filter drill", "Inject faults into requests or nodes"),
         Topic("size", "Estimate the hardware for a subscriber count"),

@@ -43,6 +43,8 @@ enum Nodetool {
     NodetoolRow("rebuild", "ALTER KEYSPACE streams to the new replicas"),
     NodetoolRow("repair", "marquee repair (also automatic)"),
     NodetoolRow("scrub verify", "automatic, or marquee storage check"),
+    NodetoolRow("viewbuildstatus", "marquee index list"),
+    NodetoolRow("rebuild_index", "marquee index verify"),
     NodetoolRow("move", notYet),
     NodetoolRow("snapshot", "marquee snapshot take"),
     NodetoolRow("listsnapshots", "marquee snapshot list"),

@@ -71,6 +71,12 @@ extension ConfigurationKey {
           + " the same on every node. Roles from CREATE ROLE can also log in; the user cassandra creates the first."
       ),
       ConfigurationKey(
+        name: "allow_weak_passwords", kind: .flag(\.values.allowsWeakPasswords),
+        comment:
+          "If true, CREATE ROLE and ALTER ROLE accept a password of fewer than 8 characters or equal to the role's"
+          + " name, as Cassandra does. For test rigs only."
+      ),
+      ConfigurationKey(
         name: "authorizer", kind: .choice(\.authorizer, Configuration.Authorization.allCases.map(\.rawValue)),
         comment:
           "CQL authorization. AllowAllAuthorizer permits everything. CassandraAuthorizer enforces GRANT and REVOKE."

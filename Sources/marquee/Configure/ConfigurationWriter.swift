@@ -40,6 +40,17 @@ extension ConfigurationFile {
     return .object(["sections": .array(sections), "keys": .array(keys)])
   }
 
+  /// A node's values by their keys. The file holds no secrets, only the names of their files.
+  var settings: [String: String] {
+    let pairs = ConfigurationFormat.node.keys.map { key in
+      guard case .text(let path) = key.kind else { return (key.path, rendered(key.kind)) }
+      // A URL may have a password in it.
+      let text = self[keyPath: path]
+      return (key.path, text.contains("://") && text.contains("@") ? "<REDACTED>" : text)
+    }
+    return Dictionary(pairs) { first, _ in first }
+  }
+
   private static func accepted(_ kind: ConfigurationKey.Kind) -> String {
     switch kind {
     case .flag: "true, false"

@@ -12,7 +12,7 @@ extension Command {
     [
       .reporting(
         ["credentials", "set"], "Sets a CQL user's password, read from standard input.", positions: ["NAME"],
-        options: [file],
+        options: [file, OptionRule(name: "--allow-weak", help: "Accepts any password. For test rigs only.")],
         notes:
           "A password must have at least 8 characters and differ from the user name. Nodes reload their"
           + " credentials_file within ten seconds, or on SIGHUP. The file stores only scrypt hashes, but keep it"
@@ -20,7 +20,9 @@ extension Command {
       ) { arguments in
         try change(arguments) { credentials, name throws(CommandFailure) in
           let password = try password()
-          if let problem = Credentials.problem(withPassword: password, of: name) { throw CommandFailure(problem) }
+          if !arguments.has("--allow-weak"), let problem = Credentials.problem(withPassword: password, of: name) {
+            throw CommandFailure(problem)
+          }
           guard let salt = try? Files.randomBytes(StoredPassword.saltBytes),
             let stored = StoredPassword(password: password, salt: salt)
           else { throw CommandFailure("cannot hash the password: out of memory, or /dev/urandom is unreadable") }

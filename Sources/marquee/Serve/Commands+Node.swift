@@ -83,6 +83,7 @@ extension ConfigurationReader {
       name.isEmpty ? [] : try read(file.absolute(name, in: folder))
     }
     var configuration = try file.resolved(folder: folder, secret: secret(file.tokenSecretFile, SecretFile.tokenKeys))
+    configuration.shownSettings = file.settings
     if !configuration.tokenSecret.isEmpty, BearerTokens(secret: configuration.tokenSecret) == nil {
       throw CommandFailure(
         "token_secret_file: \(file.tokenSecretFile) has no usable secret. Save it as UTF-8, with at least"

@@ -27,6 +27,9 @@ struct ClusterRestore {
     result.tables = schema.tables.map { "\($0.keyspace).\($0.name)" }
     progress.begin("Creating tables")
     result.notes = try await context.create(keyspaces: schema.keyspaces) + (seconds == nil ? plan.gapWarnings : [])
+    for (name, keyspace) in schema.keyspaces.sorted(by: { $0.key < $1.key }) {
+      for type in keyspace.sortedTypes { try await context.ensure(SchemaChange(creating: type, in: name)) }
+    }
     var destinations: [RowRestore.Destination] = []
     for table in schema.tables {
       progress.advance(to: destinations.count, of: result.tables?.count ?? 0)
@@ -45,6 +48,9 @@ struct ClusterRestore {
     try await restore(plan.definitions.roles)
     for destination in destinations {
       let table = destination.table
+      for change in destination.copy.attachmentCreations(keyspace: table.keyspace, name: table.name) {
+        try await context.ensure(change)
+      }
       try await context.tables.change(destination.copy.completion(keyspace: table.keyspace, name: table.name))
     }
     try await context.ensure(SchemaChange(keyspace: StoredTables.restoreKeyspace, .dropKeyspace))

@@ -181,6 +181,7 @@ struct TableRestore {
       try await context.ensure(SchemaChange(keyspace: keyspace, table: temporaryName, .dropTable))
     }
     let id = context.world.entropy.uuid()
+    for change in copy.typeCreations(keyspace: keyspace) { try await context.ensure(change) }
     try await context.ensure(copy.creation(keyspace: keyspace, name: temporaryName, id: id, comment: mark.comment))
     let table = try context.table(keyspace, temporaryName)
     guard RestoreMark(of: table) == mark else {
@@ -194,6 +195,9 @@ struct TableRestore {
     }
     try await context.tables.change(
       SchemaChange(keyspace: keyspace, table: temporaryName, .renameTable(id: table.id, to: destination.table)))
+    for change in copy.attachmentCreations(keyspace: keyspace, name: destination.table) {
+      try await context.ensure(change)
+    }
   }
 
   /// Leaves out the partitions of erased accounts and deleted profiles.

@@ -39,6 +39,57 @@ public struct ColumnDefinition: Sendable {
   public var name: String
   public var type: TypeName
   public var isStatic: Bool
+  public var mask: MaskDefinition?
+}
+
+/// `MASKED WITH function(arguments)`; the column is the function's first argument, and is not written.
+public struct MaskDefinition: Sendable {
+  public var function: QualifiedName
+  public var arguments: [Term]
+}
+
+/// CREATE, ALTER or DROP TYPE.
+public struct TypeStatement: Sendable {
+  public struct Field: Sendable {
+    public var name: String
+    public var type: TypeName
+  }
+  public enum Change: Sendable {
+    case create([Field])
+    case add(Field, ifNotExists: Bool)
+    case rename([AlterTableStatement.Rename], ifExists: Bool)
+    case alterField
+    case drop
+  }
+  public var name: QualifiedName
+  /// `IF [NOT] EXISTS`, of the type.
+  public var isConditional: Bool
+  public var change: Change
+}
+
+public struct CreateIndexStatement: Sendable {
+  public struct Target: Sendable {
+    public var column: String
+    /// `keys`, `values`, `entries` or `full`.
+    public var function: String?
+  }
+  public var name: String?
+  public var table: QualifiedName
+  public var ifNotExists: Bool
+  public var isCustom: Bool
+  public var targets: [Target] = []
+  /// `USING 'class'`
+  public var className: String?
+  public var properties = Properties()
+}
+
+public struct CreateViewStatement: Sendable {
+  /// The view's name, key and options; it has no columns.
+  public var definition: CreateTableStatement
+  public var base: QualifiedName
+  public var selection: Selection
+  /// Each with the text that follows its first word.
+  public var restrictions: [(relation: Relation, text: String)]
 }
 
 public struct CreateTableStatement: Sendable {
@@ -49,15 +100,15 @@ public struct CreateTableStatement: Sendable {
   public var table: QualifiedName
   public var ifNotExists: Bool
   /// In the order written.
-  public var columns: [ColumnDefinition]
+  public var columns: [ColumnDefinition] = []
   /// Names as the primary key gives them; checked against `columns` by the binder.
-  public var partitionKey: [String]
-  public var clusteringKey: [String]
-  public var clusteringOrder: [ClusteringOrder]
-  public var isCompactStorage: Bool
+  public var partitionKey: [String] = []
+  public var clusteringKey: [String] = []
+  public var clusteringOrder: [ClusteringOrder] = []
+  public var isCompactStorage = false
   /// `WITH ID = uuid`
   public var id: String?
-  public var properties: Properties
+  public var properties = Properties()
 }
 
 public struct AlterTableStatement: Sendable {
@@ -73,8 +124,8 @@ public struct AlterTableStatement: Sendable {
     case rename([Rename], ifExists: Bool)
     case alterType(column: String, TypeName)
     case properties(Properties)
-    /// `ALTER column MASKED WITH ...`
-    case mask(column: String)
+    /// Nil is `DROP MASKED`.
+    case mask(column: String, MaskDefinition?, ifExists: Bool)
   }
   public var table: QualifiedName
   public var ifExists: Bool
@@ -114,6 +165,6 @@ public struct DescribeStatement: Sendable {
 
 /// A statement of Cassandra's that Marquee recognises and refuses.
 public struct UnsupportedStatement: Sendable, Equatable {
-  /// As in "CREATE INDEX", "LIST ROLES".
+  /// As in "CREATE TRIGGER".
   public var name: String
 }

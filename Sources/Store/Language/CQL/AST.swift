@@ -24,6 +24,12 @@ public enum Statement: Sendable {
   case createTable(CreateTableStatement)
   case alterTable(AlterTableStatement)
   case dropTable(DropTableStatement)
+  case type(TypeStatement)
+  case createIndex(CreateIndexStatement)
+  case dropIndex(QualifiedName, ifExists: Bool)
+  case createView(CreateViewStatement)
+  case alterView(QualifiedName, ifExists: Bool, Properties)
+  case dropView(QualifiedName, ifExists: Bool)
   case describe(DescribeStatement)
   case role(RoleStatement)
   case unsupported(UnsupportedStatement)
@@ -99,7 +105,7 @@ public enum Selection: Sendable {
 
 public struct SelectionItem: Sendable {
   public var selector: Selector
-  var alias: String?
+  public var alias: String?
 }
 
 public indirect enum Selector: Sendable {
@@ -117,6 +123,8 @@ public indirect enum Selector: Sendable {
   case field(Selector, String)
   case arithmetic(ArithmeticOperator, Selector, Selector)
   case negation(Selector)
+  /// They show in the name of the result's column.
+  case parentheses(Selector)
 }
 
 public struct Ordering: Sendable {

@@ -18,10 +18,13 @@ extension Binding {
     return (timestamp, timeToLive)
   }
 
-  private func checkCounters(_ table: Table) throws(CQLFailure) {
-    if (table.regulars + table.statics).contains(where: { $0.type == .counter }) {
-      throw .invalid("Counter tables are not supported yet")
-    }
+  private func writable(_ name: QualifiedName, _ attributes: Attributes) throws(CQLFailure) -> Table {
+    let table = try table(name)
+    guard table.viewSource == nil else { throw .invalid("Cannot directly modify a materialized view") }
+    guard table.isCounter else { return table }
+    if attributes.timestamp != nil { throw .invalid("Cannot provide custom timestamp for counter updates") }
+    if attributes.timeToLive != nil { throw .invalid("Cannot provide custom TTL for counter updates") }
+    return table
   }
 
   /// Operations on single cells by column id, so that rows come out in order.
@@ -32,8 +35,8 @@ extension Binding {
   // MARK: - INSERT
 
   mutating func bind(_ statement: InsertStatement) throws(CQLFailure) -> BoundModification {
-    let table = try table(statement.table)
-    try checkCounters(table)
+    let table = try writable(statement.table, statement.attributes)
+    if table.isCounter { throw .invalid("INSERT statements are not allowed on counter tables, use UPDATE instead") }
     guard case .values(let names, let terms) = statement.source else { return try bindJSON(statement, table) }
     guard names.count == terms.count else { throw .invalid("Unmatched column names/values") }
     var values: [String: BoundTerm] = [:]
@@ -98,8 +101,7 @@ extension Binding {
   // MARK: - UPDATE
 
   mutating func bind(_ statement: UpdateStatement) throws(CQLFailure) -> BoundModification {
-    let table = try table(statement.table)
-    try checkCounters(table)
+    let table = try writable(statement.table, statement.attributes)
     let (timestamp, timeToLive) = try bindAttributes(statement.attributes, table)
     var operations: [BoundOperation] = []
     for assignment in statement.assignments {
@@ -154,9 +156,22 @@ extension Binding {
     }
     let receiver = Receiver(name: column.name, type: column.type, table: table)
     switch assignment.operation {
+    case .set where column.type == .counter:
+      throw .invalid(
+        "Cannot set the value of counter column \(column.name) (counters can only be incremented/decremented, not set)")
     case .set(let term): return BoundOperation(column: column, action: .set(try bind(term, receiver)))
+    case .add(let term) where column.type == .counter:
+      return BoundOperation(column: column, action: .increment(try bind(term, receiver), isNegative: false))
+    case .subtract(let term) where column.type == .counter:
+      return BoundOperation(column: column, action: .increment(try bind(term, receiver), isNegative: true))
     case .setField(let field, let term):
-      throw .invalid("Invalid operation (\(column.name).\(field) = \(term)) for non-UDT column \(column.name)")
+      guard case .user(let type) = column.type else {
+        let kind = column.type.userType == nil ? "non-UDT" : "frozen UDT"
+        throw .invalid("Invalid operation (\(column.name).\(field) = \(term)) for \(kind) column \(column.name)")
+      }
+      let position = try position(of: field, in: type, column)
+      let value = try bind(term, receiver.with("\(column.name).\(field)", type.fields[position].type))
+      return BoundOperation(column: column, action: .setField(UserType.path(of: position), value))
     case .setElement(let key, let term): return try bindSetElement(key, term, column, table)
     case .add(let term), .prepend(let term), .subtract(let term):
       try checkMultiCell(column, assignment, term)
@@ -164,8 +179,15 @@ extension Binding {
     }
   }
 
+  private func position(of field: String, in type: UserType, _ column: Column) throws(CQLFailure) -> Int {
+    guard let position = type.position(of: field) else {
+      throw .invalid("UDT column \(column.name) does not have a field named \(field)")
+    }
+    return position
+  }
+
   private func checkMultiCell(_ column: Column, _ assignment: Assignment, _ term: Term) throws(CQLFailure) {
-    guard !column.type.isMultiCell else { return }
+    guard !column.type.isMultiCell || !column.type.isCollection else { return }
     let name = column.name
     let shown: String
     switch assignment.operation {
@@ -174,6 +196,10 @@ extension Binding {
     default: shown = "\(name) = \(name) + \(term)"
     }
     if case .tuple = column.type.unfrozen { throw .invalid("Invalid operation (\(shown)) for tuple column \(name)") }
+    if column.type.userType != nil, case .add = assignment.operation {
+      throw .invalid("Invalid operation (\(shown)) for tuple column \(name)")
+    }
+    if column.type == .counter { throw .invalid("Invalid operation (\(shown)) for non list column \(name)") }
     if column.type.isCollection { throw .invalid("Invalid operation (\(shown)) for frozen collection column \(name)") }
     throw .invalid("Invalid operation (\(shown)) for non counter column \(name)")
   }
@@ -223,8 +249,7 @@ extension Binding {
   // MARK: - DELETE
 
   mutating func bind(_ statement: DeleteStatement) throws(CQLFailure) -> BoundModification {
-    let table = try table(statement.table)
-    try checkCounters(table)
+    let table = try writable(statement.table, statement.attributes)
     let (timestamp, _) = try bindAttributes(statement.attributes, table)
     var operations: [BoundOperation] = []
     for target in statement.targets { operations.append(try bind(target, table)) }
@@ -233,7 +258,7 @@ extension Binding {
     // Without the whole key, `checkDeletion` refuses a condition on a regular column in Cassandra's words.
     let rowCondition = keys.namesOneRow ? condition : .none
     let isStaticOnly = operations.isEmpty ? false : try checkKeys(keys, operations, rowCondition, table, "DELETE")
-    try checkDeletion(condition, keys, table)
+    if !isStaticOnly || condition.columns != nil { try checkDeletion(condition, keys, table) }
     return BoundModification(
       kind: .delete, table: table, condition: condition, keys: keys, operations: sorted(operations),
       timestamp: timestamp, timeToLive: nil, deletesRows: operations.isEmpty, isStaticOnly: isStaticOnly)
@@ -244,9 +269,14 @@ extension Binding {
     case .column(let name):
       let column = try deletable(name, table)
       return BoundOperation(column: column, action: .deleteColumn)
-    case .field(let name, _):
-      _ = try deletable(name, table)
-      throw .invalid("Invalid field deletion operation for non-UDT column \(name)")
+    case .field(let name, let field):
+      let column = try deletable(name, table)
+      guard case .user(let type) = column.type else {
+        if column.type.userType != nil { throw .invalid("Frozen UDT column \(name) does not support field deletions") }
+        throw .invalid("Invalid field deletion operation for non-UDT column \(name)")
+      }
+      let path = UserType.path(of: try position(of: field, in: type, column))
+      return BoundOperation(column: column, action: .setField(path, .constant(nil)))
     case .element(let name, let key):
       let column = try deletable(name, table)
       switch column.type {
@@ -279,6 +309,8 @@ extension Binding {
   ) throws(CQLFailure) {
     guard !condition.isNone, !table.clustering.isEmpty, !keys.namesOneRow else { return }
     if let columns = condition.columns, columns.allSatisfy({ $0.kind == .static }) { return }
+    // `conditionalPlace` refuses IN.
+    if keys.slices.isEmpty, keys.steps.reduce(0, { $0 + $1.width }) == table.clustering.count { return }
     throw .invalid(
       "DELETE statements must restrict all PRIMARY KEY columns with equality relations in order to use IF condition on"
         + " non static columns")
@@ -287,6 +319,8 @@ extension Binding {
   private mutating func bindCondition(_ condition: Condition, _ table: Table) throws(CQLFailure) -> BoundCondition {
     switch condition {
     case .none: return .none
+    case .columns where table.isCounter: throw .invalid("Conditions on counters are not supported")
+    case _ where table.isCounter: throw .invalid("Conditional updates are not supported on counter tables")
     case .exists: return .exists
     case .notExists: return .notExists
     case .columns: break
@@ -312,9 +346,15 @@ extension Binding {
   ) throws(CQLFailure) -> ColumnTest {
     var receiver = Receiver(name: column.name, type: column.type, table: table)
     var element: BoundTerm?
+    var field: Int?
     switch condition.target {
     case .column: break
-    case .field(_, let field): throw .invalid("Unknown field \(field) for column \(column.name)")
+    case .field(_, let name):
+      guard let type = column.type.userType, let position = type.position(of: name) else {
+        throw .invalid("Unknown field \(name) for column \(column.name)")
+      }
+      field = position
+      receiver = receiver.with("\(column.name).\(name)", type.fields[position].type)
     case .element(let name, let key):
       switch column.type.unfrozen {
       case .list(let type):
@@ -327,27 +367,29 @@ extension Binding {
       default: throw .invalid("Invalid element access syntax for non-collection column \(name)")
       }
     }
+    let wanted: ColumnTest.Wanted
     switch condition.test {
+    case .comparison(let comparison, let term) where comparison == .contains || comparison == .containsKey:
+      wanted = .comparison(comparison, try bind(term, try self.receiver(of: comparison, column, table)))
     case .comparison(let comparison, let term):
       try checkDurations(receiver.type, comparison)
-      return ColumnTest(column: column, element: element, wanted: .comparison(comparison, try bind(term, receiver)))
+      wanted = .comparison(comparison, try bind(term, receiver))
     case .membership(.marker(let marker)):
       let type = CQLType.list(receiver.type)
-      let term = variable(marker, "in(\(receiver.name))", type, table)
-      return ColumnTest(column: column, element: element, wanted: .listed(term, type))
+      wanted = .listed(variable(marker, "in(\(receiver.name))", type, table), type)
     case .membership(.terms(let terms)):
       var bound: [BoundTerm] = []
       for term in terms { bound.append(try bind(term, receiver)) }
-      return ColumnTest(column: column, element: element, wanted: .membership(bound))
+      wanted = .membership(bound)
     }
+    return ColumnTest(column: column, element: element, field: field, wanted: wanted)
   }
 
   /// Durations have no order.
   private func checkDurations(_ type: CQLType, _ comparison: ComparisonOperator) throws(CQLFailure) {
     guard type.mentionsDuration, comparison != .equal, comparison != .notEqual else { return }
-    if type.isCollection { throw .invalid("Slice conditions are not supported on collections containing durations") }
-    if case .tuple = type.unfrozen {
-      throw .invalid("Slice conditions are not supported on tuples containing durations")
+    if type != .duration {
+      throw .invalid("Slice conditions are not supported on \(type.kindInPlural) containing durations")
     }
     throw .invalid("Slice conditions ( \(comparison.rawValue) ) are not supported on durations")
   }
@@ -373,10 +415,26 @@ extension Binding {
       }
       members.append(bound)
     }
-    if statement.kind == .counter, !members.isEmpty {
-      throw .invalid("Cannot include non-counter statement in a counter batch")
+    if try statement.kind.updatesCounters(members), timestamp != nil {
+      throw .invalid("Cannot provide custom timestamp for counter BATCH")
     }
     return BoundBatch(kind: statement.kind, members: members, timestamp: timestamp)
+  }
+}
+
+extension BatchStatement.Kind {
+  /// - Throws: if the members cannot be in a batch of this kind.
+  public func updatesCounters(_ members: [BoundModification]) throws(CQLFailure) -> Bool {
+    let counters = members.count(where: \.table.isCounter)
+    if self == .counter, counters < members.count {
+      throw .invalid("Cannot include non-counter statement in a counter batch")
+    }
+    guard counters > 0 else { return false }
+    guard counters == members.count else {
+      throw .invalid("Counter and non-counter mutations cannot exist in the same batch")
+    }
+    guard self != .logged else { throw .invalid("Cannot include a counter statement in a logged batch") }
+    return true
   }
 }
 
@@ -385,7 +443,8 @@ extension BoundOperation {
   var isWhole: Bool {
     switch action {
     case .set, .deleteColumn: true
-    case .add, .prepend, .remove, .setKey, .deleteKey, .setIndex, .deleteIndex, .removeValues: false
+    case .add, .prepend, .remove, .setKey, .deleteKey, .setIndex, .deleteIndex, .removeValues, .setField, .increment:
+      false
     }
   }
 }

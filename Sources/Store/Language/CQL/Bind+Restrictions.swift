@@ -1,5 +1,5 @@
 // A WHERE clause against a table: each relation to its columns, then what may stand together
-// (StatementRestrictions.java and its neighbours, for a table without indexes).
+// (StatementRestrictions.java and its neighbours).
 
 import Base
 import Data
@@ -15,6 +15,18 @@ private struct ColumnRelations {
 
   var isSlice: Bool { lower != nil || upper != nil }
   var isEmpty: Bool { choice == nil && !isSlice && !hasOther }
+
+  var allTests: [BoundFilter.Test] {
+    var tests = tests
+    switch choice {
+    case .one(let term): tests.append(.comparison(.equal, term))
+    case .some(let choice): tests.append(.membership(choice))
+    case .none: break
+    }
+    if let lower { tests.append(.comparison(lower.isInclusive ? .greaterOrEqual : .greater, lower.term)) }
+    if let upper { tests.append(.comparison(upper.isInclusive ? .lessOrEqual : .less, upper.term)) }
+    return tests
+  }
 }
 
 /// A relation over several clustering columns.
@@ -53,30 +65,81 @@ private struct Gathered {
 }
 
 extension Binding {
+  /// - Parameter isNearest: the statement orders by ANN OF.
   mutating func bindRestrictions(
-    _ relations: [Relation], _ table: Table, _ use: RestrictionUse
+    _ relations: [Relation], _ table: Table, _ use: RestrictionUse, isNearest: Bool = false
   ) throws(CQLFailure) -> BoundRestrictions {
     var gathered = Gathered()
-    for relation in relations { try gather(relation, table, &gathered) }
+    for relation in relations { try gather(relation, table, use, &gathered) }
+    let hasIndex = use.isSelect && hasIndex(for: gathered, table)
+    let mayFilter = use.allowsFiltering || hasIndex || isNearest
+    let lenient = use.isSelect ? .select(allowsFiltering: mayFilter) : use
     var filters: [BoundFilter] = []
-    let partition = try bindPartition(table, gathered, use, &filters)
-    let (steps, slices) = try bindClustering(table, gathered, use, &filters)
-    try bindOthers(table, gathered, use, &filters)
-    let hasClustering = !steps.isEmpty || !slices.isEmpty
-    if use.isSelect, hasClustering, !use.allowsFiltering {
-      if case .key = partition {} else { throw .invalid(allowFilteringMessage) }
+    let partition = try bindPartition(table, gathered, lenient, &filters)
+    let (steps, slices) = try bindClustering(table, gathered, lenient, &filters)
+    try bindOthers(table, gathered, lenient, &filters)
+    let isScan = if case .key = partition { false } else { true }
+    var filtersClustering = isScan && (!steps.isEmpty || !slices.isEmpty)
+    if hasIndex {
+      // Once a clustering column is filtered by, all of them count, and an index may answer each.
+      if isScan || filters.contains(where: { $0.column.kind == .clustering }) {
+        filtersClustering = !gathered.tuples.isEmpty
+        for column in table.clustering where !filters.contains(where: { $0.column == column }) {
+          if let relations = gathered.columns[column.name] { addFilters(column, relations, &filters) }
+        }
+      }
+      filters = filters.map { $0.indexed(in: table) }
+      if case .key(let choices) = partition, !choices.allSatisfy(\.isOne), filters.contains(where: { $0.index != nil })
+      {
+        throw .invalid("Select on indexed columns and with IN clause for the PRIMARY KEY are not supported")
+      }
     }
-    if !filters.isEmpty, !use.allowsFiltering { throw .invalid(allowFilteringMessage) }
+    if !use.allowsFiltering, use.isSelect && filtersClustering || filters.needsFiltering {
+      throw .invalid(
+        isNearest ? "ANN ordering by vector requires all restricted column(s) to be indexed" : allowFilteringMessage)
+    }
+    let tupleColumns = gathered.tuples.flatMap(\.columns) + (gathered.tokens.isEmpty ? [] : table.partitionKey)
     return BoundRestrictions(
-      table: table, partition: partition, tokens: gathered.tokens, steps: steps, slices: slices, filters: filters)
+      table: table, partition: partition, tokens: gathered.tokens, steps: steps, slices: slices,
+      filters: filters + (try self.filters(ofView: table)), columns: gathered.columns.keys + tupleColumns.map(\.name))
+  }
+
+  /// Relations on single columns, all as filters.
+  mutating func filters(of relations: [Relation], _ table: Table) throws(CQLFailure) -> [BoundFilter] {
+    var gathered = Gathered()
+    for relation in relations { try gather(relation, table, .select(allowsFiltering: true), &gathered) }
+    var filters: [BoundFilter] = []
+    for column in table.columns {
+      if let relations = gathered.columns[column.name] { addFilters(column, relations, &filters) }
+    }
+    return filters
+  }
+
+  private func hasIndex(for all: Gathered, _ table: Table) -> Bool {
+    table.attachments.indexes.contains { index in
+      guard let column = table.column(named: index.column), let relations = all.columns[index.column] else {
+        return false
+      }
+      return relations.allTests.contains { index.supports(BoundFilter(column: column, slot: 0, test: $0)) }
+    }
   }
 
   // MARK: - Gathering
 
-  private mutating func gather(_ relation: Relation, _ table: Table, _ all: inout Gathered) throws(CQLFailure) {
+  private mutating func gather(
+    _ relation: Relation, _ table: Table, _ use: RestrictionUse, _ all: inout Gathered
+  ) throws(CQLFailure) {
     switch relation {
     case .comparison(let name, let comparison, let term):
       let column = try column(name, of: table)
+      if !use.isSelect, comparison == .contains || comparison == .containsKey {
+        throw .invalid("Cannot use \(use == .update ? "UPDATE" : "DELETE") with \(comparison.rawValue)")
+      }
+      if case .vector = column.type, !use.allowsFiltering, column.kind == .regular,
+        table.attachments.indexes.contains(where: { $0.column == name })
+      {
+        throw .invalid("Vector indexes only support ANN queries")
+      }
       try checkRestrictable(column, relation)
       var own = all.columns[name] ?? ColumnRelations()
       try add(comparison, term, column, relation, table, to: &own)
@@ -121,8 +184,10 @@ extension Binding {
     if column.type != .duration, column.type.mentionsDuration, case .comparison(_, let comparison, _) = relation,
       [.less, .lessOrEqual, .greater, .greaterOrEqual].contains(comparison)
     {
-      let kind = if case .tuple = column.type.unfrozen { "tuples" } else { "collections" }
-      throw .invalid("Slice restrictions are not supported on \(kind) containing durations")
+      throw .invalid("Slice restrictions are not supported on \(column.type.kindInPlural) containing durations")
+    }
+    if case .user(let type) = column.type {
+      throw .invalid("Non-frozen UDT column '\(column.name)' (\(type.name)) cannot be restricted by any relation")
     }
     if column.type.isMultiCell {
       let word = if case .membership = relation { "IN" } else { comparisonWord(relation) }
@@ -168,30 +233,34 @@ extension Binding {
     case .contains, .containsKey: try addContains(comparison, term, column, table, to: &own)
     case .notEqual: throw .invalid("Unsupported \"!=\" relation: \(relation)")
     case .like:
-      _ = try bind(term, receiver)
-      throw .invalid("LIKE restriction is only supported on properly indexed columns. \(relation) is not valid.")
+      let test = BoundFilter.Test.comparison(.like, try bind(term, receiver))
+      guard BoundFilter(column: column, slot: 0, test: test).indexed(in: table).index != nil else {
+        throw .invalid("LIKE restriction is only supported on properly indexed columns. \(relation) is not valid.")
+      }
+      own.tests.append(test)
+      own.hasOther = true
     }
   }
 
   private mutating func addContains(
     _ comparison: ComparisonOperator, _ term: Term, _ column: Column, _ table: Table, to own: inout ColumnRelations
   ) throws(CQLFailure) {
-    let type: CQLType
+    own.tests.append(.comparison(comparison, try bind(term, try receiver(of: comparison, column, table))))
+    own.hasOther = true
+  }
+
+  /// What follows CONTAINS or CONTAINS KEY.
+  func receiver(of comparison: ComparisonOperator, _ column: Column, _ table: Table) throws(CQLFailure) -> Receiver {
     if comparison == .containsKey {
       guard case .map(let key, _) = column.type.unfrozen else {
         throw .invalid("Cannot use CONTAINS KEY on non-map column \(column.name)")
       }
-      type = key
-    } else {
-      guard let element = column.type.elementType else {
-        throw .invalid("Cannot use CONTAINS on non-collection column \(column.name)")
-      }
-      type = element
+      return Receiver(name: "key(\(column.name))", type: key, table: table)
     }
-    let word = comparison == .containsKey ? "key" : "value"
-    let bound = try bind(term, Receiver(name: "\(word)(\(column.name))", type: type, table: table))
-    own.tests.append(.comparison(comparison, bound))
-    own.hasOther = true
+    guard let element = column.type.elementType else {
+      throw .invalid("Cannot use CONTAINS on non-collection column \(column.name)")
+    }
+    return Receiver(name: "value(\(column.name))", type: element, table: table)
   }
 
   private mutating func gatherEntry(
@@ -384,19 +453,7 @@ extension Binding {
     _ column: Column, _ relations: ColumnRelations, _ filters: inout [BoundFilter]
   ) {
     let slot = slot(of: column)
-    var tests = relations.tests
-    switch relations.choice {
-    case .one(let term): tests.append(.comparison(.equal, term))
-    case .some(let choice): tests.append(.membership(choice))
-    case .none: break
-    }
-    if let lower = relations.lower {
-      tests.append(.comparison(lower.isInclusive ? .greaterOrEqual : .greater, lower.term))
-    }
-    if let upper = relations.upper {
-      tests.append(.comparison(upper.isInclusive ? .lessOrEqual : .less, upper.term))
-    }
-    filters += tests.map { BoundFilter(column: column, slot: slot, test: $0) }
+    filters += relations.allTests.map { BoundFilter(column: column, slot: slot, test: $0) }
   }
 
   // MARK: - Clustering

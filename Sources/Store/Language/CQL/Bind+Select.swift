@@ -9,13 +9,15 @@ extension Binding {
     let (columns, selectors) = try bindSelection(statement, table)
     let selectsStaticsAlone =
       fetched.contains { $0.kind == .static } && fetched.allSatisfy { $0.kind == .static || $0.kind == .partitionKey }
+    let isAggregate = selectors.contains(where: \.hasAggregate) || !statement.groupBy.isEmpty
+    let nearest = try bindNearest(statement, table, isAggregate: isAggregate)
     let restrictions = try bindRestrictions(
-      statement.restrictions, table, .select(allowsFiltering: statement.allowsFiltering))
+      statement.restrictions, table, .select(allowsFiltering: statement.allowsFiltering), isNearest: nearest != nil)
     if selectsStaticsAlone, !statement.isDistinct, restrictsClustering(statement, table) {
       throw .invalid("Cannot restrict clustering columns when selecting only static columns")
     }
-    let groupBySlots = try bindGroupBy(statement, table)
-    let isReversed = try bindOrdering(statement, restrictions, table)
+    let groupBy = try bindGroupBy(statement, table)
+    let isReversed = nearest == nil ? try bindOrdering(statement, restrictions, table) : false
     var mergeOrder: [BoundSelect.MergeOrder] = []
     if !statement.ordering.isEmpty, !restrictions.namesOnePartition {
       for case .column(let name) in statement.ordering.map(\.key) {
@@ -29,7 +31,7 @@ extension Binding {
     var limit: BoundTerm?
     if let term = statement.perPartitionLimit {
       if statement.isDistinct { throw .invalid("PER PARTITION LIMIT is not allowed with SELECT DISTINCT queries") }
-      if groupBySlots.isEmpty, selectors.contains(where: \.hasAggregate) {
+      if groupBy.isEmpty, selectors.contains(where: \.hasAggregate) {
         throw .invalid("PER PARTITION LIMIT is not allowed with aggregate queries.")
       }
       perPartitionLimit = try bind(term, Receiver(name: "[per_partition_limit]", type: .int, table: table))
@@ -41,7 +43,7 @@ extension Binding {
     }
     return BoundSelect(
       table: table, columns: columns, selectors: selectors, fetched: fetched, isDistinct: statement.isDistinct,
-      isJSON: statement.isJSON, groupBySlots: groupBySlots, isReversed: isReversed, mergeOrder: mergeOrder,
+      isJSON: statement.isJSON, groupBy: groupBy, isReversed: isReversed, mergeOrder: mergeOrder, nearest: nearest,
       restrictions: restrictions, limit: limit, perPartitionLimit: perPartitionLimit, timeout: timeout)
   }
 
@@ -97,7 +99,7 @@ extension Binding {
     case .term(let term): return try bindSelected(term, table, expected: expected)
     case .cast(let inner, let name):
       let argument = try bind(inner, table, expected: nil)
-      let type = try Binder.type(name)
+      let type = try type(name, table)
       guard ScalarFunction.canCast(from: argument.type.unfrozen, to: type) else {
         throw .invalid("\(inner.resultName) cannot be cast to \(type)")
       }
@@ -116,9 +118,11 @@ extension Binding {
         container, from: try from.map { (term) throws(CQLFailure) in try bindKey(term, table, key) },
         to: try to.map { (term) throws(CQLFailure) in try bindKey(term, table, key) },
         container: container.type)
-    case .field(let inner, _):
-      let type = try bind(inner, table, expected: nil).type
-      throw .invalid("Invalid field selection: \(inner.resultName) of type \(type) is not a user type")
+    case .field(let inner, let name):
+      let whole = try bind(inner, table, expected: nil)
+      let (position, type) = try field(name, of: whole.type, inner)
+      return .call(ScalarFunction(name: name, body: .field(position, whole.type), result: type), [whole])
+    case .parentheses(let inner): return try bind(inner, table, expected: expected)
     case .arithmetic(let sign, let left, let right): return try bindArithmetic(sign, left, right, table)
     case .negation(let inner):
       let argument = try bind(inner, table, expected: nil)
@@ -129,6 +133,19 @@ extension Binding {
     }
   }
 
+  private func field(
+    _ name: String, of type: CQLType, _ whole: Selector
+  ) throws(CQLFailure) -> (position: Int, type: CQLType) {
+    guard let definition = type.userType else {
+      throw .invalid("Invalid field selection: \(whole.resultName) of type \(type) is not a user type")
+    }
+    guard let position = definition.position(of: name) else {
+      throw .invalid("\(whole.resultName) of type \(type) has no field \(name)")
+    }
+    let own = definition.fields[position].type
+    return (position, own.isMultiCell ? .frozen(own) : own)
+  }
+
   /// WRITETIME, MAXWRITETIME or TTL of a column, or of elements of a multi-cell collection.
   private mutating func bindTimes(
     _ inner: Selector, _ kind: ElementTimeSelector.Kind, _ table: Table
@@ -136,7 +153,9 @@ extension Binding {
     let word = kind.rawValue
     let name: String
     switch inner {
-    case .column(let column), .element(.column(let column), _), .slice(.column(let column), _, _): name = column
+    case .column(let column), .element(.column(let column), _), .slice(.column(let column), _, _),
+      .field(.column(let column), _):
+      name = column
     default:
       _ = try bind(inner, table, expected: nil)
       throw .invalid("Cannot use selection function \(word) on \(inner.resultName)")
@@ -165,6 +184,9 @@ extension Binding {
       selector.part = .slice(
         from: try from.map { (term) throws(CQLFailure) in try bindKey(term, table, key) },
         to: try to.map { (term) throws(CQLFailure) in try bindKey(term, table, key) })
+    case .field(let whole, let field):
+      let position = try self.field(field, of: column.type, whole).position
+      selector.part = .element(.constant(UserType.path(of: position), .blob))
     default: break
     }
     return .elementTimes(slot: slot, selector)
@@ -253,6 +275,7 @@ extension Binding {
     if ["fromjson", "from_json"].contains(name.name) {
       throw .invalid("\(name.name)() cannot be used in the selection clause of a SELECT statement")
     }
+    if let mask = MaskFunction(rawValue: name.name) { return try bindCall(mask, arguments, table) }
     if let call = try bindCollectionCall(name.name, arguments, table) { return call }
     let key = table.partitionKey.map(\.type)
     guard let overloads = ScalarFunction.overloads(of: name.name, partitionKey: key) else {
@@ -281,6 +304,24 @@ extension Binding {
     return .call(overload.function, found)
   }
 
+  private mutating func bindCall(
+    _ mask: MaskFunction, _ arguments: [Selector], _ table: Table
+  ) throws(CQLFailure) -> BoundSelector {
+    var bound: [BoundSelector] = []
+    if let first = arguments.first { bound.append(try bind(first, table, expected: nil)) }
+    let type = bound.first?.type ?? .blob
+    try mask.check(type, count: arguments.count - 1, shown: arguments.first?.resultName ?? "")
+    for (argument, expected) in zip(arguments.dropFirst(), mask.parameters(for: type).types) {
+      let refusal = CQLFailure.invalid(
+        "Type error: \(argument.resultName) cannot be passed as argument \(bound.count) of function"
+          + " system.\(mask.rawValue) of type \(expected)")
+      if case .term(let term) = argument, fit(of: term, expected, table) == .none { throw refusal }
+      bound.append(try bind(argument, table, expected: expected))
+      guard bound[bound.count - 1].type.isAssignable(to: expected) else { throw refusal }
+    }
+    return .call(ScalarFunction(name: mask.rawValue, body: .mask(mask, type), result: mask.result(for: type)), bound)
+  }
+
   /// Functions whose result follows from their argument's type; nil for others.
   private mutating func bindCollectionCall(
     _ name: String, _ arguments: [Selector], _ table: Table
@@ -291,7 +332,7 @@ extension Binding {
         .call($0, [argument])
       }
     }
-    guard let kind = ScalarFunction.Similarity(rawValue: name) else { return nil }
+    guard let kind = Similarity.allCases.first(where: { $0.functionName == name }) else { return nil }
     // What has no type of its own (a literal, a marker, a null) gets one from the other.
     var bound: [BoundSelector?] = []
     var given: [ScalarFunction.VectorArgument] = []
@@ -320,7 +361,14 @@ extension Binding {
   private func checkDistinct(
     _ statement: SelectStatement, _ columns: [SelectedColumn], _ restrictions: BoundRestrictions, _ table: Table
   ) throws(CQLFailure) {
+    let refusal = CQLFailure.invalid(
+      "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.")
+    if restrictions.filters.contains(where: { $0.column.kind == .regular }) { throw refusal }
+    // A view's own filters are not the statement's.
+    let filtered = table.viewSource == nil ? [] : restrictions.filters.map(\.column)
+    let selected = columns.map(\.name)
     for column in fetched where column.kind == .regular || column.kind == .clustering {
+      if filtered.contains(column), !selected.contains(column.name) { continue }
       throw .invalid(
         "SELECT DISTINCT queries must only request partition key columns and/or static columns (not \(column.name))")
     }
@@ -333,23 +381,19 @@ extension Binding {
       }
       return
     }
-    throw .invalid(
-      "SELECT DISTINCT with WHERE clause only supports restriction by partition key and/or static columns.")
+    throw refusal
   }
 
-  private mutating func bindGroupBy(_ statement: SelectStatement, _ table: Table) throws(CQLFailure) -> [Int] {
-    var slots: [Int] = []
+  private mutating func bindGroupBy(_ statement: SelectStatement, _ table: Table) throws(CQLFailure) -> [BoundSelector]
+  {
+    var bound: [BoundSelector] = []
     var position = 0
     let key = table.partitionKey + table.clustering
     for selector in statement.groupBy {
-      guard case .column(let name) = selector else {
-        throw .invalid(
-          "Group by currently only support groups of columns following their declared order in the PRIMARY KEY")
+      if let last = bound.last, case .call = last {
+        throw .invalid("Functions are only supported on the last element of the GROUP BY clause")
       }
-      let column = try column(name, of: table)
-      guard column.kind == .partitionKey || column.kind == .clustering else {
-        throw .invalid("Group by is currently only supported on the columns of the PRIMARY KEY, got \(name)")
-      }
+      let (name, grouped) = try bindGroup(selector, table)
       // Columns restricted by = may be left out.
       while position < key.count, key[position].name != name, isEqualRestricted(key[position].name, statement) {
         position += 1
@@ -359,12 +403,46 @@ extension Binding {
           "Group by currently only support groups of columns following their declared order in the PRIMARY KEY")
       }
       position += 1
-      slots.append(slot(of: column))
+      bound.append(grouped)
     }
-    if !slots.isEmpty, position < table.partitionKey.count {
+    if !bound.isEmpty, position < table.partitionKey.count {
       throw .invalid("Group by is not supported on only a part of the partition key")
     }
-    return slots
+    return bound
+  }
+
+  /// A key column, or a function of a clustering column that keeps its order, so that a group's rows are adjacent.
+  private mutating func bindGroup(
+    _ selector: Selector, _ table: Table
+  ) throws(CQLFailure) -> (column: String, BoundSelector) {
+    let bound = try bind(selector, table, expected: nil)
+    if case .column(let name) = selector {
+      guard try column(name, of: table).isKey else {
+        throw .invalid("Group by is currently only supported on the columns of the PRIMARY KEY, got \(name)")
+      }
+      return (name, bound)
+    }
+    guard case .function(_, let arguments) = selector, case .column(let name)? = arguments.first,
+      case .call(let function, let values) = bound
+    else {
+      throw .invalid(
+        "Group by currently only support groups of columns following their declared order in the PRIMARY KEY")
+    }
+    let isMonotonic: Bool =
+      switch function.body {
+      case .floor, .convertTime, .minTimeUUID, .maxTimeUUID:
+        arguments.dropFirst().allSatisfy { if case .term = $0 { true } else { false } }
+      default: false
+      }
+    guard isMonotonic else {
+      throw .invalid(
+        "Only monotonic functions are supported in the GROUP BY clause. Got: system.\(function.name) :"
+          + " (\(values.map(\.type.description).joined(separator: ", "))) -> \(function.result) ")
+    }
+    guard try column(name, of: table).kind == .clustering else {
+      throw .invalid("Group by functions are only supported on clustering columns, got \(name)")
+    }
+    return (name, bound)
   }
 
   /// Whether a column has one value in all rows, by itself or within a tuple.
@@ -384,13 +462,16 @@ extension Binding {
     _ statement: SelectStatement, _ restrictions: BoundRestrictions, _ table: Table
   ) throws(CQLFailure) -> Bool {
     guard !statement.ordering.isEmpty else { return false }
+    guard !restrictions.usesIndex else {
+      throw .invalid("ORDER BY with 2ndary indexes is not supported, except for ANN queries.")
+    }
     guard restrictions.namesPartitions else {
       throw .invalid("ORDER BY is only supported when the partition key is restricted by an EQ or an IN.")
     }
     var isReversed: Bool?
     var position = 0
     for ordering in statement.ordering {
-      guard case .column(let name) = ordering.key else { throw .invalid("ANN ordering is not supported") }
+      guard case .column(let name) = ordering.key else { continue }
       let column = try column(name, of: table)
       guard column.kind == .clustering else {
         throw .invalid("Order by is currently only supported on the clustered columns of the PRIMARY KEY, got \(name)")
@@ -435,6 +516,7 @@ extension Selector {
     case .field(let inner, let field): return "\(name(inner)).\(field)"
     case .arithmetic(let sign, let left, let right): return "\(name(left)) \(sign.rawValue) \(name(right))"
     case .negation(let inner): return "-\(name(inner))"
+    case .parentheses(let inner): return "(\(name(inner)))"
     }
   }
 }

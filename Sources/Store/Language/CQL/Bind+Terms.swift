@@ -29,9 +29,9 @@ extension Binding {
     case .set(let terms): return try bindSet(terms, receiver)
     case .map(let entries): return try bindMap(entries, receiver)
     case .tuple(let terms): return try bindTuple(terms, receiver)
-    case .userType: throw .invalid("Invalid user type literal for \(receiver.name) of type \(receiver.type)")
+    case .userType(let fields): return try bindFields(fields, receiver)
     case .typed(let name, let inner):
-      let type = try Binder.type(name)
+      let type = try type(name, receiver.table)
       guard type.isAssignable(to: receiver.type) else {
         throw .invalid("Cannot assign value \(term) to \(receiver.name) of type \(receiver.type)")
       }
@@ -162,6 +162,24 @@ extension Binding {
     return try folded(.tuple(bound, receiver.type), bound)
   }
 
+  private mutating func bindFields(_ entries: [Term.FieldEntry], _ receiver: Receiver) throws(CQLFailure) -> BoundTerm {
+    guard let type = receiver.type.userType else {
+      throw .invalid("Invalid user type literal for \(receiver.name) of type \(receiver.type)")
+    }
+    var bound = [BoundTerm](repeating: .constant(nil), count: type.fields.count)
+    for entry in entries {
+      guard let position = type.position(of: entry.name) else {
+        throw .invalid("Unknown field '\(entry.name)' in value of user defined type \(type.name)")
+      }
+      let field = type.fields[position].type
+      if case .constant(let constant) = entry.value, !Self.accepts(constant.kind, field) {
+        throw .invalid("Invalid user type literal for \(receiver.name): field \(entry.name) is not of type \(field)")
+      }
+      bound[position] = try bind(entry.value, receiver.with("\(receiver.name).\(entry.name)", field))
+    }
+    return try folded(.tuple(bound, receiver.type), bound)
+  }
+
   /// A collection of constants is a constant.
   private func folded(_ term: BoundTerm, _ parts: [BoundTerm]) throws(CQLFailure) -> BoundTerm {
     guard parts.allSatisfy(\.isConstant) else { return term }
@@ -199,6 +217,9 @@ extension Binding {
       }
       let bound = try bind(arguments[0], Receiver(name: "arg0(system.\(name.name))", type: type, table: table))
       return (ScalarFunction(name: name.name, body: .toJSON(type), result: .text), [bound])
+    }
+    if AggregateFunction.names.contains(name.name) {
+      throw .invalid("Aggregation function are not supported in the where clause")
     }
     guard name.keyspace == nil || name.keyspace == "system",
       let overloads = ScalarFunction.overloads(of: name.name, partitionKey: table.partitionKey.map(\.type))
@@ -239,14 +260,14 @@ extension Binding {
     case .typed, .cast, .arithmetic, .negation:
       guard let own = inferredType(of: term, table) else { return ScalarFunction.isAnyNumber(type) ? .weak : .none }
       return own == type ? .exact : own.isAssignable(to: type) ? .weak : .none
-    case .list, .set, .map, .userType, .tuple: return type.isCollection ? .weak : .none
+    case .list, .set, .map, .userType, .tuple: return type.innerTypes.isEmpty ? .none : .weak
     }
   }
 
   private mutating func bindCast(
     _ inner: Term, _ name: TypeName, _ receiver: Receiver
   ) throws(CQLFailure) -> BoundTerm {
-    let type = try Binder.type(name)
+    let type = try type(name, receiver.table)
     guard let from = inferredType(of: inner, receiver.table), ScalarFunction.canCast(from: from, to: type) else {
       throw .invalid("CAST(\(inner) AS \(type)) is not supported")
     }
@@ -261,7 +282,9 @@ extension Binding {
     _ sign: ArithmeticOperator, _ left: Term, _ right: Term, _ receiver: Receiver
   ) throws(CQLFailure) -> BoundTerm {
     let isTime = receiver.type == .timestamp || receiver.type == .date
-    if left.isMarker || right.isMarker, !isTime || (left.isMarker && right.isMarker) {
+    // Only one operation has a tinyint as its result.
+    let isCertain = receiver.type == .tinyint || isTime && !(left.isMarker && right.isMarker)
+    if left.isMarker || right.isMarker, !isCertain {
       throw .invalid(
         "Ambiguous '\(sign.rawValue)' operation with args \(left) and \(right): use type hint to disambiguate, example"
           + " '(int) ?'")
@@ -299,7 +322,7 @@ extension Binding {
       case .hex: return .blob
       case .duration: return .duration
       }
-    case .typed(let name, _), .cast(_, let name): return try? Binder.type(name)
+    case .typed(let name, _), .cast(_, let name): return try? type(name, table)
     case .function(let name, let arguments):
       let overloads = ScalarFunction.overloads(of: name.name, partitionKey: table.partitionKey.map(\.type))
       return overloads?.first { $0.arguments.count == arguments.count }?.function.result
@@ -317,6 +340,15 @@ extension Term {
 }
 
 extension CQLType {
+  /// What messages call types like this one, which has parts.
+  public var kindInPlural: String {
+    switch unfrozen {
+    case .tuple: "tuples"
+    case .user: "UDTs"
+    default: "collections"
+    }
+  }
+
   /// Whether a value is one of the other type, too (AbstractType.isValueCompatibleWith).
   func isAssignable(to expected: CQLType) -> Bool {
     let from = unfrozen

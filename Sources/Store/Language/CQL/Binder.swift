@@ -21,11 +21,17 @@ public enum Binder {
     case .use(let keyspace):
       guard source.hasKeyspace(keyspace) else { throw .invalid("Keyspace '\(keyspace)' does not exist") }
       body = .use(keyspace: keyspace)
-    case .truncate(let name): body = .truncate(try binding.table(name))
+    case .truncate(let name):
+      let table = try binding.table(name)
+      guard table.viewSource == nil else {
+        throw .invalid("Cannot TRUNCATE materialized view directly; must truncate base table instead")
+      }
+      body = .truncate(table)
     case .describe(let statement): body = .describe(statement, keyspace: keyspace)
     case .role(let statement): body = .role(statement, keyspace: keyspace)
     case .unsupported(let statement): throw .invalid("\(statement.name) is not supported")
-    case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable:
+    case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .type, .createIndex,
+      .dropIndex, .createView, .alterView, .dropView:
       body = .schemaChange(parsed.statement, keyspace: keyspace)
     }
     return BoundStatement(
@@ -33,10 +39,22 @@ public enum Binder {
       partitionKeyIndexes: binding.partitionKeyIndexes(of: body))
   }
 
-  /// A type as written, in a table's definition or a cast.
-  /// - Parameter keyspace: shown where a name is no type.
-  public static func type(_ name: TypeName, keyspace: String? = nil) throws(CQLFailure) -> CQLType {
-    try name.resolved(keyspace: keyspace)
+  /// A column's mask as the schema keeps it.
+  public static func mask(
+    _ definition: MaskDefinition, of column: Column, in table: Table, source: some TableSource
+  ) throws(CQLFailure) -> ColumnMask {
+    var binding = Binding(source: source, keyspace: table.keyspace, markerCount: 0)
+    return try binding.bind(definition, of: column, table)
+  }
+
+  /// Checks that a view's WHERE clause can be applied to its rows.
+  public static func checkRestrictions(of view: Table, source: some TableSource) throws(CQLFailure) {
+    var binding = Binding(source: source, keyspace: view.keyspace, markerCount: 0)
+    for filter in try binding.filters(ofView: view) {
+      guard filter.terms.allSatisfy({ $0.constantBytes.flatMap(\.self) != nil }) else {
+        throw .invalid("A materialized view can compare column \(filter.column.name) only with constants")
+      }
+    }
   }
 }
 
@@ -64,6 +82,11 @@ struct Binding<Source: TableSource> {
     guard source.hasKeyspace(keyspace) else { throw .invalid("keyspace \(keyspace) does not exist") }
     guard let table = source.table(keyspace, name.name) else { throw .invalid("table \(name.name) does not exist") }
     return table
+  }
+
+  /// The type of a cast or a type hint.
+  func type(_ name: TypeName, _ table: Table) throws(CQLFailure) -> CQLType {
+    try TypeScope(keyspace: table.keyspace, types: source.types(of: table.keyspace)).type(name)
   }
 
   func column(_ name: String, of table: Table) throws(CQLFailure) -> Column {

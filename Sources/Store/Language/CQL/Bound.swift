@@ -9,10 +9,12 @@ import Data
 public protocol TableSource {
   func hasKeyspace(_ name: String) -> Bool
   func table(_ keyspace: String, _ name: String) -> Table?
+  func types(of keyspace: String) -> [String: UserType]
 }
 
 extension Schema: TableSource {
   public func hasKeyspace(_ name: String) -> Bool { keyspaces[name] != nil }
+  public func types(of keyspace: String) -> [String: UserType] { keyspaces[keyspace]?.types ?? [:] }
 }
 
 /// A bind marker's place in the statement, as PREPARED metadata tells drivers.
@@ -119,14 +121,20 @@ public final class BoundSelect: Sendable {
   public let isJSON: Bool
   /// Rows are folded into one (or one a group) by `Aggregation`.
   public let isAggregate: Bool
-  /// Slots of the GROUP BY columns; empty without one.
-  public let groupBySlots: [Int]
+  /// Empty without GROUP BY.
+  public let groupBy: [BoundSelector]
   /// Some selector asks for WRITETIME or TTL: `RowValues` must bring the cells' times.
   public let needsCellTimes: Bool
   public let isReversed: Bool
   /// ORDER BY over several partitions: rows are sorted by these slots, in the clustering's direction
   /// or against it (`isReversed`); empty where the partitions' own order is the answer's.
   public let mergeOrder: [MergeOrder]
+  /// ORDER BY ... ANN OF.
+  public let nearest: BoundNearest?
+  /// The result is known only when all rows have been read.
+  public let isSorted: Bool
+  /// By slot: the masks of the fetched columns.
+  public let masks: [Int: ColumnMask]
   public let restrictions: BoundRestrictions
   let limit: BoundTerm?
   let perPartitionLimit: BoundTerm?
@@ -144,8 +152,9 @@ public final class BoundSelect: Sendable {
 
   init(
     table: Table, columns: [SelectedColumn], selectors: [BoundSelector], fetched: [Column],
-    isDistinct: Bool, isJSON: Bool, groupBySlots: [Int], isReversed: Bool, mergeOrder: [MergeOrder],
-    restrictions: BoundRestrictions, limit: BoundTerm?, perPartitionLimit: BoundTerm?, timeout: BoundTerm?
+    isDistinct: Bool, isJSON: Bool, groupBy: [BoundSelector], isReversed: Bool, mergeOrder: [MergeOrder],
+    nearest: BoundNearest?, restrictions: BoundRestrictions, limit: BoundTerm?, perPartitionLimit: BoundTerm?,
+    timeout: BoundTerm?
   ) {
     self.table = table
     self.columns = columns
@@ -156,11 +165,16 @@ public final class BoundSelect: Sendable {
     plainSlots = slots.count == selectors.count ? slots : nil
     self.isDistinct = isDistinct
     self.isJSON = isJSON
-    self.groupBySlots = groupBySlots
-    isAggregate = selectors.contains { $0.hasAggregate } || !groupBySlots.isEmpty
+    self.groupBy = groupBy
+    isAggregate = selectors.contains { $0.hasAggregate } || !groupBy.isEmpty
     needsCellTimes = selectors.contains { $0.needsCellTimes }
     self.isReversed = isReversed
     self.mergeOrder = mergeOrder
+    self.nearest = nearest
+    isSorted = !mergeOrder.isEmpty || nearest != nil
+    var masks: [Int: ColumnMask] = [:]
+    for (slot, column) in fetched.enumerated() { masks[slot] = table.attachments.masks[column.name] }
+    self.masks = masks
     self.restrictions = restrictions
     self.limit = limit
     self.perPartitionLimit = perPartitionLimit
@@ -193,6 +207,8 @@ public struct SelectPlan {
   public var timeout: Duration?
   /// What is left to check of each row.
   public var filter: RowFilter
+  /// Nil unless an index can find the rows.
+  public var indexed: IndexPlan?
 }
 
 /// When one element of a multi-cell collection was written, and how long it lives.
@@ -313,6 +329,10 @@ struct BoundOperation: Sendable {
     case deleteIndex(BoundTerm)
     /// `l = l - [t]`: every element equal to one of the list's.
     case removeValues(BoundTerm)
+    /// `u.f = t` of a user-defined type; the path of the field's cell.
+    case setField([UInt8], BoundTerm)
+    /// `c = c + t`, or `c = c - t`. Its cell holds the increment (`CounterUpdate`).
+    case increment(BoundTerm, isNegative: Bool)
   }
   var column: Column
   var action: Action

@@ -32,7 +32,9 @@ public struct ColumnTest: Sendable {
 
   public let column: Column
   /// A map's key or a list's index.
-  let element: BoundTerm?
+  var element: BoundTerm?
+  /// The position of a user-defined type's field.
+  var field: Int?
   let wanted: Wanted
 
   /// - Parameter value: the column's; nil where it is null.
@@ -41,7 +43,18 @@ public struct ColumnTest: Sendable {
     var type = column.type.unfrozen
     var value = value
     if let element { (value, type) = try part(of: value, type, element, context) }
+    if let field {
+      value = value.flatMap { (try? type.tupleParts(of: $0))?[field] }
+      type = type.innerTypes[field]
+    }
     switch wanted {
+    case .comparison(let comparison, let term) where comparison == .contains || comparison == .containsKey:
+      guard let wanted = try Self.wanted(term, context) else {
+        throw .invalid("Invalid comparison with null for operator \"\(comparison.rawValue)\"")
+      }
+      guard let value else { return false }
+      return comparison == .contains
+        ? type.collection(value, contains: wanted) : type.element(of: value, key: wanted) != nil
     case .comparison(let comparison, let term):
       let given = try Self.wanted(term, context)
       let wanted = try stored(given)
@@ -70,7 +83,7 @@ public struct ColumnTest: Sendable {
 
   /// What is stored where this is written: nothing of a collection without elements.
   private func stored(_ value: [UInt8]?) throws(CQLFailure) -> [UInt8]? {
-    guard let value, element == nil, column.type.isMultiCell else { return value }
+    guard let value, element == nil, column.type.isMultiCell, column.type.isCollection else { return value }
     return try Self.elements(of: value, column.type).isEmpty ? nil : value
   }
 
@@ -95,9 +108,7 @@ public struct ColumnTest: Sendable {
     switch type {
     case .map(_, let valueType):
       guard let place else { throw .invalid("Invalid null value for map element access") }
-      let parts = try value.map { bytes throws(CQLFailure) in try Self.elements(of: bytes, type) } ?? []
-      let index = stride(from: 0, to: parts.count, by: 2).first { parts[$0] == place }
-      return (index.map { parts[$0 + 1] }, valueType)
+      return (value.flatMap { type.element(of: $0, key: place) }, valueType)
     case .list(let elementType):
       guard let place, let index = Values.int(place) else {
         throw .invalid("Invalid null value for list element access")

@@ -59,6 +59,9 @@ struct BoundFilter: Sendable {
   /// In `BoundSelect.fetched`.
   var slot: Int
   var test: Test
+  /// The index that can answer it.
+  var index: Index?
+  var indexer: Indexer?
 }
 
 public final class BoundRestrictions: Sendable {
@@ -76,10 +79,13 @@ public final class BoundRestrictions: Sendable {
   let steps: [BoundClusteringStep]
   let slices: [BoundSlice]
   let filters: [BoundFilter]
+  /// The names of the columns that the statement restricts, also through their token.
+  public let columns: [String]
+  let usesIndex: Bool
 
   init(
     table: Table, partition: PartitionPart, tokens: [TokenBound] = [], steps: [BoundClusteringStep],
-    slices: [BoundSlice], filters: [BoundFilter]
+    slices: [BoundSlice], filters: [BoundFilter], columns: [String] = []
   ) {
     self.table = table
     self.partition = partition
@@ -87,6 +93,8 @@ public final class BoundRestrictions: Sendable {
     self.steps = steps
     self.slices = slices
     self.filters = filters
+    self.columns = columns
+    usesIndex = filters.contains { $0.index != nil }
   }
 
   /// The partition key is given, by `=` or `IN`.

@@ -86,16 +86,11 @@ public indirect enum BoundSelector: Sendable {
   }
 
   private static func element(of bytes: [UInt8], at key: [UInt8], _ container: CQLType) -> [UInt8]? {
-    guard let parts = try? container.collectionElements(of: bytes) else { return nil }
-    switch container.unfrozen {
-    case .list:
-      guard let index = Values.int(key).map(Int.init), parts.indices.contains(index) else { return nil }
-      return parts[index]
-    case .set: return parts.contains(key) ? key : nil
-    default:
-      for index in stride(from: 0, to: parts.count, by: 2) where parts[index] == key { return parts[index + 1] }
-      return nil
-    }
+    guard case .list = container.unfrozen else { return container.element(of: bytes, key: key) }
+    guard let parts = try? container.collectionElements(of: bytes), let index = Values.int(key).map(Int.init),
+      parts.indices.contains(index)
+    else { return nil }
+    return parts[index]
   }
 }
 
@@ -163,7 +158,9 @@ public struct ElementTimeSelector: Sendable {
     }
     if times.isEmpty { return nil }
     if kind == .maxWriteTime { return times.map(\.writeTimeMicroseconds).max().map(Values.bigint) }
-    return Values.listWithNulls(times.map(value))
+    guard let fields = container.userType?.fields else { return Values.listWithNulls(times.map(value)) }
+    return Values.listWithNulls(
+      fields.indices.map { position in times.first { $0.path == UserType.path(of: position) }.flatMap(value) })
   }
 
   private func value(_ times: ElementTimes) -> [UInt8]? {

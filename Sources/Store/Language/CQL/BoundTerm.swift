@@ -10,6 +10,7 @@ indirect enum BoundTerm: Sendable {
   case list([BoundTerm], CQLType)
   case set([BoundTerm], CQLType)
   case map([(key: BoundTerm, value: BoundTerm)], CQLType)
+  /// Also the fields of a user-defined type.
   case tuple([BoundTerm], CQLType)
   case call(ScalarFunction, [BoundTerm])
   /// One part of a tuple's value.
@@ -59,11 +60,14 @@ indirect enum BoundTerm: Sendable {
         pairs.append((try Self.element(entry.key, context), try Self.element(entry.value, context)))
       }
       return Values.map(alternating: type.sortedMap(pairs))
-    case .tuple(let terms, _):
+    case .tuple(let terms, let type):
       var parts: [[UInt8]?] = []
       for (index, term) in terms.enumerated() {
         let value = try term.evaluate(context)
-        if case .unset = value { throw .invalid("Invalid unset value for tuple field number \(index)") }
+        if case .unset = value, !type.isMultiCell {
+          guard let user = type.userType else { throw .invalid("Invalid unset value for tuple field number \(index)") }
+          throw .invalid("Invalid unset value for field '\(user.fields[index].name)' of user defined type \(user.name)")
+        }
         parts.append(value.bytes)
       }
       return Values.tuple(parts)

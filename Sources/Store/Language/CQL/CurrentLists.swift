@@ -82,12 +82,13 @@ public struct CurrentLists {
     case .removeValues(let term):
       guard let bytes = try term.evaluate(context).bytes else { return [] }
       let unwanted: Set<[UInt8]>
+      let type = column.type.elementType ?? .blob
       do throws(ValueError) {
-        unwanted = Set(try column.type.collectionElements(of: bytes))
+        unwanted = Set(try column.type.collectionElements(of: bytes).map(type.trimmed))
       } catch {
         throw .invalid(error.message)
       }
-      return elements.filter { $0.value.map(unwanted.contains) ?? false }.map {
+      return elements.filter { $0.value.flatMap { try? type.trimmed($0) }.map(unwanted.contains) ?? false }.map {
         times.cell(column, path: $0.path, nil)
       }
     default: preconditionFailure("needs no read: \(operation)")

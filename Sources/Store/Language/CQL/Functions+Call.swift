@@ -5,6 +5,7 @@ import Data
 
 extension ScalarFunction {
   func call(_ arguments: [[UInt8]?], _ context: borrowing EvaluationContext) throws(CQLFailure) -> [UInt8]? {
+    if case .mask(let function, let type) = body { return try function.apply(arguments, type) }
     var values: [[UInt8]] = []
     for argument in arguments {
       guard let argument else { return nullResult }
@@ -18,7 +19,7 @@ extension ScalarFunction {
     case .currentTimestamp: return Values.bigint(context.nowMicroseconds / 1000)
     case .currentDate: return Values.date(days: Int32(clamping: context.nowInSeconds / 86_400))
     case .currentTime: return Values.bigint(context.nowMicroseconds % 86_400_000_000 * 1000)
-    case .minTimeUUID, .maxTimeUUID: return try timeUUIDBound(values[0])
+    case .minTimeUUID, .maxTimeUUID: return timeUUIDBound(values[0])
     case .convertTime(let from, let to): return Self.convert(values[0], from: from, to: to)
     case .reinterpret:
       if (try? result.validate(values[0])) == nil {
@@ -51,6 +52,9 @@ extension ScalarFunction {
     case .collection(let operation, let type): return try collected(operation, values[0], type)
     case .timeOfPart(let isSlice): return isSlice && values[0] == Values.collection([]) ? nil : values[1]
     case .similarity(let kind, let type): return try Self.similarity(kind, values[0], values[1], type)
+    case .field(let position, let type): return (try? type.tupleParts(of: values[0]))?[position]
+    case .floor(let type): return try Self.floor(values, type)
+    case .mask: preconditionFailure("a mask takes null arguments")
     }
   }
 
@@ -81,20 +85,17 @@ extension ScalarFunction {
     return Self.double(bytes, type).map { Self.bytes($0.magnitude, as: type) }
   }
 
-  private func timeUUIDBound(_ bytes: [UInt8]) throws(CQLFailure) -> [UInt8]? {
+  private func timeUUIDBound(_ bytes: [UInt8]) -> [UInt8]? {
     guard let milliseconds = Values.bigint(bytes) else { return nil }
-    let (scaled, overflow) = milliseconds.multipliedReportingOverflow(by: 10_000)
-    let (ticks, carry) = scaled.addingReportingOverflow(UUID.timeUUIDEpochTicks)
-    guard !overflow, !carry, ticks >= 0, ticks < 1 << 60 else {
-      throw .invalid("Timestamp \(milliseconds) is out of the range of a timeuuid")
-    }
+    // Out of range it wraps around, as in Cassandra.
+    let ticks = UInt64(bitPattern: milliseconds &* 10_000 &+ UUID.timeUUIDEpochTicks)
     if case .minTimeUUID = body {
-      return UUID(timeTicks: UInt64(ticks), low: 0x8080_8080_8080_8080, keepsLow: true).bytes
+      return UUID(timeTicks: ticks, low: 0x8080_8080_8080_8080, keepsLow: true).bytes
     }
-    return UUID(timeTicks: UInt64(ticks) + 9_999, low: 0x7F7F_7F7F_7F7F_7F7F, keepsLow: true).bytes
+    return UUID(timeTicks: ticks &+ 9_999, low: 0x7F7F_7F7F_7F7F_7F7F, keepsLow: true).bytes
   }
 
-  private static func convert(_ bytes: [UInt8], from: CQLType, to: CQLType) -> [UInt8]? {
+  static func convert(_ bytes: [UInt8], from: CQLType, to: CQLType) -> [UInt8]? {
     let milliseconds: Int64
     switch from {
     case .timeuuid:
@@ -222,6 +223,9 @@ extension ScalarFunction {
       guard let moved = span.added(toDays: days, isBackwards: isBackwards) else { throw failure("out of range") }
       return Values.date(days: moved)
     }
+    guard span.nanoseconds.isMultiple(of: 1_000_000) else {
+      throw failure("The duration must have a millisecond precision. Was: \(CQLType.duration.text(of: duration))")
+    }
     guard let milliseconds = Values.bigint(bytes) else { return nil }
     guard let moved = span.added(toMilliseconds: milliseconds, isBackwards: isBackwards) else {
       throw failure("out of range")
@@ -235,7 +239,7 @@ extension ScalarFunction {
     if from == to { return !from.isCollection }
     if to == .text || to == .ascii {
       switch from {
-      case .blob, .duration, .list, .set, .map, .tuple, .vector, .frozen: return false
+      case .blob, .duration, .list, .set, .map, .tuple, .user, .vector, .frozen: return false
       case .text: return to == .text
       default: return true
       }

@@ -15,12 +15,6 @@ extension ScalarFunction {
     case average = "collection_avg"
   }
 
-  enum Similarity: String, Sendable {
-    case cosine = "similarity_cosine"
-    case euclidean = "similarity_euclidean"
-    case dotProduct = "similarity_dot_product"
-  }
-
   /// The function for an argument of that type; nil for a name that is none of these.
   static func collectionFunction(
     _ name: String, of argument: CQLType, shown: String
@@ -91,7 +85,7 @@ extension ScalarFunction {
   static func similarity(
     _ kind: Similarity, _ arguments: [VectorArgument]
   ) throws(CQLFailure) -> (ScalarFunction, CQLType) {
-    let name = "system.\(kind.rawValue)"
+    let name = "system.\(kind.functionName)"
     guard arguments.count == 2 else {
       throw .invalid("Invalid number of arguments for function \(name)(vector<float, n>, vector<float, n>)")
     }
@@ -110,33 +104,24 @@ extension ScalarFunction {
     guard arguments.allSatisfy({ $0.type?.unfrozen ?? type.unfrozen == type.unfrozen }) else {
       throw .invalid("All arguments must have the same vector dimensions")
     }
-    return (ScalarFunction(name: kind.rawValue, body: .similarity(kind, type), result: .float), type)
+    return (ScalarFunction(name: kind.functionName, body: .similarity(kind, type), result: .float), type)
   }
 
-  /// As Lucene's VectorSimilarityFunction scores: 1 for the same, never below 0 but for dot products.
   static func similarity(
     _ kind: Similarity, _ a: [UInt8], _ b: [UInt8], _ type: CQLType
   ) throws(CQLFailure) -> [UInt8]? {
-    func floats(_ bytes: [UInt8]) throws(CQLFailure) -> [Double] {
-      do throws(ValueError) {
-        return try type.vectorElements(of: bytes).map { Double(Values.float($0) ?? 0) }
-      } catch { throw .invalid(error.message) }
+    for vector in [a, b] where vector.isEmpty {
+      do throws(ValueError) { _ = try type.vectorElements(of: vector) } catch { throw .invalid(error.message) }
     }
-    let (x, y) = (try floats(a), try floats(b))
-    func dot(_ a: [Double], _ b: [Double]) -> Double { zip(a, b).reduce(0) { $0 + $1.0 * $1.1 } }
-    let value: Double
-    switch kind {
-    case .dotProduct: value = (1 + dot(x, y)) / 2
-    case .euclidean: value = 1 / (1 + zip(x, y).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) })
-    case .cosine:
-      let lengths = (dot(x, x) * dot(y, y)).squareRoot()
-      guard lengths > 0 else {
-        throw .invalid("Function system.similarity_cosine doesn't support all-zero vectors.")
-      }
-      value = (1 + dot(x, y) / lengths) / 2
+    guard let score = VectorScorer(a, kind).score(b) else {
+      throw .invalid("Function system.similarity_cosine doesn't support all-zero vectors.")
     }
-    return Values.float(Float(value))
+    return Values.float(score)
   }
+}
+
+extension Similarity {
+  var functionName: String { "similarity_\(rawValue)" }
 }
 
 extension Term {

@@ -42,6 +42,12 @@ extension ScalarFunction {
       return NumberFunction(rawValue: name).map { function in
         numbers.flatMap { one([$0], .mathematical(function, $0), $0) }
       }
+    case "floor":
+      let withStart: [(CQLType, CQLType)] = [(.timestamp, .timestamp), (.timeuuid, .timestamp), (.date, .date)]
+      return one([.time, .duration], .floor(.time), .time)
+        + withStart.flatMap { type, result in
+          one([type, .duration], .floor(type), result) + one([type, .duration, result], .floor(type), result)
+        }
     case "token": return one(partitionKey, .token(columns: partitionKey), .bigint)
     default: return blobOverloads(of: name)
     }

@@ -31,6 +31,10 @@ public struct ScalarFunction: Sendable {
     case timeOfPart(isSlice: Bool)
     /// How alike two vectors of that type are.
     case similarity(Similarity, CQLType)
+    /// A field of a user-defined type, by its position.
+    case field(Int, CQLType)
+    case floor(CQLType)
+    case mask(MaskFunction, CQLType)
   }
   var name: String
   var body: Body

@@ -27,8 +27,7 @@ final class JSONDocument: Sendable {
     }
     var values: [String: BoundValue] = [:]
     for member in members {
-      let isQuoted = member.key.utf8.count >= 2 && member.key.hasPrefix("\"") && member.key.hasSuffix("\"")
-      let name = isQuoted ? String(member.key.dropFirst().dropLast()) : member.key.lowercased()
+      let name = CQLType.name(ofJSONKey: member.key)
       guard let column = table.column(named: name) else {
         throw .invalid("JSON values map contains unrecognized column: \(member.key)")
       }

@@ -259,12 +259,18 @@ struct Lexer {
         guard sawDigit else { return nil }
         sawDesignator = true
       case let other:
-        guard sawDigit, sawDesignator, !ASCII.isNamePart(other) else { return nil }
-        return index
+        return sawDigit && sawDesignator && !ASCII.isNamePart(other) && isISODuration(upTo: index) ? index : nil
       }
       index += 1
     }
-    return sawDigit && sawDesignator ? index : nil
+    return sawDigit && sawDesignator && isISODuration(upTo: index) ? index : nil
+  }
+
+  /// Weeks mix with no other unit, and the form with dashes always has a time.
+  private func isISODuration(upTo end: Int) -> Bool {
+    let marks = text[(position + 1)..<end].filter { !ASCII.isDigit($0) }
+    if marks.contains(UInt8(ascii: "W")) { return marks.count == 1 }
+    return !marks.contains(UInt8(ascii: "-")) || marks.elementsEqual("--T::".utf8)
   }
 
   private mutating func symbol(_ first: UInt8) throws(CQLFailure) -> Lexeme.Kind {

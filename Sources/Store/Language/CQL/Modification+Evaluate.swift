@@ -280,7 +280,9 @@ extension BoundModification {
       try addElements(try term.evaluate(context).bytes, column, times, &sequence, context, isPrepend: true, to: &row)
     case .remove(let term):
       guard let bytes = try term.evaluate(context).bytes, let key = column.type.keyType else { return }
-      for element in try Self.parts(bytes, .set(key)) { row.cells.append(times.cell(column, path: element, nil)) }
+      for element in try Self.parts(bytes, .set(key)) {
+        row.cells.append(times.cell(column, path: try Self.path(of: element, key), nil))
+      }
     case .setKey(let key, let term):
       let value = try term.evaluate(context)
       if case .unset = value { return }
@@ -294,15 +296,43 @@ extension BoundModification {
     case .deleteKey(let key):
       if case .set = column.type, case .unset = try key.evaluate(context) { return }
       row.cells.append(times.cell(column, path: try Self.path(key, column, context), nil))
+    case .setField(let path, let term):
+      let value = try term.evaluate(context)
+      if value != .unset { row.cells.append(times.cell(column, path: path, value.bytes)) }
+    case .increment(let term, let isNegative):
+      guard var amount = try Self.increment(term, isNegative: isNegative, context) else { return }
+      // A statement may name a counter twice.
+      if row.cells.last?.column == column.id { amount &+= row.cells.removeLast().value.flatMap(Values.bigint) ?? 0 }
+      row.cells.append(times.cell(column, Values.bigint(amount)))
     case .setIndex, .deleteIndex, .removeValues: preconditionFailure("\(column.name) was not read")
     }
+  }
+
+  /// Nil if it is unset.
+  private static func increment(
+    _ term: BoundTerm, isNegative: Bool, _ context: borrowing EvaluationContext
+  ) throws(CQLFailure) -> Int64? {
+    let value = try term.evaluate(context)
+    if case .unset = value { return nil }
+    guard let amount = value.bytes.flatMap(Values.bigint) else {
+      throw .invalid("Invalid null value for counter increment/decrement")
+    }
+    guard !isNegative || amount != .min else {
+      throw .invalid("The negation of \(amount) overflows supported counter precision (signed 8 bytes integer)")
+    }
+    return isNegative ? -amount : amount
+  }
+
+  /// The path of a set's element or a map's key.
+  private static func path(of key: [UInt8], _ type: CQLType) throws(CQLFailure) -> [UInt8] {
+    do throws(ValueError) { return try type.trimmed(key) } catch { throw .invalid(error.message) }
   }
 
   private static func path(
     _ term: BoundTerm, _ column: Column, _ context: borrowing EvaluationContext
   ) throws(CQLFailure) -> [UInt8] {
     switch try term.evaluate(context) {
-    case .bytes(let bytes): return bytes
+    case .bytes(let bytes): return try path(of: bytes, column.type.keyType ?? .blob)
     case .null:
       if case .set = column.type { throw .invalid("Invalid null set element") }
       throw .invalid("Invalid null map key")
@@ -319,12 +349,19 @@ extension BoundModification {
     _ context: borrowing EvaluationContext, isPrepend: Bool = false, isWhole: Bool = false, to row: inout Row
   ) throws(CQLFailure) {
     guard let bytes else { return }
+    if case .user = column.type {
+      for (position, field) in ((try? column.type.tupleParts(of: bytes)) ?? []).enumerated() where field != nil {
+        row.cells.append(times.cell(column, path: UserType.path(of: position), field))
+      }
+      return
+    }
     let parts = try Self.parts(bytes, column.type)
     switch column.type {
-    case .set: for part in parts { row.cells.append(times.cell(column, path: part, [])) }
-    case .map:
+    case .set(let key):
+      for part in parts { row.cells.append(times.cell(column, path: try Self.path(of: part, key), [])) }
+    case .map(let key, _):
       for index in stride(from: 0, to: parts.count, by: 2) {
-        row.cells.append(times.cell(column, path: parts[index], parts[index + 1]))
+        row.cells.append(times.cell(column, path: try Self.path(of: parts[index], key), parts[index + 1]))
       }
     default:
       let count = UInt32(truncatingIfNeeded: parts.count)

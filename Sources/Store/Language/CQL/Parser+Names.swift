@@ -147,11 +147,10 @@ extension Parser {
     case "vector":
       let element = try typeName()
       try expect(",")
-      guard current.kind == .integer, let dimension = Int(tokenText(current)) else {
+      guard let number = try constant(), number.kind == .integer, let dimension = Int32(number.text) else {
         throw mismatched(expecting: "INTEGER")
       }
-      position += 1
-      type = .vector(element, dimension: dimension)
+      type = .vector(element, dimension: Int(dimension))
     default:
       var parts = [try typeName()]
       while take(",") { parts.append(try typeName()) }

@@ -36,9 +36,7 @@ extension Parser {
     let isConditional = try ifNotExists()
     let table = try tableName()
     if take("LIKE") { return .unsupported(takeRest("CREATE TABLE LIKE")) }
-    var statement = CreateTableStatement(
-      table: table, ifNotExists: isConditional, columns: [], partitionKey: [], clusteringKey: [],
-      clusteringOrder: [], isCompactStorage: false, id: nil, properties: Properties())
+    var statement = CreateTableStatement(table: table, ifNotExists: isConditional)
     guard take("(") else { throw mismatched(expecting: "(") }
     var hasPrimaryKey = false
     if at(")") { throw noViableAlternative() }
@@ -46,11 +44,11 @@ extension Parser {
       // Commas may stand alone.
       if at(")") || at(",") { continue }
       if at("PRIMARY") {
-        guard !hasPrimaryKey else { throw Self.multiplePrimaryKeys }
+        guard !hasPrimaryKey else { throw Self.multiplePrimaryKeys(table) }
         hasPrimaryKey = true
         try primaryKey(into: &statement)
       } else if try columnDefinition(into: &statement) {
-        guard !hasPrimaryKey else { throw Self.multiplePrimaryKeys }
+        guard !hasPrimaryKey else { throw Self.multiplePrimaryKeys(table) }
         hasPrimaryKey = true
       }
     } while take(",")
@@ -61,27 +59,35 @@ extension Parser {
     return .createTable(statement)
   }
 
-  private static var multiplePrimaryKeys: CQLFailure {
-    .invalid("Multiple PRIMARY KEY specifed (exactly one required)")
+  private static func multiplePrimaryKeys(_ table: QualifiedName) -> CQLFailure {
+    .invalid("Multiple PRIMARY KEY specified for table '\(table.name)' (exactly one required)")
   }
 
   private mutating func definition() throws(CQLFailure) -> ColumnDefinition {
     let column = try name()
     let type = try typeName()
-    return ColumnDefinition(name: column, type: type, isStatic: take("STATIC"))
+    return ColumnDefinition(name: column, type: type, isStatic: take("STATIC"), mask: try mask())
+  }
+
+  private mutating func mask() throws(CQLFailure) -> MaskDefinition? {
+    guard take("MASKED") else { return nil }
+    try expect("WITH")
+    if take("DEFAULT") {
+      return MaskDefinition(function: QualifiedName(keyspace: nil, name: "mask_default"), arguments: [])
+    }
+    return MaskDefinition(function: try functionName(), arguments: try terms(from: "(", to: ")"))
   }
 
   private mutating func columnDefinition(into statement: inout CreateTableStatement) throws(CQLFailure) -> Bool {
     let column = try definition()
     statement.columns.append(column)
-    if at("MASKED") { throw .invalid("Dynamic data masking is not supported") }
     guard take("PRIMARY") else { return false }
     try expect("KEY")
     statement.partitionKey = [column.name]
     return true
   }
 
-  private mutating func primaryKey(into statement: inout CreateTableStatement) throws(CQLFailure) {
+  mutating func primaryKey(into statement: inout CreateTableStatement) throws(CQLFailure) {
     position += 1
     try expect("KEY")
     try expect("(")
@@ -94,7 +100,7 @@ extension Parser {
     try expect(")")
   }
 
-  private mutating func tableProperty(into statement: inout CreateTableStatement) throws(CQLFailure) {
+  mutating func tableProperty(into statement: inout CreateTableStatement) throws(CQLFailure) {
     if take("COMPACT", "STORAGE") {
       statement.isCompactStorage = true
     } else if take("CLUSTERING", "ORDER") {
@@ -133,26 +139,27 @@ extension Parser {
     if take("DROP") { return try droppedColumns() }
     if take("RENAME") {
       let isConditional = try ifExists()
-      var renames: [AlterTableStatement.Rename] = []
-      repeat {
-        let from = try name()
-        try expect("TO")
-        renames.append(.init(from: from, to: try name()))
-      } while take("AND")
-      return .rename(renames, ifExists: isConditional)
+      return .rename(try renames(), ifExists: isConditional)
     }
     if take("ALTER") {
-      _ = try ifExists()
+      let isConditional = try ifExists()
       let column = try name()
-      if at("MASKED") || at("DROP") {
-        _ = takeRest("")
-        return .mask(column: column)
-      }
+      if at("MASKED") || take("DROP", "MASKED") { return .mask(column: column, try mask(), ifExists: isConditional) }
       try expect("TYPE")
       return .alterType(column: column, try typeName())
     }
     if take("WITH") { return .properties(try properties()) }
     throw noViableAlternative()
+  }
+
+  mutating func renames() throws(CQLFailure) -> [AlterTableStatement.Rename] {
+    var renames: [AlterTableStatement.Rename] = []
+    repeat {
+      let from = try name()
+      try expect("TO")
+      renames.append(.init(from: from, to: try name()))
+    } while take("AND")
+    return renames
   }
 
   private mutating func addedColumns() throws(CQLFailure) -> [ColumnDefinition] {

@@ -53,7 +53,7 @@ extension Parser {
     return follows
   }
 
-  private mutating func selection() throws(CQLFailure) -> Selection {
+  mutating func selection() throws(CQLFailure) -> Selection {
     if take("*") { return .wildcard }
     var items: [SelectionItem] = []
     repeat {
@@ -65,13 +65,10 @@ extension Parser {
 
   private mutating func ordering() throws(CQLFailure) -> Ordering {
     let column = try name()
-    if take("ANN") {
-      try expect("OF")
-      return Ordering(key: .nearest(column, try term()), isDescending: false)
-    }
-    if take("DESC") { return Ordering(key: .column(column), isDescending: true) }
+    let key: Ordering.Key = take("ANN", "OF") ? .nearest(column, try term()) : .column(column)
+    if take("DESC") { return Ordering(key: key, isDescending: true) }
     _ = take("ASC")
-    return Ordering(key: .column(column), isDescending: false)
+    return Ordering(key: key, isDescending: false)
   }
 
   // MARK: - Selectors
@@ -211,6 +208,6 @@ extension Parser {
     try expect("(")
     let inner = try selector()
     try expect(")")
-    return inner
+    return .parentheses(inner)
   }
 }

@@ -45,6 +45,9 @@ extension Parser {
     let next = peek(1)
     if matches(next, "KEYSPACE") || matches(next, "SCHEMA") { return .createKeyspace(try createKeyspace()) }
     if matches(next, "TABLE") || matches(next, "COLUMNFAMILY") { return try createTable() }
+    if matches(next, "TYPE") { return .type(try createType()) }
+    if matches(next, "INDEX") || follows(["CREATE", "CUSTOM", "INDEX"]) { return .createIndex(try createIndex()) }
+    if follows(["CREATE", "MATERIALIZED", "VIEW"]) { return .createView(try createView()) }
     return try refused()
   }
 
@@ -53,6 +56,8 @@ extension Parser {
     let next = peek(1)
     if matches(next, "KEYSPACE") || matches(next, "SCHEMA") { return .alterKeyspace(try alterKeyspace()) }
     if matches(next, "TABLE") || matches(next, "COLUMNFAMILY") { return .alterTable(try alterTable()) }
+    if matches(next, "TYPE") { return .type(try alterType()) }
+    if follows(["ALTER", "MATERIALIZED", "VIEW"]) { return try alterView() }
     return try refused()
   }
 
@@ -61,6 +66,9 @@ extension Parser {
     let next = peek(1)
     if matches(next, "KEYSPACE") || matches(next, "SCHEMA") { return .dropKeyspace(try dropKeyspace()) }
     if matches(next, "TABLE") || matches(next, "COLUMNFAMILY") { return .dropTable(try dropTable()) }
+    if matches(next, "TYPE") { return .type(try dropType()) }
+    if matches(next, "INDEX") { return try dropIndex() }
+    if follows(["DROP", "MATERIALIZED", "VIEW"]) { return try dropView() }
     return try refused()
   }
 
@@ -68,12 +76,9 @@ extension Parser {
 
   /// First words of the statements that Marquee does not run, longest first where one begins another.
   private static let refusedStatements: [[String]] = [
-    ["CREATE", "CUSTOM", "INDEX"], ["CREATE", "INDEX"], ["CREATE", "MATERIALIZED", "VIEW"], ["CREATE", "TYPE"],
     ["CREATE", "TRIGGER"], ["CREATE", "OR", "REPLACE", "FUNCTION"], ["CREATE", "OR", "REPLACE", "AGGREGATE"],
-    ["CREATE", "FUNCTION"], ["CREATE", "AGGREGATE"], ["CREATE", "GENERATED", "ROLE"], ["ALTER", "TYPE"],
-    ["ALTER", "MATERIALIZED", "VIEW"], ["DROP", "INDEX"], ["DROP", "MATERIALIZED", "VIEW"], ["DROP", "TYPE"],
-    ["DROP", "TRIGGER"], ["DROP", "FUNCTION"], ["DROP", "AGGREGATE"], ["DROP", "IDENTITY"], ["LIST", "SUPERUSERS"],
-    ["ADD", "IDENTITY"],
+    ["CREATE", "FUNCTION"], ["CREATE", "AGGREGATE"], ["CREATE", "GENERATED", "ROLE"], ["DROP", "TRIGGER"],
+    ["DROP", "FUNCTION"], ["DROP", "AGGREGATE"], ["DROP", "IDENTITY"], ["LIST", "SUPERUSERS"], ["ADD", "IDENTITY"],
   ]
 
   private mutating func refused() throws(CQLFailure) -> Statement {

@@ -53,7 +53,7 @@ extension Parser {
   /// What may stand behind a term anywhere in the grammar (see `tableName`).
   private static let termFollowers = [
     ",", ")", "]", "}", ":", "..", ";", "AND", "IF", "WHERE", "ORDER", "GROUP", "PER", "LIMIT", "ALLOW", "AS", "APPLY",
-    "INSERT", "UPDATE", "DELETE", "FROM",
+    "INSERT", "UPDATE", "DELETE", "FROM", "PRIMARY", "ASC", "DESC",
   ]
 
   mutating func takeOperator(_ operators: [ArithmeticOperator]) -> ArithmeticOperator? {
@@ -211,7 +211,7 @@ extension Parser {
     throw noViableAlternative()
   }
 
-  private mutating func relation() throws(CQLFailure) -> Relation {
+  mutating func relation() throws(CQLFailure) -> Relation {
     if at("TOKEN") {
       position += 1
       let columns = try names()
@@ -281,7 +281,7 @@ extension Parser {
       target = .column(column)
     }
     if take("IN") { return ColumnCondition(target: target, test: .membership(try inValues())) }
-    if take("CONTAINS") {
+    if case .column = target, take("CONTAINS") {
       let comparison: ComparisonOperator = take("KEY") ? .containsKey : .contains
       return ColumnCondition(target: target, test: .comparison(comparison, try term()))
     }

@@ -304,15 +304,18 @@ extension BoundRestrictions {
     var filter = RowFilter()
     for bound in filters {
       let test: RowFilter.Test
+      let analyzer = bound.index.flatMap(TextAnalyzer.init)
       switch bound.test {
       case .comparison(let comparison, let term):
-        test = .comparison(comparison, try filterValue(term, bound.column, context))
+        let given = try filterValue(term, bound.column, context)
+        let value = analyzer?(given) ?? given
+        test = comparison == .like ? .like(try bound.pattern(value)) : .comparison(comparison, value)
       case .membership(let choice): test = .membership(try values(of: choice, bound.column, context))
       case .entry(let key, let value):
         let wanted = try filterValue(value, bound.column, context)
         test = .entry(key: try filterValue(key, bound.column, context), wanted)
       }
-      filter.checks.append(RowFilter.Check(slot: bound.slot, type: bound.column.type, test: test))
+      filter.checks.append(RowFilter.Check(slot: bound.slot, type: bound.column.type, test: test, analyzer: analyzer))
     }
     return filter
   }
@@ -339,12 +342,14 @@ extension BoundSelect {
     } else {
       scope = .tokens(try restrictions.tokenRanges(context))
     }
-    return SelectPlan(
+    var plan = SelectPlan(
       scope: scope, ranges: try restrictions.clusteringRanges(context), isReversed: isReversed,
       limit: try positive(limit, "LIMIT", context),
       perPartitionLimit: try positive(perPartitionLimit, "PER PARTITION LIMIT", context),
       timeout: try timeout(context),
       filter: restrictions.filters.isEmpty ? RowFilter() : try restrictions.filter(context))
+    if restrictions.usesIndex || nearest != nil { plan.indexed = try IndexPlan(self, plan, context) }
+    return plan
   }
 
   private func positive(
@@ -375,9 +380,7 @@ extension BoundSelect {
     writer.append("{")
     for (index, column) in columns.enumerated() {
       if index > 0 { writer.append(", ") }
-      // A name that needs quotes in CQL keeps them in JSON.
-      let isPlain = column.name.utf8.allSatisfy { !(0x41...0x5A).contains($0) }
-      JSON.write(isPlain ? column.name : "\"\(column.name)\"", to: &writer)
+      JSON.write(CQLType.jsonName(column.name), to: &writer)
       writer.append(": ")
       writer.append(utf8: column.type.json(of: values[index]))
     }

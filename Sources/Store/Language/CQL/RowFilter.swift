@@ -1,4 +1,4 @@
-// What ALLOW FILTERING leaves to check of each row, its terms evaluated once for an execution.
+// What is left to check of each row, its terms evaluated once for an execution.
 
 import Base
 import Data
@@ -8,11 +8,14 @@ public struct RowFilter: Sendable {
     case comparison(ComparisonOperator, [UInt8])
     case membership([[UInt8]])
     case entry(key: [UInt8], [UInt8])
+    case like(LikePattern)
   }
   struct Check: Sendable {
     var slot: Int
     var type: CQLType
     var test: Test
+    /// That of the column's index. The test's values are already analysed.
+    var analyzer: TextAnalyzer?
   }
   var checks: [Check] = []
 
@@ -29,16 +32,45 @@ extension RowFilter.Check {
     switch test {
     case .membership(let values): return values.contains { type.compare(value, $0) == 0 }
     case .entry(let key, let wanted):
-      guard let parts = try? type.collectionElements(of: value) else { return false }
-      return stride(from: 0, to: parts.count, by: 2).contains { parts[$0] == key && parts[$0 + 1] == wanted }
-    case .comparison(.contains, let wanted):
-      guard let parts = try? type.collectionElements(of: value) else { return false }
-      guard case .map = type.unfrozen else { return parts.contains(wanted) }
-      return stride(from: 1, to: parts.count, by: 2).contains { parts[$0] == wanted }
-    case .comparison(.containsKey, let wanted):
-      guard let parts = try? type.collectionElements(of: value) else { return false }
-      return stride(from: 0, to: parts.count, by: 2).contains { parts[$0] == wanted }
-    case .comparison(let comparison, let bound): return comparison.holds(order: type.compare(value, bound)) ?? false
+      return type.element(of: value, key: key).map { type.elementType?.compare($0, wanted) == 0 } ?? false
+    case .like(let pattern): return pattern.matches(analyzer?(value) ?? value)
+    case .comparison(let comparison, let wanted) where comparison == .contains || comparison == .containsKey:
+      if let analyzer {
+        let parts = (try? type.collectionElements(of: value)) ?? []
+        let width = type.unfrozen.innerTypes.count
+        return stride(from: comparison == .contains ? width - 1 : 0, to: parts.count, by: width).contains {
+          analyzer(parts[$0]) == wanted
+        }
+      }
+      return comparison == .contains
+        ? type.collection(value, contains: wanted) : type.element(of: value, key: wanted) != nil
+    case .comparison(let comparison, let bound):
+      return comparison.holds(order: type.compare(analyzer?(value) ?? value, bound)) ?? false
+    }
+  }
+}
+
+/// The right side of LIKE: text with a % at either end, or at both.
+struct LikePattern: Sendable {
+  private static let wildcard = UInt8(ascii: "%")
+
+  let text: [UInt8]
+  let allowsBefore: Bool
+  let allowsAfter: Bool
+
+  init(_ pattern: [UInt8]) throws(CQLFailure) {
+    allowsBefore = pattern.first == Self.wildcard
+    allowsAfter = pattern.last == Self.wildcard
+    text = Array(pattern.dropFirst(allowsBefore ? 1 : 0).dropLast(allowsAfter ? 1 : 0))
+    guard !text.isEmpty else { throw .invalid("LIKE value can't be empty.") }
+  }
+
+  func matches(_ value: [UInt8]) -> Bool {
+    switch (allowsBefore, allowsAfter) {
+    case (false, false): value == text
+    case (false, true): value.starts(with: text)
+    case (true, false): value.suffix(text.count).elementsEqual(text)
+    case (true, true): value.indices.contains { value[$0...].starts(with: text) }
     }
   }
 }

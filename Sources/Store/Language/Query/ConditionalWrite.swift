@@ -10,7 +10,7 @@ import Ring
 /// One execution.
 final class ConditionalWrite {
   /// Replicas keep a change while it is decided, and the next one's proposer has it, too.
-  private static let maxBytes = 1 << 20
+  static let maxBytes = 1 << 20
 
   private struct Member {
     var modification: BoundModification
@@ -106,7 +106,7 @@ final class ConditionalWrite {
     return ReadCommand(
       table: table.id, incarnation: table.incarnation, scope: .partition(key),
       ranges: isStatic
-        ? [.all] : clusterings.map { ClusteringRange(start: $0, end: $0 + [ClusteringCodec.afterPrefix]) },
+        ? [.all] : clusterings.map(ClusteringRange.init(row:)),
       rowLimit: isStatic ? 1 : .max, nowInSeconds: nowInSeconds)
   }
 
@@ -184,8 +184,8 @@ private struct ConditionalRefusal {
   private let layout: RowLayout
   private let applied: ResultColumn
   private let columns: [Column]
-  /// Whose cells are shown; all others are null. Where whole rows are shown, Cassandra leaves out statics that no
-  /// condition names, unless a statement with a condition writes such.
+  /// The columns that Cassandra reads: those that conditions name, and all of a kind that is written. Other cells are
+  /// not shown, and do not make the statics exist.
   private let known: Set<UInt16>
 
   /// - Parameter conditions: the columns that conditions name; nil: whole rows are shown.
@@ -197,10 +197,10 @@ private struct ConditionalRefusal {
     }
     self.columns = columns
     let conditional = statements.filter { !$0.condition.isNone }
-    let named = conditional.flatMap { $0.condition.columns ?? [] }.filter { $0.kind == .static }
-    let statics = conditional.contains(where: \.writesStatics) ? table.statics : named
+    let named = conditional.flatMap { $0.condition.columns ?? [] }
+    let statics = conditional.contains(where: \.writesStatics) ? table.statics : []
     let regulars = statements.allSatisfy(\.writesStaticsAlone) ? [] : table.regulars
-    known = Set((conditions ?? statics + regulars).map(\.id))
+    known = Set((named + statics + regulars).map(\.id))
     layout = RowLayout(table: table, fetched: columns)
     applied = Self.applied(table)
   }
@@ -271,7 +271,7 @@ extension QueryEngine {
     }
     let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
     guard let home, let decideElsewhere else { return decideHere() }
-    options.trace?.record("Forwarding the lightweight transaction to host \(home)")
+    options.trace?.record("Forwarding the lightweight transaction to host \(home)", source: home)
     decideElsewhere.ask(order, of: home) { result in
       switch result {
       case .success(.applied): answer(.success(true))

@@ -1,32 +1,11 @@
-// Keyspaces and tables as the CQL that makes them (TableMetadata.java, KeyspaceMetadata.java: toCqlString): what
+// Schema objects as the CQL that makes them (TableMetadata.java, KeyspaceMetadata.java: toCqlString): what
 // DESCRIBE answers, and what loads again here and in Cassandra.
 
 import CQL
 import Data
 
 enum CreateText {
-  /// Words that a name must be quoted to be (Lexer.g's keywords without Parser.g's unreserved ones).
-  private static let reserved: Set<String> = [
-    "add", "allow", "alter", "and", "any", "apply", "asc", "authorize", "batch", "begin", "by", "columnfamily",
-    "create", "default", "delete", "desc", "describe", "drop", "each_quorum", "entries", "execute", "from", "full",
-    "grant", "if", "in", "index", "inet", "infinity", "insert", "into", "is", "keyspace", "limit", "local_one",
-    "local_quorum", "materialized", "mbean", "mbeans", "modify", "nan", "norecursive", "not", "null", "of", "on", "one",
-    "or", "order", "password", "primary", "quorum", "rename", "replace", "revoke", "schema", "select", "set", "table",
-    "three", "to", "token", "truncate", "two", "unlogged", "unset", "update", "use", "using", "view", "where", "with",
-  ]
-
-  /// A name as CQL must write it to mean just this one.
-  static func name(_ name: String) -> String {
-    let bytes = Array(name.utf8)
-    let isPlain =
-      bytes.first.map { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) } ?? false
-      && bytes.allSatisfy {
-        (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0)
-          || $0 == UInt8(ascii: "_")
-      }
-    if isPlain, !reserved.contains(name) { return name }
-    return "\"" + name.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\"") + "\""
-  }
+  static func name(_ name: String) -> String { Identifier.text(name) }
 
   static func text(_ keyspace: Keyspace) -> String {
     if SystemSchema.virtualNames.contains(keyspace.name) {
@@ -63,30 +42,81 @@ enum CreateText {
     let dropped = withInternals ? table.droppedColumns : []
     let kept = shownColumns(table).filter { column in !dropped.contains { $0.column.id == column.id } }
     for column in kept + dropped.map(\.column) {
-      var line = "    \(definition(column))"
+      var line = "    \(definition(column))\(maskClause(of: column, in: table))"
       if hasInlineKey, column.kind == .partitionKey { line += " PRIMARY KEY" }
       lines.append(line)
     }
-    if !hasInlineKey {
-      let partition = table.partitionKey.map { name($0.name) }.joined(separator: ", ")
-      let key = table.partitionKey.count == 1 ? [partition] : ["(\(partition))"]
-      lines.append("    PRIMARY KEY (\((key + table.clustering.map { name($0.name) }).joined(separator: ", ")))")
-    }
-    var clauses: [String] = []
+    if !hasInlineKey { lines.append("    \(primaryKey(of: table))") }
     let isVirtual = SystemSchema.virtualNames.contains(table.keyspace)
-    if withInternals, !isVirtual { clauses.append("ID = \(table.id)") }
-    if !table.clustering.isEmpty {
-      let order = table.clustering.map { "\(name($0.name)) \($0.isDescending ? "DESC" : "ASC")" }
-      clauses.append("CLUSTERING ORDER BY (\(order.joined(separator: ", ")))")
-    }
-    for option in TableOptionCatalog.options where !isVirtual || option.name == "comment" {
-      clauses.append("\(option.name) = \(TableOptionCatalog.text(option, of: table.options))")
-    }
+    let clauses = (withInternals && !isVirtual ? ["ID = \(table.id)"] : []) + clauses(of: table)
     let fullName = "\(name(table.keyspace)).\(name(table.name))"
     let text =
       "TABLE \(fullName) (\n\(lines.joined(separator: ",\n"))\n) WITH " + clauses.joined(separator: "\n    AND ") + ";"
     if isVirtual { return virtualText("Table", fullName, "VIRTUAL " + text) }
     return "CREATE " + text + dropped.map { history($0, of: table) }.joined()
+  }
+
+  private static func primaryKey(of table: Table) -> String {
+    let partition = table.partitionKey.map { name($0.name) }.joined(separator: ", ")
+    let key = table.partitionKey.count == 1 ? [partition] : ["(\(partition))"]
+    return "PRIMARY KEY (\((key + table.clustering.map { name($0.name) }).joined(separator: ", ")))"
+  }
+
+  /// What follows WITH.
+  private static func clauses(of table: Table) -> [String] {
+    var clauses: [String] = []
+    if !table.clustering.isEmpty {
+      let order = table.clustering.map { "\(name($0.name)) \($0.isDescending ? "DESC" : "ASC")" }
+      clauses.append("CLUSTERING ORDER BY (\(order.joined(separator: ", ")))")
+    }
+    let isVirtual = SystemSchema.virtualNames.contains(table.keyspace)
+    for option in TableOptionCatalog.options where !isVirtual || option.name == "comment" {
+      if table.viewSource != nil, option.name == "default_time_to_live" { continue }
+      clauses.append("\(option.name) = \(TableOptionCatalog.text(option, of: table.options))")
+    }
+    return clauses
+  }
+
+  private static func maskClause(of column: Column, in table: Table) -> String {
+    guard let mask = table.attachments.masks[column.name] else { return "" }
+    let arguments = zip(mask.argumentTypes(for: column), mask.arguments).map { $0.literal(of: $1) }
+    return " MASKED WITH system.\(mask.function)(\(arguments.joined(separator: ", ")))"
+  }
+
+  static func text(_ type: UserType) -> String {
+    let fields = type.fields.map { "    \(name($0.name)) \($0.type.schemaText)" }
+    return "CREATE TYPE \(name(type.keyspace)).\(name(type.name)) (\n\(fields.joined(separator: ",\n"))\n);"
+  }
+
+  static func text(_ index: Index, of table: Table) -> String {
+    let place = "\(name(index.name)) ON \(name(table.keyspace)).\(name(table.name)) (\(target(of: index, in: table)))"
+    var options = index.options
+    guard let className = options.removeValue(forKey: "class_name") else { return "CREATE INDEX \(place);" }
+    let clause = options.isEmpty ? "" : " WITH OPTIONS = \(map(options))"
+    return "CREATE CUSTOM INDEX \(place) USING \(TableOptionCatalog.quoted(className))\(clause);"
+  }
+
+  static func target(of index: Index, in table: Table) -> String {
+    let column = name(index.column)
+    guard index.target == .whole else { return "\(index.target)(\(column))" }
+    return table.column(named: index.column)?.type.isCollection == true ? "full(\(column))" : column
+  }
+
+  static func map(_ options: [String: String]) -> String {
+    let pairs = options.sorted(by: <).map { "\(TableOptionCatalog.quoted($0)): \(TableOptionCatalog.quoted($1))" }
+    return "{\(pairs.joined(separator: ", "))}"
+  }
+
+  static func text(view: Table, _ source: ViewSource) -> String {
+    let columns = source.view.selected == nil ? ["*"] : shownColumns(view).map { name($0.name) }
+    return """
+      CREATE MATERIALIZED VIEW \(name(view.keyspace)).\(name(view.name)) AS
+          SELECT \(columns.joined(separator: ", "))
+          FROM \(name(view.keyspace)).\(name(source.tableName))
+          WHERE \(source.view.whereClause)
+          \(primaryKey(of: view))
+       WITH \(clauses(of: view).joined(separator: "\n    AND "));
+      """
   }
 
   /// As CREATE and ADD have it.
@@ -100,6 +130,12 @@ enum CreateText {
     let drop = "\(alter)DROP \(name(dropped.column.name)) USING TIMESTAMP \(dropped.timestampMicroseconds);"
     guard let column = table.columns.first(where: { $0.id == dropped.column.id }) else { return drop }
     return "\(drop)\(alter)ADD \(definition(column));"
+  }
+}
+
+extension ColumnMask {
+  func argumentTypes(for column: Column) -> [CQLType] {
+    Array(MaskFunction(rawValue: function)?.parameters(for: column.type).types.prefix(arguments.count) ?? [])
   }
 }
 

@@ -75,7 +75,10 @@ struct Description {
     case .tables:
       let shown = if let keyspace { [try found(keyspace)] } else { keyspaces.all }
       return shown.flatMap { $0.tables.values.sorted { $0.name < $1.name }.map(element) }
-    case .types, .functions, .aggregates:
+    case .types:
+      let shown = if let keyspace { [try found(keyspace)] } else { keyspaces.all }
+      return shown.flatMap { $0.types.values.sorted { $0.name.lowercased() < $1.name.lowercased() }.map(element) }
+    case .functions, .aggregates:
       if let keyspace { _ = try found(keyspace) }
       return []
     default: return nil
@@ -89,9 +92,32 @@ struct Description {
   }
 
   private func element(_ table: Table) -> Element {
+    let text = table.viewSource.map { CreateText.text(view: table, $0) }
+    return Element(
+      keyspace: CreateText.name(table.keyspace), type: text == nil ? "table" : "materialized_view",
+      name: CreateText.name(table.name), text: text ?? CreateText.text(table, withInternals: withInternals))
+  }
+
+  private func element(_ type: UserType) -> Element {
     Element(
-      keyspace: CreateText.name(table.keyspace), type: "table", name: CreateText.name(table.name),
-      text: CreateText.text(table, withInternals: withInternals))
+      keyspace: CreateText.name(type.keyspace), type: "type", name: CreateText.name(type.name),
+      text: CreateText.text(type))
+  }
+
+  private func element(_ index: Index, of table: Table) -> Element {
+    Element(
+      keyspace: CreateText.name(table.keyspace), type: "index", name: CreateText.name(index.name),
+      text: CreateText.text(index, of: table))
+  }
+
+  private func element(index name: String, in keyspace: Keyspace) -> Element? {
+    guard let table = keyspace.table(withIndex: name) else { return nil }
+    return table.index(named: name).map { element($0, of: table) }
+  }
+
+  /// With its indexes and views.
+  private func elements(_ table: Table) -> [Element] {
+    [element(table)] + table.attachments.indexes.map { element($0, of: table) } + table.views.map(element)
   }
 
   // MARK: - Elements
@@ -103,13 +129,23 @@ struct Description {
     case .keyspace(let name, let isOnly):
       let owner = try found(try named(name))
       return isOnly ? [element(owner)] : elements(owner)
-    case .table(let name): return [element(try table(name))]
+    case .table(let name): return elements(try table(name))
     case .generic(let name): return try generic(name)
     case .index(let name):
-      throw .invalid(
-        "Table for existing index '\(name.name)' not found in '\(try found(try named(name.keyspace)).name)'")
-    case .materializedView(let name): throw try missing("Materialized view", name)
-    case .type(let name): throw try missing("User defined type", name)
+      guard let index = element(index: name.name, in: try found(try named(name.keyspace))) else {
+        throw try missing("Table for existing index", name)
+      }
+      return [index]
+    case .materializedView(let name):
+      guard let view = try found(try named(name.keyspace)).views[name.name] else {
+        throw try missing("Materialized view", name)
+      }
+      return [element(view)]
+    case .type(let name):
+      guard let type = try found(try named(name.keyspace)).types[name.name] else {
+        throw try missing("User defined type", name)
+      }
+      return [element(type)]
     case .function(let name): throw try missing("User defined function", name)
     case .aggregate(let name): throw try missing("User defined aggregate", name)
     case .cluster, .keyspaces, .tables, .types, .functions, .aggregates: return []
@@ -117,16 +153,18 @@ struct Description {
   }
 
   private func elements(_ keyspace: Keyspace) -> [Element] {
-    [element(keyspace)] + keyspace.tables.values.sorted { $0.name < $1.name }.map(element)
+    let tables = keyspace.tables.values.sorted { $0.name < $1.name }
+    return [element(keyspace)] + keyspace.sortedTypes.map(element) + tables.flatMap(elements)
   }
 
   private func generic(_ name: QualifiedName) throws(QueryFailure) -> [Element] {
     if name.keyspace == nil, let keyspace = keyspaces.keyspace(name.name) { return elements(keyspace) }
     let owner = try found(name.keyspace ?? keyspace ?? name.name)
-    guard let table = owner.tables[name.name] else {
+    if let table = owner.tables[name.name] { return elements(table) }
+    guard let other = element(index: name.name, in: owner) ?? owner.views[name.name].map(element) else {
       throw .invalid("'\(name.name)' not found in keyspace '\(owner.name)'")
     }
-    return [element(table)]
+    return [other]
   }
 
   private func table(_ name: QualifiedName) throws(QueryFailure) -> Table {

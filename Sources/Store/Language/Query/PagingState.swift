@@ -5,7 +5,7 @@
 // The seal is HMAC-SHA256, cut to 16 bytes, under the secret that the cluster's nodes share in their schema record,
 // over the statement's id and the bytes before it: a state that no node made, or one of another statement, is refused.
 // It outlives the node that made it. Cassandra's state has no seal (service/pager/PagingState.java), and its bytes may
-// be written by anybody.
+// be written by anybody. The state of a table with masks is also encrypted, because it holds a row's key.
 
 import Base
 import Crypto
@@ -20,6 +20,9 @@ struct PagingSeal {
   var secret: [UInt8]
   /// Its id, or what it would be if the statement was not prepared.
   var statement: PreparedStatement
+  var encrypts = false
+
+  fileprivate var key: SealingKey { SealingKey(secret: secret, for: "marquee paging state, encrypted") }
 
   func seal(_ body: [UInt8]) -> [UInt8] {
     Array(hmacSHA256(key: secret, Self.label + statement.pagingID.bytes + body)[..<Self.bytes])
@@ -60,12 +63,14 @@ public struct PagingState: Equatable {
 
   func encoded(_ seal: PagingSeal) -> [UInt8] {
     let body = encoded
-    return body + seal.seal(body)
+    let tag = seal.seal(body)
+    // Only equal states have the same tag, so no nonce is used for two of them.
+    return seal.encrypts ? seal.key.seal(body + tag, nonce: Array(tag[..<SealingKey.nonceBytes])) : body + tag
   }
 
   /// - Throws: a protocol error for bytes that `encoded` did not make for this statement and table.
   init(_ bytes: [UInt8], for table: Table, _ seal: PagingSeal) throws(QueryFailure) {
-    guard let body = seal.opened(bytes) else { throw .badPagingState }
+    guard let body = seal.opened(seal.encrypts ? seal.key.open(bytes) ?? [] : bytes) else { throw .badPagingState }
     do throws(DecodeError) { self = try PagingState(decoding: body) } catch { throw .badPagingState }
     guard self.table == table.id else { throw .badPagingState }
   }

@@ -29,13 +29,15 @@ public final class PreparedStatement: Sendable {
   let readsSystemTable: Bool
   /// A SELECT on what only its askers may read.
   let readsTraces: Bool
+  /// A SELECT on a view, or on a table with indexes or masks.
+  let hasAttachments: Bool
   private let writesTraces: Bool
   /// Why a modification cannot run, whatever its values.
   let refusal: QueryFailure?
 
   /// - Parameter previous: its columns as they were under an older schema.
   init(
-    id: UUID, text: String, keyspace: String?, epoch: UInt32, statement: BoundStatement,
+    id: UUID, text: String, keyspace: String?, epoch: UInt32, schema: Schema, statement: BoundStatement,
     subject: RequestSubject, previous: ResultColumns? = nil
   ) {
     self.id = id
@@ -49,7 +51,7 @@ public final class PreparedStatement: Sendable {
         ResultColumn(keyspace: $0.keyspace, table: $0.table, name: $0.name, type: $0.type)
       })
     partitionKeyIndexes = statement.partitionKeyIndexes
-    permissions = Permission.needed(by: statement.body)
+    permissions = Permission.needed(by: statement.body, schema)
     refusal = Self.refusal(of: statement.body)
     writesTraces = Self.modifications(of: statement.body).contains { $0.table.keyspace == Schema.traces.name }
     guard case .select(let select) = statement.body else {
@@ -57,12 +59,14 @@ public final class PreparedStatement: Sendable {
       layout = nil
       readsSystemTable = false
       readsTraces = false
+      hasAttachments = false
       return
     }
     layout = RowLayout(select)
     readsSystemTable = SystemSchema.names.contains(select.table.keyspace)
     readsTraces = select.table.keyspace == Schema.traces.name
     let table = select.table
+    hasAttachments = !table.attachments.isEmpty || table.viewSource != nil
     func column(_ name: String, _ type: CQLType) -> ResultColumn {
       ResultColumn(keyspace: table.keyspace, table: table.name, name: name, type: type)
     }
@@ -123,10 +127,8 @@ public final class PreparedStatement: Sendable {
   }
 
   private static func refusal(of modification: BoundModification) -> QueryFailure? {
-    if SystemSchema.names.contains(modification.table.keyspace) {
-      return .unauthorized("\(modification.table.keyspace) keyspace is not user-modifiable.")
-    }
-    return modification.table.isCounter ? .counters : nil
+    guard SystemSchema.names.contains(modification.table.keyspace) else { return nil }
+    return .unauthorized("\(modification.table.keyspace) keyspace is not user-modifiable.")
   }
 
   /// The same for a text that is run and one that is prepared.

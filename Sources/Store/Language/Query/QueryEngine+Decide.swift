@@ -54,6 +54,7 @@ enum ConditionalOutcome: ByteCodable {
 extension QueryEngine {
   /// Decides what other nodes pass on, and passes on what others decide.
   public func decideForOthers(over peers: Peers) {
+    updateCountersForOthers(over: peers)
     let call = Call<ConditionalOrder, ConditionalOutcome>(.decide, peers)
     decideElsewhere = call
     call.serve { [unowned self] order, _, answer in

@@ -14,8 +14,9 @@ extension QueryEngine {
     _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
   ) throws(QueryFailure) {
     let plan = RolePlan(
-      schema: schema, roles: metadata.snapshot.cluster.roles, authorizer: authorizer, principal: principal,
-      keyspace: keyspace)
+      schema: schema, roles: metadata.snapshot.cluster.roles.withFirstAdministrator, authorizer: authorizer,
+      principal: principal,
+      keyspace: keyspace, allowsWeakPasswords: configuration.allowsWeakPasswords)
     switch try plan.outcome(of: statement) {
     case .nothing: completion(.success(.void))
     case .rows(let columns, let rows):

@@ -25,7 +25,7 @@ extension QueryEngine {
         "Cannot page queries with both ORDER BY and a IN restriction on the partition key; you must either remove the"
           + " ORDER BY or the IN and sort client side, or disable paging for this query")
     }
-    let seal = pagingSeal(statement)
+    let seal = pagingSeal(statement, for: select.table)
     let state = try options.pagingState.map { bytes throws(QueryFailure) in
       try PagingState(bytes, for: select.table, seal)
     }
@@ -36,6 +36,10 @@ extension QueryEngine {
       pageSize: options.pageSize.map { min($0, configuration.maxPageRows) }, state: state, seal: seal,
       engine: self, receiver: options.receiver, consistency: options.consistency, deadline: deadline)
     var read = try source(for: request, isSystem: statement.readsSystemTable, options)
+    if statement.hasAttachments {
+      if !select.table.attachments.masks.isEmpty { request.isMasked = try masks(select, for: options.principal) }
+      if plan.indexed != nil || select.table.viewSource != nil { read = try source(indexed: request, options, read) }
+    }
     if options.consistency.isSerial, !statement.readsSystemTable, case .partitions(let keys) = plan.scope,
       keys.count > 1
     {

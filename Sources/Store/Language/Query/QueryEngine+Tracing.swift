@@ -5,7 +5,7 @@
 //
 // Whose a trace is stands in its id (`TraceOwner.swift`), and nobody else but administrators finds it.
 //
-// Deviation: notes are the coordinator's alone, so every event's source is the coordinator.
+// Deviation: the coordinator takes all notes. A replica is the source of its answer, with the coordinator's times.
 
 import Access
 import Base
@@ -88,9 +88,10 @@ extension QueryEngine {
       let id = UUID(timeTicks: trace.id.timeUUIDTicks &+ elapsedTicks, low: low)
       var row = TraceRow(table: events, times: times)
       row.set("activity", Values.text(event.text))
-      row.set("source", source)
+      let member = event.source.flatMap(metadata.snapshot.member) ?? local
+      row.set("source", InternetAddress.bytes(member.address))
       row.set("source_elapsed", Values.int(Int32(clamping: event.elapsedMicroseconds)))
-      row.set("source_port", Values.int(Int32(local.internodePort)))
+      row.set("source_port", Values.int(Int32(member.internodePort)))
       row.set("thread", Values.text("loop-1"))
       if let entry = row.entry(clustering: id.bytes) { entries.append(entry) }
     }

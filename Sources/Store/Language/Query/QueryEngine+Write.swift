@@ -33,6 +33,10 @@ extension QueryEngine {
       let order = ConditionalOrder([.init(statement, values)], isBatch: false, options)
       return try run([member], order, options, timed(subject, options, completion))
     }
+    if modification.table.isCounter {
+      let member = (modification, try context(options, values, writes: true))
+      return try updateCounters([member], options, timed(subject, options, completion))
+    }
     // A batch is not asked: there Cassandra takes the serial levels for QUORUM and LOCAL_QUORUM.
     if options.consistency.isSerial {
       throw .invalid("You must use conditional updates for serializable writes")
@@ -125,8 +129,11 @@ extension QueryEngine {
     counters.batches += 1
     let completion = timed(meter.batches, options, completion)
     let context = try context(options, values, writes: true)
+    if batch.members.first?.table.isCounter == true {
+      return try updateCounters(batch.members.map { ($0, context) }, options, completion)
+    }
     guard batch.members.allSatisfy(\.condition.isNone) else {
-      try checkConditional(batch.kind, batch.members, hasTimestamp: batch.hasTimestamp)
+      try checkConditional(batch.members, hasTimestamp: batch.hasTimestamp)
       let order = ConditionalOrder([.init(statement, values)], isBatch: true, options)
       return try run(batch.members.map { ($0, context) }, order, options, completion)
     }
@@ -146,14 +153,11 @@ extension QueryEngine {
     read(commands, options, completion, then: finish)
   }
 
-  private func checkConditional(
-    _ kind: BatchKind, _ members: [BoundModification], hasTimestamp: Bool
-  ) throws(QueryFailure) {
+  private func checkConditional(_ members: [BoundModification], hasTimestamp: Bool) throws(QueryFailure) {
     if hasTimestamp { throw .invalid("Cannot provide custom timestamp for conditional BATCH") }
     if members.contains(where: { !$0.condition.isNone && $0.hasTimestamp }) {
       throw .invalid("Cannot provide custom timestamp for conditional updates")
     }
-    if kind == .counter { throw .invalid("Cannot include non-counter statement in a counter batch") }
   }
 
   /// What members must know before they write.
@@ -193,8 +197,11 @@ extension QueryEngine {
         sources.append(.init(statement, values))
         bound.append((modification, context))
       }
+      let isCounter: Bool
+      do throws(CQLFailure) { isCounter = try kind.updatesCounters(bound.map(\.0)) } catch { throw QueryFailure(error) }
+      if isCounter { return try updateCounters(bound, options, completion) }
       guard bound.allSatisfy(\.0.condition.isNone) else {
-        try checkConditional(kind, bound.map(\.0), hasTimestamp: false)
+        try checkConditional(bound.map(\.0), hasTimestamp: false)
         return try run(bound, ConditionalOrder(sources, isBatch: true, options), options, completion)
       }
       if !bound.allSatisfy(\.0.hasTimestamp) { try checkClock(options) }
@@ -245,7 +252,6 @@ extension QueryEngine {
     _ mutations: [Mutation], tables: [Table], _ kind: BatchKind, _ options: QueryOptions,
     _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
   ) throws(QueryFailure) {
-    if kind == .counter { throw .invalid("Counter tables are not supported yet") }
     var keyspaces: [UUID: String] = [:]
     for table in tables { keyspaces[table.id] = table.keyspace }
     let shortLived = kind == .logged ? Self.shortLivedWarning(tables) : []

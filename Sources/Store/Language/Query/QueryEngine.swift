@@ -27,9 +27,17 @@ public protocol SerialPath: AnyObject {
   func readSerially(_ request: ReadRequest, completion: @escaping (Result<ReadResponse, RequestFailure>) -> Void)
   /// The node where the changes of a partition meet; nil: this one.
   func home(_ keyspace: String, _ token: Token, _ level: Consistency) -> UUID?
+  func shortage(_ keyspace: String, _ token: Token, _ level: Consistency) -> RequestFailure?
 }
 
-extension RequestCoordinator: DataPath, SerialPath {}
+/// The way to the replicas' indexes.
+public protocol IndexPath: AnyObject {
+  func lookUp(_ request: LookupRequest, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void)
+  /// The first part of a range that one lookup should cover.
+  func window(of range: TokenRange, keyspace: String) -> TokenRange
+}
+
+extension RequestCoordinator: DataPath, SerialPath, IndexPath {}
 
 public final class QueryEngine {
   public struct Configuration: Sendable {
@@ -56,6 +64,8 @@ public final class QueryEngine {
     public var tombstoneWarnThreshold = 1_000
     /// A SELECT that meets more tombstones for one page fails; 0 turns that off.
     public var tombstoneFailureThreshold = 0
+    /// CREATE and ALTER ROLE take any password.
+    public var allowsWeakPasswords = false
 
     public init() {}
   }
@@ -88,6 +98,9 @@ public final class QueryEngine {
   public var schemaVersion: ((Member) -> UUID?)?
   /// What this node holds of a table in each of the ranges; nothing without an answer.
   public var sizeEstimates: ((Table, [TokenRange]) -> [SizeEstimate])?
+  public var facts = NodeFacts()
+  /// Whether erasing an account must remove the table's data from disk at once.
+  public var isPersonal: (Table) -> Bool = { _ in false }
   /// Nil: no role can be given a password.
   public var hashPassword: HashPassword?
   /// In which reads wait for one another; nil: none waits.
@@ -99,6 +112,7 @@ public final class QueryEngine {
   let serial: (any SerialPath)?
   /// Nil where no other node is asked.
   var decideElsewhere: Call<ConditionalOrder, ConditionalOutcome>?
+  var updateCountersElsewhere: Call<CounterUpdate, ConditionalOutcome>?
   let changer: any SchemaChanger
   let authorizer: Authorizer
   let clock: any Clock
@@ -132,9 +146,10 @@ public final class QueryEngine {
   }
 
   /// What seals the statement's paging states.
-  func pagingSeal(_ statement: PreparedStatement) -> PagingSeal {
+  func pagingSeal(_ statement: PreparedStatement, for table: Table) -> PagingSeal {
     let shared = metadata.snapshot.cluster.secret.bytes
-    return PagingSeal(secret: shared.isEmpty ? ownSecret : shared, statement: statement)
+    return PagingSeal(
+      secret: shared.isEmpty ? ownSecret : shared, statement: statement, encrypts: !table.attachments.masks.isEmpty)
   }
 
   public var preparedCount: Int { prepared.count }
@@ -145,7 +160,7 @@ public final class QueryEngine {
     let own = metadata.snapshot.cluster.version
     return SystemView(
       snapshot: metadata.snapshot, schemaVersion: { [self] in schemaVersion?($0) ?? own }, generation: startSeconds,
-      sizeEstimates: { [self] in sizeEstimates?($0, $1) ?? [] })
+      sizeEstimates: { [self] in sizeEstimates?($0, $1) ?? [] }, node: facts)
   }
 
   // MARK: - Preparing
@@ -206,7 +221,7 @@ public final class QueryEngine {
       let parsed = try CQLParser.parse(text)
       let statement = try Binder.bind(parsed, source: AllKeyspaces(schema: schema), keyspace: keyspace)
       return PreparedStatement(
-        id: id, text: text, keyspace: keyspace, epoch: epoch, statement: statement,
+        id: id, text: text, keyspace: keyspace, epoch: epoch, schema: schema, statement: statement,
         subject: meter.subject(of: statement.body, text: text), previous: previous)
     } catch { throw QueryFailure(error) }
   }
@@ -360,7 +375,7 @@ public final class QueryEngine {
     SchemaPlan.Context(
       keyspace: keyspace, cluster: metadata.snapshot.cluster, newTableID: UUID(random: random(), random()),
       nowMicroseconds: nextMicroseconds(),
-      datacenters: Set(metadata.snapshot.members.map(\.datacenter)))
+      datacenters: Set(metadata.snapshot.members.map(\.datacenter)), isPersonal: isPersonal)
   }
 
   /// - Parameter change: nil where there is nothing to do.

@@ -53,6 +53,8 @@ public final class ResultColumns: Sendable {
     var writer = ByteWriter()
     for column in columns {
       for text in [column.keyspace, column.table, column.name, "\(column.type)"] { writer.lengthPrefixed(text) }
+      // A user-defined type keeps its name when its fields change.
+      if column.type.mentionsUserType { column.type.encode(to: &writer) }
     }
     return Array(SHA256.digest(writer.bytes)[..<16])
   }
@@ -91,11 +93,12 @@ public struct SchemaChangeEvent: Equatable, Sendable {
   public enum Target: String, Sendable {
     case keyspace = "KEYSPACE"
     case table = "TABLE"
+    case type = "TYPE"
   }
   public var change: Change
   public var target: Target
   public var keyspace: String
-  /// The table; empty where the target is a keyspace.
+  /// The table, view or type; empty where the target is a keyspace.
   public var name: String
 
   public init(change: Change, target: Target, keyspace: String, name: String = "") {

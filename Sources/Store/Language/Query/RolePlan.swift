@@ -19,6 +19,7 @@ struct RolePlan {
   let principal: Principal
   /// In which names that are not qualified are looked up.
   let keyspace: String?
+  var allowsWeakPasswords = false
 
   func outcome(of statement: RoleStatement) throws(QueryFailure) -> Outcome {
     if principal == .anonymous {
@@ -112,7 +113,7 @@ struct RolePlan {
 
   /// A password in the clear stays so, to be hashed.
   private func read(_ options: RoleStatement.Options, of name: String) throws(QueryFailure) -> RoleChange.Options {
-    if let password = options.password,
+    if let password = options.password, !allowsWeakPasswords,
       let problem = Credentials.problem(withPassword: Array(password.utf8), of: name)
     {
       throw .invalid(problem)
@@ -135,8 +136,14 @@ struct RolePlan {
   ) throws(QueryFailure) -> (RoleGrant, Set<String>) {
     // Whoever grants something believes that it is asked for.
     if authorizer.allowsEverything { throw .invalid("GRANT operation is not supported by AllowAllAuthorizer") }
-    let actions = try actions(permissions, on: named)
+    var actions = try actions(permissions, on: named)
     let resource = try resource(named)
+    if case .all = permissions {
+      // A role that was granted ALL by a release without masks can still pass that on.
+      actions.removeAll {
+        [.unmask, .selectMasked].contains($0) && !authorizer.allows(principal, Permission($0, resource))
+      }
+    }
     for action in [.authorize] + actions {
       do throws(AccessDenied) { try authorizer.authorize(principal, [Permission(action, resource)]) } catch {
         throw .unauthorized(error.message)

@@ -10,6 +10,8 @@ struct RowOutput {
   private var rows: ResultRows
   /// Rows that wait for their order (ORDER BY over several partitions), and what a group's first row stands for.
   private var waiting: [(row: RowValues, folded: [[UInt8]?]?)] = []
+  /// The nearest rows so far, for ANN OF.
+  private var nearest: [(rank: UInt32, row: RowValues)] = []
   private var waitingBytes = 0
   private var aggregation: Aggregation?
   /// The first row of the group that is open.
@@ -27,15 +29,18 @@ struct RowOutput {
   mutating func add(_ row: RowValues) throws(QueryFailure) {
     if aggregation != nil {
       if group == nil { group = row }
-      do throws(CQLFailure) { try aggregation?.add(row, request.context) } catch { throw QueryFailure(error) }
+      let shown = request.isMasked ? try masked(row) : row
+      do throws(CQLFailure) { try aggregation?.add(shown, request.context) } catch { throw QueryFailure(error) }
       return
     }
-    guard request.select.mergeOrder.isEmpty else { return wait(row, nil) }
-    try write(row)
+    guard request.select.isSorted else { return try write(row) }
+    if let slot = request.select.nearest?.slot { keepIfNear(row, slot: slot) } else { wait(row, nil) }
   }
 
   mutating func finish() throws(QueryFailure) -> ResultRows {
-    if request.select.groupBySlots.isEmpty { try writeFolded() } else { _ = try endGroup() }
+    if request.select.groupBy.isEmpty { try writeFolded() } else { _ = try endGroup() }
+    guard request.select.isSorted else { return rows }
+    for (_, row) in nearest { try write(row) }
     let sorted = waiting.sorted { precedes($0.row, $1.row) }
     for (row, folded) in sorted.prefix(request.plan.limit ?? .max) {
       if let folded { write(folded) } else { try write(row) }
@@ -45,12 +50,29 @@ struct RowOutput {
 
   private mutating func wait(_ row: RowValues, _ folded: [[UInt8]?]?) {
     waiting.append((row, folded))
-    waitingBytes += (row.values + (folded ?? [])).reduce(0) { $0 + 16 + ($1?.count ?? 0) }
+    waitingBytes += Self.byteCount(row.values + (folded ?? []))
+  }
+
+  private static func byteCount(_ values: [[UInt8]?]) -> Int { values.reduce(0) { $0 + 16 + ($1?.count ?? 0) } }
+
+  private mutating func keepIfNear(_ row: RowValues, slot: Int) {
+    guard let vector = row.values[slot], let rank = request.plan.indexed?.scorer?.rank(vector) else { return }
+    nearest.insert((rank, row), at: (nearest.lastIndex { $0.rank <= rank } ?? -1) + 1)
+    waitingBytes += Self.byteCount(row.values)
+    if nearest.count > request.plan.limit ?? 0 { waitingBytes -= Self.byteCount(nearest.removeLast().row.values) }
   }
 
   // MARK: - Values
 
+  private func masked(_ row: RowValues) throws(QueryFailure) -> RowValues {
+    do throws(CQLFailure) { return try request.select.masked(row) } catch { throw QueryFailure(error) }
+  }
+
   private mutating func write(_ row: RowValues) throws(QueryFailure) {
+    if request.isMasked { try write(shown: try masked(row)) } else { try write(shown: row) }
+  }
+
+  private mutating func write(shown row: RowValues) throws(QueryFailure) {
     if let slots = request.select.plainSlots, !request.select.isJSON {
       for slot in slots { append(row.values[slot]) }
       rows.rowCount += 1
@@ -81,9 +103,15 @@ struct RowOutput {
   // MARK: - Folding
 
   /// Whether a row is folded into the group that is open; of the same partition.
-  func isOfOpenGroup(_ row: RowValues) -> Bool {
+  func isOfOpenGroup(_ row: RowValues) throws(QueryFailure) -> Bool {
     guard let group else { return false }
-    return request.select.groupBySlots.allSatisfy { group.values[$0] == row.values[$0] }
+    do throws(CQLFailure) {
+      for key in request.select.groupBy
+      where try key.evaluate(group, request.context) != key.evaluate(row, request.context) {
+        return false
+      }
+    } catch { throw QueryFailure(error) }
+    return true
   }
 
   /// Makes a row of the group that is open.

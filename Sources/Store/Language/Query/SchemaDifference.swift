@@ -22,7 +22,16 @@ extension SchemaChangeEvent {
       } else {
         events.append(SchemaChangeEvent(change: .created, target: .keyspace, keyspace: name))
       }
+      // A driver needs a type before the tables that use it, and a table before its views.
+      for type in after.sortedTypes where before?.types[type.name] != type {
+        let change: Change = before?.types[type.name] == nil ? .created : .updated
+        events.append(SchemaChangeEvent(change: change, target: .type, keyspace: name, name: type.name))
+      }
       events += tableDifferences(keyspace: name, from: before?.tables ?? [:], to: after.tables)
+      events += tableDifferences(keyspace: name, from: before?.views ?? [:], to: after.views)
+      for type in (before?.types ?? [:]).keys.sorted() where after.types[type] == nil {
+        events.append(SchemaChangeEvent(change: .dropped, target: .type, keyspace: name, name: type))
+      }
     }
     return events
   }
@@ -38,7 +47,11 @@ extension SchemaChangeEvent {
       case (let before?, let after?):
         if before === after { return nil }
         // A truncated table has another incarnation and is the same to clients.
-        if before.columns == after.columns, before.options == after.options, before.id == after.id { return nil }
+        if before.columns == after.columns, before.options == after.options, before.id == after.id,
+          before.attachments.indexes == after.attachments.indexes, before.attachments.masks == after.attachments.masks
+        {
+          return nil
+        }
         change = before.id == after.id ? .updated : .created
       }
       return SchemaChangeEvent(change: change, target: .table, keyspace: keyspace, name: name)

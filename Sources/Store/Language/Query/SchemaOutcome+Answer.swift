@@ -7,15 +7,24 @@ import Metadata
 extension SchemaChangeEvent {
   /// Nil for TRUNCATE, which leaves the schema as clients see it.
   init?(_ change: SchemaChange) {
-    let kind: Change
+    func event(_ kind: Change, _ target: Target, _ name: String = change.table) -> SchemaChangeEvent {
+      SchemaChangeEvent(change: kind, target: target, keyspace: change.keyspace, name: name)
+    }
     switch change.action {
-    case .createKeyspace, .createTable: kind = .created
-    case .alterKeyspace, .alterTable: kind = .updated
-    case .dropKeyspace, .dropTable: kind = .dropped
+    case .createKeyspace: self = event(.created, .keyspace)
+    case .alterKeyspace: self = event(.updated, .keyspace)
+    case .dropKeyspace: self = event(.dropped, .keyspace)
+    case .createTable: self = event(.created, .table)
+    case .alterTable, .createIndex, .dropIndex: self = event(.updated, .table)
+    case .dropTable: self = event(.dropped, .table)
+    case .createType: self = event(.created, .type)
+    case .addField, .renameFields: self = event(.updated, .type)
+    case .dropType: self = event(.dropped, .type)
+    case .createView(let view): self = event(.created, .table, view.name)
+    case .alterView(let name, _): self = event(.updated, .table, name)
+    case .dropView(let name): self = event(.dropped, .table, name)
     case .truncateTable, .hosts, .takeOver, .role, .raiseLevel, .renameTable: return nil
     }
-    self.init(
-      change: kind, target: change.table.isEmpty ? .keyspace : .table, keyspace: change.keyspace, name: change.table)
   }
 }
 
@@ -41,7 +50,9 @@ extension QueryFailure {
     let column = conflict.column
     let table = "\(change.keyspace).\(change.table)"
     switch conflict.reason {
-    case .keyspaceExists, .tableExists: self = .alreadyExists(keyspace: change.keyspace, table: change.table)
+    case .invalid: self = .invalid(conflict.other)
+    case .keyspaceExists, .tableExists:
+      self = .alreadyExists(keyspace: change.keyspace, table: SchemaChangeEvent(change)?.name ?? change.table)
     case .keyspaceMissing: self = .invalid("Keyspace '\(change.keyspace)' doesn't exist")
     case .noReplicas: self = .configuration("Configuration for at least one datacenter must be present")
     case .tableMissing where change.action == .truncateTable:
@@ -67,7 +78,9 @@ extension QueryFailure {
       self = .readding(column, "of kind \(kinds.0)", "kind \(kinds.1)")
     case .droppedCounter: self = .invalid("Cannot re-add previously dropped counter column \(column)")
     case .staticWithoutClustering: self = .staticWithoutClustering
-    case .countersMixed: self = .countersMixed
+    case .countersMixed:
+      let kinds = change.added(column)?.type == .counter ? ("counter", "non counter") : ("non counter", "counter")
+      self = .configuration("\(table): Cannot have a \(kinds.0) column (\"\(column)\") in a \(kinds.1) table")
     case .timeToLiveOfCounters: self = .timeToLiveOfCounters
     case .membersMove: self = .invalid("A topology or replication change is in progress: wait until it finishes")
     case .memberMissing: self = .invalid("There is no such node in the cluster")

@@ -7,6 +7,9 @@ import Data
 extension SchemaPlan {
   static func alter(_ statement: AlterTableStatement, _ context: Context) throws(QueryFailure) -> SchemaChange? {
     let keyspace = try keyspace(of: statement.table, "ALTER", context)
+    guard context.cluster.schema.keyspaces[keyspace]?.views[statement.table.name] == nil else {
+      throw .invalid("Cannot use ALTER TABLE on a materialized view; use ALTER MATERIALIZED VIEW instead")
+    }
     let beginning = SchemaChange(
       keyspace: keyspace, table: statement.table.name, isConditional: statement.ifExists,
       .alterTable(.addColumns([], ifNotExists: false)))
@@ -16,8 +19,8 @@ extension SchemaPlan {
         var columns: [Column] = []
         // Those before a fault, too.
         defer { change.action = .alterTable(.addColumns(columns, ifNotExists: ifNotExists)) }
-        for definition in definitions { columns.append(try column(definition, keyspace)) }
-        if columns.contains(where: { $0.type == .counter }) { throw .counters }
+        for definition in definitions { columns.append(try column(definition, context.types(of: keyspace))) }
+        change.masks = try masks(definitions, of: columns, change, context)
       case .drop(let names, let timestamp, let ifExists):
         change.action = .alterTable(
           .dropColumns(names, timestampMicroseconds: timestamp ?? context.nowMicroseconds, ifExists: ifExists))
@@ -29,13 +32,17 @@ extension SchemaPlan {
         change.action = .alterTable(.setOptions(try TableOptionCatalog.change(properties, of: old)))
       case .alterType: throw .invalid("Altering column types is no longer supported")
       case .dropCompactStorage: throw .invalid("Cannot DROP COMPACT STORAGE on table without COMPACT STORAGE")
-      case .mask: throw .invalid("Dynamic data masking is not supported")
+      case .mask(let name, let definition, let ifExists):
+        let column = context.cluster.schema.table(keyspace, change.table)?.column(named: name)
+        if let column, let definition { change.masks[name] = try mask(definition, of: column, change, context) }
+        change.action = .alterTable(.setMask(column: name, ifExists: ifExists))
       }
     }
   }
 
-  private static func column(_ definition: ColumnDefinition, _ keyspace: String) throws(QueryFailure) -> Column {
-    let type = try type(definition.type, keyspace)
+  private static func column(_ definition: ColumnDefinition, _ scope: TypeScope) throws(QueryFailure) -> Column {
+    let type = try type(definition.type, in: scope)
+    if type.hasNestedCells { throw .nestedCells(" for column \(definition.name)") }
     return Column(name: definition.name, type: type, kind: definition.isStatic ? .static : .regular, id: 0)
   }
 }

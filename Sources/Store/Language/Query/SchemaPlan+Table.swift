@@ -25,9 +25,35 @@ extension SchemaPlan {
       }
       if statement.isCompactStorage { throw .invalid("COMPACT STORAGE tables are not supported") }
       let options = try TableOptionCatalog.options(of: statement.properties)
-      let columns = try columns(of: statement, keyspace, options)
+      let columns = try columns(of: statement, context.types(of: keyspace), options)
+      change.masks = try masks(statement.columns, of: columns, change, context)
       let id = try statement.id.map(tableID) ?? context.newTableID
       change.action = .createTable(id: id, columns: columns, options: options)
+    }
+  }
+
+  /// - Parameter columns: those that the definitions make.
+  static func masks(
+    _ definitions: [ColumnDefinition], of columns: [Column], _ change: SchemaChange, _ context: Context
+  ) throws(QueryFailure) -> [String: ColumnMask] {
+    var masks: [String: ColumnMask] = [:]
+    for definition in definitions {
+      guard let mask = definition.mask, let column = columns.first(where: { $0.name == definition.name }) else {
+        continue
+      }
+      masks[column.name] = try self.mask(mask, of: column, change, context)
+    }
+    return masks
+  }
+
+  static func mask(
+    _ definition: MaskDefinition, of column: Column, _ change: SchemaChange, _ context: Context
+  ) throws(QueryFailure) -> ColumnMask {
+    let table = Table(
+      id: context.newTableID, incarnation: 0, keyspace: change.keyspace, name: change.table, columns: [],
+      options: TableOptions(), nextColumnID: 0)
+    do throws(CQLFailure) { return try Binder.mask(definition, of: column, in: table, source: context.source) } catch {
+      throw QueryFailure(error)
     }
   }
 
@@ -51,10 +77,11 @@ extension SchemaPlan {
   }
 
   static func columns(
-    of statement: CreateTableStatement, _ keyspace: String, _ options: TableOptions
+    of statement: CreateTableStatement, _ scope: TypeScope, _ options: TableOptions
   ) throws(QueryFailure) -> [Column] {
     var types: [String: CQLType] = [:]
-    for column in statement.columns { types[column.name] = try type(column.type, keyspace) }
+    for column in statement.columns { types[column.name] = try type(column.type, in: scope) }
+    if types.values.contains(where: \.hasNestedCells) { throw .nestedCells("") }
     try checkPrimaryKey(statement, types)
     try checkOrder(statement)
     let keys = Set(statement.partitionKey + statement.clusteringKey)
@@ -69,7 +96,6 @@ extension SchemaPlan {
       if options.defaultTimeToLiveSeconds > 0 {
         throw .timeToLiveOfCounters
       }
-      throw .counters
     }
     var columns: [Column] = []
     func add(_ name: String, _ kind: ColumnKind, _ position: Int, isDescending: Bool = false) {
@@ -88,7 +114,7 @@ extension SchemaPlan {
     return columns
   }
 
-  private static func checkPrimaryKey(
+  static func checkPrimaryKey(
     _ statement: CreateTableStatement, _ types: [String: CQLType]
   ) throws(QueryFailure) {
     let table = statement.table.name
@@ -99,6 +125,10 @@ extension SchemaPlan {
       }
       guard seen.insert(name).inserted else {
         throw .invalid("Duplicate column '\(name)' in PRIMARY KEY clause for table '\(table)'")
+      }
+      if case .user(let user) = type {
+        throw .invalid(
+          "Invalid non-frozen user-defined type \"\(user.keyspace).\(user.name)\" for PRIMARY KEY column '\(name)'")
       }
       if type.isMultiCell {
         throw .invalid("Invalid non-frozen collection type \(type) for PRIMARY KEY column '\(name)'")
@@ -136,7 +166,21 @@ extension SchemaPlan {
 
   static func drop(_ statement: DropTableStatement, _ context: Context) throws(QueryFailure) -> SchemaChange {
     let keyspace = try keyspace(of: statement.table, "DROP", context)
+    guard context.cluster.schema.keyspaces[keyspace]?.views[statement.table.name] == nil else {
+      throw .invalid("Cannot use DROP TABLE on a materialized view. Please use DROP MATERIALIZED VIEW instead.")
+    }
     return SchemaChange(
       keyspace: keyspace, table: statement.table.name, isConditional: statement.ifExists, .dropTable)
+  }
+}
+
+extension CQLType {
+  /// A user-defined type that is not frozen, with a collection that is not frozen either.
+  var hasNestedCells: Bool { if case .user = self { innerTypes.contains(where: \.isMultiCell) } else { false } }
+}
+
+extension QueryFailure {
+  static func nestedCells(_ place: String) -> QueryFailure {
+    .invalid("Non-frozen UDTs with nested non-frozen collections are not supported\(place)")
   }
 }

@@ -19,6 +19,12 @@ enum SchemaPlan {
     var nowMicroseconds: Int64
     /// Where the cluster's members are, for NetworkTopologyStrategy.
     var datacenters: Set<String>
+    /// Whether erasing an account must remove the table's data from disk at once.
+    var isPersonal: (Table) -> Bool = { _ in false }
+
+    var source: AllKeyspaces { AllKeyspaces(schema: cluster.schema) }
+
+    func types(of keyspace: String) -> TypeScope { TypeScope(keyspace: keyspace, types: source.types(of: keyspace)) }
   }
 
   /// The change that a statement asks for; nil where a fault in it does not matter, since there is nothing to do.
@@ -30,6 +36,13 @@ enum SchemaPlan {
     case .createTable(let statement): return try create(statement, context)
     case .alterTable(let statement): return try alter(statement, context)
     case .dropTable(let statement): return try drop(statement, context)
+    case .type(let statement): return try change(statement, context)
+    case .createIndex(let statement): return try create(statement, context)
+    case .dropIndex(let name, let ifExists): return try drop(index: name, ifExists: ifExists, context)
+    case .createView(let statement): return try create(statement, context)
+    case .alterView(let name, let ifExists, let properties):
+      return try change(view: name, ifExists: ifExists, to: properties, context)
+    case .dropView(let name, let ifExists): return try change(view: name, ifExists: ifExists, to: nil, context)
     default: throw .invalid("The statement does not change the schema")
     }
   }
@@ -55,8 +68,8 @@ enum SchemaPlan {
     do throws(CQLFailure) { return try CQLParser.parse(text) } catch { throw QueryFailure(error) }
   }
 
-  static func type(_ name: TypeName, _ keyspace: String) throws(QueryFailure) -> CQLType {
-    do throws(CQLFailure) { return try Binder.type(name, keyspace: keyspace) } catch { throw QueryFailure(error) }
+  static func type(_ name: TypeName, in scope: TypeScope) throws(QueryFailure) -> CQLType {
+    do throws(CQLFailure) { return try scope.type(name) } catch { throw QueryFailure(error) }
   }
 
   // MARK: - Names
@@ -107,8 +120,6 @@ extension QueryFailure {
     case .function: self = .functionFailure(failure.message)
     }
   }
-
-  static let counters = QueryFailure.invalid("Counter tables are not supported yet")
 
   static var noKeyspace: QueryFailure {
     .invalid("No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename")

@@ -14,6 +14,7 @@ extension CQLType {
     case .vector(let element, let dimension): "vector<\(element.schemaText), \(dimension)>"
     case .frozen(.tuple(let parts)): CQLType.tuple(parts).schemaText
     case .frozen(let inner): "frozen<\(inner.schemaText)>"
+    case .user(let type): CreateText.name(type.name)
     default: description
     }
   }

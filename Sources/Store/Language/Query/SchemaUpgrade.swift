@@ -35,7 +35,7 @@ public struct SchemaUpgrade: Equatable, Sendable {
   {
     let name = "\(CreateText.name(table.keyspace)).\(CreateText.name(table.name))"
     let options = try TableOptionCatalog.options(of: statement.properties)
-    let columns = try SchemaPlan.columns(of: statement, table.keyspace, options)
+    let columns = try SchemaPlan.columns(of: statement, TypeScope(keyspace: table.keyspace), options)
     let (has, needs) = (Self.key(table.columns), Self.key(columns))
     guard has == needs else { return obstacles.append("\(name) has the key \(has), not \(needs)") }
     for column in columns where column.kind == .static || column.kind == .regular {

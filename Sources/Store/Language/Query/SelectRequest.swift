@@ -24,6 +24,8 @@ final class SelectRequest {
   let fixedDeadline: Instant?
   /// The deadline of the next read from the replicas; nil leaves it to the coordinator's timeout.
   var readDeadline: Instant?
+  /// The client sees masked columns through their masks.
+  var isMasked = false
 
   init(
     select: BoundSelect, layout: RowLayout, columns: ResultColumns, plan: SelectPlan, context: EvaluationContext,

@@ -111,12 +111,12 @@ final class SelectRun {
       tokenRanges = ranges
     }
     output = RowOutput(request)
-    isGrouped = !select.groupBySlots.isEmpty
+    isGrouped = !select.groupBy.isEmpty
     let isOneRow = select.isAggregate && !isGrouped
-    isPaged = request.pageSize != nil && !isOneRow && select.mergeOrder.isEmpty
+    isPaged = request.pageSize != nil && !isOneRow && !select.isSorted
     pageLeft = isPaged ? request.pageSize ?? .max : .max
     // What has to be sorted is limited then (`RowOutput`).
-    let limit = isOneRow || !select.mergeOrder.isEmpty ? nil : request.plan.limit
+    let limit = isOneRow || select.isSorted ? nil : request.plan.limit
     limitLeft = request.state?.limit ?? limit ?? .max
     perPartitionLimit = select.isDistinct ? 1 : request.plan.perPartitionLimit ?? .max
     partitionLeft = perPartitionLimit
@@ -375,7 +375,7 @@ final class SelectRun {
     guard request.plan.filter.isEmpty || request.plan.filter.matches(values) else { return }
     hasNewRows = true
     if isGrouped {
-      if output.isOfOpenGroup(values) { return try output.add(values) }
+      if try output.isOfOpenGroup(values) { return try output.add(values) }
       try endGroup()
       if isDone || partitionLeft == 0 { return }
     }

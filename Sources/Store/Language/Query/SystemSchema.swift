@@ -20,7 +20,7 @@ enum ServerIdentity {
 enum SystemSchema {
   /// Local and virtual keyspaces together; none of them can be changed.
   public static let names: Set<String> = Set(keyspaces.keys)
-  static let virtualNames: Set<String> = ["system_virtual_schema"]
+  static let virtualNames: Set<String> = ["system_views", "system_virtual_schema"]
 
   /// Not made by a user: computed, or stored as traces are.
   static func isSystem(_ keyspace: String) -> Bool {
@@ -46,7 +46,7 @@ enum SystemSchema {
         preconditionFailure("not CREATE TABLE: \(definition)")
       }
       let options = try TableOptionCatalog.options(of: statement.properties)
-      let columns = try SchemaPlan.columns(of: statement, keyspace, options)
+      let columns = try SchemaPlan.columns(of: statement, TypeScope(keyspace: keyspace), options)
       let digest = SHA256.digest(Array("\(keyspace).\(statement.table.name)".utf8))
       guard let id = UUID(bytes: Array(digest[..<16])) else { preconditionFailure("a digest of \(digest.count) bytes") }
       return Table(
@@ -59,6 +59,7 @@ enum SystemSchema {
 
   private static let definitions: [String: [String]] = [
     "system": local, "system_auth": auth, "system_schema": schema, "system_virtual_schema": virtualSchema,
+    "system_distributed": distributed, "system_views": views,
   ]
 
   /// AuthKeyspace.java; cqlsh reads it to show what LIST answers.
@@ -101,6 +102,36 @@ enum SystemSchema {
       mean_partition_size bigint, partitions_count bigint,
       PRIMARY KEY (keyspace_name, table_name, range_start, range_end))
       WITH comment = 'per-table primary range size estimates'
+    """,
+    """
+    CREATE TABLE "IndexInfo" (table_name text, index_name text, value blob, PRIMARY KEY (table_name, index_name))
+      WITH comment = 'built column indexes'
+    """,
+    """
+    CREATE TABLE built_views (keyspace_name text, view_name text, status_replicated boolean,
+      PRIMARY KEY (keyspace_name, view_name)) WITH comment = 'built views'
+    """,
+  ]
+
+  private static let distributed = [
+    """
+    CREATE TABLE view_build_status (keyspace_name text, view_name text, host_id uuid, status text,
+      PRIMARY KEY ((keyspace_name, view_name), host_id)) WITH comment = 'Materialized View build status'
+    """
+  ]
+
+  private static let views = [
+    """
+    CREATE TABLE clients (address inet, port int, client_options frozen<map<text, text>>, connection_stage text,
+      driver_name text, driver_version text, hostname text, keyspace_name text, protocol_version int,
+      request_count bigint, ssl_cipher_suite text, ssl_enabled boolean, ssl_protocol text, username text,
+      PRIMARY KEY (address, port)) WITH comment = 'currently connected clients'
+    """,
+    "CREATE TABLE settings (name text PRIMARY KEY, value text) WITH comment = 'current settings'",
+    """
+    CREATE TABLE sai_column_indexes (keyspace_name text, index_name text, analyzer text, column_name text,
+      is_building boolean, is_queryable boolean, is_string boolean, table_name text,
+      PRIMARY KEY (keyspace_name, index_name)) WITH comment = 'Storage-attached column index metadata'
     """,
   ]
 
@@ -191,7 +222,12 @@ struct AllKeyspaces: TableSource {
 
   func keyspace(_ name: String) -> Keyspace? { schema.keyspace(name) ?? SystemSchema.keyspaces[name] }
   func hasKeyspace(_ name: String) -> Bool { keyspace(name) != nil }
-  func table(_ keyspace: String, _ name: String) -> Table? { self.keyspace(keyspace)?.tables[name] }
+  func types(of keyspace: String) -> [String: UserType] { schema.types(of: keyspace) }
+
+  /// Or a materialized view.
+  func table(_ keyspace: String, _ name: String) -> Table? {
+    self.keyspace(keyspace).flatMap { $0.tables[name] ?? $0.views[name] }
+  }
 
   /// Sorted by name.
   var all: [Keyspace] {

@@ -15,6 +15,7 @@ struct SystemView {
   /// When the node started, in seconds since 1970.
   var generation: Int32
   var sizeEstimates: (Table, [TokenRange]) -> [SizeEstimate]
+  var node = NodeFacts()
 }
 
 /// One row by column names; what is left out is null.
@@ -36,6 +37,9 @@ struct SystemRow {
     values[name] = InternetAddress.bytes(value).map(Value.bytes)
   }
   mutating func texts(_ name: String, _ value: [String]) { values[name] = .texts(value) }
+  mutating func list(_ name: String, _ value: [String]) {
+    values[name] = .bytes(Values.collection(value.map(Values.text)))
+  }
   mutating func map(_ name: String, _ value: [String: String]) {
     let parts = value.sorted { $0.key < $1.key }.flatMap { [Array($0.key.utf8), Array($0.value.utf8)] }
     values[name] = .bytes(Values.map(alternating: parts))
@@ -56,19 +60,23 @@ extension SystemView {
     case ("system_auth", "role_permissions"): roles.flatMap(Self.permissionRows)
     case ("system_schema", "keyspaces"): keyspaces(isVirtual: false).map(Self.keyspaceRow)
     case ("system_schema", "tables"): tables(isVirtual: false).map(Self.tableRow)
-    case ("system_schema", "columns"): tables(isVirtual: false).flatMap(Self.columnRows)
+    case ("system_schema", "columns"): tables(isVirtual: false).flatMap { [$0] + $0.views }.flatMap(Self.columnRows)
+    case ("system_schema", "types"): keyspaces(isVirtual: false).flatMap(\.types.values).map(Self.typeRow)
+    case ("system_schema", "indexes"): snapshot.schema.tables.flatMap(Self.indexRows)
+    case ("system_schema", "views"): snapshot.schema.tables.flatMap(\.views).map(Self.viewRow)
+    case ("system_schema", "column_masks"): snapshot.schema.tables.flatMap(Self.maskRows)
     case ("system_schema", "dropped_columns"): tables(isVirtual: false).flatMap(Self.droppedColumnRows)
     case ("system_virtual_schema", "keyspaces"): keyspaces(isVirtual: true).map(Self.virtualKeyspaceRow)
     case ("system_virtual_schema", "tables"): tables(isVirtual: true).map(Self.virtualTableRow)
     case ("system_virtual_schema", "columns"): tables(isVirtual: true).flatMap(Self.columnRows)
-    default: []
+    default: node.rows(of: table, localHostID: snapshot.localHostID)
     }
   }
 
   // MARK: - Roles
 
   private var roles: [(name: String, role: Role)] {
-    snapshot.cluster.roles.byName.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    snapshot.cluster.roles.withFirstAdministrator.byName.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
   /// Hashes of passwords are shown to nobody.
@@ -211,6 +219,56 @@ extension SystemView {
       }
     }
     return row
+  }
+
+  private static func viewRow(_ view: Table) -> SystemRow {
+    var row = tableRow(view)
+    row.text("view_name", view.name)
+    guard let source = view.viewSource else { return row }
+    row.uuid("base_table_id", source.tableID)
+    row.text("base_table_name", source.tableName)
+    row.boolean("include_all_columns", source.view.selected == nil)
+    row.text("where_clause", source.view.whereClause)
+    return row
+  }
+
+  private static func typeRow(_ type: UserType) -> SystemRow {
+    var row = SystemRow()
+    row.text("keyspace_name", type.keyspace)
+    row.text("type_name", type.name)
+    row.list("field_names", type.fields.map(\.name))
+    row.list("field_types", type.fields.map(\.type.schemaText))
+    return row
+  }
+
+  private static func indexRows(_ table: Table) -> [SystemRow] {
+    table.attachments.indexes.map { index in
+      var row = SystemRow()
+      row.text("keyspace_name", table.keyspace)
+      row.text("table_name", table.name)
+      row.text("index_name", index.name)
+      row.text("kind", index.kind == .legacy ? "COMPOSITES" : "CUSTOM")
+      row.map("options", index.options.merging(["target": CreateText.target(of: index, in: table)]) { $1 })
+      return row
+    }
+  }
+
+  private static func maskRows(_ table: Table) -> [SystemRow] {
+    table.columns.compactMap { column in
+      guard let mask = table.attachments.masks[column.name] else { return nil }
+      let types = mask.argumentTypes(for: column)
+      var row = SystemRow()
+      row.text("keyspace_name", table.keyspace)
+      row.text("table_name", table.name)
+      row.text("column_name", column.name)
+      row.text("function_keyspace", "system")
+      row.text("function_name", mask.function)
+      row.values["function_argument_nulls"] = .bytes(
+        Values.collection(mask.arguments.map { Values.boolean($0 == nil) }))
+      row.list("function_argument_types", types.map(\.schemaText))
+      row.list("function_argument_values", zip(types, mask.arguments).map { $1 == nil ? "" : $0.text(of: $1) })
+      return row
+    }
   }
 
   private static func columnRows(_ table: Table) -> [SystemRow] {

@@ -13,11 +13,12 @@ public indirect enum CQLType: Hashable, Sendable {
   /// Never frozen by name, and never of cells of its own.
   case vector(CQLType, dimension: Int)
   case frozen(CQLType)
+  case user(UserType)
 
-  /// A collection whose elements are cells of their own.
+  /// A collection or a user-defined type whose elements or fields are cells of their own.
   public var isMultiCell: Bool {
     switch self {
-    case .list, .set, .map: true
+    case .list, .set, .map, .user: true
     default: false
     }
   }
@@ -25,19 +26,10 @@ public indirect enum CQLType: Hashable, Sendable {
   /// The type without `frozen` around it.
   public var unfrozen: CQLType { if case .frozen(let inner) = self { inner.unfrozen } else { self } }
 
-  public var isCollection: Bool { unfrozen.isMultiCell }
+  public var isCollection: Bool { elementType != nil }
 
   /// Whether it or a part of it, however deep, is a duration: those have no order.
-  public var mentionsDuration: Bool {
-    switch self {
-    case .duration: true
-    case .list(let element), .set(let element), .frozen(let element): element.mentionsDuration
-    case .map(let key, let value): key.mentionsDuration || value.mentionsDuration
-    case .vector(let element, _): element.mentionsDuration
-    case .tuple(let parts): parts.contains(where: \.mentionsDuration)
-    default: false
-    }
-  }
+  public var mentionsDuration: Bool { mentions { $0 == .duration } }
 
   /// Length in bytes of every value that is neither null nor empty; nil where lengths differ.
   public var fixedLengthBytes: Int? {
@@ -64,6 +56,7 @@ public indirect enum CQLType: Hashable, Sendable {
       key.sorts(as: oldKey) && value.takesValues(of: oldValue)
     case (.tuple(let old), .tuple(let new)):
       old.count <= new.count && zip(old, new).allSatisfy { $1.takesValues(of: $0) }
+    case (.tuple, .user), (.user, .user): withoutUserTypes.takesValues(of: old.withoutUserTypes)
     default: false
     }
   }
@@ -109,6 +102,7 @@ extension CQLType: CustomStringConvertible {
     case .tuple(let parts): "tuple<\(parts.map(\.description).joined(separator: ", "))>"
     case .vector(let element, let dimension): "vector<\(element), \(dimension)>"
     case .frozen(let inner): "frozen<\(inner)>"
+    case .user(let type): type.name
     }
   }
 }
@@ -120,7 +114,7 @@ extension CQLType {
   ]
   /// More than a statement can nest, frozen and all.
   static let maxDepth = 160
-  static let maxTupleParts = 1024
+  public static let maxTupleParts = 1024
 
   /// Our own form, for the schema record and between nodes.
   public func encode(to writer: inout ByteWriter) {
@@ -146,6 +140,9 @@ extension CQLType {
     case .frozen(let inner):
       writer.uint8(104)
       inner.encode(to: &writer)
+    case .user(let type):
+      writer.uint8(106)
+      type.encode(to: &writer)
     default:
       guard let code = Self.codes.firstIndex(of: self) else { preconditionFailure("no code for \(self)") }
       writer.uint8(UInt8(code))
@@ -172,6 +169,7 @@ extension CQLType {
       let dimension = try reader.count(max: Self.maxVectorDimension)
       guard dimension > 0 else { throw .badValue("vector dimension") }
       self = .vector(try CQLType(from: &reader, depth: depth + 1), dimension: dimension)
+    case 106: self = .user(try UserType(from: &reader, depth: depth + 1))
     default:
       guard Self.codes.indices.contains(code) else { throw .badValue("type code") }
       self = Self.codes[code]

@@ -34,7 +34,8 @@ extension ClusterMetadata {
       next.roles.grant(change.creator)
       next.secret.setOnce(change.newSecret)
     case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .truncateTable,
-      .renameTable:
+      .renameTable, .createType, .addField, .renameFields, .dropType, .createIndex, .dropIndex, .createView, .alterView,
+      .dropView:
       guard let changed = try sections(afterDDL: change, members: members) else { return self }
       next = changed
     }

@@ -1,7 +1,8 @@
 // The cluster metadata as one record, which a node keeps on disk and sends to nodes with a lower epoch.
 //
-// The tagged sections that are not empty come first (`SectionCodec.all`). The base record ends it: its version as the
-// tag, then the epoch, the secret, the schema and the topology. Its layout is frozen; new data goes into a new section.
+// The tagged sections that are not empty come first (`SectionCodec.all`, then `SchemaAdditions`). The base record ends
+// it: its version as the tag, then the epoch, the secret, the schema and the topology. Its layout is frozen; new data
+// goes into a new section.
 //
 //     version 1   epoch and schema
 //     version 2   adds the secret
@@ -16,6 +17,11 @@ extension ClusterMetadata: ByteCodable {
 
   public func encode(to writer: inout ByteWriter) {
     for codec in SectionCodec.all { codec.write(sections, &writer) }
+    let additions = SchemaAdditions(of: schema)
+    if !additions.isEmpty {
+      writer.uint8(SchemaAdditions.tag)
+      additions.encode(to: &writer)
+    }
     let version = topology.recordVersion
     writer.uint8(version)
     writer.uint32(epoch)
@@ -42,11 +48,16 @@ extension ClusterMetadata: ByteCodable {
       try codec.read(&sections, &reader)
       tag = try reader.uint8()
     }
+    var additions = SchemaAdditions()
+    if tag == SchemaAdditions.tag {
+      additions = try SchemaAdditions(from: &reader)
+      tag = try reader.uint8()
+    }
     let version = tag
     guard Self.baseVersions.contains(version) else { throw .badValue("schema version") }
     let epoch = try reader.uint32()
     if version >= 2 { sections.secret = try ClusterSecret(from: &reader) }
-    sections.schema = try Schema(from: &reader, version: version, known: known.schema)
+    sections.schema = try Schema(from: &reader, version: version, additions: additions, known: known.schema)
     if version >= 3 { sections.topology = try DataHosts(from: &reader, version: version) }
     self.init(epoch: epoch, sections: sections)
   }

@@ -5,7 +5,8 @@
 //
 // A frozen list, set or map is its elements (a map's keys and values in turn), each behind 02, and an 01: the shorter
 // of two that begin alike comes first (ListType.java, MapType.java). A tuple is its parts, each 01 for null or 02 and
-// the part; those left out are null. A vector is its elements.
+// the part; those left out are null. A vector is its elements. A user-defined type is like a tuple up to its last field
+// that is not null, and then 00: so its bytes stay the same when the type gains a field.
 //
 // Deviation: what comes back is the shortest form, a decimal without zeros at its end, a tuple with every part.
 
@@ -21,18 +22,11 @@ extension CQLType {
   }
 
   /// Whether a part of it, however deep, has no order.
-  var holdsUnordered: Bool {
-    switch self {
-    case .duration, .counter: true
-    case .list(let element), .set(let element), .vector(let element, _), .frozen(let element): element.holdsUnordered
-    case .map(let key, let value): key.holdsUnordered || value.holdsUnordered
-    case .tuple(let parts): parts.contains(where: \.holdsUnordered)
-    default: false
-    }
-  }
+  var holdsUnordered: Bool { mentions { $0 == .duration || $0 == .counter } }
 }
 
 extension ClusteringCodec {
+  private static let endOfFields: UInt8 = 0
   private static let absent: UInt8 = 1
   private static let present: UInt8 = 2
   private static let negative: UInt8 = 0x7F
@@ -114,6 +108,14 @@ extension ClusteringCodec {
         bytes.append(part == nil ? absent : present)
         if let part { try encode(part, type: type, isDescending: false, to: &bytes) }
       }
+    case .user(let definition):
+      var fields = try parts { () throws(ValueError) in try type.tupleParts(of: value) }
+      while let last = fields.last, last == nil { fields.removeLast() }
+      for (part, field) in zip(fields, definition.fields) {
+        bytes.append(part == nil ? absent : present)
+        if let part { try encode(part, type: field.type, isDescending: false, to: &bytes) }
+      }
+      bytes.append(endOfFields)
     case .vector(let element, _):
       for part in try parts({ () throws(ValueError) in try type.vectorElements(of: value) }) {
         try encode(part, type: element, isDescending: false, to: &bytes)
@@ -148,6 +150,15 @@ extension ClusteringCodec {
         parts.append(
           try hasPart(bytes, &at, mask: mask) ? try decodeComponent(bytes, &at, type: type, mask: mask) : nil)
       }
+      return Values.tuple(parts)
+    case .user(let definition):
+      var parts: [[UInt8]?] = []
+      for field in definition.fields {
+        let hasMore = at < bytes.count && bytes[at] ^ mask != endOfFields
+        let isThere = hasMore ? try hasPart(bytes, &at, mask: mask) : false
+        parts.append(isThere ? try decodeComponent(bytes, &at, type: field.type, mask: mask) : nil)
+      }
+      guard try take(bytes, &at, 1, mask: mask)[0] == endOfFields else { throw .badValue("field of a frozen value") }
       return Values.tuple(parts)
     case .vector(let element, let dimension):
       var elements: [[UInt8]] = []

@@ -18,7 +18,7 @@ public enum ClusteringCodec {
   /// Whether values of the type can be clustering columns here.
   public static func isSupported(_ type: CQLType) -> Bool {
     switch type {
-    case .duration, .counter, .list, .set, .map: false
+    case .duration, .counter, .list, .set, .map, .user: false
     default: !type.holdsUnordered
     }
   }
@@ -56,7 +56,7 @@ public enum ClusteringCodec {
     case .uuid, .timeuuid: encodeUUID(value, to: &bytes)
     case .varint: encodeVarint(value, to: &bytes)
     case .decimal: try encodeDecimal(value, to: &bytes)
-    case .list, .set, .map, .tuple, .vector, .frozen: try encodeParts(value, type, to: &bytes)
+    case .list, .set, .map, .tuple, .user, .vector, .frozen: try encodeParts(value, type, to: &bytes)
     case .ascii, .text, .blob, .inet, .duration:
       for byte in value {
         bytes.append(byte)
@@ -164,7 +164,7 @@ public enum ClusteringCodec {
       let rank = Int(head[0]) << 8 | Int(head[1])
       return try take(bytes, &at, abs(rank - 0x8000), mask: mask)
     case .decimal: return try decodeDecimal(bytes, &at, mask: mask)
-    case .list, .set, .map, .tuple, .vector, .frozen: return try decodeParts(bytes, &at, type, mask: mask)
+    case .list, .set, .map, .tuple, .user, .vector, .frozen: return try decodeParts(bytes, &at, type, mask: mask)
     case .ascii, .text, .blob, .inet, .duration: return try decodeEscaped(bytes, &at, mask: mask)
     }
   }

@@ -13,6 +13,9 @@ public struct Entry: Equatable, Sendable {
 
   public var byteCount: Int { clustering.count + value.count }
 
+  /// A row or a static row, rather than a deletion.
+  public var isRow: Bool { kind == .row || kind == .staticRow }
+
   public init(kind: EntryKind, clustering: [UInt8], value: [UInt8]) {
     self.kind = kind
     self.clustering = clustering

@@ -50,7 +50,7 @@ extension CQLType {
   /// The type of what a column's cells hold: of a collection that is not frozen, an element or a map's value.
   var ofCells: CQLType? {
     switch self {
-    case .set: nil
+    case .set, .user: nil
     case .list(let element): element
     case .map(_, let value): value
     default: self

@@ -12,6 +12,9 @@ public struct ClusteringRange: Hashable, Sendable {
     self.end = end
   }
 
+  /// Only the row with this clustering.
+  public init(row clustering: [UInt8]) { self.init(start: clustering, end: clustering + [ClusteringCodec.afterPrefix]) }
+
   public static let all = ClusteringRange(start: [], end: [])
 
   public func contains(_ clustering: [UInt8]) -> Bool {

@@ -11,6 +11,15 @@ public struct Roles: Equatable, Sendable {
 
   public var hasSuperuser: Bool { byName.values.contains(where: \.isSuperuser) }
 
+  /// As clients see them.
+  public var withFirstAdministrator: Roles {
+    var roles = self
+    if !hasSuperuser {
+      roles.byName[Self.firstAdministrator] = Role().changed(.init(isSuperuser: true, canLogIn: true))
+    }
+    return roles
+  }
+
   /// A role and all roles whose permissions it inherits.
   public func effectiveRoles(of name: String) -> Set<String> {
     var found: Set<String> = []
@@ -24,8 +33,7 @@ public struct Roles: Equatable, Sendable {
 
   /// The roles after a change; equal to these if there is nothing to do.
   func applying(_ change: RoleChange, isConditional: Bool) throws(SchemaConflict) -> Roles {
-    var roles = byName
-    if !hasSuperuser { roles[Self.firstAdministrator] = Role().changed(.init(isSuperuser: true, canLogIn: true)) }
+    var roles = withFirstAdministrator.byName
     switch change {
     case .create(let name, let options):
       guard roles[name] == nil else { return try unchanged(.roleExists, name, isConditional) }

@@ -25,14 +25,12 @@ extension Schema {
   /// Puts back the replication that a keyspace had before an ALTER KEYSPACE that was cancelled.
   func reverting(_ respread: Transition.Respread) -> Schema {
     guard let altered = keyspace(respread.keyspace) else { return self }
-    let reverted = Keyspace(
-      name: altered.name, replication: Replication(respread.before), durableWrites: altered.durableWrites,
-      tables: altered.tables)
+    let reverted = altered.changed(replication: Replication(respread.before))
     return applying(Edit(keyspace: reverted), toKeyspace: altered.name)
   }
 
   /// Nil where there is nothing to do.
-  /// - Parameter incarnation: for a table that the change creates or truncates.
+  /// - Parameter incarnation: for a table that the change creates or truncates; also the ID of a new index.
   func edit(for change: SchemaChange, incarnation: UInt32) throws(SchemaConflict) -> Edit? {
     let name = change.keyspace
     switch change.action {
@@ -42,23 +40,37 @@ extension Schema {
     case .alterKeyspace(let replication, let durableWrites):
       guard let old = keyspace(name) else { return try change.settled(.keyspaceMissing) }
       guard let replication = replication.applied(to: old.replication) else { throw SchemaConflict(.noReplicas) }
-      return Edit(
-        keyspace: Keyspace(
-          name: name, replication: replication, durableWrites: durableWrites ?? old.durableWrites, tables: old.tables))
+      return Edit(keyspace: old.changed(replication: replication, durableWrites: durableWrites))
     case .dropKeyspace:
       guard let old = keyspaces[name] else { return try change.settled(.keyspaceMissing) }
       return Edit(removed: Array(old.tables.values))
     case .createTable(let id, let columns, let options):
       guard let owner = keyspaces[name] else { throw SchemaConflict(.keyspaceMissing) }
-      guard owner.tables[change.table] == nil else { return try change.settled(.tableExists) }
+      guard !owner.hasTableOrView(change.table) else { return try change.settled(.tableExists) }
       let table = Table(
-        id: id, incarnation: incarnation, keyspace: name, name: change.table, columns: columns, options: options,
-        nextColumnID: UInt16(clamping: columns.count))
+        id: id, incarnation: incarnation, keyspace: name, name: change.table, columns: try owner.resolved(columns),
+        options: options, nextColumnID: UInt16(clamping: columns.count),
+        attachments: TableAttachments(masks: change.masks))
       try checkRoom(for: table)
+      try owner.checkTypeSizes(adding: table.columns.map(\.type))
       return Edit(keyspace: owner.setting(table, named: table.name), added: [table])
-    case .alterTable(let alteration):
-      return try replacing(change) { (old) throws(SchemaConflict) in try old.changed(alteration) }
-    case .dropTable: return try replacing(change) { _ in nil }
+    case .alterTable(var alteration):
+      if case .addColumns(let columns, let ifNotExists) = alteration, let owner = keyspaces[name] {
+        let resolved = try owner.resolved(columns)
+        try owner.checkTypeSizes(adding: resolved.map(\.type))
+        alteration = .addColumns(resolved, ifNotExists: ifNotExists)
+      }
+      return try replacing(change) { (old) throws(SchemaConflict) in try old.changed(alteration, masks: change.masks) }
+    case .dropTable:
+      return try replacing(change) { (old) throws(SchemaConflict) in
+        guard old.views.isEmpty else {
+          throw .invalid("Cannot drop a table when materialized views still depend on it (\(old.viewNames))")
+        }
+        return nil
+      }
+    case .createType, .addField, .renameFields, .dropType: return try editOfType(change)
+    case .createIndex, .dropIndex, .createView, .alterView, .dropView:
+      return try editOfAttachments(change, id: incarnation)
     case .truncateTable: return try replacing(change) { $0.changed(incarnation: incarnation) }
     case .renameTable(let id, let newName): return try renaming(change, id: id, to: newName)
     case .hosts, .takeOver, .role, .raiseLevel: return nil
@@ -69,7 +81,7 @@ extension Schema {
     guard let owner = keyspaces[change.keyspace], let old = owner.tables[change.table], old.id == id else {
       return try change.settled(.tableMissing)
     }
-    guard owner.tables[name] == nil else { throw SchemaConflict(.tableExists) }
+    guard !owner.hasTableOrView(name) else { throw SchemaConflict(.tableExists) }
     let new = old.changed(name: name)
     return Edit(keyspace: owner.setting(nil, named: old.name).setting(new, named: name), removed: [old], added: [new])
   }
@@ -95,22 +107,48 @@ extension Schema {
 
 extension SchemaChange {
   /// Nothing is to be done where the change has a condition; else the reason is a conflict.
-  fileprivate func settled(_ reason: SchemaConflict.Reason) throws(SchemaConflict) -> Schema.Edit? {
+  func settled(_ reason: SchemaConflict.Reason) throws(SchemaConflict) -> Schema.Edit? {
+    try settled(SchemaConflict(reason))
+  }
+
+  func settled(_ conflict: SchemaConflict) throws(SchemaConflict) -> Schema.Edit? {
     if isConditional { return nil }
-    throw SchemaConflict(reason)
+    throw conflict
   }
 }
 
-extension Table {
-  /// All that is not its key are counters.
-  public var isCounter: Bool { (regulars + statics).contains { $0.type == .counter } }
+extension Keyspace {
+  func hasTableOrView(_ name: String) -> Bool { tables[name] != nil || views[name] != nil }
+}
 
-  fileprivate func changed(_ alteration: TableAlteration) throws(SchemaConflict) -> Table {
+extension Table {
+  fileprivate var viewNames: String { views.map(\.name).joined(separator: ", ") }
+
+  fileprivate func changed(_ alteration: TableAlteration, masks: [String: ColumnMask]) throws(SchemaConflict) -> Table {
     switch alteration {
-    case .addColumns(let columns, let ifNotExists): try adding(columns, ifNotExists: ifNotExists)
+    case .addColumns(let columns, let ifNotExists): try adding(columns, masks: masks, ifNotExists: ifNotExists)
     case .dropColumns(let names, let timestamp, let ifExists): try dropping(names, timestamp, ifExists: ifExists)
     case .renameColumns(let renames, let ifExists): try renaming(renames, ifExists: ifExists)
     case .setOptions(let change): try setting(change.applied(to: options))
+    case .setMask(let column, let ifExists): try setting(masks[column], of: column, ifExists: ifExists)
+    }
+  }
+
+  private func setting(_ mask: ColumnMask?, of column: String, ifExists: Bool) throws(SchemaConflict) -> Table {
+    guard self.column(named: column) != nil else {
+      if ifExists { return self }
+      throw .invalid("Column with name '\(column)' doesn't exist on table '\(name)'")
+    }
+    var attachments = attachments
+    attachments.masks[column] = mask
+    return changed(attachments: attachments)
+  }
+
+  /// - Parameter refusal: the start of the message.
+  private func checkNoIndex(on column: String, _ refusal: String) throws(SchemaConflict) {
+    let names = attachments.indexes.filter { $0.column == column }.map(\.name).joined(separator: ", ")
+    guard names.isEmpty else {
+      throw .invalid("\(refusal) column \(column) because it has dependent secondary indexes (\(names))")
     }
   }
 
@@ -119,7 +157,10 @@ extension Table {
     return changed(options: options)
   }
 
-  private func adding(_ added: [Column], ifNotExists: Bool) throws(SchemaConflict) -> Table {
+  private func adding(
+    _ added: [Column], masks: [String: ColumnMask], ifNotExists: Bool
+  ) throws(SchemaConflict) -> Table {
+    var attachments = attachments
     var columns = columns
     var nextID = nextColumnID
     for var column in added {
@@ -129,7 +170,8 @@ extension Table {
       }
       if column.kind == .static, clustering.isEmpty { throw SchemaConflict(.staticWithoutClustering) }
       let other = columns.first { $0.kind == .regular || $0.kind == .static }
-      if let other, (other.type == .counter) != (column.type == .counter) { throw SchemaConflict(.countersMixed) }
+      let wasCounter = other.map { $0.type == .counter } ?? droppedColumns.contains { $0.column.type == .counter }
+      if wasCounter != (column.type == .counter) { throw SchemaConflict(.countersMixed, column: column.name) }
       guard columns.count < SchemaChange.maxColumns, nextID < .max else { throw SchemaConflict(.tooManyColumns) }
       if let id = try idBeforeDrop(of: column) {
         column.id = id
@@ -138,8 +180,9 @@ extension Table {
         nextID += 1
       }
       columns.append(column)
+      attachments.masks[column.name] = masks[column.name]
     }
-    return changed(columns: columns, nextColumnID: nextID)
+    return changed(columns: columns, nextColumnID: nextID, attachments: attachments)
   }
 
   /// The id under which a column that comes back has its values; nil where none of its name was dropped.
@@ -157,21 +200,32 @@ extension Table {
   private func dropping(_ names: [String], _ timestamp: Int64?, ifExists: Bool) throws(SchemaConflict) -> Table {
     var columns = columns
     var dropped = droppedColumns
+    var attachments = attachments
     for name in names {
       guard let index = columns.firstIndex(where: { $0.name == name }) else {
         if ifExists { continue }
         throw SchemaConflict(.columnMissing, column: name)
       }
       if columns[index].isKey { throw SchemaConflict(.columnIsKey, column: name) }
-      let column = columns.remove(at: index)
+      var column = columns.remove(at: index)
+      if case .user(let type) = column.type {
+        throw .invalid("Cannot drop non-frozen column \(name) of user type \(type.name)")
+      }
+      try checkNoIndex(on: name, "Cannot drop")
+      guard views.isEmpty else {
+        throw .invalid("Cannot drop column \(name) on base table \(self.name) with materialized views")
+      }
+      column.type = column.type.withoutUserTypes
+      attachments.masks[name] = nil
       dropped.removeAll { $0.column.name == name }
       if let timestamp { dropped.append(DroppedColumn(column, timestampMicroseconds: timestamp)) }
     }
-    return changed(columns: columns, droppedColumns: dropped)
+    return changed(columns: columns, droppedColumns: dropped, attachments: attachments)
   }
 
   private func renaming(_ renames: [TableAlteration.Rename], ifExists: Bool) throws(SchemaConflict) -> Table {
     var columns = columns
+    var attachments = attachments
     for rename in renames {
       guard let index = columns.firstIndex(where: { $0.name == rename.from }) else {
         if ifExists { continue }
@@ -181,12 +235,16 @@ extension Table {
       if columns.contains(where: { $0.name == rename.to }) {
         throw SchemaConflict(.newNameExists, column: rename.from, other: rename.to)
       }
+      try checkNoIndex(on: rename.from, "Can't rename")
       columns[index].name = rename.to
+      let mask = attachments.masks.removeValue(forKey: rename.from)
+      attachments.masks[rename.to] = mask
+      for view in attachments.views.indices { attachments.views[view].rename(rename.from, to: rename.to) }
     }
-    return changed(columns: columns)
+    return changed(columns: columns, attachments: attachments)
   }
 }
 
 extension Column {
-  fileprivate var isKey: Bool { kind == .partitionKey || kind == .clustering }
+  public var isKey: Bool { kind == .partitionKey || kind == .clustering }
 }

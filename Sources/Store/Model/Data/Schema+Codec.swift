@@ -22,7 +22,9 @@ extension Schema {
   /// - Parameters:
   ///   - version: the base record's.
   ///   - known: its unchanged tables are reused rather than decoded again.
-  convenience init(from reader: inout ByteReader, version: UInt8, known: Schema) throws(DecodeError) {
+  convenience init(
+    from reader: inout ByteReader, version: UInt8, additions: SchemaAdditions, known: Schema
+  ) throws(DecodeError) {
     var keyspaces: [String: Keyspace] = [:]
     for _ in 0..<(try reader.count(max: Self.maxKeyspaces)) {
       let name = try reader.lengthPrefixedString()
@@ -30,10 +32,13 @@ extension Schema {
       let isDurable = try reader.flag()
       var tables: [String: Table] = [:]
       for _ in 0..<(try reader.count(max: Self.maxTables)) {
-        let table = try Table.decode(keyspace: name, version: version, known: known, from: &reader)
+        let table = try Table.decode(
+          keyspace: name, version: version, additions: additions, known: known, from: &reader)
         tables[table.name] = table
       }
-      keyspaces[name] = Keyspace(name: name, replication: replication, durableWrites: isDurable, tables: tables)
+      keyspaces[name] = Keyspace(
+        name: name, replication: replication, durableWrites: isDurable, tables: tables,
+        types: additions.types[name] ?? [:])
     }
     self.init(keyspaces: keyspaces)
   }
@@ -58,11 +63,14 @@ extension Table {
   }
 
   static func decode(
-    keyspace: String, version: UInt8, known: Schema, from reader: inout ByteReader
+    keyspace: String, version: UInt8, additions: SchemaAdditions, known: Schema, from reader: inout ByteReader
   ) throws(DecodeError) -> Table {
     var ahead = reader
     let id = try ahead.uuid()
-    if version >= 3, let table = known.tablesByID[id], table.keyspace == keyspace, reader.passes(table.encoded) {
+    let attachments = additions.attachments[id] ?? TableAttachments()
+    if version >= 3, let table = known.tablesByID[id], table.keyspace == keyspace, table.attachments == attachments,
+      reader.passes(table.encoded)
+    {
       return table
     }
     reader = ahead
@@ -79,6 +87,6 @@ extension Table {
     for index in dropped.indices { dropped[index].timestampMicroseconds = try reader.int64() }
     return Table(
       id: id, incarnation: incarnation, keyspace: keyspace, name: name, columns: columns, options: options,
-      nextColumnID: nextColumnID, droppedColumns: dropped)
+      nextColumnID: nextColumnID, droppedColumns: dropped, attachments: attachments)
   }
 }

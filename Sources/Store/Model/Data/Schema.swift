@@ -59,6 +59,13 @@ public final class Table: Sendable {
   public let nextColumnID: UInt16
   /// In the order of their names, those that came back too.
   public let droppedColumns: [DroppedColumn]
+  public let attachments: TableAttachments
+  /// Its materialized views. They store no rows, so they are not among a keyspace's tables.
+  public let views: [Table]
+  /// Set if this is a materialized view.
+  public let viewSource: ViewSource?
+  /// All columns outside its key are counters.
+  public let isCounter: Bool
   /// Its part of an encoded schema, which is written for each change of any table.
   let encoded: [UInt8]
   private let byName: [String: Column]
@@ -69,7 +76,8 @@ public final class Table: Sendable {
 
   public init(
     id: UUID, incarnation: UInt32, keyspace: String, name: String, columns: [Column], options: TableOptions,
-    nextColumnID: UInt16, droppedColumns: [DroppedColumn] = []
+    nextColumnID: UInt16, droppedColumns: [DroppedColumn] = [], attachments: TableAttachments = TableAttachments(),
+    viewSource: ViewSource? = nil
   ) {
     self.id = id
     self.incarnation = incarnation
@@ -90,6 +98,15 @@ public final class Table: Sendable {
     var types = [CQLType?](repeating: nil, count: Int(nextColumnID))
     for column in statics + regulars where Int(column.id) < types.count { types[Int(column.id)] = column.type.ofCells }
     cellTypes = types
+    isCounter = columns.contains { $0.type == .counter }
+    self.attachments = attachments
+    self.viewSource = viewSource
+    views = attachments.views.map { view in
+      Table(
+        id: view.id, incarnation: incarnation, keyspace: keyspace, name: view.name, columns: view.columns(of: columns),
+        options: view.options, nextColumnID: nextColumnID, attachments: TableAttachments(masks: attachments.masks),
+        viewSource: ViewSource(view: view, tableID: id, tableName: name))
+    }
   }
 
   /// What a column's cells hold; nil for a set, whose elements are not their values, and for a column that this schema
@@ -126,13 +143,13 @@ public final class Table: Sendable {
   /// A copy with another name, columns, options or incarnation.
   public func changed(
     name: String? = nil, columns: [Column]? = nil, options: TableOptions? = nil, incarnation: UInt32? = nil,
-    nextColumnID: UInt16? = nil,
-    droppedColumns: [DroppedColumn]? = nil
+    nextColumnID: UInt16? = nil, droppedColumns: [DroppedColumn]? = nil, attachments: TableAttachments? = nil
   ) -> Table {
     Table(
       id: id, incarnation: incarnation ?? self.incarnation, keyspace: keyspace, name: name ?? self.name,
       columns: columns ?? self.columns, options: options ?? self.options,
-      nextColumnID: nextColumnID ?? self.nextColumnID, droppedColumns: droppedColumns ?? self.droppedColumns)
+      nextColumnID: nextColumnID ?? self.nextColumnID, droppedColumns: droppedColumns ?? self.droppedColumns,
+      attachments: attachments ?? self.attachments)
   }
 }
 
@@ -196,20 +213,43 @@ public final class Keyspace: Sendable {
   public let replication: Replication
   public let durableWrites: Bool
   public let tables: [String: Table]
+  public let types: [String: UserType]
+  /// The materialized views of its tables.
+  public let views: [String: Table]
 
-  public init(name: String, replication: Replication, durableWrites: Bool = true, tables: [String: Table] = [:]) {
+  public init(
+    name: String, replication: Replication, durableWrites: Bool = true, tables: [String: Table] = [:],
+    types: [String: UserType] = [:]
+  ) {
     self.name = name
     self.replication = replication
     self.durableWrites = durableWrites
     self.tables = tables
+    self.types = types
+    views = Dictionary(tables.values.flatMap(\.views).map { ($0.name, $0) }) { first, _ in first }
+  }
+
+  func changed(
+    replication: Replication? = nil, durableWrites: Bool? = nil, tables: [String: Table]? = nil,
+    types: [String: UserType]? = nil
+  ) -> Keyspace {
+    Keyspace(
+      name: name, replication: replication ?? self.replication, durableWrites: durableWrites ?? self.durableWrites,
+      tables: tables ?? self.tables, types: types ?? self.types)
   }
 
   /// A copy with one table put in, replaced or (nil) taken out.
   func setting(_ table: Table?, named name: String) -> Keyspace {
     var tables = tables
     tables[name] = table
-    return Keyspace(name: self.name, replication: replication, durableWrites: durableWrites, tables: tables)
+    return changed(tables: tables)
   }
+
+  /// The table that has an index of this name.
+  public func table(withIndex name: String) -> Table? { tables.values.first { $0.index(named: name) != nil } }
+
+  /// By name, except that each comes after the ones that it needs.
+  public var sortedTypes: [UserType] { UserType.inDependencyOrder(types.sorted { $0.key < $1.key }.map { .user($1) }) }
 }
 
 /// The keyspaces that users created. Every schema also knows `system_traces` (Schema+Traces.swift); the Query module

@@ -1,19 +1,24 @@
 // A change of the schema as bytes: what a log keeps and nodes send one another. In version 1 a dropped column had no
-// timestamp. Version 3, where somebody who makes something is to have it, names him.
+// timestamp. Version 3, where somebody who makes something is to have it, names him. Version 4 adds column masks.
 
 import Base
 
 extension SchemaChange: ByteCodable {
-  static let formatVersion: UInt8 = 3
+  static let formatVersion: UInt8 = 4
 
   public func encode(to writer: inout ByteWriter) {
     // Nodes of before read it where nobody is named.
-    writer.uint8(creator == nil ? 2 : Self.formatVersion)
+    let plainVersion: UInt8 = creator == nil ? 2 : 3
+    writer.uint8(masks.isEmpty ? plainVersion : Self.formatVersion)
     writer.lengthPrefixed(keyspace)
     writer.lengthPrefixed(table)
     writer.flag(isConditional)
     writer.lengthPrefixed(newSecret)
     action.encode(to: &writer)
+    if !masks.isEmpty {
+      masks.encode(to: &writer)
+      writer.flag(creator != nil)
+    }
     creator?.encode(to: &writer)
   }
 
@@ -25,7 +30,9 @@ extension SchemaChange: ByteCodable {
     isConditional = try reader.flag()
     newSecret = try reader.lengthPrefixed(max: ClusterSecret.maxBytes)
     action = try Action(from: &reader, version: version)
-    creator = version >= 3 ? try RoleGrant(from: &reader) : nil
+    if version >= 4 { masks = try [String: ColumnMask](from: &reader) }
+    let hasCreator = version >= 4 ? try reader.flag() : version == 3
+    creator = hasCreator ? try RoleGrant(from: &reader) : nil
   }
 }
 
@@ -68,6 +75,34 @@ extension SchemaChange.Action {
       writer.uint8(12)
       writer.uuid(id)
       writer.lengthPrefixed(name)
+    case .createType(let fields):
+      writer.uint8(13)
+      writer.list(fields) { $1.encode(to: &$0) }
+    case .addField(let field, let ifNotExists):
+      writer.uint8(14)
+      field.encode(to: &writer)
+      writer.flag(ifNotExists)
+    case .renameFields(let renames, let ifExists):
+      writer.uint8(15)
+      renames.encode(to: &writer)
+      writer.flag(ifExists)
+    case .dropType: writer.uint8(16)
+    case .createIndex(let index):
+      writer.uint8(17)
+      index.encode(to: &writer)
+    case .dropIndex(let name):
+      writer.uint8(18)
+      writer.lengthPrefixed(name)
+    case .createView(let view):
+      writer.uint8(19)
+      view.encode(to: &writer)
+    case .alterView(let name, let options):
+      writer.uint8(20)
+      writer.lengthPrefixed(name)
+      options.encode(to: &writer)
+    case .dropView(let name):
+      writer.uint8(21)
+      writer.lengthPrefixed(name)
     }
   }
 
@@ -89,6 +124,18 @@ extension SchemaChange.Action {
     case 10: self = .role(try RoleChange(from: &reader))
     case 11: self = .raiseLevel(try FeatureLevel(from: &reader))
     case 12: self = .renameTable(id: try reader.uuid(), to: try reader.lengthPrefixedString())
+    case 13:
+      var fields: [UserType.Field] = []
+      for _ in 0..<(try reader.count(max: UserType.maxFields)) { fields.append(try UserType.Field(from: &reader)) }
+      self = .createType(fields)
+    case 14: self = .addField(try UserType.Field(from: &reader), ifNotExists: try reader.flag())
+    case 15: self = .renameFields(try [TableAlteration.Rename](from: &reader), ifExists: try reader.flag())
+    case 16: self = .dropType
+    case 17: self = .createIndex(try Index(from: &reader))
+    case 18: self = .dropIndex(try reader.lengthPrefixedString())
+    case 19: self = .createView(try View(from: &reader))
+    case 20: self = .alterView(try reader.lengthPrefixedString(), try TableOptionsChange(from: &reader))
+    case 21: self = .dropView(try reader.lengthPrefixedString())
     default: throw .badValue("schema change")
     }
   }
@@ -143,14 +190,14 @@ extension TableAlteration {
     case .renameColumns(let renames, let ifExists):
       writer.uint8(3)
       writer.flag(ifExists)
-      writer.count(renames.count)
-      for rename in renames {
-        writer.lengthPrefixed(rename.from)
-        writer.lengthPrefixed(rename.to)
-      }
+      renames.encode(to: &writer)
     case .setOptions(let options):
       writer.uint8(4)
       options.encode(to: &writer)
+    case .setMask(let column, let ifExists):
+      writer.uint8(5)
+      writer.flag(ifExists)
+      writer.lengthPrefixed(column)
     }
   }
 
@@ -169,13 +216,26 @@ extension TableAlteration {
       var names: [String] = []
       for _ in 0..<(try reader.count(max: Schema.maxColumns)) { names.append(try reader.lengthPrefixedString()) }
       self = .dropColumns(names, timestampMicroseconds: timestamp, ifExists: isConditional)
-    case 3:
-      var renames: [Rename] = []
-      for _ in 0..<(try reader.count(max: Schema.maxColumns)) {
-        renames.append(Rename(from: try reader.lengthPrefixedString(), to: try reader.lengthPrefixedString()))
-      }
-      self = .renameColumns(renames, ifExists: isConditional)
+    case 3: self = .renameColumns(try [Rename](from: &reader), ifExists: isConditional)
+    case 5: self = .setMask(column: try reader.lengthPrefixedString(), ifExists: isConditional)
     default: throw .badValue("table alteration")
+    }
+  }
+}
+
+extension [TableAlteration.Rename] {
+  fileprivate func encode(to writer: inout ByteWriter) {
+    writer.count(count)
+    for rename in self {
+      writer.lengthPrefixed(rename.from)
+      writer.lengthPrefixed(rename.to)
+    }
+  }
+
+  fileprivate init(from reader: inout ByteReader) throws(DecodeError) {
+    self = []
+    for _ in 0..<(try reader.count(max: Schema.maxColumns)) {
+      append(TableAlteration.Rename(from: try reader.lengthPrefixedString(), to: try reader.lengthPrefixedString()))
     }
   }
 }

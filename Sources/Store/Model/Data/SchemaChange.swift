@@ -25,15 +25,30 @@ public struct SchemaChange: Equatable, Sendable {
     case raiseLevel(FeatureLevel)
     /// Keeps the table's id and rows. It applies only to the table with this id, so repeating it is harmless.
     case renameTable(id: UUID, to: String)
+    /// In these four, `table` names the type.
+    case createType([UserType.Field])
+    case addField(UserType.Field, ifNotExists: Bool)
+    case renameFields([TableAlteration.Rename], ifExists: Bool)
+    case dropType
+    /// In these, `table` names the table that has the index or the view.
+    case createIndex(Index)
+    case dropIndex(String)
+    case createView(View)
+    case alterView(String, TableOptionsChange)
+    case dropView(String)
+  }
 
-    /// The lowest level at which the metadata log may hold it. A new kind of column or table option counts, too.
-    public var level: FeatureLevel {
-      switch self {
-      case .createKeyspace, .alterKeyspace, .dropKeyspace, .createTable, .alterTable, .dropTable, .truncateTable,
-        .hosts, .takeOver, .role, .raiseLevel:
-        .initial
-      case .renameTable: .three
-      }
+  /// The lowest level at which the metadata log may hold it. A new kind of column or table option counts, too.
+  public var level: FeatureLevel {
+    switch action {
+    case .createTable(_, let columns, _), .alterTable(.addColumns(let columns, _)):
+      masks.isEmpty && !columns.contains { $0.type == .counter || $0.type.mentionsUserType } ? .initial : .three
+    case .alterTable(.setMask), .renameTable, .createType, .addField, .renameFields, .dropType, .createIndex,
+      .dropIndex, .createView, .alterView, .dropView:
+      .three
+    case .createKeyspace, .alterKeyspace, .dropKeyspace, .alterTable, .dropTable, .truncateTable, .hosts, .takeOver,
+      .role, .raiseLevel:
+      .initial
     }
   }
 
@@ -50,6 +65,8 @@ public struct SchemaChange: Equatable, Sendable {
   public var newSecret: [UInt8]
   /// Who makes a keyspace, a table or a role may do everything with it.
   public var creator: RoleGrant?
+  /// The masks of the columns that it creates, adds or masks, by name.
+  public var masks: [String: ColumnMask] = [:]
 
   public init(
     keyspace: String, table: String = "", isConditional: Bool = false, _ action: Action, newSecret: [UInt8] = []
@@ -104,6 +121,8 @@ public enum TableAlteration: Equatable, Sendable {
   case dropColumns([String], timestampMicroseconds: Int64?, ifExists: Bool)
   case renameColumns([Rename], ifExists: Bool)
   case setOptions(TableOptionsChange)
+  /// Gives the column its mask in `SchemaChange.masks`, or none.
+  case setMask(column: String, ifExists: Bool)
 }
 
 /// The options that a WITH clause sets; nil leaves one as it is.
@@ -178,6 +197,8 @@ public struct SchemaConflict: Error, Equatable, Sendable {
     case roleIsMember = 30
     case roleIsNoMember = 31
     case tooManyRoles = 32
+    /// `other` is the message for the client.
+    case invalid = 33
   }
 
   public var reason: Reason
@@ -191,4 +212,6 @@ public struct SchemaConflict: Error, Equatable, Sendable {
     self.column = column
     self.other = other
   }
+
+  static func invalid(_ message: String) -> SchemaConflict { SchemaConflict(.invalid, other: message) }
 }

@@ -35,11 +35,20 @@ public struct TableCopy: Sendable {
       guard let other = table.column(named: column.name) else { return nil }
       newIDs[column.id] = other.id
       column.id = other.id
+      // A user-defined type may have gained or renamed fields, or be in another keyspace.
+      if column.type.mentionsUserType, other.type.mentionsUserType, other.type.takesValues(of: column.type) {
+        column.type = other.type
+      }
       guard column == other else { return nil }
     }
     self.source = source
     self.newIDs = newIDs
     columns = table.columns
+  }
+
+  /// Create the types that the copy needs, unless they exist.
+  public func typeCreations(keyspace: String) -> [SchemaChange] {
+    UserType.inDependencyOrder(columns.map(\.type)).map { SchemaChange(creating: $0, in: keyspace) }
   }
 
   /// Creates the copy, with purging held until `completion` is applied.
@@ -48,7 +57,16 @@ public struct TableCopy: Sendable {
     var options = source.options
     options.gcGraceSeconds = Self.holdingGraceSeconds
     options.comment = comment
-    return SchemaChange(keyspace: keyspace, table: name, .createTable(id: id, columns: columns, options: options))
+    var change = SchemaChange(keyspace: keyspace, table: name, .createTable(id: id, columns: columns, options: options))
+    change.masks = source.attachments.masks
+    return change
+  }
+
+  /// Give the copy the source's indexes and views, unless their names are taken.
+  public func attachmentCreations(keyspace: String, name: String) -> [SchemaChange] {
+    let attachments = source.attachments
+    let actions = attachments.indexes.map(SchemaChange.Action.createIndex) + attachments.views.map { .createView($0) }
+    return actions.map { SchemaChange(keyspace: keyspace, table: name, isConditional: true, $0) }
   }
 
   /// Gives the copy the source's options.
@@ -85,5 +103,12 @@ public struct TableCopy: Sendable {
       entries.append(entry)
     }
     return entries.isEmpty ? nil : Partition(key: partition.key, entries: entries)
+  }
+}
+
+extension SchemaChange {
+  /// Does nothing if the keyspace has a type of that name.
+  public init(creating type: UserType, in keyspace: String) {
+    self.init(keyspace: keyspace, table: type.name, isConditional: true, .createType(type.fields))
   }
 }

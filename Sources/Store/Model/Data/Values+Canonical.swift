@@ -12,6 +12,7 @@ extension CQLType {
     case .set, .map: true
     case .list(let element), .vector(let element, _), .frozen(let element): element.holdsSorted
     case .tuple(let parts): parts.contains(where: \.holdsSorted)
+    case .user(let type): type.fields.contains(where: \.type.holdsSorted)
     default: false
     }
   }
@@ -36,9 +37,9 @@ extension CQLType {
         pairs.append((try key.ordered(parts[index]), try value.ordered(parts[index + 1])))
       }
       return Values.map(alternating: sortedMap(pairs))
-    case .tuple(let types):
+    case .tuple, .user:
       var parts: [[UInt8]?] = []
-      for (part, type) in zip(try tupleParts(of: bytes), types) {
+      for (part, type) in zip(try tupleParts(of: bytes), innerTypes) {
         parts.append(try part.map { (part) throws(ValueError) in try type.ordered(part) })
       }
       return Values.tuple(parts)

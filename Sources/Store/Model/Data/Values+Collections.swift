@@ -62,14 +62,35 @@ extension CQLType {
     return parts
   }
 
-  /// A tuple's parts, as many as its type has; those left out are null.
+  /// A tuple's parts or a user-defined type's fields, as many as its type has; those left out are null.
   public func tupleParts(of bytes: [UInt8]) throws(ValueError) -> [[UInt8]?] {
-    guard case .tuple(let types) = unfrozen else { preconditionFailure("\(self) is no tuple") }
+    let count: Int
+    switch unfrozen {
+    case .tuple(let types): count = types.count
+    case .user(let type): count = type.fields.count
+    default: preconditionFailure("\(self) is no tuple")
+    }
     var parts: [[UInt8]?] = []
     var offset = 0
-    for index in types.indices { parts.append(try Self.tuplePart(index, of: bytes, &offset)) }
-    try Self.expectEnd(of: bytes, offset)
+    for index in 0..<count { parts.append(try Self.tuplePart(index, of: bytes, &offset)) }
+    // Another node may already know of a new field.
+    if userType == nil { try Self.expectEnd(of: bytes, offset) }
     return parts
+  }
+
+  /// Whether a serialized collection has this element; of a map, this value.
+  public func collection(_ bytes: [UInt8], contains wanted: [UInt8]) -> Bool {
+    guard let element = elementType, let parts = try? collectionElements(of: bytes) else { return false }
+    let width = unfrozen.innerTypes.count
+    return stride(from: width - 1, to: parts.count, by: width).contains { element.compare(parts[$0], wanted) == 0 }
+  }
+
+  /// The value that a serialized map has for a key; of a set, the element itself.
+  public func element(of bytes: [UInt8], key wanted: [UInt8]) -> [UInt8]? {
+    guard let key = keyType, let parts = try? collectionElements(of: bytes) else { return nil }
+    let width = unfrozen.innerTypes.count
+    let found = stride(from: 0, to: parts.count, by: width).first { key.compare(parts[$0], wanted) == 0 }
+    return found.map { parts[$0 + width - 1] }
   }
 
   /// The part that begins at `offset`, which moves behind it; nil where it is null or left out.
@@ -168,7 +189,7 @@ extension CQLType {
     return parts
   }
 
-  /// The serialized value of a multi-cell collection out of its live cells; nil if there is none,
+  /// The serialized value of a multi-cell column out of its live cells; nil if there is none,
   /// since an empty one is null.
   public func collectionValue(of cells: some Sequence<Cell>, nowInSeconds: Int64) -> [UInt8]? {
     var elements: [(key: [UInt8], value: [UInt8])] = []
@@ -183,7 +204,24 @@ extension CQLType {
       elements.sort { $0.key.lexicographicallyPrecedes($1.key) }
       return Values.collection(elements.map(\.value))
     case .set: return Values.collection(sortedSet(elements.map(\.key)))
+    case .user(let type): return type.value(of: elements)
     default: return Values.map(alternating: sortedMap(elements))
+    }
+  }
+}
+
+extension Values {
+  /// The parts of a collection that may have null ones, as a selection of TTLs has.
+  public static func elements(_ bytes: [UInt8], perElement: Int = 1) throws(DecodeError) -> [[UInt8]?] {
+    try bytes.withReader { (reader: inout ByteReader) throws(DecodeError) -> [[UInt8]?] in
+      let count = Int(try reader.int32())
+      guard count >= 0, count <= reader.remaining / 4 else { throw .badLength(count) }
+      var parts: [[UInt8]?] = []
+      for _ in 0..<(count * perElement) {
+        let length = Int(try reader.int32())
+        parts.append(length < 0 ? nil : try reader.bytes(length))
+      }
+      return parts
     }
   }
 }

@@ -20,7 +20,7 @@ extension CQLType {
     case .list(let element): return orderParts(a, b) { _ in element }
     case .set(let element): return orderParts(a, b) { _ in element }
     case .map(let key, let value): return orderParts(a, b) { $0.isMultiple(of: 2) ? key : value }
-    case .tuple(let types): return orderTuples(a, b, types)
+    case .tuple, .user: return orderTuples(a, b, innerTypes)
     case .vector(let element, _): return orderVectors(a, b, element)
     case .frozen(let inner): return inner.compare(a, b)
     case .ascii, .blob, .date, .inet, .text, .duration: return orderBytes(a, b)

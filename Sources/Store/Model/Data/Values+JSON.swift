@@ -14,8 +14,9 @@ extension CQLType {
       return shown.isEmpty || shown == "NaN" || shown.hasSuffix("Infinity") ? "null" : shown
     case .frozen(let inner): return inner.json(of: bytes)
     case .list(let element), .set(let element):
-      let parts = (try? collectionElements(of: bytes)) ?? []
-      return "[\(parts.map { element.json(of: $0) }.joined(separator: ", "))]"
+      // The write times of a type's fields, and the TTLs of a collection's elements, may be null.
+      let parts = (try? Values.elements(bytes)) ?? []
+      return "[\(parts.map { $0.map(element.json) ?? "null" }.joined(separator: ", "))]"
     case .map(let key, let value):
       let parts = (try? collectionElements(of: bytes)) ?? []
       let entries = stride(from: 0, to: parts.count, by: 2).map {
@@ -28,9 +29,24 @@ extension CQLType {
     case .tuple(let types):
       let parts = (try? tupleParts(of: bytes)) ?? []
       return "[\(zip(types, parts).map { $0.json(of: $1) }.joined(separator: ", "))]"
+    case .user(let type):
+      let parts = (try? tupleParts(of: bytes)) ?? []
+      let members = zip(type.fields, parts).map { "\(Self.quoted(Self.jsonName($0.name))): \($0.type.json(of: $1))" }
+      return "{\(members.joined(separator: ", "))}"
     case .ascii, .blob, .date, .duration, .inet, .text, .time, .timestamp, .timeuuid, .uuid:
       return Self.quoted(text(of: bytes))
     }
+  }
+
+  /// A column's or field's name as a JSON key: one with capitals keeps its CQL quotes.
+  public static func jsonName(_ name: String) -> String {
+    name.utf8.contains { (0x41...0x5A).contains($0) } ? "\"\(name)\"" : name
+  }
+
+  /// The column or field that a JSON key names.
+  public static func name(ofJSONKey key: String) -> String {
+    let isQuoted = key.utf8.count >= 2 && key.hasPrefix("\"") && key.hasSuffix("\"")
+    return isQuoted ? String(key.dropFirst().dropLast()) : key.lowercased()
   }
 
   private func jsonKey(of bytes: [UInt8]) -> String {
@@ -72,7 +88,17 @@ extension CQLType {
             + " [\(items.map(\.text).joined(separator: ", "))]")
       }
       return vector(try element.elements(fromJSON: items, "list"))
-    case (.list, _), (.set, _), (.map, _), (.tuple, _), (.vector, _):
+    case (.user(let type), .object(let members)):
+      var parts = [[UInt8]?](repeating: nil, count: type.fields.count)
+      for member in members {
+        let name = Self.name(ofJSONKey: member.key)
+        guard let position = type.position(of: name) else {
+          throw ValueError("Unknown field '\(name)' in value of user defined type \(type.name)")
+        }
+        parts[position] = try type.fields[position].type.value(fromJSON: member.value)
+      }
+      return Values.tuple(parts)
+    case (.list, _), (.set, _), (.map, _), (.tuple, _), (.vector, _), (.user, _):
       throw ValueError("Expected \(self), but got a different JSON value: \(json.text)")
     default: return try scalar(fromJSON: json)
     }
@@ -90,7 +116,7 @@ extension CQLType {
   /// A map's key is always a JSON string: of a scalar its text, of a collection its JSON.
   private func value(fromJSONKey key: String) throws(ValueError) -> [UInt8] {
     switch unfrozen {
-    case .list, .set, .map, .tuple, .vector:
+    case .list, .set, .map, .tuple, .vector, .user:
       guard let json = try? JSON(parsing: key), let bytes = try value(fromJSON: json) else {
         throw ValueError("Unable to make \(self) from '\(key)'")
       }

@@ -185,7 +185,7 @@ extension CQLType {
     case .date: return CivilTime.dateText(days: Int64(Values.date(bytes) ?? 0))
     case .time: return CivilTime.timeText(nanoseconds: Values.integer(bytes) ?? 0)
     case .duration: return (try? CQLDuration(serialized: bytes))?.text ?? ""
-    case .list, .set, .map, .tuple, .vector, .frozen: return literal(of: bytes)
+    case .list, .set, .map, .tuple, .user, .vector, .frozen: return literal(of: bytes)
     }
   }
 
@@ -197,7 +197,7 @@ extension CQLType {
 
   private var isTextual: Bool {
     switch self {
-    case .ascii, .text, .list, .set, .map, .tuple, .frozen: true
+    case .ascii, .text, .list, .set, .map, .tuple, .user, .frozen: true
     default: false
     }
   }
@@ -224,6 +224,10 @@ extension CQLType {
     case .tuple(let types):
       let parts = (try? tupleParts(of: bytes)) ?? []
       return "(\(zip(types, parts).map { $0.literal(of: $1) }.joined(separator: ", ")))"
+    case .user(let type):
+      let parts = (try? tupleParts(of: bytes)) ?? []
+      let fields = zip(type.fields, parts).map { "\(Identifier.text($0.name)): \($0.type.literal(of: $1))" }
+      return "{\(fields.joined(separator: ", "))}"
     default: return text(of: bytes)
     }
   }

@@ -104,7 +104,7 @@ extension CQLType {
       try checkNumber(bytes)
     case .varint: try checkNumber(bytes)
     case .duration: _ = try CQLDuration(serialized: bytes)
-    case .list, .set, .map, .tuple, .frozen: try validateParts(bytes)
+    case .list, .set, .map, .tuple, .user, .frozen: try validateParts(bytes)
     case .vector: try validateVector(bytes)
     }
   }
@@ -135,10 +135,10 @@ extension CQLType {
       for (index, part) in try collectionElements(of: bytes).enumerated() {
         try (index.isMultiple(of: 2) ? key : value).validate(part)
       }
-    case .tuple(let types):
+    case .tuple, .user:
       // Part by part, so that the first bad one is the one that is named.
       var offset = 0
-      for (index, type) in types.enumerated() {
+      for (index, type) in innerTypes.enumerated() {
         guard let part = try Self.tuplePart(index, of: bytes, &offset) else { continue }
         try type.validate(part)
       }

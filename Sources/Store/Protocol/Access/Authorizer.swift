@@ -48,6 +48,10 @@ public enum Action: String, CaseIterable, Sendable {
   case authorize = "AUTHORIZE"
   /// Listing roles; of data, which everybody may, DESCRIBE and USE.
   case describe = "DESCRIBE"
+  /// Seeing masked columns in the clear.
+  case unmask = "UNMASK"
+  /// Restricting a SELECT by masked columns.
+  case selectMasked = "SELECT_MASKED"
 }
 
 /// What it does it to, named as in Cassandra's messages (DataResource.java, RoleResource.java).
@@ -110,8 +114,9 @@ public enum Resource: Hashable, Sendable, CustomStringConvertible {
   /// What can be granted on it.
   public var actions: [Action] {
     switch self {
-    case .allKeyspaces, .keyspace, .allTables: [.create, .alter, .drop, .select, .modify, .authorize]
-    case .table: [.alter, .drop, .select, .modify, .authorize]
+    case .allKeyspaces, .keyspace, .allTables:
+      [.create, .alter, .drop, .select, .modify, .authorize, .unmask, .selectMasked]
+    case .table: [.alter, .drop, .select, .modify, .authorize, .unmask, .selectMasked]
     case .allRoles: [.create, .alter, .drop, .authorize, .describe]
     case .role: [.alter, .drop, .authorize, .describe]
     }

@@ -54,7 +54,9 @@ extension ErrorDetails {
 
   private static func reasons(_ failures: [FailedReplica]) -> [ReplicaFailureReason] {
     failures.map { failure in
-      let reason: FailureReason = failure.why.hasPrefix("READ_TOO_MANY_TOMBSTONES") ? .tooManyTombstones : .unknown
+      var reason = FailureReason.unknown
+      if failure.why.hasPrefix("READ_TOO_MANY_TOMBSTONES") { reason = .tooManyTombstones }
+      if failure.why.hasPrefix("INDEX_NOT_AVAILABLE") { reason = .indexNotAvailable }
       return ReplicaFailureReason(address: InternetAddress.bytes(failure.address) ?? [0, 0, 0, 0], reason)
     }
   }

@@ -42,6 +42,19 @@ final class CQLConnection: StreamHandler {
 
   var version: ProtocolVersion { core.version }
 
+  /// For `system_views.clients`.
+  var facts: ClientFacts? {
+    guard let peer = stream?.peer else { return nil }
+    var facts = ClientFacts(
+      address: peer.host, port: peer.port,
+      stage: core.phase == .starting ? "established" : core.isStranger ? "authenticating" : "ready",
+      protocolVersion: Int(version.rawValue), isEncrypted: listener.configuration.security != .plain)
+    if case .role(let name) = core.principal { facts.role = name } else if !core.isStranger { facts.role = "anonymous" }
+    facts.keyspace = core.keyspace
+    facts.options = core.startupOptions
+    return facts
+  }
+
   // MARK: The stream's events
 
   func opened(_ stream: any ByteStream) {

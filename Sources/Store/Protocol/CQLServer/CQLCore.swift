@@ -65,6 +65,8 @@ struct CQLCore: Core {
   /// then goes to the first replica that lives, so that those for one partition meet in one line.
   static let conditionalMark = "SCYLLA_LWT_ADD_METADATA_MARK"
   private(set) var marksConditional = false
+  /// Bounded by what a stranger may send.
+  private(set) var startupOptions: [String: String] = [:]
 
   // What was received; see `CQLCore+Reading.swift`.
   var frames = PieceReader()
@@ -181,6 +183,7 @@ struct CQLCore: Core {
         return refuse("Snappy compression is not supported in protocol V5")
       }
     }
+    startupOptions = options
     marksConditional = options[Self.conditionalMark] != nil
     phase = hasAuthenticator ? .authenticating : .ready
     if version.hasSegments { beginSegments(isCompressed: agreed != nil) } else { compression = agreed }

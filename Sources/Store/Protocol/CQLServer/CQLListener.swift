@@ -59,6 +59,7 @@ public final class CQLListener {
     limits.maxUnsentBytes = maxUnsentBytes
     turns = ReadTurns(clock: world.clock, timers: world.timers, limits: limits)
     engine.turns = turns
+    engine.facts.clients = { [weak self] in self?.sortedConnections.compactMap(\.facts) ?? [] }
     world.tick.onTickEnd { [weak self] in self?.endTurn() ?? false }
   }
 

@@ -10,8 +10,9 @@ extension CQLType {
   private static let listCode: UInt16 = 0x20
   private static let mapCode: UInt16 = 0x21
   private static let setCode: UInt16 = 0x22
+  private static let userCode: UInt16 = 0x30
   private static let tupleCode: UInt16 = 0x31
-  private static let maxOptionDepth = 16
+  private static let maxOptionDepth = 32
 
   private struct Scalar {
     var code: UInt16
@@ -53,6 +54,15 @@ extension CQLType {
       writer.uint16(Self.tupleCode)
       writer.uint16(UInt16(clamping: parts.count))
       for part in parts { part.encodeOption(version: version, to: &writer) }
+    case .user(let type):
+      writer.uint16(Self.userCode)
+      writer.shortString(type.keyspace)
+      writer.shortString(type.name)
+      writer.uint16(UInt16(clamping: type.fields.count))
+      for field in type.fields {
+        writer.shortString(field.name)
+        field.type.encodeOption(version: version, to: &writer)
+      }
     case .vector:
       writer.uint16(Self.customTypeCode)
       writer.shortString(className)
@@ -67,7 +77,7 @@ extension CQLType {
     }
   }
 
-  /// Reads an [option]; a custom or user-defined type is refused.
+  /// Reads an [option]; an unknown custom type is refused.
   public static func decodeOption(
     from reader: inout ByteReader, version: ProtocolVersion, depth: Int = 0
   ) throws(DecodeError) -> CQLType {
@@ -89,6 +99,14 @@ extension CQLType {
         parts.append(try decodeOption(from: &reader, version: version, depth: depth + 1))
       }
       return .tuple(parts)
+    case userCode:
+      var type = UserType(keyspace: try reader.shortString(), name: try reader.shortString(), fields: [])
+      for _ in 0..<Int(try reader.uint16()) {
+        let name = try reader.shortString()
+        let field = try decodeOption(from: &reader, version: version, depth: depth + 1)
+        type.fields.append(UserType.Field(name: name, type: field))
+      }
+      return .user(type)
     default:
       guard let scalar = scalarOptions.first(where: { $0.code == code && $0.since <= version }) else {
         throw .badValue("type option")
@@ -169,6 +187,10 @@ extension CQLType {
     case .vector(let element, let dimension):
       return "\(prefix)VectorType(\(element.className) , \(dimension))"
     case .frozen(let inner): return inner.className
+    case .user(let type):
+      let fields = type.fields.map { "\(Hex.encode(Array($0.name.utf8))):\($0.type.className)" }
+      let parts = [type.keyspace, Hex.encode(Array(type.name.utf8))] + fields
+      return "\(prefix)UserType(\(parts.joined(separator: ",")))"
     }
   }
 }

@@ -77,7 +77,7 @@ extension RequestCoordinator {
 
   /// The nearest first: the local copy, which costs no message, then this datacenter's, then the others, dead ones left
   /// out of account by the core.
-  private func nearestFirst(_ map: ReplicaMap, _ indices: [Int], local: Int) -> [ReplicaState] {
+  func nearestFirst(_ map: ReplicaMap, _ indices: [Int], local: Int) -> [ReplicaState] {
     var replicas: [ReplicaState] = []
     replicas.reserveCapacity(indices.count)
     for index in indices where map.datacenterOf[index] == local { replicas.append(state(map, index)) }

@@ -78,6 +78,8 @@ public final class RequestCoordinator {
   let batchlog: any BatchlogTransport
   /// Without one nothing is decided.
   public var serial: (any SerialTransport)?
+  /// Without one, index lookups time out.
+  public var lookups: (any LookupTransport)?
   /// Ballots become timestamps, so they do not go by a clock that is judged wrong.
   public var timestamps = Timestamps()
   /// Replicas that are known to have missed writes. A read that needs one answer asks them last.
@@ -241,10 +243,15 @@ public final class RequestCoordinator {
   func note<Answer>(
     _ request: UInt64, _ what: String, _ outcome: Result<Answer, PeerFailure>, from hostID: UUID
   ) {
-    guard tracedCount > 0, let trace = trace(of: request) else { return }
+    if tracedCount > 0 { note(trace(of: request), what, outcome, from: hostID) }
+  }
+
+  func note<Answer>(_ trace: RequestTrace?, _ what: String, _ outcome: Result<Answer, PeerFailure>, from hostID: UUID) {
+    guard let trace else { return }
+    let address = topology.address(of: hostID)
     switch outcome {
-    case .success: trace.record("\(what) answered by \(topology.address(of: hostID))")
-    case .failure(let failure): trace.record("\(what) failed at \(topology.address(of: hostID)): \(failure)")
+    case .success: trace.record("\(what) answered by \(address)", source: hostID)
+    case .failure(let failure): trace.record("\(what) failed at \(address): \(failure)", source: hostID)
     }
   }
 }

@@ -1,5 +1,5 @@
-// Notes of what happens to one traced request, taken on the coordinator's side alone: replicas keep none of their own,
-// so an event's source is always this node. Who starts a trace writes it into system_traces when the request has ended.
+// Notes of what happens to one traced request. The coordinator takes them all, and a replica's answer has that replica
+// as its source. Whoever starts a trace writes it into system_traces when the request has ended.
 
 import Base
 import World
@@ -14,6 +14,8 @@ public final class RequestTrace {
     /// What comes behind it in a client's words: not everybody's to read.
     public var quoted: String
     public var elapsedMicroseconds: Int64
+    /// Nil for this node.
+    public var source: UUID?
 
     /// For who has asked.
     public var text: String { activity + quoted }
@@ -34,8 +36,11 @@ public final class RequestTrace {
 
   public var elapsedMicroseconds: Int64 { clock.now.microseconds(since: started) }
 
-  public func record(_ activity: @autoclosure () -> String, quoting quoted: @autoclosure () -> String = "") {
+  public func record(
+    _ activity: @autoclosure () -> String, quoting quoted: @autoclosure () -> String = "", source: UUID? = nil
+  ) {
     guard events.count < Self.maxEvents else { return }
-    events.append(Event(activity: activity(), quoted: quoted(), elapsedMicroseconds: elapsedMicroseconds))
+    events.append(
+      Event(activity: activity(), quoted: quoted(), elapsedMicroseconds: elapsedMicroseconds, source: source))
   }
 }

@@ -155,10 +155,10 @@ final class SerialLine {
 
   /// Where there are fewer nodes than copies are asked for, they may decide, and be too few for the answer's level.
   private func shortage(_ job: SerialJob) -> RequestFailure? {
-    guard job.change != nil, job.consistency != .any, let ring, ring.factor > electorate.voters.count,
-      let level = coordinator.electorate(job.keyspace, place.key.token, job.consistency), !level.canDecide
-    else { return nil }
-    return .unavailable(job.consistency, required: level.required, alive: level.asked.count)
+    guard job.change != nil, job.consistency != .any, let ring, ring.factor > electorate.voters.count else {
+      return nil
+    }
+    return coordinator.shortage(job.keyspace, place.key.token, job.consistency)
   }
 
   private func step(_ event: (inout Proposer, inout [Proposer.Directive]) -> Void) {

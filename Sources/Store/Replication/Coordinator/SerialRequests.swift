@@ -58,11 +58,20 @@ extension RequestCoordinator {
   /// - Parameter completion: whether there was something to change.
   public func change(_ request: SerialRequest, completion: @escaping (Result<Bool, RequestFailure>) -> Void) {
     sums.serialWrites += 1
+    if let trace = request.trace { noteVoters(of: request, in: trace) }
     let job = SerialJob(
       keyspace: request.keyspace, command: request.command, level: request.isLocal ? .localSerial : .serial,
       consistency: request.consistency, change: request.change, deadline: clock.now + configuration.writeTimeout
     ) { completion($0.map { $0 == nil }) }
     add(job)
+  }
+
+  /// Several requests may share a round, so a trace names the replicas rather than each message.
+  private func noteVoters(of request: SerialRequest, in trace: RequestTrace) {
+    guard case .partition(let key) = request.command.scope else { return }
+    for host in electorate(request.keyspace, key.token, request.isLocal ? .localSerial : .serial)?.asked ?? [] {
+      trace.record("Running Paxos with \(topology.address(of: host))", source: host)
+    }
   }
 
   /// Reads rows of one partition as the last decided change left them.
@@ -129,6 +138,12 @@ extension RequestCoordinator {
     }
     guard let host = home?.hostID, host != topology.localHostID, serial?.isConnected(host) ?? false else { return nil }
     return host
+  }
+
+  /// Nil if enough replicas of a token are up for a write at this level.
+  public func shortage(_ keyspace: String, _ token: Token, _ level: Consistency) -> RequestFailure? {
+    guard let replicas = electorate(keyspace, token, level), !replicas.canDecide else { return nil }
+    return .unavailable(level, required: replicas.required, alive: replicas.asked.count)
   }
 
   /// Who decides about a token; nil where the keyspace is gone.

@@ -132,7 +132,7 @@ public final class ReplicaCalls {
     throw .outdated
   }
 
-  private func refused(_ failure: PeerFailure, _ asker: UUID) -> PeerFailure {
+  func refused(_ failure: PeerFailure, _ asker: UUID) -> PeerFailure {
     if case .unknown = failure { onUnknownTable(asker) }
     return failure
   }

@@ -28,7 +28,7 @@ public struct LevelGate {
       let obstacles = obstacles(to: level)
       return obstacles.isEmpty ? nil : obstacles.joined(separator: "; ")
     }
-    let needed = change.action.level
+    let needed = change.level
     return needed > current ? needed.refusal(of: "Changing \(change.keyspace).\(change.table)", at: current) : nil
   }
 

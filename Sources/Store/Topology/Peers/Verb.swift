@@ -88,6 +88,11 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case findSnapshot = 50
   case readSnapshot = 51
 
+  // Counters and indexes
+  /// A counter update for the node where the changes of its partition meet.
+  case updateCounters = 52
+  case lookUpIndex = 53
+
   /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
   var level: FeatureLevel {
     switch self {
@@ -96,7 +101,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .settle, .readSerially, .decide, .gossip, .pullSchema, .pushSchema, .orderSchema, .log, .vitals:
       .initial
     case .repairBegin, .repairPlan, .repairDigests, .repairDifference, .repairWrite, .repairFinish, .repairCommit,
-      .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot:
+      .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
+      .lookUpIndex:
       .three
     }
   }

@@ -138,7 +138,7 @@ import Testing
       "Timestamp must be set either on BATCH or individual statements"
     ),
     ("TRUNCATE kv", "ok"), ("USE nope", "Keyspace 'nope' does not exist"),
-    ("CREATE INDEX ON t (v)", "CREATE INDEX is not supported"),
+    ("CREATE TRIGGER x ON t USING 'y'", "CREATE TRIGGER is not supported"),
   ]
 
   @Test(arguments: outcomes)

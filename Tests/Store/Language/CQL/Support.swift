@@ -13,7 +13,8 @@ func schema(_ statements: String...) throws -> Schema {
     var columns: [Column] = []
     for definition in statement.columns {
       var column = Column(
-        name: definition.name, type: try Binder.type(definition.type), kind: definition.isStatic ? .static : .regular,
+        name: definition.name, type: try TypeScope(keyspace: nil).type(definition.type),
+        kind: definition.isStatic ? .static : .regular,
         id: UInt16(columns.count))
       if let position = statement.partitionKey.firstIndex(of: definition.name) {
         column.kind = .partitionKey

@@ -1,6 +1,6 @@
 // What Cassandra 5.0.6 answered statements about roles, in order, with PasswordAuthenticator and CassandraAuthorizer;
-// and what each single permission let a role do. Rows are sorted; permissions on functions and masks, which there are
-// none of here, are left out.
+// and what each single permission let a role do. Rows are sorted; permissions on functions and masks are
+// left out.
 
 enum CassandraRoles {
   /// Who asks, what, and the answer.

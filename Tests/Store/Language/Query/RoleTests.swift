@@ -92,8 +92,12 @@ import Testing
 
   @Test func answersAreCassandras() {
     for (who, statement, answer) in CassandraRoles.dialogue {
-      #expect(ask(who, statement) == answer, "\(who): \(statement)")
+      let rows = ask(who, statement).split(separator: "; ", omittingEmptySubsequences: false)
+      let recorded = rows.filter { !$0.hasSuffix("|UNMASK") && !$0.hasSuffix("|SELECT_MASKED") }.joined(separator: "; ")
+      #expect(recorded.replacing(", UNMASK, SELECT_MASKED on", with: " on") == answer, "\(who): \(statement)")
     }
+    #expect(
+      ask("cassandra", "LIST UNMASK ON KEYSPACE ks OF cassandra") == "rows cassandra|cassandra|<keyspace ks>|UNMASK")
   }
 
   @Test func eachPermissionAllowsWhatItAllowsInCassandra() {

@@ -20,7 +20,7 @@ import Testing
     ("SELECT * FROM system.local WHERE key='local'", 1, 20),
     ("select * from system.local where key = 'local'", 1, 20),
     ("SELECT * FROM system.local", 1, 20),
-    ("SELECT * FROM system_schema.keyspaces", 5, 3),
+    ("SELECT * FROM system_schema.keyspaces", 6, 3),
     ("SELECT * FROM system_schema.types", 0, 4),
     ("SELECT * FROM system_schema.functions", 0, 8),
     ("SELECT * FROM system_schema.aggregates", 0, 8),
@@ -28,8 +28,8 @@ import Testing
     ("SELECT * FROM system_schema.indexes", 0, 5),
     ("SELECT * FROM system_schema.views", 0, 28),
     ("SELECT * FROM system_schema.dropped_columns", 0, 6),
-    ("SELECT * from system_virtual_schema.keyspaces", 1, 1),
-    ("SELECT * from system_virtual_schema.tables", 3, 3),
+    ("SELECT * from system_virtual_schema.keyspaces", 2, 1),
+    ("SELECT * from system_virtual_schema.tables", 6, 3),
     ("SELECT * FROM system_traces.events WHERE session_id = 123e4567-e89b-12d3-a456-426614174000", 0, 7),
     ("SELECT * FROM system_traces.sessions WHERE session_id = 123e4567-e89b-12d3-a456-426614174000", 0, 9),
     (
@@ -48,7 +48,7 @@ import Testing
     ("SELECT host_id, peer, peer_port, native_address, native_port, schema_version FROM system.peers_v2", 2, 6),
     ("select host_id, rpc_address, data_center, rack, tokens from system.peers", 2, 5),
     ("select host_id, rpc_address, data_center, rack, tokens from system.local", 1, 5),
-    ("select keyspace_name, replication from system_schema.keyspaces", 5, 2),
+    ("select keyspace_name, replication from system_schema.keyspaces", 6, 2),
     ("SELECT * FROM system_schema.tables WHERE keyspace_name = 'k' AND table_name = 't'", 1, 25),
     ("SELECT * FROM system_schema.columns WHERE keyspace_name = 'k' AND table_name = 't'", 4, 8),
     ("SELECT * FROM system_schema.indexes WHERE keyspace_name = 'k' AND table_name = 't'", 0, 5),
@@ -181,7 +181,7 @@ import Testing
   @Test func lists() {
     let bed = SystemTablesTests.bed()
     #expect(bed.rows("DESCRIBE KEYSPACES").first == "k|keyspace|k")
-    #expect(bed.rows("DESCRIBE KEYSPACES").count == 6)
+    #expect(bed.rows("DESCRIBE KEYSPACES").count == 8)
     #expect(bed.rows("DESC TABLES") == ["k|table|n", "k|table|t"])
     #expect(bed.rows("DESCRIBE TYPES") == [])
     #expect(bed.rows("DESCRIBE CLUSTER")[0].hasPrefix("Test Cluster|Murmur3Partitioner|SimpleSnitch|{"))

@@ -99,12 +99,13 @@ import Testing
     bed.changer.change(SchemaChange(keyspace: "k", table: "n", table)) { #expect($0 == .changed) }
   }
 
-  @Test func countersAreRefused() {
+  @Test func countersAreAddedTo() {
     let bed = TestBed()
     Self.makeCounters(in: bed)
     #expect(
       bed.rows("SELECT flags FROM system_schema.tables WHERE keyspace_name = 'k'") == ["{'compound', 'counter'}"])
-    #expect(bed.error("UPDATE n SET hits = hits + 1 WHERE k = 1") == "invalid: Counter tables are not supported yet")
+    for change in ["+ 5", "- 2"] { #expect(bed.error("UPDATE n SET hits = hits \(change) WHERE k = 1") == "") }
+    #expect(bed.rows("SELECT hits FROM n") == ["3"])
   }
 
   @Test func serialLevelsAreForConditions() {

@@ -68,7 +68,7 @@ import Testing
         let values = try ClusteringCodec.decode(entry.clustering, columns: clustering)
         #expect(values.count == clustering.count)
         for cell in try entry.row().cells {
-          guard let column = sample.table.columns.first(where: { $0.id == cell.column }) else { continue }
+          guard let column = sample.table.columns.first(where: { $0.id == cell.column && !$0.isKey }) else { continue }
           // Drivers take no bytes at all for null, whatever the type.
           if let value = cell.value, !value.isEmpty { try column.type.validate(value) }
         }

@@ -18,13 +18,16 @@ struct RandomValues {
       .timestamp, .timeuuid, .tinyint, .uuid, .varint,
     ]
     guard depth > 0, generator.below(3) == 0 else { return pick(scalars) }
-    switch generator.below(5) {
+    switch generator.below(6) {
     case 0: return .frozen(.list(orderedType(depth: depth - 1)))
     case 1: return .frozen(.set(orderedType(depth: depth - 1)))
     case 2:
       let key = orderedType(depth: depth - 1)
       return .frozen(.map(key, orderedType(depth: depth - 1)))
     case 3: return .frozen(.tuple((0...generator.below(3)).map { _ in orderedType(depth: depth - 1) }))
+    case 4:
+      let fields = (0...generator.below(3)).map { UserType.Field(name: "f\($0)", type: orderedType(depth: depth - 1)) }
+      return .frozen(.user(UserType(keyspace: "k", name: "t", fields: fields)))
     default: return .vector(orderedType(depth: depth - 1), dimension: 1 + generator.below(3))
     }
   }
@@ -62,8 +65,8 @@ struct RandomValues {
     case .map(let key, let element):
       return Values.map(
         alternating: type.sortedMap((0..<generator.below(3)).map { _ in (value(of: key), value(of: element)) }))
-    case .tuple(let types):
-      return Values.tuple(types.map { generator.below(5) == 0 ? nil : value(of: $0) })
+    case .tuple, .user:
+      return Values.tuple(type.innerTypes.map { generator.below(5) == 0 ? nil : value(of: $0) })
     case .vector(let element, let dimension):
       return type.vector((0..<dimension).map { _ in value(of: element) })
     case .frozen(let inner): return value(of: inner)

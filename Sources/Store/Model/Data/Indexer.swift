@@ -1,0 +1,171 @@
+// Which entries a row has in an index or a materialized view.
+//
+// Each entry follows from one cell, or from the row's key alone. So the entries of a write are known without reading
+// the row, and a replica that holds a row's newest value also holds its entry. Entries of older values stay until they
+// are swept, which is why a query checks every candidate against its row.
+//
+// A view is an index whose positions are the view's primary keys. Each entry's value is the position in the table.
+
+import Base
+import Ring
+
+public struct IndexEntry: Hashable, Sendable {
+  /// As stored, a term and a position; in the answer to a lookup, only a position.
+  public var key: [UInt8]
+  public var value: [UInt8]
+
+  public init(key: [UInt8], value: [UInt8] = []) {
+    self.key = key
+    self.value = value
+  }
+}
+
+/// One index or view of a table.
+public final class Indexer: Sendable {
+  private enum Source {
+    case column(Column, Index.Target, TextAnalyzer?)
+    case vector(Column)
+    /// The view, and the regular column of the table that is in the view's key.
+    case view(Table, Column?)
+  }
+
+  /// The term of every entry of a view.
+  public static let viewTerm = IndexKey.term([])
+
+  public let table: Table
+  public let id: UInt32
+  public let name: String
+  /// Set for an index on vectors.
+  public let similarity: Similarity?
+  private let source: Source
+
+  public static func all(of table: Table) -> [Indexer] {
+    table.attachments.indexes.compactMap { Indexer($0, of: table) } + table.views.map { Indexer(view: $0, of: table) }
+  }
+
+  public init?(_ index: Index, of table: Table) {
+    guard let column = table.column(named: index.column) else { return nil }
+    self.table = table
+    id = index.id
+    name = index.name
+    if case .vector = column.type {
+      source = .vector(column)
+      similarity = index.similarity
+    } else {
+      source = .column(column, index.target, TextAnalyzer(of: index))
+      similarity = nil
+    }
+  }
+
+  public init(view: Table, of table: Table) {
+    self.table = table
+    id = view.viewSource?.view.indexID ?? 0
+    name = view.name
+    similarity = nil
+    source = .view(view, table.regulars.first { view.column(named: $0.name)?.isKey == true })
+  }
+
+  public var isView: Bool { if case .view = source { true } else { false } }
+
+  /// Whether an entry stands for a whole partition.
+  public var isByPartition: Bool {
+    switch source {
+    case .column(let column, _, _), .vector(let column): column.kind == .partitionKey || column.kind == .static
+    case .view: false
+    }
+  }
+
+  /// The entries of a row or a static row, or of a write to one. An expired cell counts until its value is removed.
+  public func entries(of row: Row, _ key: PartitionKey, _ entry: Entry) -> [IndexEntry] {
+    let clustering = entry.kind == .row ? entry.clustering : nil
+    switch source {
+    case .view(let view, let keyColumn):
+      guard let clustering, let place = place(in: view, keyColumn, of: row, key, clustering) else { return [] }
+      let position = IndexKey.position(place.key, place.clustering ?? [])
+      return [IndexEntry(key: Self.viewTerm + position, value: IndexKey.position(key, clustering))]
+    case .vector(let column):
+      guard let vector = value(of: column, in: row, key, clustering) else { return [] }
+      // Different vectors of one row need different keys, since writes arrive in any order.
+      let term = IndexKey.term(Values.bigint(Murmur3.token(of: vector)), .bigint)
+      return [IndexEntry(key: term + IndexKey.position(key, isByPartition ? [] : entry.clustering), value: vector)]
+    case .column(let column, let target, let analyzer):
+      let terms = terms(column, target, analyzer, of: row, key, clustering)
+      guard !terms.isEmpty else { return [] }
+      let position = IndexKey.position(key, isByPartition ? [] : entry.clustering)
+      return terms.map { IndexEntry(key: $0 + position) }
+    }
+  }
+
+  public func entries(of partition: Partition) throws(DecodeError) -> [IndexEntry] {
+    var found: [IndexEntry] = []
+    for entry in partition.entries where entry.isRow {
+      found += entries(of: try entry.row(), partition.key, entry)
+    }
+    return found
+  }
+
+  /// Reads what decides whether a stored entry is still needed.
+  public func command(checking entry: IndexEntry, nowInSeconds: Int64) throws(DecodeError) -> ReadCommand {
+    let row = try IndexKey.cursor(at: isView ? entry.value[...] : try IndexKey.position(in: entry.key[...]))
+    return ReadCommand(
+      table: table.id, incarnation: table.incarnation, scope: .partition(row.key),
+      ranges: [isByPartition ? .all : ClusteringRange(row: row.clustering ?? [])], rowLimit: isByPartition ? 1 : .max,
+      nowInSeconds: nowInSeconds)
+  }
+
+  private func terms(
+    _ column: Column, _ target: Index.Target, _ analyzer: TextAnalyzer?, of row: Row, _ key: PartitionKey,
+    _ clustering: [UInt8]?
+  ) -> [[UInt8]] {
+    guard target != .whole else {
+      guard let value = value(of: column, in: row, key, clustering) else { return [] }
+      return [IndexKey.term(analyzer?(value) ?? value, column.type)]
+    }
+    let keyType = column.type.keyType ?? .blob
+    let valueType = column.type.elementType ?? .blob
+    let isSet = if case .set = column.type { true } else { false }
+    return row.cells.compactMap { cell in
+      guard cell.column == column.id, let path = cell.path, let value = cell.value else { return nil }
+      if target == .entries { return IndexKey.term([(path, keyType), (value, valueType)]) }
+      if target == .keys || isSet { return IndexKey.term(analyzer?(path) ?? path, keyType) }
+      return IndexKey.term(analyzer?(value) ?? value, valueType)
+    }
+  }
+
+  /// A key column has a value if anything in the row can make it live.
+  /// - Parameter clustering: nil for the static row.
+  private func value(of column: Column, in row: Row, _ key: PartitionKey, _ clustering: [UInt8]?) -> [UInt8]? {
+    guard column.isKey else { return row.cells.first { $0.column == column.id }?.value }
+    guard row.liveness != nil || row.cells.contains(where: { !$0.isTombstone }) else { return nil }
+    let values =
+      column.kind == .partitionKey
+      ? try? PartitionKeyCodec.decode(key.bytes, columns: table.partitionKey.count)
+      : try? ClusteringCodec.decode(clustering ?? [], columns: table.clustering)
+    return values?.dropFirst(column.position).first
+  }
+
+  /// Nil if the row is not in the view, also because its key there would be empty or too long.
+  private func place(
+    in view: Table, _ keyColumn: Column?, of row: Row, _ key: PartitionKey, _ clustering: [UInt8]
+  ) -> ReadCursor? {
+    if let keyColumn, value(of: keyColumn, in: row, key, clustering) == nil { return nil }
+    var values: [[UInt8]] = []
+    for column in view.partitionKey + view.clustering {
+      guard let own = table.column(named: column.name), let value = value(of: own, in: row, key, clustering),
+        value.count <= Partition.maxKeyBytes
+      else { return nil }
+      values.append(value)
+    }
+    guard let bytes = PartitionKeyCodec.encode(Array(values[..<view.partitionKey.count])), !bytes.isEmpty else {
+      return nil
+    }
+    var ordered: [UInt8] = []
+    for (column, value) in zip(view.clustering, values[view.partitionKey.count...]) {
+      do throws(DecodeError) {
+        try ClusteringCodec.encode(value, type: column.type, isDescending: column.isDescending, to: &ordered)
+      } catch { return nil }
+    }
+    guard ordered.count < 4 * Partition.maxKeyBytes else { return nil }
+    return ReadCursor(key: PartitionKey(token: Murmur3.token(of: bytes), bytes: bytes), clustering: ordered)
+  }
+}

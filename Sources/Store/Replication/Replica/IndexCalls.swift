@@ -1,0 +1,70 @@
+// Index lookups between nodes, and this replica's answers to them. A lookup is refused and held back like a scan of the
+// same rows.
+
+import Base
+import Coordinator
+import Data
+import Peers
+import Storage
+import World
+
+/// Loop-bound.
+public final class IndexCalls: LookupTransport {
+  /// Lookups that take more than one step, at once.
+  private static let maxLongSearches = 64
+
+  private let call: Call<IndexLookup, IndexMatches>
+  private let store: Store
+  private let replica: LocalReplica
+  private let calls: ReplicaCalls
+  private let timers: any Timers
+  private var longSearches = 0
+
+  public init(peers: Peers, store: Store, replica: LocalReplica, calls: ReplicaCalls, timers: any Timers) {
+    call = Call(.lookUpIndex, peers)
+    self.store = store
+    self.replica = replica
+    self.calls = calls
+    self.timers = timers
+    call.serve { [unowned self] in serve($0, $1, $2) }
+  }
+
+  public func lookUp(
+    _ lookup: IndexLookup, at hostID: UUID, completion: @escaping (Result<IndexMatches, PeerFailure>) -> Void
+  ) {
+    call.ask(lookup, of: hostID, completion: completion)
+  }
+
+  private func serve(
+    _ lookup: IndexLookup, _ asker: UUID, _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion
+  ) {
+    let search = IndexSearch(lookup, in: store)
+    let isHeld = calls.decisions?.hold(lookup.scan) { [self] isKnown in
+      guard isKnown else {
+        return answer(.failure(.failed("the outcome of a pending lightweight transaction is unknown")))
+      }
+      step(search, lookup, asker, answer)
+    }
+    if isHeld != true { step(search, lookup, asker, answer) }
+  }
+
+  private func step(
+    _ search: IndexSearch, _ lookup: IndexLookup, _ asker: UUID,
+    _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion
+  ) {
+    do throws(PeerFailure) {
+      try calls.check(asker)
+      try replica.check(lookup.table, lookup.incarnation)
+      do throws(StorageFailure) {
+        if store.lacks(lookup.scan) { throw .quarantined }
+        if let matches = try search.step() { return answer(.success(matches)) }
+      } catch { throw PeerFailure(error) }
+      guard longSearches < Self.maxLongSearches else { throw .overloaded }
+    } catch { return answer(.failure(calls.refused(error, asker))) }
+    longSearches += 1
+    timers.schedule(after: .zero) { [self] in
+      longSearches -= 1
+      step(search, lookup, asker, answer)
+    }
+  }
+}

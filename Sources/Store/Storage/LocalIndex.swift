@@ -1,0 +1,70 @@
+// What the store keeps in memory about its indexes and materialized views.
+//
+//   marker   3, incarnation (4), index ID (4), 0      how far the build has come: the next data key, or empty when done
+//   entry    3, incarnation (4), index ID (4), 1, key (`IndexKey`)
+//
+// The marker goes into the same log as the entries, so it never claims more than the disk has.
+
+import Base
+import Data
+
+/// Loop-bound.
+final class LocalIndex {
+  static let prefixBytes = 9
+
+  var indexer: Indexer
+  let prefix: [UInt8]
+  let entryPrefix: [UInt8]
+  /// The first data key that the build has not reached; nil once the index is built.
+  var buildPosition: [UInt8]?
+  /// Where the sweep that goes round and round continues, and whether it has found enough to go on at full speed.
+  var sweepPosition: [UInt8]
+  var isWasteful = false
+
+  init(_ indexer: Indexer) {
+    self.indexer = indexer
+    prefix = Self.prefix(of: indexer)
+    entryPrefix = prefix + [1]
+    sweepPosition = entryPrefix
+    buildPosition = KeySpan(incarnation: indexer.table.incarnation, .all).start
+  }
+
+  static func prefix(of indexer: Indexer) -> [UInt8] {
+    var prefix = [StorageKey.indexNamespace]
+    StorageKey.append(indexer.table.incarnation, to: &prefix)
+    StorageKey.append(indexer.id, to: &prefix)
+    return prefix
+  }
+
+  static func markerKey(_ prefix: [UInt8]) -> [UInt8] { prefix + [0] }
+
+  var incarnation: UInt32 { indexer.table.incarnation }
+  var entrySpan: KeySpan { KeySpan(prefix: entryPrefix) }
+
+  /// Tokens are hashes, so the first bytes of one tell how far the build has come.
+  var buildPercent: Int? {
+    buildPosition.map { $0.dropFirst(5).prefix(2).reduce(0) { $0 << 8 | Int($1) } * 100 / 65_536 }
+  }
+}
+
+struct LocalIndexes {
+  var all: [LocalIndex] = []
+  var byIncarnation: [UInt32: [LocalIndex]] = [:]
+  /// False while the build positions and `orphans` may differ from the disk.
+  var isLoaded = false
+  /// The entries of indexes that were dropped.
+  var orphans: [Removal] = []
+  /// Parts of indexes in which lookups have met stale entries.
+  var staleSpans: [(index: LocalIndex, span: KeySpan)] = []
+  /// When the last sample was taken, in maintenance ticks, and how many there have been.
+  var sampledTick = 0
+  var samples = 0
+  /// Index work gets every second step at most.
+  var hadLastStep = false
+  /// Keys that sweeps have deleted since LevelDB was last asked to rewrite, and where they were.
+  var unrewritten: (keys: Int, span: KeySpan)?
+
+  var hasWork: Bool {
+    !isLoaded || !orphans.isEmpty || !staleSpans.isEmpty || all.contains { $0.buildPosition != nil || $0.isWasteful }
+  }
+}

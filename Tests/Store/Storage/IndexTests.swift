@@ -1,0 +1,101 @@
+import Base
+import Data
+import Testing
+
+@testable import Storage
+
+@Suite struct IndexTests {
+  private let machine: Machine
+  private let rows = 300
+
+  init() throws {
+    var options = StoreOptions()
+    options.maintenanceKeys = 16
+    machine = try Machine(options)
+  }
+
+  private func table(isIndexed: Bool = true) -> Table {
+    var attachments = TableAttachments()
+    if isIndexed { attachments.indexes = [Index(name: "i", kind: .storageAttached, column: "v", target: .whole)] }
+    let columns = [
+      Column(name: "k", type: .blob, kind: .partitionKey, id: 0), Column(name: "v", type: .text, kind: .regular, id: 1),
+    ]
+    return Table(
+      id: someTable, incarnation: someIncarnation, keyspace: "k", name: "t", columns: columns, options: TableOptions(),
+      nextColumnID: 2, attachments: attachments)
+  }
+
+  private var indexer: Indexer { Indexer.all(of: table())[0] }
+
+  private func write(_ value: String, at timestamp: Int64, to numbers: Range<Int>? = nil) throws {
+    for number in numbers ?? 0..<rows {
+      let key = PartitionKey(token: Token(number), bytes: Values.int(Int32(number)))
+      try machine.store.write(mutation(key, [.row(clustering: [], liveRow(value, at: timestamp))]))
+    }
+  }
+
+  private func entries(_ value: String) throws -> Int {
+    let term = IndexKey.term(Values.text(value), .text)
+    let lookup = IndexLookup(indexer, terms: .between(term, term), positions: [.all], limit: 1_000)
+    return try #require(try IndexSearch(lookup, in: machine.store).step()).entries.count
+  }
+
+  private func maintain(steps: Int = 500) {
+    for _ in 0..<steps {
+      machine.store.maintain()
+      machine.store.endTick()
+    }
+  }
+
+  @Test func aBuildGoesOnAfterARestartAndKeepsUpWithWrites() throws {
+    try write("old", at: 1)
+    machine.store.setIndexes(of: [table()])
+    maintain(steps: 6)
+    #expect(throws: StorageFailure.self) { try entries("old") }
+    try write("new", at: 2, to: rows..<rows + 10)
+    let reached = try #require(machine.store.indexes.all[0].buildPosition)
+    machine.store.kill()
+    try machine.restart()
+    machine.store.setIndexes(of: [table()])
+    #expect(machine.store.indexes.all[0].buildPosition == reached)
+    maintain()
+    #expect(try entries("old") == rows && entries("new") == 10)
+  }
+
+  @Test func entriesOfOverwrittenValuesAreSweptOnceALookupMeetsThem() throws {
+    machine.store.setIndexes(of: [table()])
+    maintain()
+    try write("old", at: 1)
+    try write("new", at: 2)
+    #expect(try entries("old") == rows)
+    maintain()
+    #expect(try entries("old") == 0 && entries("new") == rows)
+  }
+
+  @Test func anIndexThatMissedWritesIsBuiltAgain() throws {
+    machine.store.setIndexes(of: [table()])
+    try write("old", at: 1)
+    maintain()
+    machine.store.setIndexes(of: [table(isIndexed: false)])
+    try write("new", at: 2)
+    maintain()
+    machine.store.setIndexes(of: [table()])
+    maintain()
+    #expect(try entries("new") == rows)
+  }
+
+  @Test func aCheckAddsMissingEntries() throws {
+    machine.store.setIndexes(of: [table()])
+    maintain()
+    try write("old", at: 1, to: 0..<10)
+    let key = PartitionKey(token: 3, bytes: Values.int(3))
+    let lost = IndexKey.term(Values.text("old"), .text) + IndexKey.position(key)
+    machine.store.database.delete(machine.store.indexes.all[0].entryPrefix + lost)
+    machine.store.commit()
+    #expect(try entries("old") == 9)
+    let check = try machine.store.checkIndex(indexer, after: nil, nowInSeconds: 1)
+    machine.store.endTick()
+    #expect(check.rows == 10 && check.missing == 1 && check.next == nil)
+    #expect(try entries("old") == 10)
+  }
+}
