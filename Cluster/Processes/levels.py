@@ -6,9 +6,8 @@ they came from the wire. Addresses are taken out: they differ between the cluste
 """
 import re
 import time
-from contextlib import suppress
 
-from cassandra import ConsistencyLevel, InvalidRequest, ReadTimeout
+from cassandra import ConsistencyLevel, ReadTimeout
 from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile
 from cassandra.policies import FallthroughRetryPolicy, WhiteListRoundRobinPolicy
 from cassandra.query import BatchStatement, BatchType, SimpleStatement
@@ -100,8 +99,7 @@ def prepare(asked):
     for name, replication in KEYSPACES.items():
         asked.session.execute(f"CREATE KEYSPACE {name} WITH replication = {replication}")
         asked.session.execute(f"CREATE TABLE {name}.t (id int PRIMARY KEY, v text)")
-    with suppress(InvalidRequest):  # we refuse the table until counters can be updated
-        asked.session.execute(f"CREATE TABLE {COUNTING}.c (id int PRIMARY KEY, n counter)")
+    asked.session.execute(f"CREATE TABLE {COUNTING}.c (id int PRIMARY KEY, n counter)")
     for name in FULL:
         for number in range(10):
             asked.session.execute(

@@ -21,6 +21,8 @@ WITHOUT_JSON = {"serve", "edge", "host up", "sim", "twin", "completion", "init",
 NOT_RUN_HERE = {"host status", "host drain", "host down"}
 # It needs continuous backup; test_backup_history.py reads its JSON.
 NOT_RUN_HERE.add("backup test")
+# It needs an index; test_cql_features.py reads its JSON.
+NOT_RUN_HERE.add("index verify")
 
 
 def field_names(value):
@@ -124,7 +126,7 @@ def operating(user, authority):
         *("ring", "doctor", "canary", "upgrade status", "upgrade hold --hours 0", "upgrade finalize", "top", "quality"),
         *("filter set slow delay --ms 1 --operation videos", "filter list", "filter remove slow", "audit"),
         *("experiment start a trending_now", "experiment list", "experiment stop a", "token --scope metrics"),
-        *("recommend train", "recommend status"),
+        *("recommend train", "recommend status", "index list"),
         *("snapshot take --name a", "snapshot list", "snapshot restore a marquee.profiles --as b", "snapshot clear a"),
         *("work list", "work pause recount_plays", "work resume recount_plays", "schema print marquee"),
     ):

@@ -26,8 +26,12 @@ DIFFERENCES = [
         "a scan at SERIAL is one at QUORUM, and says so",
     ),
     (
-        r".* counter \w+ \d", r"2200 .*table c does not exist", r".*",
-        "counters come later; until then they are refused",
+        r".* counter \w+ [12]", r"ok|1100 .*'COUNTER'}", r"ok|1100 .*'COUNTER'}",
+        "either side sends a counter's update to one replica, and it is luck whether that one is paused",
+    ),
+    (
+        r".* counter (LOCAL_)?ONE 2", r"1000 Cannot achieve consistency level SERIAL .*", r"ok",
+        "a counter's update is decided by Paxos, so it needs a quorum at any level",
     ),
     (
         r"network\d .* EACH_QUORUM [12]",

@@ -22,15 +22,15 @@ ROWS = int(os.environ.get("MARQUEE_MIGRATED_ROWS", 20_000))
 ROWS_PER_PARTITION = 20
 SCHEMA = [
     "CREATE KEYSPACE moving WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 1}",
-    "CREATE TYPE moving.place (street text)",
+    "CREATE TYPE moving.place (street text, zip int)",
     """CREATE TABLE moving.shelf (
         owner int, slot text, name text static, labels map<text, int> static, title text, "Seen" int,
         marks map<text, int>, tags set<text>, steps list<int>, fixed frozen<list<int>>, pair tuple<int, text>,
         vector vector<float, 2>, PRIMARY KEY (owner, slot)) WITH CLUSTERING ORDER BY (slot DESC)""",
     "CREATE TABLE moving.simple (id uuid PRIMARY KEY, note text) WITH default_time_to_live = 86400",
-    "CREATE TABLE moving.plays (id int PRIMARY KEY, count counter)",
-    "CREATE TABLE moving.homes (id int PRIMARY KEY, place frozen<place>)",
-    "CREATE INDEX by_title ON moving.shelf (title)",
+    "CREATE TABLE moving.plays (id int, day int, total counter static, count counter, PRIMARY KEY (id, day))",
+    "CREATE TABLE moving.homes (id int PRIMARY KEY, place frozen<place>, loose place)",
+    "CREATE INDEX by_place ON moving.homes (place)",
 ]
 # What is compared by other means than the command's own: values, and times of all but lists.
 VALUES = ["owner", "slot", "name", "labels", "title", '"Seen"', "marks", "tags", "steps", "fixed", "pair", "vector"]
@@ -68,6 +68,11 @@ def statements(session):
         "remove some": prepare("DELETE FROM moving.shelf WHERE owner = ? AND slot > 'slot-15'", lambda n: (key(n)[0],)),
         "remove all": prepare("DELETE FROM moving.shelf WHERE owner = ?", lambda n: (key(n)[0],)),
         "unshare": prepare("DELETE name FROM moving.shelf WHERE owner = ?", lambda n: (key(n)[0],)),
+        "play": prepare(
+            "UPDATE moving.plays SET count = count + ?, total = total - 1 WHERE id = ? AND day = ?", lambda n: (n, n % 9, n % 31)),
+        "unplay": prepare("DELETE FROM moving.plays WHERE id = ? AND day = ?", lambda n: (n % 9, n % 5)),
+        "settle": prepare("INSERT INTO moving.homes (id, place, loose) VALUES (?, ?, ?)", lambda n: (n % 50, ("a", n % 3), ("b", n))),
+        "move": prepare("UPDATE moving.homes SET loose.zip = ? WHERE id = ?", lambda n: (n if n % 2 else None, n % 60)),
         "note": prepare("INSERT INTO moving.simple (id, note) VALUES (uuid(), ?)", lambda n: (f"note {n}",)),
     }
 
@@ -80,6 +85,8 @@ def fill(session, ways):
             yield ways["insert"](number)
             if number % 7 == 0:
                 yield ways[("brief", "mark", "append", "share", "only shared", "bare", "note")[number // 7 % 7]](number)
+            if number % 97 == 0:
+                yield ways[("play", "settle", "move")[number // 97 % 3]](number)
 
     for ok, answer in execute_concurrent(session, work(), concurrency=200, results_generator=True):
         expect(ok, f"a write to Cassandra failed: {answer}")
@@ -141,6 +148,9 @@ def rows(host):
         values, left = row[:len(VALUES)], row[len(VALUES):]
         shelf[row[0], row[1]] = (repr(values), [seconds and began + seconds for seconds in left])
     simple = sorted(map(tuple, session.execute("SELECT id, note, writetime(note) FROM moving.simple")))
+    simple += map(repr, session.execute("SELECT * FROM moving.plays"))
+    simple += map(repr, session.execute("SELECT id, place, loose, writetime(loose.street), writetime(loose.zip) FROM moving.homes"))
+    simple += map(repr, session.execute("SELECT id FROM moving.homes WHERE place = {street: 'a', zip: 1}"))
     cluster.shutdown()
     return shelf, simple, time.time() - began + 2
 
@@ -154,7 +164,7 @@ def expect_equal_sides():
         for end, other in zip(ends, other_ends):
             expect((end is None) == (other is None), f"{key}: ends on one side only")
             expect(end is None or abs(end - other) < slack + other_slack, f"{key}: ends at {end}, in Cassandra at {other}")
-    expect(simple == other_simple, "moving.simple differs")
+    expect(simple == other_simple, f"the other tables differ: {set(simple) ^ set(other_simple)}")
     return len(ours) + len(simple)
 
 
@@ -182,8 +192,7 @@ def test_a_keyspace_moves_in_while_it_is_written_to(directory):
         began = time.monotonic()
         told = cluster.marquee(*words, seconds=900)
         say("the rest copied", began)
-        for wanted in ("moving.plays is skipped: it has counter columns", "Unknown type moving.place", "index by_title"):
-            expect(wanted in told, f"nothing was said of {wanted!r}: {told}")
+        expect("skipped" not in told, told)
         # Equal or not, as the writer happens to be; what it leaves behind is the next run's.
         began = time.monotonic()
         cluster.marquee(*words, seconds=900, check=False)

@@ -274,6 +274,8 @@ TARGETS = {
             "Sources/Store/Language/CQL/Parser+Select.swift",
             "Sources/Store/Language/CQL/Parser+Modification.swift",
             "Sources/Store/Language/CQL/Parser+Schema.swift",
+            "Sources/Store/Language/CQL/Parser+Types.swift",
+            "Sources/Store/Language/CQL/Parser+Indexes.swift",
             "Sources/Store/Language/CQL/Parser+Roles.swift",
         ],
         "trap": {

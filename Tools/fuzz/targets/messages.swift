@@ -62,6 +62,10 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .decided, .findMissed: _ = checked(DecidedBallots.self, in: payload)
   case .readSerially: _ = checked(SerialRead.self, in: payload)
   case .decide: _ = checked(ConditionalOrder.self, in: payload)
+  case .updateCounters:
+    _ = try? checked(CounterUpdate.self, in: payload)?.applied(
+      to: ReadResponse(partitions: [], hasMore: false), timestampMicroseconds: 1)
+  case .lookUpIndex: _ = value(IndexLookup.self, in: payload)
   case .repairBegin: _ = checked(RepairBegin.self, in: payload)
   case .repairPlan: _ = checked(PlanRequest.self, in: payload)
   case .repairDigests: _ = checked(DigestRequest.self, in: payload)
@@ -115,6 +119,7 @@ private func readAnswer(_ number: UInt8, _ payload: [UInt8]) {
   case 234: _ = checked(Difference.self, in: payload)
   case 235: _ = checked(ReplicaMarks.self, in: payload)
   case 236: _ = value(LogSegment.self, in: payload)
+  case 237: _ = checked(IndexMatches.self, in: payload)
   default: break
   }
 }
