@@ -15,6 +15,7 @@ class Latte:
         self.folder = Path(peers) / "latte"
         self.directory = Path(directory)
         self.hosts = hosts
+        self.rows = KEYS
         self.consistency = consistency
         self.environment = {**os.environ, "LATTE_LOG_DIR": str(directory)}
 
@@ -25,14 +26,16 @@ class Latte:
         )
         expect(done.returncode == 0, f"latte {' '.join(map(str, words))} exited {done.returncode}: {done.stderr[-600:]}{done.stdout[-600:]}")
 
-    @staticmethod
-    def parameters(script):
-        pairs = [f"rows={KEYS}"] if script == "kv.rn" else [f"profiles={PROFILES}", f"depth={DEPTH}"]
+    def parameters(self, script):
+        pairs = [f"profiles={PROFILES}", f"depth={DEPTH}"] if script == "history.rn" else [f"rows={self.rows}"]
         return [word for pair in pairs for word in ("-P", pair)]
 
     def prepare(self, script, replicas, options=()):
         """Makes the table and fills it."""
         self._run("schema", self.folder / script, "-P", f"rf={replicas}")
+        self.load(script, options)
+
+    def load(self, script, options=()):
         self._run("load", self.folder / script, *self.parameters(script), "-q", *options)
 
     def run(self, script, function, operations, in_flight, connections=1, options=()):
