@@ -91,7 +91,8 @@ struct IndexRoutes {
   }
 
   private func verify(_ request: WebRequest) async throws -> IndexVerification {
-    let (keyspace, name) = (request.parameters["keyspace"] ?? "", request.parameters["name"] ?? "")
+    let keyspace = request.parameters["keyspace"] ?? ""
+    let name = request.parameters["name"] ?? ""
     let indexers = node.metadata.snapshot.schema.keyspaces[keyspace]?.tables.values.flatMap(Indexer.all)
     guard let indexer = indexers?.first(where: { $0.name == name }) else {
       throw Problem.notFound("There is no index or view \(keyspace).\(name). `marquee index list` shows the names.")

@@ -81,7 +81,8 @@ final class CounterWorkload: Workload {
   private func check(_ key: Int32, _ rows: [[[UInt8]?]], holds acknowledged: Int64, _ level: Consistency) {
     let total = rows.first.flatMap { integer($0, 0) } ?? 0
     let subject = "counter \(key) at \(level.name)"
-    let (lost, surplus) = (acknowledged & ~total, total & ~(counters[key]?.attempted ?? 0))
+    let lost = acknowledged & ~total
+    let surplus = total & ~(counters[key]?.attempted ?? 0)
     if surplus != 0 { runner.fail("\(subject) has \(surplus) that was refused or is counted twice") }
     if lost != 0 { runner.fail("\(subject) lacks \(lost) that was acknowledged") }
   }

@@ -50,7 +50,8 @@ final class IndexWorkload: CellWorkload {
         .query(statement, QueryParameters(consistency: Consistency.one.rawValue)), node: client.anyNode)
     default:
       let way = Way.allCases[runner.random.below(Way.allCases.count)]
-      let (value, level) = (Int32(runner.random.below(Int(Self.values))), runner.options.levels.read(&runner.random))
+      let value = Int32(runner.random.below(Int(Self.values)))
+      let level = runner.options.levels.read(&runner.random)
       let pageSize = [2, 5, 5_000][runner.random.below(3)]
       guard let answer = await client.read(select(value, by: way), [], level: level, pageSize: pageSize) else { return }
       let reader = "a query by \(way) at \(level.name) through node \(answer.span.node + 1)"

@@ -1,4 +1,4 @@
-// Stands in for billing while `billing.provider` is none. A ledger that is restored into such a cluster still needs its
+// Replaces billing while `billing.provider` is none. A ledger that is restored into such a cluster still needs its
 // pause, or enabling billing later would charge customers again.
 
 import Query

@@ -86,7 +86,7 @@ public final class BackupTarget {
     self.cluster = cluster
   }
 
-  /// An unencrypted target is refused too. Otherwise, whoever can write to the bucket could pass off a forged backup.
+  /// An unencrypted target is refused too. Otherwise, anyone with write access could pass off a forged backup.
   private func check(keyOf marker: JSON) throws(BackupFailure) {
     switch (marker["key_check"]?.string, envelope.keyCheck) {
     case (let theirs, let ours) where theirs == ours: break

@@ -65,7 +65,7 @@ struct CQLCore: Core {
   /// then goes to the first replica that lives, so that those for one partition meet in one line.
   static let conditionalMark = "SCYLLA_LWT_ADD_METADATA_MARK"
   private(set) var marksConditional = false
-  /// Bounded by what a stranger may send.
+  /// Bounded by the limit on bytes before authentication.
   private(set) var startupOptions: [String: String] = [:]
 
   // What was received; see `CQLCore+Reading.swift`.

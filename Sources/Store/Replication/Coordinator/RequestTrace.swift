@@ -1,5 +1,5 @@
 // Notes of what happens to one traced request. The coordinator takes them all, and a replica's answer has that replica
-// as its source. Whoever starts a trace writes it into system_traces when the request has ended.
+// as its source. The trace's owner writes it into system_traces when the request has ended.
 
 import Base
 import World
