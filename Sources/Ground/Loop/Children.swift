@@ -1,7 +1,7 @@
 // The real Processes: uv_spawn, each child in a session of its own, its outputs on two pipes.
 //
-// Limits are set by prlimit(2) right after the spawn: libuv gives no moment between fork and exec. The child
-// runs unlimited for some microseconds, which is before it has read its first input.
+// Limits are set by prlimit(2) right after the spawn. The child runs unlimited for some microseconds, which is before
+// it has read its first input. A sandbox applies before its program starts.
 
 import Base
 import CUV
@@ -106,6 +106,19 @@ public final class Children: Processes {
   }
 
   func start(_ program: String, _ command: ProcessCommand, environment: [String]) throws(ProcessFailure) {
+    let spawn = { [self] (rules: Int32) in self.spawn(program, command, environment: environment, rules: rules) }
+    let result = command.sandbox.map { Confinement.withRules(of: $0, spawn) } ?? spawn(-1)
+    guard result == 0 else {
+      for pipe in pipes { pipe.close() }
+      if result == -ENOENT || result == -EACCES { throw .notExecutable(program) }
+      throw .system(call: "uv_spawn", errno: -result)
+    }
+    loop.adopt(self)
+    begin(command)
+  }
+
+  /// - Returns: 0, or a negative errno.
+  private func spawn(_ program: String, _ command: ProcessCommand, environment: [String], rules: Int32) -> Int32 {
     let process = unsafe Handle.make(uv_process_t.self, owner: self)
     var arguments = unsafe command.arguments.map { unsafe strdup($0) } + [nil]
     var variables = unsafe environment.map { unsafe strdup($0) } + [nil]
@@ -136,22 +149,20 @@ public final class Children: Processes {
               unsafe options.env = variables.baseAddress
               unsafe options.stdio = stdio.baseAddress
               if command.workingDirectory != nil { unsafe options.cwd = unsafe directory }
-              return unsafe uv_spawn(loop.uv, process, &options)
+              guard command.sandbox != nil else { return unsafe uv_spawn(loop.uv, process, &options) }
+              return unsafe cuv_spawn_confined(loop.uv, process, &options, rules)
             }
           }
         }
       }
     }
     if result != 0 {
-      for pipe in pipes { pipe.close() }
       unsafe Handle.close(process)
-      if result == -ENOENT || result == -EACCES { throw .notExecutable(program) }
-      throw .system(call: "uv_spawn", errno: -result)
+      return result
     }
     unsafe self.process = unsafe process
     id = unsafe process.pointee.pid
-    loop.adopt(self)
-    begin(command)
+    return 0
   }
 
   private func begin(_ command: ProcessCommand) {

@@ -27,6 +27,22 @@ public struct ProcessLimits: Hashable, Sendable {
   }
 }
 
+/// The only files that a child may use. It also opens no socket, and ends with its parent.
+public struct ProcessSandbox: Hashable, Sendable {
+  /// The exit code of a child that could not be confined. Its program has not run.
+  public static let failedStatus: Int32 = 126
+
+  /// Files and folders that it may read and run.
+  public var reading: [String]
+  /// Folders in which it may do anything.
+  public var writing: [String]
+
+  public init(reading: [String], writing: [String]) {
+    self.reading = reading
+    self.writing = writing
+  }
+}
+
 /// A child to be started.
 public struct ProcessCommand: Hashable, Sendable {
   /// argv; the first is the program: an absolute path, or a name looked up in the *parent's* PATH.
@@ -38,6 +54,7 @@ public struct ProcessCommand: Hashable, Sendable {
   /// Absolute path of the directory it starts in; nil: the parent's.
   public var workingDirectory: String?
   public var limits: ProcessLimits
+  public var sandbox: ProcessSandbox?
   /// Added to the nice value: 0 to 19.
   public var nice: Int
   /// A longer line of output is cut into pieces of this size.
@@ -45,13 +62,15 @@ public struct ProcessCommand: Hashable, Sendable {
 
   public init(
     arguments: [String], environment: [String: String] = [:], inherited: [String] = ["PATH"],
-    workingDirectory: String? = nil, limits: ProcessLimits = ProcessLimits(), nice: Int = 0, maxLineBytes: Int = 16_384
+    workingDirectory: String? = nil, limits: ProcessLimits = ProcessLimits(), sandbox: ProcessSandbox? = nil,
+    nice: Int = 0, maxLineBytes: Int = 16_384
   ) {
     self.arguments = arguments
     self.environment = environment
     self.inherited = inherited
     self.workingDirectory = workingDirectory
     self.limits = limits
+    self.sandbox = sandbox
     self.nice = nice
     self.maxLineBytes = maxLineBytes
   }

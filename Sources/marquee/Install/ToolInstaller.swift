@@ -2,6 +2,7 @@
 // three are good.
 
 import Glibc
+import Media
 import World
 
 struct ToolInstaller {
@@ -100,16 +101,19 @@ struct ToolInstaller {
 
   /// Runs it as a node does, under Landlock.
   private func checkThatItRuns(_ program: String, _ pin: ToolPin, _ runner: ProgramRunner) async throws {
+    func refusal(because cause: String) -> String {
+      "\(origin(of: pin)) does not run as \(pin.name) here (\(cause)). Use a build for this architecture "
+        + "whose libraries are installed, and check that \(parent) is not mounted noexec."
+    }
     func ask(_ options: String...) async throws -> ProgramRunner.Outcome {
       let command = ProcessCommand(
-        arguments: ToolProcess.launcher + ["", "", program] + options, limits: ProcessLimits(wallTime: .seconds(120)))
-      return try await runner.run(command, ifMissing: "/proc/self/exe cannot be run. Mount /proc.")
+        arguments: [program] + options, limits: ProcessLimits(wallTime: .seconds(120)),
+        sandbox: MediaTools.sandbox(for: program, clip: program, directory: nil))
+      return try await runner.run(command, ifMissing: refusal(because: "it cannot be executed"))
     }
     let version = try await ask(pin.name == "packager" ? "--version" : "-version")
     guard version.status.isSuccess, version.mentions("\(pin.name) version") else {
-      throw CommandFailure(
-        "\(origin(of: pin)) does not run as \(pin.name) here (\(version.lastLine)). Use a build for this architecture "
-          + "whose libraries are installed, and check that \(parent) is not mounted noexec.")
+      throw CommandFailure(refusal(because: version.lastLine))
     }
     guard pin.name == "ffmpeg" else { return }
     for (list, feature) in [("-encoders", "libx264"), ("-filters", "libvmaf")] {

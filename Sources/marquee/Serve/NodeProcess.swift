@@ -216,7 +216,7 @@ enum NodeProcess {
     var tools = MediaTools(
       ffmpegPath: ToolLocator.path(encoding.ffmpegPath, "ffmpeg"),
       ffprobePath: ToolLocator.path(encoding.ffprobePath, "ffprobe"),
-      maxEncodeCPUSeconds: encoding.cpuSeconds, launcher: ToolProcess.launcher, areConfined: Confinement.isPossible)
+      maxEncodeCPUSeconds: encoding.cpuSeconds, areConfined: Confinement.isPossible)
     tools.packagerPath = ToolLocator.path(encoding.packagerPath, "packager")
     guard encoding.workers > 0,
       let check = try? RealLoop.run({ [tools] in await ToolCheck(tools, processes: $0.processes) })

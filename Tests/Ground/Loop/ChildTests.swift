@@ -28,6 +28,23 @@ import World
     }
   }
 
+  @Test func aSandboxHoldsForItsChildAndNoOther() throws {
+    try withWorld { loop, world in
+      let root = world.disk.root
+      let script = "mkdir -p own; echo a > own/file; echo b > other; grep '^Seccomp:' /proc/self/status"
+      var command = ProcessCommand(arguments: ["sh", "-c", script], workingDirectory: root)
+      let free = try #require(run(loop, world, command)).get()
+      command.sandbox = ProcessSandbox(
+        reading: ["/usr", "/bin", "/lib", "/proc"], writing: ["/dev/null", "\(root)/own"])
+      let confined = try #require(run(loop, world, command)).get()
+      #expect(confined.output == "Seccomp:\t2\n")
+      #expect(confined.error.hasSuffix("other: Permission denied\n") && !confined.error.contains("own/file"))
+      command.sandbox = nil
+      let later = try #require(run(loop, world, command)).get()
+      #expect(later.error.isEmpty && later.output == free.output)
+    }
+  }
+
   @Test func argumentsAreNotInterpreted() throws {
     try withWorld { loop, world in
       let strange = "$(echo x); `id` 'q' \"d\" * \\"

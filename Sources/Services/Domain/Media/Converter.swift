@@ -95,7 +95,7 @@ public final class Converter {
   private static func check(_ outcome: ProcessOutcome) throws {
     switch outcome.status {
     case .exited(code: 0): return
-    case .exited(code: MediaTools.notStartedStatus): throw MediaFailure(.toolMissing, outcome.error)
+    case .exited(code: ProcessSandbox.failedStatus): throw MediaFailure(.toolMissing, outcome.error)
     case .exited where !outcome.error.contains("Picture size"): throw ConversionFailure.unreadable
     case .exited, .signalled, .timedOut: throw ConversionFailure.tooLarge
     }

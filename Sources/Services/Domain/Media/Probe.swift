@@ -20,10 +20,7 @@ public struct MediaTools: Hashable, Sendable {
   var maxAddressSpaceBytes: Int
   /// Added to the nice value: requests come first.
   public var nice: Int
-  /// A program, and its words, that starts each tool: behind them come the clip that the tool may read, the directory
-  /// where it may write (or nothing), and the tool's own words. Empty: the tool is started itself.
-  public var launcher: [String]
-  /// Whether the launcher keeps a tool to that.
+  /// Whether the kernel enforces the whole of `sandbox`.
   public var areConfined: Bool
   /// What the node found when it started.
   public var check = ToolCheck()
@@ -31,7 +28,7 @@ public struct MediaTools: Hashable, Sendable {
   public init(
     ffmpegPath: String, ffprobePath: String, maxEncodeCPUSeconds: Int = 86_400,
     maxEncodeTime: Duration = .seconds(86_400),
-    maxFileBytes: Int = 256 << 30, maxAddressSpaceBytes: Int = 16 << 30, nice: Int = 10, launcher: [String] = [],
+    maxFileBytes: Int = 256 << 30, maxAddressSpaceBytes: Int = 16 << 30, nice: Int = 10,
     areConfined: Bool = false
   ) {
     self.ffmpegPath = ffmpegPath
@@ -41,7 +38,6 @@ public struct MediaTools: Hashable, Sendable {
     self.maxFileBytes = maxFileBytes
     self.maxAddressSpaceBytes = maxAddressSpaceBytes
     self.nice = nice
-    self.launcher = launcher
     self.areConfined = areConfined
   }
 
@@ -51,8 +47,9 @@ public struct MediaTools: Hashable, Sendable {
     "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,"
     + "mpegts,mpeg,mpegvideo,avi,flv,ogg,mxf,asf,ivf,yuv4mpegpipe,nut,h264,hevc,dv"
 
-  /// With which the launcher ends where it cannot start the tool.
-  public static let notStartedStatus: Int32 = 126
+  private static let systemPaths = [
+    "/usr", "/bin", "/lib", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/urandom", "/sys/devices/system/cpu",
+  ]
   /// Filters to the only colours that JPEG has: BT.601 in full range.
   public static let jpegColours = "scale=out_color_matrix=bt601:out_range=pc,format=yuvj420p"
 
@@ -77,14 +74,23 @@ public struct MediaTools: Hashable, Sendable {
     _ arguments: [String], clip: String, directory: String?, cpuSeconds: Int, wallTime: Duration? = nil
   ) -> ProcessCommand {
     ProcessCommand(
-      arguments: launcher + (launcher.isEmpty ? [] : [clip, directory ?? ""]) + arguments,
+      arguments: arguments,
       environment: ["LC_ALL": "C", "AV_LOG_FORCE_NOCOLOR": "1", "SVT_LOG": "1"], inherited: [],
       workingDirectory: directory,
       limits: ProcessLimits(
         cpuSeconds: min(cpuSeconds, maxEncodeCPUSeconds), addressSpaceBytes: maxAddressSpaceBytes,
         fileSizeBytes: maxFileBytes, descriptors: 128,
         wallTime: min(wallTime ?? .seconds(4 * cpuSeconds), maxEncodeTime)),
-      nice: nice)
+      sandbox: Self.sandbox(for: arguments[0], clip: clip, directory: directory), nice: nice)
+  }
+
+  /// A clip may take ffmpeg over, and ffmpeg is the same user as the node. So the kernel keeps it to its clip, a
+  /// directory of its own and the system's programs, away from rows, keys and secrets.
+  public static func sandbox(for program: String, clip: String, directory: String?) -> ProcessSandbox {
+    let prefix = program.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
+    return ProcessSandbox(
+      reading: systemPaths + [program, "\(prefix)/lib", clip],
+      writing: ["/dev/null"] + (directory.map { [$0] } ?? []))
   }
 }
 

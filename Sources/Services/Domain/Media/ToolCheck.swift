@@ -35,7 +35,7 @@ public struct ToolCheck: Hashable, Sendable {
     // A machine that is busy at the start says nothing about its tools.
     if case .timedOut = outcome.status { return nil }
     guard outcome.status.isSuccess else {
-      let said = outcome.error.split(separator: "\n").last?.trimmingPrefix("marquee: ") ?? "\(outcome.status)"
+      let said = outcome.error.split(separator: "\n").last ?? "\(outcome.status)"
       return said.hasPrefix(path) ? String(said) : "\(path) does not run: \(said)"
     }
     // A line has flags, the name and a description.

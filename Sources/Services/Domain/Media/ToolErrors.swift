@@ -42,7 +42,7 @@ public struct ToolErrors: Sendable {
     if status.isSuccess { return nil }
     if let shortage { return MediaFailure(.encoderFailed, shortage) }
     switch status {
-    case .exited(MediaTools.notStartedStatus): return MediaFailure(.toolMissing, cause ?? "")
+    case .exited(ProcessSandbox.failedStatus): return MediaFailure(.toolMissing, cause ?? "it cannot be confined")
     // ffmpeg ends so when it is told to: by an operator, or by the kernel as its CPU time runs out.
     case .exited(255), .timedOut: return MediaFailure(.encoderFailed, "\(status)")
     // The kernel tells ffmpeg each second that its CPU time is over; at the fourth it ends with 123.

@@ -51,6 +51,13 @@ int cuv_filter_calls(void);
 /// calls where that is possible, and ends it when its parent ends.
 int cuv_confine(int rules);
 
+enum { cuv_not_confined_status = 126 };
+
+/// `uv_spawn`, with `cuv_confine` in the child before its program starts. If that fails, the child exits with
+/// `cuv_not_confined_status`.
+int cuv_spawn_confined(uv_loop_t *_Nonnull loop, uv_process_t *_Nonnull process,
+                       const uv_process_options_t *_Nonnull options, int rules);
+
 /// Counts what Swift's runtime gives to its global executor on threads that run a loop (between the two calls
 /// of `cuv_running_loop`): each is `async` code that left its loop.
 void cuv_count_global_enqueues(void);
