@@ -3,28 +3,25 @@
 // Sources/README.md says what each module is for.
 import PackageDescription
 
-/// `MARQUEE_INVARIANTS=1` lets an optimised build check its cores as debug builds do
-/// (`Sources/Ground/Base/Core.swift`).
-let checksInvariants = Context.environment["MARQUEE_INVARIANTS"] == "1"
-let invariants: [SwiftSetting] = checksInvariants ? [.define("INVARIANTS")] : []
+/// `Tools/mutants` builds a binary that only simulates.
+let onlySimulates = Context.environment["MARQUEE_ONLY_SIMULATES"] == "1"
 /// One compiler run for each module is much less work than one for each batch of files and one for the interface.
 let wholeModule = SwiftSetting.unsafeFlags(
   ["-whole-module-optimization", "-num-threads", "1", "-no-emit-module-separately-wmo"], .when(configuration: .debug))
-let settings: [SwiftSetting] =
-  invariants + [
-    wholeModule,
-    .strictMemorySafety(),
-    .treatAllWarnings(as: .error),
-    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-    .enableExperimentalFeature("Lifetimes"),
-  ]
+let settings: [SwiftSetting] = [
+  wholeModule,
+  .strictMemorySafety(),
+  .treatAllWarnings(as: .error),
+  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+  .enableExperimentalFeature("Lifetimes"),
+]
 /// Modules whose own speed does not count: they print, check, or wait for ffmpeg, the disk or a payment provider. The
 /// optimiser takes most of a release build's time, so these are compiled without it.
 let coldModules: Set = [
   "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Workloads",
   "Canary", "Ledger", "Payments", "Billing", "EdgeAPI", "Backup",
 ]
-/// The build that checks invariants only simulates, and a simulated run spends next to no time in these folders.
+/// A simulated run spends next to no time in these folders.
 let coldWhenSimulating = [
   "Sources/Importers", "Sources/Edge", "Sources/UI", "Sources/Ground/Loop", "Sources/Ground/Records",
   "Sources/Ground/Text", "Sources/Services/Identity", "Sources/Services/Content", "Sources/Services/Discovery",
@@ -32,7 +29,7 @@ let coldWhenSimulating = [
   "Sources/Services/Operations",
 ]
 func settings(of module: Module) -> [SwiftSetting] {
-  let isIdle = checksInvariants && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
+  let isIdle = onlySimulates && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
   guard isIdle || coldModules.contains(module.name) else { return settings }
   return settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 }

@@ -104,6 +104,7 @@ struct SimulatorRuns {
 
   /// - Returns: the exit status.
   func run() -> Int32 {
+    Invariants.beginChecking()
     if asksSometimes { RarePaths.beginCounting() }
     var failed = 0
     var ran = 0

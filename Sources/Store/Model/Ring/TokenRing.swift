@@ -190,7 +190,7 @@ public final class ReplicaMap: Sendable {
       let end = next >= first ? next : .max
       let last = min(end, range.last)
       let owners = replicas(of: first)
-      if let before = parts.last, Set(before.replicas) == Set(owners) {
+      if let before = parts.last, before.replicas.count == owners.count, before.replicas.allSatisfy(owners.contains) {
         parts[parts.count - 1].range.last = last
       } else {
         parts.append((TokenRange(first: first, last: last), owners))
