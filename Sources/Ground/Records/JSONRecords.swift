@@ -10,7 +10,6 @@ struct JSONRecords {
   private static let closeBracket = UInt8(ascii: "]")
   private static let quote = UInt8(ascii: "\"")
   private static let comma = UInt8(ascii: ",")
-  private static let tooLong = "is longer than the limit of \(Limits.text(Limits.objectBytes))."
 
   let stream: TextStream
   let layout: RecordLayout
@@ -26,14 +25,16 @@ struct JSONRecords {
   /// - Returns: the format's name.
   func read(_ each: (Record) throws -> Void) throws -> String {
     let lines = Self.firstLines(stream.head)
-    let probe = JSONRecords(stream: try TextStream(stream.head, encoding: "UTF-8"), layout: layout, warnings: warnings)
-    let isWrapped = probe.startsWithWrapper()
+    let isWrapped = try probe().startsWithWrapper()
+    let isDocument = try !isWrapped && probe().startsWithDocument()
     let first = Array((lines.first ?? []).filter { $0 > 0x20 })
     let isIndented = !first.suffix(2).contains(Self.closeBrace) && lines.count > 1 && lines[1].first != Self.openBrace
-    guard isWrapped || first.first == Self.openBracket || (first.first == Self.openBrace && isIndented) else {
+    guard isWrapped || isDocument || first.first == Self.openBracket || (first.first == Self.openBrace && isIndented)
+    else {
       try readLines(each)
       return "JSON Lines"
     }
+    if isDocument, try nextToken() != nil { try readDocument(each) }
     while let byte = try nextToken() {
       if byte == Self.openBracket {
         try readArray(each)
@@ -45,6 +46,13 @@ struct JSONRecords {
     }
     return "JSON"
   }
+
+  /// Reads the start of the text again.
+  private func probe() throws -> JSONRecords {
+    JSONRecords(stream: try TextStream(stream.head, encoding: "UTF-8"), layout: layout, warnings: warnings)
+  }
+
+  private static func tooLong(_ limit: Int) -> String { "is longer than the limit of \(Limits.text(limit))." }
 
   private static func firstLines(_ head: [UInt8]) -> [ArraySlice<UInt8>] {
     Array(head.split(separator: 0x0A, maxSplits: Limits.headRows).filter { !isIgnored($0) }.prefix(5))
@@ -59,7 +67,7 @@ struct JSONRecords {
   private func readLines(_ each: (Record) throws -> Void) throws {
     while let line = try stream.nextLine(maxBytes: Limits.objectBytes) {
       guard var bytes = line.bytes else {
-        try each(Record(line: line.number, problem: "The line \(Self.tooLong)"))
+        try each(Record(line: line.number, problem: "The line \(Self.tooLong(Limits.objectBytes))"))
         continue
       }
       // Files that were joined have a byte order mark each.
@@ -69,15 +77,17 @@ struct JSONRecords {
     }
   }
 
+  private static func record(_ json: JSON, line: Int) -> Record {
+    guard let members = json.members else { return Record(line: line, problem: "Expected a JSON object, in braces.") }
+    guard members.count <= Limits.columns else {
+      return Record(line: line, problem: "The object has more than the limit of \(Limits.columns) fields.")
+    }
+    return Record(line: line, names: members.map(\.key), cells: members.map { .value($0.value) })
+  }
+
   private static func record(_ bytes: [UInt8], line: Int, repairsLeft: Int = 32) -> Record {
     do {
-      guard let members = try JSON(parsing: bytes).members else {
-        return Record(line: line, problem: "Expected a JSON object, in braces.")
-      }
-      guard members.count <= Limits.columns else {
-        return Record(line: line, problem: "The object has more than the limit of \(Limits.columns) fields.")
-      }
-      return Record(line: line, names: members.map(\.key), cells: members.map { .value($0.value) })
+      return record(try JSON(parsing: bytes), line: line)
     } catch {
       let faultLine = line + bytes.prefix(error.offset).count { $0 == 0x0A }
       let before = bytes.prefix(error.offset)
@@ -115,7 +125,28 @@ struct JSONRecords {
       if (try? isList(name)) == true { hasList = true }
       guard (try? value()) != nil else { break }
     }
-    return hasList && !layout.isHeader(names)
+    return hasList && !names.contains("columns") && !layout.isHeader(names)
+  }
+
+  /// Whether the first object is one for `JSONDocument`, or may be one because a nested part goes beyond the text.
+  private func startsWithDocument() throws -> Bool {
+    let head = stream.head
+    guard (try? nextToken()) == Self.openBrace else { return false }
+    if let text = try? value() {
+      return (try? JSON(parsing: text)).flatMap(JSONDocument(layout: layout).records) != nil
+    }
+    let lines = Self.firstLines(head)
+    guard try stream.peek() == nil, lines.dropFirst().first?.first != Self.openBrace else { return false }
+    return head.count { $0 == Self.openBrace || $0 == Self.openBracket } > 1
+  }
+
+  private func readDocument(_ each: (Record) throws -> Void) throws {
+    let line = stream.line
+    let text = try value(maxBytes: Limits.documentBytes)
+    guard let records = (try? JSON(parsing: text)).flatMap(JSONDocument(layout: layout).records) else {
+      return try each(Self.record(text, line: line))
+    }
+    for record in records { try each(Self.record(record, line: line)) }
   }
 
   private func readWrapper(_ each: (Record) throws -> Void) throws {
@@ -168,7 +199,7 @@ struct JSONRecords {
   }
 
   /// The text of the next value. It takes at least one byte.
-  private func value() throws -> [UInt8] {
+  private func value(maxBytes: Int = Limits.objectBytes) throws -> [UInt8] {
     let line = stream.line
     var bytes: [UInt8] = []
     var depth = 0
@@ -177,7 +208,9 @@ struct JSONRecords {
     while let byte = try stream.peek() {
       let isBare = depth == 0 && !isInString && !bytes.isEmpty
       if isBare, ",]}\n".utf8.contains(byte) { return bytes }
-      guard bytes.count < Limits.objectBytes else { throw RecordFailure("The value \(Self.tooLong)", line: line) }
+      guard bytes.count < maxBytes else {
+        throw RecordFailure("The value \(Self.tooLong(maxBytes)) Save one object a line (JSON Lines).", line: line)
+      }
       guard !isInString || byte != 0x0A else {
         throw RecordFailure("Invalid JSON: a string is not closed. Write a line break as \\n.", line: stream.line)
       }

@@ -1,6 +1,6 @@
 // Reads a user's file of records: CSV, TSV, an xlsx workbook, JSON or JSON Lines. The content decides the format, not
 // the name. Records are passed on as they are read, so memory does not grow with the file, except for a workbook's
-// shared strings.
+// shared strings and a `JSONDocument`.
 
 /// How to find the records in a file.
 public struct RecordLayout {

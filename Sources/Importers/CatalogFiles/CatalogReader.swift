@@ -31,6 +31,7 @@ public final class CatalogReader {
   private let mapping: ColumnMapping
   private let columns: Columns
   private var conventions: CellReader.Conventions
+  private var genres: GenreSpellings
   private var ids: Set<String> = []
   private var recordCount = 0
 
@@ -38,6 +39,7 @@ public final class CatalogReader {
     self.mapping = mapping
     conventions = CellReader.Conventions(dateOrder: dateOrder)
     columns = Columns(mapping, warnings: warnings)
+    genres = GenreSpellings(warnings: warnings)
   }
 
   public var columnUses: [ColumnUse] { columns.uses }
@@ -77,8 +79,8 @@ public final class CatalogReader {
       return nil
     }
     do throws(Refusal) {
-      let json = try TitleBuilder(columns: columns, conventions: conventions, warnings: warnings).title(
-        record, plan: plan)
+      let builder = TitleBuilder(columns: columns, conventions: conventions, warnings: warnings)
+      let json = genres.unify(try builder.title(record, plan: plan), line: record.line)
       let title = try Self.checked(json)
       let utf8 = json.utf8
       guard utf8.count <= Self.maxTitleBytes else { throw Refusal("As JSON, the title is over the limit of 1 MiB.") }

@@ -17,6 +17,26 @@ import Testing
     #expect(reading.rows == [cells(1, "]}\""), cells(2, .array([.object([])]))])
   }
 
+  @Test(arguments: [
+    #"{"mine": [{"id":1,"t":"a"}, {"id":2,"t":"b"}], "tags": ["x"]}"#,
+    #"{"ok": true, "reply": {"page": 1, "hits": [{"id":1,"t":"a"}, {"id":2,"t":"b"}]}}"#,
+    #"{"0": {"id":1,"t":"a"}, "1": {"id":2,"t":"b"}}"#, #"{"id": {"0":1,"1":2}, "t": {"1":"b","0":"a"}}"#,
+    #"{"id": [1,2], "t": ["a","b"]}"#, #"{"columns": ["id","t"], "index": [0,1], "data": [[1,"a"], [2,"b"]]}"#,
+  ])
+  func recordsAreFoundInsideOneObject(text: String) throws {
+    for layout in [text, text.replacing(", ", with: ",\n  ")] {
+      let reading = try Reading(layout)
+      #expect(reading.failure == nil && reading.refusedLines.isEmpty)
+      #expect(reading.rows == [cells(1, "a"), cells(2, "b")])
+    }
+  }
+
+  @Test func aTableOfColumnsMayBeLongerThanARecord() throws {
+    let column = (0..<80_000).map { #""\#($0)":\#($0)"# }.joined(separator: ",")
+    let reading = try Reading(#"{"id":{\#(column)},"t":{\#(column)}}"#)
+    #expect(reading.rows.count == 80_000 && reading.rows.last == cells(79_999, 79_999))
+  }
+
   @Test func aRecordWithAListIsNotAWrapper() throws {
     #expect(try Reading(#"{"films":[{"id":9}],"id":1}"#).records.map(\.names) == [["films", "id"]])
   }

@@ -43,6 +43,14 @@ private struct Reading {
     #expect(reading.reader.columnUses[2] == ColumnUse(name: "year", field: "release_year", example: "2019"))
   }
 
+  @Test func aGenreHasItsFirstSpelling() throws {
+    let reading = try Reading("id,title,genre", "a,A,Café", "b,B,CAFÉ", "c,C,Cafe\u{301}", "d,D,Ｃａｆé", "e,E,Café|café")
+    #expect(reading.refusals.isEmpty)
+    let genres = reading.titles.flatMap { $0["genres"]?.array ?? [] }
+    #expect(genres.count >= 5 && genres.allSatisfy { $0.string?.utf8.elementsEqual("Café".utf8) == true })
+    #expect(reading.reader.warnings.groups.map(\.lines) == [[3, 5, 6]])
+  }
+
   @Test func aQuotedIDIsUnwrappedAndALinksTextIsReported() throws {
     let reading = try Reading("id\ttitle\tposter", "=\"007\"\tA\tLink")
     #expect(reading.titles.first?["video_id"] == "007" && reading.warnings.first?.contains("no URL") == true)
