@@ -27,6 +27,11 @@ private let secret = "cluster_secret_file: secret\n"
 private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  address: 127.0.0.1\n"
 
 @Suite struct ConfigurationTests {
+  @Test(arguments: [("yes", 1), ("On", 1), ("TRUE", 1), ("no", 0), ("OFF", 0), ("false", 0)])
+  func aFlagTakesYAMLsUsualWords(word: String, missingKeys: Int) {
+    #expect(problems(least + "client_encryption_options: {enabled: \(word), certificate: a}\n").count == missingKeys)
+  }
+
   @Test func theLeastFileHasTheDefaults() throws {
     let configuration = try read(least).resolved(folder: "/etc/marquee", secret: [1])
     #expect(configuration.clusterName == "film")
@@ -134,6 +139,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     ("memory: 3\n", "5: memory is a section; put its keys on indented lines below it"),
     ("rack: {a: b}\n", "5: rack must be a string"),
     ("data_directory: other\n", "5: data_directory is already set on line 2"),
+    ("rack: “a”\n", "5: YAML does not take “ as a quote; put the value in straight ones"),
     ("rack: &a b\n", "5: anchors (&) are not supported"),
     ("rack: *a\n", "5: aliases (*) are not supported"),
     ("rack: !!str a\n", "5: tags (!) are not supported"),
@@ -144,7 +150,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
       "authenticator: PasswordAuthenticator\n",
       "5: credentials_file is required when authenticator is PasswordAuthenticator"
     ),
-    ("client_encryption_options:\n  enabled: yes\n", "6: client_encryption_options.enabled must be true or false"),
+    ("client_encryption_options:\n  enabled: maybe\n", "6: client_encryption_options.enabled must be true or false"),
     (
       "client_encryption_options: {enabled: true, certificate: a}\n",
       "5: client_encryption_options.private_key is required when enabled is true"

@@ -25,7 +25,7 @@ struct ConfigurationFailure: Error, Equatable, CustomStringConvertible {
 struct ConfigurationReader {
   private static let maxFileBytes = 1 << 20
   private static let maxProblems = 50
-  private static let flags = ["true": true, "True": true, "TRUE": true, "false": false, "False": false, "FALSE": false]
+  private static let flags = ["true": true, "yes": true, "on": true, "false": false, "no": false, "off": false]
 
   private let format: ConfigurationFormat
   private var file = ConfigurationFile()
@@ -139,7 +139,7 @@ struct ConfigurationReader {
       file[keyPath: path] = text
     case .address(let path): file[keyPath: path] = address(entry.value, of: key) ?? ""
     case .flag(let path):
-      guard let text = scalar(entry.value), let value = Self.flags[text] else {
+      guard let text = scalar(entry.value), let value = Self.flags[text.lowercased()] else {
         return problem(line, "\(key.path) must be true or false")
       }
       file[keyPath: path] = value

@@ -36,6 +36,7 @@ struct YAMLFailure: Error, Equatable {
 struct YAMLReader {
   static let maxDepth = 8
   private static let maxEvents = 10_000
+  private static let curlyQuotes = "“”„‘’‚«»"
 
   private enum Event {
     case scalar(String, isPlain: Bool)
@@ -79,6 +80,10 @@ struct YAMLReader {
     at += 1
     switch event {
     case .scalar(let text, let isPlain):
+      // Word processors replace quotes, and YAML would keep these as part of the value.
+      if isPlain, let first = text.first, Self.curlyQuotes.contains(first) {
+        throw YAMLFailure(line: line, message: "YAML does not take \(first) as a quote; put the value in straight ones")
+      }
       return YAMLNode(line: line, content: .scalar(text, isPlain: isPlain))
     case .sequenceStart:
       var items: [YAMLNode] = []
