@@ -236,6 +236,40 @@ func batches(session *gocql.Session, keyspace string) {
 	}
 }
 
+// countersAndUserTypes writes bound values of both kinds, and reads them back.
+func countersAndUserTypes(session *gocql.Session, keyspace string) {
+	type place struct {
+		City string `cql:"city"`
+		Zip  int    `cql:"zip"`
+	}
+	for _, statement := range []string{
+		"CREATE TYPE %s.place (city text, zip int)",
+		"CREATE TABLE %s.homes (k int PRIMARY KEY, home place, earlier list<frozen<place>>)",
+		"CREATE TABLE %s.counts (k int PRIMARY KEY, n counter)",
+	} {
+		must(session.Query(fmt.Sprintf(statement, keyspace)).Exec(), statement)
+	}
+	home, earlier := place{"Łódź", 90001}, []place{{"Oslo", 150}, {"Bern", 3001}}
+	must(session.Query("INSERT INTO "+keyspace+".homes (k, home, earlier) VALUES (1, ?, ?)", home, earlier).Exec(), "user types")
+	var readHome place
+	var readEarlier []place
+	must(session.Query("SELECT home, earlier FROM "+keyspace+".homes WHERE k = 1").Scan(&readHome, &readEarlier), "user types")
+	if readHome != home || !reflect.DeepEqual(readEarlier, earlier) {
+		fail("user types came back as %v and %v", readHome, readEarlier)
+	}
+	add := "UPDATE " + keyspace + ".counts SET n = n + ? WHERE k = 1"
+	must(session.Query(add, int64(1)<<40).RetryPolicy(nil).Exec(), "an increment")
+	batch := session.NewBatch(gocql.CounterBatch).RetryPolicy(nil)
+	batch.Query(add, 5)
+	batch.Query(add, -2)
+	must(session.ExecuteBatch(batch), "a counter batch")
+	var n int64
+	must(session.Query("SELECT n FROM "+keyspace+".counts WHERE k = 1").Scan(&n), "a counter")
+	if n != 1<<40+3 {
+		fail("the counter is %d", n)
+	}
+}
+
 func trace(session *gocql.Session, keyspace string) {
 	var text bytes.Buffer
 	var v string
@@ -323,6 +357,7 @@ func main() {
 		fillWide(session, keyspace)
 		pages(session, keyspace)
 		batches(session, keyspace)
+		countersAndUserTypes(session, keyspace)
 		work(session, keyspace, addresses[0])
 		trace(session, keyspace)
 	} else {

@@ -143,6 +143,7 @@ def test_indexes_follow_their_table_through_failures_growth_and_restores(directo
             opened.execute("UPDATE t.counts SET total = total + 2 WHERE k = 1")
             trace = opened.execute("SELECT k FROM t.a WHERE v = 1 LIMIT 1", trace=True).get_query_trace()
             assert {event.source for event in trace.events} == {address(1), address(3)}
+            assert "Using the index by_v" in [event.description for event in trace.events]
         start(cluster, 2)
         cluster.grow(4)
         with session(4, ConsistencyLevel.QUORUM) as opened:

@@ -271,7 +271,7 @@ extension QueryEngine {
     }
     let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
     guard let home, let decideElsewhere else { return decideHere() }
-    options.trace?.record("Forwarding the lightweight transaction to host \(home)", source: home)
+    options.trace?.record("Coordinating the lightweight transaction for another node", source: home)
     decideElsewhere.ask(order, of: home) { result in
       switch result {
       case .success(.applied): answer(.success(true))

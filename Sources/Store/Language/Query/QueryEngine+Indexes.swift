@@ -38,9 +38,11 @@ extension QueryEngine {
     if let nearest = select.nearest, let scorer = plan.indexed?.scorer, select.restrictions.columns.isEmpty {
       let search = IndexedReads.Nearest(
         indexer: nearest.indexer, column: select.fetched[nearest.slot], scorer: scorer, count: plan.limit ?? 0)
+      options.trace?.record("Using the index \(nearest.indexer.name)")
       return { reads.read($0, search, $1) }
     }
     guard let conditions = plan.indexed?.conditions, !conditions.isEmpty else { return read }
+    for condition in conditions { options.trace?.record("Using the index \(condition.indexer.name)") }
     return { reads.read($0, by: conditions, $1) }
   }
 
