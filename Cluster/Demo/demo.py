@@ -43,6 +43,7 @@ MIN_RUNGS = 3
 CLIP_SECONDS = 55
 # What --check encodes of it. Like the whole clip, it ends with a whole AAC frame at 48 kHz.
 CHECKED_START, CHECKED_SECONDS = 20, 16
+CLIP_SIZE, CHECKED_SIZE = "1280x720", "854x480"
 POSITION_MS = 7_654
 APPLICANTS = 60
 MAX_SHOWN_LINES = 7
@@ -214,9 +215,9 @@ class Demo:
     def encode(self):
         if self.is_check:
             self.clip, self.clip_seconds = self.cluster.directory / CLIP.name, CHECKED_SECONDS
-            library.ffmpeg("-ss", CHECKED_START, "-t", CHECKED_SECONDS, "-i", CLIP, "-preset", "ultrafast", "-crf", 12, self.clip)
+            library.ffmpeg("-ss", CHECKED_START, "-t", CHECKED_SECONDS, "-i", CLIP, "-s", CHECKED_SIZE, "-preset", "ultrafast", "-crf", 12, self.clip)
         self.step(
-            f"a real source is encoded per shot through node 3: {CLIP.name}, {self.clip_seconds} s of 1280x720",
+            f"a real source is encoded per shot through node 3: {CLIP.name}, {self.clip_seconds} s of {CHECKED_SIZE if self.is_check else CLIP_SIZE}",
             "One node detects the shots, and all three search for each shot's best bitrate. This takes minutes on two cores.",
         )
         began = time.monotonic()

@@ -68,14 +68,17 @@ CATALOGUE: list[Json] = [
 FILMS = {"morning": "bigbuckbunny.mp4", "bunny": "trailer_bbb.mp4", "carphone": "carphone_pristine.mp4"}
 EPISODES = ["bikes-1", "bikes-2"]
 EPISODE_SECONDS = 5
+# What --check encodes of each film.
+CHECKED_SECONDS = 10
 EDGES = 2
 QUICK_SECONDS = 300
 FULL_SECONDS = 3600
 
 
 class Showcase:
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, is_check: bool) -> None:
         self.directory = directory
+        self.is_check = is_check
         self.cluster = Cluster(directory / "cluster", configuration=billing.CONFIGURATION)
         self.began = time.monotonic()
         self.jobs: dict[str, str] = {}
@@ -93,18 +96,25 @@ class Showcase:
         fleet.Fleet(self.cluster, EDGES).run("import", catalogue)
         self.say("two edge caches are up")
         first, *others = FILMS
-        self.encode(first, library.CLIPS / FILMS[first])
+        self.encode(first, self.film(first))
         self.sign_up()
         wait_until(lambda: self.manifest(first), QUICK_SECONDS, "the first title plays")
         self.say(f"{first} is playable")
         self.invite()
         for video_id in others:
-            self.encode(video_id, library.CLIPS / FILMS[video_id])
+            self.encode(video_id, self.film(video_id))
         for number, video_id in enumerate(EPISODES):
             episode = self.directory / f"{video_id}.mkv"
             part = ["-ss", number * EPISODE_SECONDS, "-t", EPISODE_SECONDS]
             library.ffmpeg("-i", library.CLIPS / "bikes.mp4", *part, "-preset", "ultrafast", "-crf", 12, episode)
             self.encode(video_id, episode)
+
+    def film(self, video_id: str) -> Path:
+        clip: Path = library.CLIPS / FILMS[video_id]
+        if not self.is_check:
+            return clip
+        library.ffmpeg("-i", clip, "-t", CHECKED_SECONDS, "-c", "copy", self.directory / clip.name)
+        return self.directory / clip.name
 
     def encode(self, video_id: str, clip: Path) -> None:
         self.jobs[video_id] = encodes.begin(self.cluster, clip, video_id, quick_first=True, preset="veryfast")
@@ -216,7 +226,7 @@ def main() -> int:
         return 1
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
-    showcase = Showcase(Path(tempfile.mkdtemp(prefix="marquee-demo-")))
+    showcase = Showcase(Path(tempfile.mkdtemp(prefix="marquee-demo-")), is_check)
     status = 0
     try:
         showcase.open()

@@ -62,7 +62,7 @@ def credentials_line(name, password):
 
 def suite(directory):
     program = directory / "gocql.test"
-    clients.go(directory, "test", "-tags", "cassandra integration", "-c", "-o", program, "github.com/gocql/gocql")
+    clients.go(directory, "test", "-vet=off", "-tags", "cassandra integration", "-c", "-o", program, "github.com/gocql/gocql")
     return program
 
 

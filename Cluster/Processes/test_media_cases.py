@@ -74,6 +74,10 @@ CASES = {
     **each("song.mp3 picture.jpg anim.gif", lambda t: t.is_refused("is not accepted")),
     "nomoov.mp4": lambda t: t.is_refused("moov atom not found"),
 }
+# Their pictures put the search for each shot's bitrate to a test. The others differ in sound, tracks, timestamps or
+# container, and get the fixed ladder, which costs a fraction.
+SEARCHED = """cover_song.mp4 slideshow.mp4 ts_res.ts hdr10.mp4 hlg.mp4 rgb.mkv alpha.mov telecine.ts rot90.mp4 rotanam.mp4
+vfr_phone.mp4 timelapse.mp4 slowmo.mov one.mp4 inter.ts outlier.mkv""".split()
 
 
 def test_each_clip_that_people_stumbled_over(directory):
@@ -83,4 +87,5 @@ def test_each_clip_that_people_stumbled_over(directory):
     subprocess.run(["bash", maker, directory / "clips", TOOLS], check=True, capture_output=True)
     with harness.running_cluster(directory, configuration=titles.WORKERS) as cluster:
         load_schema()
-        titles.check(cluster, directory / "clips", CASES)
+        titles.check(cluster, directory / "clips", {name: CASES[name] for name in SEARCHED})
+        titles.check(cluster, directory / "clips", {name: CASES[name] for name in CASES if name not in SEARCHED}, profile="fixed_ladder")

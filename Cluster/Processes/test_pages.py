@@ -41,7 +41,7 @@ offset outdated overtaken precondition quota range request schema scope staff su
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder
 edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 backup no-target comparing no-comparison cannot-listen drained ring-changing table-exists
-incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot""".split())
+index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot""".split())
 
 
 def rides(directory):
