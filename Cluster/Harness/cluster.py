@@ -77,7 +77,7 @@ class Cluster:
         """Runs the binary and returns its standard output."""
         done = self.run(*words, **options)
         if check:
-            expect(done.returncode == 0, f"marquee {' '.join(map(str, words))} exited {done.returncode}: {done.stderr.strip()}")
+            expect(done.returncode == 0, f"marquee {' '.join(map(str, words))} exited {done.returncode}: {done.stdout[-2000:]}{done.stderr.strip()}")
         return done.stdout
 
     def _cluster(self, *words):

@@ -283,6 +283,9 @@ enum Detached {
     var pid = pid_t()
     let number = unsafe posix_spawn(&pid, words[0], &actions, &attributes, argv, envp)
     guard number == 0 else { throw FileFailure(words[0], "posix_spawn", number) }
+    // Linux resumes the parent a moment before the child stops showing the parent's command line.
+    let own = try Files.read("/proc/self/cmdline")
+    while (try? Files.read("/proc/\(pid)/cmdline")) == own { usleep(100) }
     return pid
   }
 
