@@ -7,18 +7,21 @@ struct JSONDocument {
   let layout: RecordLayout
 
   /// Nil if the object holds no records, or is one itself.
-  func records(in json: JSON) -> [JSON]? {
+  /// - Parameter ignored: is given the name of each field that is left out beside a list of records.
+  func records(in json: JSON, ignored: (String) -> Void = { _ in }) -> [JSON]? {
     guard let members = json.members else { return nil }
     if layout.isHeader(members.map(\.key)) { return Self.rows(ofColumns: members) }
     if let rows = rows(ofSplit: json) { return rows }
     if members.contains(where: { isRecord($0.value) }), members.allSatisfy({ isRow($0.value) }) {
       return members.map(\.value)
     }
-    let lists = members.compactMap { member -> [JSON]? in
-      guard let items = member.value.array else { return records(in: member.value) }
+    let lists = members.map { member -> [JSON]? in
+      guard let items = member.value.array else { return records(in: member.value, ignored: ignored) }
       return items.contains(where: isRecord) ? items : nil
     }
-    return lists.isEmpty ? nil : Array(lists.joined())
+    guard lists.contains(where: { $0 != nil }) else { return nil }
+    for (member, list) in zip(members, lists) where list == nil { ignored(member.key) }
+    return lists.flatMap { $0 ?? [] }
   }
 
   private func isRecord(_ json: JSON) -> Bool { isRow(json) && layout.isHeader(json.members?.map(\.key) ?? []) }

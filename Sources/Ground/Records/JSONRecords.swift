@@ -1,5 +1,6 @@
 // JSON records in the layouts that exports have: one object a line, an array, an array inside an object, or indented
-// objects one after another. This file only finds where each record ends; Base's parser reads it.
+// objects one after another. This file only finds where each record ends; Base's parser reads it. Other layouts go to
+// `JSONDocument`.
 
 import Base
 
@@ -133,7 +134,7 @@ struct JSONRecords {
     let head = stream.head
     guard (try? nextToken()) == Self.openBrace else { return false }
     if let text = try? value() {
-      return (try? JSON(parsing: text)).flatMap(JSONDocument(layout: layout).records) != nil
+      return (try? JSON(parsing: text)).flatMap { JSONDocument(layout: layout).records(in: $0) } != nil
     }
     let lines = Self.firstLines(head)
     guard try stream.peek() == nil, lines.dropFirst().first?.first != Self.openBrace else { return false }
@@ -143,10 +144,11 @@ struct JSONRecords {
   private func readDocument(_ each: (Record) throws -> Void) throws {
     let line = stream.line
     let text = try value(maxBytes: Limits.documentBytes)
-    guard let records = (try? JSON(parsing: text)).flatMap(JSONDocument(layout: layout).records) else {
-      return try each(Self.record(text, line: line))
+    guard let json = try? JSON(parsing: text) else { return try each(Self.record(text, line: line)) }
+    let records = JSONDocument(layout: layout).records(in: json) { name in
+      warnings.add("The field \"\(name.shortened)\" is ignored.", line: line)
     }
-    for record in records { try each(Self.record(record, line: line)) }
+    for record in records ?? [json] { try each(Self.record(record, line: line)) }
   }
 
   private func readWrapper(_ each: (Record) throws -> Void) throws {

@@ -45,7 +45,7 @@ public struct RecordFailure: Error, Equatable {
 enum Limits {
   static let fileBytes = 1 << 30
   static let objectBytes = 1 << 20
-  /// For `JSONDocument`, whose values take several times this much memory.
+  /// For `JSONDocument`, whose values take up to 20 times this much memory.
   static let documentBytes = 32 << 20
   /// A row may hold the JSON of a whole object, with every quote doubled.
   static let rowBytes = 2 << 20

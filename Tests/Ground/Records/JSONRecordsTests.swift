@@ -31,6 +31,12 @@ import Testing
     }
   }
 
+  @Test func whatIsLeftOutBesideTheRecordsIsNamed() throws {
+    let reading = try Reading(#"{"mine": [{"id":1}], "theirs": [{"name":"b"}], "one": {"id":3}}"#)
+    #expect(reading.rows == [cells(1)])
+    #expect(reading.warnings == [#"The field "theirs" is ignored."#, #"The field "one" is ignored."#])
+  }
+
   @Test func aTableOfColumnsMayBeLongerThanARecord() throws {
     let column = (0..<80_000).map { #""\#($0)":\#($0)"# }.joined(separator: ",")
     let reading = try Reading(#"{"id":{\#(column)},"t":{\#(column)}}"#)
