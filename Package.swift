@@ -30,8 +30,11 @@ let coldWhenSimulating = [
 ]
 func settings(of module: Module) -> [SwiftSetting] {
   let isIdle = onlySimulates && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
-  guard isIdle || coldModules.contains(module.name) else { return settings }
-  return settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
+  let cold = ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"]
+  // Its few runs would not repay the time that full optimisation takes.
+  let hot = onlySimulates ? ["-Osize", "-enforce-exclusivity=unchecked"] : []
+  let flags = isIdle || coldModules.contains(module.name) ? cold : hot
+  return settings + [.unsafeFlags(flags, .when(configuration: .release))]
 }
 let testSettings: [SwiftSetting] = [
   wholeModule,
