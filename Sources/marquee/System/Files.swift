@@ -285,7 +285,7 @@ enum Detached {
     guard number == 0 else { throw FileFailure(words[0], "posix_spawn", number) }
     // Linux resumes the parent a moment before the child stops showing the parent's command line.
     let own = try Files.read("/proc/self/cmdline")
-    while (try? Files.read("/proc/\(pid)/cmdline")) == own { usleep(100) }
+    while (try? Files.read("/proc/\(pid)/cmdline")) == own { sched_yield() }
     return pid
   }
 
