@@ -77,7 +77,8 @@ CASES = {
 # Their pictures put the search for each shot's bitrate to a test. The others differ in sound, tracks, timestamps or
 # container, and get the fixed ladder, which costs a fraction.
 SEARCHED = """cover_song.mp4 slideshow.mp4 ts_res.ts hdr10.mp4 hlg.mp4 rgb.mkv alpha.mov telecine.ts rot90.mp4 rotanam.mp4
-vfr_phone.mp4 timelapse.mp4 slowmo.mov one.mp4 inter.ts outlier.mkv""".split()
+vfr_phone.mp4 timelapse.mp4 slowmo.mov one.mp4 inter.ts outlier.mkv cover_song.mkv vp8_res.webm pq_half.mkv full.mp4 rot180.mp4
+mirror.mp4 anam.mpg mbaff.mp4""".split()
 
 
 def test_each_clip_that_people_stumbled_over(directory):
