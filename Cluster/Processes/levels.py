@@ -131,13 +131,23 @@ def wait_until_seen(asked, alive, seconds=120):
     wait_until(agrees, seconds, f"{asked.address} counts {alive} nodes alive")
 
 
+def wait_until_connected(cluster):
+    """Until each node reaches both others. A counter update may be forwarded to any of them."""
+    for node in (1, 2, 3):
+        asked = Asked(cluster.address(node))
+        try:
+            wait_until_seen(asked, 3)
+        finally:
+            asked.driver.shutdown()
+
+
 def table_of(cluster):
     """Every outcome: {(what, level, nodes down): outcome}. `cluster` has address, kill, pause, resume, and the
     tables that `timeouts_of` makes."""
     asked = Asked(cluster.address(ASKED))
     found = {}
     try:
-        wait_until_seen(asked, 3)
+        wait_until_connected(cluster)
         absent = {name: keys_without(asked, name) for name in ("simple2", "network2")}
         for down in (0, 1, 2):
             if down:

@@ -119,6 +119,8 @@ extension QueryEngine {
       guard let table = schema.table(id: mutation.table), table.incarnation == mutation.incarnation, table.isCounter,
         (try? mutation.check(table)) != nil
       else { return answer(.failure(.unknown("counter table \(mutation.table) is not known to this node"))) }
+      guard seesEnoughReplicas(table.keyspace, mutation.partition.key.token, for: .serial, update.consistency)
+      else { return answer(.failure(Self.tooFewReplicas)) }
       decide(update, table.keyspace, trace: nil) { answer(.success($0.map(ConditionalOutcome.failed) ?? .applied)) }
     }
   }

@@ -7,6 +7,7 @@ import CQL
 import Coordinator
 import Data
 import Peers
+import Ring
 
 extension ConditionalOrder {
   init(_ statements: [Statement], isBatch: Bool, _ options: QueryOptions) {
@@ -60,6 +61,9 @@ extension QueryEngine {
     call.serve { [unowned self] order, _, answer in
       do throws(QueryFailure) {
         let write = try ConditionalWrite(try bound(order), isBatch: order.isBatch)
+        let serialLevel: Consistency = order.isLocal ? .localSerial : .serial
+        guard seesEnoughReplicas(write.keyspace, write.token, for: serialLevel, order.consistency)
+        else { return answer(.failure(Self.tooFewReplicas)) }
         decide(write, isLocal: order.isLocal, order.consistency, trace: nil) { result in
           switch result {
           case .success(let isApplied): answer(.success(isApplied ? .applied : .refused(write.found)))
@@ -71,6 +75,16 @@ extension QueryEngine {
         answer(.failure(.unknown(error.message)))
       }
     }
+  }
+
+  static let tooFewReplicas = PeerFailure.unknown("this node sees too few live replicas")
+
+  /// A node that sees too few declines a forwarded write. Its coordinator may see more, and then runs Paxos itself.
+  func seesEnoughReplicas(
+    _ keyspace: String, _ token: Token, for serialLevel: Consistency, _ commitLevel: Consistency
+  ) -> Bool {
+    guard serial?.shortage(keyspace, token, serialLevel) == nil else { return false }
+    return commitLevel == .any || serial?.shortage(keyspace, token, commitLevel) == nil
   }
 
   /// Whoever has passed it on has asked whether its client may.

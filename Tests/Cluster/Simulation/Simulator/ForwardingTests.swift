@@ -1,0 +1,34 @@
+import Frames
+import Ring
+import Testing
+
+@testable import Node
+@testable import Simulator
+
+/// Counter updates and lightweight transactions run on the partition's first replica, whose view of the cluster may
+/// differ from the coordinator's.
+@Suite struct ForwardingTests {
+  @Test(arguments: [
+    "UPDATE k.counts SET total = total + 1 WHERE id = ID", "UPDATE k.names SET v = 1 WHERE id = ID IF v = null",
+  ])
+  func aWriteSucceedsWhenOnlyItsCoordinatorSeesEnoughReplicas(_ statement: String) throws {
+    let bench = ClusterTests.Bench(seed: 3)
+    #expect(bench.settle())
+    for text in [
+      ClusterTests.makeKeyspace, "CREATE TABLE k.counts (id int PRIMARY KEY, total counter)",
+      "CREATE TABLE k.names (id int PRIMARY KEY, v int)",
+    ] { _ = bench.ask(text, host: 0) }
+    let nodes = try bench.cluster.hosts.map { try #require($0.node) }
+
+    for id in 0..<12 {
+      #expect(bench.settle())
+      for (observer, other) in [(1, 2), (2, 1)] {
+        nodes[observer].peers.onLost(nodes[other].metadata.snapshot.localHostID)
+      }
+      switch bench.ask(statement.replacing("ID", with: "\(id)"), host: 0, level: .all) {
+      case .void?, .rows?: break
+      case let answer: Issue.record("partition \(id): \(String(describing: answer))")
+      }
+    }
+  }
+}
