@@ -86,7 +86,10 @@ public struct Title: Hashable, Sendable {
   public func suits(_ viewer: Viewer) -> Bool {
     guard !viewer.countries.isEmpty else { return Maturity(rating: rating) <= viewer.maturity }
     return viewer.countries.allSatisfy { country in
-      (ratings[country].map { Maturity(rating: $0, country: country) } ?? Maturity(rating: rating)) <= viewer.maturity
+      guard let own = ratings[country], !own.allSatisfy(\.isWhitespace) else {
+        return Maturity(rating: rating) <= viewer.maturity
+      }
+      return Maturity(rating: own, country: country) <= viewer.maturity
     }
   }
 

@@ -36,13 +36,14 @@ public enum Maturity: Int, Comparable, Sendable {
     self = level
   }
 
-  /// The code that a rating starts with, as in US-PG and DE:FSK 6.
+  /// The code that a rating starts with, as in US-PG and DE:FSK 6. NO-KIDS has none.
   private static func country(of text: Substring) -> String? {
     let code = text.prefix(2)
-    guard let separator = text.dropFirst(2).first, separator == ":" || separator == "-",
-      code.allSatisfy({ $0.isASCII && $0.isLetter }), !ratingCodes.contains(code)
+    guard let separator = text.dropFirst(2).first, separator == ":" || separator == "-", !ratingCodes.contains(code),
+      text.dropFirst(3) != "KIDS"
     else { return nil }
-    return code == "UK" ? "GB" : String(code)
+    let country = code == "UK" ? "GB" : String(code)
+    return Countries.codes.contains(country) ? country : nil
   }
 
   /// Ratings that look like a country's code.
@@ -51,12 +52,14 @@ public enum Maturity: Int, Comparable, Sendable {
   /// Words that come with an age and leave its meaning as it is: TV-Y7-FV, FSK ab 12, VM14, 12A, M/6, Från 11 år.
   private static let ageWords = Set(
     """
-    A AB AGE AGES AND ANNI ANOS ANS AÑOS AP AUX ÅR B DE E FIG FREIGEGEBEN FRÅN FSK FV I IM INTERDIT JAAR JAHRE JAHREN \
+    A AB AGE AGES AND ANNI ANOS ANS AÑOS AP AUX ÅR B D DE E FIG FREIGEGEBEN FRÅN FSK FV I IM INTERDIT JAAR JAHRE JAHREN \
     K LAT M MG MOINS N OD OVER P PG SAM TE TV U UA UP USK VM Y YEARS Б 세 이상 관람가 세이상관람가
     """.split(separator: " "))
 
   /// Words that mean adults unless a teenager's age follows: R-13, MA15+.
-  private static let restrictedWords: Set<Substring> = ["R", "RP", "MA", "NC", "X"]
+  private static let restrictedWords: Set<Substring> = ["R", "RP", "MA"]
+  /// Words that mean adults whatever age follows.
+  private static let adultWords: Set<Substring> = ["NC", "X"]
 
   /// The content descriptors of American television, as in TV-14-DLV.
   private static func isDescriptor(_ word: Substring) -> Bool { word.count <= 4 && word.allSatisfy("DLSV".contains) }
@@ -68,10 +71,16 @@ public enum Maturity: Int, Comparable, Sendable {
     guard parts.allSatisfy({ $0.allSatisfy { $0.isLetter || $0.isNumber } }) else { return nil }
     let words = text.split { !$0.isLetter }.filter { $0 != "RATED" }
     let numbers = text.split { !$0.isNumber }
-    guard numbers.count == 1, let age = Int(numbers[0]), age <= 21,
-      words.allSatisfy({ ageWords.contains($0) || restrictedWords.contains($0) || isDescriptor($0) })
-    else { return nil }
-    if age >= 16 || words.contains("X") { return .adult }
+    let isTelevision = words.contains("TV")
+    let isKnown = { (word: Substring) in
+      [ageWords, restrictedWords, adultWords].contains { $0.contains(word) } || (isTelevision && isDescriptor(word))
+    }
+    guard numbers.count == 1, let age = Int(numbers[0]), age <= 21, words.allSatisfy(isKnown) else { return nil }
+    // Two ratings, as in PG-13/R and TV-MA-14.
+    let isMixed = words.contains {
+      restrictedWords.contains($0) && (isTelevision || $0.startIndex > numbers[0].startIndex)
+    }
+    if age >= 16 || isMixed || words.contains(where: adultWords.contains) { return .adult }
     if age >= 10 { return .teen }
     return words.contains(where: restrictedWords.contains) ? .adult : .kids
   }
