@@ -61,11 +61,18 @@ struct UpgradeRoutes {
   private func raise() async throws(Problem) {
     let outcome: SchemaOutcome = await suspend { node.levelRaiser.raise(completion: $0) }
     switch outcome {
-    case .changed, .unchanged: return
+    case .changed, .unchanged: if await hasRisen() { return }
     case .failed(let why): throw Problem(409, "level", "The feature level cannot rise", why)
-    case .conflict, .noLeader, .undecided, .overloaded:
-      throw Problem(
-        503, "level", "Too few nodes are available", "The level may still rise: see marquee upgrade status.")
+    case .conflict, .noLeader, .undecided, .overloaded: break
     }
+    throw Problem(503, "level", "Too few nodes are available", "The level may still rise: see marquee upgrade status.")
+  }
+
+  /// A node that has just started may apply the change a moment after the leader has answered.
+  private func hasRisen() async -> Bool {
+    for _ in 0..<50 where node.metadata.snapshot.level < node.peers.supportedLevel {
+      try? await node.world.spawner.sleep(.milliseconds(100))
+    }
+    return node.metadata.snapshot.level >= node.peers.supportedLevel
   }
 }

@@ -17,7 +17,7 @@ extension Command {
         ["upgrade", "hold"], "Holds the feature level, so that a rollback stays possible.",
         options: [
           OptionRule(
-            name: "--hours", value: "N", help: "Hours from now, up to 8784; 0 ends the hold.", isRequired: true)
+            name: "--hours", value: "N", help: "Whole hours from now, up to 8784; 0 ends the hold.", isRequired: true)
         ],
         notes:
           "The hold applies to the whole cluster, but is stored on the node that you ask. To shorten or end it, ask"
@@ -62,7 +62,8 @@ extension Command {
       return CommandResult(json, lines: lines)
     }
     var lines = [
-      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible."
+      "The cluster is at feature level \(status.level). A rollback to the previous release is still possible.",
+      "An upgrade from data format 1 is the exception: it has no rollback, and ignores delays and holds.",
     ]
     if status.obstacles.isEmpty {
       lines.append("It rises to level \(status.supportedLevel) in \(time), or at once with marquee upgrade finalize.")
