@@ -52,8 +52,8 @@ public enum Maturity: Int, Comparable, Sendable {
   /// Words that come with an age and leave its meaning as it is: TV-Y7-FV, FSK ab 12, VM14, 12A, M/6, Från 11 år.
   private static let ageWords = Set(
     """
-    A AB AGE AGES AND ANNI ANOS ANS AÑOS AP AUX ÅR B D DE E FIG FREIGEGEBEN FRÅN FSK FV I IM INTERDIT JAAR JAHRE JAHREN \
-    K LAT M MG MOINS N OD OVER P PG SAM TE TV U UA UP USK VM Y YEARS Б 세 이상 관람가 세이상관람가
+    A AB AGE AGES AND ANNI ANOS ANS AÑOS AP AUX ÅR B D DE E FIG FREIGEGEBEN FRÅN FSK FV I IM INTERDIT JAAR JAHRE \
+    JAHREN K LAT M MG MOINS N OD OVER P PG SAM TE TV U UA UP USK VM Y YEARS Б 세 이상 관람가 세이상관람가
     """.split(separator: " "))
 
   /// Words that mean adults unless a teenager's age follows: R-13, MA15+.
