@@ -32,7 +32,10 @@ func settings(of module: Module) -> [SwiftSetting] {
   let isIdle = onlySimulates && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
   let cold = ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"]
   // Its few runs would not repay the time that full optimisation takes.
-  let hot = onlySimulates ? ["-Osize", "-enforce-exclusivity=unchecked"] : []
+  let size = onlySimulates ? ["-Osize"] : []
+  // The unit tests' build checks every access to a class's property for exclusivity.
+  let isUnchecked = onlySimulates || ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix)
+  let hot = size + (isUnchecked ? ["-enforce-exclusivity=unchecked"] : [])
   let flags = isIdle || coldModules.contains(module.name) ? cold : hot
   return settings + [.unsafeFlags(flags, .when(configuration: .release))]
 }
@@ -315,7 +318,8 @@ let libraries: [Target] = [
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(
     name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB", cxxSettings: [.unsafeFlags(["-std=c++17"])],
-    linkerSettings: [.linkedLibrary("leveldb"), .linkedLibrary("stdc++")]),
+    // Static, so that Checksum.cc can replace its CRC.
+    linkerSettings: [.linkedLibrary(":libleveldb.a"), .linkedLibrary("snappy"), .linkedLibrary("stdc++")]),
   .systemLibrary(
     name: "CYAML", path: "Sources/Libraries/Formats/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
 ]

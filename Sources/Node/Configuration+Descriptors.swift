@@ -3,11 +3,25 @@
 import CQLServer
 import HTTPServer
 
+extension Configuration.Memory {
+  /// As many as have their indexes in three eighths of the store's memory. A table of 16 MiB has one of about 150 KiB.
+  var openTables: Int { min(max(storeBytes / 8 * 3 / (150 << 10), Configuration.Limits.minOpenTables), 32_768) }
+}
+
+extension Configuration {
+  /// The limits, with as many open tables as the store's memory allows.
+  public var wantedLimits: Limits {
+    var wanted = limits
+    wanted.openTables = memory.openTables
+    return wanted
+  }
+}
+
 extension Configuration.Limits {
   /// Logs, listeners, the loop's own, media that are being sent, ffmpeg's pipes.
   private static let otherDescriptors = 112
   /// The fewest tables that LevelDB works with.
-  private static let minOpenTables = 74
+  fileprivate static let minOpenTables = 74
 
   /// What a node opens at most.
   public var descriptors: Int {

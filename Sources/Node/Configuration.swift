@@ -66,12 +66,14 @@ public struct Configuration: Hashable, Sendable {
 
   /// Budgets of memory, named.
   public struct Memory: Hashable, Sendable {
+    /// The store's. The next three take their shares of it where they are nil, and open tables' indexes the rest.
+    public var storeBytes = 256 << 20
     /// LevelDB's write buffer; it holds two.
-    public var writeBufferBytes = 4 << 20
+    public var writeBufferBytes: Int?
     /// LevelDB's cache of table blocks.
-    public var blockCacheBytes = 32 << 20
+    public var blockCacheBytes: Int?
     /// Merged rows, in front of LevelDB.
-    public var rowCacheBytes = 64 << 20
+    public var rowCacheBytes: Int?
     /// Output that one connection may have waiting before the node reads no more from it.
     public var connectionOutputBytes = 8 << 20
     /// Large results on the whole node: being built, or waiting for their clients. Over it the next ones wait.
@@ -98,7 +100,7 @@ public struct Configuration: Hashable, Sendable {
     /// Connections that other nodes may have to this one.
     var peerConnections = 1024
     /// LevelDB's tables that are kept open.
-    var openTables = 500
+    var openTables = Memory().openTables
     /// CQL requests that one connection may have under way.
     public var requestsPerConnection = 1024
     /// CQL requests that the node may have under way.

@@ -142,6 +142,8 @@ struct NodeMetrics {
     lines.counter("storage_mutations_total", "Mutations applied.", store.mutations)
     lines.counter("storage_reads_total", "Local storage reads.", store.reads)
     lines.counter("storage_cached_reads_total", "Reads served from the row cache.", store.cachedReads)
+    lines.counter(
+      "storage_disk_waits_total", "Times that a read waited for blocks outside the page cache.", store.postponedReads)
     lines.counter("storage_folds_total", "Rows whose versions were merged.", store.folds)
     lines.counter(
       "storage_erasures_total", "Deleted partitions of personal data purged from disk.", store.erasures)

@@ -42,7 +42,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(configuration.seeds == [Endpoint("127.0.0.1", 7000)])
     #expect(configuration.tokenCount == 16)
     #expect(configuration.durability == .periodic)
-    #expect(configuration.memory.writeBufferBytes == 4 << 20)
+    #expect(configuration.storeOptions.database.writeBufferBytes == 32 << 20)
   }
 
   @Test func everyKeyIsWrittenAndReadBack() throws {

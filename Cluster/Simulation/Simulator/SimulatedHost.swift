@@ -72,6 +72,7 @@ public final class SimulatedHost {
       files: files)
     if cluster.swarm.faults.contains(.damagedFile), starts % 2 == 1 { filesAtStart = disk.image }
     let disk = disk
+    disk.missReads(oneIn: cluster.swarm.diskMissesOneIn)
     let simulation = cluster.simulation
     process.beforeTick = { disk.setNow(microseconds: UInt64(simulation.now / 1000)) }
     self.process = process

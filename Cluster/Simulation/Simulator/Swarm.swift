@@ -53,6 +53,8 @@ public struct Swarm: Sendable {
   var requestTimeoutSeconds = 20
   /// In a run that purges: whether no hints are kept, so that repair alone brings what a replica has missed.
   var losesHints = false
+  /// One in so many reads of a table file finds its block outside the page cache; 0 for none.
+  var diskMissesOneIn = 0
 
   /// A quiet cluster of three.
   public init() {}
@@ -104,6 +106,7 @@ public struct Swarm: Sendable {
     if random.oneIn(8) {
       workloads = [WorkloadRunner.purgeWorkload] + workloads.prefix(1).filter { _ in levels == .quorum }
     }
+    if random.oneIn(4) { diskMissesOneIn = [2, 8][random.below(2)] }
   }
 
   /// Whether tombstones are purged during the run. Repairs are then frequent, and the run and its faults long.

@@ -30,27 +30,28 @@ extension DecodeError: CustomStringConvertible {
 
 /// A cursor over borrowed bytes.
 public struct ByteReader: ~Escapable {
-  let span: RawSpan
+  @usableFromInline let span: RawSpan
+  @usableFromInline var position = 0
   /// How many bytes have been read.
-  public private(set) var offset = 0
+  @inlinable public var offset: Int { position }
 
-  @_lifetime(copy span)
+  @inlinable @_lifetime(copy span)
   public init(_ span: RawSpan) { self.span = span }
 
   /// Bytes not yet read.
-  public var remaining: Int { span.byteCount - offset }
-  public var isAtEnd: Bool { offset == span.byteCount }
+  @inlinable public var remaining: Int { span.byteCount - offset }
+  @inlinable public var isAtEnd: Bool { offset == span.byteCount }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   mutating func advance(_ count: Int) throws(DecodeError) -> Int {
     guard count >= 0 else { throw .badLength(count) }
     guard count <= span.byteCount - offset else { throw .truncated }
     let start = offset
-    offset += count
+    position += count
     return start
   }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func uint8() throws(DecodeError) -> UInt8 {
     let at = try advance(1)
     return unsafe span.unsafeLoad(fromByteOffset: at, as: UInt8.self)
@@ -59,19 +60,19 @@ public struct ByteReader: ~Escapable {
   @_lifetime(self: copy self)
   public mutating func flag() throws(DecodeError) -> Bool { try uint8() != 0 }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func uint16() throws(DecodeError) -> UInt16 {
     let at = try advance(2)
     return UInt16(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt16.self))
   }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func uint32() throws(DecodeError) -> UInt32 {
     let at = try advance(4)
     return UInt32(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt32.self))
   }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func uint64() throws(DecodeError) -> UInt64 {
     let at = try advance(8)
     return UInt64(bigEndian: unsafe span.unsafeLoadUnaligned(fromByteOffset: at, as: UInt64.self))
@@ -79,16 +80,16 @@ public struct ByteReader: ~Escapable {
 
   @_lifetime(self: copy self)
   public mutating func int16() throws(DecodeError) -> Int16 { Int16(bitPattern: try uint16()) }
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func int32() throws(DecodeError) -> Int32 { Int32(bitPattern: try uint32()) }
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func int64() throws(DecodeError) -> Int64 { Int64(bitPattern: try uint64()) }
 
   @_lifetime(self: copy self)
   public mutating func uuid() throws(DecodeError) -> UUID { UUID(high: try uint64(), low: try uint64()) }
 
   /// An unsigned LEB128 integer, at most ten bytes.
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func varint() throws(DecodeError) -> UInt64 {
     var result: UInt64 = 0
     var shift: UInt64 = 0
@@ -109,7 +110,7 @@ public struct ByteReader: ~Escapable {
   }
 
   /// A varint that must fit an Int and be at most `max`: a count or a length in bytes.
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func count(max: Int) throws(DecodeError) -> Int {
     let raw = try varint()
     guard let value = Int(exactly: raw), value <= max else { throw .badLength(Int(clamping: raw)) }
@@ -134,7 +135,7 @@ public struct ByteReader: ~Escapable {
   @_lifetime(copy self)
   public func rest() -> RawSpan { span.extracting(offset..<span.byteCount) }
 
-  @_lifetime(self: copy self)
+  @inlinable @_lifetime(self: copy self)
   public mutating func skip(_ count: Int) throws(DecodeError) { _ = try advance(count) }
 
   /// Passes these bytes if they come next; else reads nothing.
@@ -142,7 +143,7 @@ public struct ByteReader: ~Escapable {
   public mutating func passes(_ known: [UInt8]) -> Bool {
     guard known.count <= remaining else { return false }
     let isNext = unsafe span.withUnsafeBytes { unsafe $0[offset..<offset + known.count].elementsEqual(known) }
-    if isNext { offset += known.count }
+    if isNext { position += known.count }
     return isNext
   }
 

@@ -76,6 +76,7 @@ public struct ByteWriter: Sendable {
 
   public mutating func append(_ more: [UInt8]) { bytes.append(contentsOf: more) }
   public mutating func append(_ more: ArraySlice<UInt8>) { bytes.append(contentsOf: more) }
+  public mutating func append(_ more: [UInt8], _ part: Range<Int>) { append(unsafe more.span.bytes.extracting(part)) }
   public mutating func append(_ more: RawSpan) { unsafe more.withUnsafeBytes { unsafe bytes.append(contentsOf: $0) } }
   public mutating func append(_ text: StaticString) {
     unsafe bytes.append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))

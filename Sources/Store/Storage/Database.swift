@@ -13,6 +13,9 @@ public struct DatabaseOptions: Sendable {
   /// Tables held open.
   public var maxOpenFiles = 500
 
+  /// LevelDB's own 2 MiB for a small write buffer. Larger files make fewer compactions, and need fewer descriptors.
+  var tableBytes: Int { min(max(writeBufferBytes / 2, 2 << 20), 32 << 20) }
+
   public init() {}
 }
 
@@ -51,7 +54,8 @@ enum WritePressure: Int32 {
     self.target = target
     let settings = mq_options(
       write_buffer_bytes: options.writeBufferBytes, block_cache_bytes: options.blockCacheBytes,
-      block_bytes: options.blockBytes, max_open_files: Int32(clamping: options.maxOpenFiles))
+      block_bytes: options.blockBytes, table_bytes: options.tableBytes,
+      max_open_files: Int32(clamping: options.maxOpenFiles))
     let context = unsafe Unmanaged.passUnretained(target).toOpaque()
     let made = unsafe mq_db_new(
       directory, disk?.handle, settings,
@@ -189,8 +193,11 @@ enum WritePressure: Int32 {
   // MARK: Damage
 
   /// Has the next table checked, beside the loop.
-  /// - Returns: false where all have been; the next call begins anew.
-  func scrub() -> Bool { unsafe mq_db_scrub(handle) }
+  /// - Returns: its size; nil where all have been, and the next call begins anew.
+  func scrub() -> Int? {
+    let bytes = unsafe mq_db_scrub(handle)
+    return bytes < 0 ? nil : Int(bytes)
+  }
   var hasDamagedTable: Bool { unsafe mq_db_has_damaged_table(handle) }
   /// Greater than at any earlier opening.
   var newestLog: UInt64 { unsafe mq_db_newest_log(handle) }
@@ -285,6 +292,28 @@ enum WritePressure: Int32 {
     unsafe sharedHandle = nil
     unsafe mq_iterator_free(shared)
   }
+
+  // MARK: Reading without waiting
+
+  func beginAttempt() { unsafe mq_db_begin_attempt(handle) }
+
+  /// - Returns: whether a read has failed because it needed the disk.
+  func endAttempt() -> Bool {
+    guard unsafe mq_db_end_attempt(handle) else { return false }
+    releaseSharedIterator()
+    return true
+  }
+
+  func loadMissed(ticket: UInt64, extraBytes: Int) { unsafe mq_db_load_missed(handle, ticket, extraBytes) }
+
+  func takeLoaded() -> [UInt64] {
+    var tickets: [UInt64] = []
+    var ticket: UInt64 = 0
+    while unsafe mq_db_take_loaded(handle, &ticket) { tickets.append(ticket) }
+    return tickets
+  }
+
+  func touch(from key: [UInt8], keys: Int, bytes: Int) { unsafe mq_db_touch(handle, key, key.count, keys, bytes) }
 
   fileprivate func status(of iterator: OpaquePointer) throws(StorageFailure) {
     try check(unsafe mq_iterator_status(iterator))

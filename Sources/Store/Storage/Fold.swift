@@ -52,6 +52,19 @@ struct Versions {
     return key
   }
 
+  /// The value of the version that was written last, if it replaces all others and so is their merge.
+  var survivor: [UInt8]? {
+    guard values.count == count, count > 1 else { return nil }
+    let newest = invertedSequences[0] < invertedSequences[count - 1] ? 0 : count - 1
+    let isAlone = values.indices.allSatisfy { $0 == newest || EntryCodec.supersedes(values[newest], values[$0]) }
+    return isAlone ? values[newest] : nil
+  }
+
+  /// Nil once it has been merged with others.
+  func value(_ invertedSequence: UInt64) -> [UInt8]? {
+    values.count == count ? invertedSequences.firstIndex(of: invertedSequence).map { values[$0] } : nil
+  }
+
   func mergedRow() throws(DecodeError) -> Row {
     var rows: [Row] = []
     for value in values { rows.append(try EntryCodec.decodeRow(value)) }
@@ -109,7 +122,11 @@ extension Store {
   func replace(_ versions: Versions, by value: [UInt8]?) {
     guard let newest = versions.invertedSequences.min() else { return }
     var key = versions.key(newest)
-    if let value { database.put(key, value) } else { database.delete(key) }
+    if let value {
+      if value != versions.value(newest) { database.put(key, value) }
+    } else {
+      database.delete(key)
+    }
     for sequence in versions.invertedSequences where sequence != newest {
       key.removeLast(StorageKey.sequenceBytes)
       StorageKey.append(sequence, to: &key)

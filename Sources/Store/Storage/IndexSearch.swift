@@ -66,6 +66,9 @@ public final class IndexSearch {
   // MARK: One term
 
   private func read(term: [UInt8], of index: LocalIndex) throws(StorageFailure) -> IndexMatches {
+    // An earlier attempt may have been given up halfway.
+    matches = IndexMatches()
+    heldBytes = 0
     let prefix = index.entryPrefix + term
     let end = KeySpan(prefix: prefix).end
     var iterator = try store.database.iterator(fillCache: true)

@@ -1,121 +1,117 @@
-// Merged answers of whole-partition commands, kept until their partition changes.
+// The row cache: merged answers of single-partition commands.
 //
-// A repeated point read costs one dictionary look-up instead of a seek and a merge. What is kept is exact: the answers
-// of a partition go when a mutation of it is committed, which is when reads begin to see it. Only answers that no clock
-// changes are kept (ReadRun.isTimeless), so now-in-seconds is no part of the key.
+// A repeated read costs one dictionary look-up instead of a seek and a merge. What is kept is exact. A mutation updates
+// or drops the answers of its partition when it is committed, which is when reads begin to see it. Only answers that no
+// clock changes are kept (ReadRun.isTimeless), so now-in-seconds is no part of the key.
 
 import Base
-import Codec
 import Data
 
 struct ReadCache {
+  /// Those of `StoreOptions` that decide what a read answers.
+  struct Limits {
+    var maxResponseBytes: Int
+    var minShortenedBytes: Int
+  }
+
   /// Different commands kept of one partition.
   static let maxShapes = 4
-  /// What an answer and each entry in it take beside their bytes.
-  static let overheadBytes = 256
-  static let entryOverheadBytes = 96
 
-  private struct Shape: Equatable {
-    var ranges: [ClusteringRange]
-    var isReversed: Bool
-    var wantsStatics: Bool
-    var rowLimit: Int
-    var rowLimitPerPartition: Int
-    var columns: [UInt16]?
+  private struct Key: Hashable {
+    let incarnation: UInt32
+    let partition: PartitionKey
 
-    init(_ command: ReadCommand) {
-      ranges = command.ranges
-      isReversed = command.isReversed
-      wantsStatics = command.wantsStatics
-      rowLimit = command.rowLimit
-      rowLimitPerPartition = command.rowLimitPerPartition
-      columns = command.columns
+    /// Not by the token, whose collisions a client can choose.
+    func hash(into hasher: inout Hasher) {
+      unsafe partition.bytes.withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
+      hasher.combine(incarnation)
     }
   }
 
   private struct Answers {
-    var shapes: [(Shape, ReadResponse, bytes: Int)] = []
-    var bytes = 0
+    var all: [CachedAnswer]
     var wasUsed = false
-  }
 
-  /// A partition's key prefix with its hash, which is taken once.
-  private struct Key: Hashable {
-    let prefix: [UInt8]
-    let digest: UInt64
+    var costBytes: Int { all.reduce(0) { $0 + $1.costBytes } }
 
-    /// Borrows the bytes for a look-up.
-    init(_ prefix: [UInt8]) {
-      self.prefix = prefix
-      digest = XXH3.hash(prefix)
+    mutating func update(with change: Partition, _ limits: Limits) {
+      for index in all.indices.reversed() where !all[index].update(with: change, limits) { all.remove(at: index) }
     }
-
-    private init(prefix: [UInt8], digest: UInt64) {
-      self.prefix = prefix
-      self.digest = digest
-    }
-
-    /// The bytes in a buffer of their own and of their size: what is kept must not share the store's key buffer, which
-    /// would be made anew, a little larger each time.
-    var kept: Key { Key(prefix: unsafe prefix.span.bytes.copied(), digest: digest) }
-
-    func hash(into hasher: inout Hasher) { hasher.combine(digest) }
   }
 
   private let maxBytes: Int
+  private let limits: Limits
   private(set) var bytes = 0
   private var answers: [Key: Answers] = [:]
   /// In order of arrival; one that was used since it last came to the front goes round again (CLOCK).
   private var order: [Key] = []
   private var front = 0
-  /// Partitions with mutations in the pending batch, once for each.
-  private var changing: [Key] = []
+  /// The pending batch's changes. Nil entries drop the partition's answers.
+  private var changing: [(key: Key, entries: [Entry]?)] = []
 
-  init(maxBytes: Int) { self.maxBytes = maxBytes }
+  init(_ options: StoreOptions) {
+    maxBytes = options.readCacheBytes
+    limits = Limits(maxResponseBytes: options.maxResponseBytes, minShortenedBytes: options.minShortenedBytes)
+  }
 
   var partitionCount: Int { answers.count }
 
-  /// - Returns: also what the answer costs in bytes.
-  mutating func find(prefix: [UInt8], _ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
-    guard let index = answers.index(forKey: Key(prefix)) else { return nil }
-    let shape = Shape(command)
-    for (known, response, bytes) in answers.values[index].shapes where known == shape {
+  /// - Returns: also the answer's size in bytes.
+  mutating func find(_ partition: PartitionKey, _ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
+    guard let index = answers.index(forKey: Key(incarnation: command.incarnation, partition: partition)) else {
+      return nil
+    }
+    let shape = CachedAnswer.Shape(command)
+    for answer in answers.values[index].all where answer.shape == shape {
       answers.values[index].wasUsed = true
-      return (response, bytes)
+      return (answer.response, answer.bytes)
     }
     return nil
   }
 
-  mutating func insert(prefix: [UInt8], _ command: ReadCommand, _ response: ReadResponse, bytes answerBytes: Int) {
-    let entries = response.partitions.reduce(0) { $0 + $1.entries.count }
-    let cost = answerBytes + Self.overheadBytes + prefix.count + entries * Self.entryOverheadBytes
-    guard cost <= maxBytes / 16 else { return }
-    let shape = Shape(command)
-    let key = Key(prefix)
+  mutating func insert(_ answer: CachedAnswer, incarnation: UInt32, _ partition: PartitionKey) {
+    guard answer.costBytes <= maxBytes / 16 else { return }
+    let key = Key(incarnation: incarnation, partition: partition)
     if let index = answers.index(forKey: key) {
-      if answers.values[index].shapes.count >= Self.maxShapes {
-        bytes -= answers.values[index].bytes
-        answers.values[index] = Answers()
+      if answers.values[index].all.count >= Self.maxShapes {
+        bytes -= answers.values[index].costBytes
+        answers.values[index].all = []
       }
-      answers.values[index].shapes.append((shape, response, cost))
-      answers.values[index].bytes += cost
+      answers.values[index].all.append(answer)
     } else {
-      let kept = key.kept
-      answers[kept] = Answers(shapes: [(shape, response, cost)], bytes: cost)
-      order.append(kept)
-      forgetGone()
+      answers[key] = Answers(all: [answer])
+      order.append(key)
     }
-    bytes += cost
+    bytes += answer.costBytes
     evict()
   }
 
-  mutating func willChange(prefix: [UInt8]) {
-    if maxBytes > 0 { changing.append(Key(prefix).kept) }
+  mutating func willWrite(_ change: Partition, incarnation: UInt32) {
+    if maxBytes > 0 { changing.append((Key(incarnation: incarnation, partition: change.key), change.entries)) }
   }
 
-  /// The pending batch was committed, or lost in a way that leaves its fate unknown.
+  /// Entries are deleted from the partition whose keys begin with `prefix`.
+  mutating func willChange(prefix: [UInt8]) {
+    guard maxBytes > 0, let partition = try? StorageKey.decodePartition(prefix + [0]).key else { return }
+    changing.append((Key(incarnation: StorageKey.incarnation(of: prefix), partition: partition), nil))
+  }
+
   mutating func didCommit() {
-    for key in changing { remove(key) }
+    defer { changing.removeAll(keepingCapacity: true) }
+    guard !answers.isEmpty else { return }
+    for (key, entries) in changing {
+      guard let index = answers.index(forKey: key) else { continue }
+      bytes -= answers.values[index].costBytes
+      if let entries { answers.values[index].update(with: Partition(key: key.partition, entries: entries), limits) }
+      let cost = entries == nil ? 0 : answers.values[index].costBytes
+      if cost > 0, cost <= maxBytes / 4 { bytes += cost } else { answers.remove(at: index) }
+    }
+    evict()
+  }
+
+  /// The pending batch was lost, in a way that may leave its fate unknown.
+  mutating func didFail() {
+    for change in changing { remove(change.key) }
     changing.removeAll(keepingCapacity: true)
   }
 
@@ -128,7 +124,7 @@ struct ReadCache {
 
   private mutating func remove(_ key: Key) {
     guard let gone = answers.removeValue(forKey: key) else { return }
-    bytes -= gone.bytes
+    bytes -= gone.costBytes
   }
 
   private mutating func evict() {
@@ -140,16 +136,19 @@ struct ReadCache {
         answers.values[index].wasUsed = false
         order.append(key)
       } else {
-        remove(key)
+        bytes -= answers.remove(at: index).value.costBytes
       }
     }
+    forgetGone()
   }
 
-  /// Partitions that went by being changed are still in the order; once they are the most of it, it is made anew.
+  /// Partitions that have left are still in the order; once they are the most of it, it is made anew.
   private mutating func forgetGone() {
     guard order.count > 1024 + 2 * answers.count else { return }
-    var seen: Set<Key> = []
-    order = order[front...].filter { answers[$0] != nil && seen.insert($0).inserted }
+    let rest = order[front...]
     front = 0
+    guard rest.count > answers.count else { return order = Array(rest) }
+    var seen: Set<Key> = []
+    order = rest.filter { answers[$0] != nil && seen.insert($0).inserted }
   }
 }

@@ -44,6 +44,8 @@ struct ReadRun {
   private(set) var folds: [Fold] = []
   /// Whether the same bytes would be the answer at any other now-in-seconds.
   private(set) var isTimeless = true
+  /// Whether it has met only whole, live rows, and was not ended by their size.
+  private(set) var isPlain = true
   private(set) var dead = DeadData()
   private var liveRows = 0
   /// What was read for the answer, and what was passed over since a deletion hides it.
@@ -92,6 +94,7 @@ struct ReadRun {
     limits.purgeBefore = table.marks.mark(at: key.token).purgeBefore
     if !table.distrusted.isEmpty {
       maxInvertedSequence = StorageKey.maxSequence - table.firstTrustedSequence(at: key.token)
+      isPlain = false
     }
     cut = nil
     staticRow = nil
@@ -147,6 +150,7 @@ struct ReadRun {
     }
     // The partition was read to its end: the next one is left to the next answer.
     readBytes += key.bytes.count
+    if isLong { isPlain = false }
     if !isFull, isLong {
       isFull = true
       if partitions.last?.key != key { statedEnd = ReadCursor(key: key, clustering: nil) }
@@ -205,6 +209,7 @@ struct ReadRun {
         throw .corrupt("invalid key before the partition's rows")
       }
       if kind == .row { break }
+      isPlain = false
       if kind == .rangeDeletion, stored.isEmpty, mayIndex, let found = indexes.find(prefix) {
         index = found
         try iterator.seek(prefix + [EntryKind.staticRow.rawValue])
@@ -329,6 +334,7 @@ struct ReadRun {
   private mutating func purged(_ entry: Entry) throws(StorageFailure) -> Entry? {
     var times = EntryCodec.deletionTimes(entry.value)
     guard times.earliest != .max else { return entry }
+    isPlain = false
     if times.earliestValueExpiry != .max { isTimeless = false }
     var entry = entry
     if limits.changes(times) {
@@ -348,7 +354,9 @@ struct ReadRun {
   private mutating func append(_ entry: Entry) throws(StorageFailure) {
     readBytes += entry.costBytes
     if isLong { isFull = true }
-    if isLimited, isLive(entry.value) {
+    if isLimited, !isLive(entry.value) {
+      isPlain = false
+    } else if isLimited {
       liveRows += 1
       liveRowsHere += 1
       if liveRows >= command.rowLimit { isFull = true }
@@ -367,6 +375,7 @@ struct ReadRun {
   /// Counts a row that a deletion hides, or of which nothing is left.
   private mutating func passOver(_ clustering: [UInt8], _ bytes: Int) {
     dead.noteRemovable(ReadCursor(key: key, clustering: clustering))
+    isPlain = false
     hiddenBytes += 64 + clustering.count + bytes
     guard hiddenBytes >= options.maxHiddenBytes else { return }
     isFull = true
@@ -379,6 +388,7 @@ struct ReadRun {
     guard let columns = command.columns, entry.value.count >= options.minShortenedBytes else { return entry }
     let row = try decoded { () throws(DecodeError) in try entry.row() }
     if row.expires { isTimeless = false }
+    isPlain = false
     let left = row.shortened(to: columns, nowInSeconds: command.nowInSeconds)
     return Entry(kind: entry.kind, clustering: entry.clustering, value: EntryCodec.encode(left))
   }
@@ -392,6 +402,10 @@ struct ReadRun {
   }
 
   private mutating func merge(_ versions: Versions, under outer: Deletion?) throws(StorageFailure) -> Entry? {
+    if outer == nil, let newest = versions.survivor {
+      noteVersions(versions) { newest }
+      return Entry(kind: versions.kind, clustering: versions.clustering, value: newest)
+    }
     var row = try decoded { () throws(DecodeError) in try versions.mergedRow() }
     if versions.count == 1, outer == nil {
       return Entry(kind: versions.kind, clustering: versions.clustering, value: versions.values[0])

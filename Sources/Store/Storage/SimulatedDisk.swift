@@ -35,6 +35,8 @@ import CLevelDB
   public func failAppends(_ count: Int) { unsafe mq_disk_fail_appends(handle, UInt32(clamping: count)) }
   public func failSyncs(_ count: Int) { unsafe mq_disk_fail_syncs(handle, UInt32(clamping: count)) }
   public func failReads(_ count: Int) { unsafe mq_disk_fail_reads(handle, UInt32(clamping: count)) }
+  /// One in so many reads finds its block outside the page cache; 0 for none.
+  public func missReads(oneIn count: Int) { unsafe mq_disk_miss_reads(handle, UInt32(clamping: count)) }
 
   /// While held, LevelDB's flushes and compactions do not get on, as on a disk that is far too slow.
   public func holdBackgroundWork(_ isHeld: Bool) { unsafe mq_disk_hold_work(handle, isHeld) }

@@ -26,11 +26,7 @@ enum StorageKey {
   static let partitionKeyOffset = 13
 
   static func append(_ value: UInt64, to key: inout [UInt8]) {
-    var shift: UInt64 = 64
-    while shift > 0 {
-      shift -= 8
-      key.append(UInt8(truncatingIfNeeded: value >> shift))
-    }
+    unsafe withUnsafeBytes(of: value.bigEndian) { unsafe key.append(contentsOf: $0) }
   }
 
   static func append(_ value: UInt32, to key: inout [UInt8]) {

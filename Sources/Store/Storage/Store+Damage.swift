@@ -181,7 +181,8 @@ extension Store {
   func scrub(after delay: Duration) {
     scrubTimer = timers.schedule(after: delay) { [weak self] in
       guard let self, !isClosed else { return }
-      scrub(after: database.scrub() ? options.scrubInterval : options.scrubPause)
+      guard let bytes = database.scrub() else { return scrub(after: options.scrubPause) }
+      scrub(after: options.scrubInterval * max(1, bytes / (2 << 20)))
     }
   }
 }

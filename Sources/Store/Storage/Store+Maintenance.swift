@@ -30,6 +30,9 @@ struct MaintenanceState {
   var hasPendingChanges = false
   /// There was work and too little free space, when that was last looked at.
   var lacksSpace = false
+  /// The next step's blocks are being loaded from the disk.
+  var isLoading = false
+  var attempt = ReadAttempt.firstOfScan
 
   var urgentSweeps: [Sweep] = []
   var sweeps: [Sweep] = []
@@ -231,6 +234,7 @@ extension Store {
   }
 
   func step(_ sweep: Sweep) throws(StorageFailure) -> SweepTally {
+    guard isStepInMemory(from: sweep.position) else { return SweepTally() }
     let tally = try sweep.step(in: self)
     counters.sweptBytes += UInt64(tally.scannedBytes)
     counters.reclaimedBytes += UInt64(tally.removedBytes)

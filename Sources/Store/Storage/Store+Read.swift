@@ -50,16 +50,16 @@ extension Store {
   }
 
   private func readOne(_ command: ReadCommand, _ key: PartitionKey) throws(StorageFailure) -> ReadResponse {
+    if let cached = cache.find(key, command) {
+      counters.cachedReads += 1
+      readWork.bytes += cached.bytes
+      return cached.response
+    }
     var prefix = keyBuffer
     keyBuffer = []
     prefix.removeAll(keepingCapacity: true)
     StorageKey.appendPartition(incarnation: command.incarnation, key, to: &prefix)
     defer { keyBuffer = prefix }
-    if let cached = cache.find(prefix: prefix, command) {
-      counters.cachedReads += 1
-      readWork.bytes += cached.bytes
-      return cached.response
-    }
     var run = ReadRun(command: command, store: self)
     do throws(StorageFailure) {
       var iterator = try database.sharedIterator()
@@ -72,7 +72,10 @@ extension Store {
     }
     noteDeadData(run)
     let response = finish(&run)
-    if run.isTimeless { cache.insert(prefix: prefix, command, response, bytes: run.responseBytes) }
+    if run.isTimeless {
+      let answer = CachedAnswer(command, response, bytes: run.responseBytes, isPlain: run.isPlain)
+      cache.insert(answer, incarnation: command.incarnation, key)
+    }
     return response
   }
 

@@ -87,6 +87,7 @@ extension Store {
   /// One step with the last of `removals`, and with those before it while they turn out to be empty.
   /// - Returns: those that are not finished.
   func step(_ removals: [Removal]) throws(StorageFailure) -> [Removal] {
+    guard let next = removals.last, isStepInMemory(from: next.position) else { return removals }
     var left = removals
     var tally = SweepTally()
     var iterator = try database.iterator(fillCache: false)

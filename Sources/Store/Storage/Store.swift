@@ -45,6 +45,9 @@ public struct StoreOptions: Sendable {
   public var reopenFreeBytes: UInt64 = 32 << 20
   /// How long a sync takes on a simulated disk.
   var simulatedSyncDelay = Duration.milliseconds(1)
+  var simulatedLoadDelay = Duration.microseconds(200)
+  /// With so many reads waiting for the disk, further ones that need it are refused.
+  var maxPostponedReads = 4096
   /// What the background work looks at in one step, and its pause while there is nothing to do but sampling.
   public var maintenanceKeys = 1000
   var maintenanceBytes = 512 << 10
@@ -55,7 +58,7 @@ public struct StoreOptions: Sendable {
   public var urgentDeadEntries = 200
   /// A sample asks for a repair only if it has so many bytes of tombstones that are older than the table's grace.
   public var minOverdueBytes = 8 << 10
-  /// The scrubber's pauses: between two tables, most of which have 2 MiB, and after all of them.
+  /// The scrubber's pauses: for each 2 MiB of a table, and after all tables.
   public var scrubInterval = Duration.milliseconds(400)
   public var scrubPause = Duration.seconds(15)
   /// Between attempts to mend a damaged table.
@@ -160,6 +163,8 @@ public final class Store {
   /// What folding put into the pending batch, which is no reason to refuse writes.
   var foldedBytes = 0
   var cache: ReadCache
+  /// Reads that wait for the disk, by ticket.
+  var postponed: [UInt64: () -> Void] = [:]
   public internal(set) var counters = StoreCounters()
   /// Counts what reads come to.
   public let readWork = ReadWork()
@@ -172,7 +177,7 @@ public final class Store {
   public init(home: StoreHome, options: StoreOptions, timers: any Timers, wake: @escaping @Sendable () -> Void) {
     self.options = options
     self.timers = timers
-    cache = ReadCache(maxBytes: options.readCacheBytes)
+    cache = ReadCache(options)
     database = Database(home, options: options.database, wake: wake)
     rangeIndexes = RangeDeletionIndexes(database: database)
   }
@@ -211,6 +216,7 @@ public final class Store {
     } catch { result = error }
     settleSynced()
     failUnsynced(.closed)
+    resumeAllReads()
     if let result { throw result }
   }
 
@@ -221,6 +227,7 @@ public final class Store {
     unsynced = []
     unsyncedPending = []
     pendingStored = []
+    postponed = [:]
     onSettled = nil
     database.kill()
   }
@@ -273,7 +280,7 @@ public final class Store {
     key.removeAll(keepingCapacity: true)
     StorageKey.appendPartition(incarnation: incarnation, partition.key, to: &key)
     let prefixBytes = key.count
-    cache.willChange(prefix: key)
+    cache.willWrite(partition, incarnation: incarnation)
     var bytes = 0
     for entry in partition.entries {
       key.append(entry.kind.rawValue)
@@ -319,11 +326,12 @@ public final class Store {
   @discardableResult
   public func endTick() -> Bool {
     guard !isClosed else { return false }
+    let hasResumed = resumeLoadedReads()
     database.releaseSharedIterator()
     let isDamaged = needsQuarantine
     if isDamaged { quarantine() }
     let settled = settleSynced()
-    return commit() || settled || isDamaged
+    return commit() || settled || isDamaged || hasResumed
   }
 
   /// Commits the pending batch now; read-modify-write needs it before it lets go of its partition.
@@ -426,7 +434,7 @@ public final class Store {
     restartSweeps()
     sequences.failed()
     heads.failed()
-    cache.didCommit()
+    cache.didFail()
     foldedKeys.removeAll(keepingCapacity: true)
     foldedBytes = 0
     let ticket = pendingTicket

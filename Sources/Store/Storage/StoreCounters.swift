@@ -7,6 +7,8 @@ public struct StoreCounters: Sendable {
   public var mutations: UInt64 = 0
   public var reads: UInt64 = 0
   public var cachedReads: UInt64 = 0
+  /// Times that a read waited for blocks from the disk.
+  public var postponedReads: UInt64 = 0
   /// Entries beyond the first of a row that a read had to merge.
   public var versionsMerged: UInt64 = 0
   public var folds: UInt64 = 0

@@ -288,6 +288,7 @@ final class Sweep {
     {
       return
     }
+    if outer == nil, let newest = versions.survivor { return replace(versions, by: newest, in: store) }
     var row = try decoded { () throws(DecodeError) in try versions.mergedRow() }
     if let outer { row = row.hidden(by: outer) }
     let purged = row.purge(limits)

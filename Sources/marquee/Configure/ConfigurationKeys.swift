@@ -60,6 +60,8 @@ struct ConfigurationKey {
     case integer(WritableKeyPath<ConfigurationFile, Int>, ClosedRange<Int>)
     /// A number of MiB in the file, bytes in the node.
     case mebibytes(WritableKeyPath<ConfigurationFile, Int>, ClosedRange<Int>)
+    /// The same, or `auto` for nil.
+    case share(WritableKeyPath<ConfigurationFile, Int?>, ClosedRange<Int>)
     /// An IP address; one that must be there is one that others can reach.
     case address(WritableKeyPath<ConfigurationFile, String>)
     /// Addresses that others can reach.
@@ -272,14 +274,17 @@ extension ConfigurationKey {
     let sizes = 1...1 << 20
     return [
       ConfigurationKey(
-        section: "memory", name: "write_buffer_mib", kind: .mebibytes(\.values.memory.writeBufferBytes, sizes),
-        comment: "The size of a memtable. There are at most two. A value above 1024 counts as 1024."),
+        section: "memory", name: "store_mib", kind: .mebibytes(\.values.memory.storeBytes, 16...1 << 20),
+        comment: "The store's buffers and caches. Give it at least 24 for each GB of data on this node."),
       ConfigurationKey(
-        section: "memory", name: "block_cache_mib", kind: .mebibytes(\.values.memory.blockCacheBytes, sizes),
-        comment: "The cache of SSTable blocks."),
+        section: "memory", name: "write_buffer_mib", kind: .share(\.values.memory.writeBufferBytes, sizes),
+        comment: "One of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024."),
       ConfigurationKey(
-        section: "memory", name: "row_cache_mib", kind: .mebibytes(\.values.memory.rowCacheBytes, 0...1 << 20),
-        comment: "The row cache; 0 disables it."),
+        section: "memory", name: "block_cache_mib", kind: .share(\.values.memory.blockCacheBytes, sizes),
+        comment: "The cache of SSTable blocks; auto is an eighth of store_mib."),
+      ConfigurationKey(
+        section: "memory", name: "row_cache_mib", kind: .share(\.values.memory.rowCacheBytes, 0...1 << 20),
+        comment: "The row cache; auto is a quarter of store_mib, and 0 disables it."),
       ConfigurationKey(
         section: "memory", name: "connection_output_mib",
         kind: .mebibytes(\.values.memory.connectionOutputBytes, sizes),

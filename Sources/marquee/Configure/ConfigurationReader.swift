@@ -154,6 +154,9 @@ struct ConfigurationReader {
     case .mebibytes(let path, let range):
       guard let value = integer(entry.value, range: range, key: key) else { return }
       file[keyPath: path] = value << 20
+    case .share(let path, let range):
+      let isAuto = scalar(entry.value)?.lowercased() == "auto"
+      file[keyPath: path] = isAuto ? nil : integer(entry.value, range: range, key: key).map { $0 << 20 }
     case .addresses(let path):
       guard case .sequence(let items) = entry.value.content else {
         return problem(line, "\(key.path) must be a list, such as [127.0.0.1, 127.0.0.2]")

@@ -60,6 +60,7 @@ extension ConfigurationFile {
     case .address: "IP address"
     case .addresses: "list of IP addresses"
     case .names: "list of strings"
+    case .share(_, let range): "auto, or \(range.lowerBound) to \(range.upperBound)"
     case .durability: Configuration.Durability.allCases.map(\.rawValue).joined(separator: ", ")
     }
   }
@@ -72,6 +73,7 @@ extension ConfigurationFile {
     case .integer(let path, _): String(self[keyPath: path])
     case .mebibytes(let path, _): String(self[keyPath: path] >> 20)
     case .addresses(let path), .names(let path): "[" + self[keyPath: path].map(rendered).joined(separator: ", ") + "]"
+    case .share(let path, _): self[keyPath: path].map { String($0 >> 20) } ?? "auto"
     case .durability: values.durability.rawValue
     }
   }

@@ -12,6 +12,8 @@ enum OpenFiles {
   /// Raises the soft limit.
   /// - Returns: the configuration with no more connections than there may be descriptors for.
   static func fit(_ configuration: Configuration, log: Logger) -> Configuration {
+    var configuration = configuration
+    configuration.limits = configuration.wantedLimits
     guard let allowed = raiseLimit(to: max(configuration.limits.descriptors, maxDescriptors)) else {
       return configuration
     }

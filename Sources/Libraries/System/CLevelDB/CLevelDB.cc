@@ -78,6 +78,7 @@ struct mq_db {
     made.write_buffer_size = options.write_buffer_bytes;
     made.block_cache = cache.get();
     made.block_size = options.block_bytes;
+    made.max_file_size = options.table_bytes;
     made.max_open_files = options.max_open_files;
     return made;
   }
@@ -127,6 +128,11 @@ struct mq_db {
     return mq_closed;
   }
 
+  int32_t Missed() {
+    message = "a block is not in memory";
+    return mq_io_error;
+  }
+
   /// On a simulated disk: background work runs here, between calls.
   void Settle() {
     if (disk != nullptr && !disk->held) env->RunScheduled();
@@ -155,8 +161,15 @@ struct mq_iterator {
   mq_db* db;
   std::unique_ptr<leveldb::Iterator> iterator;
 
+  bool IsValid() const { return iterator->Valid() && !db->env->loader.HasMissed(); }
+
+  leveldb::Iterator* Moving(bool isBackward) const {
+    db->env->loader.isBackward = isBackward;
+    return iterator.get();
+  }
+
   bool Fill(mq_entry* entry) const {
-    if (!iterator->Valid()) return false;
+    if (!IsValid()) return false;
     entry->key = ToBytes(iterator->key());
     entry->value = ToBytes(iterator->value());
     return true;
@@ -267,6 +280,7 @@ int32_t mq_db_get(mq_db* handle, const mq_snapshot* snapshot, const uint8_t* key
   handle->counters.gets += 1;
   Status status = handle->db->Get(ReadAt(snapshot, true), ToSlice(key, count), &handle->value);
   handle->Settle();
+  if (handle->env->loader.HasMissed()) return handle->Missed();
   if (status.IsNotFound()) return mq_not_found;
   if (!status.ok()) return handle->Code(status);
   *value = ToBytes(handle->value);
@@ -373,7 +387,7 @@ int32_t mq_db_hold_files(mq_db* handle, mq_checkpoint* checkpoint) {
 
 void mq_db_release_files(mq_db* handle) { handle->env->ReleaseFiles(); }
 
-bool mq_db_scrub(mq_db* handle) { return handle->db != nullptr && handle->scrubber->Step(handle->db.get()); }
+int64_t mq_db_scrub(mq_db* handle) { return handle->db == nullptr ? -1 : handle->scrubber->Step(handle->db.get()); }
 
 bool mq_db_has_damaged_table(const mq_db* handle) { return handle->scrubber->HasFound(); }
 
@@ -484,31 +498,49 @@ void mq_iterator_free(mq_iterator* iterator) {
 
 bool mq_iterator_seek(mq_iterator* iterator, const uint8_t* key, size_t count, mq_entry* entry) {
   iterator->db->counters.seeks += 1;
-  iterator->iterator->Seek(ToSlice(key, count));
+  iterator->Moving(false)->Seek(ToSlice(key, count));
   return iterator->Fill(entry);
 }
 
 bool mq_iterator_seek_last(mq_iterator* iterator, mq_entry* entry) {
   iterator->db->counters.seeks += 1;
-  iterator->iterator->SeekToLast();
+  iterator->Moving(true)->SeekToLast();
   return iterator->Fill(entry);
 }
 
 bool mq_iterator_next(mq_iterator* iterator, mq_entry* entry) {
-  if (!iterator->iterator->Valid()) return false;
+  if (!iterator->IsValid()) return false;
   iterator->db->counters.steps += 1;
-  iterator->iterator->Next();
+  iterator->Moving(false)->Next();
   return iterator->Fill(entry);
 }
 
 bool mq_iterator_previous(mq_iterator* iterator, mq_entry* entry) {
-  if (!iterator->iterator->Valid()) return false;
+  if (!iterator->IsValid()) return false;
   iterator->db->counters.steps += 1;
-  iterator->iterator->Prev();
+  iterator->Moving(true)->Prev();
   return iterator->Fill(entry);
 }
 
-int32_t mq_iterator_status(mq_iterator* iterator) { return iterator->db->Code(iterator->iterator->status()); }
+int32_t mq_iterator_status(mq_iterator* iterator) {
+  mq_db* handle = iterator->db;
+  return handle->env->loader.HasMissed() ? handle->Missed() : handle->Code(iterator->iterator->status());
+}
+
+void mq_db_begin_attempt(mq_db* handle) { handle->env->loader.BeginAttempt(); }
+bool mq_db_end_attempt(mq_db* handle) { return handle->env->loader.EndAttempt(); }
+void mq_db_load_missed(mq_db* handle, uint64_t ticket, size_t extra) { handle->env->loader.Load(ticket, extra); }
+bool mq_db_take_loaded(mq_db* handle, uint64_t* ticket) { return handle->env->loader.TakeLoaded(ticket); }
+
+void mq_db_touch(mq_db* handle, const uint8_t* from, size_t fromCount, size_t keys, size_t bytes) {
+  if (handle->db == nullptr) return;
+  mq_iterator cursor{handle, std::unique_ptr<leveldb::Iterator>(handle->db->NewIterator(ReadAt(nullptr, false)))};
+  size_t passed = 0;
+  cursor.Moving(false)->Seek(ToSlice(from, fromCount));
+  for (; keys > 0 && passed < bytes && cursor.IsValid(); keys -= 1, cursor.iterator->Next()) {
+    passed += cursor.iterator->key().size() + cursor.iterator->value().size();
+  }
+}
 
 mq_snapshot* mq_snapshot_new(mq_db* handle) {
   if (handle->db == nullptr) return nullptr;
@@ -538,6 +570,7 @@ uint64_t mq_disk_used_bytes(const mq_disk* disk) { return disk->disk.UsedBytes()
 void mq_disk_fail_appends(mq_disk* disk, uint32_t count) { disk->disk.failingAppends = count; }
 void mq_disk_fail_syncs(mq_disk* disk, uint32_t count) { disk->disk.failingSyncs = count; }
 void mq_disk_fail_reads(mq_disk* disk, uint32_t count) { disk->disk.failingReads = count; }
+void mq_disk_miss_reads(mq_disk* disk, uint32_t oneIn) { disk->disk.missesOneIn = oneIn; }
 void mq_disk_hold_work(mq_disk* disk, bool held) { disk->held = held; }
 void mq_disk_kill_after(mq_disk* disk, uint64_t operations) { disk->disk.killAfter = operations; }
 uint64_t mq_disk_operations(const mq_disk* disk) { return disk->disk.operations; }

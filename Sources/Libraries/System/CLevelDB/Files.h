@@ -24,6 +24,8 @@ class File {
   virtual int Sync() = 0;
   /// Bytes read (fewer only at the end), or minus errno.
   virtual ssize_t ReadAt(uint64_t offset, char* into, size_t count) const = 0;
+  /// Reads bytes that exist, unless that would wait for the disk: then it returns minus EAGAIN.
+  virtual ssize_t ReadIfCached(uint64_t offset, char* into, size_t count) const = 0;
 };
 
 enum class Open { kRead, kCreate, kAppend, kUpdate };

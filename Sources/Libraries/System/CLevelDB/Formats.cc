@@ -5,7 +5,8 @@
 #include <string.h>
 
 #include <algorithm>
-#include <array>
+
+#include "Checksum.h"
 
 namespace marquee {
 namespace {
@@ -17,37 +18,9 @@ constexpr uint64_t kTableMagic = 0xdb4775248b80fb57ull;
 enum Fragment { kFull = 1, kFirst = 2, kMiddle = 3, kLast = 4 };
 enum Tag { kComparator = 1, kLog, kNextFile, kLastSequence, kCompactPointer, kDeletedFile, kNewFile, kPreviousLog = 9 };
 
-uint32_t ExtendByTable(uint32_t crc, std::string_view bytes) {
-  static const std::array<uint32_t, 256> table = [] {
-    std::array<uint32_t, 256> made{};
-    for (uint32_t i = 0; i < 256; i += 1) {
-      made[i] = i;
-      for (int bit = 0; bit < 8; bit += 1) made[i] = (made[i] >> 1) ^ ((made[i] & 1) != 0 ? 0x82f63b78u : 0);
-    }
-    return made;
-  }();
-  for (char byte : bytes) crc = (crc >> 8) ^ table[(crc ^ static_cast<uint8_t>(byte)) & 0xff];
-  return crc;
-}
-
-#if defined(__x86_64__)
-/// All tables are checked again and again: by a table of bytes that would cost ten times the instructions.
-__attribute__((target("sse4.2"))) uint32_t Extend(uint32_t crc, std::string_view bytes) {
-  size_t at = 0;
-  for (; __builtin_cpu_supports("sse4.2") && at + 8 <= bytes.size(); at += 8) {
-    uint64_t word;
-    memcpy(&word, bytes.data() + at, 8);
-    crc = static_cast<uint32_t>(__builtin_ia32_crc32di(crc, word));
-  }
-  return ExtendByTable(crc, bytes.substr(at));
-}
-#else
-uint32_t Extend(uint32_t crc, std::string_view bytes) { return ExtendByTable(crc, bytes); }
-#endif
-
 /// CRC-32C, masked as LevelDB stores it.
 uint32_t Checksum(std::string_view bytes) {
-  uint32_t crc = ~Extend(~0u, bytes);
+  uint32_t crc = ExtendCRC(0, bytes);
   return ((crc >> 15) | (crc << 17)) + 0xa282ead8u;
 }
 
@@ -177,6 +150,24 @@ bool IsSoundFooter(std::string_view bytes, uint64_t offset) {
 std::string EmptyBlock(size_t bytes) {
   // No restart points, and not compressed.
   std::string block(bytes - 4, '\0');
+  Seal(&block);
+  return block;
+}
+
+std::string BlockWithKey(std::string_view key, size_t bytes) {
+  constexpr uint64_t kValueAtSequenceZero = 1;
+  // Two lengths, and the value's as a varint that is padded to five bytes.
+  std::string block{'\0', static_cast<char>(key.size() + 8)};
+  size_t valueBytes = bytes - 7 - key.size() - 8 - 8 - kBlockTrailerBytes;
+  for (int part = 0; part < 5; part += 1) {
+    block += static_cast<char>((valueBytes >> (7 * part) & 0x7f) | (part < 4 ? 0x80 : 0));
+  }
+  block += key;
+  AppendNumber(kValueAtSequenceZero, &block);
+  // The value, one restart point at offset 0, and no compression.
+  block.append(valueBytes, '\0');
+  AppendNumber(uint64_t{1} << 32, &block);
+  block += '\0';
   Seal(&block);
   return block;
 }

@@ -23,6 +23,8 @@ bool IsSealed(std::string_view bytes);
 bool IsSoundFooter(std::string_view bytes, uint64_t offset);
 /// A block that holds nothing, and takes so many bytes with its trailer.
 std::string EmptyBlock(size_t bytes);
+/// A block with one short key, which takes so many bytes with its trailer: at least 28 more than the key.
+std::string BlockWithKey(std::string_view key, size_t bytes);
 /// A table that holds nothing, and takes so many bytes.
 std::string EmptyTable(size_t bytes);
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <mutex>
@@ -64,6 +65,14 @@ class PosixFile final : public File {
       done += static_cast<size_t>(got);
     }
     return static_cast<ssize_t>(done);
+  }
+
+  ssize_t ReadIfCached(uint64_t offset, char* into, size_t count) const override {
+    struct iovec part = {into, count};
+    ssize_t got = ::preadv2(descriptor_, &part, 1, static_cast<off_t>(offset), RWF_NOWAIT);
+    if (got == static_cast<ssize_t>(count)) return got;
+    // Some file systems cannot tell.
+    return got > 0 || (got < 0 && errno == EAGAIN) ? -EAGAIN : ReadAt(offset, into, count);
   }
 
  private:

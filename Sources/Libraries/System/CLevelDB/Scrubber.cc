@@ -25,8 +25,8 @@ std::map<uint64_t, uint64_t> LiveTables(leveldb::DB* db) {
 
 }  // namespace
 
-bool Scrubber::Step(leveldb::DB* db) {
-  if (isChecking_) return true;
+int64_t Scrubber::Step(leveldb::DB* db) {
+  if (isChecking_) return 0;
   Finish();
   if (!isInPass_) left_ = LiveTables(db);
   // What was compacted meanwhile was checked by that.
@@ -36,7 +36,8 @@ bool Scrubber::Step(leveldb::DB* db) {
     while (!left_.empty() && live.count(left_.begin()->first) == 0) left_.erase(left_.begin());
   }
   isInPass_ = !left_.empty();
-  if (!isInPass_) return false;
+  if (!isInPass_) return -1;
+  auto bytes = static_cast<int64_t>(left_.begin()->second);
   auto check = [this, db, next = *left_.begin()] {
     Check(db, next.first, next.second);
     isChecking_ = false;
@@ -48,7 +49,7 @@ bool Scrubber::Step(leveldb::DB* db) {
   } else {
     thread_ = std::thread(check);
   }
-  return true;
+  return bytes;
 }
 
 std::string Scrubber::Blame(leveldb::DB* db) {

@@ -17,8 +17,9 @@ class Scrubber {
   Scrubber(ShimEnv* env, bool simulated, std::function<void()> found)
       : env_(env), simulated_(simulated), found_(std::move(found)) {}
 
-  /// Begins to check the next table, unless one is being checked. False: there is none, and a new pass begins next time.
-  bool Step(leveldb::DB* db);
+  /// Begins to check the next table, unless one is being checked, and returns the bytes that it has begun with. -1: there
+  /// is none, and a new pass begins next time.
+  int64_t Step(leveldb::DB* db);
   /// Checks those that were read lately, until one is damaged. Returns its path; empty if none is found.
   std::string Blame(leveldb::DB* db);
   /// Waits for the check that is under way: before the database is closed.

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include "CLevelDB.h"
+
 namespace marquee {
 
 using leveldb::Slice;
@@ -56,7 +58,10 @@ class RandomAccess final : public leveldb::RandomAccessFile {
     env_->tableReads += 1;
     env_->tableReadBytes += count;
     env_->TableIsRead(number_);
-    ssize_t got = file_->ReadAt(offset, scratch, count);
+    bool mayWait = isCompacting || !env_->loader.IsAttempting() || count < BlockLoader::kMinPlaceholderBytes;
+    ssize_t got = mayWait ? file_->ReadAt(offset, scratch, count) : file_->ReadIfCached(offset, scratch, count);
+    if (got == -EAGAIN && !mayWait) return Miss(offset, count, result);
+    if (footerOffset_ == 0) footerOffset_ = offset;
     *result = Slice(scratch, got < 0 ? 0 : static_cast<size_t>(got));
     if (got < 0) {
       env_->sawFailedRead = true;
@@ -69,10 +74,22 @@ class RandomAccess final : public leveldb::RandomAccessFile {
   }
 
  private:
+  Status Miss(uint64_t offset, size_t count, Slice* result) const {
+    env_->loader.NoteMiss(file_, offset, count);
+    // LevelDB keeps a table's index, so opening the table has to fail.
+    if (footerOffset_ == 0 || offset + count == footerOffset_) return Status::IOError("not in memory");
+    // It caches no block that lies outside the buffer that it has offered.
+    std::string_view block = env_->loader.Placeholder(count);
+    *result = Slice(block.data(), block.size());
+    return Status::OK();
+  }
+
   ShimEnv* const env_;
   const std::string path_;
   const uint64_t number_;
   const std::shared_ptr<File> file_;
+  /// LevelDB reads the footer first and the index before it next, on one thread.
+  mutable uint64_t footerOffset_ = 0;
 };
 
 /// A log: a record's header and payload are gathered until LevelDB's Flush behind it, then written at once.
@@ -166,6 +183,7 @@ class SilentLogger final : public leveldb::Logger {
 ShimEnv::ShimEnv(Files* files, std::string directory, bool simulated, const uint64_t* now,
                  std::function<void(int)> event)
     : EnvWrapper(leveldb::Env::Default()),
+      loader(simulated, [event] { event(mq_event_loaded); }),
       files_(files),
       directory_(std::move(directory)),
       lastState_({files_, directory_}),

@@ -19,6 +19,7 @@
 #include <set>
 #include <thread>
 
+#include "BlockLoader.h"
 #include "Formats.h"
 #include "LastState.h"
 #include "leveldb/env.h"
@@ -112,6 +113,7 @@ class ShimEnv final : public leveldb::EnvWrapper {
   /// An upper bound of the memtable's bytes.
   std::atomic<uint64_t> memtableEstimate{0};
   bool FlushPending();
+  BlockLoader loader;
 
   // For the file objects.
   void TableIsRead(uint64_t table);

@@ -86,6 +86,11 @@ class SimulatedHandle final : public File {
     return static_cast<ssize_t>(got);
   }
 
+  ssize_t ReadIfCached(uint64_t offset, char* into, size_t count) const override {
+    bool isMiss = disk_->missesOneIn > 0 && Mix(&disk_->missState) % disk_->missesOneIn == 0;
+    return isMiss ? -EAGAIN : ReadAt(offset, into, count);
+  }
+
  private:
   SimulatedDisk* const disk_;
   const std::shared_ptr<SimulatedFile> file_;

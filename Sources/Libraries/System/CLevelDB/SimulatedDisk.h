@@ -51,6 +51,8 @@ class SimulatedDisk final : public Files {
   uint32_t failingAppends = 0;
   uint32_t failingSyncs = 0;
   uint32_t failingReads = 0;
+  uint32_t missesOneIn = 0;
+  uint64_t missState = 0;
   bool down = false;
 };
 

@@ -23,16 +23,18 @@ final class RowLayout: Sendable {
   /// By slot: the type of a multi-cell collection.
   private let collections: [CQLType?]
   private let needsTimes: Bool
+  /// Nil where rows cannot be shown as they are stored.
+  let plainWriter: PlainRowWriter?
 
   convenience init(_ select: BoundSelect) {
-    self.init(table: select.table, fetched: select.fetched, needsTimes: select.needsCellTimes)
+    self.init(table: select.table, fetched: select.fetched, select: select)
   }
 
   /// - Parameter fetched: each has a slot of its own, in order.
-  init(table: Table, fetched: [Column], needsTimes: Bool = false) {
+  init(table: Table, fetched: [Column], select: BoundSelect? = nil) {
     self.table = table
     slotCount = fetched.count
-    self.needsTimes = needsTimes
+    needsTimes = select?.needsCellTimes ?? false
     var keys: [(slot: Int, position: Int)] = []
     var clusterings: [(slot: Int, position: Int)] = []
     var slots = [Int32](repeating: -1, count: Int(table.columns.map(\.id).max() ?? 0) + 1)
@@ -46,6 +48,7 @@ final class RowLayout: Sendable {
     keySlots = keys
     clusteringSlots = clusterings
     slotOfColumn = slots
+    plainWriter = select.flatMap { [slots] in PlainRowWriter($0, slotOfColumn: slots) }
     collections = fetched.map { $0.type.isMultiCell ? $0.type : nil }
   }
 

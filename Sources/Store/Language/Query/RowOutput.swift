@@ -37,6 +37,15 @@ struct RowOutput {
     if let slot = request.select.nearest?.slot { keepIfNear(row, slot: slot) } else { wait(row, nil) }
   }
 
+  /// As `PlainRowWriter.write`; 0 if the statement's rows need more than that.
+  mutating func addPlain(
+    _ entries: [Entry], _ shared: RowLayout.Shared, maxRows: Int, maxBytes: Int
+  ) throws(DecodeError) -> Int {
+    guard !request.isMasked, request.plan.filter.isEmpty else { return 0 }
+    return try request.layout.plainWriter?.write(
+      entries, keyValues: shared.keyValues, maxRows: maxRows, maxBytes: maxBytes, to: &rows) ?? 0
+  }
+
   mutating func finish() throws(QueryFailure) -> ResultRows {
     if request.select.groupBy.isEmpty { try writeFolded() } else { _ = try endGroup() }
     guard request.select.isSorted else { return rows }

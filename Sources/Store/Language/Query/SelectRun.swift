@@ -317,9 +317,11 @@ final class SelectRun {
     let knewHiddenRows = hasHiddenRows
     let start = cursor
     let entries = request.plan.isReversed ? partition.entries.reversed() : partition.entries
+    let copied = try addPlain(entries, of: partition.key, shared)
+    if isDone { return true }
     /// Whether the cursor stands in the partition.
-    var isWithin = false
-    for entry in entries where entry.kind == .row {
+    var isWithin = copied > 0
+    for entry in entries[copied...] where entry.kind == .row {
       let row = try layout.row(entry)
       if row.isLive(nowInSeconds: now) {
         liveRows += 1
@@ -351,6 +353,21 @@ final class SelectRun {
       if !isCut, isWhole { try showAlone() }
     }
     return isWhole
+  }
+
+  /// Shows the first entries, as far as they are plain rows and the limits allow.
+  /// - Returns: how many.
+  private func addPlain(_ entries: [Entry], of key: PartitionKey, _ shared: RowLayout.Shared) throws -> Int {
+    let maxRows = min(partitionLeft, limitLeft, pageLeft)
+    let count = try output.addPlain(entries, shared, maxRows: maxRows, maxBytes: Self.maxPageBytes)
+    guard count > 0 else { return 0 }
+    liveRows += count
+    hasLiveRow = true
+    hasNewRows = true
+    alone = nil
+    cursor = ReadCursor(key: key, clustering: entries[count - 1].clustering)
+    try countShown(count)
+    return count
   }
 
   /// Shows statics of whose partition no row is left. If the page has no room for them, the next one begins with the
@@ -394,11 +411,11 @@ final class SelectRun {
     try countShown()
   }
 
-  /// Counts a row of the result.
-  private func countShown() throws(QueryFailure) {
-    if partitionLeft != .max { partitionLeft -= 1 }
-    if limitLeft != .max { limitLeft -= 1 }
-    if pageLeft != .max { pageLeft -= 1 }
+  /// Counts rows of the result.
+  private func countShown(_ count: Int = 1) throws(QueryFailure) {
+    if partitionLeft != .max { partitionLeft -= count }
+    if limitLeft != .max { limitLeft -= count }
+    if pageLeft != .max { pageLeft -= count }
     if limitLeft == 0 { return finish(hasMore: false) }
     guard output.byteCount > Self.maxPageBytes else { return }
     if output.byteCount > Self.maxResultBytes {

@@ -13,7 +13,7 @@ public enum ClusteringCodec {
   /// Behind everything that starts with the bytes before it.
   public static let afterPrefix: UInt8 = 0xFF
   private static let emptyMarker: UInt8 = 0x30
-  private static let valueMarker: UInt8 = 0x40
+  static let valueMarker: UInt8 = 0x40
 
   /// Whether values of the type can be clustering columns here.
   public static func isSupported(_ type: CQLType) -> Bool {
@@ -141,7 +141,9 @@ public enum ClusteringCodec {
   static func decodeComponent(
     _ bytes: [UInt8], _ at: inout Int, type: CQLType, mask: UInt8
   ) throws(DecodeError) -> [UInt8] {
-    let marker = try take(bytes, &at, 1, mask: mask)[0]
+    guard at < bytes.count else { throw .truncated }
+    let marker = bytes[at] ^ mask
+    at += 1
     if marker == emptyMarker { return [] }
     guard marker == valueMarker else { throw .badValue("clustering marker") }
     switch type {

@@ -34,7 +34,7 @@ public enum EntryCodec {
   static let maxCells = 1 << 26
   public static let maxValueBytes = 512 << 20
 
-  private enum RowFlag {
+  enum RowFlag {
     static let liveness: UInt8 = 1
     static let expiringLiveness: UInt8 = 2
     static let deletion: UInt8 = 4
@@ -42,7 +42,7 @@ public enum EntryCodec {
     static let known: UInt8 = 15
   }
 
-  private enum CellFlag {
+  enum CellFlag {
     static let tombstone: UInt8 = 1
     static let expiring: UInt8 = 2
     static let path: UInt8 = 4

@@ -50,15 +50,20 @@ public final class IndexCalls: LookupTransport {
 
   private func step(
     _ search: IndexSearch, _ lookup: IndexLookup, _ asker: UUID,
-    _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion
+    _ answer: @escaping Call<IndexLookup, IndexMatches>.Completion, attempt: ReadAttempt = .first
   ) {
     do throws(PeerFailure) {
       try calls.check(asker)
       try replica.check(lookup.table, lookup.incarnation)
+      let stepped: IndexMatches??
       do throws(StorageFailure) {
         if store.lacks(lookup.scan) { throw .quarantined }
-        if let matches = try search.step() { return answer(.success(matches)) }
+        stepped = try store.inMemory(attempt, search.step)
       } catch { throw PeerFailure(error) }
+      guard let outcome = stepped else {
+        return try replica.retry(after: attempt) { [self] in step(search, lookup, asker, answer, attempt: $0) }
+      }
+      if let outcome { return answer(.success(outcome)) }
       guard longSearches < Self.maxLongSearches else { throw .overloaded }
     } catch { return answer(.failure(calls.refused(error, asker))) }
     longSearches += 1

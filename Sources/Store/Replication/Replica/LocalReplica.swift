@@ -18,7 +18,7 @@ extension PeerFailure {
 
 /// Bound to the loop that owns the store.
 public final class LocalReplica {
-  private let store: Store
+  let store: Store
   private let table: (UUID) -> Table?
   /// By rising ticket; there are few, and an array costs no hashing.
   private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
@@ -123,5 +123,12 @@ public final class LocalReplica {
       }
       return try store.read(command)
     } catch { throw PeerFailure(error) }
+  }
+
+  /// As `Store.retry`.
+  /// - Throws: `overloaded` if too many reads wait for the disk.
+  func retry(after attempt: ReadAttempt, _ read: @escaping (ReadAttempt) -> Void) throws(PeerFailure) {
+    guard !store.isDiskBehind else { throw .overloaded }
+    store.retry(after: attempt, read)
   }
 }

@@ -5,6 +5,7 @@ import Base
 import Coordinator
 import Data
 import Peers
+import Storage
 
 /// Loop-bound.
 public final class ReplicaCalls {
@@ -119,11 +120,20 @@ public final class ReplicaCalls {
   }
 
   private func readNow(
-    _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: Call<ReadCommand, ReadResponse>.Completion
+    _ command: ReadCommand, _ asker: UUID, _ lane: Lane, _ answer: @escaping Call<ReadCommand, ReadResponse>.Completion,
+    attempt: ReadAttempt = .first
   ) {
-    do throws(PeerFailure) { answer(.success(try replica.read(command, isMerged: lane == .bulk))) } catch {
-      answer(.failure(refused(error, asker)))
-    }
+    do throws(PeerFailure) {
+      let response = try replica.store.inMemory(attempt) { () throws(PeerFailure) in
+        try replica.read(command, isMerged: lane == .bulk)
+      }
+      if let response { return answer(.success(response)) }
+      try replica.retry(after: attempt) { [self] next in
+        // The ring may have changed meanwhile.
+        do throws(PeerFailure) { try check(asker) } catch { return answer(.failure(error)) }
+        readNow(command, asker, lane, answer, attempt: next)
+      }
+    } catch { answer(.failure(refused(error, asker))) }
   }
 
   func check(_ asker: UUID) throws(PeerFailure) {

@@ -117,16 +117,27 @@ public final class SerialReplica {
 
   // MARK: Answering
 
-  func prepare(_ request: PrepareRequest, completion: @escaping (Result<Promise, PeerFailure>) -> Void) {
+  func prepare(
+    _ request: PrepareRequest, attempt: ReadAttempt = .first,
+    completion: @escaping (Result<Promise, PeerFailure>) -> Void
+  ) {
     do throws(PeerFailure) {
-      let entry = try entry(request.place, for: request.ballot)
+      if !isLoaded { try storing(load) }
+      let postpone = { [self] () throws(PeerFailure) in
+        try replica.retry(after: attempt) { [self] in prepare(request, attempt: $0, completion: completion) }
+      }
+      let found = try store.inMemory(attempt) { () throws(PeerFailure) in
+        try self.entry(request.place, for: request.ballot)
+      }
+      guard let entry = found else { return try postpone() }
       // A read sees what is committed: rows that are on their way there would be missing beside the decision.
       if entry.writing > 0 {
         entry.proposers.append { [self] in prepare(request, completion: completion) }
         return
       }
       try request.ballot.map(check)
-      let rows = try replica.read(request.command)
+      let read = try store.inMemory(attempt) { () throws(PeerFailure) in try replica.read(request.command) }
+      guard let rows = read else { return try postpone() }
       let before = entry.state
       let isPromised = request.ballot.map { entry.state.promise($0) } ?? false
       let promise = Promise(isPromised: isPromised, state: entry.state, rows: rows)

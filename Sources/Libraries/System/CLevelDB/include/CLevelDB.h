@@ -48,6 +48,8 @@ enum {
   mq_event_sync_failed = 3,
   /// `mq_db_has_damaged_table` is true.
   mq_event_damage = 4,
+  /// `mq_db_take_loaded` has a ticket.
+  mq_event_loaded = 5,
 };
 
 /// Whether a write would wait now.
@@ -83,6 +85,7 @@ typedef struct mq_options {
   size_t write_buffer_bytes;
   size_t block_cache_bytes;
   size_t block_bytes;
+  size_t table_bytes;
   int32_t max_open_files;
 } mq_options;
 
@@ -184,6 +187,21 @@ bool mq_db_is_compacting(const mq_db *db);
 /// Blocks until that has ended, and reports its failure.
 int32_t mq_db_finish_compacting(mq_db *db);
 
+// Reading without waiting for the disk (BlockLoader.h).
+
+/// Until `mq_db_end_attempt`, a get or an iterator that needs the disk fails, and so does every one after it.
+void mq_db_begin_attempt(mq_db *db);
+/// Returns whether that has happened. Every iterator that was used must then be freed.
+bool mq_db_end_attempt(mq_db *db);
+/// Has other threads bring what the last attempt has missed into the page cache, with `extra_bytes` on both sides.
+void mq_db_load_missed(mq_db *db, uint64_t ticket, size_t extra_bytes);
+bool mq_db_take_loaded(mq_db *db, uint64_t *ticket);
+/// Steps over the entries from a key on, until it has passed `keys` of them or `bytes`.
+void mq_db_touch(mq_db *db, const uint8_t *from, size_t from_count, size_t keys, size_t bytes);
+
+/// The bytes that LevelDB has checksummed on this thread with the shim's function (Checksum.cc).
+uint64_t mq_checksummed_bytes(void);
+
 // Checkpoints: copies of an open database that share its tables as hard links. Only on the machine's own disk.
 
 /// A consistent state: a manifest and the newest log, each with its length.
@@ -214,8 +232,9 @@ bool mq_error_is_disk_full(int32_t error);
 
 // Damage.
 
-/// Checks the next table's blocks, on a thread of its own. False: all have been checked, and the next call begins anew.
-bool mq_db_scrub(mq_db *db);
+/// Checks the next table's blocks, on a thread of its own, and returns its size. -1: all have been checked, and the next
+/// call begins anew.
+int64_t mq_db_scrub(mq_db *db);
 /// Whether that, a read or a compaction has found a damaged table since the last inspection.
 bool mq_db_has_damaged_table(const mq_db *db);
 /// Looks at the files of a closed database, and changes none. It reads all tables if `is_thorough`, else those that
@@ -276,6 +295,8 @@ uint64_t mq_disk_used_bytes(const mq_disk *disk);
 void mq_disk_fail_appends(mq_disk *disk, uint32_t count);
 void mq_disk_fail_syncs(mq_disk *disk, uint32_t count);
 void mq_disk_fail_reads(mq_disk *disk, uint32_t count);
+/// One in so many reads finds its bytes outside the page cache; 0 for none.
+void mq_disk_miss_reads(mq_disk *disk, uint32_t one_in);
 /// While held, flushes and compactions wait, as on a slow disk; a write that would then block must not be made.
 void mq_disk_hold_work(mq_disk *disk, bool held);
 /// After `operations` more changes to the disk (append, create, remove, rename, sync) the machine is down:
