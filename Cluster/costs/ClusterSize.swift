@@ -58,7 +58,7 @@ public struct ClusterSize {
 
   private func percent(_ assumption: Assumption, of whole: Double) -> Double { whole * self[assumption] / 100 }
 
-  /// A player reports its position each 10 s, renews its lease each 20 s, and sends events once a minute.
+  /// A player sends a heartbeat each 20 s, with its position, and every third one with events.
   private var rates: [(name: String, perSecond: Double, writes: Bool)] {
     let browsing = self[.subscribers] / 1e6 * self[.browsing]
     let (home, search) = (percent(.home, of: browsing), percent(.search, of: browsing))
@@ -66,7 +66,7 @@ public struct ClusterSize {
     return [
       ("home", home - cold, false), ("home_cold", cold, false), ("search", search, false),
       ("profiles", max(0, browsing - home - search), false), ("manifest", streams / self[.minutes] / 60, true),
-      ("position", streams / 10, true), ("renewal", streams / 20, true), ("events", streams / 60, true),
+      ("heartbeat", streams / 20, true),
     ]
   }
 

@@ -8,12 +8,17 @@ import Web
 struct AccountSlots: StreamSlots, DownloadKeeper {
   let streams: Streams
   let downloads: Downloads
+  let accounts: AccountService
 
   func claim(_ question: StreamQuestion) async throws {
     var stream = PlayingStream(
       id: question.id, sessionID: question.account.sessionID, device: question.device, videoID: question.videoID)
     stream.plan = question.plan
     try await streams.begin(stream, of: question.account.userID, limit: question.plan.maxStreams)
+  }
+
+  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
+    try await accounts.renewStream(id, of: account, lease: lease)
   }
 
   func keep(_ question: DownloadQuestion) async throws -> KeptTitle {

@@ -114,9 +114,15 @@ final class Assembly {
     return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: world.entropy)
   }()
 
-  private lazy var slots = AccountSlots(
-    streams: Streams(store: accountStore, clock: world.clock, passSeconds: addresses.lifetimeSeconds),
-    downloads: Downloads(store: accountStore, clock: world.clock))
+  private lazy var streams: Streams = {
+    let leases = StreamLeases(
+      session: StrongSession(session: session(of: "accounts")), secrets: host.secrets, clock: world.clock,
+      isReliable: { [host] in host.isInStep(from: .three) })
+    return Streams(store: accountStore, leases: leases, clock: world.clock, passSeconds: addresses.lifetimeSeconds)
+  }()
+
+  private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
+  private var slots: AccountSlots { AccountSlots(streams: streams, downloads: downloads, accounts: accounts) }
 
   private var post: Post? {
     guard let mailer = outside.mailer else { return nil }
@@ -126,8 +132,8 @@ final class Assembly {
   }
 
   fileprivate lazy var accounts = AccountService(
-    session: session(of: "accounts"), available: session, store: accountStore, streams: slots.streams,
-    downloads: slots.downloads, world: world, bearerTokens: bearerTokens,
+    session: session(of: "accounts"), available: session, store: accountStore, streams: streams,
+    downloads: downloads, world: world, bearerTokens: bearerTokens,
     post: post, seller: billing,
     logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     mediaPass: { [licensing, shelf, addresses, clock = world.clock] stream in
@@ -189,7 +195,7 @@ final class Assembly {
     PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: slots, downloads: slots, plays: events,
-      seller: billing, edges: fleet)
+      events: events, seller: billing, edges: fleet)
   }
 
   fileprivate var delivery: DeliveryService {

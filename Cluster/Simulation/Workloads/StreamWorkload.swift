@@ -45,9 +45,16 @@ final class StreamWorkload: Workload {
     history.granted(client.number, answer.span)
     var sureUntil = answer.span.began + Self.leaseNanoseconds
     let path = "/api/v1/streams/\(stream)"
-    for _ in 0..<runner.random.below(4) {
-      try? await runner.world.spawner.sleep(.milliseconds(runner.random.below(20_000)))
-      let renewed = await client.ask(.put, path, as: "\(Self.account.user)", node: client.anyNode)
+    let sendsHeartbeats = runner.random.oneIn(2)
+    var lease: JSON?
+    for _ in 0..<runner.random.below(sendsHeartbeats ? 10 : 4) {
+      // Some heartbeats come after the lease has ended.
+      let maxPause = sendsHeartbeats && runner.random.oneIn(8) ? 70_000 : 20_000
+      try? await runner.world.spawner.sleep(.milliseconds(runner.random.below(maxPause)))
+      let renewed =
+        sendsHeartbeats
+        ? await heartbeat(of: stream, lease: lease, client)
+        : await client.ask(.put, path, as: "\(Self.account.user)", node: client.anyNode)
       guard let renewed, renewed.status != 503 else { continue }
       guard renewed.isSuccess else {
         if renewed.span.ended < sureUntil {
@@ -55,6 +62,7 @@ final class StreamWorkload: Workload {
         }
         return
       }
+      lease = renewed.json["lease"]
       history.granted(client.number, renewed.span)
       sureUntil = renewed.span.began + Self.leaseNanoseconds
     }
@@ -62,6 +70,15 @@ final class StreamWorkload: Workload {
     guard runner.random.oneIn(2) else { return }
     history.left(client.number, at: runner.world.clock.now.nanoseconds)
     _ = await client.ask(.delete, path, as: "\(Self.account.user)", node: client.anyNode)
+  }
+
+  private func heartbeat(of stream: String, lease: JSON?, _ client: WorkloadClient) async -> ServiceAnswer? {
+    let body = JSON.present([
+      "profile_id": .string("\(Self.account.profile)"), "video_id": .string(Self.video),
+      "playback_session_id": .string(stream), "lease": lease,
+    ])
+    return await client.ask(
+      .put, "/api/v1/playback/heartbeat", body, as: "\(Self.account.user)", node: client.anyNode)
   }
 
   func check(_ client: WorkloadClient) async {

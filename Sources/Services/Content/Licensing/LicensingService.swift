@@ -1,5 +1,5 @@
-// The rights of titles. They are strong data (Cluster/docs/design.md, "Strong and available data"): each answer is a
-// serial read, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
+// The rights of titles. They are strong data (Cluster/docs/design.md, "Strong and available data"): each answer is read
+// from a quorum, so that what was taken down is begun nowhere any more, and without a quorum nothing is.
 
 import Base
 import Query
@@ -36,8 +36,9 @@ public final class LicensingService {
   /// A stream ends when its title is taken down, but not because a window closes.
   /// An episode ends with its series too.
   public func checkGoingOn(_ videoID: String, shelf: Shelf) async throws {
-    for id in [videoID, shelf.series(of: videoID)].compactMap(\.self) where try await rights(of: id).takeDown != nil {
-      throw LicenceRefusal.takenDown
+    for id in [videoID, shelf.series(of: videoID)].compactMap(\.self) {
+      let rights = try await session.readCommitted(LicenceTable.rights(of: id))
+      if rights.takeDown != nil { throw LicenceRefusal.takenDown }
     }
   }
 

@@ -9,7 +9,7 @@ import Web
 import World
 
 /// Loop-bound.
-public final class EventService: PlayCounter, PlayArchive {
+public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   /// An account's, at one node, in the long run; ten full batches may come at once.
   private static let eventsPerSecond = 10
 
@@ -68,8 +68,15 @@ public final class EventService: PlayCounter, PlayArchive {
     try await popularity.plays(inHours: hours)
   }
 
-  func take(_ request: WebRequest) async throws {
-    var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
+  public var eventFields: [RouteField] { EventBatch.fields }
+
+  public func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void {
+    let batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
+    return { try await self.take(batch, of: request) }
+  }
+
+  private func take(_ batch: EventBatch, of request: WebRequest) async throws {
+    var batch = batch
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
       throw Problem(
         429, "rate", "Too many events",

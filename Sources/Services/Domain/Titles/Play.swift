@@ -22,6 +22,15 @@ public protocol PlayCounter: AnyObject {
   func count(_ play: Play) async throws
 }
 
+/// Takes the events that come with a player's heartbeat.
+public protocol PlayerEventSink: AnyObject {
+  /// Those of a body with events.
+  var eventFields: [RouteField] { get }
+  /// - Returns: what saves them.
+  /// - Throws: 400 if they are malformed.
+  func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void
+}
+
 public protocol PlayArchive: AnyObject {
   /// Estimated plays by country, then by the ID of a film or a series. Those of the last three days are known.
   /// - Parameter hours: since 1970.

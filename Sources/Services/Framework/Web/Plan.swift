@@ -51,7 +51,11 @@ public struct Payer {
   /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
   /// - Throws: 402 then; what the store throws.
   public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
-    let user = try await session.acting(for: .user(userID)).read(UserTable.terms(of: userID))
+    try self.init(await session.acting(for: .user(userID)).read(UserTable.terms(of: userID)), seller: seller)
+  }
+
+  /// - Parameter user: with its terms.
+  public init(_ user: UserRow?, seller: (any PlanSeller)?) throws {
     let stored = try user?.subscription
     if let seller, user != nil, stored == nil { throw seller.noPlan }
     plan = Plan(stored: stored)

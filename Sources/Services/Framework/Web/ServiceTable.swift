@@ -115,6 +115,11 @@ extension StrongSession {
     try read.decode(await self.read(read.statement.text, read.statement.values))
   }
 
+  @inlinable
+  public func readCommitted<Value>(_ read: TableRead<Value>) async throws(QueryFailure) -> Value {
+    try read.decode(await readCommitted(read.statement))
+  }
+
   /// - Returns: whether the conditional write was applied.
   @discardableResult
   public func settle(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {

@@ -241,32 +241,11 @@ extension AccountService: Service {
         .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
         operation: "renewStream",
         summary:
-          "Renews a stream's slot and media URLs. A player must call it every 20 seconds. stream_id is the manifest's"
-          + " playback_session_id.",
-        answers: [
-          (200, "The stream was renewed."), (400, "stream_id is not a UUID."),
-          (403, "The device is no longer signed in, or the title was taken down."),
-          (402, "The account no longer has a plan."),
-          (409, "The stream was ended or lost its slot, or the plan was downgraded."), Self.noQuorum,
-        ],
-        result: .json([
-          RouteField("held_until_ms", .integer, format: "int64"),
-          RouteField("media_pass", .string, "Replaces the path segment after /media/ in all later media URLs."),
-          RouteField(
-            "is_plan_larger", .boolean, isRequired: false,
-            "The plan was upgraded: a new manifest may offer higher resolutions."),
-        ])
+          "Renews a stream's slot and media URLs, as a heartbeat does. stream_id is the manifest's playback_session_id.",
+        answers: [(200, "The stream was renewed."), (400, "stream_id is not a UUID.")] + StreamRenewal.refusals,
+        result: .json(StreamRenewal.fields)
       ) { request in
-        let account = try request.account
-        let plan = self.seller == nil ? nil : try await Payer(account.userID, self.strong, seller: self.seller).plan
-        let stream = try await self.streams.renew(
-          try request.id("stream_id"), of: account.userID, sessionID: account.sessionID, on: plan)
-        return WebResponse(
-          json: .present([
-            "is_plan_larger": plan?.rank ?? 0 > stream.plan?.rank ?? .max ? true : nil,
-            "held_until_ms": .integer(stream.heldUntilMilliseconds),
-            "media_pass": .string(try await self.mediaPass(stream)),
-          ]))
+        WebResponse(json: try await self.renewStream(request.id("stream_id"), of: request.account, lease: nil).json)
       },
       Route(
         .delete, "/api/v1/streams/{stream_id:uuid}", access: .account, operation: "endStream",

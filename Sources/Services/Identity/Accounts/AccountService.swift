@@ -94,7 +94,7 @@ public final class AccountService {
 
   public static var tables: [ServiceTable] {
     let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables + Post.tables
-    return available + AddressTable.tables + AccountStore.tables + SignOutList.tables
+    return available + AddressTable.tables + AccountStore.tables + SignOutList.tables + StreamLeases.tables
   }
 
   public var jobs: [BackgroundJob] {

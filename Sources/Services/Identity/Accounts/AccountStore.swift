@@ -127,18 +127,26 @@ public final class AccountStore {
     return record
   }
 
+  /// One stream, without its device's name; nil once its end has been acknowledged.
+  func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
+    let select = SimpleStatement(
+      "SELECT id, session_id, device, video_id, held_until, plan FROM \(Self.table)"
+        + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
+    return try await session.readCommitted(select).first.map(PlayingStream.init)
+  }
+
   /// Changes an account by what it is at that moment.
   /// - Parameter decide: what is answered and written; asked again where others were faster, or nobody could say what
   ///   became of it: so it must know its own change when it sees it. Without statements nothing is written.
   /// - Throws: what `decide` does; `request` where no quorum answers.
   func change<Answer>(
-    _ userID: UUID, _ decide: (AccountRecord) throws -> (Answer, [SimpleStatement])
+    _ userID: UUID, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
     await turns.wait(for: userID)
     defer { turns.end(userID) }
     for _ in 0..<Self.maxTries {
       let record = try await read(userID)
-      let (answer, statements) = try decide(record)
+      let (answer, statements) = try await decide(record)
       guard !statements.isEmpty else { return answer }
       // Here, so that no way of ending a session can forget it.
       let ended = record.signIns.map(\.id).filter { statements.contains(Self.remove("session", $0, of: userID)) }

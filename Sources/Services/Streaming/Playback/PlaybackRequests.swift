@@ -48,6 +48,7 @@ struct PositionReport: Equatable, Sendable {
   var sessionID: UUID?
   /// When it was so, by the player's clock, milliseconds since the Unix epoch; nil: now.
   var reportedAtMilliseconds: Int64?
+  var isHeartbeat = false
 
   /// Where the profile goes on with the title.
   var resumeMilliseconds: Int64 { isCompleted ? 0 : positionMilliseconds }
@@ -69,7 +70,8 @@ struct PositionReport: Equatable, Sendable {
     self.sessionID = sessionID
   }
 
-  init(_ json: RequestValue) throws(Problem) {
+  init(_ json: RequestValue, isHeartbeat: Bool = false) throws(Problem) {
+    self.isHeartbeat = isHeartbeat
     videoID = try json["video_id"].identifier()
     positionMilliseconds = try json["position_ms"].integer(in: 0...Self.maxPositionMilliseconds)
     episodeID = try json.optional("episode_id")?.identifier()

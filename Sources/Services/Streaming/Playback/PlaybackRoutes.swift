@@ -79,20 +79,8 @@ extension PlaybackService: Service {
       Route(
         .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
         operation: "playbackPosition",
-        summary: "Saves a profile's playback position and viewing history. Players should report every 10 seconds.",
-        body: .json([
-          RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
-          RouteField("position_ms", .integer, format: "int64"),
-          RouteField("episode_id", .string, isRequired: false),
-          RouteField(
-            "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
-          ),
-          RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
-          RouteField(
-            "reported_at_ms", .integer, format: "int64", isRequired: false,
-            "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
-          ),
-        ]),
+        summary: "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
+        body: .json(PositionReport.fields),
         answers: [
           (200, "The resume position, from this report or a newer one."),
           (400, "The request is malformed, or the position is past the end of the title."),
@@ -112,7 +100,7 @@ extension PlaybackService: Service {
             "bookmarks": .object(["resume_position_ms": .integer(resumeMilliseconds)]),
           ]))
       },
-      decisionsRoute, previewRoute,
+      heartbeatRoute, decisionsRoute, previewRoute,
     ] + downloadRoutes + historyRoutes
   }
 }
@@ -128,6 +116,22 @@ extension ManifestRequest {
         RouteField("esn", .string, isRequired: false, "The device's serial number."),
         RouteField("drm_capabilities", .array(of: .string), isRequired: false, "Such as widevine_l1."),
       ])),
+  ]
+}
+
+extension PositionReport {
+  static let fields = [
+          RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
+          RouteField("position_ms", .integer, format: "int64"),
+          RouteField("episode_id", .string, isRequired: false),
+          RouteField(
+            "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
+          ),
+          RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
+          RouteField(
+            "reported_at_ms", .integer, format: "int64", isRequired: false,
+            "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
+          ),
   ]
 }
 

@@ -53,14 +53,14 @@ extension PlaybackService {
       sitting.watchedAt = last.watchedAt
       if sitting.timestamp > last.timestamp, last.goesOn(to: report, of: length.milliseconds) {
         sitting.settledPosition = last.settledPosition
-        sittings.set(sitting.key, sitting)
+        sittings.set(sitting)
         _ = try await session.execute(sitting.bookmark, timestampMicroseconds: sitting.timestamp)
         return report.resumeMilliseconds
       }
       if !isLate, last.isPlayedOn(to: report) {
         // The history catches up; the bookmark that stands is this player's, as it is for the reports between.
         try await write(sitting, isNewest: true)
-        sittings.set(sitting.key, sitting)
+        sittings.set(sitting)
         return report.resumeMilliseconds
       }
     }
@@ -85,7 +85,7 @@ extension PlaybackService {
     try await write(sitting, isNewest: isNewest)
     guard isNewest else { return try row?.bookmark.resumeMilliseconds ?? 0 }
     let replaced = sittings.get(sitting.key)
-    sittings.set(sitting.key, sitting)
+    sittings.set(sitting)
     if let replaced, replaced.watchedAt != sitting.watchedAt { try? await end(replaced) }
     return sitting.report.resumeMilliseconds
   }
@@ -97,10 +97,7 @@ extension PlaybackService {
   }
 
   func endSilentSittings() async throws {
-    while let sitting = sittings.oldestValue, world.clock.now - sitting.heardAt > Sitting.maxSilence {
-      sittings.removeOldest()
-      try await end(sitting)
-    }
+    while let sitting = sittings.removeSilent(at: world.clock.now) { try await end(sitting) }
   }
 
   /// Brings the history to where the bookmark is. If that fails, or the node dies first, it stays behind.

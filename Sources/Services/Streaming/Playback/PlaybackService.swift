@@ -24,6 +24,7 @@ public final class PlaybackService {
   let shelf: Shelf
   let titles: any TitleSource
   let plays: any PlayCounter
+  let events: any PlayerEventSink
   let seller: (any PlanSeller)?
   let edgeDirectory: (any EdgeDirectory)?
   let epochs: ProfileEpochs
@@ -32,8 +33,7 @@ public final class PlaybackService {
   var lengths = BoundedCache<PlayedTitle, TitleLength>(capacity: 65_536)
   /// By their text.
   var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
-  /// Who reports here, the most silent last.
-  var sittings = BoundedCache<Sitting.Key, Sitting>(capacity: 131_072)
+  var sittings = Sittings()
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -42,7 +42,8 @@ public final class PlaybackService {
   public init(
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
-    downloads: any DownloadKeeper, plays: any PlayCounter, seller: (any PlanSeller)?, edges: (any EdgeDirectory)?
+    downloads: any DownloadKeeper, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
+    edges: (any EdgeDirectory)?
   ) {
     edgeDirectory = edges
     self.session = session
@@ -56,6 +57,7 @@ public final class PlaybackService {
     self.streams = streams
     self.downloads = downloads
     self.plays = plays
+    self.events = events
     self.seller = seller
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
   }

@@ -10,8 +10,6 @@ struct Sitting {
     var videoID: String
   }
 
-  /// A player reports each 10 s: after so long it has stopped, or tells another node.
-  static let maxSilence = Duration.seconds(15)
   /// How far the history may be behind the bookmark: five minutes, and a twentieth of the title.
   private static let maxLagMilliseconds: Int64 = 300_000
 
@@ -34,9 +32,14 @@ struct Sitting {
     ViewingTable.setViewing(position, of: report.videoID, profileID: profileID, atMilliseconds: watchedAt)
   }
 
+  /// A player reports each 10 s, or each 20 s with its heartbeat: after so long it has stopped, or tells another node.
+  private var maxSilence: Duration { .seconds(report.isHeartbeat ? 25 : 15) }
+
+  func isSilent(at now: Instant) -> Bool { now - heardAt > maxSilence }
+
   /// Whether it is the same player's next report.
   func isFollowed(by next: PositionReport, at now: Instant) -> Bool {
-    now - heardAt <= Self.maxSilence && next.sessionID == report.sessionID && next.episodeID == report.episodeID
+    !isSilent(at: now) && next.sessionID == report.sessionID && next.episodeID == report.episodeID
       && !report.isCompleted
   }
 
@@ -49,7 +52,7 @@ struct Sitting {
   /// Whether it has come there by playing, at twice the speed at most.
   func isPlayedOn(to next: PositionReport) -> Bool {
     let step = Duration.milliseconds(next.positionMilliseconds - report.positionMilliseconds)
-    return !next.isCompleted && step >= .zero && step <= Self.maxSilence * 2
+    return !next.isCompleted && step >= .zero && step <= maxSilence * 2
   }
 
   private var position: Bookmark {

@@ -18,4 +18,7 @@ public struct StreamQuestion: Equatable, Sendable {
 public protocol StreamSlots {
   /// - Throws: where the device may not play.
   func claim(_ question: StreamQuestion) async throws
+  /// - Parameter lease: from the last renewal.
+  /// - Throws: where the stream may not go on.
+  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
 }

@@ -37,6 +37,33 @@ public final class StrongSession {
     return rows
   }
 
+  /// Sees every change that was acknowledged before it, for less than `read` costs. A change that is under way may be
+  /// seen by one such read and not by the next.
+  /// - Throws: `request` where no quorum answers.
+  public func readCommitted(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows {
+    do throws(QueryFailure) {
+      let rows = try await session.execute(statement.text, statement.values, consistency: .quorum)
+      RequestContext.current?.served(at: .strong)
+      return rows
+    } catch {
+      // A cluster with fewer nodes than a quorum of its replication factor has only serial reads.
+      guard case .request(.unavailable) = error else { throw error }
+      return try await read(statement.text, statement.values)
+    }
+  }
+
+  /// Writes without a condition. Every later `read` sees it.
+  /// - Returns: false if too few replicas are up, and nothing was written.
+  public func writeAtQuorum(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {
+    do throws(QueryFailure) {
+      _ = try await session.execute(statement.text, statement.values, consistency: .quorum)
+      return true
+    } catch {
+      guard case .request(.unavailable) = error else { throw error }
+      return false
+    }
+  }
+
   /// Runs an INSERT, UPDATE or DELETE with a condition.
   /// - Throws: `request` where no quorum answers, `invalid` for a statement without a condition; nothing was changed.
   public func change(_ text: String, _ values: [CQLValue] = []) async throws(QueryFailure) -> ChangeOutcome {

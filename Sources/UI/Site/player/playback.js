@@ -5,11 +5,13 @@ import {Problem} from "../frame/net.js"
 import {keySystems} from "./keys.js"
 import {Link} from "./link.js"
 
-const RENEW_SECONDS = 20, REPORT_SECONDS = 10, HEARTBEAT_SECONDS = 60, MAX_EVENTS = 100
+const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
 
 export class Playback {
   #events = []
   #sequence = 0
+  #lease
+  #beats = 0
   /** How far the node's clock is ahead of this device's, milliseconds. */
   #skew = 0
   /** Where it was last, and since when: a pause of hours must not undo what was watched elsewhere meanwhile. */
@@ -48,22 +50,34 @@ export class Playback {
     return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
   }
 
-  async #renew() {
-    const {media_pass, is_plan_larger} = await ask("PUT", this.stream)
-    this.link.pass = media_pass
-    if (is_plan_larger) throw new Problem("plan-changed", {status: 409})
+  /** `more` is the position and events, if there are any. */
+  async #renew(more) {
+    const answer = await tellFor("PUT", "/playback/heartbeat", {...this.#names, lease: this.#lease, ...more})
+    this.#lease = answer.lease
+    this.link.pass = answer.media_pass
+    if (answer.is_plan_larger) throw new Problem("plan-changed", {status: 409})
+    return answer
+  }
+
+  async #beat(engine) {
+    const batch = ++this.#beats % BEATS_PER_EVENTS ? null : this.#takeEvents()
+    try {
+      const {events_problem} = await this.#renew({...(engine.video.paused ? null : this.#position(engine)), ...batch})
+      if (events_problem?.status >= 429) this.#putBack(batch)
+    } catch (problem) {
+      if (problem.isPassing) this.#putBack(batch)
+      // What does not get through is no reason to stop a film; that the stream is ended is one.
+      if ([402, 403, 409].includes(problem.status)) engine.fail(problem)
+    }
   }
 
   end() { ask("DELETE", this.stream).catch(() => {}) }
 
   /** Until the signal ends it, which is before the element is emptied. `began` is when the viewer asked, by `performance.now()`. */
   follow(engine, began) {
-    const {video, signal, fail} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
-    // What does not get through is no reason to stop a film; that the stream is ended is one.
-    every(RENEW_SECONDS * 1000, signal, () => this.#renew().catch(problem => [402, 403, 409].includes(problem.status) && fail(problem)))
+    const {video, signal} = engine, on = (type, act, more) => video.addEventListener(type, act, {signal, ...more})
+    every(HEARTBEAT_SECONDS * 1000, signal, () => this.#beat(engine))
     this.link.steer(signal)
-    every(REPORT_SECONDS * 1000, signal, () => video.paused || this.#report(engine))
-    every(HEARTBEAT_SECONDS * 1000, signal, () => this.#tell())
     on("pause", () => this.#report(engine))
     on("seeked", () => video.paused && this.#report(engine))
     on("playing", () => this.note("start", {duration_ms: Math.round(performance.now() - began)}), {once: true})
@@ -102,22 +116,33 @@ export class Playback {
 
   get #names() { return {video_id: this.manifest.video_id, playback_session_id: this.manifest.playback_session_id} }
 
-  #report({video, seconds}) {
-    if (!video.played.length) return
+  #position({video, seconds}) {
+    if (!video.played.length) return null
     if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.#now}
-    tellFor("PUT", "/playback/position", {
-      ...this.#names, episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
+    return {
+      episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
       completed: video.currentTime >= this.creditsAt(seconds), reported_at_ms: this.#place.since,
-    }).catch(() => {})
+    }
   }
 
-  #tell() {
+  #report(engine) {
+    const position = this.#position(engine)
+    if (position) tellFor("PUT", "/playback/position", {...this.#names, ...position}).catch(() => {})
+  }
+
+  #takeEvents() {
     const {seconds, kilobits} = this.played
     this.played = {seconds: 0, kilobits: 0}
     if (seconds) this.note("heartbeat", {duration_ms: Math.round(seconds * 1000), bitrate: Math.round(kilobits / seconds)})
-    const events = this.#events.splice(0)
-    if (!events.length) return
-    tellFor("POST", "/playback/events", {...this.#names, device_type: "web", events})
-      .catch(problem => problem.isPassing && (this.#events = [...events, ...this.#events].slice(-MAX_EVENTS)))
+    return this.#events.length ? {device_type: "web", events: this.#events.splice(0)} : null
+  }
+
+  #putBack(batch) {
+    if (batch) this.#events = [...batch.events, ...this.#events].slice(-MAX_EVENTS)
+  }
+
+  #tell() {
+    const batch = this.#takeEvents()
+    if (batch) tellFor("POST", "/playback/events", {...this.#names, ...batch}).catch(() => {})
   }
 }

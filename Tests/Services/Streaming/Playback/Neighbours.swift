@@ -20,6 +20,15 @@ struct FreeStreams: StreamSlots {
   func claim(_ question: StreamQuestion) {}
 }
 
+extension StreamSlots {
+  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal { throw Problem.notFound() }
+}
+
+final class NoEvents: PlayerEventSink {
+  let eventFields: [RouteField] = []
+  func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void { throw .notFound() }
+}
+
 final class OneTitle: TitleSource {
   var title: Title?
 
@@ -37,6 +46,6 @@ extension PlaybackService {
       session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,
       hasBucket: false, shelf: shelf ?? Shelf(clock: loop.clock), titles: titles, streams: streams,
       downloads: downloads,
-      plays: plays, seller: nil, edges: nil)
+      plays: plays, events: NoEvents(), seller: nil, edges: nil)
   }
 }

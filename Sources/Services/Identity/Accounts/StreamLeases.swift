@@ -1,0 +1,81 @@
+// Extends a stream's lease with a plain write at QUORUM, instead of a lightweight transaction.
+//
+// A node gives a stream's slot away only if it reads, after the lease has ended, that it was not extended. So an
+// extension is safe if a quorum had it before the lease ended. The player brings a signed token that says when that is.
+
+import Base
+import Crypto
+import Query
+import Web
+import World
+
+/// Loop-bound.
+public final class StreamLeases {
+  private static let table = "marquee_strong.stream_leases"
+  private static let signatureBytes = 16
+
+  private let session: StrongSession
+  private let secrets: SecretRing
+  private let clock: any Clock
+  private let isReliable: () -> Bool
+
+  /// - Parameter isReliable: whether every member reads these leases, and this node's clock agrees with theirs.
+  public init(
+    session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool = { true }
+  ) {
+    self.session = session
+    self.secrets = secrets
+    self.clock = clock
+    self.isReliable = isReliable
+  }
+
+  func token(for stream: PlayingStream) -> String {
+    "\(stream.heldUntilMilliseconds).\(signature(stream.id, stream.heldUntilMilliseconds, secrets.first))"
+  }
+
+  /// - Parameters:
+  ///   - token: of the last renewal.
+  ///   - keptSeconds: how long the row is of use.
+  /// - Returns: false if the lease has to be renewed by a lightweight transaction instead.
+  func extend(_ id: UUID, token: String, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
+    guard isReliable(), let end = end(of: id, token: token), clock.wallMilliseconds < end else { return false }
+    let statement = SimpleStatement(
+      "UPDATE \(Self.table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?",
+      [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
+    return try await session.writeAtQuorum(statement) && clock.wallMilliseconds < end
+  }
+
+  /// Since 1970; nil if the lease was never extended, or long ago.
+  func heldUntilMilliseconds(of id: UUID) async throws(QueryFailure) -> Int64? {
+    try await session.read("SELECT held_until FROM \(Self.table) WHERE stream_id = ?", [.uuid(id)]).first?
+      .optional("held_until")
+  }
+
+  private func end(of id: UUID, token: String) -> Int64? {
+    let parts = token.utf8.split(separator: UInt8(ascii: "."))
+    guard parts.count == 2, let end = Int64(Substring(parts[0])) else { return nil }
+    let isSigned = secrets.all.contains { equalInConstantTime(Array(signature(id, end, $0).utf8), Array(parts[1])) }
+    return isSigned ? end : nil
+  }
+
+  private func signature(_ id: UUID, _ endMilliseconds: Int64, _ secret: [UInt8]) -> String {
+    var message = ByteWriter(reserving: 40)
+    message.append(utf8: "stream lease")
+    message.uuid(id)
+    message.int64(endMilliseconds)
+    return Hex.encode(Array(hmacSHA256(key: secret, message.bytes).prefix(Self.signatureBytes)))
+  }
+}
+
+extension StreamLeases {
+  static let tables = [
+    ServiceTable(
+      table,
+      """
+      Until when heartbeats have extended each stream's lease. The later of this and the account's row counts.
+      """,
+      """
+      (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH gc_grace_seconds = 10800
+      """)
+  ]
+}
