@@ -44,3 +44,18 @@ compile() {
   jemalloc=$(gcc -print-file-name=libjemalloc.so.2)
   if [ -f "$jemalloc" ]; then LD_PRELOAD=$jemalloc MALLOC_CONF=thp:always "$@"; else "$@"; fi
 }
+
+# Builds the commit in Cluster/last-release once, and names its binary in $MARQUEE_LAST_RELEASE.
+build_last_release() {
+  local release old
+  release=$(grep -v '^#' "$root/Cluster/last-release")
+  old="$tools/release-${release:0:12}"
+  export MARQUEE_LAST_RELEASE="$old/.build/release/marquee"
+  [ ! -x "$MARQUEE_LAST_RELEASE" ] || return 0
+  step "the last release"
+  rm -rf "$old"
+  git clone --quiet "$root" "$old"
+  git -C "$old" checkout --quiet "$release"
+  ln -s "$tools" "$old/.tools"
+  "$old/Tools/build"
+}

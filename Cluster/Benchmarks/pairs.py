@@ -56,6 +56,12 @@ class Cassandra:
     def up(self):
         self._peer("up", self.nodes)
 
+    def kill(self):
+        self._peer("kill", 1)
+
+    def start(self):
+        self._peer("start", 1)
+
     def down(self):
         self._peer("down")
 

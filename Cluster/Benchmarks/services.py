@@ -192,6 +192,27 @@ class Bench:
         self.measure("position", reports[VIEWERS:32 * VIEWERS], max_us=120)
         self.measure("position", reports[32 * VIEWERS:], VIEWERS / 10)
         self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
+        self.heartbeats(sessions)
+
+    def heartbeats(self, sessions):
+        """Five minutes of each stream, so that each writes its history once."""
+        leases = {}
+
+        def beat(one, at, step):
+            events = viewers.events(self.ids[at % ENCODED], "heartbeat") if step % 3 == 0 else {}
+            return one.words("PUT", "playback/heartbeat", events | {
+                "video_id": self.ids[at % ENCODED], "playback_session_id": sessions[at], "position_ms": step * 20_000,
+                "lease": leases.get(at)})
+
+        def beats(steps):
+            for step in steps:
+                yield from self.each(VIEWERS, lambda one, at, step=step: beat(one, at, step))
+
+        def keep(number, body):
+            leases[number % VIEWERS] = json.loads(body)["lease"]
+
+        self.measure("heartbeat, the first", beats([1]), answered=keep)
+        self.measure("heartbeat", beats(range(2, 17)), answered=keep)
 
     def answers(self, asked, node):
         bodies = {}

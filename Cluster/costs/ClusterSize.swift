@@ -40,7 +40,9 @@ public struct ClusterSize {
     guard self[.home] + self[.search] <= 100 else {
       throw SizingFailure(description: "--home and --search must not add up to more than 100%")
     }
-    for (name, perSecond, writes) in rates {
+    for (name, perSecond, writes) in rates(
+      hasHeartbeat: (try? costs.number("operations", "heartbeat", "cpu_us")) != nil)
+    {
       let served = perSecond / max(1, datacenters - 1)
       let worked = writes ? perSecond : served
       loads.append(
@@ -59,15 +61,17 @@ public struct ClusterSize {
   private func percent(_ assumption: Assumption, of whole: Double) -> Double { whole * self[assumption] / 100 }
 
   /// A player sends a heartbeat each 20 s, with its position, and every third one with events.
-  private var rates: [(name: String, perSecond: Double, writes: Bool)] {
+  /// - Parameter hasHeartbeat: false for costs of an older release, whose player used three routes.
+  private func rates(hasHeartbeat: Bool) -> [(name: String, perSecond: Double, writes: Bool)] {
+    let intervals: [(name: String, seconds: Double)] =
+      hasHeartbeat ? [("heartbeat", 20)] : [("position", 10), ("renewal", 20), ("events", 60)]
     let browsing = self[.subscribers] / 1e6 * self[.browsing]
     let (home, search) = (percent(.home, of: browsing), percent(.search, of: browsing))
     let cold = percent(.cold, of: home)
     return [
       ("home", home - cold, false), ("home_cold", cold, false), ("search", search, false),
       ("profiles", max(0, browsing - home - search), false), ("manifest", streams / self[.minutes] / 60, true),
-      ("heartbeat", streams / 20, true),
-    ]
+    ] + intervals.map { ($0.name, streams / $0.seconds, true) }
   }
 
   public var needs: [Need] {

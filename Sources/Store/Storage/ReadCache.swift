@@ -147,7 +147,10 @@ struct ReadCache {
     guard order.count > 1024 + 2 * answers.count else { return }
     let rest = order[front...]
     front = 0
-    guard rest.count > answers.count else { return order = Array(rest) }
+    guard rest.count > answers.count else {
+      order = Array(rest)
+      return
+    }
     var seen: Set<Key> = []
     order = rest.filter { answers[$0] != nil && seen.insert($0).inserted }
   }

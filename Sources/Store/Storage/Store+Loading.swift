@@ -79,10 +79,10 @@ extension Store {
   func isStepInMemory(from key: [UInt8]) -> Bool {
     guard !maintenance.isLoading else { return false }
     let attempt = maintenance.attempt
-    let isLoaded = inMemory(attempt) {
+    let touched: Void? = inMemory(attempt) {
       database.touch(from: key, keys: options.maintenanceKeys, bytes: options.maintenanceBytes)
     }
-    guard isLoaded == nil else {
+    guard touched == nil else {
       maintenance.attempt = .firstOfScan
       return true
     }

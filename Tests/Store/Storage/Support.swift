@@ -98,6 +98,10 @@ extension Store {
   }
 }
 
+extension SeededGenerator {
+  mutating func bytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8(truncatingIfNeeded: next()) } }
+}
+
 func deletion(at timestamp: Int64, seconds: Int64 = 100) -> Deletion {
   Deletion(timestampMicroseconds: timestamp, localDeletionSeconds: seconds)
 }

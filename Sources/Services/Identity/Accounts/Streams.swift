@@ -130,7 +130,8 @@ public final class Streams {
     // Whatever is in doubt is decided below, which also names the reason for a refusal.
     if let lease, var stream = try await store.committedStream(id, of: userID), stream.sessionID == sessionID,
       stream.isCovered(by: plan),
-      try await leases.extend(id, token: lease, until: until, keptSeconds: passSeconds + 2 * Self.leaseMilliseconds / 1000)
+      try await leases.extend(
+        id, token: lease, until: until, keptSeconds: passSeconds + 2 * Self.leaseMilliseconds / 1000)
     {
       sometimes("stream renewed without consensus")
       stream.heldUntilMilliseconds = until

@@ -79,7 +79,8 @@ extension PlaybackService: Service {
       Route(
         .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
         operation: "playbackPosition",
-        summary: "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
+        summary:
+          "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
         body: .json(PositionReport.fields),
         answers: [
           (200, "The resume position, from this report or a newer one."),
@@ -121,17 +122,17 @@ extension ManifestRequest {
 
 extension PositionReport {
   static let fields = [
-          RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
-          RouteField("position_ms", .integer, format: "int64"),
-          RouteField("episode_id", .string, isRequired: false),
-          RouteField(
-            "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
-          ),
-          RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
-          RouteField(
-            "reported_at_ms", .integer, format: "int64", isRequired: false,
-            "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
-          ),
+    RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
+    RouteField("position_ms", .integer, format: "int64"),
+    RouteField("episode_id", .string, isRequired: false),
+    RouteField(
+      "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
+    ),
+    RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
+    RouteField(
+      "reported_at_ms", .integer, format: "int64", isRequired: false,
+      "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
+    ),
   ]
 }
 

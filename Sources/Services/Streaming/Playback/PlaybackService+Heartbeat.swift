@@ -44,7 +44,7 @@ extension PlaybackService {
   }
 
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
-    let json = try request.json
+    let json = request.json
     let id = try json["playback_session_id"].uuid()
     _ = try json["video_id"].identifier()
     let lease = try json.optional("lease")?.text(maxBytes: Self.maxLeaseBytes)

@@ -1,0 +1,223 @@
+"""One node with more data than its caches hold, in turns with Cassandra. `Tools/bench --peers --large` runs it.
+
+CPU is that of all a server's threads, from the start of a round until the server is idle again, so compaction counts.
+"""
+
+import argparse
+import statistics
+import sys
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from bars import Bar, run_benchmark
+from cluster import Cluster, address, expect
+from latte import Latte
+from memory_cap import capped_memory, evict
+from pairs import IN_FLIGHT, Cassandra
+
+PARTS = ["small", "large", "cold", "growth"]
+LARGE_ROWS, LARGE_BYTES = 1_200_000, 1_000
+MAX_WARMING_ROUNDS = 15
+
+
+class SizedLatte(Latte):
+    value_bytes = 100
+
+    def parameters(self, script: str) -> list[str]:
+        return super().parameters(script) + (["-P", f"value_size={self.value_bytes}"] if script == "kv.rn" else [])
+
+
+@dataclass
+class Workload:
+    name: str
+    script: str
+    function: str
+    operations: int
+    # Cassandra's CPU over ours.
+    min_ratio: float
+
+
+SMALL = [
+    Workload("point write", "kv.rn", "write", 200_000, 3.5),
+    Workload("point read, after those writes", "kv.rn", "read", 200_000, 4),
+    Workload("newest 50 rows", "history.rn", "read", 50_000, 6),
+]
+OVERWRITE = Workload("overwrite of 1 kB", "kv.rn", "write", 150_000, 2)
+RANDOM_READ = Workload("random read of 1 kB", "kv.rn", "read", 150_000, 2.5)
+
+
+@dataclass
+class Server:
+    system: Cluster | Cassandra
+    latte: SizedLatte
+
+    def wait_until_idle(self) -> float:
+        """Returns its CPU seconds from before the idle second."""
+        for _ in range(1_800):
+            before = self.system.cpu_seconds()
+            time.sleep(1)
+            if self.system.cpu_seconds() - before < 0.08:
+                return before
+        raise TimeoutError("a server stays busy without load")
+
+    def fill(self, rows: int, value_bytes: int) -> None:
+        self.latte.rows = rows
+        self.latte.value_bytes = value_bytes
+        self.latte.prepare("kv.rn", 1)
+        self.wait_until_idle()
+
+    def cpu_us(self, workload: Workload) -> float:
+        before = self.system.cpu_seconds()
+        result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT)
+        expect(result["errors"] == 0, f"{workload.name}: {result['errors']} operations failed")
+        return (self.wait_until_idle() - before) / workload.operations * 1e6
+
+
+class Bench:
+    def __init__(self, directory: Path, peers: str, pairs: int) -> None:
+        self.directory = directory
+        self.peers = peers
+        self.pairs = pairs
+
+    def latte(self, name: str, host: str) -> SizedLatte:
+        (self.directory / name).mkdir(exist_ok=True)
+        return SizedLatte(self.peers, self.directory / name, [host], "ONE")
+
+    @contextmanager
+    def marquee(self, name: str, configuration: str = "") -> Iterator[tuple[Cluster, Server]]:
+        cluster = Cluster(self.directory / f"marquee-{name}", 1, configuration)
+        try:
+            cluster.up()
+            yield cluster, Server(cluster, self.latte("latte", address(1)))
+        finally:
+            cluster.down()
+
+    @contextmanager
+    def cassandra(self, name: str) -> Iterator[tuple[Cassandra, Server]]:
+        peer = Cassandra(self.peers, self.directory / f"cassandra-{name}", 1, 100, 7100)
+        try:
+            peer.up()
+            yield peer, Server(peer, self.latte("latte", peer.hosts()[0]))
+        finally:
+            peer.down()
+
+    def warm(self, servers: list[Server], workloads: list[Workload]) -> None:
+        """Until two rounds in a row have not lowered the last server's cost."""
+        totals: list[float] = []
+        while len(totals) < 3 or (min(totals[-2:]) < 0.97 * min(totals[:-2]) and len(totals) < MAX_WARMING_ROUNDS):
+            totals.append([sum(map(server.cpu_us, workloads)) for server in servers][-1])
+        print("Cassandra while it warmed, µs: " + ", ".join(f"{total:.0f}" for total in totals), flush=True)
+
+    def compare(self, ours: Server, theirs: Server, workloads: list[Workload]) -> list[Bar]:
+        rounds = [[(ours.cpu_us(load), theirs.cpu_us(load)) for load in workloads] for _ in range(self.pairs)]
+        bars = []
+        for load, pairs in zip(workloads, zip(*rounds, strict=True), strict=True):
+            print(f"{load.name}, µs: " + ", ".join(f"{a:.1f} against {b:.1f}" for a, b in pairs), flush=True)
+            ratio = statistics.median(a / b for a, b in pairs)
+            bars.append(Bar(f"{load.name}, CPU over Cassandra's", ratio, round(1 / load.min_ratio, 3)))
+        return bars
+
+    def small(self) -> list[Bar]:
+        with self.marquee("small") as (cluster, ours), self.cassandra("small") as (_, theirs):
+            idle = Bar("idle memory, MiB", cluster.metrics(1)["process_resident_memory_bytes"] / 2**20, 60)
+            for server in (ours, theirs):
+                server.latte.prepare("history.rn", 1)
+                server.fill(100_000, 100)
+            self.warm([ours, theirs], SMALL)
+            return [idle, *self.compare(ours, theirs, SMALL)]
+
+    def large(self) -> list[Bar]:
+        with self.marquee("large") as (_, ours), self.cassandra("large") as (_, theirs):
+            theirs.fill(100_000, LARGE_BYTES)
+            self.warm([theirs], [OVERWRITE, RANDOM_READ])
+            for server in (ours, theirs):
+                server.fill(LARGE_ROWS, LARGE_BYTES)
+            return self.compare(ours, theirs, [OVERWRITE, RANDOM_READ])
+
+    def cold(self) -> list[Bar]:
+        """A thousand rows are read again and again, while other clients read all."""
+        with self.marquee("cold", "memory: {store_mib: 64}\n") as (cluster, server):
+            server.fill(LARGE_ROWS, LARGE_BYTES)
+            hot = self.latte("hot", address(1))
+            hot.rows = 1_000
+            cluster.stop(1)
+            evict(cluster.directory / "node-1" / "data")
+            cluster.start(1)
+
+            def read(latte: Latte, seconds: int, rate: int) -> float:
+                result = latte.run("kv.rn", "read", f"{seconds}s", IN_FLIGHT, options=["-r", rate])
+                expect(result["errors"] == 0, f"{result['errors']} reads failed")
+                return float(result["p99_ms"])
+
+            def waits() -> float:
+                return cluster.metrics(1).get("marquee_storage_disk_waits_total", 0)
+
+            with capped_memory(cluster.pid(1), LARGE_ROWS * LARGE_BYTES // 4), ThreadPoolExecutor(1) as pool:
+                read(hot, 8, 1_000)
+                ratios = []
+                for pair in range(self.pairs):
+                    alone, before = read(hot, 5, 1_000), waits()
+                    # Another number of rows gives other keys.
+                    server.latte.rows = LARGE_ROWS - pair
+                    others = pool.submit(read, server.latte, 6, 5_000)
+                    beside = read(hot, 5, 1_000)
+                    print(
+                        f"cached rows' p99: {alone:.2f} ms alone, {beside:.2f} ms beside reads from disk, whose own is"
+                        f" {others.result():.2f} ms; {waits() - before:.0f} waits for the disk",
+                        flush=True,
+                    )
+                    ratios.append(beside / alone)
+        return [Bar("cached rows' p99 beside reads from disk, over that alone", statistics.median(ratios), 3)]
+
+    def growth(self) -> list[Bar]:
+        costs = []
+        for rows in (400_000, LARGE_ROWS, 4_000_000):
+            with self.marquee(f"growth-{rows}") as (cluster, server):
+                server.fill(rows, LARGE_BYTES)
+                costs.append(statistics.median(server.cpu_us(RANDOM_READ) for _ in range(self.pairs)))
+                memory = cluster.anonymous_bytes(1) >> 20
+                ours = self.restart_seconds(server, lambda: cluster.kill(1), lambda: cluster.start(1))
+                write = server.cpu_us(OVERWRITE)
+                print(
+                    f"{rows:,} rows: a read {costs[-1]:.1f} µs, an overwrite {write:.1f} µs, {memory} MiB,"
+                    f" a restart {ours:.2f} s",
+                    flush=True,
+                )
+        with self.cassandra("growth") as (peer, server):
+            server.fill(4_000_000, LARGE_BYTES)
+            theirs = self.restart_seconds(server, peer.kill, peer.start)
+            print(f"Cassandra's restart: {theirs:.2f} s", flush=True)
+        return [
+            Bar("a read in 4 million rows, over one in 400,000", costs[-1] / costs[0], 1.5),
+            Bar("a restart after kill -9, over Cassandra's", ours / theirs, 0.2),
+        ]
+
+    def restart_seconds(self, server: Server, kill: Callable[[], object], start: Callable[[], object]) -> float:
+        """With writes in the log that no table has yet."""
+        server.latte.run("kv.rn", "write", 25_000, IN_FLIGHT)
+        kill()
+        began = time.monotonic()
+        start()
+        return time.monotonic() - began
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--peers", required=True, help="the folder that holds latte/ and cassandra/")
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
+    parser.add_argument("--pairs", type=int, default=5)
+    arguments = parser.parse_args()
+
+    def measure(directory: Path) -> list[Bar]:
+        bench = Bench(directory, arguments.peers, arguments.pairs)
+        return [bar for part in arguments.only for bar in getattr(bench, part)()]
+
+    return run_benchmark(measure)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,124 @@
+"""What a minute of one stream costs on three nodes, with heartbeats, and with the last release's three routes.
+
+`Tools/bench --streams` runs it. The two take turns, each on a new cluster with billing on. Requests are sent as fast
+as they are answered. The manifest and the first report are left out: they come once in a viewing.
+"""
+
+import argparse
+import json
+import os
+import statistics
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import cluster as harness
+import viewers
+from bars import Bar, run_benchmark
+from cluster import Cluster, address, expect, request
+from http_load import Load, raw
+
+VIEWERS, TITLES = 2_000, 200
+# A stream's viewing history is written once in so many.
+MINUTES = 5
+FILM_MS = 6_000_000
+Words = tuple[str, str, dict[str, Any] | None, str]
+
+
+class Audience:
+    """Viewers who have each begun a stream, and keep to one node."""
+
+    def __init__(self, people: list[viewers.Viewer], titles: list[str]) -> None:
+        self.people = people
+        self.titles = titles
+        self.streams: dict[int, str] = {}
+        self.leases: dict[int, str] = {}
+        self.seconds = 0
+        self.send(self.manifest, lambda at, body: self.streams.update({at: json.loads(body)["playback_session_id"]}))
+
+    def send(self, words: Callable[[int], Words], answered: Callable[[int, bytes], None] | None = None) -> None:
+        load = Load([(1 + at % 3, raw(*words(at))) for at in range(len(self.people))], answered=answered)
+        expect(not load.failed, f"{len(load.failed)} requests failed: {load.failed[:1]}")
+
+    def title(self, at: int) -> str:
+        return self.titles[at % len(self.titles)]
+
+    def manifest(self, at: int) -> Words:
+        body = {"video_id": self.title(at), "device": {"type": "web"}}
+        return self.people[at].words("POST", "playback/manifest", body)
+
+    def position(self, at: int) -> dict[str, Any]:
+        return {"video_id": self.title(at), "playback_session_id": self.streams[at], "position_ms": self.seconds * 1000}
+
+    def events(self, at: int) -> dict[str, Any]:
+        batch = viewers.events(self.title(at), "heartbeat") | {"playback_session_id": self.streams[at]}
+        batch["events"][0]["sequence"] = self.seconds
+        return batch
+
+    def play_with_three_routes(self, seconds: int) -> None:
+        for _ in range(seconds // 10):
+            self.seconds += 10
+            self.send(lambda at: self.people[at].words("PUT", "playback/position", self.position(at)))
+            if self.seconds % 20 == 0:
+                self.send(lambda at: ("PUT", f"/api/v1/streams/{self.streams[at]}", None, self.people[at].token))
+            if self.seconds % 60 == 0:
+                self.send(lambda at: self.people[at].words("POST", "playback/events", self.events(at)))
+
+    def heartbeat(self, at: int) -> Words:
+        body = self.position(at) | {"lease": self.leases.get(at)} | (self.events(at) if self.seconds % 60 == 0 else {})
+        return self.people[at].words("PUT", "playback/heartbeat", body)
+
+    def keep_lease(self, at: int, body: bytes) -> None:
+        answer = json.loads(body)
+        expect("position_problem" not in answer and "events_problem" not in answer, answer)
+        self.leases[at] = answer["lease"]
+
+    def play_with_heartbeats(self, seconds: int) -> None:
+        for _ in range(seconds // 20):
+            self.seconds += 20
+            self.send(self.heartbeat, self.keep_lease)
+
+
+def publish_titles() -> list[str]:
+    titles = [f"film-{number}" for number in range(TITLES)]
+    hosts = {node["host_id"] for node in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"]}
+    statement = (
+        "INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
+        " VALUES (?, 'm.mpd', 'm.m3u8', ?, ?)"
+    )
+    viewers.insert((statement, ([(title, FILM_MS, hosts)] for title in titles)))
+    return titles
+
+
+def minute_cpu_us(directory: Path, binary: Path, play: Callable[[Audience, int], None]) -> float:
+    harness.MARQUEE = binary
+    cluster = Cluster(directory, 3, "billing: {provider: test}\n")
+    try:
+        cluster.up()
+        cluster.marquee("schema", "apply", "--node", address(1), "--secret-file", directory / "token-secret")
+        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles())
+        play(audience, 60)
+        before = cluster.cpu_seconds()
+        play(audience, 60 * MINUTES)
+        return (cluster.cpu_seconds() - before) * 1e6 / (VIEWERS * MINUTES)
+    finally:
+        cluster.down()
+
+
+def measure(directory: Path, pairs: int) -> list[Bar]:
+    current, released = harness.MARQUEE, Path(os.environ["MARQUEE_LAST_RELEASE"])
+    ratios = []
+    for pair in range(pairs):
+        new = minute_cpu_us(directory / f"new-{pair}", current, Audience.play_with_heartbeats)
+        old = minute_cpu_us(directory / f"old-{pair}", released, Audience.play_with_three_routes)
+        print(f"a stream-minute: {new:.0f} CPU µs with heartbeats, {old:.0f} in the last release", flush=True)
+        ratios.append(new / old)
+    return [Bar("CPU per stream-minute, over the last release's", statistics.median(ratios), 0.25)]
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--pairs", type=int, default=5)
+    arguments = parser.parse_args()
+    sys.exit(run_benchmark(lambda directory: measure(directory, arguments.pairs)))

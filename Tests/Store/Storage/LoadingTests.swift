@@ -1,0 +1,96 @@
+import Base
+import CLevelDB
+import Data
+import TestWorld
+import Testing
+
+@testable import Storage
+
+@Suite struct LoadingTests {
+  /// About 150 blocks in several table files, none of them open or cached.
+  private func filled() throws -> Machine {
+    var options = StoreOptions()
+    options.database.writeBufferBytes = 64 << 10
+    options.database.blockCacheBytes = 0
+    options.readCacheBytes = 0
+    let machine = try Machine(options)
+    var random = SeededGenerator(seed: 1)
+    for step in 0..<1_200 {
+      let row = liveRow(Hex.encode(random.bytes(250)), at: Int64(step))
+      try machine.store.write(mutation(partitionKey(step % 7), [.row(clustering: clustering(random.below(150)), row)]))
+    }
+    try machine.store.close()
+    try machine.restart()
+    return machine
+  }
+
+  private func read(_ command: ReadCommand, _ machine: Machine) throws -> ReadResponse {
+    var attempt = ReadAttempt.first
+    while true {
+      let response = try machine.store.inMemory(attempt) { () throws(StorageFailure) in try machine.store.read(command)
+      }
+      if let response { return response }
+      var next: ReadAttempt?
+      machine.store.retry(after: attempt) { next = $0 }
+      machine.store.endTick()
+      attempt = try #require(next)
+    }
+  }
+
+  @Test(arguments: [1, 3, 40])
+  func missesChangeNoAnswer(oneIn: Int) throws {
+    let machine = try filled()
+    machine.disk.missReads(oneIn: oneIn)
+    var commands = [readRange(), readRange(isReversed: true, perPartition: 3)]
+    for number in 0..<8 {
+      let key = partitionKey(number)
+      commands += [
+        readPartition(key, ranges: [ClusteringRange(row: clustering(number * 17))]), readPartition(key, rowLimit: 20),
+        readPartition(key, isReversed: true, rowLimit: 20), readPartition(key, isReversed: true),
+      ]
+    }
+    for command in commands { try #require(try read(command, machine) == machine.store.read(command)) }
+    #expect(machine.store.metrics().postponedReads > 0)
+    #expect(machine.store.metrics().corruptions == 0)
+  }
+
+  /// After a failed block, LevelDB would try every later one.
+  @Test(arguments: [false, true])
+  func aMissEndsTheRead(isReversed: Bool) throws {
+    let machine = try filled()
+    _ = try machine.store.read(readRange())
+    machine.disk.missReads(oneIn: 1)
+    let before = machine.store.metrics().tableReads
+    let command = readPartition(partitionKey(3), isReversed: isReversed)
+    #expect(try machine.store.inMemory(.first) { () throws(StorageFailure) in try machine.store.read(command) } == nil)
+    #expect(machine.store.metrics().tableReads - before < 12)
+  }
+
+  @Test func aMissedRecordIsNotTakenForAbsent() throws {
+    let machine = try filled()
+    try machine.store.persistLocal([1], [UInt8](0..<200))
+    try machine.store.close()
+    try machine.restart()
+    machine.disk.missReads(oneIn: 1)
+    let found = try machine.store.inMemory(.first) { () throws(StorageFailure) in [try machine.store.getLocal([1])] }
+    #expect(found == nil)
+  }
+
+  @Test func closingEndsTheWait() throws {
+    let machine = try filled()
+    var isResumed = false
+    machine.store.retry(after: .first) { _ in isResumed = true }
+    try machine.store.close()
+    #expect(isResumed)
+  }
+
+  #if arch(x86_64)
+    /// If a release of LevelDB renames that function, it uses its slow one again without a word.
+    @Test func levelDBUsesTheHardwareChecksum() throws {
+      let machine = try Machine()
+      let before = mq_checksummed_bytes()
+      try machine.store.persistLocal([1], [UInt8](repeating: 7, count: 1_000))
+      #expect(mq_checksummed_bytes() - before >= 1_000)
+    }
+  #endif
+}

@@ -1,0 +1,86 @@
+import Base
+import Data
+import Testing
+
+@testable import Storage
+
+@Suite struct RowCacheTests {
+  private func entry(_ random: inout SeededGenerator, step: Int) -> Entry {
+    let timestamp = Int64(step - (random.oneIn(4) ? random.below(50) : 0))
+    let columns: [UInt16] = [[1], [2], [1, 2], [1, 2]][random.below(4)]
+    let cells = columns.map {
+      Cell(column: $0, timestampMicroseconds: timestamp, value: random.bytes(random.oneIn(40) ? 200 : 3))
+    }
+    var row = Row(liveness: random.oneIn(5) ? nil : Liveness(timestampMicroseconds: timestamp), cells: cells)
+    switch random.below(300) {
+    case 0: return .partitionDeletion(deletion(at: timestamp))
+    case 1: return rangeDeletion(2, 5, deletion(at: timestamp))
+    case 2: return .staticRow(Row(cells: cells))
+    case 3: row = Row(deletion: deletion(at: timestamp))
+    case 4: row.cells[0].value = nil
+    default: break
+    }
+    return .row(clustering: clustering(random.below(9)), row)
+  }
+
+  private func commands(_ key: PartitionKey, _ random: inout SeededGenerator) -> [ReadCommand] {
+    (0..<3).map { _ in
+      let ranges: [[ClusteringRange]] = [
+        [.all], [.all], [ClusteringRange(row: clustering(3))], [ClusteringRange(start: clustering(2), end: [])],
+        [ClusteringRange(row: clustering(1)), ClusteringRange(row: clustering(4))],
+      ]
+      var command = readPartition(
+        key, ranges: ranges[random.below(ranges.count)], isReversed: random.oneIn(2),
+        rowLimit: [1, 3, .max][random.below(3)], perPartition: random.oneIn(4) ? 2 : .max)
+      if random.oneIn(3) { command.columns = [1] }
+      return command
+    }
+  }
+
+  @Test(arguments: [1, 2, 3] as [UInt64])
+  func updatedAnswersEqualThoseOfAStoreWithoutACache(seed: UInt64) throws {
+    var options = StoreOptions()
+    options.minShortenedBytes = 150
+    options.maxResponseBytes = seed == 3 ? 1_200 : ReadResponse.portionBytes
+    let cached = try Machine(options)
+    options.readCacheBytes = 0
+    let plain = try Machine(options)
+    var random = SeededGenerator(seed: seed)
+    for partition in 0..<60 {
+      let key = partitionKey(partition)
+      let commands = commands(key, &random)
+      for step in 100..<130 {
+        let change = mutation(key, (0...random.below(2)).map { _ in entry(&random, step: step) })
+        for machine in [cached, plain] {
+          try machine.store.apply(change)
+          if step == 115, partition % 5 == 0 { try machine.store.raisePurgeLimit(to: 101 + Int64(partition)) }
+          machine.store.endTick()
+        }
+        for command in commands { try #require(cached.store.read(command) == plain.store.read(command)) }
+      }
+    }
+    // Every read follows a write to its partition.
+    let counters = cached.store.metrics()
+    #expect(counters.cachedReads * 3 > counters.reads)
+  }
+
+  @Test func aWriteThatFailsIsNotInTheCache() throws {
+    let machine = try Machine()
+    let key = partitionKey(1)
+    try machine.store.write(mutation(key, [.row(clustering: [], liveRow("old", at: 1))]))
+    let before = try machine.store.entries(of: key)
+    machine.disk.failAppends(1)
+    try machine.store.write(mutation(key, [.row(clustering: [], liveRow("new", at: 2))]))
+    #expect(try machine.store.entries(of: key) == before)
+  }
+
+  @Test func versionsOfACachedRowAreStillMerged() throws {
+    let machine = try Machine()
+    let key = partitionKey(1)
+    for step in 0...CachedAnswer.maxUpdates + 1 {
+      try machine.store.write(mutation(key, [.row(clustering: [], liveRow("\(step)", at: Int64(step)))]))
+      _ = try machine.store.entries(of: key)
+    }
+    #expect(machine.store.metrics().folds == 1)
+  }
+}
