@@ -39,7 +39,7 @@ class Audience:
 
     def send(self, words: Callable[[int], Words], answered: Callable[[int, bytes], None] | None = None) -> None:
         load = Load([(1 + at % 3, raw(*words(at))) for at in range(len(self.people))], answered=answered)
-        expect(not load.failed, f"{len(load.failed)} requests failed: {load.failed[:1]}")
+        expect(not load.failed, f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}")
 
     def title(self, at: int) -> str:
         return self.titles[at % len(self.titles)]

@@ -28,6 +28,10 @@ CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password
 CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID, PRIMARY KEY ((minute), at,
   session_id)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
 
+-- Until when heartbeats have extended each stream's lease. The later of this and the account's row counts.
+CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
+  gc_grace_seconds = 10800;
+
 -- All staff in one partition (team is 'all'): a scrypt hash, and the roles content, support and operator.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY
   ((team), name));

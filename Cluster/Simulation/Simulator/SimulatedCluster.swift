@@ -51,6 +51,7 @@ public final class SimulatedCluster {
     (options.scrubInterval, options.scrubPause) = (.milliseconds(200), .seconds(3))
     options.readCacheBytes = swarm.readCacheBytes
     options.durability = swarm.isGroupDurable ? .group : .periodic(.milliseconds(100))
+    options.overwriteBuckets = 64
     options.foldAtVersions = swarm.foldAtVersions
     options.maxResponseBytes = swarm.answerBytes
     options.maxHiddenBytes = 4 * swarm.answerBytes

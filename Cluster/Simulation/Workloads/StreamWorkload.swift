@@ -47,7 +47,7 @@ final class StreamWorkload: Workload {
     let path = "/api/v1/streams/\(stream)"
     let sendsHeartbeats = runner.random.oneIn(2)
     var lease: JSON?
-    for _ in 0..<runner.random.below(sendsHeartbeats ? 10 : 4) {
+    for _ in 0..<runner.random.below(sendsHeartbeats ? 10 : 4) where !runner.isStopped {
       // Some heartbeats come after the lease has ended.
       let maxPause = sendsHeartbeats && runner.random.oneIn(8) ? 70_000 : 20_000
       try? await runner.world.spawner.sleep(.milliseconds(runner.random.below(maxPause)))

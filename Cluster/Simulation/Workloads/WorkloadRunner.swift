@@ -51,7 +51,7 @@ public final class WorkloadRunner {
   public var onBatchSent: ((_ node: Int) -> Void)?
   /// Whether any node knows of ranges that pass to another.
   public var areRangesMoving: () -> Bool = { false }
-  private var isStopped = false
+  private(set) var isStopped = false
   private var active = 0
   private var nextTimestamp: Int64 = 1_000
   private static let maxProblems = 100

@@ -5,7 +5,10 @@ import Data
 
 struct CachedAnswer {
   /// The part of a command that decides its answer, within one partition.
-  struct Shape: Equatable {
+  struct Shape {
+    /// One array for most answers, which so stays in the processor's cache.
+    private static let allRows = [ClusteringRange.all]
+
     var ranges: [ClusteringRange]
     var isReversed: Bool
     var wantsStatics: Bool
@@ -14,12 +17,18 @@ struct CachedAnswer {
     var columns: [UInt16]?
 
     init(_ command: ReadCommand) {
-      ranges = command.ranges
+      ranges = command.ranges == Self.allRows ? Self.allRows : command.ranges
       isReversed = command.isReversed
       wantsStatics = command.wantsStatics
       rowLimit = command.rowLimit
       rowLimitPerPartition = command.rowLimitPerPartition
       columns = command.columns
+    }
+
+    func matches(_ command: ReadCommand) -> Bool {
+      rowLimit == command.rowLimit && rowLimitPerPartition == command.rowLimitPerPartition
+        && isReversed == command.isReversed && wantsStatics == command.wantsStatics && ranges == command.ranges
+        && columns == command.columns
     }
   }
 
@@ -33,6 +42,7 @@ struct CachedAnswer {
   private(set) var response: ReadResponse
   /// Of its key, clusterings and values.
   private(set) var bytes: Int
+  private var entryCount: Int
   private var updatesLeft: Int
 
   /// - Parameter isPlain: the read has met only whole, live rows, and did not end by size.
@@ -40,10 +50,10 @@ struct CachedAnswer {
     shape = Shape(command)
     self.response = response
     self.bytes = bytes
+    entryCount = response.partitions.first?.entries.count ?? 0
     updatesLeft = isPlain && command.ranges.count == 1 && command.rowLimit > 0 ? Self.maxUpdates : 0
   }
 
-  private var entryCount: Int { response.partitions.isEmpty ? 0 : response.partitions[0].entries.count }
   var costBytes: Int { bytes + Self.overheadBytes + entryCount * Self.entryOverheadBytes }
 
   /// - Returns: false if the answer has to be dropped instead.
@@ -77,6 +87,8 @@ struct CachedAnswer {
     if count == min(shape.rowLimit, shape.rowLimitPerPartition) {
       bytes -= response.partitions[0].entries.remove(at: shape.isReversed ? 0 : count).byteCount
       response.hasMore = true
+    } else {
+      entryCount += 1
     }
     return true
   }

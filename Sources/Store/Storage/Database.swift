@@ -293,6 +293,9 @@ enum WritePressure: Int32 {
     unsafe mq_iterator_free(shared)
   }
 
+  /// Rises during a read that has to skip many overwritten or deleted entries.
+  var skippingWork: Int64 { unsafe mq_db_skipping_work(handle) }
+
   // MARK: Reading without waiting
 
   func beginAttempt() { unsafe mq_db_begin_attempt(handle) }

@@ -1,5 +1,5 @@
-// Folding: several versions of one row become their merge, in one batch. The merge takes the newest version's key, so
-// nothing has to be numbered anew; what a deletion hides is gone with it, and the deletion stays: only
+// Folding: several versions of one row become their merge, in one batch. The merge takes the newest version's key, unless
+// that is shared (Overwrites.swift); what a deletion hides is gone with it, and the deletion stays: only
 // `Sweep` purges.
 
 import Base
@@ -109,7 +109,9 @@ extension Store {
     defer { foldedBytes += database.pendingBytes - before }
     switch fold {
     case .versions(let versions, let merged):
-      guard foldedKeys.insert(versions.stem).inserted else { return }
+      // The read has not seen an overwrite in the pending batch, which the fold would delete.
+      guard !overwrites.mayOverwrite(versions.stem, in: pendingTicket), foldedKeys.insert(versions.stem).inserted
+      else { return }
       replace(versions, by: merged)
       rewriteIfLarge(versions.stem, keys: versions.count, bytes: versions.byteCount - (merged?.count ?? 0))
     case .ranges(let prefix, let oldKeys, let merged):
@@ -120,19 +122,19 @@ extension Store {
 
   /// - Parameter value: nil deletes all versions.
   func replace(_ versions: Versions, by value: [UInt8]?) {
-    guard let newest = versions.invertedSequences.min() else { return }
-    var key = versions.key(newest)
-    if let value {
-      if value != versions.value(newest) { database.put(key, value) }
-    } else {
-      database.delete(key)
-    }
-    for sequence in versions.invertedSequences where sequence != newest {
-      key.removeLast(StorageKey.sequenceBytes)
-      StorageKey.append(sequence, to: &key)
-      database.delete(key)
-    }
+    let kept = value.map { place(of: $0, among: versions) }
+    if let kept, let value, value != versions.value(kept) { database.put(versions.key(kept), value) }
+    for sequence in versions.invertedSequences where sequence != kept { database.delete(versions.key(sequence)) }
     if versions.count > 1 { noteFold() }
+  }
+
+  /// Where the merge of versions goes. A shared key holds nothing but the write that was made to it.
+  private func place(of value: [UInt8], among versions: Versions) -> UInt64 {
+    let incarnation = StorageKey.incarnation(of: versions.prefix)
+    let shared = versions.invertedSequences.filter { isShared($0, in: incarnation) }
+    if let same = shared.first(where: { versions.value($0) == value }) { return same }
+    if let newest = versions.invertedSequences.min(), !shared.contains(newest) { return newest }
+    return StorageKey.maxSequence - takeSequence()
   }
 
   /// - Returns: the new ones with their keys.

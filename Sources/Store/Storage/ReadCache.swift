@@ -29,13 +29,32 @@ struct ReadCache {
   }
 
   private struct Answers {
-    var all: [CachedAnswer]
+    /// Most partitions have one, which then costs no array.
+    var first: CachedAnswer
+    var others: [CachedAnswer] = []
     var wasUsed = false
 
-    var costBytes: Int { all.reduce(0) { $0 + $1.costBytes } }
+    var costBytes: Int { others.reduce(first.costBytes) { $0 + $1.costBytes } }
 
-    mutating func update(with change: Partition, _ limits: Limits) {
-      for index in all.indices.reversed() where !all[index].update(with: change, limits) { all.remove(at: index) }
+    mutating func use(_ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
+      wasUsed = true
+      if first.shape.matches(command) { return (first.response, first.bytes) }
+      return others.first { $0.shape.matches(command) }.map { ($0.response, $0.bytes) }
+    }
+
+    mutating func add(_ answer: CachedAnswer) {
+      if others.count + 1 < maxShapes { others.append(answer) } else { self = Answers(first: answer) }
+    }
+
+    /// - Returns: false if none is left.
+    mutating func update(with change: Partition, _ limits: Limits) -> Bool {
+      for index in others.indices.reversed() where !others[index].update(with: change, limits) {
+        others.remove(at: index)
+      }
+      if first.update(with: change, limits) { return true }
+      guard let next = others.popLast() else { return false }
+      first = next
+      return true
     }
   }
 
@@ -61,28 +80,21 @@ struct ReadCache {
     guard let index = answers.index(forKey: Key(incarnation: command.incarnation, partition: partition)) else {
       return nil
     }
-    let shape = CachedAnswer.Shape(command)
-    for answer in answers.values[index].all where answer.shape == shape {
-      answers.values[index].wasUsed = true
-      return (answer.response, answer.bytes)
-    }
-    return nil
+    return answers.values[index].use(command)
   }
 
   mutating func insert(_ answer: CachedAnswer, incarnation: UInt32, _ partition: PartitionKey) {
     guard answer.costBytes <= maxBytes / 16 else { return }
     let key = Key(incarnation: incarnation, partition: partition)
     if let index = answers.index(forKey: key) {
-      if answers.values[index].all.count >= Self.maxShapes {
-        bytes -= answers.values[index].costBytes
-        answers.values[index].all = []
-      }
-      answers.values[index].all.append(answer)
+      bytes -= answers.values[index].costBytes
+      answers.values[index].add(answer)
+      bytes += answers.values[index].costBytes
     } else {
-      answers[key] = Answers(all: [answer])
+      answers[key] = Answers(first: answer)
       order.append(key)
+      bytes += answer.costBytes
     }
-    bytes += answer.costBytes
     evict()
   }
 
@@ -102,9 +114,11 @@ struct ReadCache {
     for (key, entries) in changing {
       guard let index = answers.index(forKey: key) else { continue }
       bytes -= answers.values[index].costBytes
-      if let entries { answers.values[index].update(with: Partition(key: key.partition, entries: entries), limits) }
-      let cost = entries == nil ? 0 : answers.values[index].costBytes
-      if cost > 0, cost <= maxBytes / 4 { bytes += cost } else { answers.remove(at: index) }
+      if let entries, answers.values[index].update(with: Partition(key: key.partition, entries: entries), limits) {
+        bytes += answers.values[index].costBytes
+      } else {
+        answers.remove(at: index)
+      }
     }
     evict()
   }

@@ -52,6 +52,10 @@ extension Store {
       if record.value == [Step.deleted.rawValue] {
         // Merging would make distrusted entries look new, so it waits until they are discarded or trusted again.
         guard try isTrusted(partition) else { return true }
+        // The merge deletes the keys that it reads, so none of them may be overwritten in its batch.
+        commit()
+        guard database.pendingOperations == 0 else { return false }
+        _ = beginSequences(of: StorageKey.incarnation(of: partition))
         try merge(partition)
         try putLocal(record.key, [Step.merged.rawValue])
       } else if isRewritten(partition, isLast: false) {

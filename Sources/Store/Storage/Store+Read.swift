@@ -6,6 +6,8 @@ import Data
 extension Store {
   /// An entry takes as long as so many bytes do.
   private static let entryWorkBytes = 256
+  /// A partition whose read takes more has its files rewritten: a row of it has been overwritten thousands of times.
+  private static let maxSkippingWork: Int64 = 20_000
 
   /// What this node has within the command, as of the last commit: merged, deletions included, entries in canonical
   /// order (ascending also where the command is reversed: then they are the last ones).
@@ -61,6 +63,7 @@ extension Store {
     StorageKey.appendPartition(incarnation: command.incarnation, key, to: &prefix)
     defer { keyBuffer = prefix }
     var run = ReadRun(command: command, store: self)
+    let skipped = database.skippingWork
     do throws(StorageFailure) {
       var iterator = try database.sharedIterator()
       try run.readPartition(&iterator, key, prefix: prefix, ranges: command.ranges, position: .anywhere)
@@ -69,6 +72,9 @@ extension Store {
       database.releaseSharedIterator()
       noteFailure(error)
       throw error
+    }
+    if database.skippingWork - skipped > Self.maxSkippingWork, !isPaused(command.incarnation) {
+      rewrite(KeySpan(prefix: prefix))
     }
     noteDeadData(run)
     let response = finish(&run)

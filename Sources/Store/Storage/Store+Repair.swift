@@ -27,9 +27,6 @@ extension Store {
   /// Whether damage may have taken marks away.
   public var areMarksDamaged: Bool { gaps.hasRecords(prefix: Self.marksPrefix) }
 
-  /// Every entry written from now on has at least this sequence number.
-  public var nextSequence: UInt64 { sequences.next }
-
   /// The change takes effect at once, and goes to disk with the next batch, before anything that follows from it.
   /// - Throws: `overloaded`, `closed`, or why nothing can be written; the marks are unchanged then.
   public func changeMarks(of incarnation: UInt32, _ change: (inout RepairMarks) -> Void) throws(StorageFailure) {

@@ -29,6 +29,8 @@ public struct StoreOptions: Sendable {
   public var maxPendingBytes = 32 << 20
   /// A read that meets as many versions of a row replaces them by their merge.
   public var foldAtVersions = 8
+  /// Writes that share one and arrive out of order are not overwritten in place. Each takes 16 bytes.
+  public var overwriteBuckets = 32_768
   /// A partition with so many range deletions gets an index of them.
   public var indexAtRangeDeletions = 64
   /// One read's answer ends behind the row with which what was read for it comes to so many bytes (`Entry.costBytes`).
@@ -134,6 +136,7 @@ public final class Store {
   private var reportedFatal = false
 
   var sequences = SequenceBlocks()
+  var overwrites: OverwriteBuckets
   var heads = HeadMarks()
   var dropped: Set<UInt32> = []
   /// Whether there may be something to erase.
@@ -178,6 +181,7 @@ public final class Store {
     self.options = options
     self.timers = timers
     cache = ReadCache(options)
+    overwrites = OverwriteBuckets(count: options.overwriteBuckets)
     database = Database(home, options: options.database, wake: wake)
     rangeIndexes = RangeDeletionIndexes(database: database)
   }
@@ -281,6 +285,7 @@ public final class Store {
     StorageKey.appendPartition(incarnation: incarnation, partition.key, to: &key)
     let prefixBytes = key.count
     cache.willWrite(partition, incarnation: incarnation)
+    let state = state(of: incarnation)
     var bytes = 0
     for entry in partition.entries {
       key.append(entry.kind.rawValue)
@@ -290,7 +295,8 @@ public final class Store {
         sampleWrite(Array(key[...]))
         bytesUntilWriteSample += bytes
       }
-      StorageKey.appendSequence(takeSequence(), to: &key)
+      let sequence = entry.kind == .row ? sequence(for: entry.value, stem: key, in: state) : takeSequence()
+      StorageKey.appendSequence(sequence, to: &key)
       if entry.kind != .row {
         markHead(incarnation)
         if entry.kind != .staticRow { noteDeletion(entry, key: key, prefixBytes: prefixBytes) }
@@ -300,7 +306,6 @@ public final class Store {
     }
     if hasIndexes { addIndexEntries(of: partition, incarnation: incarnation) }
     bytesUntilWriteSample -= bytes
-    let state = state(of: incarnation)
     state.unflushedBytes += bytes
     state.writes += 1
     counters.mutations += 1
@@ -433,6 +438,8 @@ public final class Store {
     rangeIndexes.didCommit()
     restartSweeps()
     sequences.failed()
+    // Their reservation may have been in this batch.
+    for state in tables.values { state.sharedSequences = [] }
     heads.failed()
     cache.didFail()
     foldedKeys.removeAll(keepingCapacity: true)

@@ -22,6 +22,8 @@ final class TableState {
   /// Keys that compaction has deleted since it last had LevelDB rewrite a part of the table.
   var unrewrittenKeys = 0
   var sampling: Sampling
+  /// See Overwrites.swift.
+  var sharedSequences: [(columns: UInt64, sequence: UInt64)] = []
 
   init(_ incarnation: UInt32) {
     self.incarnation = incarnation

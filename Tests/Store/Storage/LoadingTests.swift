@@ -49,7 +49,10 @@ import Testing
         readPartition(key, isReversed: true, rowLimit: 20), readPartition(key, isReversed: true),
       ]
     }
-    for command in commands { try #require(try read(command, machine) == machine.store.read(command)) }
+    for command in commands {
+      let answers = [try read(command, machine), try machine.store.read(command)]
+      try #require(answers[0] == answers[1])
+    }
     #expect(machine.store.metrics().postponedReads > 0)
     #expect(machine.store.metrics().corruptions == 0)
   }

@@ -92,7 +92,10 @@ import Testing
 
   private func allSoFar(_ store: Store) -> [DistrustedRange] {
     let range = TokenRange(first: key.token, last: key.token)
-    return [DistrustedRange(incarnation: someIncarnation, range: range, belowSequence: store.nextSequence)]
+    return [
+      DistrustedRange(
+        incarnation: someIncarnation, range: range, belowSequence: store.beginSequences(of: someIncarnation))
+    ]
   }
 
   @Test(arguments: [false, true]) func entriesAreHiddenAndThenComeBackOrGo(isDiscarded: Bool) throws {

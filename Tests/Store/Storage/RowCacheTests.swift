@@ -56,7 +56,10 @@ import Testing
           if step == 115, partition % 5 == 0 { try machine.store.raisePurgeLimit(to: 101 + Int64(partition)) }
           machine.store.endTick()
         }
-        for command in commands { try #require(cached.store.read(command) == plain.store.read(command)) }
+        for command in commands {
+          let answers = try [cached, plain].map { try $0.store.read(command) }
+          try #require(answers[0] == answers[1])
+        }
       }
     }
     // Every read follows a write to its partition.
@@ -78,7 +81,7 @@ import Testing
     let machine = try Machine()
     let key = partitionKey(1)
     for step in 0...CachedAnswer.maxUpdates + 1 {
-      try machine.store.write(mutation(key, [.row(clustering: [], liveRow("\(step)", at: Int64(step)))]))
+      try machine.store.write(mutation(key, [.row(clustering: [], liveRow("\(step)", at: Int64(1_000 - step)))]))
       _ = try machine.store.entries(of: key)
     }
     #expect(machine.store.metrics().folds == 1)

@@ -362,14 +362,14 @@ import Testing
     try machine.store.write(mutation(key, [.row(clustering: clustering(1), liveRow("a", at: 1))]))
     _ = try machine.store.read(readPartition(key))
     try machine.store.apply(mutation(key, [.row(clustering: clustering(1), liveRow("b", at: 2))]))
-    // Read while the write is pending: of before, and not kept.
+    // Read while the write is pending: of before, and updated by the commit.
     _ = try machine.store.read(readPartition(key))
     machine.store.endTick()
     for _ in 0..<2 {
       let row = try machine.store.read(readPartition(key)).partitions[0].entries[0].row()
       #expect(row == liveRow("b", at: 2))
     }
-    #expect(machine.store.metrics().cachedReads == 2)
+    #expect(machine.store.metrics().cachedReads == 3)
   }
 
   /// An older release took them from other nodes: they failed each scan of their table.

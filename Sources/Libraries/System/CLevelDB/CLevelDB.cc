@@ -15,6 +15,7 @@
 #include "ShimEnv.h"
 #include "SimulatedDisk.h"
 #include "leveldb/cache.h"
+#include "leveldb/comparator.h"
 #include "leveldb/db.h"
 #include "leveldb/write_batch.h"
 
@@ -31,6 +32,22 @@ namespace {
 class NoLogger final : public leveldb::Logger {
  public:
   void Logv(const char*, std::va_list) override {}
+};
+
+thread_local uint64_t comparisons = 0;
+
+/// LevelDB's own order of keys. Counting its calls is the only way to see an iterator step over overwritten values.
+class CountingComparator final : public leveldb::Comparator {
+ public:
+  int Compare(const Slice& a, const Slice& b) const override {
+    comparisons += 1;
+    return a.compare(b);
+  }
+  const char* Name() const override { return leveldb::BytewiseComparator()->Name(); }
+  void FindShortestSeparator(std::string* start, const Slice& limit) const override {
+    leveldb::BytewiseComparator()->FindShortestSeparator(start, limit);
+  }
+  void FindShortSuccessor(std::string* key) const override { leveldb::BytewiseComparator()->FindShortSuccessor(key); }
 };
 
 Slice ToSlice(const uint8_t* data, size_t count) { return Slice(reinterpret_cast<const char*>(data), count); }
@@ -52,6 +69,7 @@ struct mq_db {
   std::unique_ptr<marquee::ShimEnv> env;
   std::unique_ptr<leveldb::Cache> cache;
   NoLogger logger;
+  CountingComparator comparator;
   std::unique_ptr<leveldb::DB> db;
   std::string message;
   std::string value;
@@ -73,6 +91,7 @@ struct mq_db {
   leveldb::Options Options() {
     leveldb::Options made;
     made.env = env.get();
+    made.comparator = &comparator;
     made.paranoid_checks = true;
     made.info_log = &logger;
     made.write_buffer_size = options.write_buffer_bytes;
@@ -525,6 +544,12 @@ bool mq_iterator_previous(mq_iterator* iterator, mq_entry* entry) {
 int32_t mq_iterator_status(mq_iterator* iterator) {
   mq_db* handle = iterator->db;
   return handle->env->loader.HasMissed() ? handle->Missed() : handle->Code(iterator->iterator->status());
+}
+
+int64_t mq_db_skipping_work(const mq_db* handle) {
+  // More than a step or a seek needs where nothing is skipped.
+  constexpr uint64_t kPerStep = 32, kPerSeek = 1000;
+  return static_cast<int64_t>(comparisons - handle->counters.steps * kPerStep - handle->counters.seeks * kPerSeek);
 }
 
 void mq_db_begin_attempt(mq_db* handle) { handle->env->loader.BeginAttempt(); }

@@ -46,7 +46,35 @@ struct PlainCells: ~Escapable {
   }
 }
 
+/// A row whose parts all have one timestamp. A later one with the same columns replaces it whole.
+public struct UniformWrite: Equatable, Sendable {
+  /// A bit for each column ID, and the highest for an INSERT's liveness.
+  public var columns: UInt64
+  public var timestampMicroseconds: Int64
+}
+
 extension EntryCodec {
+  /// Nil also for a row with a deletion, a collection's element or a column ID above 62.
+  public static func uniformWrite(_ row: [UInt8]) -> UniformWrite? {
+    try? row.withReader { (reader: inout ByteReader) throws(DecodeError) -> UniformWrite? in
+      let flags = try reader.uint8()
+      guard flags & (RowFlag.deletion | RowFlag.collectionDeletions) == 0 else { return nil }
+      var write = UniformWrite(
+        columns: flags & RowFlag.liveness == 0 ? 0 : 1 << 63, timestampMicroseconds: try reader.int64())
+      if flags & RowFlag.expiringLiveness != 0 { for _ in 0..<2 { _ = try reader.varint() } }
+      for _ in 0..<(try reader.count(max: maxCells)) {
+        let column = try reader.varint()
+        let cell = try reader.uint8()
+        guard column < 63, cell & CellFlag.baseTimestamp != 0, cell & CellFlag.path == 0 else { return nil }
+        write.columns |= 1 << column
+        if cell & CellFlag.expiring != 0 { _ = try reader.varint() }
+        if cell & (CellFlag.expiring | CellFlag.tombstone) != 0 { _ = try reader.varint() }
+        if cell & CellFlag.tombstone == 0 { try reader.skip(try reader.count(max: maxValueBytes)) }
+      }
+      return write
+    }
+  }
+
   /// Whether merging two versions of a row gives exactly `newer`. False says nothing.
   public static func supersedes(_ newer: [UInt8], _ older: [UInt8]) -> Bool {
     (try? unsafe supersedes(newer.span.bytes, older.span.bytes)) ?? false

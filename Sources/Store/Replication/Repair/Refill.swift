@@ -129,9 +129,9 @@ public final class Refill {
     _ answers: [UUID: ReplicaMarks], _ parts: [(table: Table, range: TokenRange, others: [UUID])]
   ) throws(StorageFailure) -> [DistrustedRange] {
     var distrusted: [DistrustedRange] = []
-    let sequence = context.store.nextSequence
     for part in parts {
       let incarnation = part.table.incarnation
+      let sequence = context.store.beginSequences(of: incarnation)
       let others = part.others.compactMap { answers[$0]?.tables[incarnation] }
       try context.store.changeMarks(of: incarnation) { marks in
         let limits = Self.inherit(&marks, within: part.range, from: others, sequence: sequence)

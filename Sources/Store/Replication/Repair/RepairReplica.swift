@@ -106,7 +106,7 @@ final class RepairReplica {
     try changeMarks(target) { $0.writesFrom = max($0.writesFrom, limit) }
     let session = Session(
       range: target.range, hosts: hosts, quarantines: store.counters.quarantines, writesFrom: limit,
-      sequence: store.nextSequence)
+      sequence: store.beginSequences(of: target.incarnation))
     sessions.set(target.round, session)
     onBegun(target)
     serial.settle(target.command(after: nil), before: limit) { [self] isSettled in
@@ -125,7 +125,7 @@ final class RepairReplica {
       pieces.allSatisfy({ $0.mark.writesFrom >= session.writesFrom })
     else { throw .failed("it was damaged, or its clock was set back, during the repair") }
     // Recorded before any replica may purge, so that one which is damaged meanwhile distrusts its old entries.
-    try changeMarks(target) { [sequence = store.nextSequence] mark in
+    try changeMarks(target) { [sequence = store.beginSequences(of: target.incarnation)] mark in
       guard request.hasPurgeable else { return }
       mark.lastPurgeSeconds = max(mark.lastPurgeSeconds, target.startSeconds)
       mark.sequence = sequence
@@ -145,7 +145,7 @@ final class RepairReplica {
     let known = store.marks(of: target.incarnation).latest(within: target.range)
     latest.copiesFrom = max(latest.copiesFrom, known.copiesFrom)
     latest.lastPurgeSeconds = known.lastPurgeSeconds
-    try changeMarks(target) { [context, sequence = store.nextSequence] mark in
+    try changeMarks(target) { [context, sequence = store.beginSequences(of: target.incarnation)] mark in
       if context.isInFuture(mark.repairedSeconds) { mark.repairedSeconds = 0 }
       mark.raise(to: latest)
       guard isWhole else { return }

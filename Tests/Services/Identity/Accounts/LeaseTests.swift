@@ -31,7 +31,7 @@ import Testing
   }
 
   /// Every lightweight transaction changes it.
-  private var version: [String] { bed.bed.rows("SELECT DISTINCT version FROM marquee_strong.accounts") }
+  private var version: [String] { bed.bed.rows("SELECT version FROM marquee_strong.accounts") }
 
   @Test func heartbeatsHoldTheSlotWithoutATransaction() throws {
     var lease = try renew(nil)

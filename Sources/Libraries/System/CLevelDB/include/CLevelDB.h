@@ -187,6 +187,9 @@ bool mq_db_is_compacting(const mq_db *db);
 /// Blocks until that has ended, and reports its failure.
 int32_t mq_db_finish_compacting(mq_db *db);
 
+/// Rises during a read by at least one for each overwritten or deleted entry that it skips, if there are many.
+int64_t mq_db_skipping_work(const mq_db *db);
+
 // Reading without waiting for the disk (BlockLoader.h).
 
 /// Until `mq_db_end_attempt`, a get or an iterator that needs the disk fails, and so does every one after it.
