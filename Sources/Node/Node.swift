@@ -236,7 +236,7 @@ public final class Node {
         keyspace: read.keyspace, command: read.command, consistency: read.isLocal ? .localSerial : .serial)
       coordinator.readHere(request) { answer($0.mapError { .failed("\($0)") }) }
     }
-    engine.decideForOthers(over: peers)
+    engine.decideForOthers(over: peers, writeTimeout: coordinator.writeTimeout)
     serialReplica.finish = { [unowned self] in finish($0) }
     serialReplica.canDecide = { [unowned self] in canDecide($0) }
     stateSweep.others = { [unowned self] in others($0) }

@@ -272,7 +272,7 @@ extension QueryEngine {
     let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
     guard let home, let decideElsewhere else { return decideHere() }
     options.trace?.record("Coordinating the lightweight transaction for another node", source: home)
-    decideElsewhere.ask(order, of: home) { result in
+    decideElsewhere.ask(order, of: home, within: forwardingTimeout) { result in
       switch result {
       case .success(.applied): answer(.success(true))
       case .success(.refused(let rows)):

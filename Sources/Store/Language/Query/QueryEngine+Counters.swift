@@ -83,7 +83,7 @@ extension QueryEngine {
     guard let home = serial?.home(keyspace, update.mutation.partition.key.token, .serial), let updateCountersElsewhere
     else { return decide(update, keyspace, trace: trace, completion) }
     trace?.record("Coordinating the counter update for another node", source: home)
-    updateCountersElsewhere.ask(update, of: home) { [self] result in
+    updateCountersElsewhere.ask(update, of: home, within: forwardingTimeout) { [self] result in
       switch result {
       case .success(.applied): completion(nil)
       case .success(.failed(let failure)): completion(failure)

@@ -54,7 +54,9 @@ enum ConditionalOutcome: ByteCodable {
 
 extension QueryEngine {
   /// Decides what other nodes pass on, and passes on what others decide.
-  public func decideForOthers(over peers: Peers) {
+  public func decideForOthers(over peers: Peers, writeTimeout: Duration) {
+    // The other node takes up to one timeout to decide, and another to commit.
+    forwardingTimeout = writeTimeout * 2
     updateCountersForOthers(over: peers)
     let call = Call<ConditionalOrder, ConditionalOutcome>(.decide, peers)
     decideElsewhere = call

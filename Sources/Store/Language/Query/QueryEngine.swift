@@ -113,6 +113,8 @@ public final class QueryEngine {
   /// Nil where no other node is asked.
   var decideElsewhere: Call<ConditionalOrder, ConditionalOutcome>?
   var updateCountersElsewhere: Call<CounterUpdate, ConditionalOutcome>?
+  /// How long the answer to a forwarded write is awaited.
+  var forwardingTimeout = Duration.zero
   let changer: any SchemaChanger
   let authorizer: Authorizer
   let clock: any Clock

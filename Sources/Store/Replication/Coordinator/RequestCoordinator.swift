@@ -74,6 +74,7 @@ public final class RequestCoordinator {
   let transport: any ReplicaTransport
   let clock: any Clock
   let configuration: Configuration
+  public var writeTimeout: Duration { configuration.writeTimeout }
   let timers: any Timers
   let batchlog: any BatchlogTransport
   /// Without one nothing is decided.

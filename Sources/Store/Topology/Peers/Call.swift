@@ -53,6 +53,21 @@ public final class Call<Ask: ByteCodable, Answer: ByteCodable> {
     peers.send(verb, to: hostID, Awaited(answerCount?(ask) ?? 1, Self.reply(completion))) { ask.encode(to: &$0) }
   }
 
+  /// The same with a time limit, after which it fails as `unreachable`. A node that hangs keeps its connections.
+  public func ask(_ ask: Ask, of hostID: UUID, within limit: Duration, completion: @escaping Completion) {
+    let timers = peers.world.timers
+    var isOver = false
+    let timer = timers.schedule(after: limit) {
+      isOver = true
+      completion(.failure(.unreachable))
+    }
+    self.ask(ask, of: hostID) { result in
+      guard !isOver else { return }
+      timers.cancel(timer)
+      completion(result)
+    }
+  }
+
   /// The same for another node and a question that is kept as bytes; it has one answer.
   @inlinable
   public func ask(encoded: [UInt8], of hostID: UUID, completion: @escaping Completion) {
