@@ -75,13 +75,18 @@ public enum Maturity: Int, Comparable, Sendable {
     let isKnown = { (word: Substring) in
       [ageWords, restrictedWords, adultWords].contains { $0.contains(word) } || (isTelevision && isDescriptor(word))
     }
-    guard numbers.count == 1, let age = Int(numbers[0]), age <= 21, words.allSatisfy(isKnown) else { return nil }
+    // No board has an age of one, so A1 and -1 are codes of some other kind.
+    guard numbers.count == 1, let age = Int(numbers[0]), age <= 21, age != 1, words.allSatisfy(isKnown)
+    else { return nil }
     // Two ratings, as in PG-13/R and TV-MA-14.
     let isMixed = words.contains {
       restrictedWords.contains($0) && (isTelevision || $0.startIndex > numbers[0].startIndex)
     }
     if age >= 16 || isMixed || words.contains(where: adultWords.contains) { return .adult }
     if age >= 10 { return .teen }
-    return words.contains(where: restrictedWords.contains) ? .adult : .kids
+    let isRestricted = words.contains {
+      restrictedWords.contains($0) || (country != nil && RatingBoards.level(of: String($0), country: country) == .adult)
+    }
+    return isRestricted ? .adult : .kids
   }
 }

@@ -8,7 +8,8 @@ import Web
     "XXX", "US-R", "CA-R", "IN:A", "TV-MA-LSV", "MX:C", "R", "Rated R", "X", "NC-17", "IT-VM18", "16+", "R18+", "NR",
     "Category 3", "XXX 2", "R 2", "Rated R for 2 scenes", "PG / R", "12 / 18", "成人", "?", "99999999999999999999",
     "no kids", "NR-7", "NR PG", "NC-G", "MA-PG", "AO 3", "AO-ALL", "成人 G", "成人 7", "PG 🔞", "1 8", "7.5", "5/5",
-    "PG-13/R", "TV-MA-14", "NC-15", "12 R", "NO-KIDS", "NO:KIDS", "S1", "V2", "QQ-7", "ZZ-G", "N/A",
+    "PG-13/R", "TV-MA-14", "NC-15", "12 R", "NO-KIDS", "NO:KIDS", "S1", "V2", "QQ-7", "ZZ-G", "N/A", "A1",
+    "-1", "IN-A 7",
   ])
   func adultAndUnknownRatingsAreForAdults(rating: String) {
     #expect(Maturity(rating: rating) == .adult)
