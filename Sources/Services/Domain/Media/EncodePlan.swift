@@ -101,9 +101,10 @@ public struct EncodePlan: Sendable {
   }
 
   /// How many of a ladder's rungs have a twin. A small picture has little to keep sharp, and a short title few shots.
+  /// A twin chooses among all sizes, so their scores must be from one screen.
   public func twins(_ coding: Coding) -> Int {
     let isWorthIt = Ladder.box(of: rungs[0].size) >= 720 && Double(expectedFrames) >= 10 * timeline.rate.double
-    return mixesSizes(coding) && isWorthIt ? 2 : 0
+    return mixesSizes(coding) && isWorthIt && !topHasOwnScreen ? 2 : 0
   }
 
   /// How long a shot is, which is a closed GOP and a segment. A shorter one is not worth a key frame; a longer one

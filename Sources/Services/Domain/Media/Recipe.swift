@@ -40,6 +40,8 @@ public struct Recipe: Hashable, Sendable {
   public var loudnessLUFS = -23
   /// Whether another job publishes `quick` first.
   public var isQuickFirst = false
+  /// Whether the renditions up to 1080p of a larger source are scored at 1080p. Jobs of feature level 2 lack it.
+  public var scoresOnTwoScreens = false
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
@@ -71,6 +73,7 @@ public struct Recipe: Hashable, Sendable {
       "drm_systems": licensers.isEmpty ? nil : .array(licensers.map { .string($0.rawValue) }),
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
+      "two_screens": scoresOnTwoScreens ? true : nil,
     ])
   }
 
@@ -91,5 +94,6 @@ public struct Recipe: Hashable, Sendable {
     take("loudness_lufs", Self.loudnessRange, into: &loudnessLUFS)
     isQuickFirst = json["quick_first"]?.bool ?? false
     isQuick = json["quick"]?.bool ?? false
+    scoresOnTwoScreens = json["two_screens"]?.bool ?? false
   }
 }

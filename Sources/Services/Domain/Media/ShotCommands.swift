@@ -1,12 +1,11 @@
 // One shot at one rung: encoded from the frames that `framesCommand` has written, and held against them by VMAF at the
-// top rung's size, as a viewer's screen would enlarge it.
+// size to which a viewer's screen would enlarge it.
 
 import World
 
 public struct ShotCommands: Sendable {
   public static let encodeFile = "shot.mp4"
   public static let scoresFile = "scores.csv"
-  public static let model = "vmaf_v0.6.1"
   /// VMAF's coarsest scale needs so many pixels each way.
   private static let minScoredPixels = 64
 
@@ -38,24 +37,18 @@ public struct ShotCommands: Sendable {
 
   /// The run that writes `scoresFile`. Both sides are tagged alike, or ffmpeg would convert one.
   public func score() -> ProcessCommand {
-    let top = plan.rungs[0].size
-    let fitted =
-      "\(rendition.coding.tags),scale=\(max(top.width, Self.minScoredPixels)):\(max(top.height, Self.minScoredPixels))"
-      + ":flags=bicubic,setsar=1"
-    // Of the encode only the frames that are scored are enlarged; VMAF takes motion from the reference.
+    let screen = plan.screen(for: rendition.rung)
+    let (width, height) = (max(screen.size.width, Self.minScoredPixels), max(screen.size.height, Self.minScoredPixels))
+    let fitted = "\(rendition.coding.tags),scale=\(width):\(height):flags=bicubic,setsar=1"
+    let sample = FrameSample(frames: frames.count, preset: plan.recipe.preset)
     let graph =
-      "[0:v]settb=1,setpts=N,select='not(mod(n,\(scoredEach)))',\(fitted),fps=1,"
-      + "tpad=stop=\(scoredEach):stop_mode=clone,"
-      + "trim=end_frame=\(frames.count)[made];[1:v]settb=1,setpts=N,trim=end_frame=\(frames.count),\(fitted)[meant];"
-      + "[made][meant]libvmaf=model=version=\(Self.model):n_subsample=\(scoredEach)"
+      "[0:v]\(sample.encodeFilters(fitting: fitted))[made];[1:v]\(sample.referenceFilters(fitting: fitted))[meant];"
+      + "[made][meant]libvmaf=model=version=\(screen.model):n_subsample=\(sample.stride)"
       + ":log_fmt=csv:log_path=\(Self.scoresFile)"
     return command(
       tools.input("\(directory)/\(Self.encodeFile)") + ["-threads", "1"] + reference
         + ["-filter_complex", graph, "-f", "null", "-"])
   }
-
-  /// A dozen frames or more tell a shot's mean. An even step would meet the same kind of frame each time.
-  private var scoredEach: Int { [9, 7, 5, 3].first { frames.count >= $0 * 12 } ?? 1 }
 
   private var reference: [String] {
     let coding = rendition.coding
@@ -84,17 +77,23 @@ public struct Scores: Hashable, Sendable {
     (self.mean, self.harmonic, self.firstPercentile) = (mean, harmonic, firstPercentile)
   }
 
-  /// - Parameter csv: `ShotCommands.scoresFile`.
+  /// - Parameters:
+  ///   - csv: `ShotCommands.scoresFile`. Its first score is the key frame's, which stands only for itself.
+  ///   - frames: how many the shot has.
   /// - Throws: `badOutput` where it has no score.
-  public init(csv: String) throws(MediaFailure) {
+  public init(csv: String, frames: Int) throws(MediaFailure) {
     let rows = csv.split(separator: "\n").map { $0.split(separator: ",") }
     let column = rows.first?.firstIndex(of: "vmaf") ?? .max
     let scores = rows.dropFirst().compactMap { column < $0.count ? Double($0[column]) : nil }
-      .filter { (0...100).contains($0) }.sorted()
-    guard !scores.isEmpty else { throw MediaFailure(.badOutput, "VMAF scored no frames") }
-    let count = Double(scores.count)
+      .filter { (0...100).contains($0) }
+    guard let keyFrame = scores.first else { throw MediaFailure(.badOutput, "VMAF scored no frames") }
+    func average(_ value: (Double) -> Double) -> Double {
+      guard scores.count > 1 else { return value(keyFrame) }
+      let others = scores.dropFirst().reduce(0) { $0 + value($1) } / Double(scores.count - 1)
+      return others + (value(keyFrame) - others) / Double(frames)
+    }
     self.init(
-      mean: scores.reduce(0, +) / count, harmonic: count / scores.reduce(0) { $0 + 1 / ($1 + 1) } - 1,
-      firstPercentile: scores[scores.count / 100])
+      mean: average { $0 }, harmonic: 1 / average { 1 / ($0 + 1) } - 1,
+      firstPercentile: scores.sorted()[scores.count / 100])
   }
 }

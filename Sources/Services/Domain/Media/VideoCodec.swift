@@ -9,9 +9,11 @@ public enum VideoCodec: String, CaseIterable, Sendable {
   public var factors: ClosedRange<Double> { self == .av1 ? 13...35 : 14...42 }
 
   /// The encoder's own number for one of them: about the same picture, and a step about as large.
-  public func ownFactor(_ factor: Double) -> Double {
+  /// The scale is that of the preset `medium`. At `veryfast`, x264 needs a lower number for the same picture.
+  public func ownFactor(_ factor: Double, preset: Recipe.Preset) -> Double {
     switch self {
-    case .h264, .hevc: factor
+    case .h264: preset == .veryfast ? factor - 4 : factor
+    case .hevc: factor
     case .av1: (40 + 2.5 * (factor - 26)).rounded()
     }
   }
@@ -48,7 +50,8 @@ extension EncodePlan {
     // SVT-AV1 cannot aim at a bitrate with a picture of less than a superblock.
     let size = rendition.rung.size
     let factor = factor ?? (codec == .av1 && min(size.width, size.height) < 64 ? 22 : nil)
-    let rate = factor.map { ["-crf", "\(codec.ownFactor($0))"] } ?? ["-b:v", "\(rendition.rung.fixedKbps)k"]
+    let crf = factor.map { codec.ownFactor($0, preset: recipe.preset) }
+    let rate = crf.map { ["-crf", "\($0)"] } ?? ["-b:v", "\(rendition.rung.fixedKbps)k"]
     // Within one short pass only a constant bitrate comes near to what is asked.
     let most = factor == nil ? rendition.rung.fixedKbps : cap
     // It holds four frames at least: x265 starves where it does not.

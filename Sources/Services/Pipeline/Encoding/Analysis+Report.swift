@@ -58,7 +58,8 @@ extension Analysis {
       let place = Place(shot: take.place.shot, rendition: own)
       let quality = findings.planned[place].map { planned in
         Report.Quality(
-          factor: rendition.coding.codec.ownFactor(take.point.factor), scores: take.scores, planned: planned.vmaf,
+          factor: rendition.coding.codec.ownFactor(take.point.factor, preset: plan.recipe.preset), scores: take.scores,
+          planned: planned.vmaf,
           atFixedRate: search.vmaf(of: subject, rung: number, atKbps: Double(rendition.rung.fixedKbps)))
       }
       let made = places(of: place.shot).flatMap { findings.takes[$0] ?? [] }.filter { $0.madeFor == own }
@@ -69,6 +70,7 @@ extension Analysis {
         probes: all, quality: quality)
     }
     let curve = findings.planned.isEmpty ? [] : search.titleCurve(subjects, rung: number, around: takes.map(\.point))
-    return Report.Rung(rendition, encodes: encodes, curve: curve.map { ($0.kbps, $0.vmaf) })
+    return Report.Rung(
+      rendition, screen: plan.screen(for: rendition.rung), encodes: encodes, curve: curve.map { ($0.kbps, $0.vmaf) })
   }
 }

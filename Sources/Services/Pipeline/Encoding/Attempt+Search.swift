@@ -125,7 +125,7 @@ extension Attempt {
     if isScored {
       scoringSeconds = try await run(commands.score(), path, for: .scoring).cpuSeconds
       let text = try await contents(of: ShotCommands.scoresFile, maxBytes: 1 << 20)
-      scores = try Scores(csv: String(decoding: text ?? [], as: UTF8.self))
+      scores = try Scores(csv: String(decoding: text ?? [], as: UTF8.self), frames: frames.count)
     }
     let range = FileRange(offset: pack.sizeBytes, count: whole.count)
     try await pack.append(whole, of: file)

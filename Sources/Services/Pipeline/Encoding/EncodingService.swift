@@ -203,6 +203,7 @@ public final class EncodingService {
     if recipe.isQuickFirst, directory.featureLevel < .three {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: directory.featureLevel))
     }
+    recipe.scoresOnTwoScreens = directory.featureLevel >= .three
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.

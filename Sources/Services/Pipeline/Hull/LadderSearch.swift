@@ -5,6 +5,9 @@
 // belongs to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the
 // bits of the one above. What is sharp, as text is, wants the source's size even with few bits: so the first smaller
 // rungs may have twins, with the same bits and any size. Twins are numbered after the rungs, and have no probes.
+//
+// The top size may be scored on a larger screen than the others. Then it shares no shots with them, and the second rung
+// has the target too, on its own screen.
 
 import Glibc
 
@@ -64,25 +67,37 @@ public struct LadderSearch: Sendable {
   private static let usefulFactor = (top: 32.0, others: 29.0)
   /// What a shot may cost of its plan's bits, unless the floor wants more: at the source's size grain sets in at once.
   private static let maxOverrun = 1.5
+  /// The most that a rung has of the bits of the one above.
+  private static let maxShare = 0.6
 
   private let sizes: [Size]
   private let twins: Int
+  private let topHasOwnScreen: Bool
   private let goal: Goal
 
   /// - Parameters:
   ///   - sizes: the largest first.
-  ///   - twins: fewer than these.
-  public init(sizes: [Size], twins: Int = 0, goal: Goal) { (self.sizes, self.twins, self.goal) = (sizes, twins, goal) }
+  ///   - twins: fewer than these; none if the top has its own screen.
+  public init(sizes: [Size], twins: Int = 0, topHasOwnScreen: Bool = false, goal: Goal) {
+    (self.sizes, self.twins, self.topHasOwnScreen, self.goal) = (sizes, twins, topHasOwnScreen, goal)
+  }
+
+  /// The sizes that are scored on the same screen as this one. The first fills that screen.
+  private func comparableSizes(to size: Int) -> Range<Int> {
+    guard topHasOwnScreen else { return sizes.indices }
+    return size == 0 ? 0..<1 : 1..<sizes.count
+  }
 
   /// The size that a rung's shots have at most.
   private func size(ofRung rung: Int) -> Int { rung < sizes.count ? rung : 0 }
 
   private func curve(_ shot: Subject, _ rung: Int) -> Curve {
-    func reduction(_ rung: Int) -> Double { Double(sizes[0].height) / Double(sizes[rung].height) }
+    let screen = comparableSizes(to: rung).lowerBound
+    func reduction(_ rung: Int) -> Double { Double(sizes[screen].height) / Double(sizes[rung].height) }
     // Sizes that are nearly the same tell nothing.
     let next = sizes.indices.first { reduction($0) >= 1.3 }
     let traits = Traits(
-      top: shot.probes[0][0], temporal: shot.temporal,
+      top: shot.probes[screen][0], temporal: shot.temporal,
       smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } })
     return Curve(shot.probes[rung], of: traits, reduction: reduction(rung))
   }
@@ -93,7 +108,7 @@ public struct LadderSearch: Sendable {
   private func search(_ shots: [Subject], _ rung: Int, mixingSizes: Bool = false) -> RungSearch {
     let (own, isMixed) = (size(ofRung: rung), mixingSizes && (rung > 0 || goal.target < Self.sharpTarget))
     let curves = shots.enumerated().map { number, shot in
-      (own..<(isMixed && number > 0 ? sizes.count : own + 1)).map { curve(shot, $0) }
+      (own..<(isMixed && number > 0 ? comparableSizes(to: own).upperBound : own + 1)).map { curve(shot, $0) }
     }
     return RungSearch(curves, seconds: shots.map(\.seconds), caps: sizes.map(\.capKbps), floor: floor(rung), goal: goal)
   }
@@ -149,7 +164,12 @@ public struct LadderSearch: Sendable {
     for rung in sizes.indices.dropFirst() {
       let (own, above) = (search(shots, rung, mixingSizes: mixingSizes), rungs[rung - 1])
       let kbps = above.search.mean(\.kbps, of: above.search.trajectory(at: above.price))
-      rungs.append((own, own.price(reaching: share(rung) * kbps, of: \.kbps)))
+      if topHasOwnScreen, rung == 1 {
+        let lowest = own.price(reaching: Self.maxShare * kbps, of: \.kbps)
+        rungs.append((own, max(lowest, own.price(reaching: goal.target, of: \.vmaf))))
+      } else {
+        rungs.append((own, own.price(reaching: share(rung) * kbps, of: \.kbps)))
+      }
     }
     return rungs
   }
@@ -157,7 +177,7 @@ public struct LadderSearch: Sendable {
   /// What a rung has of the bits of the one above: steps that are worth a player's taking, and about where the sizes'
   /// curves cross.
   private func share(_ rung: Int) -> Double {
-    min(0.6, pow(Double(sizes[rung].height) / Double(sizes[rung - 1].height), 1.7))
+    min(Self.maxShare, pow(Double(sizes[rung].height) / Double(sizes[rung - 1].height), 1.7))
   }
 
   // MARK: The final encode

@@ -16,8 +16,8 @@ public struct Filmstrip: Sendable {
 extension Report {
   public var html: String {
     let name = (title ?? videoID).escapedForMarkup
-    let ladders = rungs.indices.filter { $0 == 0 || rungs[$0].rendition.coding != rungs[$0 - 1].rendition.coding }
-      .map { first in rungs.filter { $0.rendition.coding == rungs[first].rendition.coding } }
+    let ladders = rungs.indices.filter { $0 == 0 || !rungs[$0].isComparable(to: rungs[$0 - 1]) }
+      .map { first in rungs.filter(rungs[first].isComparable) }
     let facts = [
       videoID, clock(seconds), "\(whole(Double(frames))) frames", recipe.profile.rawValue,
       "preset \(recipe.preset.rawValue)",
@@ -80,7 +80,10 @@ extension Report {
     let coding = ladder[0].rendition.coding
     let name = coding.codec.rawValue + (coding.hdr.map { ", \($0.rawValue)" } ?? "")
     let fixed = "Dashed: the fixed ladder's \(ladder[0].rendition.rung.label)"
-    var text = "<h2>Bitrate ladder: \(name)</h2>\(table(ladder))"
+    let screen = ladder[0].screen
+    var text = "<h2>Bitrate ladder: \(name)</h2>"
+    if worstShot(ladder[0]) != nil { text += "<p>Scored at \(screen.size) with the model \(screen.model).</p>" }
+    text += table(ladder)
     text += "<h3>Bitrate, shot by shot</h3><p>\(fixed).</p>\(bitrateChart(ladder))"
     guard worstShot(ladder[0]) != nil else { return text }
     return text
@@ -185,8 +188,7 @@ extension Report {
     }
     return "<h2>Encoding cost</h2><table class=cost>\(rows.joined())</table>"
       + "<p>CPU time of the media tools on all nodes, excluding failed attempts."
-      + " VMAF uses the model \(ShotCommands.model),"
-      + " at the top rendition's resolution, on a sample of each shot's frames.</p>"
+      + " VMAF is measured on a sample of each shot's frames.</p>"
   }
 
   private static let styles = """

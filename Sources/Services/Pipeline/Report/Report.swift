@@ -45,6 +45,7 @@ public struct Report: Sendable {
 
   public struct Rung: Sendable {
     var rendition: Rendition
+    var screen: Screen
     /// By shot.
     var encodes: [Encode]
     /// Over the whole title.
@@ -52,9 +53,12 @@ public struct Report: Sendable {
 
     var name: String { rendition.rung.label + (rendition.twinOf.map { " for \($0.label)" } ?? "") }
 
-    public init(_ rendition: Rendition, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
-      (self.rendition, self.encodes, self.curve) = (rendition, encodes, curve)
+    public init(_ rendition: Rendition, screen: Screen, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
+      (self.rendition, self.screen, self.encodes, self.curve) = (rendition, screen, encodes, curve)
     }
+
+    /// Whether the two belong in one chart.
+    func isComparable(to other: Rung) -> Bool { rendition.coding == other.rendition.coding && screen == other.screen }
   }
 
   let videoID: String
@@ -121,7 +125,7 @@ public struct Report: Sendable {
   public var json: JSON {
     let spent = cost.map { JSON.Member($0.part, rounded($0.seconds)) }
     return .present([
-      "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(ShotCommands.model),
+      "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(rungs[0].screen.model),
       "frames": .integer(Int64(frames)), "frame_rate": .number(rate),
       "active_picture": activePicture.map { .string("\($0)") },
       "estimated_saving": saving.map {
@@ -159,7 +163,7 @@ public struct Report: Sendable {
       "hdr": rendition.coding.hdr.map { .string($0.rawValue) }, "bitrate": rounded(kbps(rung)),
       "in_place_of": rendition.twinOf.map { .string($0.label) },
       "max_bitrate": .integer(Int64(rendition.rung.maxBitrateKbps)), "vmaf": vmaf(ofRung: number),
-      "shots": .array(encodes),
+      "vmaf_model": .string(rung.screen.model), "vmaf_size": .string("\(rung.screen.size)"), "shots": .array(encodes),
     ])
   }
 

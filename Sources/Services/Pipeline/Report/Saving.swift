@@ -26,7 +26,7 @@ extension Report {
   var saving: Saving? {
     let top = rungs[0]
     let fixed: [Spot] = rungs.compactMap { rung in
-      guard rung.rendition.coding == top.rendition.coding, rung.rendition.twinOf == nil else { return nil }
+      guard rung.isComparable(to: top), rung.rendition.twinOf == nil else { return nil }
       return mean(rung, \.atFixedRate).map { (Double(rung.rendition.rung.fixedKbps), $0) }
     }
     let scores = fixed.map(\.vmaf)

@@ -124,10 +124,25 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     #expect(found.decibels == gain && (found.remark != nil) == isRemarked)
   }
 
+  @Test func renditionsUpTo1080pAreNotScoredAt2160p() throws {
+    let video = #""codec_type":"video","codec_name":"h264","width":3840,"height":2160,"r_frame_rate":"25/1""#
+    let clip = try SourceInfo(ffprobe: #"{"streams":[{"index":0,\#(video)}],"format":{}}"#)
+    var recipe = Recipe()
+    let surveyed = survey(clip, frames: (0..<300).map { Double($0) * 40 })
+    let old = try EncodePlan(surveyed, recipe)
+    #expect(old.twins(Coding()) == 2 && old.rungs.allSatisfy { old.screen(for: $0).size.height == 2160 })
+    recipe.scoresOnTwoScreens = true
+    let plan = try EncodePlan(surveyed, Recipe(recipe.json))
+    let screens = plan.rungs.map(plan.screen)
+    #expect(screens.map(\.size.height) == [2160, 1080, 1080, 1080, 1080, 1080] && plan.twins(Coding()) == 0)
+    #expect(screens.map(\.model).prefix(2) == ["vmaf_4k_v0.6.1", "vmaf_v0.6.1"])
+  }
+
   @Test func scoresAreReadByTheirColumn() throws {
-    let scores = try Scores(csv: "Frame,vmaf,adm\n0,99,1\n3,49,1\n6,nan,1\n9\n")
+    let scores = try Scores(csv: "Frame,vmaf,adm\n0,99,1\n3,49,1\n6,nan,1\n9\n", frames: 2)
     #expect(scores.mean == 74 && abs(scores.harmonic - 65.67) < 0.01 && scores.firstPercentile == 49)
-    #expect(throws: MediaFailure.self) { try Scores(csv: "Frame,adm\n0,1\n") }
+    #expect(throws: MediaFailure.self) { try Scores(csv: "Frame,adm\n0,1\n", frames: 1) }
+    #expect(try Scores(csv: "Frame,vmaf\n0,100\n2,40\n4,60\n", frames: 50).mean == 51, "the key frame counts once")
   }
 
   @Test func theCommandIsAnArgumentListWithLimits() throws {

@@ -35,10 +35,10 @@ private struct Run {
 
   init(
     _ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false,
-    twins: Int = 0
+    twins: Int = 0, topHasOwnScreen: Bool = false
   ) {
     let search = LadderSearch(
-      sizes: Self.sizes, twins: twins,
+      sizes: Self.sizes, twins: twins, topHasOwnScreen: topHasOwnScreen,
       goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes))
     for shot in shots {
       var subject = LadderSearch.Subject(
@@ -110,6 +110,14 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
     func bits(_ run: Run) -> Double { run.mean(\.kbps) * exp(0.06 * (85 - run.mean(\.vmaf))) }
     #expect(bits(mixed) < 0.97 * bits(even))
     #expect(Run(shots, mixesSizes: true).chosen[0].allSatisfy { $0.size == 0 })
+  }
+
+  @Test func aTopRungWithItsOwnScreenTakesNoSmallerShots() {
+    let shots = Array(repeating: TrueShot(kbps: 1500, loss: 5, blur: 0), count: 4)
+    #expect(Run(shots, target: 85, floor: 30, mixesSizes: true).chosen[0].contains { $0.size > 0 })
+    let run = Run(shots, target: 85, floor: 30, mixesSizes: true, topHasOwnScreen: true)
+    #expect(run.chosen[0].allSatisfy { $0.size == 0 })
+    #expect(run.mean(\.kbps, rung: 1) <= 0.7 * run.mean(\.kbps) && run.mean(\.vmaf, rung: 1) < 86)
   }
 
   @Test func aTwinKeepsTextSharpWithItsRungsBits() {

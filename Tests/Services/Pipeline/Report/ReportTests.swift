@@ -17,7 +17,8 @@ import Testing
         quality: isMeasured ? quality : nil)
     }
     let rendition = Rendition(coding: Coding(), rung: Ladder.rungs(for: PixelSize(1280, 720), rate: Rational(25))[0])
-    report.rungs = [Report.Rung(rendition, encodes: encodes, curve: isMeasured ? [(400, 85), (1600, 97)] : [])]
+    let curve: [(kbps: Double, vmaf: Double)] = isMeasured ? [(400, 85), (1600, 97)] : []
+    report.rungs = [Report.Rung(rendition, screen: Screen(size: rendition.rung.size), encodes: encodes, curve: curve)]
     report.cost = [("encoding", 4), ("scoring", 2)]
     return report
   }
