@@ -28,7 +28,8 @@ class SizedLatte(Latte):
     value_bytes = 100
 
     def parameters(self, script: str) -> list[str]:
-        return super().parameters(script) + (["-P", f"value_size={self.value_bytes}"] if script == "kv.rn" else [])
+        size = ["-P", f"value_size={self.value_bytes}"] if script == "kv.rn" else []
+        return [*super().parameters(script), *size]
 
 
 @dataclass
@@ -58,7 +59,7 @@ class Server:
     def wait_until_idle(self) -> float:
         """Returns its CPU seconds from before the idle second."""
         for _ in range(1_800):
-            before = self.system.cpu_seconds()
+            before: float = self.system.cpu_seconds()
             time.sleep(1)
             if self.system.cpu_seconds() - before < 0.08:
                 return before
@@ -71,7 +72,7 @@ class Server:
         self.wait_until_idle()
 
     def cpu_us(self, workload: Workload) -> float:
-        before = self.system.cpu_seconds()
+        before: float = self.system.cpu_seconds()
         result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT)
         expect(result["errors"] == 0, f"{workload.name}: {result['errors']} operations failed")
         return (self.wait_until_idle() - before) / workload.operations * 1e6
@@ -154,7 +155,7 @@ class Bench:
                 return float(result["p99_ms"])
 
             def waits() -> float:
-                return cluster.metrics(1).get("marquee_storage_disk_waits_total", 0)
+                return float(cluster.metrics(1).get("marquee_storage_disk_waits_total", 0))
 
             with capped_memory(cluster.pid(1), LARGE_ROWS * LARGE_BYTES // 4), ThreadPoolExecutor(1) as pool:
                 read(hot, 8, 1_000)

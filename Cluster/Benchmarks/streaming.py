@@ -41,33 +41,37 @@ class Audience:
         load = Load([(1 + at % 3, raw(*words(at))) for at in range(len(self.people))], answered=answered)
         expect(not load.failed, f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}")
 
+    def words(self, at: int, method: str, path: str, body: dict[str, Any]) -> Words:
+        words: Words = self.people[at].words(method, path, body)
+        return words
+
     def title(self, at: int) -> str:
         return self.titles[at % len(self.titles)]
 
     def manifest(self, at: int) -> Words:
         body = {"video_id": self.title(at), "device": {"type": "web"}}
-        return self.people[at].words("POST", "playback/manifest", body)
+        return self.words(at, "POST", "playback/manifest", body)
 
     def position(self, at: int) -> dict[str, Any]:
         return {"video_id": self.title(at), "playback_session_id": self.streams[at], "position_ms": self.seconds * 1000}
 
     def events(self, at: int) -> dict[str, Any]:
-        batch = viewers.events(self.title(at), "heartbeat") | {"playback_session_id": self.streams[at]}
+        batch: dict[str, Any] = viewers.events(self.title(at), "heartbeat") | {"playback_session_id": self.streams[at]}
         batch["events"][0]["sequence"] = self.seconds
         return batch
 
     def play_with_three_routes(self, seconds: int) -> None:
         for _ in range(seconds // 10):
             self.seconds += 10
-            self.send(lambda at: self.people[at].words("PUT", "playback/position", self.position(at)))
+            self.send(lambda at: self.words(at, "PUT", "playback/position", self.position(at)))
             if self.seconds % 20 == 0:
                 self.send(lambda at: ("PUT", f"/api/v1/streams/{self.streams[at]}", None, self.people[at].token))
             if self.seconds % 60 == 0:
-                self.send(lambda at: self.people[at].words("POST", "playback/events", self.events(at)))
+                self.send(lambda at: self.words(at, "POST", "playback/events", self.events(at)))
 
     def heartbeat(self, at: int) -> Words:
         body = self.position(at) | {"lease": self.leases.get(at)} | (self.events(at) if self.seconds % 60 == 0 else {})
-        return self.people[at].words("PUT", "playback/heartbeat", body)
+        return self.words(at, "PUT", "playback/heartbeat", body)
 
     def keep_lease(self, at: int, body: bytes) -> None:
         answer = json.loads(body)
@@ -101,7 +105,7 @@ def minute_cpu_us(directory: Path, binary: Path, play: Callable[[Audience, int],
         play(audience, 60)
         before = cluster.cpu_seconds()
         play(audience, 60 * MINUTES)
-        return (cluster.cpu_seconds() - before) * 1e6 / (VIEWERS * MINUTES)
+        return float(cluster.cpu_seconds() - before) * 1e6 / (VIEWERS * MINUTES)
     finally:
         cluster.down()
 

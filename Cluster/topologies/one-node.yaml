@@ -165,12 +165,14 @@ logging:
 
 # Memory budgets, in MiB.
 memory:
-  # The size of a memtable. There are at most two. A value above 1024 counts as 1024.
-  write_buffer_mib: 4
-  # The cache of SSTable blocks.
-  block_cache_mib: 32
-  # The row cache; 0 disables it.
-  row_cache_mib: 64
+  # The store's buffers and caches. Give it at least 24 for each GB of data on this node.
+  store_mib: 256
+  # One of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024.
+  write_buffer_mib: auto
+  # The cache of SSTable blocks; auto is an eighth of store_mib.
+  block_cache_mib: auto
+  # The row cache; auto is a quarter of store_mib, and 0 disables it.
+  row_cache_mib: auto
   # Responses queued for one slow client before the node stops reading from it.
   connection_output_mib: 8
   # All results over 64 KiB that are being built or sent. Above this, further ones wait.

@@ -40,7 +40,7 @@ struct CachedAnswer {
 
   let shape: Shape
   private(set) var response: ReadResponse
-  /// Of its key, clusterings and values.
+  /// The size of its key, clusterings and values.
   private(set) var bytes: Int
   private var entryCount: Int
   private var updatesLeft: Int

@@ -1,5 +1,5 @@
-// Folding: several versions of one row become their merge, in one batch. The merge takes the newest version's key, unless
-// that is shared (Overwrites.swift); what a deletion hides is gone with it, and the deletion stays: only
+// Folding: several versions of one row become their merge, in one batch. The merge takes the newest version's key,
+// unless that is shared (Overwrites.swift); what a deletion hides is gone with it, and the deletion stays: only
 // `Sweep` purges.
 
 import Base

@@ -13,7 +13,7 @@ import Data
 struct OverwriteBuckets {
   private struct Bucket {
     var timestampMicroseconds = Int64.min
-    /// Of the batch that has its last write.
+    /// Names the batch that has its last write.
     var ticket: UInt64 = 0
   }
 

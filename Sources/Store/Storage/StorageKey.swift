@@ -7,10 +7,11 @@
 //   index   3, ...            see LocalIndex.swift
 //
 // An entry is one mutation's share of one row. The sequence in the key is what makes a blind write right: an older
-// timestamp that arrives later must not hide a newer one (but see Overwrites.swift). The partition key's zero bytes are escaped as 00 FF and
-// its end is 00 01, so that no key is another's prefix. Clusterings end themselves (ClusteringCodec), so the
-// versions of one row lie together; starts of range deletions do not, which is why a reader of those collects all. An
-// inverted sequence begins with a byte below 80, so that "behind row C", which is C + FF, is behind all its versions.
+// timestamp that arrives later must not hide a newer one (but see Overwrites.swift). The partition key's zero bytes are
+// escaped as 00 FF and its end is 00 01, so that no key is another's prefix. Clusterings end themselves
+// (ClusteringCodec), so the versions of one row lie together; starts of range deletions do not, which is why a reader
+// of those collects all. An inverted sequence begins with a byte below 80, so that "behind row C", which is C + FF, is
+// behind all its versions.
 
 import Base
 import Data

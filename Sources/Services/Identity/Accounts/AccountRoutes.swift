@@ -241,7 +241,7 @@ extension AccountService: Service {
         .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
         operation: "renewStream",
         summary:
-          "Renews a stream's slot and media URLs, as a heartbeat does. stream_id is the manifest's playback_session_id.",
+          "Renews a stream's slot and media URLs, like a heartbeat. stream_id is the manifest's playback_session_id.",
         answers: [(200, "The stream was renewed."), (400, "stream_id is not a UUID.")] + StreamRenewal.refusals,
         result: .json(StreamRenewal.fields)
       ) { request in

@@ -70,7 +70,7 @@ public final class StreamLeases {
 extension StreamLeases {
   static let tables = [
     ServiceTable(
-      table,
+      "marquee_strong.stream_leases",
       """
       Until when heartbeats have extended each stream's lease. The later of this and the account's row counts.
       """,

@@ -8,7 +8,7 @@ struct PlainCells: ~Escapable {
   private var reader: ByteReader
   private let base: Int64
   private var left: Int
-  /// Of the INSERT that made the row; nil if only UPDATEs did.
+  /// The timestamp of the INSERT that made the row; nil if only UPDATEs did.
   let livenessMicroseconds: Int64?
   private(set) var column: UInt16 = 0
   private(set) var timestampMicroseconds: Int64 = 0

@@ -1,0 +1,71 @@
+"""A heartbeat renews a stream and saves its position and events, and what ends a stream still reaches it."""
+
+import json
+
+import harness
+import viewers
+from billing import CONFIGURATION, Customer
+from cluster import address, cqlsh, load_schemas, request
+from test_accounts import ask, sign_up
+
+
+class Player:
+    def __init__(self, token):
+        self.token = token
+        profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
+        self.names = {"video_id": "film", "profile_id": profile}
+        self.manifest = ask(1, "POST", "/playback/manifest", self.names | {"device": {"type": "web"}}, token)[1]
+        self.names["playback_session_id"] = self.manifest["playback_session_id"]
+        self.lease = None
+        assert self.beat(1)[0] == 200
+
+    def beat(self, node, **more):
+        status, answer = ask(node, "PUT", "/playback/heartbeat", self.names | {"lease": self.lease} | more, self.token)
+        self.lease = answer.get("lease", self.lease)
+        return status, answer
+
+
+def add_film():
+    host = json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"][0]["host_id"]
+    cqlsh(
+        1,
+        "-e",
+        "CONSISTENCY ALL; INSERT INTO marquee.encodes (video_id, dash_path, hls_path, duration_ms, holders)"
+        f" VALUES ('film', 'a/m.mpd', 'a/m.m3u8', 6000000, {{'{host}'}})",
+    )
+
+
+def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
+    with harness.running_cluster(directory, 3, CONFIGURATION) as cluster:
+        load_schemas()
+        add_film()
+        token = sign_up(1, "ada@example.org")[1]["access_token"]
+        customer = Customer(token, 2)
+        customer.give_card()
+        customer.choose("standard")
+
+        player = Player(token)
+        events = viewers.events("film")["events"]
+        status, answer = player.beat(2, position_ms=90_000, events=events, device_type="web")
+        assert status == 200 and answer["media_pass"], answer
+        assert not {"position_problem", "events_problem"} & answer.keys(), answer
+        assert "(1 rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT * FROM marquee_strong.stream_leases")
+        assert player.beat(3, lease="made up")[0] == 200, "a bad lease only costs a transaction"
+        assert player.beat(3, position_ms=-1)[0] == 400
+
+        replaced, player = player, Player(token)
+        assert player.manifest["bookmarks"]["resume_position_ms"] == 90_000, player.manifest
+        assert replaced.beat(3)[0] == 409
+
+        customer.choose("premium")
+        assert player.beat(3)[1].get("is_plan_larger")
+        assert ask(1, "DELETE", f"/streams/{player.names['playback_session_id']}", token=token)[0] == 204
+        assert player.beat(2)[0] == 409
+
+        player = Player(token)
+        secret = ["--secret-file", cluster.directory / "token-secret"]
+        cluster.marquee("licence", "take-down", "film", "--why", "a court's order", *secret)
+        assert player.beat(3)[0] == 403
+
+        customer.do("PUT", "/subscription/ending", {"when": "now"})
+        assert player.beat(3)[0] == 402
