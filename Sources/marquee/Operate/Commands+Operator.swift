@@ -143,6 +143,7 @@ extension Command {
 /// A node that leaves, watched until it has left.
 struct Departure {
   private static let pollInterval = Duration.milliseconds(200)
+  private static let confirmationTimeout = Duration.seconds(10)
 
   private let client: APIClient
   /// Nobody is to leave: it is only said what would be.
@@ -182,30 +183,34 @@ struct Departure {
   func decommission() throws -> CommandResult {
     try RealLoop.run { world in
       let probe = Probe(world: world, client.identity)
-      if isTrial {
-        let report = try await ring(world)
-        return try await tryOut(world, [report.hostID], report)
-      }
+      // Before it is asked, because a node without data may be gone at once.
+      let before = try await ring(world)
+      if isTrial { return try await tryOut(world, [before.hostID], before) }
       try await ask(world, "local")
-      var last: RingReport?
+      var isAnnounced = false
       var notes = WaitingNotes()
       while let report = await probe.ring(client.connection) {
         guard let own = report.lines.first(where: { $0.state == .leaving && $0.hostID == report.hostID }) else {
           throw CommandFailure("\(client.node) is no longer leaving; see its log")
         }
-        if last == nil { Console.out("\(own.address) is leaving: streaming its data to the other nodes\n") }
-        last = report
+        if !isAnnounced { Console.out("\(own.address) is leaving: streaming its data to the other nodes\n") }
+        isAnnounced = true
         notes.tell(report, world)
         try await world.spawner.sleep(Self.pollInterval)
       }
-      // It has stopped. Whether that was the end, the others know.
-      let leaving = last?.lines.first { $0.hostID == last?.hostID }
-      for other in last?.lines ?? [] where other.isUp && other.hostID != leaving?.hostID {
-        var sameSettings = client.connection
-        sameSettings.endpoint.host = other.address
-        guard let report = await probe.ring(peers[other.address] ?? sameSettings) else { continue }
-        guard !report.lines.contains(where: { $0.hostID == leaving?.hostID }) else { break }
-        return Self.result(removed: [leaving?.address ?? client.node.host])
+      // It has stopped. Whether that was the end, the others know, or will in a moment.
+      let leaving = before.lines.first { $0.hostID == before.hostID }
+      let deadline = world.clock.now + Self.confirmationTimeout
+      while world.clock.now < deadline {
+        for other in before.lines where other.isUp && other.hostID != before.hostID {
+          var sameSettings = client.connection
+          sameSettings.endpoint.host = other.address
+          guard let report = await probe.ring(peers[other.address] ?? sameSettings),
+            !report.lines.contains(where: { $0.hostID == before.hostID })
+          else { continue }
+          return Self.result(removed: [leaving?.address ?? client.node.host])
+        }
+        try await world.spawner.sleep(Self.pollInterval)
       }
       throw CommandFailure(
         "\(client.node) stopped responding, and no other node confirms that it has left; if `marquee status` on"
