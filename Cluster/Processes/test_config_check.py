@@ -22,6 +22,7 @@ def test_config_check_finds_what_would_stop_a_node(directory):
     for added, expected in [
         ("nun_tokens: 3\nlogging: {level: loud}\n", [(5, "did you mean num_tokens?"), (6, "logging.level must be")]),
         ("admin_encryption_options: {enabled: true, certificate: a}\n", [(5, "private_key is required")]),
+        ("memory: {row_cache_mib: lots}\n", [(5, "must be auto or a whole number")]),
         ("  admin_port: 8080\n", [(None, "listen.http_port and listen.admin_port are both 8080")]),
         ("token_secret_file: short\n", [(None, "needs at least 32")]),
         ("cluster_secret_file: shared\n", [(None, "chmod 600")]),
@@ -37,6 +38,8 @@ def test_config_check_finds_what_would_stop_a_node(directory):
             assert problem["line"] == line and message in problem["message"]
             assert message in user.run("config", "check", file).stdout
     assert user.run("config", "check", "gone.yaml").returncode == 1
+    file.write_text(LEAST + "memory: {store_mib: 2400, write_buffer_mib: 4}\n")
+    assert "warning: memory.write_buffer_mib does not follow" in user.run("config", "check", file).stdout
 
     file.write_text(LEAST + tls_sections(certificate, key))
     # A node may be running on the ports.

@@ -44,6 +44,7 @@ struct ConfigurationCheck {
 
   private mutating func check(_ configuration: Configuration) {
     checkPorts(configuration.listen)
+    checkMemory(configuration.memory)
     let secrets = [
       ("token_secret_file", configuration.tokenSecret), ("cluster_secret_file", configuration.clusterSecret),
     ]
@@ -56,6 +57,17 @@ struct ConfigurationCheck {
     let log = Logger(sink: warnings, minimum: .warning)
     for step in NodeProcess.checks(configuration, loop: loop, log: log) {
       do { try step() } catch { add("\(error)") }
+    }
+  }
+
+  /// A file of an earlier release has a number for each of these.
+  private func checkMemory(_ memory: Configuration.Memory) {
+    let shares = [
+      ("write_buffer_mib", memory.writeBufferBytes), ("block_cache_mib", memory.blockCacheBytes),
+      ("row_cache_mib", memory.rowCacheBytes),
+    ]
+    for (key, bytes) in shares where bytes != nil && memory.storeBytes != Configuration.Memory().storeBytes {
+      warnings.lines.append("memory.\(key) does not follow memory.store_mib; set it to auto, unless that is meant")
     }
   }
 

@@ -278,7 +278,7 @@ extension ConfigurationKey {
         comment: "The store's buffers and caches. Give it at least 24 for each GB of data on this node."),
       ConfigurationKey(
         section: "memory", name: "write_buffer_mib", kind: .share(\.values.memory.writeBufferBytes, sizes),
-        comment: "One of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024."),
+        comment: "Each of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024."),
       ConfigurationKey(
         section: "memory", name: "block_cache_mib", kind: .share(\.values.memory.blockCacheBytes, sizes),
         comment: "The cache of SSTable blocks; auto is an eighth of store_mib."),

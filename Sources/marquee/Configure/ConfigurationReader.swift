@@ -204,7 +204,8 @@ struct ConfigurationReader {
 
   private mutating func integer(_ node: YAMLNode, range: ClosedRange<Int>, key: ConfigurationKey) -> Int? {
     guard let value = scalar(node).flatMap({ Int($0) }) else {
-      problem(node.line, "\(key.path) must be a whole number\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
+      let wanted = if case .share = key.kind { "auto or a whole number" } else { "a whole number" }
+      problem(node.line, "\(key.path) must be \(wanted)\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
       return nil
     }
     guard range.contains(value) else {
