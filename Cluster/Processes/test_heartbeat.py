@@ -51,7 +51,9 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
         assert not {"position_problem", "events_problem"} & answer.keys(), answer
         assert "(1 rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT * FROM marquee_strong.stream_leases")
         assert player.beat(3, lease="made up")[0] == 200, "a bad lease only costs a transaction"
-        assert player.beat(3, position_ms=-1)[0] == 400
+        stale = [events[0] | {"at_ms": 1000}]
+        status, answer = player.beat(3, position_ms=-1, events=stale, device_type="web")
+        assert status == 200 and answer["position_problem"]["status"] == answer["events_problem"]["status"] == 400
 
         replaced, player = player, Player(token)
         assert player.manifest["bookmarks"]["resume_position_ms"] == 90_000, player.manifest

@@ -17,7 +17,7 @@ extension EventService: Service {
         answers: [(204, "The events will be counted once."), (429, "The account is sending too many events.")]
           + Profile.refusals
       ) { request in
-        try await self.parseEvents(of: request)()
+        try await self.saveEvents(of: request)
         return WebResponse(204)
       },
       Route(

@@ -70,13 +70,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
 
   public var eventFields: [RouteField] { EventBatch.fields }
 
-  public func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void {
-    let batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
-    return { try await self.take(batch, of: request) }
-  }
-
-  private func take(_ batch: EventBatch, of request: WebRequest) async throws {
-    var batch = batch
+  public func saveEvents(of request: WebRequest) async throws {
+    var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
       throw Problem(
         429, "rate", "Too many events",

@@ -26,9 +26,8 @@ public protocol PlayCounter: AnyObject {
 public protocol PlayerEventSink: AnyObject {
   /// Those of a body with events.
   var eventFields: [RouteField] { get }
-  /// - Returns: what saves them.
   /// - Throws: 400 if they are malformed.
-  func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void
+  func saveEvents(of request: WebRequest) async throws
 }
 
 public protocol PlayArchive: AnyObject {

@@ -48,14 +48,18 @@ extension PlaybackService {
     let id = try json["playback_session_id"].uuid()
     _ = try json["video_id"].identifier()
     let lease = try json.optional("lease")?.text(maxBytes: Self.maxLeaseBytes)
-    let report = json.optional("position_ms") == nil ? nil : try PositionReport(json, isHeartbeat: true)
-    let saveEvents = json.optional("events") == nil ? nil : try events.parseEvents(of: request)
+    let hasPosition = json.optional("position_ms") != nil || json.optional("completed") != nil
+    let hasEvents = json.optional("events") != nil
     let saving = world.spawner.begin { [self] in
       var problems: [JSON.Member] = []
       do {
-        if let report { _ = try await store(report, for: request.profile, from: request.host) }
+        if hasPosition {
+          _ = try await store(PositionReport(request.json, isHeartbeat: true), for: request.profile, from: request.host)
+        }
       } catch { problems.append(JSON.Member("position_problem", Problem(error).json)) }
-      do { try await saveEvents?() } catch { problems.append(JSON.Member("events_problem", Problem(error).json)) }
+      do {
+        if hasEvents { try await events.saveEvents(of: request) }
+      } catch { problems.append(JSON.Member("events_problem", Problem(error).json)) }
       return problems
     }
     let renewal: StreamRenewal

@@ -26,7 +26,7 @@ extension StreamSlots {
 
 final class NoEvents: PlayerEventSink {
   let eventFields: [RouteField] = []
-  func parseEvents(of request: WebRequest) throws(Problem) -> () async throws -> Void { throw .notFound() }
+  func saveEvents(of request: WebRequest) async throws { throw Problem.notFound() }
 }
 
 final class OneTitle: TitleSource {
