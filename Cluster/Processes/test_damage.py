@@ -167,7 +167,8 @@ def test_no_damage_is_silent_and_none_is_for_good(directory):
 
 
 def test_a_table_is_rebuilt_under_load(directory):
-    with running_cluster(directory, nodes=3) as cluster:
+    # With the default buffer, so few rows would be in no table file.
+    with running_cluster(directory, nodes=3, configuration="memory: {write_buffer_mib: 4}\n") as cluster:
         rebuilding.run(cluster, 10, [("a bit flipped", rebuilding.flip_middle, 1), ("one zeroed", rebuilding.zero, 1)])
 
 

@@ -36,7 +36,7 @@ def test_the_package_has_what_a_machine_needs(directory):
     commit = re.search(r"^commit (\w+)", run(MARQUEE, "version"), re.MULTILINE)[1]
     count = run("git", "-C", ROOT, "rev-list", "--count", commit).strip()
     assert f"+{count}.g{commit[:7]}" in fields["Version"]
-    assert "libleveldb" in fields["Depends"]
+    assert "libsnappy" in fields["Depends"] and "libleveldb" not in fields["Depends"]
 
     for name in [*COMMON_FILES, "share/zsh/vendor-completions/_marquee"]:
         assert (tree / "usr" / name).stat().st_size > 0
