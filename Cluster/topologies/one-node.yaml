@@ -167,7 +167,7 @@ logging:
 memory:
   # The store's buffers and caches. Give it at least 24 for each GB of data on this node.
   store_mib: 256
-  # One of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024.
+  # Each of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024.
   write_buffer_mib: auto
   # The cache of SSTable blocks; auto is an eighth of store_mib.
   block_cache_mib: auto
