@@ -38,7 +38,8 @@ public struct ShotCommands: Sendable {
   /// The run that writes `scoresFile`. Both sides are tagged alike, or ffmpeg would convert one.
   public func score() -> ProcessCommand {
     let screen = plan.screen(for: rendition.rung)
-    let (width, height) = (max(screen.size.width, Self.minScoredPixels), max(screen.size.height, Self.minScoredPixels))
+    let width = max(screen.size.width, Self.minScoredPixels)
+    let height = max(screen.size.height, Self.minScoredPixels)
     let fitted = "\(rendition.coding.tags),scale=\(width):\(height):flags=bicubic,setsar=1"
     let sample = FrameSample(frames: frames.count, preset: plan.recipe.preset)
     let graph =

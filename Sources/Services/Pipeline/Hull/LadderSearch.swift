@@ -79,7 +79,10 @@ public struct LadderSearch: Sendable {
   ///   - sizes: the largest first.
   ///   - twins: fewer than these; none if the top has its own screen.
   public init(sizes: [Size], twins: Int = 0, topHasOwnScreen: Bool = false, goal: Goal) {
-    (self.sizes, self.twins, self.topHasOwnScreen, self.goal) = (sizes, twins, topHasOwnScreen, goal)
+    self.sizes = sizes
+    self.twins = twins
+    self.topHasOwnScreen = topHasOwnScreen
+    self.goal = goal
   }
 
   /// The sizes that are scored on the same screen as this one. The first fills that screen.

@@ -54,7 +54,10 @@ public struct Report: Sendable {
     var name: String { rendition.rung.label + (rendition.twinOf.map { " for \($0.label)" } ?? "") }
 
     public init(_ rendition: Rendition, screen: Screen, encodes: [Encode], curve: [(kbps: Double, vmaf: Double)]) {
-      (self.rendition, self.screen, self.encodes, self.curve) = (rendition, screen, encodes, curve)
+      self.rendition = rendition
+      self.screen = screen
+      self.encodes = encodes
+      self.curve = curve
     }
 
     /// Whether the two belong in one chart.
