@@ -17,6 +17,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   let popularity: Popularity
   let quality: Quality
   let shelf: Shelf
+  private let session: AvailableSession
   private let world: World
   private let titles: any TitleSource
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
@@ -30,6 +31,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64,
     titles: any TitleSource, experiments: any PlayCounter
   ) {
+    self.session = session
     self.shelf = shelf
     self.world = world
     self.titles = titles
@@ -93,11 +95,12 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
     if let slot = shelf[shelf.series(of: id) ?? id], slot.isListed || slot.card == nil && slot.isEncoded {
       return slot.id
     }
-    guard let title = try await titles.title(holding: id),
-      title.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
-    else {
-      throw Shelf.noTitle
+    // The shelf may be seconds behind, so only the store can refuse.
+    guard let title = try await titles.title(holding: id) else {
+      guard try await session.read(EncodeTable.read(.length, of: id)) != nil else { throw Shelf.noTitle }
+      return id
     }
+    guard title.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds) else { throw Shelf.noTitle }
     return title.id
   }
 }

@@ -86,6 +86,13 @@ import World
     #expect(sums?.texts("sums", "name") == ["1799928000000", "1800000000000"])
   }
 
+  @Test func anEncodeCountsBeforeTheNodeHasNoticedIt() throws {
+    node(counts: false)
+    #expect(try tell([event(0, "start")], of: "new").problem == "no-title")
+    try company.cql("INSERT INTO marquee.encodes (video_id, duration_ms) VALUES ('new', 60000)")
+    #expect(try tell([event(0, "start")], of: "new").status == 204)
+  }
+
   @Test func nonsenseAndFloodsAreRefused() throws {
     node(counts: false)
     for after in [600_000, -25 * Hour.milliseconds] {
