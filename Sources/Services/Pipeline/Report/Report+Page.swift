@@ -40,7 +40,8 @@ extension Report {
     let (top, verdict) = (rungs[0], Verdict(remarks).rawValue)
     var tiles: [(String, String)] = []
     if let saving {
-      tiles.append(("about \(saving.amount)", "bitrate than the fixed ladder at equal quality (estimate)"))
+      let caption = "bitrate \(saving.amount == nil ? "as" : "than") the fixed ladder at equal quality (estimate)"
+      tiles.append(("about \(saving.amount ?? "the same")", caption))
     }
     tiles.append(
       (

@@ -110,8 +110,8 @@ public struct Report: Sendable {
       "\(shots.count) shot\(shots.count == 1 ? "" : "s"); \(top.rendition.rung.label) has \(whole(kbps(top))) kbit/s"
       + (mean(top, \.scores.mean).map { " at VMAF \(decimal($0))" } ?? "")
     guard let saving else { return measured }
-    return "an estimated \(saving.amount) than the fixed ladder at equal quality (VMAF \(whole(saving.vmaf))); "
-      + measured
+    let comparison = saving.amount.map { "an estimated \($0) than" } ?? "about the same bitrate as"
+    return "\(comparison) the fixed ladder at equal quality (VMAF \(whole(saving.vmaf))); \(measured)"
   }
 
   // MARK: JSON

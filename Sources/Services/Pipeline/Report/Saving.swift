@@ -10,11 +10,12 @@ struct Saving {
   var kbps: Double
   var fixedKbps: Double
 
-  /// `40% less`, in steps of five: the curves are no more exact than that.
-  var amount: String {
+  /// `40% less`, in steps of five: the curves are no more exact than that. Nil where that is 0%.
+  var amount: String? {
     let share = 1 - kbps / fixedKbps
     let percent = (abs(share) * 20).rounded() * 5
-    return "\(whole(share < 0 ? percent : min(percent, 95)))% \(share < 0 && percent > 0 ? "more" : "less")"
+    guard percent > 0 else { return nil }
+    return share < 0 ? "\(whole(percent))% more" : "\(whole(min(percent, 95)))% less"
   }
 }
 

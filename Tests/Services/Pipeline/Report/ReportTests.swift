@@ -52,6 +52,13 @@ import Testing
     #expect(report.html.contains("<div class=tiles><p><b>about 55% less</b>") && !report.html.contains("73%"))
   }
 
+  @Test func aSavingOfNothingIsSaidInWords() {
+    var report = report(fixedLadderScores: [97.5, 94])
+    report.rungs[1].rendition.rung.fixedKbps = 810
+    #expect(report.summary.hasPrefix("about the same bitrate as the fixed ladder at equal quality"))
+    #expect(report.html.contains("<b>about the same</b>"))
+  }
+
   @Test func qualitiesThatTheFixedLadderLacksAreComparedAtItsNearest() throws {
     let hard = try #require(report(fixedLadderScores: [93, 80]).saving)
     #expect(hard.vmaf == 93 && hard.fixedKbps.rounded() == 3000 && hard.kbps.rounded() == 800)
