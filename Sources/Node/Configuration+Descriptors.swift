@@ -2,10 +2,18 @@
 
 import CQLServer
 import HTTPServer
+import Storage
 
 extension Configuration.Memory {
-  /// As many as have their indexes in three eighths of the store's memory. A table of 16 MiB has one of about 150 KiB.
-  var openTables: Int { min(max(storeBytes / 8 * 3 / (150 << 10), Configuration.Limits.minOpenTables), 32_768) }
+  /// A table of 16 MiB has an index of about 150 KiB.
+  private static let tableBytesPerIndexByte = 109
+
+  /// As many as have their indexes in three eighths of the store's memory. A read of any other table has to open it
+  /// and unpack its index first.
+  var openTables: Int {
+    let indexBytes = databaseOptions.tableBytes / Self.tableBytesPerIndexByte
+    return min(max(storeBytes / 8 * 3 / indexBytes, Configuration.Limits.minOpenTables), 32_768)
+  }
 }
 
 extension Configuration {

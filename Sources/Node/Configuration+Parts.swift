@@ -8,19 +8,27 @@ import Query
 import Ring
 import Storage
 
-extension Configuration {
+extension Configuration.Memory {
   /// LevelDB silently reduces a larger buffer to this. The store must know the real size to foresee a write stall.
   private static let maxWriteBufferBytes = 1 << 30
   /// A restart replays up to two, and a larger one saves little.
   private static let maxUsualWriteBufferBytes = 64 << 20
 
+  var databaseOptions: DatabaseOptions {
+    var options = DatabaseOptions()
+    let writeBuffer = writeBufferBytes ?? min(storeBytes / 8, Self.maxUsualWriteBufferBytes)
+    options.writeBufferBytes = min(writeBuffer, Self.maxWriteBufferBytes)
+    options.blockCacheBytes = blockCacheBytes ?? storeBytes / 8
+    return options
+  }
+}
+
+extension Configuration {
   /// For the store of a real node.
   public var storeOptions: StoreOptions {
     var options = StoreOptions()
-    let writeBuffer = memory.writeBufferBytes ?? min(memory.storeBytes / 8, Self.maxUsualWriteBufferBytes)
+    options.database = memory.databaseOptions
     options.database.maxOpenFiles = limits.openTables
-    options.database.writeBufferBytes = min(writeBuffer, Self.maxWriteBufferBytes)
-    options.database.blockCacheBytes = memory.blockCacheBytes ?? memory.storeBytes / 8
     options.readCacheBytes = memory.rowCacheBytes ?? memory.storeBytes / 4
     options.durability = durability == .group ? .group : .periodic(.milliseconds(100))
     return options

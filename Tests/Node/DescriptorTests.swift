@@ -1,5 +1,6 @@
 // Connections never take the descriptors that storage needs.
 
+import Storage
 import Testing
 
 @testable import Node
@@ -13,6 +14,14 @@ import Testing
     #expect(limits.openTables >= 74)
     #expect(limits.cqlConnections >= 20)
     #expect(limits.httpConnections >= 4)
+  }
+
+  /// The manual asks for 24 MiB for each GB of data.
+  @Test(arguments: [16, 64, 256, 2400])
+  func allTablesOfTheAdvisedDataSizeStayOpen(storeMiB: Int) {
+    var memory = Configuration.Memory()
+    memory.storeBytes = storeMiB << 20
+    #expect(memory.openTables * memory.databaseOptions.tableBytes >= storeMiB * 1_000_000_000 / 24)
   }
 
   @Test func whatFitsStaysAsItIs() {

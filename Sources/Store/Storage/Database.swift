@@ -14,7 +14,7 @@ public struct DatabaseOptions: Sendable {
   public var maxOpenFiles = 500
 
   /// LevelDB's own 2 MiB for a small write buffer. Larger files make fewer compactions, and need fewer descriptors.
-  var tableBytes: Int { min(max(writeBufferBytes / 2, 2 << 20), 32 << 20) }
+  public var tableBytes: Int { min(max(writeBufferBytes / 2, 2 << 20), 32 << 20) }
 
   public init() {}
 }
