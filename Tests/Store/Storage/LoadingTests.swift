@@ -8,10 +8,10 @@ import Testing
 
 @Suite struct LoadingTests {
   /// About 150 blocks in several table files, none of them open or cached.
-  private func filled() throws -> Machine {
+  private func filled(blockCacheBytes: Int = 0) throws -> Machine {
     var options = StoreOptions()
     options.database.writeBufferBytes = 64 << 10
-    options.database.blockCacheBytes = 0
+    options.database.blockCacheBytes = blockCacheBytes
     options.readCacheBytes = 0
     let machine = try Machine(options)
     var random = SeededGenerator(seed: 1)
@@ -77,6 +77,22 @@ import Testing
     machine.disk.missReads(oneIn: 1)
     let found = try machine.store.inMemory(.first) { () throws(StorageFailure) in [try machine.store.getLocal([1])] }
     #expect(found == nil)
+  }
+
+  @Test func aFullBlockCacheTakesOnlyWhatIsReadTwice() throws {
+    let machine = try filled(blockCacheBytes: 256 << 10)
+    func blocksRead(_ command: ReadCommand) throws -> UInt64 {
+      let before = machine.store.metrics().tableReads
+      machine.store.database.releaseSharedIterator()
+      _ = try machine.store.read(command)
+      return machine.store.metrics().tableReads - before
+    }
+    let row = readPartition(partitionKey(0), ranges: [ClusteringRange(row: clustering(70))])
+    #expect(try blocksRead(row) > 0)
+    for number in 1..<7 { _ = try blocksRead(readPartition(partitionKey(number))) }
+    let other = readPartition(partitionKey(0), ranges: [ClusteringRange(row: clustering(130))])
+    let counts = try (0..<3).map { _ in try blocksRead(other) }
+    #expect(counts[1] > 0 && counts[2] == 0, "\(counts)")
   }
 
   @Test func closingEndsTheWait() throws {

@@ -2,6 +2,8 @@
 
 #include "BlockLoader.h"
 
+#include <sched.h>
+
 #include <algorithm>
 
 #include "Formats.h"
@@ -52,10 +54,11 @@ std::string_view BlockLoader::Placeholder(size_t count) {
 void BlockLoader::Load(uint64_t ticket, size_t extra) {
   std::vector<Extent> extents;
   extents.swap(misses_);
-  std::lock_guard<std::mutex> guard(mutex_);
+  std::unique_lock<std::mutex> guard(mutex_);
   if (simulated_) return finished_.push_back(ticket);
   jobs_.push_back({ticket, extra, std::move(extents)});
   if (idleThreads_ < jobs_.size() && threads_.size() < kMaxThreads) threads_.emplace_back([this] { Work(); });
+  guard.unlock();
   hasJobs_.notify_one();
 }
 
@@ -68,6 +71,9 @@ bool BlockLoader::TakeLoaded(uint64_t* ticket) {
 }
 
 void BlockLoader::Work() {
+  // Waking a thread of this class does not take the processor from the loop.
+  struct sched_param parameters = {};
+  (void)::sched_setscheduler(0, SCHED_BATCH, &parameters);
   std::string chunk(kChunkBytes, '\0');
   std::unique_lock<std::mutex> guard(mutex_);
   for (;;) {

@@ -10,11 +10,11 @@
 #include <thread>
 #include <tuple>
 
+#include "BlockCache.h"
 #include "Inspection.h"
 #include "Scrubber.h"
 #include "ShimEnv.h"
 #include "SimulatedDisk.h"
-#include "leveldb/cache.h"
 #include "leveldb/comparator.h"
 #include "leveldb/db.h"
 #include "leveldb/write_batch.h"
@@ -215,7 +215,7 @@ mq_db* mq_db_new(const char* directory, mq_disk* disk, mq_options options, mq_ev
   handle->scrubber = std::make_unique<marquee::Scrubber>(handle->env.get(), disk != nullptr, [event, context] {
     if (event != nullptr) event(context, mq_event_damage);
   });
-  handle->cache.reset(leveldb::NewLRUCache(options.block_cache_bytes));
+  handle->cache = marquee::NewBlockCache(options.block_cache_bytes, options.block_bytes);
   return handle;
 }
 

@@ -6,11 +6,13 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <mutex>
 #include <set>
 
@@ -22,7 +24,10 @@ namespace {
 class PosixFile final : public File {
  public:
   explicit PosixFile(int descriptor) : descriptor_(descriptor) {}
-  ~PosixFile() override { ::close(descriptor_); }
+  ~PosixFile() override {
+    if (mapping_ != MAP_FAILED) ::munmap(mapping_, mappedBytes_);
+    ::close(descriptor_);
+  }
 
   int Append(const char* data, size_t count) override {
     while (count > 0) {
@@ -68,15 +73,51 @@ class PosixFile final : public File {
   }
 
   ssize_t ReadIfCached(uint64_t offset, char* into, size_t count) const override {
+    if (readsToCheck_ > 0) {
+      readsToCheck_ -= 1;
+      if (!MayBeResident(offset, count)) return Miss();
+    }
     struct iovec part = {into, count};
     ssize_t got = ::preadv2(descriptor_, &part, 1, static_cast<off_t>(offset), RWF_NOWAIT);
     if (got == static_cast<ssize_t>(count)) return got;
     // Some file systems cannot tell.
-    return got > 0 || (got < 0 && errno == EAGAIN) ? -EAGAIN : ReadAt(offset, into, count);
+    return got > 0 || (got < 0 && errno == EAGAIN) ? Miss() : ReadAt(offset, into, count);
   }
 
  private:
+  /// A read with RWF_NOWAIT that misses still allocates pages and starts the disk, which takes milliseconds when memory
+  /// is short. So after a miss, this many reads of the file ask mincore first.
+  static constexpr int kReadsCheckedAfterMiss = 1000;
+
+  ssize_t Miss() const {
+    readsToCheck_ = kReadsCheckedAfterMiss;
+    struct stat status;
+    if (mappedBytes_ == 0 && ::fstat(descriptor_, &status) == 0) {
+      // Only for mincore: nothing is read through it.
+      mappedBytes_ = static_cast<size_t>(status.st_size);
+      mapping_ = ::mmap(nullptr, mappedBytes_, PROT_NONE, MAP_SHARED, descriptor_, 0);
+      // The kernel's read-ahead would evict blocks that are in use. Scans and compactions read ahead by themselves.
+      (void)::posix_fadvise(descriptor_, 0, 0, POSIX_FADV_RANDOM);
+    }
+    return -EAGAIN;
+  }
+
+  /// Looks at the first pages of the extent.
+  bool MayBeResident(uint64_t offset, size_t count) const {
+    static const size_t pageBytes = static_cast<size_t>(::sysconf(_SC_PAGESIZE));
+    unsigned char flags[16];
+    uint64_t start = offset / pageBytes * pageBytes;
+    size_t pages = std::min<size_t>((offset + count - start + pageBytes - 1) / pageBytes, sizeof(flags));
+    if (mapping_ == MAP_FAILED || offset + count > mappedBytes_) return true;
+    if (::mincore(static_cast<char*>(mapping_) + start, pages * pageBytes, flags) != 0) return true;
+    return std::all_of(flags, flags + pages, [](unsigned char flag) { return (flag & 1) != 0; });
+  }
+
   const int descriptor_;
+  // Only the event loop calls `ReadIfCached`.
+  mutable int readsToCheck_ = 0;
+  mutable void* mapping_ = MAP_FAILED;
+  mutable size_t mappedBytes_ = 0;
 };
 
 struct PosixLock {

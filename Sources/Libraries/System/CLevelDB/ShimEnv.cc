@@ -17,6 +17,7 @@ using leveldb::Status;
 namespace {
 
 constexpr size_t kFileBufferBytes = 64 << 10;
+constexpr size_t kReadAheadBytes = 128 << 10;
 
 /// Whether this thread does LevelDB's background work now.
 thread_local bool isCompacting = false;
@@ -59,7 +60,7 @@ class RandomAccess final : public leveldb::RandomAccessFile {
     env_->tableReadBytes += count;
     env_->TableIsRead(number_);
     bool mayWait = isCompacting || !env_->loader.IsAttempting() || count < BlockLoader::kMinPlaceholderBytes;
-    ssize_t got = mayWait ? file_->ReadAt(offset, scratch, count) : file_->ReadIfCached(offset, scratch, count);
+    ssize_t got = mayWait ? ReadWaiting(offset, scratch, count) : file_->ReadIfCached(offset, scratch, count);
     if (got == -EAGAIN && !mayWait) return Miss(offset, count, result);
     if (footerOffset_ == 0) footerOffset_ = offset;
     *result = Slice(scratch, got < 0 ? 0 : static_cast<size_t>(got));
@@ -74,10 +75,27 @@ class RandomAccess final : public leveldb::RandomAccessFile {
   }
 
  private:
+  /// A compaction reads every block in order, so it reads many at a time.
+  ssize_t ReadWaiting(uint64_t offset, char* into, size_t count) const {
+    if (!isCompacting || count >= kReadAheadBytes || !IsDataBlock(offset, count)) {
+      return file_->ReadAt(offset, into, count);
+    }
+    if (offset < aheadOffset_ || offset + count > aheadOffset_ + ahead_.size()) {
+      ahead_.resize(kReadAheadBytes);
+      aheadOffset_ = offset;
+      ssize_t got = file_->ReadAt(offset, ahead_.data(), ahead_.size());
+      ahead_.resize(got < 0 ? 0 : static_cast<size_t>(got));
+      if (got < 0) return got;
+    }
+    return static_cast<ssize_t>(ahead_.copy(into, count, offset - aheadOffset_));
+  }
+
+  bool IsDataBlock(uint64_t offset, size_t count) const { return offset + count < footerOffset_; }
+
   Status Miss(uint64_t offset, size_t count, Slice* result) const {
     env_->loader.NoteMiss(file_, offset, count);
     // LevelDB keeps a table's index, so opening the table has to fail.
-    if (footerOffset_ == 0 || offset + count == footerOffset_) return Status::IOError("not in memory");
+    if (!IsDataBlock(offset, count)) return Status::IOError("not in memory");
     // It caches no block that lies outside the buffer that it has offered.
     std::string_view block = env_->loader.Placeholder(count);
     *result = Slice(block.data(), block.size());
@@ -90,6 +108,9 @@ class RandomAccess final : public leveldb::RandomAccessFile {
   const std::shared_ptr<File> file_;
   /// LevelDB reads the footer first and the index before it next, on one thread.
   mutable uint64_t footerOffset_ = 0;
+  /// Used only by the compaction's thread, and freed with the table that it has replaced.
+  mutable std::string ahead_;
+  mutable uint64_t aheadOffset_ = 0;
 };
 
 /// A log: a record's header and payload are gathered until LevelDB's Flush behind it, then written at once.
