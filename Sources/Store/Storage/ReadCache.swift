@@ -3,6 +3,9 @@
 // A repeated read costs one dictionary look-up instead of a seek and a merge. What is kept is exact. A mutation updates
 // or drops the answers of its partition when it is committed, which is when reads begin to see it. Only answers that no
 // clock changes are kept (ReadRun.isTimeless), so now-in-seconds is no part of the key.
+//
+// A full cache takes a partition only at its second recent miss. Random reads of a large table would otherwise evict
+// the hot partitions, and pay for an insertion and an eviction each.
 
 import Base
 import Data
@@ -16,6 +19,8 @@ struct ReadCache {
 
   /// Different commands kept of one partition.
   static let maxShapes = 4
+  /// One miss is remembered for so many bytes of the cache.
+  private static let bytesPerRecentMiss = 1024
 
   private struct Key: Hashable {
     let incarnation: UInt32
@@ -65,6 +70,8 @@ struct ReadCache {
   /// In order of arrival; one that was used since it last came to the front goes round again (CLOCK).
   private var order: [Key] = []
   private var front = 0
+  /// Parts of tokens, indexed by the rest of each.
+  private var recentMisses: [UInt16] = []
   /// The pending batch's changes. Nil entries drop the partition's answers.
   private var changing: [(key: Key, entries: [Entry]?)] = []
 
@@ -81,6 +88,17 @@ struct ReadCache {
       return nil
     }
     return answers.values[index].use(command)
+  }
+
+  /// Notes a miss.
+  /// - Returns: whether its answer should be inserted.
+  mutating func admits(_ partition: PartitionKey, answerBytes: Int) -> Bool {
+    guard bytes + answerBytes > maxBytes - maxBytes / 64 else { return true }
+    if recentMisses.isEmpty { recentMisses = [UInt16](repeating: 0, count: maxBytes / Self.bytesPerRecentMiss + 1) }
+    let slot = Int(UInt32(truncatingIfNeeded: partition.token)) % recentMisses.count
+    let fingerprint = UInt16(truncatingIfNeeded: partition.token >> 32)
+    defer { recentMisses[slot] = fingerprint }
+    return recentMisses[slot] == fingerprint
   }
 
   mutating func insert(_ answer: CachedAnswer, incarnation: UInt32, _ partition: PartitionKey) {

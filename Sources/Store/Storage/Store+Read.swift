@@ -78,7 +78,7 @@ extension Store {
     }
     noteDeadData(run)
     let response = finish(&run)
-    if run.isTimeless {
+    if run.isTimeless, cache.admits(key, answerBytes: run.responseBytes) {
       let answer = CachedAnswer(command, response, bytes: run.responseBytes, isPlain: run.isPlain)
       cache.insert(answer, incarnation: command.incarnation, key)
     }

@@ -77,6 +77,21 @@ import Testing
     #expect(try machine.store.entries(of: key) == before)
   }
 
+  @Test func aFullCacheTakesOnlyWhatIsReadTwice() throws {
+    var options = StoreOptions()
+    options.readCacheBytes = 64 << 10
+    let machine = try Machine(options)
+    func isCached(_ number: Int) throws -> Bool {
+      let before = machine.store.metrics().cachedReads
+      let token = Token(number + 1) << 32 | Token(number)
+      _ = try machine.store.entries(of: PartitionKey(token: token, bytes: Array("\(number)".utf8)))
+      return machine.store.metrics().cachedReads > before
+    }
+    for number in 0..<2_000 { #expect(try !isCached(number)) }
+    #expect(try (0..<100).allSatisfy(isCached))
+    #expect(try [5_000, 5_000, 5_000].map(isCached) == [false, false, true])
+  }
+
   @Test func versionsOfACachedRowAreStillMerged() throws {
     let machine = try Machine()
     let key = partitionKey(1)
