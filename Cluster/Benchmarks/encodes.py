@@ -164,10 +164,11 @@ class Title:
 
         return self.kept(f"fixed{height}", make)
 
-    def single(self, crf):
-        """One CRF at the source's size, with a key frame at each shot and no other."""
-        return self.kept(f"crf{crf}", lambda file: ffmpeg(
-            "-i", self.clip, *X264, "-crf", crf, "-x264-params", "keyint=infinite:scenecut=0", "-forced-idr", 1,
+    def single(self, crf, height=None):
+        """One CRF at the source's size or a smaller one, with a key frame at each shot and no other."""
+        scaled = ["-vf", f"scale=-2:{height}:flags=lanczos"] if height else []
+        return self.kept(f"crf{crf}" + (f"-{height}p" if height else ""), lambda file: ffmpeg(
+            "-i", self.clip, *scaled, *X264, "-crf", crf, "-x264-params", "keyint=infinite:scenecut=0", "-forced-idr", 1,
             "-force_key_frames", f"expr:eq(mod(n,{self.design.frames}),0)", file))
 
     def ours(self, rungs=None, **recipe):
@@ -235,6 +236,10 @@ class Bench:
         self.bar(f"{name}, BD-rate of the one ladder against one CRF, {where}", rate, -12, "%")
         bounded = [score for score, variant in zip(ours, figures["variants"]) if "in_place_of" not in variant]
         print(f"  the same without twins: {bd_rate(swept[:1] + bounded, singles, 70, 95)[0]:+.1f}%")
+        # A plan without the top resolution cannot be given that opponent either.
+        capped = both(lambda crf: title.single(crf, heights[1]), (22, 26, 30, 34))
+        rate, where = bd_rate(bounded[1:], capped)
+        self.bar(f"{name}, BD-rate up to {heights[1]}p against one CRF at {heights[1]}p, {where}", rate, 0, "%")
         floored = title.ours(1, target_vmaf=88, floor_vmaf=88)[0][0]
         rival = bits_at(singles, min(floored.shots), by=lambda score: min(score.shots))
         self.bar(f"{name}, bits with a floor of 88 (worst shot {min(floored.shots):.1f}) against the one CRF that has it", 100 * (floored.kbps / rival - 1), -18, "%")

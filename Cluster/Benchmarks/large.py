@@ -1,6 +1,7 @@
 """One node with more data than its caches hold, in turns with Cassandra. `Tools/bench --peers --large` runs it.
 
 CPU is that of all a server's threads, from the start of a round until the server is idle again, so compaction counts.
+Except in the part `cold`, each round starts with the server's files in the page cache.
 """
 
 import argparse
@@ -16,7 +17,7 @@ from pathlib import Path
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect
 from latte import Latte
-from memory_cap import capped_memory, evict
+from memory_cap import capped_memory, evict, preload
 from pairs import IN_FLIGHT, Cassandra
 
 PARTS = ["small", "large", "cold", "growth"]
@@ -55,6 +56,7 @@ RANDOM_READ = Workload("random read of 1 kB", "kv.rn", "read", 150_000, 2.5)
 class Server:
     system: Cluster | Cassandra
     latte: SizedLatte
+    directory: Path
 
     def wait_until_idle(self) -> float:
         """Returns its CPU seconds from before the idle second."""
@@ -72,6 +74,7 @@ class Server:
         self.wait_until_idle()
 
     def cpu_us(self, workload: Workload) -> float:
+        preload(self.directory)
         before: float = self.system.cpu_seconds()
         result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT)
         expect(result["errors"] == 0, f"{workload.name}: {result['errors']} operations failed")
@@ -93,16 +96,17 @@ class Bench:
         cluster = Cluster(self.directory / f"marquee-{name}", 1, configuration)
         try:
             cluster.up()
-            yield cluster, Server(cluster, self.latte("latte", address(1)))
+            yield cluster, Server(cluster, self.latte("latte", address(1)), cluster.directory)
         finally:
             cluster.down()
 
     @contextmanager
     def cassandra(self, name: str) -> Iterator[tuple[Cassandra, Server]]:
-        peer = Cassandra(self.peers, self.directory / f"cassandra-{name}", 1, 100, 7100)
+        directory = self.directory / f"cassandra-{name}"
+        peer = Cassandra(self.peers, directory, 1, 100, 7100)
         try:
             peer.up()
-            yield peer, Server(peer, self.latte("latte", peer.hosts()[0]))
+            yield peer, Server(peer, self.latte("latte", peer.hosts()[0]), directory)
         finally:
             peer.down()
 
@@ -157,22 +161,27 @@ class Bench:
             def waits() -> float:
                 return float(cluster.metrics(1).get("marquee_storage_disk_waits_total", 0))
 
+            def ratio(pool: ThreadPoolExecutor, rate: int) -> float:
+                alone = read(hot, 5, 1_000)
+                before = waits()
+                # Another number of rows gives other keys.
+                server.latte.rows -= 1
+                others = pool.submit(read, server.latte, 6, rate)
+                beside = read(hot, 5, 1_000)
+                print(
+                    f"cached rows' p99: {alone:.2f} ms alone, {beside:.2f} ms beside {rate:,} reads a second from disk,"
+                    f" whose own is {others.result():.2f} ms; {waits() - before:.0f} waits for the disk",
+                    flush=True,
+                )
+                return beside / alone
+
             with capped_memory(cluster.pid(1), LARGE_ROWS * LARGE_BYTES // 4), ThreadPoolExecutor(1) as pool:
                 read(hot, 8, 1_000)
-                ratios = []
-                for pair in range(self.pairs):
-                    alone, before = read(hot, 5, 1_000), waits()
-                    # Another number of rows gives other keys.
-                    server.latte.rows = LARGE_ROWS - pair
-                    others = pool.submit(read, server.latte, 6, 5_000)
-                    beside = read(hot, 5, 1_000)
-                    print(
-                        f"cached rows' p99: {alone:.2f} ms alone, {beside:.2f} ms beside reads from disk, whose own is"
-                        f" {others.result():.2f} ms; {waits() - before:.0f} waits for the disk",
-                        flush=True,
-                    )
-                    ratios.append(beside / alone)
-        return [Bar("cached rows' p99 beside reads from disk, over that alone", statistics.median(ratios), 3)]
+                ratios = {rate: [ratio(pool, rate) for _ in range(self.pairs)] for rate in (1_000, 5_000)}
+        return [
+            Bar(f"cached rows' p99 beside {rate:,} reads a second from disk, over that alone", statistics.median(of), 3)
+            for rate, of in ratios.items()
+        ]
 
     def growth(self) -> list[Bar]:
         costs = []

@@ -1,4 +1,4 @@
-"""Keeps a node's files out of the page cache, as on a machine with more data than memory."""
+"""Decides what the page cache holds of a server's files: all of them, or as little as with more data than memory."""
 
 import os
 from collections.abc import Iterator
@@ -16,6 +16,14 @@ def evict(directory: Path) -> None:
         with suppress(FileNotFoundError), path.open("rb") as file:
             os.fdatasync(file.fileno())
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+def preload(directory: Path) -> None:
+    """Reads the SSTables below a folder, Marquee's or Cassandra's. Some machines evict pages that have been idle."""
+    for path in [*directory.rglob("*.ldb"), *directory.rglob("*.db")]:
+        with suppress(FileNotFoundError), path.open("rb", buffering=0) as file:
+            while file.read(1 << 20):
+                pass
 
 
 @contextmanager
