@@ -5,6 +5,7 @@ Except in the part `cold`, each round starts with the server's files in the page
 """
 
 import argparse
+import socket
 import statistics
 import sys
 import time
@@ -15,12 +16,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bars import Bar, run_benchmark
-from cluster import Cluster, address, expect
+from cluster import Cluster, address, expect, wait_until
 from latte import Latte
 from memory_cap import capped_memory, evict, preload
 from pairs import IN_FLIGHT, Cassandra
 
-PARTS = ["small", "large", "cold", "growth"]
+PARTS = ["small", "large", "cold", "growth", "restart"]
 LARGE_ROWS, LARGE_BYTES = 1_200_000, 1_000
 MAX_WARMING_ROUNDS = 15
 
@@ -66,6 +67,10 @@ class Server:
             if self.system.cpu_seconds() - before < 0.08:
                 return before
         raise TimeoutError("a server stays busy without load")
+
+    def is_listening(self) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex((self.latte.hosts[0], 9042)) == 0
 
     def fill(self, rows: int, value_bytes: int) -> None:
         self.latte.rows = rows
@@ -190,29 +195,33 @@ class Bench:
                 server.fill(rows, LARGE_BYTES)
                 costs.append(statistics.median(server.cpu_us(RANDOM_READ) for _ in range(self.pairs)))
                 memory = cluster.anonymous_bytes(1) >> 20
-                ours = self.restart_seconds(server, lambda: cluster.kill(1), lambda: cluster.start(1))
                 write = server.cpu_us(OVERWRITE)
                 print(
-                    f"{rows:,} rows: a read {costs[-1]:.1f} µs, an overwrite {write:.1f} µs, {memory} MiB,"
-                    f" a restart {ours:.2f} s",
-                    flush=True,
+                    f"{rows:,} rows: a read {costs[-1]:.1f} µs, an overwrite {write:.1f} µs, {memory} MiB", flush=True
                 )
-        with self.cassandra("growth") as (peer, server):
-            server.fill(4_000_000, LARGE_BYTES)
+        return [Bar("a read in 4 million rows, over one in 400,000", costs[-1] / costs[0], 1.5)]
+
+    def restart(self) -> list[Bar]:
+        with self.marquee("restart") as (cluster, server):
+            ours = self.restart_seconds(server, lambda: cluster.kill(1), lambda: cluster.start(1))
+        with self.cassandra("restart") as (peer, server):
             theirs = self.restart_seconds(server, peer.kill, peer.start)
-            print(f"Cassandra's restart: {theirs:.2f} s", flush=True)
-        return [
-            Bar("a read in 4 million rows, over one in 400,000", costs[-1] / costs[0], 1.5),
-            Bar("a restart after kill -9, over Cassandra's", ours / theirs, 0.2),
-        ]
+        return [Bar("a restart after kill -9, over Cassandra's", ours / theirs, 0.2)]
 
     def restart_seconds(self, server: Server, kill: Callable[[], object], start: Callable[[], object]) -> float:
-        """With writes in the log that no table has yet."""
-        server.latte.run("kv.rn", "write", 25_000, IN_FLIGHT)
-        kill()
-        began = time.monotonic()
-        start()
-        return time.monotonic() - began
+        """With 4 GB of data, and writes in the log that no table has yet. It ends when a read has succeeded."""
+        server.fill(4_000_000, LARGE_BYTES)
+        times = []
+        for _ in range(self.pairs):
+            server.latte.run("kv.rn", "write", 25_000, IN_FLIGHT)
+            kill()
+            wait_until(lambda: not server.is_listening(), 60, "the killed server has closed its port")
+            began = time.monotonic()
+            start()
+            expect(server.latte.run("kv.rn", "read", 1, 1)["errors"] == 0, "a read failed after the restart")
+            times.append(time.monotonic() - began)
+        print("restarts, s: " + ", ".join(f"{seconds:.2f}" for seconds in times), flush=True)
+        return statistics.median(times)
 
 
 def main() -> int:
