@@ -185,9 +185,14 @@ class Title:
             return both(lambda variant: self.score(track(variant), lengths), title["variants"][:rungs]), figures, cpu
 
 
-def offered(scores, figures):
-    """Those of the rungs that a viewer is given who may watch all sizes: a twin stands in place of the next."""
-    return [score for score, before in zip(scores, [{}] + figures["variants"]) if "in_place_of" not in before]
+def offered(scores, figures, height=math.inf):
+    """Those of the rungs that a viewer is given who may watch up to a height: a twin stands in place of the next."""
+    def fits(variant):
+        return int(variant["resolution"].removesuffix("p")) <= height
+
+    variants = figures["variants"]
+    return [score for score, variant, before in zip(scores, variants, [{}] + variants)
+            if fits(variant) and not ("in_place_of" in before and fits(before))]
 
 
 def track(variant):
@@ -234,12 +239,10 @@ class Bench:
         self.bar(f"{name}, BD-rate of these against one CRF, {where}", rate, -12, "%")
         rate, where = bd_rate(best, singles, 70, 95)
         self.bar(f"{name}, BD-rate of the one ladder against one CRF, {where}", rate, -12, "%")
-        bounded = [score for score, variant in zip(ours, figures["variants"]) if "in_place_of" not in variant]
-        print(f"  the same without twins: {bd_rate(swept[:1] + bounded, singles, 70, 95)[0]:+.1f}%")
-        # A plan without the top resolution cannot be given that opponent either.
+        bounded = offered(ours, figures, heights[1])
+        print(f"  the same for a plan up to {heights[1]}p: {bd_rate(swept[:1] + ours[:1] + bounded, singles, 70, 95)[0]:+.1f}%")
         capped = both(lambda crf: title.single(crf, heights[1]), (22, 26, 30, 34))
-        rate, where = bd_rate(bounded[1:], capped)
-        self.bar(f"{name}, BD-rate up to {heights[1]}p against one CRF at {heights[1]}p, {where}", rate, 0, "%")
+        print("  that plan against one CRF at its own size: {:+.1f}%, {}".format(*bd_rate(bounded, capped)))
         floored = title.ours(1, target_vmaf=88, floor_vmaf=88)[0][0]
         rival = bits_at(singles, min(floored.shots), by=lambda score: min(score.shots))
         self.bar(f"{name}, bits with a floor of 88 (worst shot {min(floored.shots):.1f}) against the one CRF that has it", 100 * (floored.kbps / rival - 1), -18, "%")

@@ -6,7 +6,7 @@
 public struct Rendition: Hashable, Sendable {
   public var coding: Coding
   public var rung: Rung
-  /// A twin has the top rung's size and the bits of this smaller one. Who may watch that size is given it instead.
+  /// A twin has a larger rung's size and the bits of this smaller one. Who may watch that size is given it instead.
   public var twinOf: Rung?
 }
 
@@ -94,8 +94,9 @@ public struct EncodePlan: Sendable {
     ladders.flatMap { coding in
       rungs.enumerated().flatMap { number, rung in
         let own = Rendition(coding: coding, rung: rung)
-        return number > 0 && number <= twins(coding)
-          ? [Rendition(coding: coding, rung: rungs[0], twinOf: rung), own] : [own]
+        let sizes = twinSizes(coding)
+        guard sizes.indices.contains(number - 1) else { return [own] }
+        return [Rendition(coding: coding, rung: rungs[sizes[number - 1]], twinOf: rung), own]
       }
     }
   }
@@ -105,6 +106,13 @@ public struct EncodePlan: Sendable {
   public func twins(_ coding: Coding) -> Int {
     let isWorthIt = Ladder.box(of: rungs[0].size) >= 720 && Double(expectedFrames) >= 10 * timeline.rate.double
     return mixesSizes(coding) && isWorthIt && !topHasOwnScreen ? 2 : 0
+  }
+
+  /// For each twin, the rung whose size it has. The second stays within 720p, which is the smallest plan's limit:
+  /// without a twin, that plan's lower rungs are worse than one CRF at 720p.
+  public func twinSizes(_ coding: Coding) -> [Int] {
+    guard twins(coding) > 0 else { return [] }
+    return [0, recipe.has720pAlternate && Ladder.box(of: rungs[1].size) == 720 ? 1 : 0]
   }
 
   /// How long a shot is, which is a closed GOP and a segment. A shorter one is not worth a key frame; a longer one

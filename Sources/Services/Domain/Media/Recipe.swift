@@ -42,6 +42,8 @@ public struct Recipe: Hashable, Sendable {
   public var isQuickFirst = false
   /// Whether the renditions up to 1080p of a larger source are scored at 1080p. Jobs of feature level 2 lack it.
   public var scoresOnTwoScreens = false
+  /// Whether a source above 720p has an alternate rendition within 720p. Jobs of feature level 2 lack it.
+  public var has720pAlternate = false
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
@@ -73,7 +75,7 @@ public struct Recipe: Hashable, Sendable {
       "drm_systems": licensers.isEmpty ? nil : .array(licensers.map { .string($0.rawValue) }),
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
-      "two_screens": scoresOnTwoScreens ? true : nil,
+      "two_screens": scoresOnTwoScreens ? true : nil, "alternate_720p": has720pAlternate ? true : nil,
     ])
   }
 
@@ -95,5 +97,6 @@ public struct Recipe: Hashable, Sendable {
     isQuickFirst = json["quick_first"]?.bool ?? false
     isQuick = json["quick"]?.bool ?? false
     scoresOnTwoScreens = json["two_screens"]?.bool ?? false
+    has720pAlternate = json["alternate_720p"]?.bool ?? false
   }
 }

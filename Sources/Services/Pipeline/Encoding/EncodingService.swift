@@ -204,6 +204,7 @@ public final class EncodingService {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: directory.featureLevel))
     }
     recipe.scoresOnTwoScreens = directory.featureLevel >= .three
+    recipe.has720pAlternate = directory.featureLevel >= .three
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.

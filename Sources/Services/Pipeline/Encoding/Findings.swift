@@ -69,7 +69,7 @@ extension Analysis {
     let recipe = plan.recipe
     return LadderSearch(
       sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
-      twins: plan.twins(plan.ladders[ladder]), topHasOwnScreen: plan.topHasOwnScreen,
+      twinSizes: plan.twinSizes(plan.ladders[ladder]), topHasOwnScreen: plan.topHasOwnScreen,
       goal: Goal(
         target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
         factors: plan.ladders[ladder].codec.factors, mixesSizes: plan.mixesSizes(plan.ladders[ladder])))

@@ -4,7 +4,7 @@
 // A rung's size is the most that its shots have: one that is soft, fast or grainy is better off smaller. So a probe
 // belongs to a size, and any rung from there up may take it. The top rung has the target, and each other a share of the
 // bits of the one above. What is sharp, as text is, wants the source's size even with few bits: so the first smaller
-// rungs may have twins, with the same bits and any size. Twins are numbered after the rungs, and have no probes.
+// rungs may have twins, with the same bits and more size. Twins are numbered after the rungs, and have no probes.
 //
 // The top size may be scored on a larger screen than the others. Then it shares no shots with them, and the second rung
 // has the target too, on its own screen.
@@ -71,16 +71,16 @@ public struct LadderSearch: Sendable {
   private static let maxShare = 0.6
 
   private let sizes: [Size]
-  private let twins: Int
+  private let twinSizes: [Int]
   private let topHasOwnScreen: Bool
   private let goal: Goal
 
   /// - Parameters:
   ///   - sizes: the largest first.
-  ///   - twins: fewer than these; none if the top has its own screen.
-  public init(sizes: [Size], twins: Int = 0, topHasOwnScreen: Bool = false, goal: Goal) {
+  ///   - twinSizes: the largest size of each twin. There are fewer twins than sizes, and none if the top has its own screen.
+  public init(sizes: [Size], twinSizes: [Int] = [], topHasOwnScreen: Bool = false, goal: Goal) {
     self.sizes = sizes
-    self.twins = twins
+    self.twinSizes = twinSizes
     self.topHasOwnScreen = topHasOwnScreen
     self.goal = goal
   }
@@ -92,7 +92,7 @@ public struct LadderSearch: Sendable {
   }
 
   /// The size that a rung's shots have at most.
-  private func size(ofRung rung: Int) -> Int { rung < sizes.count ? rung : 0 }
+  private func size(ofRung rung: Int) -> Int { rung < sizes.count ? rung : twinSizes[rung - sizes.count] }
 
   private func curve(_ shot: Subject, _ rung: Int) -> Curve {
     let screen = comparableSizes(to: rung).lowerBound
@@ -153,7 +153,7 @@ public struct LadderSearch: Sendable {
     var plan = ideals.enumerated().map { rung, ideal in
       ideal.search.keepingProbes(at: ideal.price, waste: rung == 0 ? 0.04 : 0.08, tolerance: rung == 0 ? 0.4 : 4)
     }
-    for (twin, ideal) in ideals.dropFirst().prefix(twins).enumerated() {
+    for (twin, ideal) in ideals.dropFirst().prefix(twinSizes.count).enumerated() {
       let own = search(shots, sizes.count + twin, mixingSizes: true)
       let kbps = own.mean(\.kbps, of: ideal.search.trajectory(at: ideal.price))
       plan.append(own.keepingProbes(at: own.price(reaching: kbps, of: \.kbps), or: plan, waste: 0.05, tolerance: 4))
@@ -194,7 +194,8 @@ public struct LadderSearch: Sendable {
     // A picture that costs next to nothing may well be better than it has to be.
     let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[size(ofRung: rung)].capKbps / 100
     let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + Self.tolerance && overruns($0, planned) }
-    if limits.hold(chosen) && (isNear || isFree || isTooDear) || probes.count >= Self.maxProbes + twins { return nil }
+    let isSpent = probes.count >= Self.maxProbes + twinSizes.count
+    if limits.hold(chosen) && (isNear || isFree || isTooDear) || isSpent { return nil }
     let next = nearest(limits.allowed(goal.steps.map(curve(shot, planned.size).at), measured: probes), to: planned)
     return probes.contains { $0.factor == next.factor } ? nil : next.factor
   }

@@ -124,6 +124,19 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     #expect(found.decibels == gain && (found.remark != nil) == isRemarked)
   }
 
+  @Test func aPlanOf720pGetsAnAlternateOfA1080pTitle() throws {
+    let video = #""codec_type":"video","codec_name":"h264","width":1920,"height":1080,"r_frame_rate":"25/1""#
+    let clip = try SourceInfo(ffprobe: #"{"streams":[{"index":0,\#(video)}],"format":{}}"#)
+    func alternates(_ recipe: Recipe) throws -> [String] {
+      let plan = try EncodePlan(survey(clip, frames: (0..<300).map { Double($0) * 40 }), Recipe(recipe.json))
+      return plan.renditions.compactMap { one in one.twinOf.map { "\(one.rung.label) for \($0.label)" } }
+    }
+    var recipe = Recipe()
+    #expect(try alternates(recipe) == ["1080p for 720p", "1080p for 480p"])
+    recipe.has720pAlternate = true
+    #expect(try alternates(recipe) == ["1080p for 720p", "720p for 480p"])
+  }
+
   @Test func renditionsUpTo1080pAreNotScoredAt2160p() throws {
     let video = #""codec_type":"video","codec_name":"h264","width":3840,"height":2160,"r_frame_rate":"25/1""#
     let clip = try SourceInfo(ffprobe: #"{"streams":[{"index":0,\#(video)}],"format":{}}"#)

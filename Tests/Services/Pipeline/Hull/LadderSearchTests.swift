@@ -38,7 +38,7 @@ private struct Run {
     twins: Int = 0, topHasOwnScreen: Bool = false
   ) {
     let search = LadderSearch(
-      sizes: Self.sizes, twins: twins, topHasOwnScreen: topHasOwnScreen,
+      sizes: Self.sizes, twinSizes: Array(repeating: 0, count: twins), topHasOwnScreen: topHasOwnScreen,
       goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes))
     for shot in shots {
       var subject = LadderSearch.Subject(
