@@ -19,13 +19,16 @@ public final class RequestSubject: Sendable {
   public let table: String
   let text: String
   fileprivate let series: Int
+  /// Its place in `StatementTotals`.
+  fileprivate let place: Int
 
-  fileprivate init(_ operation: Operation, _ keyspace: String, _ table: String, text: String, series: Int) {
+  fileprivate init(_ operation: Operation, _ keyspace: String, _ table: String, text: String, series: Int, place: Int) {
     self.operation = operation
     self.keyspace = keyspace
     self.table = table
     self.text = text
     self.series = series
+    self.place = place
   }
 }
 
@@ -64,6 +67,7 @@ public final class RequestMeter {
     var answered = HistogramSeries(count: 1)
     /// What was not, by operation and outcome.
     var failed = HistogramSeries(count: RequestSubject.Operation.allCases.count * RequestOutcome.allCases.count)
+    var statements = StatementTotals()
     var slowest = SlowRequests(minMicroseconds: 10_000)
     /// The slowest of those that were traced.
     var slowestTraced = SlowRequests(minMicroseconds: 0)
@@ -79,6 +83,7 @@ public final class RequestMeter {
         // Looked at in place: a copy of it would cost more than the rest.
         let microseconds = now.microseconds(since: ended[index].timing.began)
         let outcome = ended[index].outcome
+        statements.record(ended[index].timing.subject.place, microseconds: microseconds, hasFailed: outcome != .success)
         if outcome == .success {
           answered.record(ended[index].timing.subject.series, microseconds: microseconds)
         } else {
@@ -117,7 +122,7 @@ public final class RequestMeter {
   }
 
   /// For all statements that go to no one table.
-  let batches = RequestSubject(.batch, "", "", text: "BATCH", series: 0)
+  let batches = RequestSubject(.batch, "", "", text: "BATCH", series: 0, place: StatementTotals.batchPlace)
   private let clock: any Clock
   private var figures = Figures()
   private var tables: [(keyspace: String, name: String)] = []
@@ -138,7 +143,8 @@ public final class RequestMeter {
 
   private func subject(_ operation: RequestSubject.Operation, _ table: Table, _ text: String) -> RequestSubject {
     let series = 1 + 2 * place(of: table) + (operation == .read ? 0 : 1)
-    return RequestSubject(operation, table.keyspace, table.name, text: text, series: series)
+    return RequestSubject(
+      operation, table.keyspace, table.name, text: text, series: series, place: figures.statements.place(of: text))
   }
 
   private func place(of table: Table) -> Int {
@@ -179,6 +185,9 @@ public final class RequestMeter {
       }
     }
   }
+
+  /// Those that have run.
+  public var statements: [StatementTotal] { figures.statements.all.filter { $0.count > 0 } }
 
   /// All requests of this kind that ended so.
   public func distribution(_ operation: RequestSubject.Operation, _ outcome: RequestOutcome) -> Distribution {

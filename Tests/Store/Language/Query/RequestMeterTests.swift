@@ -24,6 +24,17 @@ import Testing
     #expect(meter.distribution(.read, .success).total == 0)
   }
 
+  @Test func statementsThatDifferInTheirValuesCountAsOne() {
+    for k in 0..<3 { _ = bed.rows("INSERT INTO t (k, v) VALUES (\(k), 'private')") }
+    endTurn(after: .milliseconds(2))
+    let totals = meter.statements.map { "\($0.text): \($0.count), \($0.microseconds)" }
+    #expect(totals == ["INSERT INTO t (k, v) VALUES (?, ?): 3, 6000"])
+    for number in 0...StatementTotals.maxStatements { _ = bed.rows("SELECT k AS a\(number) FROM u") }
+    endTurn(after: .milliseconds(1))
+    #expect(meter.statements.count == StatementTotals.maxStatements + 1)
+    #expect(meter.statements.first { $0.text == "(other statements)" }?.count == 2)
+  }
+
   @Test func tablesHaveTheirOwn() {
     _ = bed.rows("SELECT * FROM t")
     _ = bed.rows("SELECT * FROM u")
