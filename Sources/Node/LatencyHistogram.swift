@@ -1,4 +1,4 @@
-// Request latencies since the node started, as the admin routes report them.
+// Request latencies, as the admin routes report them.
 
 import Base
 import Web
@@ -29,6 +29,20 @@ public struct LatencyHistogram: APIObject, Sendable {
         fromMicroseconds: index == 0 ? 0 : (edge(index - 1) ?? 0), belowMicroseconds: edge(index),
         count: Int64(clamping: count))
     }
+  }
+
+  /// - Parameter sign: -1 subtracts.
+  mutating func add(_ other: LatencyHistogram, sign: Int64) {
+    sumMicroseconds &+= sign &* other.sumMicroseconds
+    for var bucket in other.buckets {
+      bucket.count &*= sign
+      if let index = buckets.firstIndex(where: { $0.fromMicroseconds == bucket.fromMicroseconds }) {
+        buckets[index].count &+= bucket.count
+      } else {
+        buckets.append(bucket)
+      }
+    }
+    buckets = buckets.filter { $0.count > 0 }.sorted { $0.fromMicroseconds < $1.fromMicroseconds }
   }
 
   public mutating func list(_ field: inout APIFields) {

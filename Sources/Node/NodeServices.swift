@@ -31,7 +31,7 @@ public final class NodeServices {
     self.host = host
     let (made, authorization) = try modules.make(host)
     let upgrader = SchemaUpgrader(node: node, tables: modules.tables, services: made)
-    let services = made + [upgrader]
+    let services = made + [upgrader, FigureService(node: node, host: host)]
     self.services = services
     node.isOwing = { services.contains(where: \.isOwing) }
     let configuration = node.configuration
@@ -91,6 +91,11 @@ public final class NodeServices {
         report.tables = tables.lines
         return report.json
       },
+      .init(
+        path: Availability.path, operation: "availability",
+        summary: "Returns the ranges that lack a quorum, and the nodes that a quorum depends on.",
+        result: .response(Availability.self)
+      ) { [unowned node] in Availability(node.metadata).json },
       .init(
         path: NodeRoutes.schemaPath, operation: "schema",
         summary: "Returns the CQL statements that the services' schema still needs.",

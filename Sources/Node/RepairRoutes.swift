@@ -46,7 +46,8 @@ struct RepairRoutes {
     runs.all.map { run in
       let failure = run.job.failures.first?.why
       var item = WorkItem(
-        .repair, "\(run.id)", .init(isDone: run.job.isDone, hasFailed: failure != nil), detail: failure)
+        .repair, "\(run.id)", .init(isDone: run.job.isDone, hasFailed: failure != nil),
+        detail: failure ?? (run.isDryRun ? "dry run" : nil))
       item.setProgress(run.job.rangesDone, of: run.job.ranges)
       return item
     }

@@ -79,6 +79,8 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .readSnapshot: _ = value(SnapshotRead.self, in: payload)
   // JSON, which is read like an operator's request.
   case .manageSnapshots: break
+  // An integer and a flag.
+  case .figures: break
   case .progress: _ = checked(UInt64.self, in: payload)
   case .answer, .pullSchema, .ping, .challenge, .settle: break
   case .sealedHello: open(payload)

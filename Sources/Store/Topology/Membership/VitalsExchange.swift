@@ -21,6 +21,7 @@ public final class VitalsExchange {
   private var clocks = ClockReadings()
   private var known: [UUID: Vitals] = [:]
   private var asked: [UUID: Instant] = [:]
+  private var roundTrips: [UUID: Int64] = [:]
   /// Counts through the members.
   private var turn = 0
   private var timer: RepeatingTimer?
@@ -45,7 +46,10 @@ public final class VitalsExchange {
     }
     metadata.observe { [unowned self] in
       if case .dead(let member) = $0 { known[member.hostID] = nil }
-      if case .memberRemoved(let member) = $0 { clocks.forget(member.hostID) }
+      if case .memberRemoved(let member) = $0 {
+        clocks.forget(member.hostID)
+        roundTrips[member.hostID] = nil
+      }
     }
   }
 
@@ -57,6 +61,9 @@ public final class VitalsExchange {
     if hostID == metadata.snapshot.localHostID { return local() }
     return asked[hostID].map { world.clock.now - $0 > Self.patience } ?? false ? nil : known[hostID]
   }
+
+  /// How long a member's last answer took; nil while it does not answer.
+  public func roundTripMicroseconds(to hostID: UUID) -> Int64? { known[hostID] == nil ? nil : roundTrips[hostID] }
 
   /// Microseconds by which a member's clock is ahead of the cluster's; nil where it has not told it lately.
   public func skewMicroseconds(of hostID: UUID) -> Int64? {
@@ -89,6 +96,7 @@ public final class VitalsExchange {
       known[hostID] = try? answer.get()
       if let vitals = known[hostID] {
         clocks.heard(vitals.wallMicroseconds, from: hostID, asked: began, now: world.clock.now)
+        roundTrips[hostID] = world.clock.now.microseconds(since: began)
         onRecovery(vitals.recovery, hostID)
       }
       done()

@@ -93,6 +93,10 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case updateCounters = 52
   case lookUpIndex = 53
 
+  // Node
+  /// Asks for a node's figures, for the console.
+  case figures = 54
+
   /// The lowest feature level at which it may be sent. No default: a new verb has to name its level.
   var level: FeatureLevel {
     switch self {
@@ -102,7 +106,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .initial
     case .repairBegin, .repairPlan, .repairDigests, .repairDifference, .repairWrite, .repairFinish, .repairCommit,
       .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
-      .lookUpIndex:
+      .lookUpIndex, .figures:
       .three
     }
   }
