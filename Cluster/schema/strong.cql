@@ -36,6 +36,9 @@ CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, 
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY
   ((team), name));
 
+-- The browser sessions of staff that were ended before they expired.
+CREATE TABLE IF NOT EXISTS staff_sign_outs (session_id TEXT PRIMARY KEY);
+
 -- Where, when and on which plans a title may be shown. A row is a window or a blackout; without territories (ISO 3166),
 -- plans or times it applies to all. A title without rows may be shown everywhere, and one that is taken down nowhere.
 CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STATIC, taken_down_why TEXT STATIC, id

@@ -92,6 +92,7 @@ public final class Authorization {
         throw Problem(403, "subject", "Not a user token", "The token's subject is not a user's UUID.")
       }
     case .scope(let scope):
+      if head.method == .get, claims.scopes.contains(RouteAccess.readOnlyScope(of: scope)) { break }
       // Tokens for scraping had the scope operations before there was one for metrics.
       guard claims.scopes.contains(scope) || (scope == "metrics" && claims.scopes.contains("operations")) else {
         var problem = Problem(403, "scope", "The token does not permit this", "It needs the scope \(scope).")

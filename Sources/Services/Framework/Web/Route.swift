@@ -28,6 +28,9 @@ public enum RouteAccess: Equatable, Sendable {
   public static let support = scope("support")
   /// Operators who change the cluster.
   public static let operations = scope("operations")
+
+  /// The scope that permits only the GET routes of another.
+  public static func readOnlyScope(of scope: String) -> String { "\(scope):read" }
 }
 
 /// Where a route is served.

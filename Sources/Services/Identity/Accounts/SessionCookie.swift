@@ -7,7 +7,7 @@ import Web
 
 extension AccountService {
   private static let path = "/api/v1/browser"
-  private static let cookieName = "marquee_session"
+  private static let cookie = BrowserCookie(name: "marquee_session", path: path)
   private static let pageFields = SignedIn.fields.filter { $0.name != "refresh_token" }
 
   var cookieRoutes: [Route] {
@@ -19,7 +19,7 @@ extension AccountService {
         try await self.signIn(SignInRequest(request.json), request.ids, from: request.place)
       },
       cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", []) { request in
-        try await self.refresh(request.sessionCookie, isRotated: false)
+        try await self.refresh(Self.cookie.value(in: request), isRotated: false)
       },
       Route(
         .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
@@ -27,11 +27,11 @@ extension AccountService {
         answers: [(204, "The browser is signed out."), (403, "The request is cross-origin."), Self.noQuorum]
       ) { request in
         try request.checkOrigin()
-        if let shown = self.tokens?.read(request.sessionCookie, nowSeconds: self.clock.wallSeconds) {
+        if let shown = self.tokens?.read(Self.cookie.value(in: request), nowSeconds: self.clock.wallSeconds) {
           try await self.signOut(shown.sessionID, of: shown.userID)
         }
         var response = WebResponse(204)
-        response.head.add("Set-Cookie", Self.cookie("", seconds: 0, request))
+        Self.cookie.clear(in: &response, to: request)
         return response
       },
     ]
@@ -55,43 +55,8 @@ extension AccountService {
       try request.checkOrigin()
       let entered = try await enter(request)
       var response = WebResponse(json: .object(entered.json.members?.filter { $0.key != "refresh_token" } ?? []))
-      response.head.add("Set-Cookie", Self.cookie(entered.refreshToken, seconds: SessionTokens.refreshSeconds, request))
+      Self.cookie.set(entered.refreshToken, seconds: SessionTokens.refreshSeconds, in: &response, to: request)
       return response
-    }
-  }
-
-  private static func cookie(_ value: String, seconds: Int64, _ request: WebRequest) -> String {
-    "\(cookieName)=\(value); Path=\(path); Max-Age=\(seconds); HttpOnly; SameSite=Strict"
-      + (request.isSecureContext ? "; Secure" : "")
-  }
-
-  fileprivate static func token(inCookies text: String) -> String? {
-    let prefix = "\(cookieName)="
-    let cookies: [Substring] = text.split(separator: ";").map { $0.drop(while: \.isWhitespace) }
-    guard let cookie = cookies.first(where: { $0.hasPrefix(prefix) }) else { return nil }
-    return String(cookie.dropFirst(prefix.count))
-  }
-}
-
-extension WebRequest {
-  fileprivate var sessionCookie: String { head.value(of: "cookie").flatMap(AccountService.token) ?? "" }
-
-  /// Elsewhere a browser would drop a cookie that says `Secure`.
-  fileprivate var isSecureContext: Bool {
-    let name = String(head.host.prefix { $0 != ":" })
-    return head.value(of: "origin")?.hasPrefix("https://") == true || name == "localhost"
-      || InternetAddress.isLoopback(name)
-  }
-
-  /// SameSite does not keep out a site's other hosts and ports, nor who would sign a visitor into an account of his
-  /// own.
-  fileprivate func checkOrigin() throws(Problem) {
-    let isOwn =
-      head.value(of: "sec-fetch-site").map { $0 == "same-origin" }
-      ?? ["http", "https"].contains { "\($0)://\(head.host)" == head.value(of: "origin") }
-    guard isOwn else {
-      throw Problem(
-        403, "origin", "This route is only for Marquee's own web pages", "Applications sign in at /api/v1/sessions.")
     }
   }
 }

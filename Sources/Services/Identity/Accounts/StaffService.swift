@@ -38,11 +38,13 @@ public final class StaffService {
   private static let maxMembers = 2000
   private static let maxNameBytes = 64
   /// So that no member's token passes for a customer's, whatever the name.
-  private static let subjectPrefix = "staff:"
+  static let subjectPrefix = "staff:"
+  static let signInPath = "/api/v1/staff/sessions"
+  static let signInFields = [RouteField("name", .string), RouteField("password", .string, format: "password")]
   private static let table = "marquee_strong.staff"
   private static let select = "SELECT name, version, password, roles FROM \(table) WHERE team = 'all'"
 
-  private let accounts: AccountService
+  let accounts: AccountService
 
   /// - Parameter accounts: checks the passwords, so that one bound holds for customers and staff together.
   public init(accounts: AccountService) { self.accounts = accounts }
@@ -57,6 +59,13 @@ public final class StaffService {
 
   private func signIn(_ request: WebRequest) async throws -> WebResponse {
     guard let tokens = accounts.bearerTokens else { throw AccountFailure.noSecret }
+    let claims = try await authenticate(request, audience: BearerTokens.apiAudience, seconds: Self.tokenSeconds)
+    return WebResponse(
+      201, json: .object(["access_token": .string(tokens.mint(claims)), "expires_in": .integer(Self.tokenSeconds)]))
+  }
+
+  /// Checks the request's name and password.
+  func authenticate(_ request: WebRequest, audience: String, seconds: Int64) async throws -> BearerClaims {
     let name = try request.json["name"].identifier(maxBytes: Self.maxNameBytes)
     let password = try request.json["password"].text(maxBytes: Credentials.maxPasswordBytes)
     let subject = Self.subjectPrefix + name
@@ -66,18 +75,21 @@ public final class StaffService {
     else { throw Problem(403, "password", "Sign-in failed", "The name or the password is wrong.") }
     accounts.logger.info("a member of staff signed in", ["name": name, "from": request.host])
     let now = accounts.clock.wallSeconds
-    let claims = BearerClaims(
-      subject: subject, audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: now + Self.tokenSeconds,
+    return BearerClaims(
+      subject: subject, audience: audience, issuedAt: now, expiresAt: now + seconds,
       scopes: member.roles.compactMap { StaffRole(rawValue: $0)?.scope }, sessionID: member.version)
-    return WebResponse(
-      201, json: .object(["access_token": .string(tokens.mint(claims)), "expires_in": .integer(Self.tokenSeconds)]))
+  }
+
+  /// Whether the member has been neither changed nor removed since signing in.
+  func isCurrent(_ subject: String, version: UUID?) async throws -> Bool {
+    guard let member = try await member(String(subject.dropFirst(Self.subjectPrefix.count))) else { return false }
+    return member.version == version
   }
 
   /// An operator who was removed must not use the token's last minutes to come back.
   private func confirm(_ bearer: Bearer?) async throws {
     guard let bearer, bearer.subject.hasPrefix(Self.subjectPrefix) else { return }
-    let member = try await member(String(bearer.subject.dropFirst(Self.subjectPrefix.count)))
-    guard let member, member.version == bearer.sessionID else {
+    guard try await isCurrent(bearer.subject, version: bearer.sessionID) else {
       throw Problem(
         403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
     }
@@ -129,8 +141,8 @@ extension StaffService: Service {
     return [
       // Content teams reach this listener alone, and it is the one that speaks TLS.
       Route(
-        .post, "/api/v1/staff/sessions", access: .open, operation: "signInStaff",
-        summary: "Signs a member of staff in.", body: .json([name, password]),
+        .post, Self.signInPath, access: .open, operation: "signInStaff",
+        summary: "Signs a member of staff in.", body: .json(Self.signInFields),
         answers: [(201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords.")]
           + refusals,
         result: .json([
@@ -157,7 +169,7 @@ extension StaffService: Service {
         summary: "Removes a member of staff. Their tokens expire within 15 minutes.",
         answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
       ) { try await self.remove($0) },
-    ]
+    ] + browserRoutes
   }
 }
 
@@ -168,6 +180,7 @@ extension StaffService {
       "All staff in one partition (team is 'all'): a scrypt hash, and the roles content, support and operator.",
       """
       (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name))
-      """)
+      """),
+    signOutTable,
   ]
 }

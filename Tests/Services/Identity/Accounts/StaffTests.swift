@@ -63,6 +63,47 @@ import Web
     #expect(try [add("olga", "operator", by: token), signIn("olga").status] == [403, 403])
   }
 
+  private func browse(
+    _ method: String, _ path: String = "", cookie: String = "", json: String = "{}", from origin: String = "same-origin"
+  ) throws -> SiteAnswer {
+    let fields = "Host: node\r\nSec-Fetch-Site: \(origin)\r\nCookie: \(cookie)\r\nContent-Length: 1"
+    return try site.ask("\(method) /staff-session\(path) HTTP/1.1\r\n\(fields)", body: RequestBody(Array(json.utf8)))
+  }
+
+  private func browserCookie() throws -> String {
+    let answer = try browse("POST", json: #"{"name":"olga","password":"open sesame"}"#)
+    let header = try #require(answer.header("Set-Cookie"))
+    #expect(header.contains("HttpOnly; SameSite=Strict") && answer.json?["scopes"]?.text == #"["operations"]"#)
+    return String(header.prefix { $0 != ";" })
+  }
+
+  @Test func aBrowserSessionEndsBySigningOutByAChangeAndByAge() throws {
+    _ = try hire("olga", "operator")
+    func renews(_ cookie: String) throws -> Bool { try browse("POST", "/tokens", cookie: cookie).status == 200 }
+    let cookies = try [browserCookie(), browserCookie()]
+    #expect(try cookies.map(renews) == [true, true] && !renews("") && !renews("marquee_staff=\(root)"))
+    #expect(try browse("DELETE", cookie: cookies[0]).status == 204)
+    #expect(try cookies.map(renews) == [false, true])
+    #expect(try add("olga", "operator", by: root) == 204 && !renews(cookies[1]))
+    let last = try browserCookie()
+    bed.pass(.seconds(12 * 3600))
+    #expect(try !renews(last))
+  }
+
+  @Test func theCookieOnlyGetsTokensForItsOwnPages() throws {
+    _ = try hire("olga", "operator")
+    let cookie = try browserCookie()
+    for origin in ["same-site", "cross-site"] {
+      #expect(try browse("POST", "/tokens", cookie: cookie, from: origin).problem == "origin")
+      #expect(try browse("DELETE", cookie: cookie, from: origin).problem == "origin")
+      #expect(try browse("POST", json: #"{"name":"olga","password":"open sesame"}"#, from: origin).problem == "origin")
+    }
+    #expect(try site.get("/staff", "Cookie: \(cookie)").status == 401)
+    #expect(try site.ask(.get, "/staff", token: String(cookie.split(separator: "=")[1]), json: "").status == 401)
+    let token = try #require(try browse("POST", "/tokens", cookie: cookie).json?["access_token"]?.string)
+    #expect(try site.ask(.get, "/staff", token: token, json: "").status == 200)
+  }
+
   @Test func theTrailHasNamesAndNoPasswords() throws {
     let token = try hire("sam", "support")
     _ = try site.ask(.get, "/accounts/ada@example.org", token: token, json: "")

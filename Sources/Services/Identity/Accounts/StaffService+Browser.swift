@@ -1,0 +1,123 @@
+// Staff sessions in a browser. A signed cookie names the member, and is exchanged for short access tokens. Each
+// exchange checks at a quorum that the member is unchanged and has not signed out. Without a quorum an operator gets a
+// token that only reads, because that is when the console is needed most.
+
+import Base
+import Crypto
+import Query
+import Web
+
+struct StaffSession: APIObject {
+  static let blank = Self()
+  var name = ""
+  var accessToken = ""
+  var expiresInSeconds: Int64 = 0
+  var scopes: [String] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("name", &name)
+    field("access_token", &accessToken)
+    field("expires_in", &expiresInSeconds, "Lifetime of the token, in seconds.")
+    field("scopes", &scopes, "Without a quorum, at most operations:read.")
+  }
+}
+
+extension StaffService {
+  private static let cookie = BrowserCookie(name: "marquee_staff", path: "/staff-session")
+  private static let audience = "staff-session"
+  private static let sessionSeconds: Int64 = 12 * 3600
+  private static let accessSeconds: Int64 = 60
+  private static let signedOut = Problem(
+    403, "signed-out", "No longer signed in", "The session has ended. Sign in again.")
+
+  static let signOutTable = ServiceTable(
+    "marquee_strong.staff_sign_outs", "The browser sessions of staff that were ended before they expired.",
+    "(session_id TEXT PRIMARY KEY)")
+
+  var browserRoutes: [Route] {
+    let crossOrigin = "or the request is cross-origin"
+    return [
+      Route(
+        .post, Self.cookie.path, access: .open, listener: .admin, operation: "signInStaffBrowser",
+        summary: "Signs a member of staff in for 12 hours, with a cookie. Only for Marquee's own web pages.",
+        body: .json(Self.signInFields),
+        answers: [
+          (200, "The browser is signed in."), (400, "The request is malformed."),
+          (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), AccountService.noQuorum,
+        ], result: .response(StaffSession.self)
+      ) { try await self.openSession($0) },
+      Route(
+        .post, Self.cookie.path + "/tokens", access: .open, listener: .admin, operation: "renewStaffBrowser",
+        summary: "Returns an access token for the session that the cookie identifies.", body: .json([]),
+        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin).")],
+        result: .response(StaffSession.self)
+      ) { try await self.renewSession($0) },
+      Route(
+        .delete, Self.cookie.path, access: .open, listener: .admin, operation: "signOutStaffBrowser",
+        summary: "Ends the session that the cookie identifies.",
+        answers: [
+          (204, "The browser is signed out."), (403, "The request is cross-origin."),
+          (503, "The cookie is cleared, but a copy of it stays valid: too few nodes are up."),
+        ]
+      ) { try await self.closeSession($0) },
+    ]
+  }
+
+  private func tokens(for request: WebRequest) throws -> BearerTokens {
+    try request.checkOrigin(signInPath: Self.signInPath)
+    guard let tokens = accounts.bearerTokens else { throw AccountFailure.noSecret }
+    return tokens
+  }
+
+  private func session(of request: WebRequest, _ tokens: BearerTokens) -> BearerClaims? {
+    try? tokens.verify(
+      Self.cookie.value(in: request), audiences: [Self.audience], nowSeconds: accounts.clock.wallSeconds)
+  }
+
+  private func openSession(_ request: WebRequest) async throws -> WebResponse {
+    let tokens = try tokens(for: request)
+    var session = try await authenticate(request, audience: Self.audience, seconds: Self.sessionSeconds)
+    session.id = "\(request.ids.id())"
+    var response = access(to: session, scopes: session.scopes, tokens)
+    Self.cookie.set(tokens.mint(session), seconds: Self.sessionSeconds, in: &response, to: request)
+    return response
+  }
+
+  private func renewSession(_ request: WebRequest) async throws -> WebResponse {
+    let tokens = try tokens(for: request)
+    guard let session = session(of: request, tokens), let id = session.id else { throw Self.signedOut }
+    do {
+      let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
+      guard try await accounts.strong.read(select, [.text(id)]).first == nil,
+        try await isCurrent(session.subject, version: session.sessionID)
+      else { throw Self.signedOut }
+    } catch QueryFailure.request {
+      let scopes = session.scopes.filter { $0 == StaffRole.operator.scope }.map(RouteAccess.readOnlyScope)
+      return access(to: session, scopes: scopes, tokens)
+    }
+    return access(to: session, scopes: session.scopes, tokens)
+  }
+
+  private func closeSession(_ request: WebRequest) async throws -> WebResponse {
+    var response = WebResponse(204)
+    if let id = session(of: request, try tokens(for: request))?.id {
+      let insert = "INSERT INTO \(Self.signOutTable.qualifiedName) (session_id) VALUES (?) IF NOT EXISTS"
+      do {
+        _ = try await accounts.strong.settle("\(insert) USING TTL \(2 * Self.sessionSeconds)", [.text(id)])
+      } catch { response = Problem(error).response }
+    }
+    Self.cookie.clear(in: &response, to: request)
+    return response
+  }
+
+  private func access(to session: BearerClaims, scopes: [String], _ tokens: BearerTokens) -> WebResponse {
+    let now = accounts.clock.wallSeconds
+    let claims = BearerClaims(
+      subject: session.subject, audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: now + Self.accessSeconds,
+      scopes: scopes, sessionID: session.sessionID)
+    return WebResponse(
+      StaffSession(
+        name: String(session.subject.dropFirst(Self.subjectPrefix.count)), accessToken: tokens.mint(claims),
+        expiresInSeconds: Self.accessSeconds, scopes: scopes))
+  }
+}
