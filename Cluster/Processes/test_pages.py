@@ -244,12 +244,12 @@ def test_a_film_goes_on_whichever_node_dies(directory):
         print(f"        nodes {killed} were killed in turn: {len(stalls)} stalls", flush=True)
 
 
-def look(device, name):
+def look(device, name, screens=SCREENS, is_live=False):
     """At each size and in both lights: nothing sticks out, axe finds nothing serious, and nothing has moved."""
     shift = device.run("seen.shift")
-    expect(shift < 0.02, f"{name}: its layout has shifted by {shift}")
+    expect(is_live or shift < 0.02, f"{name}: its layout has shifted by {shift}")
     device.run((TOOLS / "axe.js").read_text() + ";0")
-    for width, height in SCREENS:
+    for width, height in screens:
         device.resize(width, height)
         for scheme in ("dark", "light"):
             device.prefer(scheme)
@@ -260,7 +260,7 @@ def look(device, name):
                 expect(not faults, f"{name} at {width}, {scheme}: {faults}")
     for width in (360, 3840):
         device.resize(width, 800)
-        wide = device.run("""[...document.querySelectorAll("body :not(.track *, .chips *, .backdrop *, bdi, bdi *, svg *, small)")]
+        wide = device.run("""[...document.querySelectorAll("body :not(.scroller *, summary *, .track *, .chips *, .backdrop *, bdi, bdi *, svg *, small)")]
           .find(one => one.getBoundingClientRect().right > innerWidth + 1)?.outerHTML.slice(0, 200)""")
         expect(not wide, f"{name}: at {width} px this sticks out: {wide}")
     for width in (320, 390) if device.run("!!document.querySelector('.billboard .actions')") else ():

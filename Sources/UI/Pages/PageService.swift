@@ -33,7 +33,7 @@ public final class PageService: Service {
           200, nodes: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin),
           edges: Array(self.edges(request.host).prefix(Self.maxEdges)))
       }
-    } + [assetRoute]
+    } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + ConsolePages.routes
   }
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
@@ -53,41 +53,6 @@ public final class PageService: Service {
         .joined(separator: " ")
     }
     let text = SiteFiles.embedded.shell.replacing("{nodes}", with: list(nodes)).replacing("{edges}", with: list(edges))
-    let hosts = list(nodes + edges)
-    var response = WebResponse(status, contentType: "text/html; charset=utf-8", bytes: Array(text.utf8))
-    let policy = [
-      "default-src 'none'", "script-src 'self'", "style-src 'self'", "img-src 'self' \(hosts)", "media-src blob:",
-      "connect-src 'self' \(hosts)", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'",
-      "require-trusted-types-for 'script'", "trusted-types manifest",
-    ]
-    response.head.add("Content-Security-Policy", policy.joined(separator: "; "))
-    response.head.add("X-Frame-Options", "DENY")
-    response.head.add("Cross-Origin-Opener-Policy", "same-origin")
-    response.head.add("Referrer-Policy", "same-origin")
-    response.head.add("Cache-Control", "no-cache")
-    return response
-  }
-
-  /// They cost next to nothing, and a page that lacks one is no page: so they are refused last.
-  private var assetRoute: Route {
-    Route(
-      .get, "/assets/{version}/{path...}", access: .open, importance: .playback, operation: "pageAsset",
-      summary: "Returns a static asset of the web app.",
-      answers: [(200, "The file."), (404, "No such asset in this release.")],
-      result: .binary
-    ) { request in
-      let site = SiteFiles.embedded
-      guard request.parameters["version"] == site.version, let file = site.files[request.parameters["path"] ?? ""]
-      else {
-        throw Problem.notFound("Reload the page.")
-      }
-      let codings = request.head.value(of: "accept-encoding")?.filter { $0 != " " }.split(separator: ",") ?? []
-      let isPacked = codings.contains("gzip")
-      var response = WebResponse(200, contentType: file.contentType, bytes: isPacked ? file.gzipped : file.bytes)
-      if isPacked { response.head.add("Content-Encoding", "gzip") }
-      response.head.add("Vary", "Accept-Encoding")
-      response.head.add("Cache-Control", "public, max-age=31536000, immutable")
-      return response
-    }
+    return WebResponse(status, app: text, origins: list(nodes + edges))
   }
 }

@@ -24,12 +24,13 @@ struct SiteFiles: Sendable {
   let files: [String: File]
   /// With `{nodes}` still to be filled in.
   let shell: String
+  let consoleShell: String
   /// The routes of the pages that app.js lists.
   let pagePaths: [String]
 
   init(_ texts: [(path: String, text: String)]) {
     version = WebResponse.digest(texts.flatMap { Array(($0.path + $0.text).utf8) })
-    let assets = texts.filter { $0.path != "index.html" }
+    let assets = texts.filter { !$0.path.hasSuffix(".html") }
     files = Dictionary(
       uniqueKeysWithValues: assets.map { path, text in
         let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
@@ -39,11 +40,19 @@ struct SiteFiles: Sendable {
         )
       })
     // All at once, and not one import after the other; and nothing more is needed of this node later.
-    let preloads = assets.filter { $0.path.hasSuffix(".js") }.map {
-      #"<link rel="modulepreload" href="{assets}/\#($0.path)">"#
+    func document(_ name: String, version: String, isOwn: (_ path: String) -> Bool) -> String {
+      let preloads = assets.filter { $0.path.hasSuffix(".js") && isOwn($0.path) }.map {
+        #"<link rel="modulepreload" href="{assets}/\#($0.path)">"#
+      }
+      return (texts.first { $0.path == name }?.text ?? "").replacing(
+        "{preloads}", with: preloads.joined(separator: "\n")
+      )
+      .replacing("{assets}", with: "/assets/\(version)")
     }
-    shell = (texts.first { $0.path == "index.html" }?.text ?? "")
-      .replacing("{preloads}", with: preloads.joined(separator: "\n")).replacing("{assets}", with: "/assets/\(version)")
+    shell = document("index.html", version: version) { !$0.hasPrefix("console/") }
+    consoleShell = document("console/index.html", version: version) {
+      $0.hasPrefix("console/") || $0.hasPrefix("frame/")
+    }
     pagePaths = Self.pagePaths(inApp: texts.first { $0.path == "app.js" }?.text ?? "")
   }
 

@@ -5,6 +5,54 @@ static const csite_file files[] = {
   {"app.js", (const unsigned char[]){
 #embed "../../../UI/Site/app.js"
   , 0}},
+  {"console/actions.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/actions.js"
+  , 0}},
+  {"console/api.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/api.js"
+  , 0}},
+  {"console/app.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/app.js"
+  , 0}},
+  {"console/charts.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/charts.js"
+  , 0}},
+  {"console/console.css", (const unsigned char[]){
+#embed "../../../UI/Site/console/console.css"
+  , 0}},
+  {"console/format.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/format.js"
+  , 0}},
+  {"console/index.html", (const unsigned char[]){
+#embed "../../../UI/Site/console/index.html"
+  , 0}},
+  {"console/live.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/live.js"
+  , 0}},
+  {"console/nodes.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/nodes.js"
+  , 0}},
+  {"console/now.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/now.js"
+  , 0}},
+  {"console/parts.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/parts.js"
+  , 0}},
+  {"console/requests.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/requests.js"
+  , 0}},
+  {"console/sign-in.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/sign-in.js"
+  , 0}},
+  {"console/viewing.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/viewing.js"
+  , 0}},
+  {"console/warnings.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/warnings.js"
+  , 0}},
+  {"console/work.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/work.js"
+  , 0}},
   {"frame/api.js", (const unsigned char[]){
 #embed "../../../UI/Site/frame/api.js"
   , 0}},

@@ -27,8 +27,8 @@ export function choices(label, options, chosen, choose) {
   return h(".choices", {role: "group", "aria-label": label}, h("span", {"aria-hidden": "true"}, label), buttons)
 }
 
-/** `submit` gets the fields' values by their names. */
-export function form(fields, label, submit, {isDanger = false} = {}) {
+/** `submit` gets the fields' values by their names. `describe` puts its failure into words. */
+export function form(fields, label, submit, {isDanger = false, describe = explain} = {}) {
   const alert = h("p.alert", {role: "alert"})
   const button = h(`button.button.${isDanger ? "danger" : "primary"}`, label)
   const made = h("form", {
@@ -40,7 +40,7 @@ export function form(fields, label, submit, {isDanger = false} = {}) {
       try {
         await submit(Object.fromEntries(new FormData(made)))
       } catch (problem) {
-        const {text, way} = explain(problem)
+        const {text, way} = describe(problem)
         fill(alert, text, way && [" ", h("a", {href: way.href}, way.label)])
         made.elements[problem.pointer?.slice(1) ?? "password"]?.select?.()
       }
