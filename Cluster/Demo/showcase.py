@@ -7,6 +7,7 @@ Each clip is published as one quick rendition first. Its per-shot ladder replace
 import argparse
 import json
 import os
+import secrets
 import shutil
 import signal
 import subprocess
@@ -26,6 +27,8 @@ from demo import GUEST, SITE, Stopped, ports_in_use, stop
 
 Json = dict[str, Any]
 
+CONSOLE = f"http://{address(1)}:10000/console"
+OPERATOR = "demo"
 BLENDER = "© Blender Foundation, CC BY 3.0."
 CATALOGUE: list[Json] = [
     {
@@ -83,6 +86,7 @@ class Showcase:
         self.began = time.monotonic()
         self.jobs: dict[str, str] = {}
         self.token = ""
+        self.operator_password = secrets.token_hex(6)
 
     def say(self, text: str) -> None:
         print(f"{time.monotonic() - self.began:5.0f} s  {text}", flush=True)
@@ -98,6 +102,7 @@ class Showcase:
         first, *others = FILMS
         self.encode(first, self.film(first))
         self.sign_up()
+        self.cluster.hire(OPERATOR, "operator", self.operator_password)
         wait_until(lambda: self.manifest(first), QUICK_SECONDS, "the first title plays")
         self.say(f"{first} is playable")
         self.invite()
@@ -156,6 +161,10 @@ class Showcase:
     Open      {SITE}
     Sign in   {GUEST["email"]}
     Password  {GUEST["password"]}
+
+    Console   {CONSOLE}
+    Sign in   {OPERATOR}
+    Password  {self.operator_password}
 """,
             flush=True,
         )
