@@ -77,7 +77,7 @@ public struct LadderSearch: Sendable {
 
   /// - Parameters:
   ///   - sizes: the largest first.
-  ///   - twinSizes: the largest size of each twin. There are fewer twins than sizes, and none if the top has its own screen.
+  ///   - twinSizes: the largest size of each twin. There are none if the top has its own screen.
   public init(sizes: [Size], twinSizes: [Int] = [], topHasOwnScreen: Bool = false, goal: Goal) {
     self.sizes = sizes
     self.twinSizes = twinSizes
