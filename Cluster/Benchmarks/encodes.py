@@ -186,7 +186,7 @@ class Title:
 
 
 def offered(scores, figures, height=math.inf):
-    """Those of the rungs that a viewer is given who may watch up to a height: a twin stands in place of the next."""
+    """The scores of the renditions that a plan up to this height gets. An alternate replaces the rendition after it."""
     def fits(variant):
         return int(variant["resolution"].removesuffix("p")) <= height
 
