@@ -215,14 +215,14 @@ let modules: [Module] = [
     "Sources/Importers/MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Web", "XML"],
     system: ["Glibc"], tests: ["Encoding"]),
   Module(
+    "Sources/Importers/CatalogFiles", imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Web", "World"]),
+  Module(
     "Sources/Platform",
     imports: [
-      "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "Crypto", "Delivery", "Encoding",
-      "Events",
-      "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media", "MediaStore", "Pages", "Playback", "Query", "Titles",
-      "Training", "Web", "World",
+      "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles", "Crypto", "Delivery",
+      "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media", "MediaStore", "Pages",
+      "Playback", "Query", "Titles", "Training", "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Importers/CatalogFiles", imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Web"]),
   Module(
     "Sources/Node",
     imports: [

@@ -84,6 +84,10 @@ CREATE TABLE IF NOT EXISTS encode_assignments (worker TEXT, job_id UUID, task IN
 CREATE TABLE IF NOT EXISTS encode_workers (pool TEXT, worker TEXT, slots INT, running INT, PRIMARY KEY ((pool),
   worker));
 
+-- The jobs that an editor has removed from the inbox.
+CREATE TABLE IF NOT EXISTS dismissed_encodes (job_id UUID PRIMARY KEY, editor TEXT) WITH default_time_to_live =
+  2592000;
+
 -- Subtitles that were uploaded for a title (track is en, en.forced or en.sdh). Each encode of it publishes them.
 CREATE TABLE IF NOT EXISTS subtitles (video_id TEXT, track TEXT, webvtt TEXT, PRIMARY KEY ((video_id), track));
 
@@ -146,13 +150,18 @@ CREATE TABLE IF NOT EXISTS title_marks (profile_id UUID, video_id TEXT, thumb TE
 -- Player events, for a week. An event that is sent again is the same row. All events of one title, region and device
 -- are in one of an hour's 64 shards.
 CREATE TABLE IF NOT EXISTS playback_events (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT,
-  video_id TEXT, region TEXT, device TEXT, kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT,
-  PRIMARY KEY ((hour, shard), playback_session_id, sequence)) WITH default_time_to_live = 604800;
+  video_id TEXT, region TEXT, device TEXT, kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT, edge
+  TEXT, PRIMARY KEY ((hour, shard), playback_session_id, sequence)) WITH default_time_to_live = 604800;
 
 -- The sums of those events, for 400 days.
 CREATE TABLE IF NOT EXISTS playback_quality (hour TIMESTAMP, video_id TEXT, region TEXT, device TEXT, starts BIGINT,
   startup_ms BIGINT, played_ms BIGINT, kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT, errors
   BIGINT, stops BIGINT, PRIMARY KEY ((hour), video_id, region, device)) WITH default_time_to_live = 34560000;
+
+-- The sums of the events that name an edge cache, for a week.
+CREATE TABLE IF NOT EXISTS playback_quality_by_edge (hour TIMESTAMP, video_id TEXT, edge TEXT, shard INT, starts
+  BIGINT, startup_ms BIGINT, played_ms BIGINT, kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT,
+  errors BIGINT, stops BIGINT, PRIMARY KEY ((hour), video_id, edge, shard)) WITH default_time_to_live = 604800;
 
 -- A sample of an hour's plays: those with the smallest keyed digests.
 CREATE TABLE IF NOT EXISTS plays (region TEXT, hour TIMESTAMP, digest BIGINT, video_id TEXT, PRIMARY KEY ((region,

@@ -32,7 +32,7 @@ CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID,
 CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
   gc_grace_seconds = 10800;
 
--- All staff in one partition (team is 'all'): a scrypt hash, and the roles content, support and operator.
+-- All staff in one partition (team is 'all'): a scrypt hash, and the roles.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY
   ((team), name));
 

@@ -7,6 +7,7 @@ import Base
 import Billing
 import Canary
 import Catalog
+import CatalogFiles
 import Crypto
 import Delivery
 import Encoding
@@ -44,6 +45,7 @@ struct Module {
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
       Module(CatalogService.self) { $0.catalog },
+      Module(CatalogFileService.self) { CatalogFileService(world: $0.world, work: $0.encodingOptions.paths.work) },
       Module(ArtworkService.self) { $0.artwork },
       Module(DeliveryService.self) { $0.delivery },
       Module(FleetService.self) { $0.fleet },
@@ -79,7 +81,7 @@ final class Assembly {
   private let outside: Platform.Outside
   private let bearerTokens: BearerTokens?
   private let directory: HostDirectory
-  private let encodingOptions: EncodingOptions
+  fileprivate let encodingOptions: EncodingOptions
 
   init(_ host: any ServiceHost, _ outside: Platform.Outside) throws {
     self.host = host
@@ -183,19 +185,23 @@ final class Assembly {
       world: world, directory: directory, localHostID: host.hostID.description, bearerTokens: bearerTokens),
     bucket: outside.bucket, logger: host.log)
 
-  fileprivate lazy var fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
+  fileprivate lazy var fleet: FleetService = {
+    let fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
+    events.isEdge = { [weak fleet] in fleet?.hasEdge(named: $0) ?? false }
+    return fleet
+  }()
 
-  fileprivate var encoding: EncodingService {
-    EncodingService(
-      session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
-      files: files, options: encodingOptions, keyServer: outside.keyServer, logger: host.log, takeStill: artwork.take)
-  }
+  fileprivate lazy var encoding = EncodingService(
+    session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
+    files: files, options: encodingOptions, keyServer: outside.keyServer, logger: host.log, takeStill: artwork.take)
 
   fileprivate var playback: PlaybackService {
-    PlaybackService(
+    let playback = PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: slots, downloads: slots, plays: events,
       events: events, seller: billing, edges: fleet)
+    playback.heldEncode = encoding.heldEncode
+    return playback
   }
 
   fileprivate var delivery: DeliveryService {

@@ -5,7 +5,7 @@ import Crypto
 import World
 
 extension Command {
-  private static let scopes = ["content", "support", "operations", "metrics"]
+  private static let scopes = ["content", "licensing", "support", "operations", "metrics"]
 
   static var otherCommands: [Command] {
     [

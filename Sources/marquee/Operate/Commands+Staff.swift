@@ -9,8 +9,9 @@ extension Command {
       .remote(
         ["staff", "add"], "Adds a staff member. Reads the password from standard input.", positions: ["NAME", "ROLES"],
         notes:
-          "ROLES is a comma-separated list of content (titles and encodes), support (customer accounts) and operator"
-          + " (the cluster, licences and staff). An existing member gets the new password and roles."
+          "ROLES is a comma-separated list of content (titles and encodes), licensing (the same, and licences in the"
+          + " desk), support (customer accounts) and operator (the cluster, licences and staff). An existing member"
+          + " gets the new password and roles."
       ) { arguments in
         let name = arguments.words[0]
         let roles = JSON.strings(arguments.words[1].split(separator: ",").map(String.init))

@@ -115,17 +115,12 @@ final class CatalogImport {
   }
 
   private func result(format: String) -> CommandResult {
-    let refusedCount = reader.refusals.groups.reduce(0) { $0 + $1.count }
-    let columns = reader.columnUses.map {
-      JSON.object(["name": .string($0.name), "field": .optional($0.field), "example": .optional($0.example)])
-    }
-    let json = JSON.present([
+    let refusedCount = reader.refusedCount
+    let counts = JSON.present([
       "imported": .count(client == nil ? 0 : importedCount), "valid": client == nil ? .count(importedCount) : nil,
-      "refused": .count(refusedCount),
-      "problems": .array(reader.problems.map { .object(["line": .count($0.line), "why": .string($0.why)]) }),
-      "errors": Self.json(reader.refusals), "warnings": Self.json(reader.warnings), "format": .string(format),
-      "columns": .array(columns), "first_titles": client == nil ? .array(samples) : nil,
     ])
+    let json = counts.adding(
+      reader.report(format: format) + (client == nil ? [JSON.Member("first_titles", .array(samples))] : []))
     var lines: [String] = []
     if client == nil {
       let rows = reader.columnUses.map { [$0.name, $0.field ?? "(ignored)", $0.example ?? ""] }
@@ -139,15 +134,5 @@ final class CatalogImport {
     let refused = refusedCount > 0 ? "; \(outcome(refusedCount, "line")) refused" : ""
     lines.append("\(outcome(importedCount, "title")) imported\(refused)")
     return CommandResult(json, lines: lines, status: refusedCount > 0 ? 1 : 0)
-  }
-
-  private static func json(_ findings: Findings) -> JSON {
-    .array(
-      findings.groups.map {
-        .object([
-          "message": .string($0.message), "count": .count($0.count), "lines": .array($0.lines.map(JSON.count)),
-          "example": .optional($0.example),
-        ])
-      })
   }
 }

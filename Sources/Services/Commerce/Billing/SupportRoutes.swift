@@ -31,9 +31,12 @@ extension BillingService {
       ) { _, record in
         let books = try await self.numbered(record.id).books
         let documents = books.documents.map { $0.json.adding([JSON.Member("number", $0.number.json)]) }
+        let codes = books.documents.map(\.currency) + books.payments.map(\.currency) + [books.market?.currency.code]
+        let units = Set(codes.compactMap(\.self)).sorted().map { JSON.Member($0, (Currency($0)?.unit ?? 1).json) }
         return .present([
           "account": books.standing.json, "currency": books.market?.currency.code.json, "documents": .array(documents),
-          "payments": books.payments.json, "adjustments": books.adjustments.json,
+          "payments": books.payments.json, "adjustments": books.adjustments.json, "currency_units": .object(units),
+          "refundable": .array(books.payments.indices.map { books.refundable(of: Int64($0) + 1).json }),
         ])
       },
       support(

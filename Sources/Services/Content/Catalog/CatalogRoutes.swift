@@ -42,7 +42,7 @@ extension CatalogService: Service {
   private static let notModified = (304, "Not modified: If-None-Match matches.")
   private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 
-  public var routes: [Route] { viewerRoutes + editorRoutes + bulkRoutes }
+  public var routes: [Route] { viewerRoutes + editorRoutes + bulkRoutes + [listRoute, checklistRoute] }
 
   public var gauges: [ServiceGauge] {
     [

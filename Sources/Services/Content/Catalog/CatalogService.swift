@@ -20,6 +20,10 @@ public final class CatalogService: TitleSource {
     TitleTable.tables + [CatalogStore.publications, CatalogStore.versions] + ChangeList.tables
   }
 
+  /// Each takes a worker thread.
+  static let maxListsRunning = 4
+
+  var listsRunning = 0
   let store: CatalogStore
   let index: CatalogIndex
   let shelf: Shelf

@@ -1,4 +1,4 @@
-// Rights over HTTP, for operators: who has changed what stands in the node's log.
+// Rights over HTTP: for operators on the admin listener, and for editors on the public one.
 
 import Base
 import Titles
@@ -7,10 +7,28 @@ import Web
 extension LicensingService: Service {
   private static let noQuorum = (503, "Too few nodes are up for a quorum.")
 
-  public var routes: [Route] {
+  /// One of the two places where the routes are served.
+  private struct Mount {
+    static let operators = Mount(listener: .admin, prefix: "", suffix: "", reading: .operations, changing: .operations)
+    static let editors = Mount(
+      listener: .api, prefix: "/api/v1", suffix: "ForEditors", reading: .content, changing: .licensing)
+
+    let listener: RouteListener
+    /// Before each path.
+    let prefix: String
+    /// After each operation's name.
+    let suffix: String
+    let reading: RouteAccess
+    let changing: RouteAccess
+  }
+
+  public var routes: [Route] { [Mount.operators, .editors].flatMap { windowRoutes($0) + takeDownRoutes($0) } }
+
+  private func windowRoutes(_ mount: Mount) -> [Route] {
     [
       Route(
-        .get, "/licences/{video_id}", access: .operations, listener: .admin, operation: "licences",
+        .get, mount.prefix + "/licences/{video_id}", access: mount.reading, listener: mount.listener,
+        operation: "licences" + mount.suffix,
         summary: "Returns where, when and on which plans a title may be shown.",
         answers: [(200, "The title's rights."), Self.noQuorum], result: .response(TitleLicences.self)
       ) { request in
@@ -20,7 +38,8 @@ extension LicensingService: Service {
             windows: rights.windows, takenDownAt: rights.takeDown?.atMilliseconds, takenDownWhy: rights.takeDown?.why))
       },
       Route(
-        .post, "/licences/{video_id}/windows", access: .operations, listener: .admin, operation: "addWindow",
+        .post, mount.prefix + "/licences/{video_id}/windows", access: mount.changing, listener: mount.listener,
+        operation: "addWindow" + mount.suffix,
         summary: "Adds a window in which a title may be shown, or a blackout.",
         body: .request(RightsWindow.self),
         answers: [
@@ -39,8 +58,9 @@ extension LicensingService: Service {
         return WebResponse(AddedWindow(id: "\(window.id)", isPublished: isPublished), status: 201)
       },
       Route(
-        .delete, "/licences/{video_id}/windows/{window_id:uuid}", access: .operations, listener: .admin,
-        operation: "removeWindow", summary: "Removes a window or a blackout.",
+        .delete, mount.prefix + "/licences/{video_id}/windows/{window_id:uuid}", access: mount.changing,
+        listener: mount.listener,
+        operation: "removeWindow" + mount.suffix, summary: "Removes a window or a blackout.",
         answers: [
           (204, "The window was removed."), (400, "window_id is not a UUID."), (404, "The title has no such window."),
           Self.noQuorum,
@@ -54,8 +74,14 @@ extension LicensingService: Service {
         }
         return WebResponse(204)
       },
+    ]
+  }
+
+  private func takeDownRoutes(_ mount: Mount) -> [Route] {
+    [
       Route(
-        .put, "/licences/{video_id}/take-down", access: .operations, listener: .admin, operation: "takeDown",
+        .put, mount.prefix + "/licences/{video_id}/take-down", access: mount.changing, listener: mount.listener,
+        operation: "takeDown" + mount.suffix,
         summary: "Takes a title down. New playback is refused immediately, and active streams end within minutes.",
         body: .request(TakeDownRequest.self),
         answers: [
@@ -73,7 +99,8 @@ extension LicensingService: Service {
         return WebResponse(204)
       },
       Route(
-        .delete, "/licences/{video_id}/take-down", access: .operations, listener: .admin, operation: "restore",
+        .delete, mount.prefix + "/licences/{video_id}/take-down", access: mount.changing, listener: mount.listener,
+        operation: "restore" + mount.suffix,
         summary: "Reverses a takedown, so that the title's windows apply again.",
         answers: [(204, "The title is no longer taken down."), Self.noQuorum]
       ) { request in

@@ -2,6 +2,11 @@
 
 import ICU
 
+/// A text without case and accents, for finding parts of it outside the index.
+public func foldedForSearch(_ text: String) -> [UInt8] {
+  FoldedText(text.utf8).bytes.map { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) ? $0 | 0x20 : $0 }
+}
+
 /// ASCII is left as it is. Every other scalar that remains is part of a word.
 struct FoldedText {
   /// What some bytes of the original became.

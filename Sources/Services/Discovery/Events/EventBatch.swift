@@ -58,12 +58,14 @@ struct EventBatch {
   var beganMilliseconds: Int64
   var videoID: String
   var device: String
+  var edge: String?
   var events: [PlaybackEvent]
 
   static let fields = [
     Profile.field, RouteField("playback_session_id", .string, format: "uuid", "From the manifest response."),
     RouteField("video_id", .string),
     RouteField("device_type", .string, "\(devices.joined(separator: ", ")); any other is counted as other."),
+    RouteField("edge", .string, isRequired: false, "The id of the edge cache in use. An unknown one is ignored."),
     RouteField("events", .array(of: .object(PlaybackEvent.fields)), "At most \(maxEvents)."),
   ]
 
@@ -77,6 +79,7 @@ struct EventBatch {
     videoID = try json["video_id"].identifier(maxBytes: Title.maxIDBytes)
     device = try json["device_type"].text()
     if !Self.devices.contains(device) { device = "other" }
+    edge = try json.optional("edge")?.text()
     events = try json["events"].items(max: Self.maxEvents).map { item throws(Problem) in
       try PlaybackEvent(item, now: now)
     }

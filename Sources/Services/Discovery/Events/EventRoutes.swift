@@ -33,7 +33,7 @@ extension EventService: Service {
         .get, "/quality", access: .operations, listener: .admin, operation: "quality",
         summary: "Returns playback quality totals from player events.",
         query: [
-          RouteField("by", .oneOf(Quality.groups + ["hour"])),
+          RouteField("by", .oneOf(Quality.groups + ["edge", "hour"])),
           RouteField("hours", .integer, "Number of recent hours to include."),
           RouteField("video_id", .string, isRequired: false),
         ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")], result: .json([])
@@ -53,7 +53,7 @@ extension EventService: Service {
   }
 
   private func sums(_ query: RequestValue) async throws -> JSON {
-    let group = try query["by"].oneOf(Quality.groups + ["hour"])
+    let group = try query["by"].oneOf(Quality.groups + ["edge", "hour"])
     let sums = try await quality.sums(
       by: group, hours: query["hours"].integer(in: 1...168), of: query.optional("video_id")?.identifier())
     let ordered = sums.sorted {

@@ -22,6 +22,8 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   private let titles: any TitleSource
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
   private var takenEvents = 0
+  /// Whether an edge cache has this name. Sums are kept only for those, since a player may send any text.
+  public var isEdge: (String) -> Bool = { _ in false }
 
   /// - Parameters:
   ///   - secrets: the same on all nodes.
@@ -81,6 +83,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
         retryAfterSeconds: EventBatch.maxEvents / Self.eventsPerSecond)
     }
     batch.videoID = try await title(holding: batch.videoID)
+    if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
     try await quality.keep(batch, region: viewer.region)
     if batch.events.contains(where: { $0.kind == .start }) {

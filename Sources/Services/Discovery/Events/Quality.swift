@@ -1,4 +1,4 @@
-// How well titles play: events as they have come, and their sums by hour, title, region and device.
+// How well titles play: events as they have come, and their sums by hour, title, region, device and edge.
 
 import Base
 import Codec
@@ -48,11 +48,26 @@ final class Quality {
   static let groups = ["video_id", "region", "device"]
   private static let shards: UInt64 = 64
   private static let pageRows = 200
-  private static let insertSums = {
-    let columns = ["hour"] + groups + QualitySums.Figure.allCases.map(\.rawValue)
+  private static let insertSums = insert(into: "playback_quality", keys: groups)
+  private static let insertEdgeSums = insert(into: "playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
+  private static let insertEvent = insertEvent(with: [])
+  /// Apart from the other, which must work before an upgrade has added the column.
+  private static let insertEdgeEvent = insertEvent(with: ["edge"])
+
+  private static func insert(into table: String, keys: [String]) -> String {
+    insert(into: table, columns: ["hour"] + keys + QualitySums.Figure.allCases.map(\.rawValue))
+  }
+
+  private static func insertEvent(with more: [String]) -> String {
+    let key = ["hour", "shard", "playback_session_id", "sequence"]
+    let facts = ["kind", "at", "duration_ms", "bitrate", "error"]
+    return insert(into: "playback_events", columns: key + groups + facts + more)
+  }
+
+  private static func insert(into table: String, columns: [String]) -> String {
     let markers = columns.map { _ in "?" }.joined(separator: ", ")
-    return "INSERT INTO marquee.playback_quality (\(columns.joined(separator: ", "))) VALUES (\(markers))"
-  }()
+    return "INSERT INTO marquee.\(table) (\(columns.joined(separator: ", "))) VALUES (\(markers))"
+  }
 
   private let recounts: Recounts
   private let session: AvailableSession
@@ -69,13 +84,12 @@ final class Quality {
     for (hour, events) in hours.sorted(by: { $0.key < $1.key }) {
       let rows = events.map { event in
         SimpleStatement(
-          "INSERT INTO marquee.playback_events (hour, shard, playback_session_id, sequence, video_id, region, device,"
-            + " kind, at, duration_ms, bitrate, error) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          batch.edge == nil ? Self.insertEvent : Self.insertEdgeEvent,
           [
             hour.value, .int(shard), .uuid(batch.sessionID), .int(event.sequence), .text(batch.videoID), .text(region),
             .text(batch.device), .text(event.kind.rawValue), .timestamp(event.atMilliseconds),
             .int(event.durationMilliseconds), .int(event.bitrate), event.error.map { .text($0) } ?? .unset,
-          ])
+          ] + (batch.edge.map { [.text($0)] } ?? []))
       }
       try await recounts.write(rows, to: Recounts.Part(hour: hour, name: "\(shard)"))
     }
@@ -85,39 +99,48 @@ final class Quality {
 
   private func recount(_ part: Recounts.Part) async throws -> Int {
     let timestamp = session.nextTimestamp()
-    var (sums, work): ([[String]: QualitySums], Int) = ([:], 0)
+    let shard = CQLValue.int(Int(part.name) ?? 0)
+    var sums: [[String]: QualitySums] = [:]
+    var edgeSums: [[String]: QualitySums] = [:]
+    var work = 0
     try await session.scan(
-      "SELECT video_id, region, device, kind, duration_ms, bitrate FROM marquee.playback_events"
-        + " WHERE hour = ? AND shard = ?", [part.hour.value, .int(Int(part.name) ?? 0)], pageRows: Self.pageRows,
-      spawner: world.spawner
+      "SELECT video_id, region, device, edge, kind, duration_ms, bitrate FROM marquee.playback_events"
+        + " WHERE hour = ? AND shard = ?", [part.hour.value, shard], pageRows: Self.pageRows, spawner: world.spawner
     ) { rows in
       for row in rows {
-        try sums[Self.groups.map { try row.optional($0) ?? "" }, default: QualitySums()].add(event: row)
+        let group: [String] = try Self.groups.map { try row.optional($0) ?? "" }
+        try sums[group, default: QualitySums()].add(event: row)
+        guard let edge: String = try row.optional("edge") else { continue }
+        try edgeSums[[group[0], edge], default: QualitySums()].add(event: row)
       }
       work += rows.count
       return true
     }
     guard !RequestContext.hasLackedQuorum else { return work }
-    let all = sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }
-    for start in stride(from: 0, to: all.count, by: 32) {
-      let rows = all[start...].prefix(32).map { group, sums in
+    func statements(_ text: String, _ all: [[String]: QualitySums], lastKeys: [CQLValue]) -> [SimpleStatement] {
+      all.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { group, sums in
         let figures: [CQLValue] = QualitySums.Figure.allCases.map { .int(sums[$0]) }
-        return SimpleStatement(Self.insertSums, [part.hour.value] + group.map { .text($0) } + figures)
+        return SimpleStatement(text, [part.hour.value] + group.map { .text($0) } + lastKeys + figures)
       }
-      _ = try await session.execute(rows, timestampMicroseconds: timestamp)
+    }
+    let all =
+      statements(Self.insertSums, sums, lastKeys: []) + statements(Self.insertEdgeSums, edgeSums, lastKeys: [shard])
+    for start in stride(from: 0, to: all.count, by: 32) {
+      _ = try await session.execute(Array(all[start...].prefix(32)), timestampMicroseconds: timestamp)
     }
     return work + 4 * all.count
   }
 
   /// The sums of the last hours, this one too.
   /// - Parameters:
-  ///   - group: one of `groups`, or `hour`, which is named by its beginning in milliseconds since 1970.
+  ///   - group: one of `groups`, `edge`, or `hour`, which is named by its beginning in milliseconds since 1970.
   ///   - videoID: nil: of all titles.
   func sums(by group: String, hours: Int64, of videoID: String?) async throws -> [String: QualitySums] {
+    let table = group == "edge" ? "playback_quality_by_edge" : "playback_quality"
     var sums: [String: QualitySums] = [:]
     for hour in (0..<hours).map({ Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }) {
       try await session.scan(
-        "SELECT * FROM marquee.playback_quality WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
+        "SELECT * FROM marquee.\(table) WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
         [hour.value] + (videoID.map { [.text($0)] } ?? []), pageRows: Self.pageRows, spawner: world.spawner
       ) { rows in
         for row in rows {
@@ -143,7 +166,7 @@ extension Quality {
       """,
       """
       (hour TIMESTAMP, shard INT, playback_session_id UUID, sequence INT, video_id TEXT, region TEXT, device TEXT,
-      kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT, PRIMARY KEY ((hour, shard),
+      kind TEXT, at TIMESTAMP, duration_ms BIGINT, bitrate INT, error TEXT, edge TEXT, PRIMARY KEY ((hour, shard),
       playback_session_id, sequence)) WITH default_time_to_live = 604800
       """),
     ServiceTable(
@@ -153,6 +176,14 @@ extension Quality {
       (hour TIMESTAMP, video_id TEXT, region TEXT, device TEXT, starts BIGINT, startup_ms BIGINT, played_ms BIGINT,
       kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT, errors BIGINT, stops BIGINT, PRIMARY KEY
       ((hour), video_id, region, device)) WITH default_time_to_live = 34560000
+      """),
+    ServiceTable(
+      "marquee.playback_quality_by_edge",
+      "The sums of the events that name an edge cache, for a week.",
+      """
+      (hour TIMESTAMP, video_id TEXT, edge TEXT, shard INT, starts BIGINT, startup_ms BIGINT, played_ms BIGINT,
+      kilobits BIGINT, rebuffers BIGINT, rebuffer_ms BIGINT, switches BIGINT, errors BIGINT, stops BIGINT, PRIMARY KEY
+      ((hour), video_id, edge, shard)) WITH default_time_to_live = 604800
       """),
   ]
 }

@@ -59,8 +59,8 @@ public struct Inspection: Sendable {
       end(finding.code, at: length)
       guard let found = longest[finding.code], found.count >= min(Self.longPause, length / 2) else { continue }
       let text = "\(finding.words) for \(secondsText(Int64(found.count))), starting at \(secondsText(found.lowerBound))"
-      remarks.append(
-        Remark(finding.code, finding.code == .black && found.count >= length * 9 / 10 ? .hold : .look, text))
+      let isHeld = finding.code == .black && found.count >= length * 9 / 10
+      remarks.append(Remark(finding.code, isHeld ? .hold : .look, text, at: found.lowerBound))
     }
     // The meter says -70 of silence.
     if let loudness, loudness > -70, !Self.usualLoudness.contains(loudness) {

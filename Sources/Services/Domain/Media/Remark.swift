@@ -28,9 +28,14 @@ public struct Remark: Hashable, Sendable {
   public var verdict: Verdict
   /// For people.
   public var text: String
+  /// Where in the title to look. Nil if it is about the whole title.
+  public var atMicroseconds: Int64?
 
-  public init(_ code: Code, _ verdict: Verdict, _ text: String) {
-    (self.code, self.verdict, self.text) = (code, verdict, text)
+  public init(_ code: Code, _ verdict: Verdict, _ text: String, at microseconds: Int64? = nil) {
+    self.code = code
+    self.verdict = verdict
+    self.text = text
+    atMicroseconds = microseconds
   }
 }
 

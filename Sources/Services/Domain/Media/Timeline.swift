@@ -69,6 +69,21 @@ public struct Timeline: Sendable {
     remarks +=
       Self.losses(survey, gaps: survey.source.isBroadcast ? gaps(in: times) : 0)
       + drifts(from: picture, survey.source.audio)
+    for index in remarks.indices { remarks[index].atMicroseconds = position(of: remarks[index].code, in: times) }
+  }
+
+  /// Where in the title a finding of this kind shows best.
+  /// - Parameter times: the frames', repaired and sorted.
+  private func position(of code: Remark.Code, in times: [Int64]) -> Int64? {
+    let time: Int64?
+    switch code {
+    case .cutShort: time = times.last
+    case .lostFrames: time = zip(times, times.dropFirst()).max { $0.1 - $0.0 < $1.1 - $1.0 }?.0
+    case .mended:
+      time = tracks[0].steps.max { abs($0.by) < abs($1.by) }.map { times[min(Int($0.first), times.count - 1)] }
+    default: time = nil
+    }
+    return time.map { max(0, $0 - origin) }
   }
 
   private mutating func place(_ picture: Range<Int64>, isBroadcast: Bool) throws(MediaFailure) {

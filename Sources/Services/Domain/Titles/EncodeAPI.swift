@@ -57,6 +57,7 @@ public struct TitleEncoding: APIObject {
   public static var blank: TitleEncoding { TitleEncoding() }
 
   public var videoID = ""
+  public var jobID: UUID?
   public var profile = ""
   public var manifests = ManifestURLs.blank
   public var variants: [APIVerbatim<VideoRendition>] = []
@@ -70,6 +71,7 @@ public struct TitleEncoding: APIObject {
   public mutating func list(_ field: inout APIFields) {
     let audio = EncodeFields.track + [RouteField("codec", .string), RouteField("bitrate", .integer, "In kbit/s.")]
     field("video_id", &videoID)
+    field("job_id", &jobID, "The job that made it.")
     field("encoding_profile", &profile)
     field("manifests", &manifests)
     field("variants", &variants)

@@ -63,7 +63,8 @@ public enum EncodeTable {
     case listing = "video_id, dash_path, hls_path, duration_ms, holders"
     case playback = "dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, holders"
     case details = """
-      encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality, report, holders
+      job_id, encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality, \
+      report, holders
       """
     case files = "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at, report"
     /// For the table of an older release.

@@ -1,5 +1,6 @@
 // The QC result of an encode. Encoding writes it, and both Encoding and Playback show it.
 
+import Media
 import Web
 
 public struct QualityReport: APIObject, Sendable {
@@ -8,6 +9,13 @@ public struct QualityReport: APIObject, Sendable {
     var code: String
     public var verdict: String
     public var text: String
+    var atMilliseconds: Int64?
+
+    public init(_ remark: Remark) {
+      self.init(code: remark.code.rawValue, verdict: remark.verdict.rawValue, text: remark.text)
+      // Rounded up, so that it is not in the frame before.
+      atMilliseconds = remark.atMicroseconds.map { ($0 + 999) / 1000 }
+    }
 
     public init(code: String, verdict: String, text: String) {
       self.code = code
@@ -19,6 +27,7 @@ public struct QualityReport: APIObject, Sendable {
       field("code", &code, "The type of QC finding, such as lost_frames.")
       field("verdict", &verdict, verdictNote, kind: verdicts)
       field("text", &text)
+      field("at_ms", &atMilliseconds, "Where in the title to look. Absent if the finding is about the whole title.")
     }
   }
 

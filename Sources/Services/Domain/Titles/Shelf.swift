@@ -23,6 +23,8 @@ public final class Shelf {
     fileprivate var hasEpisodes = false
     /// Nil where it differs by country.
     fileprivate var maturity: Maturity?
+
+    public var isEpisode: Bool { series != nil }
   }
 
   public static let notReady = Problem(

@@ -31,6 +31,14 @@ public struct RightsWindow: Equatable, Sendable {
 
   fileprivate func covers(_ plan: Plan) -> Bool { plans.isEmpty || plans.contains(plan.rawValue) }
 
+  /// Whether it has all of another's countries and plans.
+  fileprivate func includes(_ other: RightsWindow) -> Bool {
+    func includes(_ own: Set<String>, _ theirs: Set<String>) -> Bool {
+      own.isEmpty || (!theirs.isEmpty && own.isSuperset(of: theirs))
+    }
+    return includes(territories, other.territories) && includes(plans, other.plans)
+  }
+
   /// Whether all of the moments between two are inside.
   fileprivate func holds(_ first: Int64, _ last: Int64) -> Bool {
     first >= startsAt ?? .min && last < endsAt ?? .max
@@ -73,6 +81,15 @@ public struct TitleRights: Equatable, Sendable {
     if takeDown != nil { return .takenDown }
     let places: [String?] = viewer.countries.isEmpty ? [nil] : viewer.countries
     return places.lazy.compactMap { refusal(in: $0, viewer.plan, nowMilliseconds) }.first
+  }
+
+  /// The windows that end between two times and that no other window continues for all their countries and plans.
+  public func windows(endingIn period: Range<Int64>) -> [RightsWindow] {
+    let admitting = windows.filter { !$0.isBlackout }
+    return admitting.filter { window in
+      guard let end = window.endsAt, period.contains(end) else { return false }
+      return !admitting.contains { $0.holds(end, end) && $0.includes(window) }
+    }
   }
 
   /// The first moment after `now` at which `refusal` may answer otherwise; milliseconds since 1970.

@@ -44,6 +44,10 @@ extension QueryFailure: ProblemConvertible {
   }
 }
 
+extension WorkersRefused: ProblemConvertible {
+  public var problem: Problem { .busy("Too much work is waiting for this node's threads.") }
+}
+
 /// What the disk said, without its paths.
 extension DiskFailure: ProblemConvertible {
   public var problem: Problem {

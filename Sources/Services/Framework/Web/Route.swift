@@ -24,6 +24,8 @@ public enum RouteAccess: Equatable, Sendable {
 
   /// Content teams.
   public static let content = scope("content")
+  /// Editors who may also change licences.
+  public static let licensing = scope("licensing")
   /// Those who help customers with their accounts.
   public static let support = scope("support")
   /// Operators who change the cluster.

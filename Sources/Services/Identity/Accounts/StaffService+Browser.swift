@@ -1,6 +1,9 @@
 // Staff sessions in a browser. A signed cookie names the member, and is exchanged for short access tokens. Each
 // exchange checks at a quorum that the member is unchanged and has not signed out. Without a quorum an operator gets a
 // token that only reads, because that is when the console is needed most.
+//
+// A browser sends the cookie to all ports of a host. The public listener, whose origin the viewers' pages share, gives
+// out only editors' scopes for it.
 
 import Base
 import Crypto
@@ -34,26 +37,27 @@ extension StaffService {
     "marquee_strong.staff_sign_outs", "The browser sessions of staff that were ended before they expired.",
     "(session_id TEXT PRIMARY KEY)")
 
-  var browserRoutes: [Route] {
+  func browserRoutes(on listener: RouteListener) -> [Route] {
     let crossOrigin = "or the request is cross-origin"
+    let user = listener == .admin ? "Staff" : "Editor"
     return [
       Route(
-        .post, Self.cookie.path, access: .open, listener: .admin, operation: "signInStaffBrowser",
+        .post, Self.cookie.path, access: .open, listener: listener, operation: "signIn\(user)Browser",
         summary: "Signs a member of staff in for 12 hours, with a cookie. Only for Marquee's own web pages.",
         body: .json(Self.signInFields),
         answers: [
           (200, "The browser is signed in."), (400, "The request is malformed."),
           (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), AccountService.noQuorum,
         ], result: .response(StaffSession.self)
-      ) { try await self.openSession($0) },
+      ) { try await self.openSession($0, on: listener) },
       Route(
-        .post, Self.cookie.path + "/tokens", access: .open, listener: .admin, operation: "renewStaffBrowser",
+        .post, Self.cookie.path + "/tokens", access: .open, listener: listener, operation: "renew\(user)Browser",
         summary: "Returns an access token for the session that the cookie identifies.", body: .json([]),
-        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin).")],
+        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin)."), AccountService.noQuorum],
         result: .response(StaffSession.self)
-      ) { try await self.renewSession($0) },
+      ) { try await self.renewSession($0, on: listener) },
       Route(
-        .delete, Self.cookie.path, access: .open, listener: .admin, operation: "signOutStaffBrowser",
+        .delete, Self.cookie.path, access: .open, listener: listener, operation: "signOut\(user)Browser",
         summary: "Ends the session that the cookie identifies.",
         answers: [
           (204, "The browser is signed out."), (403, "The request is cross-origin."),
@@ -74,28 +78,29 @@ extension StaffService {
       Self.cookie.value(in: request), audiences: [Self.audience], nowSeconds: accounts.clock.wallSeconds)
   }
 
-  private func openSession(_ request: WebRequest) async throws -> WebResponse {
+  private func openSession(_ request: WebRequest, on listener: RouteListener) async throws -> WebResponse {
     let tokens = try tokens(for: request)
     var session = try await authenticate(request, audience: Self.audience, seconds: Self.sessionSeconds)
     session.id = "\(request.ids.id())"
-    var response = access(to: session, scopes: session.scopes, tokens)
+    var response = access(to: session, scopes: Self.scopes(of: session, on: listener), tokens)
     Self.cookie.set(tokens.mint(session), seconds: Self.sessionSeconds, in: &response, to: request)
     return response
   }
 
-  private func renewSession(_ request: WebRequest) async throws -> WebResponse {
+  private func renewSession(_ request: WebRequest, on listener: RouteListener) async throws -> WebResponse {
     let tokens = try tokens(for: request)
     guard let session = session(of: request, tokens), let id = session.id else { throw Self.signedOut }
+    let scopes = Self.scopes(of: session, on: listener)
+    let operatorScopes = scopes.filter(StaffRole.operator.scopes.contains)
     do {
       let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
       guard try await accounts.strong.read(select, [.text(id)]).first == nil,
         try await isCurrent(session.subject, version: session.sessionID)
       else { throw Self.signedOut }
-    } catch QueryFailure.request {
-      let scopes = session.scopes.filter { $0 == StaffRole.operator.scope }.map(RouteAccess.readOnlyScope)
-      return access(to: session, scopes: scopes, tokens)
+    } catch QueryFailure.request where !operatorScopes.isEmpty {
+      return access(to: session, scopes: operatorScopes.map(RouteAccess.readOnlyScope), tokens)
     }
-    return access(to: session, scopes: session.scopes, tokens)
+    return access(to: session, scopes: scopes, tokens)
   }
 
   private func closeSession(_ request: WebRequest) async throws -> WebResponse {
@@ -108,6 +113,10 @@ extension StaffService {
     }
     Self.cookie.clear(in: &response, to: request)
     return response
+  }
+
+  private static func scopes(of session: BearerClaims, on listener: RouteListener) -> [String] {
+    listener == .admin ? session.scopes : session.scopes.filter(StaffRole.licensing.scopes.contains)
   }
 
   private func access(to session: BearerClaims, scopes: [String], _ tokens: BearerTokens) -> WebResponse {

@@ -10,11 +10,17 @@ import Web
 import World
 
 enum StaffRole: String, CaseIterable {
-  case content, support, `operator`
+  case content, licensing, support, `operator`
 
   static let names = allCases.map(\.rawValue)
 
-  var scope: String { self == .operator ? "operations" : rawValue }
+  var scopes: [String] {
+    switch self {
+    case .content, .support: [rawValue]
+    case .licensing: ["content", "licensing"]
+    case .operator: ["operations"]
+    }
+  }
 }
 
 private struct StaffMember {
@@ -77,7 +83,7 @@ public final class StaffService {
     let now = accounts.clock.wallSeconds
     return BearerClaims(
       subject: subject, audience: audience, issuedAt: now, expiresAt: now + seconds,
-      scopes: member.roles.compactMap { StaffRole(rawValue: $0)?.scope }, sessionID: member.version)
+      scopes: Set(member.roles.flatMap { StaffRole(rawValue: $0)?.scopes ?? [] }).sorted(), sessionID: member.version)
   }
 
   /// Whether the member has been neither changed nor removed since signing in.
@@ -169,7 +175,7 @@ extension StaffService: Service {
         summary: "Removes a member of staff. Their tokens expire within 15 minutes.",
         answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
       ) { try await self.remove($0) },
-    ] + browserRoutes
+    ] + browserRoutes(on: .admin) + browserRoutes(on: .api)
   }
 }
 
@@ -177,7 +183,7 @@ extension StaffService {
   public static let tables = [
     ServiceTable(
       "marquee_strong.staff",
-      "All staff in one partition (team is 'all'): a scrypt hash, and the roles content, support and operator.",
+      "All staff in one partition (team is 'all'): a scrypt hash, and the roles.",
       """
       (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name))
       """),

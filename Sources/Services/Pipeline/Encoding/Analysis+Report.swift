@@ -15,8 +15,9 @@ extension Analysis {
     return plan.ladders.indices.flatMap { ladder in
       let takes = chosen[place(0, ladder: ladder, rung: 0).rendition]
       let name = "\(plan.rungs[0].label) in \(plan.ladders[ladder].codec.rawValue)"
+      let worst = takes.min { $0.point.vmaf < $1.point.vmaf }.map { Int64(startSeconds(of: $0.place.shot) * 1e6) }
       return [missedTarget(takes), missedFloor(takes)].compactMap {
-        $0.map { Remark(.belowTarget, .pass, "\(name) \($0)") }
+        $0.map { Remark(.belowTarget, .pass, "\(name) \($0)", at: worst) }
       }
     }
   }
@@ -35,7 +36,7 @@ extension Analysis {
     guard plan.recipe.profile == .perShot, let worst = short.min(by: { $0.point.vmaf < $1.point.vmaf }) else {
       return nil
     }
-    let second = Int(Double(shots[worst.place.shot].frames.lowerBound) / plan.timeline.rate.double)
+    let second = Int(startSeconds(of: worst.place.shot))
     return
       "has \(short.count) of \(shots.count) shots below VMAF \(plan.recipe.floorVMAF); the worst, at \(second) s,"
       + " scores \(Int(worst.point.vmaf)) at \(Int(worst.point.kbps)) kbit/s (cap: \(plan.rungs[0].maxBitrateKbps))"

@@ -18,6 +18,7 @@ struct Analysis: Sendable {
   var cost = Cost()
 
   func seconds(_ shot: Int) -> Double { Double(shots[shot].frames.count) / plan.timeline.rate.double }
+  func startSeconds(of shot: Int) -> Double { Double(shots[shot].frames.lowerBound) / plan.timeline.rate.double }
   func frames(of shots: Range<Int>) -> Range<Int> {
     self.shots[shots.lowerBound].frames.lowerBound..<self.shots[shots.upperBound - 1].frames.upperBound
   }

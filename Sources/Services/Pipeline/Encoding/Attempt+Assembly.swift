@@ -217,9 +217,7 @@ extension Attempt {
       videoID: job.videoID, title: job.title, jobID: job.id, attemptID: assignment.attemptID,
       segmentMilliseconds: title.segmentMicroseconds / 1000, durationMilliseconds: length)
     publication.chapters = .array(plan.source.chapters.compactMap { $0.json(withinMilliseconds: length) })
-    let findings = remarks.map {
-      QualityReport.Finding(code: $0.code.rawValue, verdict: $0.verdict.rawValue, text: $0.text)
-    }
+    let findings = remarks.map(QualityReport.Finding.init)
     publication.quality = QualityReport(verdict: Verdict(remarks).rawValue, findings: findings).json
     return publication
   }

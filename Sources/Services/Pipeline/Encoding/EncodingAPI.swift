@@ -13,6 +13,7 @@ public struct EncodeJob: APIListItem {
   var title: String?
   public var state = ""
   public var progressPercent = 0
+  var createdAtMilliseconds: Int64 = 0
   var attempt = 0
   public var uploadID = ""
   public var priority = 0
@@ -33,6 +34,7 @@ public struct EncodeJob: APIListItem {
     field("title", &title)
     field("state", &state, kind: .oneOf(TaskState.allCases.map(\.shownName)))
     field("progress_percent", &progressPercent)
+    field("created_at_ms", &createdAtMilliseconds)
     field("attempt", &attempt, "The attempt number; 0 until a worker is assigned.")
     field("upload_id", &uploadID, format: "uuid")
     field("priority", &priority)

@@ -57,7 +57,9 @@ extension EncodingService: Service {
       }
   }
 
-  public var routes: [Route] { jobRoutes + [steeringRoute, overrulingRoute] + subtitles.routes }
+  public var routes: [Route] {
+    jobRoutes + [steeringRoute, overrulingRoute, interimReports.route] + inbox.routes + subtitles.routes
+  }
 
   private var steeringRoute: Route {
     Route(

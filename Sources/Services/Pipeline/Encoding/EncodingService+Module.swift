@@ -13,7 +13,7 @@ extension EncodingService {
   }
 
   public static var tables: [ServiceTable] {
-    [EncodeTable.table] + JobStore.tables + SubtitleFiles.tables + TitleKeys.tables
+    [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TitleKeys.tables
   }
 
   public var findings: [ServiceFinding] {

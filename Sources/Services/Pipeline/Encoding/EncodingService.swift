@@ -78,6 +78,8 @@ public final class EncodingService {
   private let scrubInterval: Duration
   let workerCount: Int
   let subtitles: SubtitleFiles
+  let inbox: EncodeInbox
+  let interimReports: InterimReports
   let takeStill: TakeStill
   private let holdings: Holdings
   private let directory: any EncodingDirectory
@@ -119,6 +121,8 @@ public final class EncodingService {
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
     pieces = Pieces(world: world, others: files.others, copies: copies, store: store, root: options.paths.pieces)
+    inbox = EncodeInbox(session: AvailableSession(session: session, clock: world.clock), store: store)
+    interimReports = InterimReports(world: world, store: store, pieces: pieces, work: options.paths.work)
     holdings = Holdings(
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: copies, files: files,
       store: store,
@@ -240,6 +244,12 @@ public final class EncodingService {
     do throws(QueryFailure) { job = try await store.job(id) } catch { throw .store(error) }
     guard let job else { throw .noJob }
     return job
+  }
+
+  /// What overruling QC would publish; nil unless the job is held.
+  public func heldEncode(of id: UUID) async throws -> (any PublishedEncode)? {
+    let job = try await job(id)
+    return job.state == .held ? try await store.held(by: job) : nil
   }
 
   /// Publishes what a job holds, and keeps who has said so and why.

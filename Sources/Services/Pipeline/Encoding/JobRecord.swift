@@ -221,7 +221,8 @@ public struct JobRecord: Hashable, Sendable {
     let reason = state == .cancelled ? nil : task.reason ?? (state == .failed ? task.failure?.description : nil)
     var job = EncodeJob(
       id: "\(id)", videoID: videoID, title: title, state: state.shownName, progressPercent: Int(progress),
-      attempt: Int(task.attempt?.number ?? 0), uploadID: "\(uploadID)", priority: priority,
+      createdAtMilliseconds: createdAt, attempt: Int(task.attempt?.number ?? 0), uploadID: "\(uploadID)",
+      priority: priority,
       recipe: RecipeSettings(response: recipe.json), quickJobID: quickJob?.id.description,
       chunks: chunks > 0 ? chunks : nil, worker: task.attempt?.worker, reason: reason)
     job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }

@@ -79,6 +79,15 @@ final class SubtitleFiles {
   var routes: [Route] {
     [
       Route(
+        .get, "/api/v1/videos/{video_id}/subtitles", access: .content, operation: "subtitles",
+        summary: "Lists the subtitle tracks that were uploaded for a title.",
+        answers: [(200, "The tracks' names."), (503, "Too few nodes are up.")],
+        result: .json([RouteField("tracks", .array(of: .string))])
+      ) { request in
+        let tracks = try await self.tracks(of: request.parameters["video_id"] ?? "")
+        return WebResponse(json: .object(["tracks": .array(tracks.map { .string($0.name) })]))
+      },
+      Route(
         .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",
         summary: "Uploads a SubRip, ASS or WebVTT file as a subtitle track, such as en, en.forced or pt-BR.sdh.",
         body: .binary,

@@ -110,7 +110,9 @@ final class ResumableUploads {
   }
 
   /// May be asked again. A clip that is not the one meant is removed everywhere, so that it can begin anew.
-  private func end(_ upload: Upload, sha256: String, _ checkTurn: () throws -> Void) async throws -> ReceivedFile {
+  private func end(_ upload: Upload, as expected: UploadChecksum, _ checkTurn: () throws -> Void) async throws
+    -> ReceivedFile
+  {
     let hasEnded = try await size(upload.id) != nil
     if !hasEnded, try await gather(upload, checkTurn) == 0 {
       throw Problem(404, "no-upload", "No such upload", "No live node has any data for this upload_id.")
@@ -119,15 +121,15 @@ final class ResumableUploads {
     defer { file.close() }
     let found = ReceivedFile(sizeBytes: file.sizeBytes, sha256: try await Fingerprint(of: file, world).sha256)
     if hasEnded {
-      guard found.sha256 == sha256 else { throw Uploads.taken }
+      guard expected.matches(found) else { throw Uploads.taken }
       return found
     }
     try await file.sync()
     try checkTurn()
-    if found.sha256 == sha256 { try await uploads.rename(upload.partID, to: upload.id) }
+    if expected.matches(found) { try await uploads.rename(upload.partID, to: upload.id) }
     try await uploads.remove(upload.partID)
     for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
-    guard found.sha256 == sha256 else {
+    guard expected.matches(found) else {
       throw Problem(
         422, "digest", "The checksum does not match",
         "The \(found.sizeBytes) bytes received have the SHA-256 \(found.sha256). Upload again from offset 0.")
@@ -165,7 +167,7 @@ final class ResumableUploads {
       },
       Route(
         .put, path + "/checksum", access: .content, operation: "endUpload",
-        summary: "Completes an upload by verifying its checksum. Create its encode job on the same node.",
+        summary: "Completes an upload by verifying its checksum or size. Create its encode job on the same node.",
         body: .request(UploadChecksum.self),
         answers: [
           (200, "The upload is complete."), (404, "No bytes have been received."),
@@ -175,8 +177,8 @@ final class ResumableUploads {
         result: .response(ReceivedFile.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
-        let digest = try UploadChecksum(request: request.json).sha256
-        return WebResponse(try await writing(upload) { try await end(upload, sha256: digest, $0) })
+        let expected = try UploadChecksum(request: request.json)
+        return WebResponse(try await writing(upload) { try await end(upload, as: expected, $0) })
       },
     ]
   }

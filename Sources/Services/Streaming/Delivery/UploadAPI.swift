@@ -32,10 +32,19 @@ struct UploadOffset: APIObject {
 }
 
 public struct UploadChecksum: APIObject, Sendable {
-  public static let blank = Self(sha256: "")
-  var sha256: String
+  public static let blank = Self(sha256: nil)
+  var sha256: String?
+  var sizeBytes: Int64?
 
-  public init(sha256: String) { self.sha256 = sha256 }
+  public init(sha256: String?) { self.sha256 = sha256 }
+
+  func matches(_ file: ReceivedFile) -> Bool {
+    (sha256 ?? file.sha256) == file.sha256 && (sizeBytes ?? file.sizeBytes) == file.sizeBytes
+  }
+
+  public func validate(_ request: RequestValue) throws(Problem) {
+    if sha256 == nil, sizeBytes == nil { throw request["sha256"].refused("Give sha256, size_bytes or both.") }
+  }
 
   public mutating func list(_ field: inout APIFields) {
     field("sha256", &sha256, "The SHA-256 of the whole file, as 64 hexadecimal digits.") {
@@ -45,5 +54,6 @@ public struct UploadChecksum: APIObject, Sendable {
       }
       return digest
     }
+    field("size_bytes", &sizeBytes, "The file's size, for a client such as a browser that cannot hash a stream.")
   }
 }

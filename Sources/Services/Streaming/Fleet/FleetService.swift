@@ -179,6 +179,8 @@ extension FleetService: EdgeDirectory {
     return pathways(steering.reorder(names))
   }
 
+  public func hasEdge(named name: String) -> Bool { registered?[name] != nil }
+
   public func origins(for client: String) -> [String] { pathways(steering.candidates(for: client)).map(\.origin) }
 
   private func pathways(_ names: [String]) -> [Pathway] {

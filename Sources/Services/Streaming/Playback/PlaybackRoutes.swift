@@ -76,6 +76,7 @@ extension PlaybackService: Service {
         WebResponse(
           try await self.encoding(request.parameters["video_id"] ?? "", reached: request.arrival))
       },
+      heldEncodingRoute,
       Route(
         .put, "/api/v1/playback/position", access: .profile, lookup: .remembered, importance: .playback,
         operation: "playbackPosition",

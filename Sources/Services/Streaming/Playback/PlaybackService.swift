@@ -34,6 +34,8 @@ public final class PlaybackService {
   /// By their text.
   var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
   var sittings = Sittings()
+  /// By job ID, an encode that QC has held.
+  public var heldEncode: (UUID) async throws -> (any PublishedEncode)? = { _ in nil }
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -105,98 +107,5 @@ public final class PlaybackService {
         language: language, format: format, kind: item["kind"]?.string,
         label: item["label"]?.string, isDefault: item["is_default"] == true)
     }
-  }
-
-  // MARK: what is published
-
-  /// Published titles a page.
-  private static let pageTitles = 100
-
-  /// A page of the published titles, in token order.
-  /// - Parameter last: the video ID at which the previous page ended.
-  func encodedTitles(after last: String?, reached: Arrival) async throws -> APIList<EncodedTitle> {
-    let rows = try await session.read(EncodeTable.page(.listing, after: last, limit: Self.pageTitles))
-    let names = try await session.read(rows.map { TitleTable.name(of: try $0.videoID) })
-    let preview = Preview(addresses, world)
-    return APIList(
-      try zip(rows, names).map { row, name in
-        var title = EncodedTitle.blank
-        title.videoID = try row.videoID
-        title.title = name ?? ""
-        title.durationMilliseconds = try row.durationMilliseconds ?? 0
-        if let origin = try? liveOrigin(try row.holders, reached) {
-          title.manifests = try preview.manifests(of: row, at: origin)
-        }
-        return title
-      })
-  }
-
-  /// With URLs on a live holder.
-  func encoding(_ videoID: String, reached: Arrival) async throws -> TitleEncoding {
-    guard let encode = try await session.read(EncodeTable.read(.details, of: videoID)) else {
-      throw PlaybackFailure.noTitle
-    }
-    let origin = try liveOrigin(try encode.holders, reached)
-    let preview = Preview(addresses, world)
-    var encoding = TitleEncoding.blank
-    encoding.videoID = videoID
-    encoding.profile = try encode.profile ?? ""
-    encoding.manifests = try preview.manifests(of: encode, at: origin)
-    encoding.variants = try encode.variants.map { APIVerbatim(preview.addressed($0, at: origin)) }
-    encoding.audioTracks = try encode.audioTracks
-    encoding.subtitleTracks = try encode.subtitleTracks
-    encoding.chapters = try encode.chapters
-    encoding.quality = try encode.quality.map { APIVerbatim($0) }
-    encoding.drm = try DRM(encode.variants, of: videoID, for: [])?.json(hls: encode.hlsPath ?? "") {
-      preview.address($0, at: origin)
-    }
-    encoding.report = preview.report(try encode.report, at: origin)
-    return encoding
-  }
-}
-
-/// Addresses for who makes titles, and looks at them without a stream.
-private struct Preview {
-  private static let lifetimeSeconds: Int64 = 12 * 3600
-
-  private let addresses: MediaAddresses
-  private let playback: UUID
-  private let pass: String
-
-  init(_ addresses: MediaAddresses, _ world: World) {
-    self.addresses = addresses
-    playback = world.timeUUIDs.next()
-    pass = addresses.pass(
-      for: playback, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: Self.lifetimeSeconds)
-  }
-
-  func address(_ file: String, at origin: String) -> String {
-    origin + addresses.path(MediaAddresses.Grant(file: file, playback: playback), pass: pass).text
-  }
-
-  /// Nil for a title of an older release.
-  func report(_ stored: JSON?, at origin: String) -> TitleEncoding.Report? {
-    guard let page = stored?["page"]?.string, let shots = stored?["shots"]?.string else { return nil }
-    var report = TitleEncoding.Report.blank
-    report.summary = stored?["summary"]?.string ?? ""
-    report.pageURL = address(page, at: origin)
-    report.shotsURL = address(shots, at: origin)
-    return report
-  }
-
-  func manifests(of encode: EncodeRow, at origin: String) throws(QueryFailure) -> ManifestURLs {
-    ManifestURLs(
-      dash: address(try encode.dashPath ?? "", at: origin), hls: address(try encode.hlsPath ?? "", at: origin))
-  }
-
-  /// A variant with its manifest's path made a URL.
-  func addressed(_ variant: JSON, at origin: String) -> JSON {
-    guard case .object(var members) = variant else { return variant }
-    let beginning = MediaPath.published("").text
-    for (index, member) in members.enumerated() where member.key == "manifest_url" {
-      guard let path = member.value.string, path.hasPrefix(beginning) else { continue }
-      members[index].value = .string(address(String(path.dropFirst(beginning.count)), at: origin))
-    }
-    return .object(members)
   }
 }

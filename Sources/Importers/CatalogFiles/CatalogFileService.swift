@@ -1,0 +1,112 @@
+// Reads a catalogue file for a client that cannot, such as the desk. It changes nothing: the client shows the report,
+// and sends the titles to the import route as the command line does.
+
+import Base
+import Records
+import Text
+import Web
+import World
+
+/// Loop-bound.
+public final class CatalogFileService: Service {
+  private static let maxFileBytes = 32 << 20
+  /// Each holds a worker thread, and a file's titles in memory.
+  private static let maxRequests = 1
+
+  private let world: World
+  private let work: String
+  private var requests = 0
+
+  /// - Parameter work: a directory that is emptied when the node starts.
+  public init(world: World, work: String) {
+    self.world = world
+    self.work = work
+  }
+
+  public var routes: [Route] {
+    let objects = RouteField.Kind.array(of: .object([]))
+    return [
+      Route(
+        .post, "/api/v1/catalog-conversions", access: .content, maxBodyBytes: UInt64(Self.maxFileBytes),
+        operation: "convertCatalogFile",
+        summary: "Converts a CSV, xlsx or JSON catalogue to the import format, without importing it.", body: .binary,
+        query: FileConversion.fields,
+        answers: [
+          (200, "The titles, and the report of marquee import --dry-run --json."), (400, "The query is malformed."),
+          (413, "The file is larger than 32 MiB."), (422, "The file cannot be read."),
+          (503, "Another file is being read."),
+        ],
+        result: .json([
+          RouteField("titles", objects, "Each has line and title."), RouteField("refused", .integer),
+          RouteField("problems", objects), RouteField("errors", objects), RouteField("warnings", objects),
+          RouteField("format", .string), RouteField("columns", objects), RouteField("fields", .array(of: .string)),
+        ])
+      ) { try await self.convert($0) }
+    ]
+  }
+
+  private func convert(_ request: WebRequest) async throws -> WebResponse {
+    let conversion = try FileConversion(request.query)
+    guard requests < Self.maxRequests else { throw Problem.busy("Another catalogue file is being read.") }
+    requests += 1
+    defer { requests -= 1 }
+    let path = "\(work)/\(world.entropy.uuid())"
+    defer { world.disk.remove(path) { _ in } }
+    try await world.disk.makeDirectories(work)
+    try await world.disk.replace(path, with: request.body.collect(maxBytes: Self.maxFileBytes))
+    let absolutePath = try world.disk.absolutePath(path)
+    switch try await world.workers.run({ conversion.json(ofFileAt: absolutePath) }) {
+    case .success(let json): return WebResponse(200, json: json)
+    case .failure(let failure):
+      let place = failure.line.map { "Line \($0): " } ?? ""
+      throw Problem(422, "catalog-file", "The file cannot be read", place + failure.message)
+    }
+  }
+}
+
+/// The options of `marquee import`.
+private struct FileConversion: Sendable {
+  static let fields = [
+    RouteField("columns", .string, isRequired: false, "Maps columns to fields, as in Nr=video_id,Score=ignore."),
+    RouteField("sheet", .string, isRequired: false, "A workbook's sheet. Default: the first that has titles."),
+    RouteField("encoding", .string, isRequired: false, "Such as WINDOWS-1252. Default: detected."),
+    RouteField("date_order", .oneOf(["dmy", "mdy"]), isRequired: false, "How dates such as 03/04/2027 are written."),
+  ]
+
+  private static let maxTitlesBytes = 64 << 20
+
+  private let columns: String
+  private let sheet: String?
+  private let encoding: String?
+  private let dateOrder: String
+
+  init(_ query: RequestValue) throws(Problem) {
+    columns = try query.optional("columns")?.text(maxBytes: 4096) ?? ""
+    sheet = try query.optional("sheet")?.text()
+    encoding = try query.optional("encoding")?.text(maxBytes: 40)
+    dateOrder = try query.optional("date_order")?.oneOf(["dmy", "mdy"]) ?? ""
+  }
+
+  /// It blocks while it reads.
+  func json(ofFileAt path: String) -> Result<[UInt8], RecordFailure> {
+    var writer = ByteWriter()
+    writer.append(#"{"titles":["# as StaticString)
+    do {
+      let reader = CatalogReader(try ColumnMapping(columns), dateOrder: TypedDate.Order(rawValue: dateOrder))
+      let format = try reader.read(RecordFile(path, encoding: encoding, sheet: sheet)) { entry in
+        let comma = writer.bytes.last == UInt8(ascii: "[") ? "" : ","
+        writer.append(Array(#"\#(comma){"line":\#(entry.line),"title":"#.utf8) + entry.utf8 + [UInt8(ascii: "}")])
+        guard writer.bytes.count <= Self.maxTitlesBytes else {
+          throw RecordFailure(
+            "As JSON, the titles are over the limit of 64 MiB. Split the file, or use marquee import.")
+        }
+      }
+      writer.uint8(UInt8(ascii: "]"))
+      let fields = JSON.Member("fields", .array(Field.allCases.map { .string($0.rawValue) }))
+      writer.close(with: reader.report(format: format) + [fields])
+      return .success(writer.take())
+    } catch {
+      return .failure(error as? RecordFailure ?? RecordFailure("\(error)"))
+    }
+  }
+}

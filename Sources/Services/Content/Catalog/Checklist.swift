@@ -1,0 +1,128 @@
+// Why a title is or is not shown in a country and on a plan. It asks the same rules as playback, of the store's rows.
+
+import Base
+import Titles
+import Web
+import World
+
+struct Checklist: APIObject {
+  struct Check: APIObject {
+    static let blank = Self()
+    var name = ""
+    var isMet = false
+    var text = ""
+    var atMilliseconds: Int64?
+
+    mutating func list(_ field: inout APIFields) {
+      field("name", &name, kind: .oneOf(["publication", "encode", "licence", "maturity"]))
+      field("is_met", &isMet)
+      field("text", &text)
+      field("at_ms", &atMilliseconds, "When it will be met, if that is known.")
+    }
+  }
+
+  static let blank = Self()
+  var videoID = ""
+  var isShown = false
+  var checks: [Check] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID, "For an episode, its series'.")
+    field("is_shown", &isShown, "Whether an adult profile can find and play the title.")
+    field("checks", &checks)
+  }
+}
+
+extension Checklist.Check {
+  static func publication(of title: Title, nowMilliseconds: Int64) -> Self {
+    var check = Self(name: "publication", isMet: title.isLive(atMilliseconds: nowMilliseconds))
+    switch title.state {
+    case .draft: check.text = "It is a draft. Publish it."
+    case .withdrawn: check.text = "It was withdrawn. Publish it again."
+    case .live where check.isMet: check.text = "It is published."
+    case .live:
+      check.text = "It is scheduled."
+      check.atMilliseconds = title.liveFromMilliseconds
+    }
+    return check
+  }
+
+  static func encode(of title: Title, encodedCount: Int) -> Self {
+    var check = Self(name: "encode", isMet: encodedCount > 0)
+    if !title.episodes.isEmpty {
+      check.text = "\(encodedCount) of \(title.episodes.count) episodes have a published encode."
+    } else if check.isMet {
+      check.text = "It has a published encode."
+    } else {
+      check.text = "It has no published encode, so viewers cannot play it. Upload a source, or wait for its job."
+    }
+    return check
+  }
+
+  static func licence(_ rights: TitleRights, for viewer: Viewer, nowMilliseconds: Int64) -> Self {
+    var check = Self(name: "licence")
+    switch rights.refusal(of: viewer, nowMilliseconds: nowMilliseconds) {
+    case nil:
+      check.isMet = true
+      let isOpen = rights.windows.allSatisfy(\.isBlackout)
+      check.text = isOpen ? "It has no licence window, so it may be shown everywhere." : "A licence window allows it."
+    case .takenDown: check.text = "It was taken down: \(rights.takeDown?.why ?? "")"
+    case .blackedOut(let until):
+      check.text = "A blackout forbids it."
+      check.atMilliseconds = until
+    case .notHere(let country): check.text = "No licence window includes \(country ?? "an unknown country")."
+    case .notYet(let start):
+      check.text = "Its licence window has not begun."
+      check.atMilliseconds = start
+    case .ended: check.text = "Its licence window has ended."
+    case .notInPlan(let plans): check.text = "It is licensed only for \(plans.joined(separator: " and "))."
+    }
+    return check
+  }
+
+  static func maturity(of title: Title, country: String?) -> Self {
+    let levels: [String] = ["kids", "teen", "adult"].filter {
+      title.suits(Viewer(plan: .basic, countries: [country], maturity: Maturity(level: $0)))
+    }
+    return Self(
+      name: "maturity", isMet: true, text: "Its rating admits these profiles: \(levels.joined(separator: ", ")).")
+  }
+}
+
+extension CatalogService {
+  var checklistRoute: Route {
+    Route(
+      .get, "/api/v1/catalog/{video_id}/checklist", access: .content, operation: "titleChecklist",
+      summary: "Explains why a title is or is not shown in a country and on a plan. An episode gets its series' list.",
+      query: [
+        RouteField("country", .string, isRequired: false, "ISO 3166. Default: a viewer whose country is unknown."),
+        RouteField("plan", .oneOf(Plan.names)),
+      ],
+      answers: [
+        (200, "The checks."), (400, "The query is malformed."), (404, "No such title."),
+        (503, "Too few nodes are up."),
+      ], result: .response(Checklist.self)
+    ) { request in
+      let checklist = try await self.checklist(
+        of: request.parameters["video_id"] ?? "", country: request.query.optional("country")?.country(),
+        plan: Plan(stored: request.query["plan"].oneOf(Plan.names)))
+      return WebResponse(checklist)
+    }
+  }
+
+  private func checklist(of id: String, country: String?, plan: Plan) async throws -> Checklist {
+    guard let title = try await title(holding: id) else { throw Shelf.noTitle }
+    let now = world.clock.wallMilliseconds
+    // A series has too many episodes to ask the store about each.
+    let encodedCount =
+      title.episodes.isEmpty
+      ? try await store.encoded([title.id]).count : title.episodes.count { shelf[$0.id]?.isEncoded == true }
+    let rights = try await store.rights([title.id])[0]
+    let checks: [Checklist.Check] = [
+      .publication(of: title, nowMilliseconds: now), .encode(of: title, encodedCount: encodedCount),
+      .licence(rights, for: Viewer(plan: plan, countries: [country]), nowMilliseconds: now),
+      .maturity(of: title, country: country),
+    ]
+    return Checklist(videoID: title.id, isShown: checks.allSatisfy(\.isMet), checks: checks)
+  }
+}

@@ -1,0 +1,158 @@
+// The editors' list of all titles. The search index has only what viewers may find, so this looks through the node's
+// copy of the catalogue, on a worker thread.
+
+import Base
+import Search
+import Titles
+import Web
+import World
+
+struct TitleListPage: APIObject, Sendable {
+  struct Entry: APIObject, Sendable {
+    static let blank = Self()
+    var videoID = ""
+    var title = ""
+    var type = "movie"
+    var year: Int64?
+    var status = TitleListQuery.Status.live
+    var isAvailable = false
+    var endingWindows: [RightsWindow]?
+
+    mutating func list(_ field: inout APIFields) {
+      field("video_id", &videoID)
+      field("title", &title, "Empty for an encode that the catalogue does not list.")
+      field("type", &type, kind: .oneOf(Title.types))
+      field("release_year", &year)
+      field("status", &status)
+      field("is_available", &isAvailable, "Whether it has a published encode.")
+      field("ending_windows", &endingWindows, "With ending_within_days: those that no other window continues.")
+    }
+  }
+
+  static let blank = Self()
+  var total = 0
+  var titles: [Entry] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("total", &total, "How many titles match.")
+    field("titles", &titles)
+  }
+}
+
+struct TitleListQuery: Sendable {
+  enum Status: String, CaseIterable, APIValue, Sendable { case draft, scheduled, live, withdrawn }
+
+  private struct Match {
+    var number: Int
+    /// The lower comes first.
+    var rank: Int64
+    var name: [UInt8]
+  }
+
+  static let pageTitles = 50
+  static let fields = [
+    RouteField("q", .string, isRequired: false, "Parts of the name or the ID. Case and accents do not matter."),
+    RouteField("status", Status.apiKind(isRequest: true), isRequired: false),
+    RouteField(
+      "ending_within_days", .integer, isRequired: false,
+      "Only titles and episodes with a licence that ends this soon, the first to end first. Not withdrawn ones."),
+    RouteField("offset", .integer, isRequired: false, "How many titles to skip."),
+  ]
+
+  private let text: String
+  private let status: Status?
+  private let ending: Range<Int64>?
+  private let offset: Int
+  private let nowMilliseconds: Int64
+
+  init(_ query: RequestValue, nowMilliseconds: Int64) throws(Problem) {
+    self.nowMilliseconds = nowMilliseconds
+    text = try query.optional("q")?.text(maxBytes: 512) ?? ""
+    status = try query.optional("status").map { value throws(Problem) in try Status(request: value) }
+    let days = try query.optional("ending_within_days")?.integer(in: 1...366)
+    ending = days.map { nowMilliseconds..<nowMilliseconds + $0 * 86_400_000 }
+    offset = try query.optional("offset")?.int(in: 0...1_000_000) ?? 0
+  }
+
+  /// - Returns: the numbers of the slots that match, in order.
+  func matches(in slots: [Shelf.Slot]) -> [Int] {
+    let whole = foldedForSearch(text)
+    let words = whole.split(separator: UInt8(ascii: " "))
+    var found: [Match] = []
+    for (number, slot) in slots.enumerated() where isCandidate(slot) {
+      let name = foldedForSearch(slot.card?.title.title ?? slot.id)
+      let id = words.isEmpty ? [] : foldedForSearch(slot.id)
+      guard words.allSatisfy({ name.hasRun($0) || id.hasRun($0) }) else { continue }
+      var rank: Int64 = name.starts(with: whole) ? 1 : 2
+      if !words.isEmpty, id == whole || name == whole { rank = 0 }
+      if let end = endingWindows(of: slot)?.compactMap(\.endsAt).min() { rank = end }
+      found.append(Match(number: number, rank: rank, name: name))
+    }
+    found.sort { first, second in
+      if first.rank != second.rank { return first.rank < second.rank }
+      if first.name != second.name { return first.name.lexicographicallyPrecedes(second.name) }
+      return slots[first.number].id < slots[second.number].id
+    }
+    return found.map(\.number)
+  }
+
+  func page(of numbers: [Int], in shelf: Shelf) -> TitleListPage {
+    let entries = numbers.dropFirst(offset).prefix(Self.pageTitles).map { number in
+      let slot = shelf.slots[number]
+      let title = slot.card?.title
+      return TitleListPage.Entry(
+        videoID: slot.id, title: title?.title ?? "", type: title?.isSeries == true ? "series" : "movie",
+        year: title?.year, status: status(of: slot), isAvailable: shelf.isAvailable(number),
+        endingWindows: endingWindows(of: slot))
+    }
+    return TitleListPage(total: numbers.count, titles: entries)
+  }
+
+  private func isCandidate(_ slot: Shelf.Slot) -> Bool {
+    guard slot.card != nil || slot.isEncoded, status == nil || status == status(of: slot) else { return false }
+    guard let windows = endingWindows(of: slot) else { return !slot.isEpisode }
+    return !windows.isEmpty && status(of: slot) != .withdrawn
+  }
+
+  private func endingWindows(of slot: Shelf.Slot) -> [RightsWindow]? {
+    ending.map { slot.rights?.windows(endingIn: $0) ?? [] }
+  }
+
+  private func status(of slot: Shelf.Slot) -> Status {
+    guard let title = slot.card?.title else { return .live }
+    switch title.state {
+    case .draft: return .draft
+    case .withdrawn: return .withdrawn
+    case .live: return title.isLive(atMilliseconds: nowMilliseconds) ? .live : .scheduled
+    }
+  }
+}
+
+extension [UInt8] {
+  /// - Parameter run: not empty.
+  fileprivate func hasRun(_ run: ArraySlice<UInt8>) -> Bool {
+    indices.contains { self[$0] == run.first && self[$0...].starts(with: run) }
+  }
+}
+
+extension CatalogService {
+  var listRoute: Route {
+    Route(
+      .get, "/api/v1/catalog-entries", access: .content, importance: .browsing, operation: "listTitles",
+      summary: "Finds titles in any state, \(TitleListQuery.pageTitles) per page. It may be two seconds behind.",
+      query: TitleListQuery.fields,
+      answers: [
+        (200, "The titles, best match first."), (400, "The query is malformed."),
+        (503, "The catalogue is still loading, or the node is busy."),
+      ], result: .response(TitleListPage.self)
+    ) { [self] request in
+      guard shelf.isWhole else { throw Shelf.notReady }
+      let query = try TitleListQuery(request.query, nowMilliseconds: world.clock.wallMilliseconds)
+      guard listsRunning < Self.maxListsRunning else { throw Problem.busy("Other searches are running.") }
+      listsRunning += 1
+      defer { listsRunning -= 1 }
+      let numbers = try await world.workers.run { [slots = shelf.slots] in query.matches(in: slots) }
+      return WebResponse(query.page(of: numbers, in: shelf))
+    }
+  }
+}
