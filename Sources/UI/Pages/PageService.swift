@@ -33,7 +33,7 @@ public final class PageService: Service {
           200, nodes: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin),
           edges: Array(self.edges(request.host).prefix(Self.maxEdges)))
       }
-    } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + ConsolePages.routes
+    } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + StaffPages.routes
   }
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {

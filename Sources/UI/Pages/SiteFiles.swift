@@ -25,6 +25,7 @@ struct SiteFiles: Sendable {
   /// With `{nodes}` still to be filled in.
   let shell: String
   let consoleShell: String
+  let deskShell: String
   /// The routes of the pages that app.js lists.
   let pagePaths: [String]
 
@@ -40,8 +41,8 @@ struct SiteFiles: Sendable {
         )
       })
     // All at once, and not one import after the other; and nothing more is needed of this node later.
-    func document(_ name: String, version: String, isOwn: (_ path: String) -> Bool) -> String {
-      let preloads = assets.filter { $0.path.hasSuffix(".js") && isOwn($0.path) }.map {
+    func document(_ name: String, version: String, preloading starts: [String]) -> String {
+      let preloads = assets.filter { $0.path.hasSuffix(".js") && starts.contains(where: $0.path.hasPrefix) }.map {
         #"<link rel="modulepreload" href="{assets}/\#($0.path)">"#
       }
       return (texts.first { $0.path == name }?.text ?? "").replacing(
@@ -49,10 +50,9 @@ struct SiteFiles: Sendable {
       )
       .replacing("{assets}", with: "/assets/\(version)")
     }
-    shell = document("index.html", version: version) { !$0.hasPrefix("console/") }
-    consoleShell = document("console/index.html", version: version) {
-      $0.hasPrefix("console/") || $0.hasPrefix("frame/")
-    }
+    shell = document("index.html", version: version, preloading: ["app.js", "frame/", "pages/", "player/"])
+    consoleShell = document("console/index.html", version: version, preloading: ["console/", "staff/", "frame/"])
+    deskShell = document("desk/index.html", version: version, preloading: ["desk/", "staff/", "frame/", "player/"])
     pagePaths = Self.pagePaths(inApp: texts.first { $0.path == "app.js" }?.text ?? "")
   }
 

@@ -8,9 +8,6 @@ static const csite_file files[] = {
   {"console/actions.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/actions.js"
   , 0}},
-  {"console/api.js", (const unsigned char[]){
-#embed "../../../UI/Site/console/api.js"
-  , 0}},
   {"console/app.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/app.js"
   , 0}},
@@ -20,14 +17,11 @@ static const csite_file files[] = {
   {"console/console.css", (const unsigned char[]){
 #embed "../../../UI/Site/console/console.css"
   , 0}},
-  {"console/format.js", (const unsigned char[]){
-#embed "../../../UI/Site/console/format.js"
+  {"console/figures.js", (const unsigned char[]){
+#embed "../../../UI/Site/console/figures.js"
   , 0}},
   {"console/index.html", (const unsigned char[]){
 #embed "../../../UI/Site/console/index.html"
-  , 0}},
-  {"console/live.js", (const unsigned char[]){
-#embed "../../../UI/Site/console/live.js"
   , 0}},
   {"console/nodes.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/nodes.js"
@@ -35,14 +29,8 @@ static const csite_file files[] = {
   {"console/now.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/now.js"
   , 0}},
-  {"console/parts.js", (const unsigned char[]){
-#embed "../../../UI/Site/console/parts.js"
-  , 0}},
   {"console/requests.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/requests.js"
-  , 0}},
-  {"console/sign-in.js", (const unsigned char[]){
-#embed "../../../UI/Site/console/sign-in.js"
   , 0}},
   {"console/viewing.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/viewing.js"
@@ -52,6 +40,60 @@ static const csite_file files[] = {
   , 0}},
   {"console/work.js", (const unsigned char[]){
 #embed "../../../UI/Site/console/work.js"
+  , 0}},
+  {"desk/app.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/app.js"
+  , 0}},
+  {"desk/billing.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/billing.js"
+  , 0}},
+  {"desk/desk.css", (const unsigned char[]){
+#embed "../../../UI/Site/desk/desk.css"
+  , 0}},
+  {"desk/draft.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/draft.js"
+  , 0}},
+  {"desk/encode.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/encode.js"
+  , 0}},
+  {"desk/fields.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/fields.js"
+  , 0}},
+  {"desk/import.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/import.js"
+  , 0}},
+  {"desk/inbox.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/inbox.js"
+  , 0}},
+  {"desk/index.html", (const unsigned char[]){
+#embed "../../../UI/Site/desk/index.html"
+  , 0}},
+  {"desk/licences.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/licences.js"
+  , 0}},
+  {"desk/media.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/media.js"
+  , 0}},
+  {"desk/parts.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/parts.js"
+  , 0}},
+  {"desk/preview.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/preview.js"
+  , 0}},
+  {"desk/support.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/support.js"
+  , 0}},
+  {"desk/title.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/title.js"
+  , 0}},
+  {"desk/titles.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/titles.js"
+  , 0}},
+  {"desk/transfer.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/transfer.js"
+  , 0}},
+  {"desk/upload.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/upload.js"
   , 0}},
   {"frame/api.js", (const unsigned char[]){
 #embed "../../../UI/Site/frame/api.js"
@@ -169,6 +211,24 @@ static const csite_file files[] = {
   , 0}},
   {"player/tracks.js", (const unsigned char[]){
 #embed "../../../UI/Site/player/tracks.js"
+  , 0}},
+  {"staff/api.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/api.js"
+  , 0}},
+  {"staff/format.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/format.js"
+  , 0}},
+  {"staff/frame.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/frame.js"
+  , 0}},
+  {"staff/live.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/live.js"
+  , 0}},
+  {"staff/parts.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/parts.js"
+  , 0}},
+  {"staff/staff.css", (const unsigned char[]){
+#embed "../../../UI/Site/staff/staff.css"
   , 0}},
   {"style.css", (const unsigned char[]){
 #embed "../../../UI/Site/style.css"

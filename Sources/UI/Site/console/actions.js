@@ -3,11 +3,11 @@
 import {fill, h, pause} from "../frame/dom.js"
 import {dialog, field, form, select} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
-import {ask, describe, Refusal} from "./api.js"
-import {number, some} from "./format.js"
-import {bar} from "./parts.js"
+import {ask, describe, Refusal} from "../staff/api.js"
+import {number, some} from "../staff/format.js"
+import {bar} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{text: string, run: () => Promise<unknown>}} Plan What would happen, and the change itself. */
 
 /** A change that is undone as easily, and so has no dry run.

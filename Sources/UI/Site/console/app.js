@@ -1,18 +1,16 @@
 // @ts-check
-// The console's frame: the session, the navigation, and the feeds that every screen shares.
-import {fill, h} from "../frame/dom.js"
-import {notice} from "../frame/notice.js"
-import {isOperator, isReadOnly, resume, session, signOut} from "./api.js"
-import {Feed, patch} from "./live.js"
-import {nodes} from "./nodes.js"
+// The console: its screens, and the feeds that they share.
+import {h} from "../frame/dom.js"
+import {isReadOnly, may, session} from "../staff/api.js"
+import {start} from "../staff/frame.js"
+import {Feed, patch} from "../staff/live.js"
+import {consoleLink, nodes} from "./nodes.js"
 import {now} from "./now.js"
-import {consoleLink} from "./parts.js"
 import {requests} from "./requests.js"
-import {signInPage} from "./sign-in.js"
 import {viewing} from "./viewing.js"
 import {work} from "./work.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
 const SCREENS = [
   {path: "/console", name: "Now", make: now},
@@ -21,35 +19,12 @@ const SCREENS = [
   {path: "/console/requests", name: "Requests", make: requests},
   {path: "/console/viewing", name: "Viewing", make: viewing},
 ]
-const header = document.querySelector("header")
-const main = document.querySelector("main")
 const ring = new Feed("/ring", 5)
 // It is cheap, so it is the one that notices a node's death.
 const availability = new Feed("/availability", 1, (next, last) => {
   if (last && String(next.down_nodes) !== String(last.down_nodes)) ring.refresh()
   return next
 })
-let visit = new AbortController()
-
-/** @param {string} [reason] Why the session has ended. */
-function show(reason = "") {
-  visit.abort()
-  visit = new AbortController()
-  for (const dialog of document.querySelectorAll("dialog")) dialog.close()
-  const screen = SCREENS.find(({path}) => path === location.pathname) ?? SCREENS[0]
-  document.title = `${session.token ? screen.name : "Sign in"} · Marquee console`
-  drawHeader(screen.path)
-  if (!session.token) {
-    fill(main, signInPage(reason, () => show()))
-  } else if (!isOperator()) {
-    fill(main, h(".state", h("h1", "The console is for operators"),
-      h("p", `${session.name} does not have the role operator. An operator can add it with marquee staff add.`)))
-  } else {
-    showScreen(screen, visit.signal)
-  }
-  const focused = main?.querySelector("[autofocus], h1")
-  if (focused instanceof HTMLElement) focused.focus({preventScroll: true})
-}
 
 /** @param {typeof SCREENS[number]} screen @param {AbortSignal} signal */
 function showScreen({name, make}, signal) {
@@ -60,9 +35,8 @@ function showScreen({name, make}, signal) {
   function redraw() {
     patch(shown, page())
   }
-  fill(main, shown)
-  scrollTo(0, 0)
   for (const feed of [availability, ring, ...feeds]) feed.run(signal, redraw)
+  return shown
 }
 
 function banners() {
@@ -78,31 +52,13 @@ function banners() {
   return isReadOnly() && h(".banner", h("p", "Read-only: your session cannot be confirmed without a quorum."))
 }
 
-/** @param {string} current */
-function drawHeader(current) {
-  function leave() {
-    signOut().catch(error => notice(`The session may still be open. ${error.message}`))
-    show()
-  }
-  fill(header, h("a.brand", {href: "/console"}, "Marquee"),
-    isOperator() && h("nav", {"aria-label": "Main"},
-      SCREENS.map(({path, name}) => h("a", {href: path, "aria-current": path === current && "page"}, name))),
-    session.token && [h("span.hint.member", session.name), h("button.button.small", {onclick: leave}, "Sign out")])
+function refusal() {
+  if (may("operations") || isReadOnly()) return undefined
+  return [h("h1", "The console is for operators"),
+    h("p", `${session.name} does not have the role operator. An operator can add it with marquee staff add.`)]
 }
 
-addEventListener("popstate", () => show())
-addEventListener("click", event => {
-  const link = event.target instanceof Element && event.target.closest("a[href^='/console']")
-  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return
-  event.preventDefault()
-  history.pushState(null, "", link.getAttribute("href"))
-  show()
+start({
+  name: "Console", takesTokens: true, refusal,
+  places: SCREENS.map(screen => ({...screen, show: signal => showScreen(screen, signal)})),
 })
-// The first click may have put another button under the pointer.
-addEventListener("click", event => {
-  if (event.detail < 2 || !(event.target instanceof Element && event.target.closest("button"))) return
-  event.preventDefault()
-  event.stopPropagation()
-}, {capture: true})
-session.onEnd = () => show("Your session has ended. Sign in again.")
-resume().then(() => show(), error => show(error.status === 403 ? "" : error.message))

@@ -1,10 +1,10 @@
 // @ts-check
 // The pictures: a figure over time, the token ring, and a trace.
 import {drawing, h} from "../frame/dom.js"
-import {microseconds, timeOfDay} from "./format.js"
-import {hint} from "./parts.js"
+import {microseconds, timeOfDay} from "../staff/format.js"
+import {hint} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{name: string, values: (number | undefined)[]}} Series */
 
 /** The least of 1, 2 and 5 times a power of ten that is no less. @param {number} value */

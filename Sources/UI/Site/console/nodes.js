@@ -4,16 +4,16 @@ import {h} from "../frame/dom.js"
 import {field} from "../frame/forms.js"
 import {removeNode} from "./actions.js"
 import {hue, ringPicture} from "./charts.js"
-import {bytes, microseconds, number, seconds, UNKNOWN} from "./format.js"
-import {nodesFeed} from "./live.js"
-import {action, column, consoleLink, hint, numberColumn, panel, status, table} from "./parts.js"
+import {bytes, microseconds, number, seconds, UNKNOWN} from "../staff/format.js"
+import {nodesFeed} from "./figures.js"
+import {action, column, hint, numberColumn, panel, status, table} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
 /** More nodes than this get a filter. */
 const MAX_UNFILTERED = 8
 
-/** @param {import("./parts.js").Context} context @returns {import("./parts.js").Screen} */
+/** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
 export function nodes({ring, redraw}) {
   const figures = nodesFeed(5)
   let filter = ""
@@ -44,6 +44,12 @@ export function nodes({ring, redraw}) {
   }
 
   return {feeds: [figures], draw: () => [panel("Token ring", ring, overview), panel("Members", ring, list)]}
+}
+
+/** The console of another node, if its admin listener has the same port. @param {string} address */
+export function consoleLink(address) {
+  const host = address.includes(":") ? `[${address}]` : address
+  return h("a.link", {href: `${location.protocol}//${host}:${location.port}${location.pathname}`}, address)
 }
 
 /** @param {Json} report */

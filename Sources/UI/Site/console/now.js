@@ -2,14 +2,15 @@
 // The first screen: whether the cluster is safe, and what to do if it is not.
 import {h} from "../frame/dom.js"
 import {lineChart, percentile, total} from "./charts.js"
-import {microseconds, number, percent, seconds, some, timeOfDay, UNKNOWN} from "./format.js"
-import {Feed, figuresFeed} from "./live.js"
-import {hint, panel, status, tile} from "./parts.js"
+import {microseconds, number, percent, seconds, some, timeOfDay, UNKNOWN} from "../staff/format.js"
+import {Feed} from "../staff/live.js"
+import {figuresFeed} from "./figures.js"
+import {hint, panel, status, tile} from "../staff/parts.js"
 import * as warnings from "./warnings.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
-/** @param {import("./parts.js").Context} context @returns {import("./parts.js").Screen} */
+/** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
 export function now({ring, availability}) {
   const backup = new Feed("/backup", 10)
   const canary = new Feed("/canary", 5)
@@ -32,7 +33,8 @@ export function now({ring, availability}) {
     draw: () => [
       h("dl.tiles", quorumTiles(availability.value), repairTile(ring.value), backupTile(backup), canaryTile(canary)),
       panel("Warnings", availability, () => warningList(allWarnings())),
-      h(".columns", panel("Requests per second", figures, rates), panel("Latency, 99th percentile", figures, latencies)),
+      h(".columns", panel("Requests per second", figures, rates),
+        panel("Latency, 99th percentile", figures, latencies)),
     ],
   }
 }

@@ -2,15 +2,15 @@
 // Where the store's time and space go.
 import {h} from "../frame/dom.js"
 import {waterfall} from "./charts.js"
-import {bytes, microseconds, number} from "./format.js"
-import {Feed} from "./live.js"
-import {column, hint, numberColumn, panel, table, textColumn} from "./parts.js"
+import {bytes, microseconds, number} from "../staff/format.js"
+import {Feed} from "../staff/live.js"
+import {column, hint, numberColumn, panel, table, textColumn} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
 const MAX_ROWS = 10
 
-/** @param {import("./parts.js").Context} context @returns {import("./parts.js").Screen} */
+/** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
 export function requests({ring}) {
   const figures = new Feed(`/figures?statements=true&since_ms=${Number.MAX_SAFE_INTEGER}`, 10)
   const partitions = new Feed("/partitions", 10)

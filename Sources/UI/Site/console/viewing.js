@@ -3,19 +3,19 @@
 import {h} from "../frame/dom.js"
 import {choices} from "../frame/forms.js"
 import {change, drainEdge} from "./actions.js"
-import {bytes, microseconds, number, percent} from "./format.js"
-import {Feed} from "./live.js"
-import {action, bar, column, hint, numberColumn, panel, status, table} from "./parts.js"
+import {bytes, microseconds, number, percent} from "../staff/format.js"
+import {Feed} from "../staff/live.js"
+import {action, bar, column, hint, numberColumn, panel, status, table} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
 const MAX_ROWS = 20
-const GROUPS = [["video_id", "Title"], ["region", "Region"], ["device", "Device"]]
+const GROUPS = [["video_id", "Title"], ["region", "Region"], ["device", "Device"], ["edge", "Edge"]]
 const PERIODS = [[1, "This hour"], [24, "24 hours"], [168, "7 days"]]
-/** @type {Record<string, import("./parts.js").Tone>} */
+/** @type {Record<string, import("../staff/parts.js").Tone>} */
 const EDGE_TONES = {up: "good", draining: "warn", unhealthy: "bad", down: "bad"}
 
-/** @returns {import("./parts.js").Screen} */
+/** @returns {import("../staff/parts.js").Screen} */
 export function viewing() {
   const query = {by: "video_id", hours: 24}
   const quality = new Feed(() => `/quality?by=${query.by}&hours=${query.hours}`, 15)

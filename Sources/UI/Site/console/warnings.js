@@ -1,8 +1,8 @@
 // @ts-check
 // What is wrong with the cluster, and the remedy for each. The worst comes first.
-import {percent, seconds, some} from "./format.js"
+import {percent, seconds, some} from "../staff/format.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{tone: "bad" | "warn", text: string, remedy: string, commands?: string[]}} Warning */
 
 const MAX_CLOCK_SKEW_MILLISECONDS = 500

@@ -2,16 +2,17 @@
 // Repairs, streams, backups, encodes and background jobs in one list.
 import {h} from "../frame/dom.js"
 import {backUp, change, repair} from "./actions.js"
-import {number} from "./format.js"
-import {Feed, nodesFeed} from "./live.js"
-import {action, bar, column, hint, numberColumn, panel, status, table, textColumn} from "./parts.js"
+import {number} from "../staff/format.js"
+import {Feed} from "../staff/live.js"
+import {nodesFeed} from "./figures.js"
+import {action, bar, column, hint, numberColumn, panel, status, table, textColumn} from "../staff/parts.js"
 
-/** @typedef {import("./api.js").Json} Json */
+/** @typedef {import("../staff/api.js").Json} Json */
 
-/** In the order of the list. @type {Record<string, import("./parts.js").Tone>} */
+/** In the order of the list. @type {Record<string, import("../staff/parts.js").Tone>} */
 const TONES = {failed: "bad", paused: "warn", running: "good", queued: "plain", done: "plain", idle: "plain"}
 
-/** @param {import("./parts.js").Context} context @returns {import("./parts.js").Screen} */
+/** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
 export function work({ring, availability}) {
   const jobs = new Feed("/jobs", 3)
   const figures = nodesFeed(3)

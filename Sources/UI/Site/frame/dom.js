@@ -91,6 +91,9 @@ export const kept = {
   get(name) {
     try { return JSON.parse(localStorage.getItem(name)) } catch { return null }
   },
+  remove(name) {
+    try { localStorage.removeItem(name) } catch { /* There is nothing to remove. */ }
+  },
   set(name, value) {
     try { localStorage.setItem(name, JSON.stringify(value)) } catch { /* It lasts as long as the page. */ }
   },

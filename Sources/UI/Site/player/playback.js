@@ -134,7 +134,8 @@ export class Playback {
     const {seconds, kilobits} = this.played
     this.played = {seconds: 0, kilobits: 0}
     if (seconds) this.note("heartbeat", {duration_ms: Math.round(seconds * 1000), bitrate: Math.round(kilobits / seconds)})
-    return this.#events.length ? {device_type: "web", events: this.#events.splice(0)} : null
+    const edge = this.link.edges.find(({origin}) => origin === this.link.origins[0])?.id
+    return this.#events.length ? {device_type: "web", edge, events: this.#events.splice(0)} : null
   }
 
   #putBack(batch) {

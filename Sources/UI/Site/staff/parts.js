@@ -56,9 +56,3 @@ export function action(verb, subject, onclick) {
   const label = `${verb} ${subject}`.trim()
   return h("button.button.small", {"data-key": label, "aria-label": label, disabled: isReadOnly(), onclick}, verb)
 }
-
-/** The console of another node, if its admin listener has the same port. @param {string} address */
-export function consoleLink(address) {
-  const host = address.includes(":") ? `[${address}]` : address
-  return h("a.link", {href: `${location.protocol}//${host}:${location.port}${location.pathname}`}, address)
-}

@@ -1,13 +1,15 @@
 // @ts-check
-// The admin listener's routes, with the staff session. The access token is kept in memory only.
+// The routes of this page's listener, with the staff session. The access token is kept in memory only.
 import {kept} from "../frame/dom.js"
 
 /** @typedef {Record<string, any>} Json */
+/** @typedef {{headers?: Record<string, string>, seconds?: number, signal?: AbortSignal}} Options */
+/** @typedef {{body: Blob, headers: Headers}} Answer */
 
-const TIMEOUT_MILLISECONDS = 8000
+const TIMEOUT_SECONDS = 8
 /** Without a quorum, the session asks this often whether it may make changes again. */
 const READ_ONLY_RENEWAL_MILLISECONDS = 5000
-
+const JSON_HEADERS = {"Content-Type": "application/json"}
 /** Set until the node has answered a sign-out, since only the node can clear the cookie. */
 const SIGNING_OUT = "staff-signing-out"
 
@@ -22,37 +24,55 @@ export const session = {
   onEnd: () => {},
 }
 
-export const isOperator = () => session.scopes.some(scope => scope.startsWith("operations"))
-export const isReadOnly = () => !session.scopes.includes("operations")
+/** @param {string} scope */
+export const may = scope => session.scopes.includes(scope)
+export const isReadOnly = () => may("operations:read")
 
 /** A problem document, or a request that got no answer (status 0). */
 export class Refusal extends Error {
-  /** @param {number} status @param {string} message */
-  constructor(status, message) {
+  /** @param {number} status @param {string} message @param {string} pointer The field at fault, such as /title. */
+  constructor(status, message, pointer = "") {
     super(message)
     this.status = status
+    this.pointer = pointer
   }
 }
 
 /** @param {any} error */
 export const describe = error => ({text: String(error.message), way: undefined, isKnown: true})
 
-/** @param {string} method @param {string} path @param {Json | undefined} body @param {string} token */
-async function send(method, path, body, token) {
-  const headers = {...token && {Authorization: `Bearer ${token}`}, ...body && {"Content-Type": "application/json"}}
-  const signal = AbortSignal.timeout(TIMEOUT_MILLISECONDS)
+/**
+ * @param {string} method @param {string} path @param {Json | Blob | undefined} content @param {string} token
+ * @param {Options} options @returns {Promise<Answer>}
+ */
+async function transfer(method, path, content, token, {headers, seconds = TIMEOUT_SECONDS, signal} = {}) {
+  const isJSON = content !== undefined && !(content instanceof Blob)
+  const timeout = AbortSignal.timeout(seconds * 1000)
   let response
-  /** @type {Json} */
-  let json
+  let body
   try {
-    response = await fetch(path, {method, headers, body: body && JSON.stringify(body), signal})
-    json = JSON.parse(await response.text() || "{}")
+    response = await fetch(path, {
+      method, body: isJSON ? JSON.stringify(content) : /** @type {Blob | undefined} */ (content), cache: "no-store",
+      headers: {...token && {Authorization: `Bearer ${token}`}, ...isJSON && JSON_HEADERS, ...headers},
+      signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
+    })
+    body = await response.blob()
   } catch {
     throw new Refusal(0, "This node does not answer.")
   }
-  if (response.ok) return json
-  throw new Refusal(response.status, [json.title, json.detail].filter(Boolean).join(". "))
+  if (response.ok) return {body, headers: response.headers}
+  /** @type {Json} */
+  const problem = await read({body, headers: response.headers}).catch(() => ({title: `Error ${response.status}`}))
+  // A bad request's title, "The request is malformed", adds nothing to its detail.
+  const title = response.status === 400 && problem.detail ? "" : problem.title
+  throw new Refusal(response.status, [title, problem.detail].filter(Boolean).join(". "), problem.pointer)
 }
+
+/** @param {Answer} answer @returns {Promise<Json>} */
+export const read = async answer => JSON.parse(await answer.body.text() || "{}")
+
+/** @param {string} method @param {string} path @param {Json | undefined} body @param {string} token */
+const send = (method, path, body, token) => transfer(method, path, body, token).then(read)
 
 /** @param {Json} answer */
 function adopt(answer) {
@@ -115,14 +135,25 @@ function endOn(error, status) {
   session.onEnd()
 }
 
-/** @param {string} method @param {string} path @param {Json} [body] @returns {Promise<Json>} */
-export async function ask(method, path, body) {
+/** @param {string} method @param {string} path @param {Json | Blob} [content] @param {Options} [options] */
+export async function exchange(method, path, content, options) {
+  /** @type {unknown} */
+  let renewalFailure
   // The token may outlast a renewal that fails.
-  if (session.token && Date.now() >= session.renewAt) await renew().catch(error => endOn(error, 403))
+  if (session.token && Date.now() >= session.renewAt) await renew().catch(error => endOn(renewalFailure = error, 403))
   try {
-    return await send(method, path, body, session.token)
+    return await transfer(method, path, content, session.token, options)
   } catch (error) {
     if (session.renewAt === Infinity) endOn(error, 401)
-    throw error
+    throw error instanceof Refusal && error.status === 401 && renewalFailure || error
   }
+}
+
+/** @param {string} method @param {string} path @param {Json | Blob} [content] @param {Options} [options] */
+export const ask = (method, path, content, options) => exchange(method, path, content, options).then(read)
+
+/** For `catch`, where a 404 is no failure. @param {any} error */
+export function unlessMissing(error) {
+  if (error.status !== 404) throw error
+  return undefined
 }

@@ -1,0 +1,42 @@
+// @ts-check
+// The desk. The public listener serves the editors' screens, and the admin listener support's.
+import {h} from "../frame/dom.js"
+import {may, session} from "../staff/api.js"
+import {start} from "../staff/frame.js"
+import {encodeScreen} from "./encode.js"
+import {importScreen} from "./import.js"
+import {inboxScreen} from "./inbox.js"
+import {supportScreen} from "./support.js"
+import {titleScreen} from "./title.js"
+import {titlesScreen} from "./titles.js"
+import {uploadScreen} from "./upload.js"
+
+const isSupport = document.querySelector("meta[name=listener]")?.getAttribute("content") === "admin"
+
+const EDITORS = [
+  {path: "/desk", name: "Inbox", show: inboxScreen},
+  {path: "/desk/titles", name: "Titles", show: titlesScreen},
+  {path: "/desk/upload", name: "Upload", show: uploadScreen},
+  {path: "/desk/import", name: "Import", show: importScreen},
+  {path: "/desk/title", name: "Title", show: titleScreen, under: "/desk/titles"},
+  {path: "/desk/encode", name: "Encode", show: encodeScreen, under: "/desk"},
+]
+
+function refusal() {
+  const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]
+  if (may(role)) return undefined
+  const elsewhere = isSupport ? "Editors use /desk on the viewers’ address, port 8080 by default."
+    : "Support uses /desk on the admin listener, port 10000 by default."
+  return [h("h1", `This desk is for ${users}`),
+    h("p", `${session.name} does not have the role ${role}. An operator can add it with marquee staff add.`),
+    h("p", elsewhere)]
+}
+
+// A file that is dropped beside its target would replace the page, and end any upload.
+for (const type of ["dragover", "drop"]) {
+  addEventListener(type, event => {
+    if (event instanceof DragEvent && event.dataTransfer?.types.includes("Files")) event.preventDefault()
+  })
+}
+
+start({name: "Desk", refusal, places: isSupport ? [{path: "/desk", name: "Support", show: supportScreen}] : EDITORS})

@@ -1,0 +1,154 @@
+// @ts-check
+// A title's metadata as form fields, which write into a draft.
+import {fill, h, iconButton} from "../frame/dom.js"
+import {button, items, path, section} from "./parts.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+/** @typedef {import("./draft.js").Draft} Draft */
+/**
+ * How a value is typed.
+ * @typedef {object} Kind
+ * @property {(value: any) => string} show
+ * @property {(text: string) => unknown} read
+ * @property {string} [tag]
+ * @property {string[][]} [options] Pairs of a value and its words.
+ * @property {Json} [attributes]
+ */
+/** @typedef {{name: string, key: string, kind: Kind}} Cell */
+
+/** @type {Record<string, string>} */
+export const LABELS = {
+  title: "Name", type: "Type", release_year: "Year", maturity_rating: "Maturity rating", genres: "Genres",
+  cast: "Cast", synopsis: "Synopsis", popularity: "Popularity", episodes: "Episodes", markers: "Markers",
+  translations: "Translations", ratings: "Ratings by country", duration_ms: "Length", artwork: "Artwork URLs",
+  live_from_ms: "Go live at", state: "State", video_id: "ID",
+}
+
+/** What is not a number is sent as it is, for the node to refuse. @param {number} scale @returns {Kind} */
+const numeric = scale => ({
+  show: value => typeof value === "number" ? String(value / scale) : value ?? "",
+  read(text) {
+    const value = Number(text.replace(",", ".")) * scale
+    if (!text.trim()) return undefined
+    return Number.isFinite(value) && (scale > 1 || /^\s*\d+\s*$/.test(text)) ? Math.round(value) : text
+  },
+  attributes: {inputmode: "decimal", class: "short"},
+})
+
+/** @type {Kind} */
+const TEXT = {show: value => value ?? "", read: text => text.trim() || undefined}
+const PROSE = {...TEXT, tag: "textarea"}
+const CODE = {...TEXT, attributes: {class: "short"}}
+const NUMBER = numeric(1)
+const SECONDS = numeric(1000)
+/** @type {Kind} */
+const LIST = {show: value => (value ?? []).join(", "), read: items}
+/** A name may have a comma. @type {Kind} */
+const LINES = {
+  tag: "textarea", show: value => (value ?? []).join("\n"),
+  read: text => text.split("\n").map(line => line.trim()).filter(Boolean),
+}
+/** @param {string[][]} options @returns {Kind} */
+const oneOf = options => ({...TEXT, tag: "select", options})
+
+/** @param {Kind} kind @param {unknown} value @param {(value: unknown) => void} onChange @param {Json} attributes */
+function control(kind, value, onChange, attributes) {
+  const made = h(kind.tag ?? "input", {dir: "auto", ...kind.attributes, ...attributes},
+    kind.options?.map(([value, words]) => h("option", {value}, words)))
+  made.value = kind.show(value) || (kind.options?.[0][0] ?? "")
+  made.addEventListener(kind.options ? "change" : "input", () => onChange(kind.read(made.value)))
+  return made
+}
+
+/** @param {Draft} draft @param {() => void} onTypeChange */
+export function details(draft, onTypeChange) {
+  /** @param {string} name @param {Kind} kind */
+  const field = (name, kind, note = "") => h("label.field", h("span", LABELS[name] + note),
+    control(kind, draft.get(name), value => {
+      draft.set(name, value)
+      if (name === "type") onTypeChange()
+    }, {name}))
+  return section("Details", field("title", TEXT),
+    h(".pair", field("type", oneOf([["movie", "Film"], ["series", "Series"]])), field("release_year", NUMBER)),
+    h(".pair", field("maturity_rating", TEXT), field("popularity", NUMBER, ", 0 to 1000")),
+    field("genres", LIST, ", with commas between"), field("synopsis", PROSE), field("cast", LINES, ", one name a line"))
+}
+
+/**
+ * A field that is a list of rows.
+ * @param {Draft} draft @param {string} field @param {string} noun @param {Cell[]} cells
+ * @param {{rows: Json[], value?: (rows: Json[]) => unknown, blank: (rows: Json[]) => Json, more?: Function}} list
+ */
+function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank, more}) {
+  const holder = h(".stack")
+  const store = () => draft.set(field, structuredClone(value(rows)))
+  /** @param {Json} row @param {number} index */
+  const line = (row, index) => h("tr", cells.map(({name, key, kind}) => h("td", control(kind, row[key], typed => {
+    row[key] = typed
+    store()
+  }, {"aria-label": `${name} of ${noun} ${index + 1}`, name: `${field}/${index}/${key}`}))),
+  more && h("td", more(row, index)),
+  h("td", iconButton("close", `Remove ${noun} ${index + 1}`, () => change(() => rows.splice(index, 1)))))
+  function draw() {
+    const unseen = more ? ["Video", "Remove"] : ["Remove"]
+    const headings = [...cells.map(cell => cell.name), ...unseen.map(name => h("span.unseen", name))]
+    fill(holder, rows.length > 0 && h(".scroller", h("table.rows-field",
+      h("thead", h("tr", headings.map(name => h("th", {scope: "col"}, name)))), h("tbody", rows.map(line)))))
+  }
+  /** @param {() => void} mutate */
+  function change(mutate) {
+    mutate()
+    store()
+    draw()
+  }
+  function add() {
+    change(() => rows.push(blank(rows)))
+    holder.querySelector("tbody tr:last-child :is(input, select)").focus()
+  }
+  draw()
+  return h("section.panel", h(".heading", h("h2", LABELS[field]), button("Add", noun, add)), holder)
+}
+
+/** @param {Draft} draft */
+export const episodes = draft => rowsField(draft, "episodes", "episode", [
+  {name: "Season", key: "season_number", kind: NUMBER}, {name: "Number", key: "episode_number", kind: NUMBER},
+  {name: "ID", key: "episode_id", kind: TEXT}, {name: "Name", key: "title", kind: TEXT},
+  {name: "Synopsis", key: "synopsis", kind: PROSE},
+], {
+  rows: structuredClone(draft.get("episodes") ?? []),
+  blank(rows) {
+    const season = rows.at(-1)?.season_number ?? 1
+    const number = (rows.at(-1)?.episode_number ?? 0) + 1
+    return {season_number: season, episode_number: number, episode_id: `${draft.id}-s${season}e${number}`}
+  },
+  // Until the series lists it, an episode's encode would be a film without a rating.
+  more: (/** @type {Json} */ row, /** @type {number} */ index) =>
+    draft.saved.episodes?.some((/** @type {Json} */ saved) => saved.episode_id === row.episode_id)
+    && h("a.link", {href: path`/desk/upload?id=${row.episode_id}`, "aria-label": `Upload episode ${index + 1}`},
+      "Upload"),
+})
+
+/** @param {Draft} draft @param {() => number} position The preview's, in milliseconds. */
+export const markers = (draft, position) => rowsField(draft, "markers", "marker", [
+  {name: "Kind", key: "kind", kind: oneOf([["intro", "Intro"], ["recap", "Recap"], ["credits", "Credits"]])},
+  {name: "From second", key: "from_ms", kind: SECONDS}, {name: "To second", key: "to_ms", kind: SECONDS},
+  ...draft.get("type") === "series" ? [{name: "Only episode", key: "episode_id", kind: TEXT}] : [],
+], {rows: structuredClone(draft.get("markers") ?? []), blank: () => ({kind: "intro", from_ms: position()})})
+
+/** @param {Draft} draft */
+export const translations = draft => rowsField(draft, "translations", "translation", [
+  {name: "Language", key: "language", kind: CODE}, {name: "Name", key: "title", kind: TEXT},
+  {name: "Synopsis", key: "synopsis", kind: PROSE},
+], {
+  rows: Object.entries(draft.get("translations") ?? {}).map(([language, text]) => ({language, ...text})),
+  value: rows => Object.fromEntries(rows.map(({language = "", ...text}) => [language, text])), blank: () => ({}),
+})
+
+/** @param {Draft} draft */
+export const ratings = draft => rowsField(draft, "ratings", "rating", [
+  {name: "Country", key: "country", kind: CODE}, {name: "Rating", key: "rating", kind: TEXT},
+], {
+  rows: Object.entries(draft.get("ratings") ?? {}).map(([country, rating]) => ({country, rating})),
+  value: rows => Object.fromEntries(rows.map(({country = "", rating = ""}) => [country.toUpperCase(), rating])),
+  blank: () => ({}),
+})

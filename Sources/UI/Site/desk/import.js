@@ -1,0 +1,130 @@
+// @ts-check
+// Imports a catalogue file. A node reads it as `marquee import` does, and the editor checks the result first.
+import {fill, h} from "../frame/dom.js"
+import {field, form, select} from "../frame/forms.js"
+import {ask, describe, Refusal} from "../staff/api.js"
+import {bar, column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
+import {capitalized, counted, dropZone, fileButton, items, page, query, section} from "./parts.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+
+const MAX_FILE_BYTES = 32 << 20
+const BATCH_CHARACTERS = 500_000
+const REQUEST_SECONDS = 180
+const SHOWN_TITLES = 5
+const SHOWN_PROBLEMS = 200
+const DATE_ORDERS = [["", "Not known"], ["dmy", "Day first"], ["mdy", "Month first"]]
+
+/** The node's advice names the command's flags. @param {string} text */
+function inOwnWords(text) {
+  const flags = /(pass )?--(columns|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
+  return text.replace(flags, (_, verb, flag, value) =>
+    `${verb ? "set " : ""}“${capitalized(flag.replace("-", " "))}”${value ? " to " : ""}`)
+}
+
+export function importScreen() {
+  const content = h(".stack")
+  /** @param {File[]} files */
+  const take = ([file]) => fill(content, filePanels(file))
+  const words = "Drop a CSV, xlsx or JSON catalogue here. Nothing is imported until you have seen the preview."
+  return page("Import", null, dropZone(words, fileButton("Choose a catalogue", {}, take), take), content)
+}
+
+/** @param {File} file */
+function filePanels(file) {
+  const preview = h(".stack")
+  const optional = {required: false, placeholder: "Detected"}
+  /** @param {string} name @param {string} target */
+  function remap(name, target) {
+    const key = name.replace(/[,=]/g, " ").trim()
+    const others = items(options.elements.columns.value).filter(pair => pair.split("=")[0].trim() !== key)
+    options.elements.columns.value = [...others, `${key}=${target}`].join(",")
+    options.requestSubmit()
+  }
+  const options = form(h(".pair", field("Columns", "columns", {required: false, placeholder: "Nr=video_id,Name=title"}),
+    field("Sheet", "sheet", optional), field("Encoding", "encoding", optional),
+    select("Date order", "date_order", DATE_ORDERS, "")), "Read the file", async (/** @type {Json} */ values) => {
+    if (file.size > MAX_FILE_BYTES) throw new Refusal(413, "The file is over 32 MiB. Split it, or use marquee import.")
+    fill(preview, hint("Reading…"))
+    const report = await ask("POST", `/api/v1/catalog-conversions?${query(values)}`, file, {seconds: REQUEST_SECONDS})
+      .catch(error => {
+        fill(preview)
+        throw new Refusal(error.status, inOwnWords(error.message))
+      })
+    fill(preview, summary(report), findings(report), h(".columns", columns(report, remap), samples(report)))
+  }, {describe})
+  options.querySelector("button").classList.remove("primary")
+  queueMicrotask(() => options.requestSubmit())
+  return [h("section.panel", h("h2.clipped", {dir: "auto"}, file.name), options), preview]
+}
+
+/** @param {Json} report @param {(name: string, target: string) => void} remap */
+const columns = (report, remap) => section("Columns", table("How the columns are read", [
+  column("Column", use => h("bdi.clipped", use.name)),
+  column("Field", use => h("select", {
+    "aria-label": `Field for ${use.name}`,
+    onchange: (/** @type {{target: HTMLSelectElement}} */ {target}) => remap(use.name, target.value),
+  }, [...new Set(["ignore", ...report.fields, use.field ?? "ignore"])].map(name =>
+    h("option", {selected: name === use.field}, name)))),
+  column("First value", use => h("bdi.clipped", use.example)),
+], report.columns, "The file has no columns."))
+
+/** @param {Json} report */
+const samples = report => section("The first titles", table("First titles", [
+  column("ID", ({title}) => h("code.clipped", title.video_id)),
+  column("Name", ({title}) => h("bdi.clipped", title.title)),
+  column("Year", ({title}) => title.release_year), column("Rating", ({title}) => title.maturity_rating),
+], report.titles.slice(0, SHOWN_TITLES), "None."))
+
+/** @param {Json[]} problems @param {number} count */
+const problemTable = (problems, count) => [
+  table("Refused rows", [
+    numberColumn("Line", problem => problem.line), textColumn("Why", problem => inOwnWords(problem.why)),
+  ], problems.slice(0, SHOWN_PROBLEMS), ""),
+  count > Math.min(problems.length, SHOWN_PROBLEMS) && hint(`These are the first of ${counted(count, "row")}.`),
+]
+
+/** @param {Json} report */
+const findings = ({warnings, problems, refused}) => [
+  refused > 0 && section("Rows that will be left out", problemTable(problems, refused)),
+  warnings.length > 0 && section("Warnings", h("ul.lines", warnings.map((/** @type {Json} */ warning) => h("li", h("p",
+    inOwnWords(warning.message), warning.example && [" Found: ", h("bdi", warning.example)],
+    warning.lines.length > 0 && ` (${counted(warning.count, "row")}, first on line ${warning.lines[0]})`))))),
+]
+
+/** @param {Json} report */
+function summary({titles, refused, format}) {
+  const progress = h("div")
+  const start = form([
+    hint("A title whose ID exists is replaced, and keeps its state. New titles are live, unless the file has a state."),
+    progress,
+  ], `Import ${counted(titles.length, "title")}`, async () => {
+    const result = await send(titles, share => fill(progress, bar("Progress of the import", share)))
+    start.replaceWith(h(".stack", h("p.verdict", {role: "status"}, `${counted(result.imported, "title")} imported.`),
+      result.refused > 0 && problemTable(result.problems, result.refused),
+      h("p", h("a", {href: "/desk/titles"}, "Go to the titles"))))
+  }, {describe})
+  const counts = `${counted(titles.length, "title")}, and ${counted(refused, "row")} with errors`
+  return section("Preview", h("p", `Read as ${format}: ${counts}.`), titles.length > 0 && start)
+}
+
+/** It is safe to send a title twice. @param {Json[]} entries @param {(share: number) => void} onProgress */
+async function send(entries, onProgress) {
+  const result = {imported: 0, refused: 0, problems: /** @type {Json[]} */ ([])}
+  for (let first = 0; first < entries.length;) {
+    let lines = ""
+    let end = first
+    while (end < entries.length && lines.length < BATCH_CHARACTERS) lines += `${JSON.stringify(entries[end++].title)}\n`
+    onProgress(first / entries.length)
+    const report = await ask("POST", "/api/v1/catalog/import", new Blob([lines]), {seconds: REQUEST_SECONDS})
+      .catch(error => {
+        error.message += ` At least ${result.imported} were imported. It is safe to try again.`
+        throw error
+      })
+    result.imported += report.imported
+    result.refused += report.refused
+    for (const {line, why} of report.problems) result.problems.push({line: entries[first + line - 1].line, why})
+    first = end
+  }
+  return result
+}

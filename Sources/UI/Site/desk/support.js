@@ -1,0 +1,67 @@
+// @ts-check
+// Support's screen: one customer's account. Each look is audited, so nothing is polled. The email address stays out of
+// the page's URL, and so out of the browser's history.
+import {fill, h} from "../frame/dom.js"
+import {field, form} from "../frame/forms.js"
+import {notice} from "../frame/notice.js"
+import {ask, describe, unlessMissing} from "../staff/api.js"
+import {column, hint, status, table, textColumn} from "../staff/parts.js"
+import {billingPanels} from "./billing.js"
+import {button, capitalized, moment, page, path, prompt, section} from "./parts.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+
+export function supportScreen() {
+  const content = h(".stack")
+
+  /** @param {string} email */
+  async function show(email) {
+    const route = path`/accounts/${email}`
+    const account = await ask("GET", route)
+    const [decisions, billing] = await Promise.allSettled([
+      ask("GET", `/playback-decisions/${account.user_id}`),
+      ask("GET", `/billing/accounts/${account.user_id}`).catch(unlessMissing),
+    ])
+    const refresh = () => show(email).catch(error => notice(`The account could not be read again. ${error.message}`))
+    fill(content, h(".columns", devices(email, account, route, refresh),
+      section("Playback requests", outcome(decisions, decisionTable))),
+    outcome(billing, books => books ? billingPanels(account.user_id, books, refresh)
+      : section("Billing", hint("This account has no billing history."))))
+  }
+
+  const search = form(field("Email address", "email", {type: "email", autofocus: true, autocomplete: "off"}),
+    "Find the account", (/** @type {Json} */ {email}) => {
+      fill(content)
+      return show(email.trim())
+    }, {describe})
+  search.noValidate = true
+  return page("Support", null, h("section.panel.finder", search), content)
+}
+
+/** @param {PromiseSettledResult<any>} result @param {(value: any) => unknown} draw */
+const outcome = (result, draw) => result.status === "fulfilled"
+  ? draw(result.value) : h("p.alert", result.reason.message)
+
+/** @param {string} email @param {Json} account @param {string} route @param {() => void} refresh */
+function devices(email, account, route, refresh) {
+  /** @param {Json[]} list @param {Json} device */
+  const of = (list, device) => list.filter(item => item.session_id === device.session_id).map(item => item.video_id)
+  const signOut = () => prompt("Sign out all devices", h("p", "Their streams end, and each must sign in again."),
+    "Sign them out", () => ask("DELETE", `${route}/sessions`).then(refresh), {isDanger: true})
+  return section("Account and devices",
+    h("p", h("b", h("bdi", email))),
+    hint(`${capitalized(account.plan || "no plan")} · ${account.country || "No country"} · ${account.user_id}`),
+    table("Devices", [
+      column("Device", device => h("bdi.clipped", device.device)),
+      column("Last used", device => moment(device.used_at_ms)),
+      column("Playing", device => h("span.clipped", of(account.streams, device).join(", "))),
+      column("Downloads", device => of(account.downloads, device).length),
+    ], account.sessions, "No device is signed in."),
+    account.sessions.length > 0 && h(".actions", button("Sign out all devices", "", signOut)))
+}
+
+/** @param {Json} list */
+const decisionTable = ({decisions}) => table("Recent playback requests", [
+  column("When", decision => moment(decision.at_ms)), column("Title", decision => h("span.clipped", decision.video_id)),
+  textColumn("Result", decision => decision.refusal ? status(decision.why, "bad") : status("Played", "good")),
+], decisions, "None in the last 90 days.")

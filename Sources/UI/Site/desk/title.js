@@ -1,0 +1,228 @@
+// @ts-check
+// One title: its metadata, its publication, and everything that belongs to it.
+import {fill, h} from "../frame/dom.js"
+import {dialog, field, select} from "../frame/forms.js"
+import {notice} from "../frame/notice.js"
+import {ask, Refusal, unlessMissing} from "../staff/api.js"
+import {go} from "../staff/frame.js"
+import {column, hint, numberColumn, status, table} from "../staff/parts.js"
+import {Conflict, Draft} from "./draft.js"
+import {details, episodes, LABELS, markers, ratings, translations} from "./fields.js"
+import {licences} from "./licences.js"
+import {artwork, Video} from "./media.js"
+import {
+  badge, button, fromLocalTime, livePanel, loaded, localTime, moment, parameter, path, query, section,
+  TIME_ZONE,
+} from "./parts.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+
+const MAX_VERSIONS = 10
+const MAX_SHOWN_CHARACTERS = 600
+const PLANS = [["basic", "Basic"], ["standard", "Standard"], ["premium", "Premium"]]
+
+/** @param {AbortSignal} signal */
+export function titleScreen(signal) {
+  const id = parameter("id")
+  const heading = h("h1.clamped", {tabindex: -1, dir: "auto"}, id || "Title")
+  const state = h(".actions")
+  return h(".page", h(".heading", heading, state), loaded(async () => {
+    if (!id) throw new Refusal(400, "The URL names no title. Choose one under Titles.")
+    const owner = (await ask("GET", path`/api/v1/catalog/${id}/checklist?plan=basic`).catch(unlessMissing))?.video_id
+    if (owner && owner !== id && !signal.aborted) {
+      return go(path`/desk/title?id=${owner}&episode=${id}`, {isRedirect: true})
+    }
+    const draft = await Draft.open(id)
+    // Viewers can play an encode that the catalogue does not list, and adding its metadata must not hide it.
+    const isPlayable = !draft.version && await ask("GET", path`/api/v1/videos/${id}/encoding`).catch(unlessMissing)
+    return new Editor(draft, isPlayable ? "live" : "draft", heading, state, signal).element
+  }))
+}
+
+class Editor {
+  #form = h(".stack")
+  #lists = h(".stack")
+  #episodes = h(".stack")
+  #side = h(".stack")
+  #publication = h(".stack")
+  #saveBar = h(".save-bar", {role: "region", "aria-label": "Unsaved changes"})
+  #alert = h("p.alert", {role: "alert"})
+  /** @type {(() => void)[]} */
+  #refreshes = []
+  /** @type {Video | undefined} */
+  #video
+
+  /**
+   * @param {Draft} draft @param {string} firstState For a title that does not exist yet.
+   * @param {HTMLElement} heading @param {HTMLElement} state @param {AbortSignal} signal
+   */
+  constructor(draft, firstState, heading, state, signal) {
+    this.draft = draft
+    this.firstState = firstState
+    this.heading = heading
+    this.state = state
+    this.signal = signal
+    draft.onChange = () => this.#drawSaveBar()
+    this.element = [h(".columns", this.#form, this.#side), this.#episodes, this.#saveBar]
+    this.#draw()
+  }
+
+  #draw() {
+    const {saved, id, version} = this.draft
+    fill(this.heading, saved.title ?? id)
+    const isScheduled = saved.state === "live" && saved.live_from_ms > Date.now()
+    fill(this.state, version ? badge(isScheduled ? "scheduled" : saved.state) : badge("not saved"),
+      h("code.clipped", id))
+    fill(this.#form, details(this.draft, () => this.#drawLists()), this.#lists)
+    this.#drawLists()
+    this.#drawPublication()
+    this.#drawSaveBar()
+    if (!version) fill(this.#side, section("New title", hint("No title has this ID yet. Give it a name, and save it.")))
+    else if (!this.#video) this.#drawSide()
+    this.#video?.follow(saved)
+    for (const refresh of this.#refreshes) refresh()
+  }
+
+  #drawLists() {
+    const {draft} = this
+    fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
+    fill(this.#lists, markers(draft, () => this.#video?.preview.milliseconds ?? 0), translations(draft), ratings(draft))
+  }
+
+  #drawSide() {
+    const {draft: {id}, signal} = this
+    const checks = checklist(id, this.#publication, signal)
+    const history = this.#versions()
+    const video = this.#video = new Video(id, parameter("episode"), signal)
+    this.#refreshes = [checks.refresh, history.refresh]
+    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal),
+      video.subtitles, history.element)
+  }
+
+  #drawPublication() {
+    const {saved} = this.draft
+    const start = saved.live_from_ms > Date.now() ? saved.live_from_ms : undefined
+    const time = field(`Go live at (${TIME_ZONE}), or empty for now`, "live_from_ms",
+      {type: "datetime-local", required: false, value: localTime(start)})
+    function publication() {
+      const input = time.querySelector("input")
+      if (input.validity.badInput) throw new Refusal(400, "The time is incomplete. Complete it, or clear it.")
+      return {state: "live", live_from_ms: fromLocalTime(input.value) ?? null}
+    }
+    const isLive = saved.state === "live" && !start
+    fill(this.#publication, !isLive && time, h(".actions",
+      !isLive && button(start ? "Reschedule" : "Publish", "", () => this.#save(publication()), {isPrimary: true}),
+      start && button("Back to draft", "", () => this.#save({state: "draft", live_from_ms: null})),
+      isLive && button("Withdraw", "", () => this.#save({state: "withdrawn"}))))
+  }
+
+  #drawSaveBar() {
+    const names = Object.keys(this.draft.edits).map(field => LABELS[field] ?? field)
+    const discard = () => {
+      fill(this.#alert)
+      this.draft.discard()
+      this.#draw()
+    }
+    this.#saveBar.hidden = !names.length && !this.#alert.textContent
+    if (!this.#saveBar.firstChild) {
+      fill(this.#saveBar, h(".text", h("p"), this.#alert), button("Discard", "changes", discard),
+        button("Save", "", () => this.#save({}), {isPrimary: true}))
+    }
+    fill(this.#saveBar.querySelector("p"), names.length ? `Not saved: ${names.join(", ")}` : "")
+  }
+
+  /** @param {Json} more */
+  async #save(more) {
+    fill(this.#alert)
+    try {
+      await this.draft.save(this.draft.version ? more : {state: this.firstState, ...more})
+      notice("Saved.")
+      this.#draw()
+    } catch (error) {
+      if (error instanceof Conflict) this.#settle(error.fields, more)
+      else if (error instanceof Refusal) this.#explain(error)
+      else throw error
+    }
+    this.#drawSaveBar()
+  }
+
+  /** @param {Refusal} refusal */
+  #explain({pointer, message, status}) {
+    const [name, row, part] = pointer.slice(1).split("/")
+    const place = [LABELS[name], row && (/^\d+$/.test(row) ? `row ${Number(row) + 1}` : row), part].filter(Boolean)
+    const kept = status === 400 ? "" : " Your changes are kept in this browser."
+    fill(this.#alert, place.length > 0 && `${place.join(", ")}: `, message, kept)
+    const controls = [this.#form, this.#episodes].flatMap(part => [...part.querySelectorAll("[name]")])
+    controls.find(control => `/${control.name}` === pointer)?.focus()
+  }
+
+  /** @param {string[]} fields @param {Json} more */
+  #settle(fields, more) {
+    const {draft} = this
+    /** @param {unknown} value */
+    const shown = value => h("p.quoted", {dir: "auto"},
+      (typeof value === "string" ? value : JSON.stringify(value ?? "")).slice(0, MAX_SHOWN_CHARACTERS))
+    /** @param {() => void} decide */
+    const then = decide => () => {
+      decide()
+      sheet.close()
+      return this.#save(more)
+    }
+    const sheet = dialog("sheet", "Another editor has changed this title",
+      h("p", "You have both changed these fields. Your other changes are saved either way."),
+      fields.map(field => h(".stack", h("b", LABELS[field] ?? field), hint("Theirs"), shown(draft.saved[field]),
+        hint("Yours"), shown(draft.get(field)))),
+      h(".actions", button("Keep mine", "", then(() => draft.insist(fields))),
+        button("Keep theirs", "", then(() => draft.discard(fields)))))
+  }
+
+  #versions() {
+    const {draft} = this
+    /** It does not publish or withdraw. @param {Json} version */
+    const restore = async ({version}) => {
+      const old = await ask("GET", path`/api/v1/catalog/${draft.id}?version=${version}`)
+      const fields = Object.keys({...draft.saved, ...old}).filter(field => !["state", "live_from_ms"].includes(field))
+      for (const field of fields) draft.set(field, old[field])
+      this.#draw()
+      notice(Object.keys(draft.edits).length
+        ? "The form shows that version. Save to restore it." : "Its details are the same.")
+    }
+    return livePanel("Versions", path`/api/v1/catalog/${draft.id}/versions`, 30, ({versions}) => [
+      table("All versions", [
+        column("Saved", version => moment(version.at_ms)),
+        column("By", version => h("span.clipped", version.editor.replace(/^staff:/, ""))),
+        numberColumn("Action", version => draft.version === `"${version.version}"` ? "Current"
+          : button("Load", `version ${version.version}`, () => restore(version))),
+      ], versions.slice(0, MAX_VERSIONS), "None in the last 400 days."),
+      versions.length > MAX_VERSIONS && hint(`marquee title versions lists all ${versions.length}.`),
+    ], this.signal)
+  }
+}
+
+/** @param {string} id @param {HTMLElement} publication @param {AbortSignal} signal */
+function checklist(id, publication, signal) {
+  const viewer = {country: navigator.language.match(/-([A-Z]{2})\b/)?.[1] ?? "US", plan: "basic"}
+  /** @param {Json} changed */
+  function choose(changed) {
+    Object.assign(viewer, changed)
+    if (viewer.country.length !== 1) panel.refresh()
+  }
+  const controls = h(".pair",
+    field("Country", "country", {
+      value: viewer.country, maxlength: 2, required: false, placeholder: "Unknown",
+      oninput: (/** @type {{target: HTMLInputElement}} */ {target}) => choose({country: target.value.toUpperCase()}),
+    }),
+    select("Plan", "plan", PLANS, viewer.plan, (/** @type {string} */ plan = "") => choose({plan})))
+  /** @param {Json} list */
+  const draw = ({is_shown, checks}) => [
+    h("p.verdict", is_shown ? "Viewers there can play it." : "Viewers there cannot play it."),
+    h("ul.checks", checks.map((/** @type {Json} */ check) => h("li",
+      status(check.is_met ? "Met" : "Not met", check.is_met ? "good" : "bad"),
+      h("span", check.text, check.at_ms && ` This changes on ${moment(check.at_ms)}.`)))),
+  ]
+  const route = () => `${path`/api/v1/catalog/${id}/checklist`}?${query(viewer)}`
+  const panel = livePanel("Is it shown?", route, 3, draw, signal, {controls})
+  panel.element.classList.add("checklist")
+  panel.element.append(publication)
+  return panel
+}

@@ -1,0 +1,107 @@
+// @ts-check
+// Uploads a source in parts, and starts its encode. After a failure it goes on from what the nodes have. The browser
+// remembers the upload's ID, so the same file also resumes after the page was closed.
+import {kept, pause} from "../frame/dom.js"
+import {ask, Refusal, session, unlessMissing} from "../staff/api.js"
+import {path, uuid} from "./parts.js"
+
+/** @typedef {import("../staff/api.js").Json} Json */
+/** @typedef {{videoID: string, name: string, replaces: boolean, recipe: Json}} Order */
+
+const PART_BYTES = 8 << 20
+/** A node keeps what has arrived by then. */
+const PART_SECONDS = 60
+/** The node reads the whole file. */
+const END_SECONDS = 900
+const MAX_FAILURES = 20
+
+export class Transfer {
+  /** @type {"new" | "uploading" | "stopped" | "done"} */
+  state = "new"
+  sentBytes = 0
+  /** Why it waits or has stopped. */
+  problem = ""
+  /** @type {Json | undefined} */
+  job
+  onChange = () => {}
+  #run = new AbortController()
+
+  /** @param {File} file */
+  constructor(file) {
+    this.file = file
+    this.key = `upload ${session.name} ${file.size} ${file.lastModified} ${file.name}`
+    /** @type {{id: string, order?: Order}} */
+    this.record = kept.get(this.key) ?? {id: uuid()}
+  }
+
+  /** A new title is made a draft first, so that its encode does not publish it. @param {Order} order */
+  async begin(order) {
+    const {videoID, name} = order
+    const exists = await ask("GET", path`/api/v1/catalog/${videoID}/checklist?plan=basic`).catch(unlessMissing)
+      ?? await ask("GET", path`/api/v1/videos/${videoID}/encoding`).catch(unlessMissing)
+    if (exists && !order.replaces) {
+      throw new Refusal(409, "A title has this ID. Choose another, or tick the box to give it this video.", "/id")
+    }
+    if (!exists) {
+      await ask("PUT", path`/api/v1/catalog/${videoID}`, {title: name, state: "draft"},
+        {headers: {"If-None-Match": "*"}})
+    }
+    this.record.order = {...order, replaces: true}
+    kept.set(this.key, this.record)
+    this.resume()
+  }
+
+  stop() {
+    this.#run.abort()
+    this.#set("stopped", "")
+  }
+
+  async resume() {
+    this.#run = new AbortController()
+    const {signal} = this.#run
+    this.#set("uploading", "")
+    for (let failures = 0; !signal.aborted;) {
+      const before = this.sentBytes
+      try {
+        return await this.#send(signal)
+      } catch (error) {
+        if (signal.aborted) return
+        const {status, message} = /** @type {Refusal} */ (error)
+        failures = this.sentBytes > before ? 1 : failures + 1
+        if (![0, 429, 503].includes(status) || failures > MAX_FAILURES) return this.#set("stopped", message)
+        this.#set("uploading", `${message} Trying again…`)
+        await pause(Math.min(failures, 5) * 1000, signal)
+      }
+    }
+  }
+
+  /** @param {AbortSignal} signal */
+  async #send(signal) {
+    const {file, record: {id, order}} = this
+    const route = `/api/v1/uploads/${id}`
+    await file.slice(0, 1).arrayBuffer().catch(() => {
+      throw new Refusal(400, "The file cannot be read. It may be a folder, or have been moved or changed.")
+    })
+    this.sentBytes = (await ask("GET", `${route}/bytes`, undefined, {signal, seconds: END_SECONDS})).offset
+    while (this.sentBytes < file.size) {
+      signal.throwIfAborted()
+      this.#set("uploading", "")
+      const part = file.slice(this.sentBytes, this.sentBytes + PART_BYTES)
+      const options = {signal, seconds: PART_SECONDS}
+      this.sentBytes = (await ask("PUT", `${route}/bytes?offset=${this.sentBytes}`, part, options)).offset
+    }
+    this.onChange()
+    await ask("PUT", `${route}/checksum`, {size_bytes: file.size}, {signal, seconds: END_SECONDS})
+    this.job = await ask("POST", "/api/v1/encodes", {...order?.recipe, video_id: order?.videoID, upload_id: id},
+      {headers: {"Idempotency-Key": id}, seconds: 20})
+    kept.remove(this.key)
+    this.#set("done", "")
+  }
+
+  /** @param {Transfer["state"]} state @param {string} problem */
+  #set(state, problem) {
+    this.state = state
+    this.problem = problem
+    this.onChange()
+  }
+}
