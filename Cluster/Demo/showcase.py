@@ -28,6 +28,8 @@ from demo import GUEST, SITE, Stopped, ports_in_use, stop
 Json = dict[str, Any]
 
 CONSOLE = f"http://{address(1)}:10000/console"
+DESK = f"{SITE}/desk"
+SUPPORT = f"http://{address(1)}:10000/desk"
 OPERATOR = "demo"
 BLENDER = "© Blender Foundation, CC BY 3.0."
 CATALOGUE: list[Json] = [
@@ -102,7 +104,7 @@ class Showcase:
         first, *others = FILMS
         self.encode(first, self.film(first))
         self.sign_up()
-        self.cluster.hire(OPERATOR, "operator", self.operator_password)
+        self.cluster.hire(OPERATOR, "operator,licensing,support", self.operator_password)
         wait_until(lambda: self.manifest(first), QUICK_SECONDS, "the first title plays")
         self.say(f"{first} is playable")
         self.invite()
@@ -163,6 +165,8 @@ class Showcase:
     Password  {GUEST["password"]}
 
     Console   {CONSOLE}
+    Desk      {DESK}
+    Support   {SUPPORT}
     Sign in   {OPERATOR}
     Password  {self.operator_password}
 """,

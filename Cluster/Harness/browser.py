@@ -176,3 +176,13 @@ class Browser:
             text = {"text": "\r" if key == "Enter" else key} if len(key) == 1 or key == "Enter" else {}
             for kind in ("keyDown", "keyUp"):
                 self.devtools("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=KEYS.get(key) or ord(key.upper()), **text)
+
+    def attach(self, name, file):
+        """Chooses a file in the file input whose name begins so."""
+        self.devtools("DOM.setFileInputFiles", files=[str(file)], backendNodeId=self.find("button", f"{name}…"))
+
+    def drop(self, name, file):
+        """Drags a file onto the button whose name begins so."""
+        x, y = self.point("button", f"{name}…")
+        for kind in ("dragEnter", "dragOver", "drop"):
+            self.devtools("Input.dispatchDragEvent", type=kind, x=x, y=y, data={"items": [], "files": [str(file)], "dragOperationsMask": 1})

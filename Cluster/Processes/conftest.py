@@ -19,7 +19,7 @@ MARKS = {
     "peers": [
         *("test_bucket", "test_cassandra", "test_clients_peers", "test_gocql", "test_latte", "test_levels"),
         *("test_made_up_requests", "test_media_cases", "test_migrate", "test_pages", "test_players"),
-        *("test_console", "test_email", "test_promtool", "test_stripe"),
+        *("test_console", "test_desk", "test_email", "test_promtool", "test_stripe"),
     ],
     "upgrade": ["test_upgrade"],
     # They bound stalls or latencies.

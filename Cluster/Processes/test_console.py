@@ -1,6 +1,8 @@
 """The operators' console in a real browser. Its pictures are kept in .build/screenshots, to be looked at."""
 
+import json
 import shutil
+import signal
 import subprocess
 import time
 
@@ -54,8 +56,9 @@ def make_traffic(cluster):
     cqlsh(1, "-e", "CONSISTENCY ALL; INSERT INTO marquee.encodes (video_id, duration_ms) VALUES ('film', 600000)")
     token = sign_up(1, "ada@example.org")[1]["access_token"]
     profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
-    events = viewers.events("film") | {"profile_id": profile}
-    assert ask(1, "POST", "/playback/events", events, token)[0] == 204
+    for edge in ("edge-1", "made-up"):
+        events = viewers.events("film") | {"profile_id": profile, "edge": edge}
+        assert ask(1, "POST", "/playback/events", events, token)[0] == 204
     script = cluster.directory / "traffic.cql"
     script.write_text(
         "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};\n"
@@ -71,8 +74,8 @@ def test_every_screen_shows_the_cluster_and_actions_have_dry_runs(directory):
         load_schemas()
         operator = cluster.hire("olga", "operator", PASSWORD)
         cluster.hire("cleo", "content", PASSWORD)
-        make_traffic(cluster)
         fleet.Fleet(cluster, 1)
+        make_traffic(cluster)
         signs_in(device)
         visit(device, "Nodes", "3 of 3")
         photograph(device, "nodes")
@@ -153,6 +156,11 @@ def drains_an_edge(device):
     photograph(device, "viewing")
     device.click("button", "Device")
     device.wait(lambda: "film" not in device.text, "the rows are devices")
+    device.click("button", "Edge")
+    device.until(
+        """document.querySelector('[aria-label="Playback quality"] tbody')?.innerText.startsWith('edge-1\\n')"""
+    )
+    assert "made-up" not in device.text
 
 
 def shows_a_hundred_nodes(device):
@@ -216,10 +224,26 @@ def replaces_by_the_remedy(device, cluster):
     words = [{"marquee": MARQUEE, "FILE": folder / "marquee.yaml"}.get(word, word) for word in remedy]
     with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as node:
         try:
+            watches_it_stream(device, node)
             wait_until(lambda: "3 of 3" in device.text and "Joining" not in device.text, 120, "it has streamed")
         finally:
             node.terminate()
     cluster.start(3)
+
+
+def watches_it_stream(device, node):
+    """So few rows stream in no time, so the new node is frozen for a look."""
+    deadline = time.monotonic() + 60
+    while not (movement := json.loads(request("GET", f"{ADMIN}/ring")[2]).get("movement")):
+        assert time.monotonic() < deadline, "the ring does not change"
+    node.send_signal(signal.SIGSTOP)
+    try:
+        assert address(3) in movement
+        visit(device, "Work", "stream ring")
+        assert address(3) in device.run("document.querySelector('tbody').innerText")
+    finally:
+        node.send_signal(signal.SIGCONT)
+    visit(device, "Nodes", "Topology change")
 
 
 def uses_a_token(cluster):

@@ -10,7 +10,20 @@ from harness import running_cluster
 from viewers import signed
 
 PASSWORD = "open sesame"
-SCOPES = {"content": "content", "support": "support", "operator": "operations"}
+SCOPES = {
+    "content": {"content"},
+    "licensing": {"content", "licensing"},
+    "support": {"support"},
+    "operator": {"operations"},
+}
+# What a route must need, by its port and the start of its path. The first that fits counts.
+POLICY = [
+    (8080, "GET /api/v1/licences/", "content"),
+    (8080, r"\w+ /api/v1/licences/", "licensing"),
+    (8080, "", "content"),
+    (10000, r"\w+ /(accounts|playback-decisions|billing/accounts)/", "support"),
+    (10000, "", "operations"),
+]
 DOCUMENTS = {8080: "/api/v1/openapi.json", 10000: "/openapi.json"}
 
 
@@ -21,7 +34,9 @@ def guarded_routes():
             url = origin + re.sub(r"\{.*?\}", str(uuid.uuid4()), pattern)
             for method, operation in operations.items():
                 if operation.get("security"):
-                    yield method.upper(), url
+                    line = f"{method.upper()} {pattern}"
+                    scope = next(scope for at, start, scope in POLICY if at == port and re.match(start, line))
+                    yield method.upper(), url, scope
 
 
 def refused_scope(method, url, token):
@@ -40,25 +55,32 @@ def test_no_role_gets_at_another_roles_routes(directory):
         claims = {"sub": "staff:olga", "aud": "marquee", "iat": now, "exp": now + 3600, "scope": "operations:read"}
         reader = signed(claims, secret[1].read_bytes().strip())
         tokens = {}
-        for role, scope in SCOPES.items():
+        for role in SCOPES:
             cluster.hire(role, role, PASSWORD)
-            body = {"name": role, "password": PASSWORD}
-            own_page = {"Sec-Fetch-Site": "same-origin"}
-            session = request("POST", f"http://{address(1)}:10000/staff-session", body, headers=own_page)[2]
-            tokens[scope] = json.loads(session)["access_token"]
-        counts = dict.fromkeys(tokens, 0)
-        for method, url in guarded_routes():
+            tokens[role] = browser_session(role, 10000)["access_token"]
+            assert set(browser_session(role, 8080)["scopes"]) == SCOPES[role] & SCOPES["licensing"]
+        counts = dict.fromkeys(set().union(*SCOPES.values()), 0)
+        for method, url, expected in guarded_routes():
+            # None for the routes of viewers and of nodes, which no role may use.
             needed = refused_scope(method, url, nobody)
+            assert needed in (expected, None), (method, url)
             assert request(method, url)[0] == 401, (method, url)
-            for scope, token in tokens.items():
+            for role, token in tokens.items():
                 # The role's own changes are not tried: some would drain or remove the node.
-                if scope != needed:
-                    assert request(method, url, token=token)[0] == 403, (scope, method, url)
+                if needed not in SCOPES[role]:
+                    assert request(method, url, token=token)[0] == 403, (role, method, url)
                 elif method == "GET":
-                    assert request(method, url, token=token)[0] not in (401, 403), (scope, url)
+                    assert request(method, url, token=token)[0] not in (401, 403), (role, url)
             may_read = (method, needed) == ("GET", "operations")
             assert (request(method, url, token=reader)[0] != 403) == may_read, (method, url)
             if needed:
                 counts[needed] += 1
         print(f"        routes by scope: {counts}", flush=True)
+        assert counts.pop("licensing") == 4
         assert min(counts.values()) >= 5, counts
+
+
+def browser_session(name, port):
+    body = {"name": name, "password": PASSWORD}
+    own_page = {"Sec-Fetch-Site": "same-origin"}
+    return json.loads(request("POST", f"http://{address(1)}:{port}/staff-session", body, headers=own_page)[2])
