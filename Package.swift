@@ -26,7 +26,7 @@ let coldWhenSimulating = [
   "Sources/Importers", "Sources/Edge", "Sources/UI", "Sources/Ground/Loop", "Sources/Ground/Records",
   "Sources/Ground/Text", "Sources/Services/Identity", "Sources/Services/Content", "Sources/Services/Discovery",
   "Sources/Services/Streaming", "Sources/Services/Pipeline/Subtitles", "Sources/Services/Domain/Media",
-  "Sources/Services/Operations",
+  "Sources/Services/Operations", "Sources/Store/Protocol/ExternalStore",
 ]
 func settings(of module: Module) -> [SwiftSetting] {
   let isIdle = onlySimulates && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
@@ -123,6 +123,10 @@ let modules: [Module] = [
     imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
     tests: ["Metadata", "TestWorld"]),
   Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Protocol/ExternalStore",
+    imports: ["Access", "Base", "Client", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
+    tests: ["TestWorld"]),
   Module("Sources/Services/Framework/HTTP", imports: ["Base"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Query", "World"],
@@ -226,8 +230,9 @@ let modules: [Module] = [
   Module(
     "Sources/Node",
     imports: [
-      "Access", "Base", "CQLServer", "Coordinator", "Crypto", "Data", "Frames", "Gossip", "HTTP", "HTTPServer",
-      "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Ring", "Storage", "Web", "World",
+      "Access", "Base", "CQLServer", "Coordinator", "Crypto", "Data", "ExternalStore", "Frames", "Gossip", "HTTP",
+      "HTTPServer", "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Ring", "Storage", "Web",
+      "World",
     ], tests: ["Catalog", "Media", "Platform", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Edge",

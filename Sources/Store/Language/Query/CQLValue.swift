@@ -58,7 +58,7 @@ extension CQLValue: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Exp
 extension CQLValue {
   /// The serialized form for a marker of `type`.
   /// - Throws: `.invalid` where the value does not suit the type.
-  func bound(as type: CQLType) throws(QueryFailure) -> BoundValue {
+  public func bound(as type: CQLType) throws(QueryFailure) -> BoundValue {
     switch self {
     case .null: return .null
     case .unset: return .unset

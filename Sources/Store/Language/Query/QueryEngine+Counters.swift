@@ -69,7 +69,7 @@ extension QueryEngine {
     guard let first = failures.first else { return nil }
     let isUntouched = failures.allSatisfy { failure in
       switch failure {
-      case .unavailable, .overloaded, .unknownKeyspace, .tableGone, .timestampAhead: true
+      case .unavailable, .overloaded, .unknownKeyspace, .tableGone, .timestampAhead, .externalStore: true
       case .writeTimeout, .writeFailure, .readTimeout, .readFailure, .unknownOutcome: false
       }
     }

@@ -65,7 +65,7 @@ extension QueryFailure {
   public var lacksReplicas: Bool {
     switch self {
     case .request(.unavailable), .request(.readTimeout), .request(.writeTimeout), .request(.readFailure),
-      .request(.writeFailure):
+      .request(.writeFailure), .request(.externalStore):
       true
     default: false
     }
@@ -88,7 +88,7 @@ extension RequestFailure {
   fileprivate var code: Int32 {
     switch self {
     case .unavailable: 0x1000
-    case .overloaded: 0x1001
+    case .overloaded, .externalStore: 0x1001
     case .writeTimeout: 0x1100
     case .readTimeout: 0x1200
     case .readFailure: 0x1300
@@ -115,7 +115,7 @@ extension RequestFailure {
           separator: ", ")
     case .unknownOutcome(_, let accepted, _):
       "CAS operation result is unknown - proposal accepted by \(accepted) but not a quorum."
-    case .overloaded(let text): text
+    case .overloaded(let text), .externalStore(let text): text
     case .unknownKeyspace(let name): "keyspace \(name) does not exist"
     case .tableGone: "the table was dropped or truncated during the request"
     case .timestampAhead(let timestamp):

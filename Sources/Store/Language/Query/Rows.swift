@@ -22,7 +22,8 @@ public struct Rows: RandomAccessCollection, Sendable {
 
   public static let none = Rows(columns: .none, values: [], count: 0, pagingState: nil)
 
-  init(columns: ResultColumns, values: [[UInt8]?], count: Int, pagingState: [UInt8]?) {
+  /// - Parameter values: each row's, one after the other.
+  public init(columns: ResultColumns, values: [[UInt8]?], count: Int, pagingState: [UInt8]?) {
     self.columns = columns
     self.values = values
     self.count = count

@@ -30,6 +30,41 @@ public struct SchemaUpgrade: Equatable, Sendable {
     }
   }
 
+  /// The same for a schema that is known only from its system tables. Table options are left as they are.
+  /// - Parameter columnTypes: by `keyspace.table` and column name, as in `system_schema.columns`.
+  public init(creating texts: [String], keyspaces: Set<String>, columnTypes: [String: [String: String]])
+    throws(QueryFailure)
+  {
+    for text in texts {
+      switch try SchemaPlan.parsed(text).statement {
+      case .createKeyspace(let statement) where keyspaces.contains(statement.name): continue
+      case .createTable(let statement):
+        guard let keyspace = statement.table.keyspace, let types = columnTypes["\(keyspace).\(statement.table.name)"]
+        else { break }
+        let options = try TableOptionCatalog.options(of: statement.properties)
+        for column in try SchemaPlan.columns(of: statement, TypeScope(keyspace: keyspace), options) {
+          compare(types[column.name], with: column, of: "\(keyspace).\(statement.table.name)")
+        }
+        continue
+      default: break
+      }
+      statements.append(text)
+    }
+  }
+
+  private mutating func compare(_ type: String?, with column: Column, of table: String) {
+    let definition = CreateText.definition(column)
+    if let type {
+      if type != column.type.schemaText {
+        obstacles.append("\(table) has \(column.name) as \(type), not \(definition)")
+      }
+    } else if column.kind == .static || column.kind == .regular {
+      statements.append("ALTER TABLE \(table) ADD IF NOT EXISTS \(definition)")
+    } else {
+      obstacles.append("\(table) lacks the key column \(definition)")
+    }
+  }
+
   private mutating func compare(_ table: Table, _ statement: CreateTableStatement, keepsOptions: Bool)
     throws(QueryFailure)
   {

@@ -34,7 +34,7 @@ public struct SessionOptions {
   }
 }
 
-/// What a session runs its statements on: the query engine, or a stand-in of a service's test.
+/// What a session runs its statements on: the query engine, an external cluster, or a stand-in of a test.
 /// The completion runs on the calling loop, once.
 public protocol StatementRunner: AnyObject {
   func run(

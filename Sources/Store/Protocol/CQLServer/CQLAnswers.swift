@@ -48,7 +48,7 @@ extension ErrorDetails {
     case .unknownOutcome(let consistency, let accepted, let required):
       self = .casWriteUnknown(
         consistency: consistency.rawValue, received: Int32(clamping: accepted), required: Int32(clamping: required))
-    case .overloaded, .unknownKeyspace, .tableGone, .timestampAhead: self = .none
+    case .overloaded, .unknownKeyspace, .tableGone, .timestampAhead, .externalStore: self = .none
     }
   }
 

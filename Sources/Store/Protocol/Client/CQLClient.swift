@@ -1,6 +1,6 @@
-// A client of a cluster: it speaks CQL's native protocol over World's wire, as a driver does. The simulator and
-// `marquee migrate` ask through it. It connects again when its connection ends; a request whose connection ended has no
-// known outcome.
+// A client of a cluster: it speaks CQL's native protocol over World's wire, as a driver does. The simulator,
+// `marquee migrate` and `ExternalStore` ask through it. It connects again when its connection ends; a request whose
+// connection ended has no known outcome.
 
 import Base
 import Frames
@@ -20,16 +20,21 @@ public final class CQLClient {
   private let requestTimeout: Duration
   private let version: ProtocolVersion
   private let credentials: PlainCredentials?
+  private let security: WireSecurity?
   /// A connection that stood has ended.
   public var onLost: () -> Void = {}
+  /// Once REGISTER was sent.
+  public var onEvent: (ServerEvent) -> Void = { _ in }
 
   /// - Parameters:
   ///   - requestTimeout: longer than any of the nodes' own timeouts, unless impatience is wanted.
   ///   - version: from v5 on a request may say what time it is.
+  ///   - security: nil for the wire's own. With it, requests also wait until STARTUP is answered, as Cassandra needs.
   public init(
     world: World, requestTimeout: Duration = .seconds(20), version: ProtocolVersion = .v4,
-    credentials: PlainCredentials? = nil
+    credentials: PlainCredentials? = nil, security: WireSecurity? = nil
   ) {
+    self.security = security
     self.world = world
     self.requestTimeout = requestTimeout
     self.version = version
@@ -40,9 +45,10 @@ public final class CQLClient {
   public func send(_ request: Request, to endpoint: Endpoint, completion: @escaping (ClientOutcome) -> Void) {
     if connection == nil || connection?.endpoint != endpoint || connection?.isOver == true {
       connection?.close()
-      connection = ClientConnection(endpoint: endpoint, version, credentials, world: world) { [weak self] in
+      connection = ClientConnection(endpoint: endpoint, version, credentials, security, world: world) { [weak self] in
         self?.onLost()
       }
+      connection?.onEvent = { [weak self] in self?.onEvent($0) }
     }
     connection?.send(request, timeout: requestTimeout, completion: completion)
   }
@@ -84,10 +90,11 @@ private final class ClientConnection: StreamHandler {
   private(set) var failure: WireFailure?
   private var hasOpened = false
   private let onLost: () -> Void
+  var onEvent: (ServerEvent) -> Void = { _ in }
 
   init(
-    endpoint: Endpoint, _ version: ProtocolVersion, _ credentials: PlainCredentials?, world: World,
-    onLost: @escaping () -> Void
+    endpoint: Endpoint, _ version: ProtocolVersion, _ credentials: PlainCredentials?, _ security: WireSecurity?,
+    world: World, onLost: @escaping () -> Void
   ) {
     self.endpoint = endpoint
     self.version = version
@@ -95,8 +102,12 @@ private final class ClientConnection: StreamHandler {
     self.world = world
     self.onLost = onLost
     // Before v5 nothing changes with the answer, so that nobody need wait for it, unless a password is asked for.
-    isReady = !version.hasSegments && credentials == nil
-    stream = world.wire.connect(to: endpoint, handler: self, timeout: .seconds(2))
+    isReady = !version.hasSegments && credentials == nil && security == nil
+    if let security {
+      stream = world.wire.connect(to: endpoint, security: security, handler: self, timeout: .seconds(2))
+    } else {
+      stream = world.wire.connect(to: endpoint, handler: self, timeout: .seconds(2))
+    }
     write(.startup(options: ["CQL_VERSION": "3.0.0"]), on: Self.loginStream)
   }
 
@@ -111,9 +122,13 @@ private final class ClientConnection: StreamHandler {
   }
 
   func send(_ request: Request, timeout: Duration, completion: @escaping (ClientOutcome) -> Void) {
-    let number = nextStream
-    nextStream = nextStream == .max ? 1 : nextStream + 1
-    let timer = world.timers.schedule(after: timeout) { [self] in
+    var number: Int16
+    // A slow request may still have the number when it comes round again.
+    repeat {
+      number = nextStream
+      nextStream = nextStream == .max ? 1 : nextStream + 1
+    } while waiting[number] != nil && waiting.count < Int16.max
+    let timer = world.timers.schedule(after: timeout) { [self, number] in
       guard let late = waiting.removeValue(forKey: number) else { return }
       late.completion(.unknown)
       // As drivers do: a connection that does not answer is given up.
@@ -191,6 +206,7 @@ private final class ClientConnection: StreamHandler {
       answer = .error(ErrorMessage(.protocolError, "cannot decode the response: \(error)"))
     }
     if header.stream == Self.loginStream, !isReady { return logIn(answer) }
+    if case .event(let event) = answer { return onEvent(event) }
     guard let request = waiting.removeValue(forKey: header.stream) else { return }
     world.timers.cancel(request.timer)
     request.completion(.answered(answer))

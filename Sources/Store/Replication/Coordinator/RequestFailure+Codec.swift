@@ -20,7 +20,7 @@ extension RequestFailure: ByteCodable {
     case .writeTimeout(let level, let received, let required, _): write(3, level, received, required)
     case .unknownOutcome(let level, let accepted, let required): write(4, level, accepted, required)
     case .readFailure(let level, let received, let required, _, _): write(5, level, received, required)
-    case .overloaded(let text):
+    case .overloaded(let text), .externalStore(let text):
       writer.uint8(6)
       writer.lengthPrefixed(String(text.prefix(Self.maxTextBytes / 4)))
     case .tableGone: writer.uint8(7)

@@ -77,6 +77,8 @@ public enum RequestFailure: Error, Equatable, Sendable {
   case tableGone
   /// The partition has this timestamp, which is so far ahead of the clock that nothing written now would be seen.
   case timestampAhead(Int64)
+  /// The services' external store cannot be used; nothing was done. The cause may be shown to any client.
+  case externalStore(String)
 }
 
 extension Requirement.Share {

@@ -1,0 +1,60 @@
+// Why the external store cannot be used. Clients are told only the cause; operators also get the details and a remedy.
+
+import Coordinator
+import Query
+
+public enum ExternalFailure: Equatable, Sendable {
+  /// With the node and what has happened.
+  case unreachable(String)
+  /// With the node's own words.
+  case credentials(String)
+  case tooOld(version: String)
+  case noSuchDatacenter(String, found: [String])
+  /// With the node's own words.
+  case permission(String)
+  case replication
+  case readOnly
+
+  /// The services need MAXWRITETIME.
+  static let minMajorVersion = 5
+
+  /// It names no address and no user.
+  var cause: String {
+    switch self {
+    case .unreachable: "the external store cannot be reached"
+    case .credentials: "the external store refuses this node's credentials"
+    case .tooOld: "the external store's version is too old"
+    case .noSuchDatacenter: "the external store has no node in the configured datacenter"
+    case .permission: "this node lacks a permission in the external store"
+    case .replication: "the external store's replication cannot give a quorum"
+    case .readOnly: "the external store is read-only while its data is being moved"
+    }
+  }
+
+  public var isUnreachable: Bool { if case .unreachable = self { true } else { false } }
+
+  public var text: String {
+    switch self {
+    case .unreachable(let details), .credentials(let details), .permission(let details): "\(cause): \(details)"
+    case .tooOld(let version): "\(cause): \(version)"
+    case .noSuchDatacenter(let name, let found):
+      (name.isEmpty ? "no local datacenter is set" : "there is no datacenter \(name)")
+        + "; the external store has \(found.joined(separator: ", "))"
+    case .replication, .readOnly: cause
+    }
+  }
+
+  public var remedy: String {
+    switch self {
+    case .unreachable: "start the cluster, or check contact_points and ca_file in store.external"
+    case .credentials: "check store.external.user and password_file; the file is read again at each attempt"
+    case .tooOld: "use Apache Cassandra \(Self.minMajorVersion).0 or later"
+    case .noSuchDatacenter: "set store.external.local_datacenter"
+    case .permission: "GRANT SELECT and MODIFY on the keyspaces, and CREATE and ALTER for schema changes"
+    case .replication: "change it with ALTER KEYSPACE, then repair the keyspace"
+    case .readOnly: "finish the move, or remove store.external.read_only"
+    }
+  }
+
+  var queryFailure: QueryFailure { .request(.externalStore(cause)) }
+}
