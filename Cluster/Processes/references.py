@@ -123,7 +123,8 @@ def metrics_page(cluster: Cluster) -> str:
     introduction = (
         "Each node serves its own metrics at `GET /metrics` on the admin port (10000), in the Prometheus text format.\n"
         "Unless that listener is on loopback, a scraper needs a token from `marquee token --scope metrics`.\n"
-        "The `marquee_billing_*` and `marquee_canary_*` metrics exist only where billing or the canary is enabled."
+        "The `marquee_billing_*` and `marquee_canary_*` metrics exist only where billing or the canary is enabled.\n"
+        "A node with an [external store](external-store.md#what-is-different) has three more."
     )
     heads = ["Metric", "Type", "Labels", "Meaning"]
     edges = [

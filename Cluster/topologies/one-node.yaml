@@ -255,6 +255,28 @@ snapshots:
   # replaces the oldest.
   max_count: 32
 
+# A Cassandra cluster that holds the services' keyspaces instead of the embedded store.
+store:
+  external:
+    # Some of its nodes, as IP or IP:PORT (default port: 9042). If empty, the embedded store is used.
+    contact_points: []
+    # The datacenter whose nodes are used. Required if the cluster has several.
+    local_datacenter: ""
+    # The role to log in as, if the cluster requires one.
+    user: ""
+    # A private file whose first line is that role's password. It is read for each new connection.
+    password_file: ""
+    # The CA of the cluster's certificates, in PEM. Setting it turns TLS on.
+    ca_file: ""
+    # If true, each of its nodes' certificates must name that node's IP address.
+    verify_address: true
+    # This node's certificate, if the cluster requires one of its clients.
+    certificate: ""
+    # That certificate's key.
+    private_key: ""
+    # If true, the services write nothing, so that the data can be moved. SIGHUP applies a change.
+    read_only: false
+
 # Email to customers, such as password resets. Must be the same on every node.
 mail:
   # The mail server, as smtp://HOST:PORT or smtps://HOST:PORT, or file:/DIRECTORY for development. A

@@ -167,6 +167,7 @@ public struct Configuration: Hashable, Sendable {
   public var timeouts = Timeouts()
   public var recovery = Recovery()
   public var snapshots = Snapshots()
+  public var externalStore = ExternalStore()
   /// After its start, a node keeps the cluster's feature level from rising for so long.
   public var featureLevelDelaySeconds = 3_600
 

@@ -4,6 +4,7 @@ import Access
 import Base
 import Crypto
 import Data
+import ExternalStore
 import Metadata
 import Query
 import Ring
@@ -23,6 +24,8 @@ final class NodeHost: ServiceHost {
   let readingAccess: RouteAccess
   let repairs: RepairRoutes
   let compactions: CompactionRoutes
+  /// Nil with the embedded store.
+  let externalStore: ExternalStoreService?
   private unowned let node: Node
   private let metadata: Metadata
   private let absences: Absences
@@ -30,13 +33,14 @@ final class NodeHost: ServiceHost {
   /// Set once, before anything runs.
   var assembled: (services: [any Service], api: Dispatcher)?
 
-  init(_ node: Node, tables: [ServiceTable]) {
+  init(_ node: Node, tables: [ServiceTable], externalStore: ExternalStoreService?) {
+    self.externalStore = externalStore
     self.node = node
     self.tables = tables
     world = node.world
     log = node.log
     settings = node.configuration.services
-    session = node.session
+    session = externalStore?.session ?? node.session
     metadata = node.metadata
     secrets = SecretRing(node.configuration.tokenSecret)
     readingAccess = NodeRoutes.reading(at: node.configuration.listen.admin)
@@ -44,23 +48,29 @@ final class NodeHost: ServiceHost {
     compactions = CompactionRoutes(node: node)
     let absences = Absences(metadata: metadata, world: world)
     self.absences = absences
+    let isExternal = externalStore != nil
     availableSession = AvailableSession(
-      session: session, clock: world.clock, wholeUntil: { absences.wholeUntil }, isAlone: { absences.isAlone })
+      session: session, clock: world.clock, wholeUntil: { isExternal ? nil : absences.wholeUntil },
+      isAlone: { !isExternal && absences.isAlone })
     jobRunner = JobRunner(
       world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring },
-      owns: metadata.isFirstLiveReplica)
+      owns: { [metadata] in metadata.isFirstLiveReplica($0, isStoreExternal: isExternal) })
     backupSource = (node.storedTables, NodeWriteLogs(node.writeLog))
   }
 
   var hostID: UUID { metadata.snapshot.localHostID }
-  var replicationFactor: Int { max(1, metadata.servicesPlacement?.factor ?? 1) }
+  var replicationFactor: Int { max(1, metadata.servicesPlacement(isStoreExternal: isStoreExternal)?.factor ?? 1) }
   var featureLevel: FeatureLevel { metadata.snapshot.level }
-  var isAlone: Bool { absences.isAlone }
+  var isStoreExternal: Bool { externalStore != nil }
+  var isAlone: Bool { !isStoreExternal && absences.isAlone }
   var isServing: Bool { node.isServing }
   var isMigrating: Bool { Format1Tables(tables, in: metadata.snapshot.schema).isMigrating }
   var isRestoring: Bool { metadata.isRestoring }
-  var upheavals: UInt64 { UInt64(node.hints.counters.handedOver) &+ UInt64(metadata.snapshot.epoch) }
   var work: [WorkItem] { repairs.work + compactions.work + node.streams }
+
+  var upheavals: UInt64 {
+    externalStore?.runner.cluster.upheavals ?? UInt64(node.hints.counters.handedOver) &+ UInt64(metadata.snapshot.epoch)
+  }
 
   var members: [ClusterMember] {
     let leaving = metadata.snapshot.topology.transition?.leaving ?? []
@@ -79,10 +89,14 @@ final class NodeHost: ServiceHost {
     node.metadataService.levels.commonLevel >= level && node.refusedSkewMicroseconds == nil
   }
 
-  func owns(_ partitionKey: [UInt8]) -> Bool { metadata.isFirstLiveReplica(partitionKey) }
+  func owns(_ partitionKey: [UInt8]) -> Bool {
+    metadata.isFirstLiveReplica(partitionKey, isStoreExternal: isStoreExternal)
+  }
 
   func watch(_ tables: [ServiceTable], except service: String, tell: @escaping (_ partitionKey: [UInt8]) -> Void) {
-    node.engine.watch(Set(tables.map(\.qualifiedName)), except: .service(service), tell: tell)
+    let names = Set(tables.map(\.qualifiedName))
+    guard let externalStore else { return node.engine.watch(names, except: .service(service), tell: tell) }
+    externalStore.runner.watch(names, except: .service(service), tell: tell)
   }
 
   var services: [any Service] { made.services }
@@ -101,13 +115,14 @@ extension Member {
 extension Metadata {
   fileprivate var isRestoring: Bool { snapshot.schema.keyspaces[StoredTables.restoreKeyspace] != nil }
 
-  fileprivate var servicesPlacement: Placement? {
-    snapshot.schema.keyspaces[ServiceTable.mainKeyspace]?.replication.placement
+  /// With an external store, this ring still shares out the background jobs and the media.
+  fileprivate func servicesPlacement(isStoreExternal: Bool) -> Placement? {
+    isStoreExternal ? .simple(3) : snapshot.schema.keyspaces[ServiceTable.mainKeyspace]?.replication.placement
   }
 
-  fileprivate func isFirstLiveReplica(_ partitionKey: [UInt8]) -> Bool {
-    guard let servicesPlacement else { return false }
-    let map = replicaMap(servicesPlacement)
+  fileprivate func isFirstLiveReplica(_ partitionKey: [UInt8], isStoreExternal: Bool) -> Bool {
+    guard let placement = servicesPlacement(isStoreExternal: isStoreExternal) else { return false }
+    let map = replicaMap(placement)
     let replicas = map.replicas(of: Murmur3.token(of: partitionKey)).map { map.members[$0].hostID }
     return replicas.first { isAlive($0) } == snapshot.localHostID
   }

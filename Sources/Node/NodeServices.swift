@@ -3,6 +3,7 @@
 
 import Base
 import Data
+import ExternalStore
 import HTTPServer
 import Metadata
 import Query
@@ -23,15 +24,23 @@ public final class NodeServices {
   private let api: HTTPListener
   private let admin: HTTPListener
 
-  /// - Parameter process: what the system says of this process, asked for the metrics.
+  /// - Parameters:
+  ///   - process: what the system says of this process, asked for the metrics.
+  ///   - secretLine: reads the external store's password file.
   /// - Throws: what a service does if its settings cannot work.
-  public init(node: Node, modules: ServiceModules, process: @escaping () -> ProcessFigures? = { nil }) throws {
+  public init(
+    node: Node, modules: ServiceModules, process: @escaping () -> ProcessFigures? = { nil },
+    secretLine: @escaping (_ path: String) throws -> String = { _ in "" }
+  ) throws {
     self.node = node
-    let host = NodeHost(node, tables: modules.tables)
+    let external =
+      node.configuration.externalStore.isEnabled
+      ? ExternalStoreService(node: node, tables: modules.tables, secretLine: secretLine) : nil
+    let host = NodeHost(node, tables: modules.tables, externalStore: external)
     self.host = host
     let (made, authorization) = try modules.make(host)
-    let upgrader = SchemaUpgrader(node: node, tables: modules.tables, services: made)
-    let services = made + [upgrader, FigureService(node: node, host: host)]
+    let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, tables: modules.tables, services: made)
+    let services = made + [keeper, FigureService(node: node, host: host)]
     self.services = services
     node.isOwing = { services.contains(where: \.isOwing) }
     let configuration = node.configuration
@@ -55,7 +64,7 @@ public final class NodeServices {
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
     var operations = NodeRoutes.admin(
       services, reading: host.readingAccess, metrics: { metrics.text }, trouble: trouble,
-      documents: Self.documents(node, services, upgrader))
+      documents: Self.documents(node, keeper) + Self.reviews(node, services, external))
     let controls = NodeControls(node: node)
     let reporter = NodeReporter(node: node, controls: controls, compactions: host.compactions)
     let maintenance =
@@ -69,9 +78,7 @@ public final class NodeServices {
   }
 
   /// What operators read.
-  private static func documents(_ node: Node, _ services: [any Service], _ upgrader: SchemaUpgrader) -> [NodeRoutes
-    .Document]
-  {
+  private static func documents(_ node: Node, _ keeper: any SchemaKeeper) -> [NodeRoutes.Document] {
     let tables = TableFigures(node: node)
     return [
       .init(
@@ -100,12 +107,27 @@ public final class NodeServices {
         path: NodeRoutes.schemaPath, operation: "schema",
         summary: "Returns the CQL statements that the services' schema still needs.",
         result: .response(SchemaChanges.self)
-      ) { try upgrader.plan().json },
+      ) { try await keeper.missingSchema().json },
+    ]
+  }
+
+  private static func reviews(_ node: Node, _ services: [any Service], _ external: ExternalStoreService?) -> [NodeRoutes
+    .Document]
+  {
+    [
+      .init(
+        path: StoreReport.path, operation: "store",
+        summary: "Says whether the services use an external store, and lists its nodes and what is wrong with it.",
+        result: .response(StoreReport.self)
+      ) { (external?.report ?? .blank).json },
       .init(
         path: SecurityReview.path, operation: "security",
         summary: "Reviews this node's configuration for security risks.",
         result: .response(SecurityReview.self)
-      ) { [unowned node] in SecurityReview(node.configuration, services: services.flatMap(\.findings)).json },
+      ) { [unowned node] in
+        await external?.review()
+        return SecurityReview(node.configuration, services: services.flatMap(\.findings), store: external?.report).json
+      },
     ]
   }
 
@@ -122,18 +144,32 @@ public final class NodeServices {
   /// - Returns: false where they are too short, or there are none: then those that are known stay.
   public func take(tokenSecrets text: [UInt8]) -> Bool { host.secrets.replace(with: text) }
 
+  /// Applies `store.external.read_only`.
+  /// - Returns: whether that has changed anything.
+  public func take(isStoreReadOnly: Bool) -> Bool {
+    guard let runner = host.externalStore?.runner, runner.isReadOnly != isStoreReadOnly else { return false }
+    runner.isReadOnly = isStoreReadOnly
+    return true
+  }
+
   public func start() throws(NodeStartFailure) {
     do throws(WireFailure) {
       try api.listen(node.configuration.listen.http)
       if let https = node.configuration.listen.https { try api.listen(https, node.configuration.webSecurity) }
       try admin.listen(node.configuration.listen.admin, node.configuration.adminSecurity)
     } catch { throw .wire(error) }
+    host.externalStore?.runner.cluster.start()
     for service in services { service.start() }
     host.jobRunner.start(services.flatMap(\.jobs))
   }
 
   /// Ends the services (other nodes take their work over) and connections; those that are busy get a few seconds.
-  public func stop(completion: @escaping () -> Void) { stop([api, admin], completion) }
+  public func stop(completion: @escaping () -> Void) {
+    stop([api, admin]) { [host] in
+      host.externalStore?.runner.cluster.stop()
+      completion()
+    }
+  }
 
   private func stop(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
     host.jobRunner.stop()

@@ -13,8 +13,13 @@ import Ring
 import Web
 import World
 
+/// Keeps the services' tables up to date, in the embedded store or an external one.
+protocol SchemaKeeper: Service {
+  func missingSchema() async throws(QueryFailure) -> SchemaUpgrade
+}
+
 /// Loop-bound.
-final class SchemaUpgrader: Service {
+final class SchemaUpgrader: SchemaKeeper {
   /// A schema that has changed more recently may be in the middle of a `cqlsh -f`.
   private static let quietTime = Duration.seconds(2)
   private static let keyspace = ServiceTable.mainKeyspace
@@ -59,9 +64,11 @@ final class SchemaUpgrader: Service {
 
   // MARK: What is missing
 
+  func missingSchema() throws(QueryFailure) -> SchemaUpgrade { try plan() }
+
   /// What `apply` would do.
   /// - Parameter keepsOptions: as `SchemaUpgrade` takes it.
-  func plan(keepsOptions: Bool = false) throws(QueryFailure) -> SchemaUpgrade {
+  private func plan(keepsOptions: Bool = false) throws(QueryFailure) -> SchemaUpgrade {
     // Tables of format 1 count as gone.
     var keyspaces = schema.keyspaces
     if let keyspace = keyspaces[Self.keyspace] {
@@ -100,7 +107,7 @@ final class SchemaUpgrader: Service {
     guard schema.keyspaces[Self.keyspace] != nil, node.isServing, isQuiet else { return }
     let epoch = node.metadata.snapshot.epoch
     if compared?.epoch != epoch { compared = (epoch, try plan(keepsOptions: !isMigrating)) }
-    guard let upgrade = compared?.upgrade, isResponsible else { return }
+    guard let upgrade = compared?.upgrade, node.isResponsibleForSchema else { return }
     do {
       try await carryOut(upgrade)
       hasFailed = false
@@ -125,14 +132,6 @@ final class SchemaUpgrader: Service {
     guard upgrade.obstacles.isEmpty else { throw QueryFailure.invalid(upgrade.obstacles.joined(separator: "; ")) }
     guard format1Tables.isEmpty else { return try await renameFormat1Tables() }
     if isMigrating { try await migrateFormat1Rows() }
-  }
-
-  /// The first live member with this release or a newer one does it for all.
-  private var isResponsible: Bool {
-    let able = node.metadata.snapshot.members.map(\.hostID).filter {
-      node.metadata.isAlive($0) && node.peers.agreedLevel(with: $0) == node.peers.supportedLevel
-    }
-    return able.min() == node.metadata.snapshot.localHostID
   }
 
   // MARK: Format 1
@@ -167,5 +166,15 @@ final class SchemaUpgrader: Service {
     let nodes = node.metadata.snapshot.members.count
     guard nodes < (schema.keyspaces[Self.keyspace]?.replication.placement?.factor ?? 1) else { return .all }
     return [.one, .two, .three][min(nodes, 3) - 1]
+  }
+}
+
+extension Node {
+  /// The first live member with this release or a newer one upgrades the services' tables for all.
+  var isResponsibleForSchema: Bool {
+    let able = metadata.snapshot.members.map(\.hostID).filter {
+      metadata.isAlive($0) && peers.agreedLevel(with: $0) == peers.supportedLevel
+    }
+    return able.min() == metadata.snapshot.localHostID
   }
 }

@@ -31,7 +31,7 @@ public struct SecurityReview: Equatable, Sendable {
 
   public private(set) var findings: [Finding] = []
 
-  init(_ configuration: Configuration, services: [ServiceFinding]) {
+  init(_ configuration: Configuration, services: [ServiceFinding], store: StoreReport? = nil) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
     look(at: "http", listen.http) {
@@ -58,6 +58,9 @@ public struct SecurityReview: Equatable, Sendable {
     }
     if configuration.allowsWeakPasswords {
       add("passwords", (.look, "roles may have passwords that are easy to guess", "set allow_weak_passwords: false"))
+    }
+    if let store, !store.findings.contains(where: \.isFailure) {
+      add(ExternalReview.subject, (.good, store.summary, ""))
     }
     for finding in services { add(finding.subject, (finding.isFailure ? .fail : .look, finding.text, finding.remedy)) }
   }

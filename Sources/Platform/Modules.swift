@@ -45,7 +45,9 @@ struct Module {
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
       Module(CatalogService.self) { $0.catalog },
-      Module(CatalogFileService.self) { CatalogFileService(world: $0.world, work: $0.encodingOptions.paths.work) },
+      Module(CatalogFileService.self) {
+        CatalogFileService(world: $0.world, shelf: $0.shelf, work: $0.encodingOptions.paths.work)
+      },
       Module(ArtworkService.self) { $0.artwork },
       Module(DeliveryService.self) { $0.delivery },
       Module(FleetService.self) { $0.fleet },

@@ -21,6 +21,7 @@ public final class TestHost: ServiceHost {
   public let replicationFactor = 1
   public let featureLevel = FeatureLevel.newest
   public let isAlone = true
+  public let isStoreExternal = false
   public let isServing = true
   public let isMigrating = false
   public let isRestoring = false

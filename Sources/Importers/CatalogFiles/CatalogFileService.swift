@@ -4,6 +4,7 @@
 import Base
 import Records
 import Text
+import Titles
 import Web
 import World
 
@@ -14,11 +15,13 @@ public final class CatalogFileService: Service {
   private static let maxRequests = 1
 
   private let world: World
+  private let shelf: Shelf
   private let work: String
   private var requests = 0
 
   /// - Parameter work: a directory that is emptied when the node starts.
-  public init(world: World, work: String) {
+  public init(world: World, shelf: Shelf, work: String) {
+    self.shelf = shelf
     self.world = world
     self.work = work
   }
@@ -40,6 +43,7 @@ public final class CatalogFileService: Service {
           RouteField("titles", objects, "Each has line and title."), RouteField("refused", .integer),
           RouteField("problems", objects), RouteField("errors", objects), RouteField("warnings", objects),
           RouteField("format", .string), RouteField("columns", objects), RouteField("fields", .array(of: .string)),
+          RouteField("existing", .array(of: .string), "The IDs of the titles that an import would replace."),
         ])
       ) { try await self.convert($0) }
     ]
@@ -56,7 +60,12 @@ public final class CatalogFileService: Service {
     try await world.disk.replace(path, with: request.body.collect(maxBytes: Self.maxFileBytes))
     let absolutePath = try world.disk.absolutePath(path)
     switch try await world.workers.run({ conversion.json(ofFileAt: absolutePath) }) {
-    case .success(let json): return WebResponse(200, json: json)
+    case .success(let converted):
+      let existing = converted.ids.filter { shelf[$0]?.card != nil }
+      var writer = ByteWriter()
+      writer.append(converted.unclosedTitles)
+      writer.close(with: converted.report + [JSON.Member("existing", existing.sorted().apiJSON)])
+      return WebResponse(200, json: writer.take())
     case .failure(let failure):
       let place = failure.line.map { "Line \($0): " } ?? ""
       throw Problem(422, "catalog-file", "The file cannot be read", place + failure.message)
@@ -66,6 +75,13 @@ public final class CatalogFileService: Service {
 
 /// The options of `marquee import`.
 private struct FileConversion: Sendable {
+  struct Converted: Sendable {
+    /// A JSON object with the member `titles`, and without its closing brace.
+    var unclosedTitles: [UInt8]
+    var report: [JSON.Member]
+    var ids: Set<String>
+  }
+
   static let fields = [
     RouteField("columns", .string, isRequired: false, "Maps columns to fields, as in Nr=video_id,Score=ignore."),
     RouteField("sheet", .string, isRequired: false, "A workbook's sheet. Default: the first that has titles."),
@@ -88,7 +104,7 @@ private struct FileConversion: Sendable {
   }
 
   /// It blocks while it reads.
-  func json(ofFileAt path: String) -> Result<[UInt8], RecordFailure> {
+  func json(ofFileAt path: String) -> Result<Converted, RecordFailure> {
     var writer = ByteWriter()
     writer.append(#"{"titles":["# as StaticString)
     do {
@@ -103,8 +119,8 @@ private struct FileConversion: Sendable {
       }
       writer.uint8(UInt8(ascii: "]"))
       let fields = JSON.Member("fields", .array(Field.allCases.map { .string($0.rawValue) }))
-      writer.close(with: reader.report(format: format) + [fields])
-      return .success(writer.take())
+      let report = reader.report(format: format) + [fields]
+      return .success(Converted(unclosedTitles: writer.take(), report: report, ids: reader.ids))
     } catch {
       return .failure(error as? RecordFailure ?? RecordFailure("\(error)"))
     }

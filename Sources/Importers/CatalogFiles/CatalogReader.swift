@@ -32,7 +32,7 @@ public final class CatalogReader {
   private let columns: Columns
   private var conventions: CellReader.Conventions
   private var genres: GenreSpellings
-  private var ids: Set<String> = []
+  private(set) var ids: Set<String> = []
   private var recordCount = 0
 
   public init(_ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil) {

@@ -10,6 +10,10 @@ public struct MigrationFailure: Error, Equatable, CustomStringConvertible {
 
   init(_ failure: SessionFailure) {
     switch failure {
+    case .unanswered(let node, let reason, _) where reason.hasPrefix("Cannot achieve consistency level"):
+      self.init(
+        "\(node): \(reason); start the nodes that are down, or lower the keyspace's replication factor, and run the"
+          + " same command again")
     case .unanswered: self.init("\(failure); when the node is up, run the same command again to resume")
     case .refused(_, let error) where error.code == .authenticationError:
       self.init(

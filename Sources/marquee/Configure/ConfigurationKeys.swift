@@ -112,6 +112,7 @@ extension ConfigurationKey {
       ConfigurationSection(name: "timeouts", comment: "How long a coordinator waits for replicas, in milliseconds."),
       recoverySection,
       snapshotsSection,
+      externalStoreSection,
     ] + Platform.settings.compactMap { $0.section }.map { ConfigurationSection(name: $0.name, comment: $0.comment) }
   }
 
@@ -121,7 +122,7 @@ extension ConfigurationKey {
   /// In the order of the file.
   static var all: [ConfigurationKey] {
     top + listen + clientEncryption + adminEncryption + serverEncryption + logging + memory + limits + timeouts
-      + recovery + snapshots + serviceKeys.map(ConfigurationKey.init)
+      + recovery + snapshots + externalStore + serviceKeys.map(ConfigurationKey.init)
   }
 
   static var serviceKeys: [SettingKey<ConfigurationFile>] {

@@ -72,10 +72,11 @@ struct ConfigurationReader {
   }
 
   private mutating func top(_ node: YAMLNode) {
-    guard case .mapping(let entries) = node.content else {
+    guard case .mapping(let topEntries) = node.content else {
       return problem(node.line, "expected keys with values, such as `\(format.keys[0].name): marquee`")
     }
     let sections = Set(format.sections.map(\.name))
+    let entries = topEntries.flatMap { Self.unnested($0, sections: sections) }
     var seen: Set<String> = []
     for entry in entries {
       guard sections.contains(entry.key) else {
@@ -97,8 +98,20 @@ struct ConfigurationReader {
     for section in sections where !seen.contains(section) && !entries.contains(where: { $0.key == section }) {
       requireKeys(of: section, among: [], line: node.line)
     }
-    for (section, message) in file.securityProblems {
+    let storeProblems = file.externalStoreProblems.map { (ConfigurationKey.externalStoreSection.name, $0) }
+    for (section, message) in file.securityProblems + storeProblems {
       problem(entries.first { $0.key == section ?? "authenticator" }?.line ?? node.line, message)
+    }
+  }
+
+  /// A section such as `store.external` is a mapping inside another.
+  private static func unnested(_ entry: YAMLEntry, sections: Set<String>) -> [YAMLEntry] {
+    guard sections.contains(where: { $0.hasPrefix("\(entry.key).") }) else { return [entry] }
+    guard case .mapping(let children) = entry.value.content else { return entry.value.isEmpty ? [] : [entry] }
+    return children.map { child in
+      var inner = child
+      inner.key = "\(entry.key).\(child.key)"
+      return inner
     }
   }
 
@@ -120,6 +133,9 @@ struct ConfigurationReader {
   }
 
   private func hint(_ name: String) -> String {
+    if let inner = format.sections.first(where: { $0.name.hasPrefix(name.prefix { $0 != "." } + ".") }) {
+      return " (its keys belong in \(inner.name))"
+    }
     if let elsewhere = format.keys.first(where: { $0.name == name }) {
       return " (did you mean \(elsewhere.path)?)"
     }
@@ -163,7 +179,8 @@ struct ConfigurationReader {
       }
       file[keyPath: path] = items.compactMap { item in
         if let text = scalar(item), Self.isReachable(Endpoint(text)?.host ?? text) { return text }
-        problem(item.line, "\(key.path) must list IP addresses, such as 127.0.0.1 or 127.0.0.1:7000")
+        let port = key.section == ConfigurationKey.externalStoreSection.name ? 9042 : 7000
+        problem(item.line, "\(key.path) must list IP addresses, such as 127.0.0.1 or 127.0.0.1:\(port)")
         return nil
       }
     case .names(let path):
@@ -263,6 +280,7 @@ extension ConfigurationFile {
     result.seeds = seeds.map { seed in Endpoint(seed) ?? Endpoint(seed, internodePort) }
     if result.seeds.isEmpty { result.seeds = [Endpoint(address, internodePort)] }
     result.tokenSecret = secret
+    result.externalStore = resolvedExternalStore(in: folder)
     resolveSecurity(&result, folder: folder)
     return result
   }

@@ -11,8 +11,13 @@ extension ConfigurationFile {
     var text = heading.map { $0.isEmpty ? "#\n" : "# \($0)\n" }.joined()
     for key in format.keys where key.section == nil { text += "\n" + rendered(key, indent: "") }
     for section in format.sections {
-      text += "\n" + Self.comment(section.comment, indent: "") + "\(section.name):\n"
-      for key in format.keys where key.section == section.name { text += rendered(key, indent: "  ") }
+      text += "\n" + Self.comment(section.comment, indent: "")
+      var indent = ""
+      for name in section.name.split(separator: ".") {
+        text += "\(indent)\(name):\n"
+        indent += "  "
+      }
+      for key in format.keys where key.section == section.name { text += rendered(key, indent: indent) }
     }
     return text
   }

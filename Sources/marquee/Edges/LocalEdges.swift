@@ -97,11 +97,7 @@ struct LocalEdges {
   }
 
   private func clients() throws -> [APIClient] {
-    try layout.nodes.filter { layout.process($0).state == .running }.map { node in
-      let configuration = try ConfigurationReader.load(layout.configuration(node))
-      let identity = BearerTokens(secret: configuration.tokenSecret).map(Identity.secret) ?? .anonymous
-      return APIClient(configuration.adminConnection, identity, scope: "operations")
-    }
+    try layout.nodes.filter { layout.process($0).state == .running }.map(layout.client)
   }
 
   /// Each one's process.

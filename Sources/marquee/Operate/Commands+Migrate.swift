@@ -32,9 +32,8 @@ extension Command {
           writing to the source and run it again: it copies what has changed, including deletions, and reports whether \
           both sides are equal. An interrupted run resumes where it stopped.
 
-          Data written to the target by other clients is kept. Counters are not copied. Tables with collections need \
-          Cassandra 5; others need Cassandra 4. The connection options, MARQUEE_* variables and contexts apply to the \
-          target only.
+          Data written to the target by other clients is kept. Tables with collections need Cassandra 5; others need \
+          Cassandra 4. The connection options, MARQUEE_* variables and contexts apply to the target only.
           """
       ) { try MigrateCommand($0).run() }
     ]
@@ -142,8 +141,9 @@ enum MigrationText {
     if result.isCopied, !isOnlyCompared {
       return text + "copied; stop writes to the source, then run this again to copy what has changed since\n"
     }
-    return text
-      + (result.isEqual ? "both sides are equal\n" : "the sides differ: stop writes to the source and run this again\n")
+    guard result.isEqual else { return text + "the sides differ: stop writes to the source and run this again\n" }
+    let kept = result.tables.reduce(0) { $0 + $1.newerRows }
+    return text + "both sides are equal" + (kept == 0 ? "" : ", except for the target's own rows (\(kept))") + "\n"
   }
 
   /// - Parameter seconds: since this run began.

@@ -58,8 +58,12 @@ extension Command {
     ]
   }
 
+  /// An external store may take a second for each table.
+  static let schemaTimeout = Duration.seconds(600)
+
   private static func applySchema(_ arguments: Arguments) throws -> CommandResult {
-    let result = try operate(arguments.has("--dry-run") ? .get : .post, "/schema", arguments, "the schema")
+    let result = try operate(
+      arguments.has("--dry-run") ? .get : .post, "/schema", arguments, "the schema", timeout: schemaTimeout)
     let changes = SchemaChanges(response: result)
     let statements = changes.statements.map { "\($0);" }
     guard changes.obstacles.isEmpty else {

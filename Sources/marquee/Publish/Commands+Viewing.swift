@@ -20,7 +20,7 @@ extension Command {
       .remote(
         ["quality"], "Shows playback quality as reported by players.",
         options: [
-          OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device or hour."),
+          OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device, edge or hour."),
           OptionRule(name: "--hours", value: "N", help: "How many hours to look back (default: 24)."),
           OptionRule(name: "--video-id", value: "ID", help: "Only this title."),
         ],
@@ -53,8 +53,8 @@ extension Command {
 
   private static func quality(_ arguments: Arguments) throws -> CommandResult {
     let group = arguments.text("--by") ?? "title"
-    guard ["title", "region", "device", "hour"].contains(group) else {
-      throw UsageFailure(message: "--by must be title, region, device or hour, not \(group)")
+    guard ["title", "region", "device", "edge", "hour"].contains(group) else {
+      throw UsageFailure(message: "--by must be title, region, device, edge or hour, not \(group)")
     }
     let hours = try arguments.integer("--hours", in: 1...168, default: 24)
     let title = arguments.text("--video-id").map { "&video_id=\(inPath($0))" } ?? ""

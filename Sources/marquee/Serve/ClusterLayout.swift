@@ -5,6 +5,7 @@
 //   DIRECTORY/node-1/{marquee.yaml,data/,node.log,pid}
 
 import Base
+import Crypto
 import Node
 import Web
 
@@ -67,6 +68,7 @@ struct ClusterLayout {
   var directory: String
   /// For the nodes of a new cluster. Later nodes follow the first.
   var services = Settings.local()
+  var externalStore = Configuration.ExternalStore()
 
   func folder(_ node: Int) -> String { "\(directory)/node-\(node)" }
   func configuration(_ node: Int) -> String { "\(folder(node))/marquee.yaml" }
@@ -76,6 +78,13 @@ struct ClusterLayout {
   var secretFile: String { "\(directory)/token-secret" }
   private var clusterSecretFile: String { "\(directory)/cluster-secret" }
   static func address(_ node: Int) -> String { "127.0.0.\(node)" }
+
+  /// An operator's, for a node's admin listener.
+  func client(of node: Int) throws -> APIClient {
+    let configuration = try ConfigurationReader.load(configuration(node))
+    let identity = BearerTokens(secret: configuration.tokenSecret).map(Identity.secret) ?? .anonymous
+    return APIClient(configuration.adminConnection, identity, scope: "operations")
+  }
 
   /// The nodes that were set up here, by number.
   var nodes: [Int] {
@@ -90,16 +99,16 @@ struct ClusterLayout {
       try Files.write(Hex.encode(try Files.randomBytes(32)) + "\n", to: file, mode: 0o600)
     }
     // Where the others have no cluster's secret, a new one has none either.
-    let other = try self.nodes.first.map {
-      try ConfigurationReader.read(file: configuration($0))
-    }
+    let first = self.nodes.first
+    let other = try first.map { try ConfigurationReader.read(file: configuration($0)) }
     let isProven = other?.clusterSecretFile.isEmpty != true
     for node in nodes {
       try Files.makeFolders(folder(node))
       guard !Files.exists(configuration(node)) else { continue }
       let text = Self.text(
         node: node, of: datacenters, beside: peer, isProven: isProven,
-        services: other?.values.services.forAnotherLocalNode ?? services)
+        services: other?.values.services.forAnotherLocalNode ?? services,
+        externalStore: other?.resolvedExternalStore(in: folder(first ?? node)) ?? externalStore)
       try Files.write(text, to: configuration(node))
     }
   }
@@ -108,10 +117,11 @@ struct ClusterLayout {
   /// - Parameter isProven: whether the cluster has a secret.
   static func text(
     node: Int, of datacenters: Datacenters, beside peer: Configuration? = nil, isProven: Bool = true,
-    services: Settings = .local()
+    services: Settings = .local(), externalStore: Configuration.ExternalStore = .init()
   ) -> String {
     var file = file(node: node, of: datacenters)
     file.values.services = services
+    file.values.externalStore = externalStore
     if !isProven { file.clusterSecretFile = "" }
     if let peer {
       file.values.datacenter = peer.datacenter

@@ -31,6 +31,7 @@ extension Command {
       OptionRule(name: "--no-canary", help: "Creates the cluster without self-probes, as for a benchmark."),
       OptionRule(
         name: "--billing", help: "Creates the cluster with billing by the test provider. No money is charged."),
+      LocalExternalStore.option,
     ]
     let replace = OptionRule(
       name: "--replace", help: "For a node that lost its disk: streams its data from the others.")
@@ -90,6 +91,7 @@ struct ClusterCommands {
     let isGrowing = !existing.isEmpty && wanted.nodes > existing.count
     if isGrowing || arguments.has("--datacenters") { try checkPlaces(of: existing, in: wanted) }
     try isGrowing ? grow(existing, to: wanted) : start(existing + prepare(wanted, existing))
+    try LocalExternalStore(layout: layout).prepare(say: say)
     try edges.add(upTo: edgeCount)
     try startEdges(edges.numbers)
     warnOfOtherNode()
@@ -125,6 +127,8 @@ struct ClusterCommands {
     // Where one has left, its number is free.
     let free = (1...ClusterLayout.maxNodes).filter { !existing.contains($0) }
     let new = Array(free.prefix(wanted.nodes - existing.count))
+    var layout = layout
+    layout.externalStore = try LocalExternalStore(layout: layout).settings(arguments)
     try layout.prepare(new, of: wanted, beside: peer)
     return new
   }

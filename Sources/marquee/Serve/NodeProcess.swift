@@ -49,6 +49,8 @@ enum NodeProcess {
     loop: Loop, log: Logger
   ) throws -> Int32 {
     for path in secretFiles(configuration) { try Files.checkSecret(path) }
+    let storeChecks = ExternalStoreChecks(configuration: configuration)
+    try storeChecks.checkSettings()
     for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
     let authenticator = try authenticator(configuration, world: world, log: log)
@@ -72,10 +74,11 @@ enum NodeProcess {
       authenticator: authenticator)
     authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
-    let services = try NodeServices(node: node, modules: modules, process: { process.figures })
+    let services = try NodeServices(node: node, modules: modules, process: { process.figures }, secretLine: secretLine)
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
     let stop = stopOnSignals(node, services, loop: loop, log: log)
     do {
+      try storeChecks.checkAgainstLastStart(of: node)
       try services.start()
       try node.start()
     } catch {
@@ -97,17 +100,31 @@ enum NodeProcess {
       log.info("this node has left the cluster")
       stop()
     }
-    if configuration.isSecured {
+    if configuration.isSecured || configuration.externalStore.isEnabled {
       warnOfSharedAuthority(configuration, log: log)
       loop.onSignal(.hangUp) {
         world.wire.reloadSecurity()
         authenticator?.reload()
-        let secrets = (try? reread())?.tokenSecret ?? []
-        if !secrets.isEmpty, services.take(tokenSecrets: secrets) { log.info("reloaded the token secrets") }
+        reload(services, from: reread, log: log)
       }
     }
     loop.run()
     return status
+  }
+
+  private static func reload(_ services: NodeServices, from reread: () throws -> Configuration, log: Logger) {
+    let configuration: Configuration
+    do { configuration = try reread() } catch {
+      return log.warning("the configuration cannot be read again", ["why": "\(error)"])
+    }
+    if !configuration.tokenSecret.isEmpty, services.take(tokenSecrets: configuration.tokenSecret) {
+      log.info("reloaded the token secrets")
+    }
+    // A file that is ready for the embedded store must not let writes into the external one again.
+    let store = configuration.externalStore
+    if store.isEnabled, services.take(isStoreReadOnly: store.isReadOnly) {
+      log.info(store.isReadOnly ? "the external store is now read-only" : "the external store takes writes again")
+    }
   }
 
   private static func outside(
@@ -131,6 +148,7 @@ enum NodeProcess {
     steps += [
       { _ = try authenticator(configuration, world: world(), log: log) },
       { try configuration.checkInternodeCertificate() },
+      { try ExternalStoreChecks(configuration: configuration).checkSettings() },
       { _ = try countries(configuration) },
       { _ = try mailer(services[EmailSettings.self], loop: loop, world: world()) },
       { _ = try bucket(services[MediaSettings.self], world(), log: log) },
@@ -144,14 +162,15 @@ enum NodeProcess {
   private static func tlsSettings(_ configuration: Configuration) -> [TLSSettings] {
     [
       configuration.clientSecurity, configuration.webSecurity, configuration.adminSecurity,
-      configuration.internodeSecurity,
+      configuration.internodeSecurity, configuration.externalStore.security,
     ]
     .compactMap { if case .tls(let settings) = $0 { settings } else { nil } }
   }
 
   /// Besides the token secret, which was read with the configuration.
   private static func secretFiles(_ configuration: Configuration) -> [String] {
-    let keys = tlsSettings(configuration).map(\.privateKeyFile)
+    let files = tlsSettings(configuration).map(\.privateKeyFile) + [configuration.externalStore.passwordFile]
+    let keys = files.filter { !$0.isEmpty }
     return keys + (configuration.authentication == .password ? [configuration.credentialsFile] : [])
   }
 

@@ -39,7 +39,7 @@ extension Command {
         _ = try ask(.delete, "", arguments)
         return CommandResult(
           .object(["erased": .string(arguments.words[0])]),
-          "erased: \(arguments.words[0]); its data is purged from disk within minutes")
+          "erased: \(arguments.words[0]); the embedded store purges its data from disk within minutes")
       },
     ]
   }
@@ -55,11 +55,12 @@ extension Command {
   /// - Parameter isOnce: it is asked until somebody can say what became of it, and done once.
   static func operate(
     _ method: FetchMethod, _ path: String, _ arguments: Arguments, _ what: String, scope: String = "operations",
-    body: FetchBody = .none, isOnce: Bool = false
+    body: FetchBody = .none, isOnce: Bool = false, timeout: Duration? = nil
   ) throws -> JSON {
     let client = try APIClient(arguments, scope: scope, listener: .admin)
     return try RealLoop.run { world in
       var request = FetchRequest(method, client.url(path), headers: client.headers(world), body: body)
+      if let timeout { request.allow(timeout) }
       guard isOnce else { return try await client.send(request, what, world: world) }
       request.headers.append(FetchHeader("Idempotency-Key", "\(world.entropy.uuid())"))
       return try await client.sendRetrying(request, what, world: world)

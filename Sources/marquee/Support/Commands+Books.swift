@@ -6,6 +6,7 @@ import Checkers
 import Client
 import Frames
 import Ledger
+import Node
 import Ring
 import World
 
@@ -116,15 +117,26 @@ extension Command {
 
   // MARK: Over CQL
 
-  /// - Parameter body: is given what reads the rows of a `SELECT JSON`, page by page.
-  private static func overCQL<Value>(
-    _ arguments: Arguments,
-    _ body: @escaping ((String, _ isSerial: Bool, _ take: (JSON) -> Void) async throws -> Void) async throws -> Value
-  ) throws -> Value {
+  /// Reads the rows of a `SELECT JSON`, page by page.
+  private typealias ReadRows = (String, _ isSerial: Bool, _ take: (JSON) -> Void) async throws -> Void
+
+  /// If the node says that the services use an external store, that one is read with the same login.
+  private static func overCQL<Value>(_ arguments: Arguments, _ body: @escaping (ReadRows) async throws -> Value) throws
+    -> Value
+  {
     let settings = try ConnectionSettings(arguments)
-    let connection = try settings.connection(to: .cql)
-    let credentials = try settings.cqlCredentials()
-    return try Connection.runCQL([connection]) { world in
+    var connection = try settings.connection(to: .cql)
+    if let store = (try? read(StoreReport.path, arguments) { StoreReport(response: $0) })?.liveEndpoint {
+      Console.error("reading the external store at \(store)\n")
+      connection.endpoint = store
+    }
+    return try overCQL(connection, settings.cqlCredentials(), body)
+  }
+
+  private static func overCQL<Value>(
+    _ connection: Connection, _ credentials: PlainCredentials?, _ body: @escaping (ReadRows) async throws -> Value
+  ) throws -> Value {
+    try Connection.runCQL([connection]) { world in
       let session = CQLSession(connection.endpoint, world: world, credentials: credentials)
       defer { session.close() }
       let peers = try await session.rows(

@@ -54,7 +54,7 @@ extension Checklist.Check {
     } else if check.isMet {
       check.text = "It has a published encode."
     } else {
-      check.text = "It has no published encode, so viewers cannot play it. Upload a source, or wait for its job."
+      check.text = "It has no published encode, so viewers cannot play it. Upload a source, or check its job."
     }
     return check
   }

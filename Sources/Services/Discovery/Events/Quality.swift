@@ -48,8 +48,9 @@ final class Quality {
   static let groups = ["video_id", "region", "device"]
   private static let shards: UInt64 = 64
   private static let pageRows = 200
-  private static let insertSums = insert(into: "playback_quality", keys: groups)
-  private static let insertEdgeSums = insert(into: "playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
+  private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
+  private static let insertEdgeSums = insert(
+    into: "marquee.playback_quality_by_edge", keys: ["video_id", "edge", "shard"])
   private static let insertEvent = insertEvent(with: [])
   /// Apart from the other, which must work before an upgrade has added the column.
   private static let insertEdgeEvent = insertEvent(with: ["edge"])
@@ -61,12 +62,12 @@ final class Quality {
   private static func insertEvent(with more: [String]) -> String {
     let key = ["hour", "shard", "playback_session_id", "sequence"]
     let facts = ["kind", "at", "duration_ms", "bitrate", "error"]
-    return insert(into: "playback_events", columns: key + groups + facts + more)
+    return insert(into: "marquee.playback_events", columns: key + groups + facts + more)
   }
 
   private static func insert(into table: String, columns: [String]) -> String {
     let markers = columns.map { _ in "?" }.joined(separator: ", ")
-    return "INSERT INTO marquee.\(table) (\(columns.joined(separator: ", "))) VALUES (\(markers))"
+    return "INSERT INTO \(table) (\(columns.joined(separator: ", "))) VALUES (\(markers))"
   }
 
   private let recounts: Recounts
@@ -136,11 +137,11 @@ final class Quality {
   ///   - group: one of `groups`, `edge`, or `hour`, which is named by its beginning in milliseconds since 1970.
   ///   - videoID: nil: of all titles.
   func sums(by group: String, hours: Int64, of videoID: String?) async throws -> [String: QualitySums] {
-    let table = group == "edge" ? "playback_quality_by_edge" : "playback_quality"
+    let table = group == "edge" ? "marquee.playback_quality_by_edge" : "marquee.playback_quality"
     var sums: [String: QualitySums] = [:]
     for hour in (0..<hours).map({ Hour(atMilliseconds: world.clock.wallMilliseconds) - $0 }) {
       try await session.scan(
-        "SELECT * FROM marquee.\(table) WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
+        "SELECT * FROM \(table) WHERE hour = ?" + (videoID == nil ? "" : " AND video_id = ?"),
         [hour.value] + (videoID.map { [.text($0)] } ?? []), pageRows: Self.pageRows, spawner: world.spawner
       ) { rows in
         for row in rows {

@@ -208,6 +208,8 @@ public final class Dispatcher {
   }
 
   private func handle(_ admitted: AdmittedRequest, _ request: inout WebRequest) async throws -> WebResponse {
+    // First, so that the audit log names the author of a malformed request too.
+    request.bearer = admitted.bearer
     try takeTurn(admitted, from: request.place)
     if admitted.route.access != .node, let problem = options.refusal?() { throw problem }
     if let bearer = admitted.bearer { try await authorization.checkSession(of: bearer, for: admitted.route) }
@@ -215,7 +217,6 @@ public final class Dispatcher {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
     }
     try request.readQuery(admitted.route.query)
-    request.bearer = admitted.bearer
     if admitted.route.access == .profile, let account = admitted.bearer?.account {
       let values = request.json.isNull ? request.query : request.json
       request.named = try await authorization.profiles.profile(

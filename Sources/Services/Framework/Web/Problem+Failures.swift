@@ -27,7 +27,10 @@ extension HTTPRefusal: ProblemConvertible {
 /// What the store says, without its words: they may hold data.
 extension QueryFailure: ProblemConvertible {
   public var problem: Problem {
-    if saysSchemaIsMissing {
+    if case .request(.externalStore(let cause)) = self {
+      Problem(
+        503, "unavailable", "The database is unavailable", "Retry shortly: \(cause).", retryAfterSeconds: 2)
+    } else if saysSchemaIsMissing {
       Problem(
         503, "no-keyspace", "The service tables are missing or out of date",
         "\(message). After an upgrade, the cluster updates the schema within seconds. Otherwise an operator must run:"

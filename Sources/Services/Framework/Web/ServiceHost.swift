@@ -33,6 +33,8 @@ public protocol ServiceHost: AnyObject {
   var jobRunner: JobRunner { get }
   /// The store below CQL, for backups. Nil where there is no real store.
   var backupSource: (tables: StoredTables, logs: any WriteLogs)? { get }
+  /// Whether the services' keyspaces are in an external Cassandra cluster, whose nodes are not the `members`.
+  var isStoreExternal: Bool { get }
   /// What a route needs that only reads the node's state.
   var readingAccess: RouteAccess { get }
 
@@ -41,7 +43,7 @@ public protocol ServiceHost: AnyObject {
   var members: [ClusterMember] { get }
   /// A member's `httpAddress`; nil if it is down or unknown.
   func liveAddress(of hostID: UUID) -> String?
-  /// The services' main keyspace's, over all datacenters.
+  /// The services' main keyspace's, over all datacenters. With an external store, 3.
   var replicationFactor: Int { get }
   var featureLevel: FeatureLevel { get }
   /// Whether this node is the whole cluster.

@@ -137,6 +137,11 @@ public final class BackupService: Service {
   // MARK: Jobs
 
   private func start(_ request: BackupRequest) throws(Problem) -> Job {
+    guard !context.host.isStoreExternal else {
+      throw Problem(
+        409, "backup", "The services' data is in an external store",
+        "Back it up with that cluster's tools, and keep media in a bucket (media.s3_url).")
+    }
     let address: TargetAddress?
     do { address = try request.target.map(TargetAddress.init) ?? continuous?.shipper.address } catch {
       throw .badRequest("\(error)", pointer: "/target")

@@ -113,7 +113,10 @@ public final class EncodingService {
     self.keyServer = keyServer
     paths = options.paths
     store = JobStore(session: session, clock: world.clock)
-    store.fewNodes = { directory.members().count < directory.replicationFactor ? directory.members().count : nil }
+    store.fewNodes = {
+      let count = directory.members().count
+      return count < directory.replicationFactor && !directory.isStoreExternal ? count : nil
+    }
     subtitles = SubtitleFiles(
       session: AvailableSession(session: session, clock: world.clock), workers: world.workers)
     worker = WorkerCore(slots: options.tools.check.encoderProblem == nil ? options.workers : 0)

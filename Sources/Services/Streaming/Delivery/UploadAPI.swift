@@ -54,6 +54,8 @@ public struct UploadChecksum: APIObject, Sendable {
       }
       return digest
     }
-    field("size_bytes", &sizeBytes, "The file's size, for a client such as a browser that cannot hash a stream.")
+    field("size_bytes", &sizeBytes, "The file's size, for a client such as a browser that cannot hash a stream.") {
+      try $0.integer(in: 1 ... .max)
+    }
   }
 }

@@ -14,7 +14,9 @@ import Web
     bed = try AccountBed()
     var options = DispatcherOptions()
     options.audit = AuditService(session: bed.service.available, world: bed.site.loop.world)
-    let routes = bed.service.routes + StaffService(accounts: bed.service).routes
+    // The public listener has a browser's routes under the same paths.
+    let staff = StaffService(accounts: bed.service).routes.filter { !$0.operation.hasSuffix("EditorBrowser") }
+    let routes = bed.service.routes + staff
     site = Site(RouteTable(routes), loop: bed.site.loop, options: options)
   }
 
@@ -39,7 +41,8 @@ import Web
     for route in site.dispatcher.table.routes where route.access != .open {
       let path = route.pattern.split(separator: "/").map { $0.hasPrefix("{") ? "/a@example.org" : "/\($0)" }.joined()
       let status = try site.ask(route.method, path, token: token, json: "{}").status
-      #expect((status != 403) == (route.access == .scope(role.scope)), "\(route.operation): \(status)")
+      #expect(
+        (status != 403) == role.scopes.map(RouteAccess.scope).contains(route.access), "\(route.operation): \(status)")
     }
     bed.pass(.seconds(20 * 60))
     #expect(try site.ask(.get, "/staff", token: token, json: "").status == 401)
@@ -109,5 +112,7 @@ import Web
     _ = try site.ask(.get, "/accounts/ada@example.org", token: token, json: "")
     #expect(bed.bed.rows("SELECT who, operation FROM marquee.audit") == ["staff:sam|account", "root|putStaff"])
     #expect(bed.bed.rows("SELECT what FROM marquee.audit").last == #"{"roles":["support"]}"#)
+    #expect(try site.ask(.put, "/accounts/ada@example.org/plan", token: token, json: #"{"plna":1}"#).status == 400)
+    #expect(bed.bed.rows("SELECT who, operation FROM marquee.audit").first == "staff:sam|setPlan")
   }
 }

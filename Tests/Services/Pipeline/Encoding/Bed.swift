@@ -130,6 +130,7 @@ extension TestBed {
 }
 
 final class Members: EncodingDirectory {
+  let isStoreExternal = false
   let isRestoring = false
   var nodes: [MediaNode]
   var replicationFactor = 2

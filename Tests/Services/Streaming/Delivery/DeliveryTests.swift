@@ -272,6 +272,18 @@ private struct Bed {
     #expect(site.loop.disk.text("uploads/\(Site.userID)") == "hello")
   }
 
+  @Test func anUploadMayBeEndedByItsSize() throws {
+    let path = "/api/v1/uploads/\(Site.userID)"
+    func end(_ json: String) throws -> Int {
+      _ = try put("\(path)/bytes?offset=0", scope: "content", pieces(["hello"]))
+      return try site.ask(.put, "\(path)/checksum", token: site.token(subject: "x", scopes: ["content"]), json: json)
+        .status
+    }
+    let bodies = ["{}", #"{"size_bytes":6}"#, #"{"size_bytes":4,"sha256":"\#(hello)"}"#, #"{"size_bytes":5}"#]
+    #expect(try bodies.map(end) == [400, 422, 422, 200])
+    #expect(site.loop.disk.text("uploads/\(Site.userID)") == "hello")
+  }
+
   @Test func aFullDiskLeavesNothing() throws {
     site.loop.disk.fullAfterBytes = 3
     #expect(try put("/api/v1/uploads/\(Site.userID)", scope: "content", pieces(["he", "llo"])).problem == "disk-full")

@@ -217,7 +217,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         ("variants", .text, #"[{"bitrate":800,"codec":"h264","manifest_url":"/media/a1/v0.m3u8"}]"#),
         ("audio_tracks", .text, #"[{"language":"en","format":"aac"}]"#), ("subtitle_tracks", .text, .null),
         ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
-        ("report", .text, .null), ("holders", .set(.text), .texts(set: ["node-1"])),
+        ("report", .text, .null), ("holders", .set(.text), .texts(set: ["node-1"])), ("job_id", .uuid, .null),
       ])
     let service = setup.service
     let json = try setup.loop.run {
