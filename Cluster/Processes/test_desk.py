@@ -83,7 +83,7 @@ def test_an_editor_publishes_a_clip_and_a_viewer_plays_it(directory):
         desk.sees("Lowest quality")
         photograph(desk, "encode", 1300)
         trail = request("GET", f"{ADMIN}/audit", token=cluster.hire("olga", "operator", PASSWORD))[2]
-        done = {entry["operation"] for entry in json.loads(trail)["entries"] if entry["who"] == "staff:eve"}
+        done = {entry["operation"] for entry in json.loads(trail)["changes"] if entry["who"] == "staff:eve"}
         assert {"putTitle", "createEncode", "addWindowForEditors", "putArtwork", "putSubtitles"} <= done
         has_no_faults(desk, viewer)
 
@@ -103,7 +103,7 @@ def uploads(desk, clip):
     desk.attach("Choose videos", clip)
     desk.sees("will be resumed")
     desk.click("button", "Start the upload")
-    desk.sees("Its encode has started")
+    desk.sees("queued for encoding")
     assert desk.run("offsets") == [str(8 << 20)]
     desk.click("link", "Follow the encode")
     desk.sees("shots so far", 60)
@@ -140,7 +140,7 @@ def licenses(desk):
 
 def takes_artwork_and_subtitles(desk, directory, token):
     desk.until(video("video.readyState > 1"))
-    desk.run(video("(video.currentTime = 6)"))
+    desk.run(video("(video.currentTime = 1)"))
     desk.until(video("!video.seeking && video.readyState > 1"))
     desk.click("button", "Use the frame as poster")
     desk.until("(image => image?.naturalWidth * 3 == image?.naturalHeight * 2)(document.querySelector('.picture img'))")
@@ -198,6 +198,8 @@ def test_the_inbox_leads_to_findings_and_acts_in_bulk(directory):
         desk.sees("Published: 1 of 3")
         desk.sees("broken: The job is not held")
         assert api("GET", "videos/black/encoding", token)["quality"]["overruled"]["by"] == "staff:eve"
+        desk.click("button", "Retry")
+        desk.sees("broken: This node does not have its source")
         desk.click("button", "Dismiss")
         desk.sees("No encode is held")
         extends_licences(desk, token)
@@ -245,6 +247,7 @@ def test_no_edit_is_lost_and_no_title_breaks_a_page(directory):
             api("PUT", f"catalog/{title['video_id']}", other, title)
         shows_hostile_titles(desk)
         two_editors(desk, other)
+        publishes_nothing_by_accident(desk, other)
         survives_failures(desk, cluster, other)
         is_not_abused_by_another_site(desk, directory)
 
@@ -264,9 +267,13 @@ def imports(desk, directory):
     desk.click("button", "Import 2 titles")
     desk.sees("2 titles imported")
     desk.click("link", "Titles")
+    desk.sees("of 2 titles")
     desk.type("Find by name or ID", "electr CAFE", "searchbox")
     desk.sees("1 to 1 of 1 title")
-    desk.click("link", "Café Électrique")
+    desk.click("link", "Import")
+    desk.attach("Choose a catalogue", file)
+    desk.sees("This replaces 2 titles: cafe and m.")
+    desk.open(f"{SITE}/desk/title?id=cafe")
     desk.until("document.all.genres?.value == 'Drama'")
     desk.sees("Changing licences needs the role licensing")
 
@@ -303,17 +310,48 @@ def two_editors(desk, other):
     assert (merged["cast"], merged["synopsis"]) == (["Peter Lorre"], "A city hunts a murderer.")
     desk.type("Name", "M (1931)")
     desk.type("Maturity rating", "FSK 12")
-    change(title="M – Eine Stadt sucht einen Mörder")
+    change(title="M - Eine Stadt sucht einen Mörder")
     desk.click("button", "Save")
     desk.sees("Eine Stadt")
     photograph(desk, "conflict")
     save(desk, "Keep theirs")
     merged = api("GET", "catalog/m", other)
-    assert (merged["title"][:8], merged["maturity_rating"]) == ("M – Eine", "FSK 12")
+    assert (merged["title"][:8], merged["maturity_rating"]) == ("M - Eine", "FSK 12")
     desk.wait(lambda: len(desk.all("button", "Load version…")) == 4, "the earlier versions are listed")
     desk.run("[...document.querySelectorAll('[aria-label^=\"Load version\"]')].at(-1).click()")
     save(desk)
     assert "synopsis" not in api("GET", "catalog/m", other)
+
+
+def publishes_nothing_by_accident(desk, other):
+    later = {"title": "Later", "state": "draft", "cast": ["A"]}
+    api("PUT", "catalog/later", other, later)
+    desk.open(f"{SITE}/desk/title?id=later")
+    desk.until("document.all.live_from_ms")
+    desk.run("document.all.live_from_ms.value = '2099-01-01T00:00'")
+    # A save that is refused must not make a colleague's change look seen.
+    api("PUT", "catalog/later", other, later | {"cast": ["A", "Colleague"]})
+    desk.type("Year", "08")
+    desk.click("button", "Save")
+    desk.sees("Year: ")
+    desk.type("Year", "2008")
+    desk.type("Cast, one name a line", "A\nMine")
+    desk.click("button", "Save")
+    save(desk, "Keep mine")
+    for number in (1, 2):
+        desk.click("button", "Add rating")
+        desk.type(f"Country of rating {number}", "DE")
+    desk.click("button", "Save")
+    desk.sees("Two rows have the same country")
+    desk.click("button", "Discard changes")
+    desk.click("button", "Publish")
+    desk.sees("It is scheduled")
+    api("PUT", "catalog/later", other, later | {"state": "withdrawn"})
+    desk.click("button", "Reschedule")
+    desk.click("button", "Keep theirs")
+    desk.sees("It was withdrawn")
+    assert api("GET", "catalog/later", other)["state"] == "withdrawn"
+    desk.open(f"{SITE}/desk/title?id=m")
 
 
 def survives_failures(desk, cluster, other):

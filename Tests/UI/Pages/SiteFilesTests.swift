@@ -6,8 +6,8 @@ import Testing
   private let texts = SiteFiles.embedded.files.mapValues { String(decoding: $0.bytes, as: UTF8.self) }
 
   @Test func aChangeOfAnyFileIsAnotherAddress() {
-    let versions = ["1", "2"].map { SiteFiles([("index.html", "{preloads}"), ("a.js", $0)]) }
-    #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/a.js"))
+    let versions = ["1", "2"].map { SiteFiles([("index.html", "{preloads}"), ("app.js", $0)]) }
+    #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/app.js"))
   }
 
   @Test func allFilesTogetherAreSmall() {

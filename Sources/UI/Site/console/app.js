@@ -19,6 +19,7 @@ const SCREENS = [
   {path: "/console/requests", name: "Requests", make: requests},
   {path: "/console/viewing", name: "Viewing", make: viewing},
 ]
+const store = new Feed("/store", 5)
 const ring = new Feed("/ring", 5)
 // It is cheap, so it is the one that notices a node's death.
 const availability = new Feed("/availability", 1, (next, last) => {
@@ -28,14 +29,14 @@ const availability = new Feed("/availability", 1, (next, last) => {
 
 /** @param {typeof SCREENS[number]} screen @param {AbortSignal} signal */
 function showScreen({name, make}, signal) {
-  const {feeds, draw, actions} = make({ring, availability, redraw})
+  const {feeds, draw, actions} = make({ring, availability, store, redraw})
   const page = () => h(".page", h(".heading", h("h1", {tabindex: -1}, name), h(".actions", actions?.())),
     h(".banners", {role: "status"}, banners()), draw())
   const shown = page()
   function redraw() {
     patch(shown, page())
   }
-  for (const feed of [availability, ring, ...feeds]) feed.run(signal, redraw)
+  for (const feed of [availability, ring, store, ...feeds]) feed.run(signal, redraw)
   return shown
 }
 
@@ -49,7 +50,11 @@ function banners() {
     return h(".banner.bad", h("p", `This node ${cause}. The figures below are out of date. `,
       others.length > 0 && "Other nodes’ consoles:", others.slice(0, 5).map(node => [" ", consoleLink(node.address)])))
   }
-  return isReadOnly() && h(".banner", h("p", "Read-only: your session cannot be confirmed without a quorum."))
+  return [
+    isReadOnly() && h(".banner", h("p", "Read-only: your session cannot be confirmed without a quorum.")),
+    store.value?.is_external && h(".banner", h("p", "The services’ data is in an external store. Figures about ranges,"
+      + " statements, tables, repairs and backups describe only the embedded store.")),
+  ]
 }
 
 function refusal() {

@@ -11,7 +11,7 @@ import * as warnings from "./warnings.js"
 /** @typedef {import("../staff/api.js").Json} Json */
 
 /** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
-export function now({ring, availability}) {
+export function now({ring, availability, store}) {
   const backup = new Feed("/backup", 10)
   const canary = new Feed("/canary", 5)
   const figures = figuresFeed(10)
@@ -19,24 +19,35 @@ export function now({ring, availability}) {
   const jobs = new Feed("/jobs", 10)
 
   const allWarnings = () => [
+    store.value && warnings.storeWarnings(store.value),
     availability.value && warnings.quorumWarnings(availability.value),
     ring.value && warnings.nodeWarnings(ring.value),
     figures.value && warnings.diskWarnings(figures.value),
     canary.value && warnings.canaryWarnings(canary.value),
-    backup.value && warnings.backupWarnings(backup.value),
+    backup.value && !store.value?.is_external && warnings.backupWarnings(backup.value),
     edges.value && warnings.edgeWarnings(edges.value),
     jobs.value && warnings.jobWarnings(jobs.value),
-  ].flatMap(list => list ?? [])
+  ].flatMap(list => list || [])
 
   return {
     feeds: [backup, canary, figures, edges, jobs],
     draw: () => [
-      h("dl.tiles", quorumTiles(availability.value), repairTile(ring.value), backupTile(backup), canaryTile(canary)),
+      h("dl.tiles", store.value?.is_external ? externalTile(store.value)
+        : [quorumTiles(availability.value), repairTile(ring.value), backupTile(backup)], canaryTile(canary)),
       panel("Warnings", availability, () => warningList(allWarnings())),
       h(".columns", panel("Requests per second", figures, rates),
         panel("Latency, 99th percentile", figures, latencies)),
     ],
   }
+}
+
+/** @param {Json} store */
+function externalTile({nodes, datacenter, findings}) {
+  const up = nodes.filter((/** @type {Json} */ node) => node.is_up).length
+  const tone = findings.length ? "warn" : "good"
+  const hasFailed = findings.some((/** @type {Json} */ finding) => finding.is_failure)
+  return tile("External store", `${up} of ${nodes.length}`, hasFailed
+    ? "bad" : tone, `Nodes up in ${datacenter ?? "it"}.`)
 }
 
 /** @param {Json | undefined} availability */

@@ -39,6 +39,12 @@ export function quorumWarnings(availability) {
   return warnings
 }
 
+/** @param {Json} store @returns {Warning[]} */
+export const storeWarnings = store => store.findings.map((/** @type {Json} */ finding) => ({
+  tone: finding.is_failure ? "bad" : "warn", text: `External store: ${finding.text}.`,
+    remedy: `Remedy: ${finding.remedy}.`,
+}))
+
 /** @param {Json} ring @returns {Warning[]} */
 export function nodeWarnings(ring) {
   /** @type {[(node: Json) => boolean, Warning][]} */

@@ -5,12 +5,16 @@ import {field} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {ask, Refusal, session} from "../staff/api.js"
 import {column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
-import {badge, button, capitalized, moment, prompt, section, uuid} from "./parts.js"
+import {badge, button, capitalized, moment, postOnce, prompt, section} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
 /** The newest first, with the numbers by which the routes name them. @param {Json[]} rows @returns {Json[]} */
 const numbered = rows => rows.map((row, index) => ({...row, place: index + 1})).reverse()
+
+/** @param {Json} payment @returns {number} */
+const refunded = payment => payment.refunds.filter((/** @type {Json} */ refund) => refund.state !== "failed")
+  .reduce((/** @type {number} */ sum, /** @type {Json} */ refund) => sum + refund.amount, 0)
 
 /** @param {string} subject */
 const member = subject => subject.replace(/^staff:/, "")
@@ -28,19 +32,14 @@ export function billingPanels(userID, books, refresh) {
   /** @param {Json} payment */
   function refund({place, currency}) {
     const most = books.refundable[place - 1]
-    let key = uuid()
+    const post = postOnce(route, refresh)
     prompt(`Refund payment ${place}`, [
       field(`Amount in ${currency}, at most ${plain(most, currency)}`, "amount", {value: plain(most, currency)}),
       field("Reason", "reason"),
     ], "Refund", async ({amount, reason}) => {
       const request = {kind: "refund", payment: place, amount: minorUnits(amount, decimals(currency)), reason}
-      const made = await ask("POST", route, request, {headers: {"Idempotency-Key": key}, seconds: 20}).catch(error => {
-        // A refused request has used its key up. One without an answer may have been carried out.
-        if ([400, 409].includes(error.status)) key = uuid()
-        throw error
-      })
+      const made = await post(request)
       notice(made.state === "waiting" ? "It is above the limit, so a second person must approve it." : "Refunded.")
-      refresh()
     })
   }
 
@@ -62,14 +61,16 @@ export function billingPanels(userID, books, refresh) {
         column("Day", paper => paper.day), numberColumn("Total", paper => money(paper.total, paper.currency)),
       ], numbered(books.documents), "No invoice yet.")),
       section("Payments", table("All payments", [
-        column("When", payment => moment(payment.began_ms)),
+        column("Payment", payment => [`No. ${payment.place}`, hint(moment(payment.began_ms))]),
         column("State", payment => [badge(payment.state), payment.failure && h("span.hint", ` ${payment.failure}`)]),
-        numberColumn("Amount", payment => money(payment.amount, payment.currency)),
+        numberColumn("Amount", payment => [money(payment.amount, payment.currency),
+          payment.refunds.length > 0 && hint(`${money(refunded(payment), payment.currency)} refunded`)]),
         numberColumn("Action", payment => books.refundable[payment.place - 1] > 0
           && button("Refund", `payment ${payment.place}`, () => refund(payment))),
       ], numbered(books.payments), "No payment yet."))),
     section("Refunds and credits", table("Adjustments", [
-      column("Kind", row => capitalized(row.kind)), column("State", row => badge(row.state)),
+      column("Day", row => row.day), column("State", row => badge(row.state)),
+      column("Kind", row => capitalized(row.kind) + (row.payment ? ` of payment ${row.payment}` : "")),
       numberColumn("Amount", row => row.kind === "extension" ? `${row.amount} days` : money(row.amount, row.currency)),
       textColumn("Reason", row => h("bdi", row.reason)),
       column("By", row => [row.author, row.reviewer].filter(Boolean).map(member).join(", then ")),

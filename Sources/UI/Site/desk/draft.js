@@ -7,52 +7,66 @@ import {exchange, read, Refusal, session, unlessMissing} from "../staff/api.js"
 import {path} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
+/** @typedef {{title: Json, version: string}} Stored The version is empty for a title that does not exist. */
 
 const MAX_TRIES = 3
 
 /** @param {unknown} value */
 const text = value => JSON.stringify(value ?? null)
 
+/** @param {string} id @returns {Promise<Stored>} */
+async function fetchTitle(id) {
+  const answer = await exchange("GET", path`/api/v1/catalog/${id}`).catch(unlessMissing)
+  return {title: answer ? await read(answer) : {}, version: answer?.headers.get("ETag") ?? ""}
+}
+
+/** Changes some fields of a title's newest version. @param {string} id @param {(newest: Stored) => Json} change */
+export async function update(id, change) {
+  for (let tries = 1; ; tries++) {
+    const newest = await fetchTitle(id)
+    const title = {...newest.title, ...change(newest)}
+    /** @type {Record<string, string>} */
+    const headers = newest.version ? {"If-Match": newest.version} : {"If-None-Match": "*"}
+    try {
+      return await exchange("PUT", path`/api/v1/catalog/${id}`, title, {headers, seconds: 20})
+    } catch (error) {
+      if (!(error instanceof Refusal) || error.status !== 412 || tries === MAX_TRIES) throw error
+    }
+  }
+}
+
 export class Conflict extends Error {
-  /** @param {string[]} fields */
-  constructor(fields) {
+  /** @param {Json} theirs Another editor's values, by field. @param {Json} mine */
+  constructor(theirs, mine) {
     super("Another editor has changed the same fields.")
-    this.fields = fields
+    this.theirs = theirs
+    this.mine = mine
   }
 }
 
 export class Draft {
-  /** As the node has it. @type {Json} */
+  /** The version that the editor sees. @type {Json} */
   saved = {}
-  /** Empty for a title that does not exist yet. */
   version = ""
   /** By field: the editor's value, and the one that it replaces. @type {Record<string, {mine: any, base: any}>} */
   edits = {}
+  /** By field, why it cannot be saved. @type {Map<string, string>} */
+  faults = new Map()
   onChange = () => {}
+  #isSaving = false
 
   /** @param {string} id */
   constructor(id) {
     this.id = id
     this.key = `draft ${session.name} ${id}`
+    this.edits = kept.get(this.key) ?? {}
   }
 
-  /** With the changes that this browser has kept. @param {string} id */
-  static async open(id) {
-    const draft = new Draft(id)
-    draft.edits = kept.get(draft.key) ?? {}
-    await draft.load()
-    return draft
-  }
-
-  /** Saves some fields of a title, and leaves the kept changes alone. @param {string} id @param {Json} fields */
-  static async change(id, fields) {
-    await new Draft(id).#write(fields, {mustExist: true})
-  }
-
+  /** The form must be drawn again afterwards. */
   async load() {
-    const answer = await exchange("GET", path`/api/v1/catalog/${this.id}`).catch(unlessMissing)
-    this.saved = answer ? await read(answer) : {}
-    this.version = answer?.headers.get("ETag") ?? ""
+    const {title, version} = await fetchTitle(this.id)
+    this.saved = title
+    this.version = version
   }
 
   /** @param {string} field */
@@ -63,58 +77,58 @@ export class Draft {
   /** @param {string} field @param {unknown} mine */
   set(field, mine) {
     const base = field in this.edits ? this.edits[field].base : this.saved[field]
-    if (text(mine) === text(base)) delete this.edits[field]
+    // While a save is under way, going back to the old value is a change too.
+    if (text(mine) === text(base) && !this.#isSaving) delete this.edits[field]
     else this.edits[field] = {mine: mine ?? null, base: base ?? null}
-    this.#keep()
+    this.#keep([field])
   }
 
   /** @param {string[]} fields */
-  discard(fields = Object.keys(this.edits)) {
-    for (const field of fields) delete this.edits[field]
-    this.#keep()
-  }
-
-  /** Settles a conflict in this editor's favour. @param {string[]} fields */
-  insist(fields) {
-    for (const field of fields) this.edits[field].base = this.saved[field] ?? null
-    this.#keep()
-  }
-
-  /** @param {Json} more Fields that are not kept if this fails. @throws {Conflict} */
-  async save(more) {
-    const sent = await this.#write(more, {mustExist: false})
-    for (const [field, value] of Object.entries(sent)) {
-      // What was typed meanwhile stays.
-      if (text(this.edits[field]?.mine) === text(value) || field in more) delete this.edits[field]
+  discard(fields = [...Object.keys(this.edits), ...this.faults.keys()]) {
+    for (const field of fields) {
+      delete this.edits[field]
+      this.faults.delete(field)
     }
-    this.#keep()
-    await this.load()
-    this.insist(Object.keys(sent).filter(field => field in this.edits))
+    this.#keep(fields)
   }
 
-  /** @param {Json} more @param {{mustExist: boolean}} options @returns {Promise<Json>} The fields that were sent. */
-  async #write(more, {mustExist}) {
-    for (let tries = 1; ; tries++) {
-      await this.load()
-      if (mustExist && !this.version) throw new Refusal(404, "The catalogue has no such title.")
-      const edits = Object.entries(this.edits)
-      const conflicts = edits.filter(([field, {mine, base}]) =>
-        ![mine, base].map(text).includes(text(this.saved[field])))
-      if (conflicts.length) throw new Conflict(conflicts.map(([field]) => field))
-      const fields = {...Object.fromEntries(edits.map(([field, {mine}]) => [field, mine])), ...more}
-      /** @type {Record<string, string>} */
-      const headers = this.version ? {"If-Match": this.version} : {"If-None-Match": "*"}
-      try {
-        await exchange("PUT", path`/api/v1/catalog/${this.id}`, {...this.saved, ...fields}, {headers, seconds: 20})
-        return fields
-      } catch (error) {
-        if (!(error instanceof Refusal) || error.status !== 412 || tries === MAX_TRIES) throw error
-      }
+  /** Lets this editor's values replace these, by field. @param {Json} theirs */
+  overrule(theirs) {
+    for (const [field, value] of Object.entries(theirs)) {
+      if (field in this.edits) this.edits[field].base = value ?? null
+      else this.saved[field] = value
     }
+    this.#keep(Object.keys(theirs))
   }
 
-  #keep() {
-    if (Object.keys(this.edits).length) kept.set(this.key, this.edits)
+  /**
+   * @param {Json} more Fields that are not kept if this fails.
+   * @param {string} firstState For a title that does not exist yet.
+   * @throws {Conflict}
+   */
+  async save(more, firstState) {
+    for (const [field, fault] of this.faults) throw new Refusal(400, fault, `/${field}`)
+    const edits = {...this.edits}
+    for (const [field, mine] of Object.entries(more)) edits[field] = {mine, base: this.saved[field]}
+    const mine = Object.fromEntries(Object.entries(edits).map(([field, edit]) => [field, edit.mine]))
+    this.#isSaving = true
+    await update(this.id, ({title, version}) => {
+      const changed = Object.keys(edits).filter(field =>
+        ![mine[field], edits[field].base].map(text).includes(text(title[field])))
+      if (changed.length) throw new Conflict(Object.fromEntries(changed.map(field => [field, title[field]])), mine)
+      return version ? mine : {state: firstState, ...mine}
+    }).then(() => this.load()).finally(() => this.#isSaving = false)
+    // What was typed meanwhile stays.
+    const fields = Object.keys(mine).filter(field => field in this.edits)
+    this.overrule(Object.fromEntries(fields.map(field => [field, this.saved[field]])))
+    this.discard(fields.filter(field => text(this.edits[field].mine) === text(mine[field])))
+  }
+
+  /** Only these fields, since another tab may have kept others. @param {string[]} fields */
+  #keep(fields) {
+    const all = kept.get(this.key) ?? {}
+    for (const field of fields) all[field] = this.edits[field]
+    if (Object.values(all).some(Boolean)) kept.set(this.key, all)
     else kept.remove(this.key)
     this.onChange()
   }

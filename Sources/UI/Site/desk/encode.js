@@ -23,6 +23,7 @@ export function encodeScreen(signal) {
   const route = path`/api/v1/encodes/${parameter("job") || "none"}`
   const preview = new Preview(signal)
   const player = section("Preview", preview.element)
+  const findings = h(".stack")
   const report = h(".stack")
   const alert = h("p.alert", {role: "status"})
   let readFor = ""
@@ -39,7 +40,9 @@ export function encodeScreen(signal) {
       if (signal.aborted) return
       preview.show(found.encoding)
       player.hidden = !found.encoding
-      patch(report, h(".stack", drawReport(job, found, found.encoding && preview)))
+      const [list, ...rest] = drawReport(job, found, found.encoding && preview)
+      patch(findings, h(".stack", list))
+      patch(report, h(".stack", rest))
       fill(alert)
       readFor = progress
     } catch (error) {
@@ -53,7 +56,7 @@ export function encodeScreen(signal) {
     follow(value)
     return drawJob(value, route, () => job.refresh())
   }, signal)
-  return page("Encode", null, h(".columns", job.element, player), alert, report)
+  return page("Encode", null, h(".columns", h(".stack", job.element, findings), player), alert, report)
 }
 
 /** @param {Json} job @param {string} route @param {() => void} onChange */
@@ -66,7 +69,8 @@ function drawJob(job, route, onChange) {
     values => ask("POST", `${route}/overruling`, values).then(onChange))
   const overruled = job.quality?.overruled
   const facts = [
-    `Started ${moment(job.created_at_ms)}`, job.frames && `${number(job.frames_done)} of ${number(job.frames)} frames`,
+    `Started ${moment(job.created_at_ms)}`,
+    !isOver(job) && job.frames && `${number(job.frames_done)} of ${number(job.frames)} frames`,
     job.seconds_left !== undefined && `about ${seconds(job.seconds_left)} left`,
   ]
   return [
@@ -117,11 +121,11 @@ function drawReport(job, {remarks, shots, encoding, isGone}, preview) {
   /** @type {Json[]} */
   const scored = shots.filter((/** @type {Json} */ shot) => shot.vmaf !== undefined)
   return [
-    isGone && hint("This encode has been replaced or removed, so only its findings are left."),
     section("QC findings", table("Findings", [
       column("Verdict", finding => status(...VERDICTS[finding.verdict])),
       column("Where", finding => place(finding.at_ms)), textColumn("Finding", finding => capitalized(finding.text)),
     ], remarks, isOver(job) ? "None." : "None so far.")),
+    isGone && hint("This encode has been replaced or removed, so only its findings are left."),
     shots.length > 0 && h(".columns", section("Shots", shotChart(shots, isOver(job))),
       scored.length > 0 && section("Lowest quality", table("Shots with the lowest VMAF", [
         column("Shot", shot => place(shot.from_ms)), numberColumn("VMAF", shot => shot.vmaf.toFixed(1)),

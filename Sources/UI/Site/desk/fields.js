@@ -77,11 +77,18 @@ export function details(draft, onTypeChange) {
 /**
  * A field that is a list of rows.
  * @param {Draft} draft @param {string} field @param {string} noun @param {Cell[]} cells
- * @param {{rows: Json[], value?: (rows: Json[]) => unknown, blank: (rows: Json[]) => Json, more?: Function}} list
+ * @param {{rows: Json[], value?: (rows: Json[]) => object, blank: (rows: Json[]) => Json, more?: Function}} list
  */
 function rowsField(draft, field, noun, cells, {rows, value = rows => rows, blank, more}) {
   const holder = h(".stack")
-  const store = () => draft.set(field, structuredClone(value(rows)))
+  function store() {
+    const typed = value(rows)
+    // Rows that are kept by their first cell would replace one another.
+    if (Object.keys(typed).length === rows.length) draft.faults.delete(field)
+    else draft.faults.set(field, `Two rows have the same ${cells[0].name.toLowerCase()}.`)
+    draft.set(field, structuredClone(typed))
+  }
+  draft.faults.delete(field)
   /** @param {Json} row @param {number} index */
   const line = (row, index) => h("tr", cells.map(({name, key, kind}) => h("td", control(kind, row[key], typed => {
     row[key] = typed

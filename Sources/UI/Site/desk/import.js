@@ -3,6 +3,7 @@
 import {fill, h} from "../frame/dom.js"
 import {field, form, select} from "../frame/forms.js"
 import {ask, describe, Refusal} from "../staff/api.js"
+import {some} from "../staff/format.js"
 import {bar, column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
 import {capitalized, counted, dropZone, fileButton, items, page, query, section} from "./parts.js"
 
@@ -93,10 +94,12 @@ const findings = ({warnings, problems, refused}) => [
 ]
 
 /** @param {Json} report */
-function summary({titles, refused, format}) {
+function summary({titles, refused, format, existing}) {
   const progress = h("div")
   const start = form([
-    hint("A title whose ID exists is replaced, and keeps its state. New titles are live, unless the file has a state."),
+    existing.length > 0 && h(".banner", h("p", `This replaces ${counted(existing.length, "title")}: ${some(existing)}.`,
+      " A replaced title loses every field that the file lacks, such as its episodes or its rating.")),
+    hint("Unless the file has a state, new titles are live at once, and replaced ones keep their state."),
     progress,
   ], `Import ${counted(titles.length, "title")}`, async () => {
     const result = await send(titles, share => fill(progress, bar("Progress of the import", share)))

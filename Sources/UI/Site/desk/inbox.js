@@ -5,7 +5,7 @@ import {field} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {ask, may, Refusal} from "../staff/api.js"
 import {bar, column, hint, table, textColumn} from "../staff/parts.js"
-import {Draft} from "./draft.js"
+import {update} from "./draft.js"
 import {windowScope} from "./licences.js"
 import {
   badge, button, capitalized, counted, fromLocalTime, jobLink, livePanel, moment, page, path, prompt, query, TIME_ZONE,
@@ -15,6 +15,8 @@ import {
 /** @typedef {import("../staff/api.js").Json} Json */
 
 const ENDING_DAYS = 30
+/** Those of a job's recipe that a request may set. */
+const RECIPE_FIELDS = ["profile", "preset", "codecs", "target_vmaf", "floor_vmaf", "protection"]
 const FINAL_STATES = ["published", "failed", "held", "cancelled"]
 
 /** The rows of a table that are ticked, and actions on all of them. */
@@ -86,7 +88,8 @@ const dismiss = job => ask("DELETE", path`/api/v1/encode-inbox/${job.job_id}`)
 
 /** @param {Json} job */
 async function retry(job) {
-  const request = {...job.recipe, video_id: job.video_id, title: job.title, upload_id: job.upload_id}
+  const recipe = Object.fromEntries(RECIPE_FIELDS.map(name => [name, job.recipe[name]]))
+  const request = {...recipe, video_id: job.video_id, title: job.title, upload_id: job.upload_id}
   if (job.state !== "failed") throw new Refusal(409, "Only a failed encode can be retried.")
   await ask("POST", "/api/v1/encodes", request, {headers: {"Idempotency-Key": `retry-${job.job_id}`}}).catch(error => {
     throw error.status === 404 ? new Refusal(404, "This node does not have its source. Upload it again.") : error
@@ -124,8 +127,8 @@ function waitingJobs(signal) {
     table("Encodes that need you", [
       selection.column(jobs),
       textColumn("Title", job => [titleLink(job.video_id, job.title), hint(capitalized(problem(job)))]),
-      column("State", job => badge(job.state === "published" ? "needs review" : job.state)),
-      column("Details", job => jobLink(job, "Report", `Report on ${job.video_id}`)),
+      column("State", job => [badge(job.state === "published" ? "needs review" : job.state),
+        h("div", jobLink(job, "Report", `Report on ${job.video_id}`))]),
       column("Started", job => moment(job.created_at_ms)),
     ], jobs, before || next_before ? "None on this page." : "No encode is held, has failed or needs review."),
     jobs.length > 0 && actions(),
@@ -141,13 +144,22 @@ function waitingJobs(signal) {
 
 /** The new window comes first, so that there is no gap. @param {Json} title @param {number | undefined} end */
 async function extend(title, end) {
+  /** @type {Json[]} */
+  const current = (await ask("GET", path`/api/v1/licences/${title.video_id}`)).windows
   for (const {window_id, ...terms} of title.ending_windows) {
+    if (!current.some(window => window.window_id === window_id)) throw new Refusal(409, "Its window has been removed.")
     if (!(Number(end) > terms.ends_at_ms)) throw new Refusal(400, "The new end is not later than the old one.")
     await ask("POST", path`/api/v1/licences/${title.video_id}/windows`, {...terms, ends_at_ms: end},
       {headers: {"Idempotency-Key": `extend-${window_id}-${end}`}})
     await ask("DELETE", path`/api/v1/licences/${title.video_id}/windows/${window_id}`)
   }
 }
+
+/** @param {Json} title */
+const withdraw = title => update(title.video_id, ({version}) => {
+  if (!version) throw new Refusal(404, "The catalogue does not list it.")
+  return {state: "withdrawn"}
+})
 
 /** @param {AbortSignal} signal */
 function endingLicences(signal) {
@@ -161,8 +173,7 @@ function endingLicences(signal) {
   function withdrawAll() {
     const rows = selection.rows
     prompt(`Withdraw ${counted(rows.length, "title")}`, h("p", "Viewers will no longer find them, in any country."),
-      "Withdraw", () => selection.apply(rows, "Withdrawn", title => Draft.change(title.video_id, {state: "withdrawn"})),
-      {isDanger: true})
+      "Withdraw", () => selection.apply(rows, "Withdrawn", withdraw), {isDanger: true})
   }
   /** @param {Json} list */
   const draw = ({titles, total}) => [

@@ -4,7 +4,7 @@ import {h} from "../frame/dom.js"
 import {field} from "../frame/forms.js"
 import {ask, may} from "../staff/api.js"
 import {hint, numberColumn, table, textColumn} from "../staff/parts.js"
-import {button, capitalized, checkbox, fromLocalTime, items, livePanel, moment, path, prompt, TIME_ZONE, uuid}
+import {button, capitalized, checkbox, fromLocalTime, items, livePanel, moment, path, postOnce, prompt, TIME_ZONE}
   from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -24,26 +24,25 @@ function period({starts_at_ms, ends_at_ms}) {
 /** @param {string} route @param {() => void} onChange */
 function addWindow(route, onChange) {
   const time = {type: "datetime-local", required: false}
-  const key = uuid()
-  let tries = 0
+  const post = postOnce(`${route}/windows`, onChange)
   prompt("Add a licence window", [
     field("Countries, such as GB, IE", "territories", {required: false, placeholder: "All countries"}),
     h(".actions", {role: "group", "aria-label": "Plans"}, PLANS.map(plan => checkbox(capitalized(plan), plan, true))),
     field(`From (${TIME_ZONE})`, "from", time), field(`Until (${TIME_ZONE})`, "until", time),
     checkbox("A blackout, which forbids the title", "is_blackout"),
-  ], "Add the window", async values => {
+  ], "Add the window", values => {
     const plans = PLANS.filter(plan => values[plan])
     if (!plans.length) throw new Error("Choose at least one plan.")
-    await ask("POST", `${route}/windows`, {
-      territories: items(values.territories.toUpperCase().replace(/[\s;]+/g, ",")), is_blackout: !!values.is_blackout,
+    const territories = items(values.territories.toUpperCase().replace(/[\s;]+/g, ","))
+    return post({
+      territories, is_blackout: !!values.is_blackout,
       plans: plans.length === PLANS.length ? [] : plans,
       starts_at_ms: fromLocalTime(values.from), ends_at_ms: fromLocalTime(values.until),
-    }, {headers: {"Idempotency-Key": `${key}-${tries}`}}).catch(error => {
-      // A refused request has used its key up. One without an answer may have been carried out.
-      if (error.status >= 400 && error.status < 500) tries += 1
+    }).catch(error => {
+      const [, name, index] = error.pointer.split("/")
+      if (name === "territories" && index) error.message = `${territories[index]} is no country’s ISO 3166 code.`
       throw error
     })
-    onChange()
   })
 }
 

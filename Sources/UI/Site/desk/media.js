@@ -75,7 +75,8 @@ export class Video {
     const published = this.#encoding
     patch(this.#facts, h(".stack", h("p.alert", this.#failure), !published && hint("It has no published encode."),
       h("ul.jobs", jobs.slice(0, MAX_JOBS).map(job => h("li", jobLink(job, `Encode of ${moment(job.created_at_ms)}`),
-        `: ${job.state}`, !isOver(job) && `, ${job.progress_percent}%`))),
+        `: ${job.state === "published" && job.job_id !== published?.job_id ? "replaced" : job.state}`,
+        !isOver(job) && `, ${job.progress_percent}%`))),
       h(".actions",
         h("a.button.small", {href: path`/desk/upload?id=${id}`}, published ? "Replace the video" : "Upload a video"),
         published?.job_id && h("a.button.small", {href: path`/desk/encode?job=${published.job_id}`}, "Report"))))

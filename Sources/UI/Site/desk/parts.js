@@ -3,7 +3,7 @@
 import {fill, h} from "../frame/dom.js"
 import {formDialog} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
-import {describe} from "../staff/api.js"
+import {ask, describe} from "../staff/api.js"
 import {Feed, patch} from "../staff/live.js"
 import {hint, status} from "../staff/parts.js"
 
@@ -100,6 +100,31 @@ export function button(verb, subject, work, {isPrimary = false, key = ""} = {}) 
  */
 export function prompt(heading, fields, verb, submit, {isDanger = false} = {}) {
   formDialog(heading, fields, verb, submit, {describe, isDanger})
+}
+
+/**
+ * A POST that a form may send several times, and that must take effect only once.
+ * @param {string} route @param {() => void} onChange Is also called when the outcome is unknown.
+ */
+export function postOnce(route, onChange) {
+  let key = uuid()
+  let isInDoubt = false
+  /** @param {Json} body */
+  return body => ask("POST", route, body, {headers: {"Idempotency-Key": key}, seconds: 20}).then(answer => {
+    onChange()
+    return answer
+  }, error => {
+    isInDoubt ||= error.status === 0 || error.status >= 500
+    // A refused request has used its key up.
+    if (!isInDoubt) {
+      key = uuid()
+      throw error
+    }
+    onChange()
+    const advice = "The first try may have gone through. Try again unchanged, or close this and check the list."
+    error.message = error.status === 422 ? advice : `${error.message} ${advice}`
+    throw error
+  })
 }
 
 /**

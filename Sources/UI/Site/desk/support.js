@@ -3,7 +3,6 @@
 // the page's URL, and so out of the browser's history.
 import {fill, h} from "../frame/dom.js"
 import {field, form} from "../frame/forms.js"
-import {notice} from "../frame/notice.js"
 import {ask, describe, unlessMissing} from "../staff/api.js"
 import {column, hint, status, table, textColumn} from "../staff/parts.js"
 import {billingPanels} from "./billing.js"
@@ -22,7 +21,9 @@ export function supportScreen() {
       ask("GET", `/playback-decisions/${account.user_id}`),
       ask("GET", `/billing/accounts/${account.user_id}`).catch(unlessMissing),
     ])
-    const refresh = () => show(email).catch(error => notice(`The account could not be read again. ${error.message}`))
+    const refresh = () => show(email).catch(error =>
+      // An old list of refunds must not pass for the current one.
+      fill(content, h("p.alert", {role: "alert"}, `Find the account again. ${error.message}`)))
     fill(content, h(".columns", devices(email, account, route, refresh),
       section("Playback requests", outcome(decisions, decisionTable))),
     outcome(billing, books => books ? billingPanels(account.user_id, books, refresh)

@@ -19,6 +19,10 @@ import {
 
 const MAX_VERSIONS = 10
 const MAX_SHOWN_CHARACTERS = 600
+/** They mean something else in a route's path. */
+const NO_IDS = ["", ".", "..", "changes", "import"]
+/** @type {Intl.DateTimeFormatOptions} */
+const WITH_SECONDS = {dateStyle: "medium", timeStyle: "medium"}
 const PLANS = [["basic", "Basic"], ["standard", "Standard"], ["premium", "Premium"]]
 
 /** @param {AbortSignal} signal */
@@ -27,12 +31,13 @@ export function titleScreen(signal) {
   const heading = h("h1.clamped", {tabindex: -1, dir: "auto"}, id || "Title")
   const state = h(".actions")
   return h(".page", h(".heading", heading, state), loaded(async () => {
-    if (!id) throw new Refusal(400, "The URL names no title. Choose one under Titles.")
+    if (NO_IDS.includes(id.trim())) throw new Refusal(400, `A title cannot have the ID “${id}”.`)
     const owner = (await ask("GET", path`/api/v1/catalog/${id}/checklist?plan=basic`).catch(unlessMissing))?.video_id
     if (owner && owner !== id && !signal.aborted) {
       return go(path`/desk/title?id=${owner}&episode=${id}`, {isRedirect: true})
     }
-    const draft = await Draft.open(id)
+    const draft = new Draft(id)
+    await draft.load()
     // Viewers can play an encode that the catalogue does not list, and adding its metadata must not hide it.
     const isPlayable = !draft.version && await ask("GET", path`/api/v1/videos/${id}/encoding`).catch(unlessMissing)
     return new Editor(draft, isPlayable ? "live" : "draft", heading, state, signal).element
@@ -43,6 +48,7 @@ class Editor {
   #form = h(".stack")
   #lists = h(".stack")
   #episodes = h(".stack")
+  #belowForm = h(".stack")
   #side = h(".stack")
   #publication = h(".stack")
   #saveBar = h(".save-bar", {role: "region", "aria-label": "Unsaved changes"})
@@ -51,6 +57,9 @@ class Editor {
   #refreshes = []
   /** @type {Video | undefined} */
   #video
+  /** It outlasts a redraw: without it, Publish would publish at once. */
+  #goLive = field(`Go live at (${TIME_ZONE}), or empty for now`, "live_from_ms",
+    {type: "datetime-local", required: false})
 
   /**
    * @param {Draft} draft @param {string} firstState For a title that does not exist yet.
@@ -73,7 +82,7 @@ class Editor {
     const isScheduled = saved.state === "live" && saved.live_from_ms > Date.now()
     fill(this.state, version ? badge(isScheduled ? "scheduled" : saved.state) : badge("not saved"),
       h("code.clipped", id))
-    fill(this.#form, details(this.draft, () => this.#drawLists()), this.#lists)
+    fill(this.#form, details(this.draft, () => this.#drawLists()), this.#lists, this.#belowForm)
     this.#drawLists()
     this.#drawPublication()
     this.#drawSaveBar()
@@ -95,22 +104,23 @@ class Editor {
     const history = this.#versions()
     const video = this.#video = new Video(id, parameter("episode"), signal)
     this.#refreshes = [checks.refresh, history.refresh]
-    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal),
-      video.subtitles, history.element)
+    fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal))
+    fill(this.#belowForm, video.subtitles, history.element)
   }
 
   #drawPublication() {
     const {saved} = this.draft
     const start = saved.live_from_ms > Date.now() ? saved.live_from_ms : undefined
-    const time = field(`Go live at (${TIME_ZONE}), or empty for now`, "live_from_ms",
-      {type: "datetime-local", required: false, value: localTime(start)})
+    const input = this.#goLive.querySelector("input")
+    input.defaultValue = localTime(start)
     function publication() {
-      const input = time.querySelector("input")
+      const time = fromLocalTime(input.value) ?? null
       if (input.validity.badInput) throw new Refusal(400, "The time is incomplete. Complete it, or clear it.")
-      return {state: "live", live_from_ms: fromLocalTime(input.value) ?? null}
+      if (time !== null && !(time > Date.now())) throw new Refusal(400, "That time is past. Clear it to publish now.")
+      return {state: "live", live_from_ms: time}
     }
     const isLive = saved.state === "live" && !start
-    fill(this.#publication, !isLive && time, h(".actions",
+    fill(this.#publication, !isLive && this.#goLive, h(".actions",
       !isLive && button(start ? "Reschedule" : "Publish", "", () => this.#save(publication()), {isPrimary: true}),
       start && button("Back to draft", "", () => this.#save({state: "draft", live_from_ms: null})),
       isLive && button("Withdraw", "", () => this.#save({state: "withdrawn"}))))
@@ -135,11 +145,13 @@ class Editor {
   async #save(more) {
     fill(this.#alert)
     try {
-      await this.draft.save(this.draft.version ? more : {state: this.firstState, ...more})
+      await this.draft.save(more, this.firstState)
       notice("Saved.")
+      const focused = document.activeElement?.getAttribute("name")
       this.#draw()
+      this.#focus(`/${focused}`)
     } catch (error) {
-      if (error instanceof Conflict) this.#settle(error.fields, more)
+      if (error instanceof Conflict) this.#settle(error, more)
       else if (error instanceof Refusal) this.#explain(error)
       else throw error
     }
@@ -152,28 +164,39 @@ class Editor {
     const place = [LABELS[name], row && (/^\d+$/.test(row) ? `row ${Number(row) + 1}` : row), part].filter(Boolean)
     const kept = status === 400 ? "" : " Your changes are kept in this browser."
     fill(this.#alert, place.length > 0 && `${place.join(", ")}: `, message, kept)
+    this.#focus(pointer)
+  }
+
+  /** @param {string} pointer Such as /episodes/0/title. */
+  #focus(pointer) {
     const controls = [this.#form, this.#episodes].flatMap(part => [...part.querySelectorAll("[name]")])
     controls.find(control => `/${control.name}` === pointer)?.focus()
   }
 
-  /** @param {string[]} fields @param {Json} more */
-  #settle(fields, more) {
-    const {draft} = this
-    /** @param {unknown} value */
-    const shown = value => h("p.quoted", {dir: "auto"},
-      (typeof value === "string" ? value : JSON.stringify(value ?? "")).slice(0, MAX_SHOWN_CHARACTERS))
-    /** @param {() => void} decide */
-    const then = decide => () => {
-      decide()
+  /** @param {Conflict} conflict @param {Json} more */
+  #settle({theirs, mine}, more) {
+    const fields = Object.keys(theirs)
+    /** @param {Json} values @param {string} field */
+    function shown(values, field) {
+      const value = field === "live_from_ms" && values[field] ? moment(values[field]) : values[field] ?? "Nothing"
+      const text = typeof value === "string" ? value : JSON.stringify(value)
+      return h("p.quoted", {dir: "auto"}, text.slice(0, MAX_SHOWN_CHARACTERS))
+    }
+    const keepMine = () => {
       sheet.close()
+      this.draft.overrule(theirs)
       return this.#save(more)
     }
+    const keepTheirs = () => {
+      sheet.close()
+      this.draft.discard(fields)
+      return this.#save(fields.some(field => field in more) ? {} : more)
+    }
     const sheet = dialog("sheet", "Another editor has changed this title",
-      h("p", "You have both changed these fields. Your other changes are saved either way."),
-      fields.map(field => h(".stack", h("b", LABELS[field] ?? field), hint("Theirs"), shown(draft.saved[field]),
-        hint("Yours"), shown(draft.get(field)))),
-      h(".actions", button("Keep mine", "", then(() => draft.insist(fields))),
-        button("Keep theirs", "", then(() => draft.discard(fields)))))
+      h("p", "Nothing is saved yet. Either choice also saves your other changes."),
+      fields.map(field => h(".stack", h("b", LABELS[field] ?? field), hint("Theirs"), shown(theirs, field),
+        hint("Yours"), shown(mine, field))),
+      h(".actions", button("Keep mine", "", keepMine), button("Keep theirs", "", keepTheirs)))
   }
 
   #versions() {
@@ -189,7 +212,7 @@ class Editor {
     }
     return livePanel("Versions", path`/api/v1/catalog/${draft.id}/versions`, 30, ({versions}) => [
       table("All versions", [
-        column("Saved", version => moment(version.at_ms)),
+        column("Saved", version => new Date(version.at_ms).toLocaleString("en-GB", WITH_SECONDS)),
         column("By", version => h("span.clipped", version.editor.replace(/^staff:/, ""))),
         numberColumn("Action", version => draft.version === `"${version.version}"` ? "Current"
           : button("Load", `version ${version.version}`, () => restore(version))),

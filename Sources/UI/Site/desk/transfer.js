@@ -30,8 +30,8 @@ export class Transfer {
   constructor(file) {
     this.file = file
     this.key = `upload ${session.name} ${file.size} ${file.lastModified} ${file.name}`
-    /** @type {{id: string, order?: Order}} */
-    this.record = kept.get(this.key) ?? {id: uuid()}
+    /** @type {{id: string, jobKey: string, order?: Order}} */
+    this.record = kept.get(this.key) ?? {id: uuid(), jobKey: uuid()}
   }
 
   /** A new title is made a draft first, so that its encode does not publish it. @param {Order} order */
@@ -39,14 +39,15 @@ export class Transfer {
     const {videoID, name} = order
     const exists = await ask("GET", path`/api/v1/catalog/${videoID}/checklist?plan=basic`).catch(unlessMissing)
       ?? await ask("GET", path`/api/v1/videos/${videoID}/encoding`).catch(unlessMissing)
-    if (exists && !order.replaces) {
+    if (exists && !order.replaces && videoID !== this.record.order?.videoID) {
       throw new Refusal(409, "A title has this ID. Choose another, or tick the box to give it this video.", "/id")
     }
     if (!exists) {
       await ask("PUT", path`/api/v1/catalog/${videoID}`, {title: name, state: "draft"},
         {headers: {"If-None-Match": "*"}})
     }
-    this.record.order = {...order, replaces: true}
+    const isSame = JSON.stringify(order) === JSON.stringify(this.record.order)
+    this.record = {...this.record, order, jobKey: isSame ? this.record.jobKey : uuid()}
     kept.set(this.key, this.record)
     this.resume()
   }
@@ -77,7 +78,7 @@ export class Transfer {
 
   /** @param {AbortSignal} signal */
   async #send(signal) {
-    const {file, record: {id, order}} = this
+    const {file, record: {id, jobKey, order}} = this
     const route = `/api/v1/uploads/${id}`
     await file.slice(0, 1).arrayBuffer().catch(() => {
       throw new Refusal(400, "The file cannot be read. It may be a folder, or have been moved or changed.")
@@ -93,7 +94,7 @@ export class Transfer {
     this.onChange()
     await ask("PUT", `${route}/checksum`, {size_bytes: file.size}, {signal, seconds: END_SECONDS})
     this.job = await ask("POST", "/api/v1/encodes", {...order?.recipe, video_id: order?.videoID, upload_id: id},
-      {headers: {"Idempotency-Key": id}, seconds: 20})
+      {headers: {"Idempotency-Key": jobKey}, seconds: 20})
     kept.remove(this.key)
     this.#set("done", "")
   }

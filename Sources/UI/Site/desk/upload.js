@@ -66,8 +66,8 @@ function orderForm(transfer, videoID) {
       field("ID", "id", {...ID_RULE, value: videoID || (earlier?.videoID ?? slug), readonly: !!videoID})),
     select("Encoder effort", "preset", PRESETS, earlier?.recipe.preset ?? ""),
     h(".stack", checkbox("Make a fast rendition first", "quick_first", earlier?.recipe.quick_first),
-      checkbox("Encrypt it", "protection", !!earlier?.recipe.protection),
-      !videoID && checkbox("If a title has this ID, give it this video", "replaces", !!earlier)),
+      checkbox(videoID ? "Encrypt it, if it is not already" : "Encrypt it", "protection", !!earlier?.recipe.protection),
+      !videoID && checkbox("If a title has this ID, give it this video", "replaces")),
   ], "Start the upload", (/** @type {Json} */ values) => transfer.begin({
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
     recipe: {
@@ -83,7 +83,7 @@ function progress(transfer) {
   const id = record.order?.videoID
   return h(".stack",
     h("p.whole", bar(`Upload of ${file.name}`, sentBytes / file.size)),
-    hint(job ? "Uploaded. Its encode has started." : `${bytes(sentBytes)} of ${bytes(file.size)}`),
+    hint(job ? "Uploaded, and queued for encoding." : `${bytes(sentBytes)} of ${bytes(file.size)}`),
     h("p.alert", {role: "alert"}, problem),
     h(".actions", h("a.button.small", {href: path`/desk/title?id=${id}`, "aria-label": `Edit ${id}`}, "Edit"),
       state === "uploading" && button("Pause", file.name, () => transfer.stop()),

@@ -141,6 +141,7 @@ export async function exchange(method, path, content, options) {
   let renewalFailure
   // The token may outlast a renewal that fails.
   if (session.token && Date.now() >= session.renewAt) await renew().catch(error => endOn(renewalFailure = error, 403))
+  if (!session.token) throw new Refusal(401, "The session had ended. Try again.")
   try {
     return await transfer(method, path, content, session.token, options)
   } catch (error) {

@@ -7,7 +7,7 @@ import {isReadOnly} from "./api.js"
 /** @typedef {import("./live.js").Feed} Feed */
 /** @typedef {"good" | "warn" | "bad" | "plain"} Tone */
 /** @typedef {{name: string, cell: (row: Json) => unknown, isNumber?: boolean, isText?: boolean}} Column */
-/** @typedef {{ring: Feed, availability: Feed, redraw: () => void}} Context */
+/** @typedef {{ring: Feed, availability: Feed, store: Feed, redraw: () => void}} Context */
 /** @typedef {{feeds: Feed[], draw: () => unknown[], actions?: () => unknown[]}} Screen */
 
 /** A feed's content, under the reason why it is missing or out of date.
