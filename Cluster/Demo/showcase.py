@@ -81,10 +81,11 @@ FULL_SECONDS = 3600
 
 
 class Showcase:
-    def __init__(self, directory: Path, is_check: bool) -> None:
+    def __init__(self, directory: Path, is_check: bool, store: str | None) -> None:
         self.directory = directory
         self.is_check = is_check
-        self.cluster = Cluster(directory / "cluster", configuration=billing.CONFIGURATION)
+        external = f"store: {{external: {{contact_points: [{json.dumps(store)}]}}}}\n" if store else ""
+        self.cluster = Cluster(directory / "cluster", configuration=billing.CONFIGURATION + external)
         self.began = time.monotonic()
         self.jobs: dict[str, str] = {}
         self.token = ""
@@ -233,13 +234,15 @@ Ctrl-C stops the nodes and removes their data.
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="asserts that every title plays, then stops")
-    is_check = parser.parse_args().check
+    parser.add_argument("--store", metavar="HOST", help="a Cassandra without the keyspaces marquee and marquee_strong")
+    arguments = parser.parse_args()
+    is_check = arguments.check
     if taken := ports_in_use():
         print(f"demo: {', '.join(taken)} already in use. Stop the program that listens there.", file=sys.stderr)
         return 1
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
-    showcase = Showcase(Path(tempfile.mkdtemp(prefix="marquee-demo-")), is_check)
+    showcase = Showcase(Path(tempfile.mkdtemp(prefix="marquee-demo-")), is_check, arguments.store)
     status = 0
     try:
         showcase.open()
