@@ -5,6 +5,7 @@ With MARQUEE_CASSANDRA_NODES=3, Cassandra and Marquee have three nodes each, and
 
 import os
 import signal
+import uuid
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -135,8 +136,9 @@ def doctor(cluster):
     return cluster.run("doctor", "--node", address(1), "--secret-file", cluster.directory / "token-secret")
 
 
-def sign_in():
-    return ask(1, "POST", "/sessions", {"email": EMAIL, "password": PASSWORD})
+def sign_in(email=None):
+    """By default with a new address, since repeated failures would pause the sign-ins of an account."""
+    return ask(1, "POST", "/sessions", {"email": email or f"{uuid.uuid4()}@example.org", "password": PASSWORD})
 
 
 def names_the_cause(cluster, for_clients, for_operators, probe=sign_in):
@@ -217,7 +219,7 @@ def moves_to_the_embedded_store(journey, installation, store):
     for node in range(1, cluster.nodes + 1):
         os.kill(cluster.pid(node), signal.SIGHUP)
         wait_until(lambda node=node: "is now read-only" in cluster.log_tail(node), 10, "the node stops writing")
-    status, problem = sign_in()
+    status, problem = sign_in(EMAIL)
     assert status == 503 and "read-only" in problem["detail"], problem
     assert journey.rows()["continue_watching"] == ["flashes"]
     assert cluster.marquee(*migrate, seconds=600).endswith("both sides are equal\n")
