@@ -107,7 +107,7 @@ public final class ExternalCluster {
     case firstNode
   }
 
-  /// Nil if no node that has not been tried is connected and has room.
+  /// Nil if every untried node is disconnected or at its request limit.
   func coordinator(for route: Route, besides tried: [StoreNode]) -> StoreNode? {
     guard localDatacenter != nil else { return nil }
     func choose(count: Int, from start: Int, _ node: (Int) -> StoreNode) -> StoreNode? {

@@ -35,7 +35,7 @@ public final class ExternalRunner: StatementRunner {
   public internal(set) var counters = Counters()
   /// While it is set, every write is refused.
   public var isReadOnly = false
-  /// Set by whoever checks the keyspaces, so that "unavailable" can name its cause.
+  /// Set after each check of the keyspaces, so that "unavailable" can name its cause.
   public var lacksReplication = false
   private var statements = BoundedCache<String, ExternalStatement>(capacity: maxStatements)
   private var waitingBytes = 0
