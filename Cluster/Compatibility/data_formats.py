@@ -5,6 +5,7 @@
 
 RELEASE is the binary built in CHECKOUT, a checkout of that release. The result is format-FORMAT.tar.xz beside this
 script: the directories of three stopped nodes, and expected.json with the rows and jobs as that release read them.
+From format 3 on, the nodes have a snapshot, and the folder backups is the target of their continuous backup.
 """
 
 import json
@@ -12,12 +13,16 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 import uuid
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
+import backups
 import steady_inserts
 from cluster import TOOLS, Cluster, address, cqlsh, expect, request, wait_until
 
@@ -57,13 +62,41 @@ QUERIES = [
     "SELECT p, c, s, v, WRITETIME(v) AS written FROM shop.events",
     *(f"SELECT * FROM marquee.{table}" for table in ("users", "profiles", "videos", "bookmarks", "encodes")),
 ]
+# From format 3 on.
+LATER_STATEMENTS = [
+    "CREATE TYPE shop.point (x int, y int)",
+    "CREATE TYPE shop.address (street text, place frozen<point>)",
+    "CREATE TABLE shop.people (id int PRIMARY KEY, city text, age int, home address, visits list<frozen<point>>)",
+    "CREATE INDEX people_by_age ON shop.people (age)",
+    "CREATE MATERIALIZED VIEW shop.people_by_city AS SELECT * FROM shop.people"
+    " WHERE city IS NOT NULL AND id IS NOT NULL PRIMARY KEY (city, id)",
+    *(
+        f"INSERT INTO shop.people (id, city, age, home, visits) VALUES ({n}, 'city {n % 3}', {30 + n % 2},"
+        f" {{street: 'street {n}', place: {{x: {n}, y: 2}}}}, [{{x: 3, y: {n}}}])"
+        for n in range(12)
+    ),
+    "ALTER TYPE shop.address ADD floor int",
+    "UPDATE shop.people SET city = 'city 0', age = 30, home.floor = 4 WHERE id = 1",
+    "DELETE FROM shop.people WHERE id = 6",
+    "CREATE TABLE shop.totals (k text PRIMARY KEY, n counter)",
+    *(f"UPDATE shop.totals SET n = n + {n} WHERE k = 'plays'" for n in (5, 7, -2)),
+]
+LATER_QUERIES = [
+    "SELECT * FROM shop.people",
+    "SELECT id FROM shop.people WHERE age = 30",
+    "SELECT * FROM shop.people_by_city WHERE city = 'city 0'",
+    "SELECT * FROM shop.totals",
+]
+SNAPSHOT = "recorded"
+# Neither in the snapshot nor in a base backup, but in the backup's log.
+LAST_STATEMENT = "DELETE FROM shop.people WHERE id = 0"
 
 
 def archive(number: int) -> Path:
     return HERE / f"format-{number}.tar.xz"
 
 
-def read_rows() -> dict[str, list[dict[str, str]]]:
+def read_rows(queries: Iterable[str]) -> dict[str, list[dict[str, str]]]:
     """Every query's rows as all replicas have them, without nulls: later releases add columns."""
     driver, session = steady_inserts.connect([address(1)], "ALL")
     try:
@@ -72,7 +105,7 @@ def read_rows() -> dict[str, list[dict[str, str]]]:
                 {name: repr(value) for name, value in row._asdict().items() if value is not None}
                 for row in session.execute(query)
             ]
-            for query in QUERIES
+            for query in queries
         }
     finally:
         driver.shutdown()
@@ -107,6 +140,38 @@ def finished(job_id: str, token: str) -> Any:
     return wait_until(job_if_over, 300, f"job {job_id} ends")
 
 
+def snapshot_and_back_up(cluster: Cluster) -> list[dict[str, str]]:
+    """Returns the rows of shop.people in the snapshot."""
+    cqlsh(1, "-e", "CONSISTENCY ALL; " + "; ".join(LATER_STATEMENTS))
+    cluster.marquee("snapshot", "take", "--name", SNAPSHOT, "--secret-file", cluster.directory / "token-secret")
+    (rows,) = read_rows(LATER_QUERIES[:1]).values()
+    target = cluster.directory.parent / "backups"
+    with reconfigured(cluster, '  target: ""\n', f"  target: {target}\n"):
+        wait_until(backups.restorable, 120, "the first base backup is taken")
+        cqlsh(1, "-e", f"CONSISTENCY ALL; {LAST_STATEMENT}")
+        written = time.time()
+        wait_until(lambda: backups.restorable() > written + 1, 60, "the last write is shipped")
+    cluster.up()
+    # Later releases open the target at another path.
+    backups.run(cluster, "forget", target)
+    return rows
+
+
+@contextmanager
+def reconfigured(cluster: Cluster, line: str, replacement: str) -> Iterator[None]:
+    """Restarts the nodes with another setting. After the block they are stopped, and have their old one."""
+    cluster.down()
+    files = {file: file.read_text() for file in cluster.directory.glob("node-*/marquee.yaml")}
+    for file, text in files.items():
+        expect(line in text, f"{file} lacks the line {line!r}")
+        file.write_text(text.replace(line, replacement))
+    cluster.up()
+    yield
+    cluster.down()
+    for file, text in files.items():
+        file.write_text(text)
+
+
 def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
     """Writes rows, a title, a failed job and a queued job, and returns what a later release must find."""
     for schema in sorted((checkout / "Cluster" / "schema").glob("*.cql")):
@@ -124,19 +189,12 @@ def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
     )
     if number >= 2:
         call("POST", "accounts", ACCOUNT)
-    rows = read_rows()
+    snapshot = snapshot_and_back_up(cluster) if number >= 3 else None
+    rows = read_rows(QUERIES + LATER_QUERIES if number >= 3 else QUERIES)
     # Restarting moves the rows into LevelDB's tables. Without workers, the last job stays queued and in its log.
-    cluster.down()
-    files = {file: file.read_text() for file in cluster.directory.glob("node-*/marquee.yaml")}
-    for file, text in files.items():
-        expect("  workers: 1\n" in text, f"{file} does not set encoding.workers")
-        file.write_text(text.replace("  workers: 1\n", "  workers: 0\n"))
-    cluster.up()
-    queued = submit("queued", source, editor)
-    cluster.down()
-    for file, text in files.items():
-        file.write_text(text)
-    return {"rows": rows, "jobs": jobs, "queued_job": queued}
+    with reconfigured(cluster, "  workers: 1\n", "  workers: 0\n"):
+        queued = submit("queued", source, editor)
+    return {"rows": rows, "jobs": jobs, "queued_job": queued, "snapshot": snapshot}
 
 
 def without_traces(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
@@ -159,6 +217,8 @@ def main() -> None:
         (cluster.directory / "expected.json").write_text(json.dumps(expected, indent=1))
         with tarfile.open(archive(number), "w:xz") as output:
             output.add(cluster.directory, "cluster", filter=without_traces)
+            if number >= 3:
+                output.add(Path(folder) / "backups", "backups")
     print(f"{archive(number).name}: {archive(number).stat().st_size:,} bytes")
 
 

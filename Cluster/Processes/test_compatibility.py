@@ -7,6 +7,7 @@ import subprocess
 import tarfile
 from contextlib import contextmanager
 
+import backups
 import data_formats
 import harness
 import released_names
@@ -61,7 +62,7 @@ def expect_whole(cluster, expected, number):
     wait_until(is_up_to_date, 90, "the cluster upgrades its tables")
     editor = cluster.token(ADA, "content")
     assert data_formats.finished(expected["queued_job"], editor)["state"] == "published"
-    for query, rows in data_formats.read_rows().items():
+    for query, rows in data_formats.read_rows(expected["rows"]).items():
         assert expected["rows"][query], query
         assert [row for row in rows if row.get("video_id") != repr("queued")] == expected["rows"][query], query
     for job in expected["jobs"]:
@@ -69,6 +70,10 @@ def expect_whole(cluster, expected, number):
         if number == 2 and "reason" in job:
             job["reason"] = job["reason"].replace("the clip cannot be read: ", "the source cannot be read: ")
         assert job.items() <= call("GET", f"encodes/{job['job_id']}", token=editor).items()
+    expect_playback(cluster)
+
+
+def expect_playback(cluster):
     wish = {"video_id": VIDEO, "profile_id": PROFILE, "device": {"type": "web"}}
     manifest = call("POST", "playback/manifest", wish, cluster.token(ADA))
     assert manifest["bookmarks"]["resume_position_ms"] == data_formats.POSITION_MS
@@ -128,6 +133,36 @@ def test_format_2_opens_and_its_level_is_held_and_raised(directory):
         wait_until(
             lambda: len(list(cluster.directory.glob("node-*/data/FORMAT"))) == 3, 20, "all nodes are at format 3"
         )
+
+
+def test_format_3_opens_with_its_indexes_counters_and_snapshot(directory):
+    with opened(directory, 3) as (cluster, expected):
+        expect_whole(cluster, expected, 3)
+        assert "access_token" in sign_in(data_formats.ACCOUNT["email"], data_formats.ACCOUNT["password"])[1]
+        operate(cluster, "snapshot", "restore", data_formats.SNAPSHOT, "shop.people", "--as", "earlier")
+        cqlsh(1, "-e", "UPDATE shop.totals SET n = n + 1 WHERE k = 'plays'")
+        cqlsh(1, "-e", "UPDATE shop.people SET city = 'new', age = 99 WHERE id = 2")
+        wanted = {
+            "SELECT * FROM shop.earlier": expected["snapshot"],
+            "SELECT n FROM shop.totals": [{"n": "11"}],
+            "SELECT id FROM shop.people WHERE age = 99": [{"id": "2"}],
+            "SELECT id FROM shop.people_by_city WHERE city = 'new'": [{"id": "2"}],
+        }
+        assert data_formats.read_rows(wanted) == wanted
+
+
+def test_a_backup_of_format_3_restores(directory):
+    with tarfile.open(data_formats.archive(3)) as archive:
+        archive.extractall(directory / "old")
+    rows = json.loads((directory / "old/cluster/expected.json").read_text())["rows"]
+    # It names the nodes that hold the media. Playback checks it instead.
+    del rows["SELECT * FROM marquee.encodes"]
+    with harness.running_cluster(directory, 3) as cluster:
+        for verb in ("verify", "restore"):
+            backups.run(cluster, verb, "--from", directory / "old/backups")
+        assert data_formats.read_rows(rows) == rows
+        wait_until(lambda: sign_in(*data_formats.ACCOUNT.values())[0] < 300, 30, "the restored account signs in")
+        expect_playback(cluster)
 
 
 def test_the_recipe_of_format_1_still_encodes(directory):
