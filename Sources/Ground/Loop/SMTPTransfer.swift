@@ -68,8 +68,8 @@ final class SMTPTransfer {
       // Otherwise the system's authorities would be trusted as well.
       unsafe ccurl_set_text(handle, CURLOPT_CAPATH, nil)
     }
-    let startTLS = settings.tls == .none ? CURLUSESSL_NONE : CURLUSESSL_TRY
-    set(CURLOPT_USE_SSL, Int((settings.requiresTLS ? CURLUSESSL_ALL : startTLS).rawValue))
+    let startTLS = settings.tls == .none ? ccurl_tls_none : ccurl_tls_try
+    set(CURLOPT_USE_SSL, settings.requiresTLS ? ccurl_tls_all : startTLS)
     if !settings.verifiesCertificate {
       set(CURLOPT_SSL_VERIFYPEER, 0)
       set(CURLOPT_SSL_VERIFYHOST, 0)

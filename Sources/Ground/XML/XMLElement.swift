@@ -56,7 +56,7 @@ private final class Reader {
     if let root { return root }
     let code = unsafe XML_GetErrorCode(parser)
     if code == XML_ERROR_ABORTED { throw .init(description: "a DOCTYPE declaration is not allowed: remove it") }
-    let line = unsafe XML_GetCurrentLineNumber(parser)
+    let line = unsafe cexpat_line_number(parser)
     throw .init(description: "line \(line): \(unsafe String(cString: XML_ErrorString(code)))")
   }
 

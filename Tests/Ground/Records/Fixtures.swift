@@ -49,7 +49,7 @@ func zipped(_ parts: [String: String]) throws -> [UInt8] {
   defer { unlink(path) }
   let archive = try #require(zip_open(path, ZIP_TRUNCATE, nil))
   for (name, text) in parts.sorted(by: { $0.key < $1.key }) {
-    let source = zip_source_buffer(archive, strdup(text), zip_uint64_t(text.utf8.count), 1)
+    let source = try #require(zip_source_buffer(archive, strdup(text), zip_uint64_t(text.utf8.count), 1))
     try #require(zip_file_add(archive, name, source, 0) >= 0)
   }
   try #require(zip_close(archive) == 0)

@@ -2,7 +2,7 @@
 
 // Older versions lack CURLOPT_PROTOCOLS_STR (7.85), or were not tested with signed requests.
 #if !CURL_AT_LEAST_VERSION(7, 88, 0)
-#error "Marquee needs libcurl 7.88 or later: build it on Debian 12, Ubuntu 24.04 or a later release"
+#error "Marquee needs libcurl 7.88 or later, as in Debian 12 or 13"
 #endif
 
 int ccurl_start(void) { return (int)curl_global_init(CURL_GLOBAL_DEFAULT); }

@@ -7,6 +7,9 @@ typedef size_t (*ccurl_bytes)(char *_Nullable bytes, size_t size, size_t count, 
 typedef int (*ccurl_progress)(void *_Nullable context, curl_off_t receive_total, curl_off_t received,
                               curl_off_t send_total, curl_off_t sent);
 
+/// Values of CURLOPT_USE_SSL. libcurl has them as an enumeration or as macros, depending on its version.
+enum { ccurl_tls_none = CURLUSESSL_NONE, ccurl_tls_try = CURLUSESSL_TRY, ccurl_tls_all = CURLUSESSL_ALL };
+
 /// Once a process, before any thread uses libcurl.
 int ccurl_start(void);
 
