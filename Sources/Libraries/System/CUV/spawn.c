@@ -28,8 +28,12 @@ static void add_handlers(void) { handlers_result = -pthread_atfork(NULL, in_pare
 int cuv_spawn_confined(uv_loop_t *loop, uv_process_t *process, const uv_process_options_t *options, int rules) {
   pthread_once(&handlers_once, add_handlers);
   struct request request = {.rules = rules};
+  // After 1.52.1, libuv prefers posix_spawn, which runs no handlers. It still forks when it has to set the group.
+  uv_process_options_t forking = *options;
+  forking.flags |= UV_PROCESS_SETGID;
+  forking.gid = getegid();
   current = &request;
-  int result = uv_spawn(loop, process, options);
+  int result = uv_spawn(loop, process, &forking);
   current = NULL;
   if (result < 0 || (request.has_forked && handlers_result == 0)) return result;
   // A libuv that does not call fork has started the program unconfined.
