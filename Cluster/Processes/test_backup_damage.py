@@ -1,6 +1,7 @@
 """Targets that are damaged, foreign or mistyped give a clear error, and harm nothing."""
 
 import shutil
+import subprocess
 
 import backups
 import harness
@@ -84,3 +85,23 @@ def test_bad_targets_and_requests_are_refused(directory):
         key.write_text("b" * 32)
         cluster.start(1)
         refused("is not the one", "list", "--from", directory / "moved")
+
+
+def test_a_target_that_systemd_would_delete_is_refused(directory):
+    private, mounted = directory / "systemd-private-0a1b-marquee.service-Xy/tmp", directory / "tmp"
+    for folder in (private, mounted):
+        folder.mkdir(parents=True)
+    (directory / "link").symlink_to(mounted)
+    # As PrivateTmp= does.
+    if subprocess.run(["mount", "--bind", private, mounted]).returncode != 0:
+        raise harness.Skipped("only root can mount a folder")
+    try:
+        with harness.running_cluster(directory) as cluster:
+            with session() as opened:
+                make_table(opened)
+            for target in (mounted / "backups", directory / "link/new/backups"):
+                assert "systemd deletes when the node stops" in backups.refusal(cluster, "create", "--to", target)
+            assert list(private.iterdir()) == []
+            backups.run(cluster, "create", "--to", directory / "tmp-beside")
+    finally:
+        subprocess.run(["umount", mounted], check=True)

@@ -67,10 +67,18 @@ extension NodeProcess {
     if !endpoint.hasSuffix("/") { endpoint += "/" }
     let path = backup.credentialsFile
     let credentials = path.isEmpty ? nil : try AWSCredentialsFile(path: path, clock: world.clock, log: log)
+    let privateFolders = PrivateFolders(mountInfo: (try? Files.text("/proc/self/mountinfo")) ?? "")
+    var resolver: Threads?
     var disk: (any Disk)?
     var fetch: (any Fetch)?
     return BackupStores(key: key) { address in
       guard let bucket = address.bucket else {
+        if resolver == nil, !privateFolders.isEmpty { resolver = Threads(loop: loop, threads: backupThreads) }
+        if let resolver, let folder = try await resolver.run({ privateFolders.folder(containing: "\(address)") }) {
+          throw BackupFailure(
+            "\(address) is in the node's private \(folder), which systemd deletes when the node stops: choose a folder"
+              + " such as /srv/backups, and add it to the unit's ReadWritePaths")
+        }
         let opened = try disk ?? loop.makeDisk(root: "/", threads: backupThreads)
         disk = opened
         return FolderStore(disk: opened, folder: address.folder, world: world)

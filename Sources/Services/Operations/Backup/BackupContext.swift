@@ -54,7 +54,7 @@ final class BackupContext {
   }
 
   func open(_ address: TargetAddress, for use: BackupTarget.Use = .reading) async throws -> BackupTarget {
-    try await BackupTarget(address, store: try stores.open(address), key: stores.key, for: use, world: world)
+    try await BackupTarget(address, store: stores.open(address), key: stores.key, for: use, world: world)
   }
 
   func lock(_ kind: TargetLock.Kind, of target: BackupTarget, _ progress: BackupProgress) async throws -> TargetLock {

@@ -65,10 +65,12 @@ public struct BackupStores {
 
   let key: [UInt8]?
   let chunkBytes: Int
-  let open: (TargetAddress) throws -> any ObjectStore
+  let open: (TargetAddress) async throws -> any ObjectStore
 
   /// - Parameter key: nil if backups are not encrypted.
-  public init(key: [UInt8]?, chunkBytes: Int = 1 << 20, open: @escaping (TargetAddress) throws -> any ObjectStore) {
+  public init(
+    key: [UInt8]?, chunkBytes: Int = 1 << 20, open: @escaping (TargetAddress) async throws -> any ObjectStore
+  ) {
     self.key = key
     self.chunkBytes = chunkBytes
     self.open = open
