@@ -45,6 +45,9 @@ def test_the_package_has_what_a_machine_needs(directory):
     assert (tree / "DEBIAN/conffiles").read_text() == "/etc/marquee/marquee.yaml\n"
     assert b".TH" in gzip.decompress((tree / "usr/share/man/man1/marquee.1.gz").read_bytes())
 
+    for unit in (tree / "usr/lib/systemd/system").glob("*.service"):
+        assert "\nSystemCallFilter=mincore\n" in unit.read_text(), unit.name
+
     binary = tree / "usr/bin/marquee"
     assert ".symtab" not in run("readelf", "--sections", binary)
     notices = (tree / "usr/share/doc/marquee/copyright").read_text().replace(",", " ").split()
