@@ -35,6 +35,9 @@ enum Outcome {
 
 /// An attempt under way. Loop-bound.
 final class Attempt {
+  /// How long it keeps asking for an input that is on other nodes.
+  private static let maxInputWait = Duration.seconds(30)
+
   let job: JobRecord
   let assignment: Assignment
   let service: EncodingService
@@ -100,6 +103,23 @@ final class Attempt {
   func goOn() throws(MediaFailure) {
     if isCancelled { throw MediaFailure(.workerDied) }
     if lacksRoom { throw MediaFailure.noRoom }
+  }
+
+  /// Outlasts a restart of the node that has the input. Otherwise one restart would fail the attempts of all workers
+  /// that were fetching from it, and each would use up one of its task's few attempts.
+  private func fetchInput(_ fetch: () async throws -> Void) async throws {
+    var firstFailure: Instant?
+    while true {
+      do {
+        return try await fetch()
+      } catch let failure as MediaFailure where [.clipAway, .fetchFailed, .pieceAway].contains(failure.code) {
+        let since = firstFailure ?? world.clock.now
+        firstFailure = since
+        guard world.clock.now - since < Self.maxInputWait else { throw failure }
+      }
+      try await world.spawner.sleep(.seconds(1))
+      try goOn()
+    }
   }
 
   // MARK: the stages
@@ -176,7 +196,9 @@ final class Attempt {
 
   /// Fetches it if need be.
   func path(of piece: PublishedFile) async throws -> String {
-    if !pieces.contains(piece) { try await service.pieces.fetch(piece, of: job.id, through: "\(directory)/incoming") }
+    if !pieces.contains(piece) {
+      try await fetchInput { try await service.pieces.fetch(piece, of: job.id, through: "\(directory)/incoming") }
+    }
     pieces.insert(piece)
     return "\(piecesDirectory)/\(piece.name)"
   }
@@ -249,7 +271,10 @@ final class Attempt {
   func clip() async throws -> String {
     if !isClipHere, try await world.disk.status(clipPath) == nil {
       let copy = "\(directory)/\(Self.clipName)"
-      try await service.copies.fetchClip(of: job, to: try absolute(copy))
+      try await fetchInput {
+        try await world.disk.remove(copy)
+        try await service.copies.fetchClip(of: job, to: try absolute(copy))
+      }
       if isPart { try await keep(copy, named: Self.clipName) }
     }
     guard try await world.disk.status(clipPath)?.isDirectory == false else { throw MediaFailure(.clipGone) }

@@ -55,6 +55,8 @@ public final class EncodingService {
   private static let roundPause = Duration.seconds(1)
   private static let failurePause = Duration.seconds(5)
   private static let beatInterval = Duration.seconds(3)
+  /// A node that has just started has yet to see the others and get its hints. It would assign running tasks again.
+  private static let firstAssignmentDelay = Duration.seconds(2)
   /// Rounds between two registrations of this node as a worker.
   private static let registerRounds = 8
   /// Rounds between two in which all replicas are asked for open jobs.
@@ -172,13 +174,14 @@ public final class EncodingService {
   public var runningAttempts: Int { attempts.count }
 
   private func live() async {
+    let firstAssignment = world.clock.now + Self.firstAssignmentDelay
     try? await world.disk.remove(paths.work)
     while !Task.isCancelled {
       var pause = Self.roundPause
       while directory.isRestoring { do { try await world.spawner.sleep(pause) } catch { return } }
       do throws(QueryFailure) {
         try await workerRound()
-        try await assignerRound()
+        if world.clock.now >= firstAssignment { try await assignerRound() }
         if world.clock.now >= uploadsDue {
           uploadsDue = world.clock.now + Self.uploadsInterval
           try await removeOldUploads()

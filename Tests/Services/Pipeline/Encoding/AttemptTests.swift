@@ -99,6 +99,28 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     #expect(bed.seams.killed == 1)
   }
 
+  @Test func anAttemptOutlastsARestartOfTheNodeWithItsSource() throws {
+    let bed = Bed()
+    let attempt = attempt(bed, upload: "b")
+    let restarted = bed.clock.now + .seconds(10)
+    bed.seams.answer = { [clock = bed.clock] _ in
+      guard clock.now >= restarted else { return .failure(.unreachable("refused")) }
+      return .success(FetchResponse(status: 200, headers: [], body: [], bodyBytes: 1))
+    }
+    #expect(try bed.run { try await attempt.clip() } == "/bed/\(attempt.clipPath)")
+  }
+
+  @Test func aCancelledAttemptStopsWaitingForItsSource() throws {
+    let bed = Bed()
+    let attempt = attempt(bed, upload: "b")
+    bed.seams.answer = { _ in
+      attempt.cancel()
+      return .failure(.unreachable("refused"))
+    }
+    #expect(try failure(bed, attempt) == nil)
+    #expect(bed.seams.requests.count == 1)
+  }
+
   @Test func anUploadThatIsGoneIsFinal() throws {
     let bed = Bed()
     let here = attempt(bed)

@@ -49,6 +49,16 @@ import World
     #expect(bed.store.rows("SELECT * FROM marquee.encode_assignments").isEmpty)
   }
 
+  @Test func aNodeThatHasJustStartedAssignsNothing() throws {
+    let bed = Bed()
+    bed.seams.tools = tools(nil)
+    let id = try start(bed)
+    bed.pass(2)
+    #expect(try task(bed, id).attempt == nil)
+    bed.pass(1)
+    #expect(try task(bed, id).attempt?.number == 1)
+  }
+
   @Test func aPassingFailureIsTriedAgainSomeTimes() throws {
     let bed = Bed()
     bed.seams.tools = tools(.exited(code: 1))
