@@ -14,15 +14,10 @@ extension Command {
           OptionRule(name: "--runs", value: "N", help: "The number of consecutive seeds to run (default: 1)."),
           OptionRule(name: "--minutes", value: "M", help: "Runs consecutive seeds for this long, instead of --runs."),
           OptionRule(
-            name: "--seeds", value: "FILE", help: "Runs the seeds in this file, one per line, instead of --runs."),
+            name: "--seeds", value: "FILE",
+            help: "Runs the seeds in this file instead of --runs. Each line has a seed and its options."),
           OptionRule(name: "--jobs", value: "J", help: "The number of parallel processes (default: 1)."),
-          OptionRule(name: "--workloads", value: "LIST", help: "Runs only these workloads (comma-separated)."),
-          OptionRule(name: "--faults", value: "LIST", help: "Injects only these faults, or none."),
-          OptionRule(name: "--levels", value: "MIX", help: "The consistency levels: quorum, oneAndAll, local or any."),
-          OptionRule(name: "--joins", value: "N", help: "The number of nodes that join during a run."),
-          OptionRule(
-            name: "--moves", value: "N", help: "The number of nodes that leave or lose their disks, and return empty."),
-          OptionRule(name: "--respreads", value: "N", help: "The number of replication factor changes."),
+        ] + SimulatorSeed.options + [
           OptionRule(name: "--log", help: "Prints the nodes' logs and the faults, in virtual time."),
           OptionRule(name: "--first-failure", help: "Stops after the first seed that fails."),
           OptionRule(name: "--sometimes", help: "Counts the rare code paths, and fails if one was never reached."),
@@ -36,7 +31,8 @@ extension Command {
   private static func simulate(_ arguments: Arguments) throws -> Int32 {
     try makeHashingDeterministic()
     let jobs = try arguments.integer("--jobs", in: 1...64, default: 1)
-    return jobs == 1 ? try SimulatorRuns(arguments).run() : try SimulatorRuns.side(jobs)
+    let runs = try SimulatorRuns(arguments)
+    return jobs == 1 ? runs.run() : try SimulatorRuns.side(jobs)
   }
 
   /// Sets and dictionaries must be walked in the same order in every run: the runtime reads that from the environment

@@ -3,19 +3,17 @@
 import Base
 import Glibc
 import Simulator
-import Workloads
 
 /// The runs of one process.
 struct SimulatorRuns {
   private enum Extent {
-    case seeds([UInt64])
+    case seeds([SimulatorSeed])
     case untilSeconds(Int)
   }
 
   private let first: UInt64
   private let extent: Extent
-  /// What is given by hand rather than drawn from the seed, and how that is said.
-  private var overrides: [(option: String, apply: (inout Swarm) -> Void)] = []
+  private let overrides: [SimulatorSeed.Override]
   private let asksSometimes: Bool
   private let endsAtFailure: Bool
   private let printsLog: Bool
@@ -29,65 +27,20 @@ struct SimulatorRuns {
     asksSometimes = arguments.has("--sometimes")
     endsAtFailure = arguments.has("--first-failure")
     printsLog = arguments.has("--log")
-    overrides = try Self.overrides(arguments)
+    overrides = try SimulatorSeed.overrides(arguments)
     let job = unsafe getenv(Self.strideVariable).map { unsafe String(cString: $0) } ?? "0/1"
     let parts = job.split(separator: "/").compactMap { Int($0) }
     offset = parts.first ?? 0
     stride = max(1, parts.last ?? 1)
     if let path = arguments.text("--seeds") {
-      let lines = try Files.decodedText(path).text.split(whereSeparator: \.isNewline)
-      extent = .seeds(lines.compactMap { UInt64($0.prefix { $0 != " " && $0 != "#" }) })
+      extent = .seeds(try SimulatorSeed.list(Files.decodedText(path).text, named: path, common: overrides))
     } else if arguments.has("--minutes") {
       extent = .untilSeconds(60 * (try arguments.integer("--minutes", in: 1...100_000, default: 1)))
     } else {
       let runs = try arguments.integer("--runs", in: 1...1_000_000, default: 1)
-      extent = .seeds((0..<UInt64(runs)).map { [first] in first + $0 })
+      extent = .seeds(
+        (first..<first + UInt64(runs)).map { [overrides] in SimulatorSeed(number: $0, overrides: overrides) })
     }
-  }
-
-  private static func overrides(
-    _ arguments: Arguments
-  ) throws -> [(option: String, apply: (inout Swarm) -> Void)] {
-    var overrides: [(option: String, apply: (inout Swarm) -> Void)] = []
-    func add(_ name: String, _ value: String, _ apply: @escaping (inout Swarm) -> Void) {
-      overrides.append(("\(name) \(value)", apply))
-    }
-    func known<Value>(_ name: String, _ kind: String, _ value: Value?, _ all: [String]) throws -> Value {
-      guard let value else {
-        throw UsageFailure(message: "unknown \(kind) \(name); choose from: \(all.joined(separator: ", "))")
-      }
-      return value
-    }
-    if let list = arguments.text("--workloads") {
-      let all = WorkloadRunner.workloadNames
-      let names = try list.split(separator: ",").map(String.init).map { name in
-        try known(name, "workload", all.contains(name) ? name : nil, all)
-      }
-      add("--workloads", list) { $0.workloads = names }
-    }
-    if let list = arguments.text("--faults") {
-      let kinds = try list.split(separator: ",").map(String.init).filter { $0 != "none" }.map { name in
-        try known(name, "fault", FaultKind(rawValue: name), FaultKind.allCases.map(\.rawValue))
-      }
-      add("--faults", list) { $0.faults = kinds }
-    }
-    if let name = arguments.text("--levels") {
-      let levels = try known(name, "mix of levels", LevelMix(rawValue: name), LevelMix.allCases.map(\.rawValue))
-      add("--levels", name) { $0.levels = levels }
-    }
-    if arguments.has("--joins") {
-      let joins = try arguments.integer("--joins", in: 0...8, default: 0)
-      add("--joins", "\(joins)") { $0.joins = joins }
-    }
-    if arguments.has("--moves") {
-      let moves = try arguments.integer("--moves", in: 0...8, default: 0)
-      add("--moves", "\(moves)") { $0.moves = moves }
-    }
-    if arguments.has("--respreads") {
-      let respreads = try arguments.integer("--respreads", in: 0...8, default: 0)
-      add("--respreads", "\(respreads)") { $0.respreads = respreads }
-    }
-    return overrides
   }
 
   /// Lines that `Tools/build` wrote beside the binary.
@@ -109,14 +62,14 @@ struct SimulatorRuns {
     var failed = 0
     var ran = 0
     let end: Int
-    let seeds: [UInt64]?
+    let seeds: [SimulatorSeed]?
     switch extent {
     case .seeds(let all): (end, seeds) = (.max, all)
     case .untilSeconds(let limit): (end, seeds) = (seconds + limit, nil)
     }
     var index = offset
     while index < seeds?.count ?? .max, seconds < end, failed == 0 || !endsAtFailure {
-      let report = run(seeds.map { $0[index] } ?? first + UInt64(index))
+      let report = run(seeds?[index] ?? SimulatorSeed(number: first + UInt64(index), overrides: overrides))
       ran += 1
       if !report.problems.isEmpty { failed += 1 }
       index += stride
@@ -129,17 +82,15 @@ struct SimulatorRuns {
     return Self.finish(ran: ran, failed: failed, taken: asksSometimes ? RarePaths.taken : nil)
   }
 
-  private func run(_ seed: UInt64) -> RunReport {
-    var swarm = Swarm(seed: seed)
-    for override in overrides { override.apply(&swarm) }
+  private func run(_ seed: SimulatorSeed) -> RunReport {
     // A run that traps leaves its seed behind.
-    Console.out("seed \(seed) ")
-    let report = SimulationRun(seed: seed, swarm: swarm, log: printsLog ? { Console.line($0) } : nil).run()
+    Console.out("seed \(seed.number) ")
+    let report = SimulationRun(seed: seed.number, swarm: seed.swarm, log: printsLog ? { Console.line($0) } : nil).run()
     Console.line(report.text)
     for problem in report.problems.prefix(10) { Console.line("  \(problem)") }
     if !report.problems.isEmpty {
-      let again = (["marquee sim --seed \(seed)"] + overrides.map(\.option)).joined(separator: " ")
-      Console.line("  FAILED at commit \(Marquee.commit), seed \(seed), hash \(report.hashText); repeat: \(again)")
+      Console.line(
+        "  FAILED at commit \(Marquee.commit), seed \(seed.number), hash \(report.hashText); repeat: \(seed.command)")
     }
     return report
   }
