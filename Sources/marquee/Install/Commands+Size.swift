@@ -4,6 +4,9 @@ import Base
 import Sizing
 
 extension Command {
+  private static let sizeCaveat =
+    "Clusters have run with at most a few dozen nodes, and one of more than 1,024 nodes cannot form yet."
+
   static var sizeCommand: Command {
     let assumptions = Assumption.allCases.map { assumption in
       let meaning = assumption.meaning.prefix(1).uppercased() + assumption.meaning.dropFirst()
@@ -50,7 +53,7 @@ extension Command {
       "machines_per_datacenter": .number(size.machines), "peak_streams": .number(size.streams), "loads": .array(loads),
       "needs": .array(needs), "media_bytes": .number(size.mediaBytes),
       "media_bits_per_second": .number(size.mediaBitsPerSecond),
-      "origin_bits_per_second": .number(size.originBitsPerSecond),
+      "origin_bits_per_second": .number(size.originBitsPerSecond), "caveat": .string(sizeCaveat),
     ])
   }
 
@@ -72,6 +75,7 @@ extension Command {
     for paragraph in [
       "In all: \(whole(size.nodes * size.datacenters)) nodes on \(whole(size.machines * size.datacenters)) machines,"
         + " \(whole(size.nodes)) on \(whole(size.machines)) in each datacenter.",
+      sizeCaveat,
       "Media, in addition: \(Quantity.text(size.mediaBytes, "B")) in two copies; \(bits(size.mediaBitsPerSecond)) to"
         + " viewers, \(bits(size.originBitsPerSecond)) of it from the origin.",
       "This extrapolates linearly from three nodes. Not counted: gossip, which grows with the cluster; sign-ins,"
