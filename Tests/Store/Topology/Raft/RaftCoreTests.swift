@@ -79,6 +79,28 @@ import Testing
     #expect(propose("b", to: 2, &bed) == nil)
   }
 
+  /// Another leader could still overwrite it (figure 3.7 of the Raft thesis).
+  @Test func aMajorityAloneDoesNotCommitAnEntryOfAnEarlierTerm() {
+    var bed = led()
+    bed.cuts = [[1, 2], [1, 3]]
+    #expect(propose("a", to: 1, &bed) == 2)
+    bed.settle()
+    bed.cuts = []
+    bed.restart(1)
+    bed.now = bed.now + .seconds(3)
+    bed.tick(1)
+    for (from, to) in [(1, 2), (2, 1), (1, 2), (2, 1)] { bed.deliver(from: from, to: to) }
+    #expect(bed.leader == 1 && bed.term(1) == 2)
+    func acknowledge(_ index: UInt64) {
+      let answer = RaftMessage(term: 2, .appended(isSame: true, index: index))
+      bed.step(1) { [now = bed.now] in $0.received(answer, from: RaftBed.id(2), now: now, into: &$1) }
+    }
+    acknowledge(2)
+    #expect(bed[1].applied.isEmpty)
+    acknowledge(3)
+    #expect(bed[1].applied == ["a"])
+  }
+
   @Test func whoLagsBehindASnapshotGetsIt() {
     var bed = led()
     bed.cuts = [[1, 3]]
