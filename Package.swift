@@ -5,45 +5,41 @@ import PackageDescription
 
 /// `Tools/mutants` builds a binary that only simulates.
 let onlySimulates = Context.environment["MARQUEE_ONLY_SIMULATES"] == "1"
+/// Only CI sets this, so that a newer compiler's warnings do not stop a user's build.
+let warningsAreErrors = Context.environment["MARQUEE_WARNINGS_ARE_ERRORS"] == "1"
 /// One compiler run for each module is much less work than one for each batch of files and one for the interface.
 let wholeModule = SwiftSetting.unsafeFlags(
-  ["-whole-module-optimization", "-num-threads", "1", "-no-emit-module-separately-wmo"], .when(configuration: .debug))
-let settings: [SwiftSetting] = [
-  wholeModule,
-  .strictMemorySafety(),
-  .treatAllWarnings(as: .error),
-  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-  .enableExperimentalFeature("Lifetimes"),
-]
-/// Modules whose own speed does not count: they print, check, or wait for ffmpeg, the disk or a payment provider. The
-/// optimiser takes most of a release build's time, so these are compiled without it.
-let coldModules: Set = [
-  "marquee", "tidy", "Encoding", "Report", "Receipts", "KeyServer", "Sizing", "Workloads",
-  "Canary", "Ledger", "Payments", "Billing", "EdgeAPI", "Backup",
-]
-/// A simulated run spends next to no time in these folders.
+  ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "1", "-no-emit-module-separately-wmo"],
+  .when(configuration: .debug))
+/// SwiftPM builds an index to discover the tests. It need not cover the toolchain and the C libraries.
+let smallIndex = SwiftSetting.unsafeFlags(
+  ["-index-ignore-system-modules", "-index-ignore-clang-modules"], .when(configuration: .debug))
+let testSettings: [SwiftSetting] =
+  [wholeModule, smallIndex, .enableUpcomingFeature("NonisolatedNonsendingByDefault")]
+  + (warningsAreErrors ? [.treatAllWarnings(as: .error)] : [])
+let settings = testSettings + [.strictMemorySafety(), .enableExperimentalFeature("Lifetimes")]
+/// A simulated run spends next to no time in these folders, so the mutants' binary has them unoptimised.
 let coldWhenSimulating = [
-  "Sources/Importers", "Sources/Edge", "Sources/UI", "Sources/Ground/Loop", "Sources/Ground/Records",
-  "Sources/Ground/Text", "Sources/Services/Identity", "Sources/Services/Content", "Sources/Services/Discovery",
-  "Sources/Services/Streaming", "Sources/Services/Pipeline/Subtitles", "Sources/Services/Domain/Media",
-  "Sources/Services/Operations", "Sources/Store/Protocol/ExternalStore",
+  "Cluster/costs", "Cluster/Simulation/Workloads", "Sources/marquee", "Sources/Importers", "Sources/Edge", "Sources/UI",
+  "Sources/Ground/Loop", "Sources/Ground/Records", "Sources/Ground/Text", "Sources/Services/Identity",
+  "Sources/Services/Commerce", "Sources/Services/Content", "Sources/Services/Discovery", "Sources/Services/Streaming",
+  "Sources/Services/Pipeline/Encoding", "Sources/Services/Pipeline/Report", "Sources/Services/Pipeline/Subtitles",
+  "Sources/Services/Domain/KeyServer", "Sources/Services/Domain/Media", "Sources/Services/Operations",
+  "Sources/Store/Protocol/ExternalStore",
 ]
-func settings(of module: Module) -> [SwiftSetting] {
-  let isIdle = onlySimulates && coldWhenSimulating.contains { module.folder.hasPrefix($0) }
-  let cold = ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"]
-  // Its few runs would not repay the time that full optimisation takes.
-  let size = onlySimulates ? ["-Osize"] : []
+func releaseFlags(of module: Module) -> [String] {
   // The unit tests' build checks every access to a class's property for exclusivity.
-  let isUnchecked = onlySimulates || ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix)
-  let hot = size + (isUnchecked ? ["-enforce-exclusivity=unchecked"] : [])
-  let flags = isIdle || coldModules.contains(module.name) ? cold : hot
-  return settings + [.unsafeFlags(flags, .when(configuration: .release))]
+  let unchecked = "-enforce-exclusivity=unchecked"
+  guard onlySimulates else {
+    return ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix) ? [unchecked] : []
+  }
+  // The mutants' few runs would not repay the time that full optimisation takes.
+  let isCold = coldWhenSimulating.contains(where: module.folder.hasPrefix)
+  return isCold ? ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"] : ["-Osize", unchecked]
 }
-let testSettings: [SwiftSetting] = [
-  wholeModule,
-  .treatAllWarnings(as: .error),
-  .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-]
+func settings(of module: Module) -> [SwiftSetting] {
+  settings + [.unsafeFlags(releaseFlags(of: module), .when(configuration: .release))]
+}
 
 struct Module {
   let folder: String

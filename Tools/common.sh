@@ -3,6 +3,8 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 tools="$root/.tools"
+export MARQUEE_PEERS
+MARQUEE_PEERS=$(realpath -m "${MARQUEE_PEERS:-$root/../shared/peers}")
 # The demo uses benchmarks, and both use the harness.
 export PYTHONPATH="$root/Cluster/Harness:$root/Cluster/Benchmarks"
 
@@ -31,7 +33,7 @@ find_swift() {
 # The build system is named, since its default changes between toolchains.
 swift_flags=(--build-system native --explicit-target-dependency-import-check error)
 
-# .ci/run sets up and builds once, and tells the scripts that it calls so with MARQUEE_IS_PREPARED.
+# A test tier sets up and builds once, and tells the scripts that it calls so with MARQUEE_IS_PREPARED.
 set_up() {
   [ -n "${MARQUEE_IS_PREPARED:-}" ] || "$root/Tools/setup" "$@"
   find_swift || fail "no Swift toolchain: Tools/setup says how to get one"
@@ -43,6 +45,32 @@ compile() {
   local jemalloc
   jemalloc=$(gcc -print-file-name=libjemalloc.so.2)
   if [ -f "$jemalloc" ]; then LD_PRELOAD=$jemalloc MALLOC_CONF=thp:always "$@"; else "$@"; fi
+}
+
+# Filters the output of `swift build`. SwiftPM's own counter grows as it goes, so it cannot tell how much is left.
+# show_build_progress MODULES
+show_build_progress() {
+  local line count=0
+  while IFS= read -r line; do
+    if [[ $line =~ ^\[[0-9]+/[0-9]+\]\ Compiling\ ([A-Za-z]+)\ .*\.swift$ ]]; then
+      count=$((count + 1))
+      printf -v line 'build: %d:%02d  module %d of about %d, %s' $((SECONDS / 60)) $((SECONDS % 60)) "$count" "$1" \
+        "${BASH_REMATCH[1]}"
+      if [ -t 1 ]; then printf '\033[K%s\r' "$line"; elif [ $((count % 10)) = 0 ]; then say "$line"; fi
+    elif ! [[ $line =~ ^\[[0-9]+/[0-9]+\]|^remark:\ Incremental\ compilation ]]; then
+      [ ! -t 1 ] || printf '\033[K'
+      say "$line"
+    fi
+  done
+}
+count_modules() { sed -n '/^let modules/,/^]/p' "$root/Package.swift" | grep -cE '"(Sources|Cluster)/'; }
+
+# link_tools FOLDER: a node looks for its tools beside its binary.
+link_tools() {
+  local tool
+  for tool in ffmpeg ffprobe packager; do
+    [ ! -e "$tools/$tool" ] || ln -sfn "$tools/$tool" "$1/$tool"
+  done
 }
 
 # Builds the commit in Cluster/last-release once, and names its binary in $MARQUEE_LAST_RELEASE.

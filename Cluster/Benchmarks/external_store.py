@@ -106,7 +106,7 @@ def on_cluster(cluster: Cluster, catalog: str, store: str, others: Meter) -> dic
 
 def measure(arguments: argparse.Namespace, directory: Path) -> list[Bar]:
     embedded = on_cluster(Cluster(directory / "embedded"), arguments.catalog, address(1), list)
-    with cassandra(Path(arguments.catalog).parent.parent / "peers", directory) as store:
+    with cassandra(directory) as store:
         store.run("up", 3)
         cluster = Cluster(directory / "external", 3, f"store: {{external: {{contact_points: [{STORE}]}}}}\n")
         external = on_cluster(cluster, arguments.catalog, STORE, lambda: [store.cpu_seconds()])

@@ -22,6 +22,7 @@ import library
 import viewers
 from browser import browser
 from cluster import TOOLS, address, expect, request, wait_until
+from play import PAGES, PlayerFiles
 
 SITE = f"http://{address(1)}:8080"
 PASSWORD = "analytical engine"
@@ -183,7 +184,7 @@ class Bench(encodes.Bench):
         rates = {variant["height"]: variant["bitrate"] for variant in title["variants"]}
         ports = {player: links.make(schedule[0][1], 40) for player in ("marquee", "hlsjs", "dashjs")}
         with ExitStack() as stack:
-            base = stack.enter_context(served(self.peers / "players"))
+            base = stack.enter_context(served(PAGES, PlayerFiles))
             devices = {player: stack.enter_context(browser(flags=["--autoplay-policy=no-user-gesture-required"])) for player in ports}
             sign_up(devices["marquee"], name, f"http://127.0.0.1:{ports['marquee']}")
             # The others have no other node to turn to.

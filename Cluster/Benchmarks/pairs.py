@@ -19,6 +19,7 @@ from pathlib import Path
 
 from cluster import Cluster, StepFailed, address, expect
 from latte import Latte
+from peer_software import CASSANDRA_LAUNCHER
 
 IN_FLIGHT = 64
 SCRIPT = "kv.rn"
@@ -37,15 +38,15 @@ class Cassandra:
     """Nodes of the peer's launcher, in a folder of their own."""
 
     def __init__(self, peers, directory, nodes, base, jmx):
-        self.launcher = Path(peers) / "cassandra" / "peer"
         self.nodes = nodes
         self.base = base
         self.environment = {
-            **os.environ, "PEER_DIR": str(directory), "PEER_HEAP": HEAP[nodes], "PEER_BASE": str(base), "PEER_JMX": str(jmx)}
+            **os.environ, "PEER_DIR": str(directory), "PEER_HEAP": HEAP[nodes], "PEER_BASE": str(base), "PEER_JMX": str(jmx),
+            "MARQUEE_PEERS": str(peers)}
 
     def _peer(self, *words):
         done = subprocess.run(
-            [str(self.launcher), *map(str, words)], env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
+            [str(CASSANDRA_LAUNCHER), *map(str, words)], env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
             text=True, timeout=900)
         expect(done.returncode == 0, f"Cassandra's {words[0]} exited {done.returncode}: {done.stderr[-500:]}")
         return done.stdout

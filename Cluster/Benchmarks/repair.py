@@ -248,7 +248,7 @@ def main() -> int:
     parser.add_argument("--lock", type=Path, default="/tmp/cassandra.lock", help="held while Cassandra runs")
     arguments = parser.parse_args()
     arguments.differing = arguments.differing or max(1, arguments.rows // 1000)
-    for needed, program in ((arguments.rounds, "latte/latte"), (arguments.against_cassandra, "cassandra/peer")):
+    for needed, program in ((arguments.rounds, "latte/latte"), (arguments.against_cassandra, "cassandra/lib")):
         if needed and not Path(arguments.peers, program).exists():
             parser.error(f"{program} is not in {arguments.peers}; MARQUEE_PEERS names another folder")
 

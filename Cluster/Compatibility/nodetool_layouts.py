@@ -20,6 +20,7 @@ from pathlib import Path
 from cassandra.cluster import Cluster
 
 RECORDING = Path(__file__).with_name("nodetool-5.0.6.json")
+LAUNCHER = Path(__file__).resolve().parent.parent / "Peers" / "cassandra" / "peer"
 # Runs nodetool against the node with this number, and returns its standard output.
 Nodetool = Callable[[int, list[str]], str]
 
@@ -103,10 +104,11 @@ def run_verbs(nodetool: Nodetool, kill: Callable[[int], None]) -> dict[str, str]
 def record(peers: Path) -> None:
     with tempfile.TemporaryDirectory() as folder:
         environment = {**os.environ, "PEER_DIR": f"{folder}/cassandra", "PEER_BASE": "0", "PEER_HEAP": "512M"}
+        environment["MARQUEE_PEERS"] = str(peers)
         environment.setdefault("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
 
         def peer(*words: object) -> str:
-            command = [str(word) for word in (peers / "cassandra" / "peer", *words)]
+            command = [str(word) for word in (LAUNCHER, *words)]
             done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=600)
             assert done.returncode == 0, done
             return done.stdout

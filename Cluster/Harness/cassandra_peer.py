@@ -7,6 +7,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from cluster import expect
+from peer_software import CASSANDRA_LAUNCHER
 
 FIRST_NODE = 101
 STORE = f"127.0.0.{FIRST_NODE}"
@@ -15,13 +16,12 @@ STORE = f"127.0.0.{FIRST_NODE}"
 class Cassandra:
     """`options` are environment variables of the peer's launcher."""
 
-    def __init__(self, peers: Path, directory: Path, options: dict[str, str]) -> None:
-        self.launcher = peers / "cassandra" / "peer"
+    def __init__(self, directory: Path, options: dict[str, str]) -> None:
         self.directory = directory / "cassandra"
         self.environment = os.environ | {"PEER_DIR": str(self.directory)} | options
 
     def run(self, *words: object) -> str:
-        command = [str(self.launcher), *map(str, words)]
+        command = [str(CASSANDRA_LAUNCHER), *map(str, words)]
         done = subprocess.run(command, capture_output=True, text=True, timeout=600, env=self.environment, check=False)
         expect(done.returncode == 0, f"Cassandra: {words} failed: {done.stdout[-500:]}{done.stderr[-1500:]}")
         return done.stdout
@@ -47,9 +47,9 @@ def compiler_seconds(pid: int) -> float:
 
 
 @contextmanager
-def cassandra(peers: Path, directory: Path, **options: str) -> Iterator[Cassandra]:
+def cassandra(directory: Path, **options: str) -> Iterator[Cassandra]:
     """It is not started yet. It is gone, with its data, after the block."""
-    made = Cassandra(peers, directory, options)
+    made = Cassandra(directory, options)
     try:
         yield made
     finally:

@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 
 from cluster import expect
+from peer_software import SCRIPTS
 
 KEYS = 100_000
 PROFILES, DEPTH = 2_000, 100
@@ -12,7 +13,8 @@ PROFILES, DEPTH = 2_000, 100
 
 class Latte:
     def __init__(self, peers, directory, hosts, consistency):
-        self.folder = Path(peers) / "latte"
+        self.program = Path(peers) / "latte" / "latte"
+        self.folder = SCRIPTS / "latte"
         self.directory = Path(directory)
         self.hosts = hosts
         self.rows = KEYS
@@ -21,7 +23,7 @@ class Latte:
 
     def _run(self, *words, seconds=900):
         done = subprocess.run(
-            [str(self.folder / "latte"), *map(str, words), *self.hosts], capture_output=True, text=True,
+            [str(self.program), *map(str, words), *self.hosts], capture_output=True, text=True,
             timeout=seconds, env=self.environment, stdin=subprocess.DEVNULL, cwd=self.directory,
         )
         expect(done.returncode == 0, f"latte {' '.join(map(str, words))} exited {done.returncode}: {done.stderr[-600:]}{done.stdout[-600:]}")

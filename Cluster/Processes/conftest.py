@@ -2,53 +2,74 @@
 
 import os
 import shutil
-import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 
+import peer_software
 import pytest
 from pool import Pool
-
-CLUSTER = Path(__file__).resolve().parent.parent
-sys.path[:0] = [str(CLUSTER / name) for name in ("Harness", "Benchmarks", "Compatibility")]
+from results import Results
 
 # Marks by module. A new test may also carry them itself, as `@pytest.mark.alone`.
 MARKS = {
     "cassandra": ["test_cassandra", "test_levels", "test_migrate"],
     "peers": [
         *("test_bucket", "test_cassandra", "test_clients_peers", "test_gocql", "test_latte", "test_levels"),
-        *("test_made_up_requests", "test_media_cases", "test_migrate", "test_pages", "test_players"),
+        *("test_made_up_requests", "test_migrate", "test_pages", "test_players"),
         *("test_console", "test_desk", "test_email", "test_promtool", "test_stripe"),
     ],
     "upgrade": ["test_upgrade"],
     # They bound stalls or latencies.
     "alone": ["test_latte", "test_pages", "test_players", "test_replica_death"],
 }
+LEFT_OUT = pytest.StashKey[list[str]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--peers-folder", help="where Cassandra, the web players and the other peers are")
+    parser.addoption("--without-missing-peers", action="store_true", help="names and leaves out tests that lack a peer")
+    parser.addoption(
+        "--results", type=Path, help="a folder for the outcomes; tests that have passed there are left out"
+    )
+    parser.addoption("--timeout", type=int, help="seconds for each test, instead of the usual limits")
     parser.addoption("--no-skips", action="store_true", help="a skipped test fails the run")
-    parser.addoption("--slowest-file", help="also writes the table of the slowest tests to this file")
     parser.addoption("--record-durations", action="store_true", help="updates durations.json")
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(Pool(config))
+    if config.option.results:
+        config.pluginmanager.register(Results(config.option.results))
     # Cassandra lives for a minute here: Java's second compiler would cost more than it saves.
     os.environ.setdefault("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
+def missing_peers(item: pytest.Item) -> list[str]:
+    names = [name for mark in item.iter_markers("peers") for name in mark.args]
+    if item.get_closest_marker("cassandra"):
+        names.append("cassandra")
+    return peer_software.missing(names)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None, None, None]:
     for item in items:
         for mark, names in MARKS.items():
             if item.path.stem in names:
                 item.add_marker(mark)
-        # A module that needs the peers' folder has a variable for it.
-        if config.option.peers_folder and hasattr(item.module, "PEERS"):
-            item.module.PEERS = Path(config.option.peers_folder).resolve()
+    # pytest now applies -k and -m.
+    yield
+    lacking = {item: peers for item in items if (peers := missing_peers(item))}
+    if lacking and not config.option.without_missing_peers:
+        raise pytest.UsageError(peer_software.instructions(sorted(set().union(*lacking.values()))))
+    config.stash[LEFT_OUT] = [f"{item.nodeid} needs {', '.join(peers)}" for item, peers in lacking.items()]
+    config.hook.pytest_deselected(items=list(lacking))
+    items[:] = [item for item in items if item not in lacking]
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    if lines := config.stash.get(LEFT_OUT, []):
+        terminalreporter.write_line("\n  ".join(["\nLeft out for a missing peer (Cluster/Peers/README.md):", *lines]))
 
 
 @pytest.fixture

@@ -25,7 +25,9 @@ UNKNOWN = (30.0, 20.0)
 # Recorded shares are averages, so some of the machine is left for peaks.
 MAX_LOAD_PER_CORE = 0.8
 MAX_TESTS_PER_CORE = 1.5
-SLOWEST_SHOWN = 15
+SLOWEST_SHOWN = 10
+TIMEOUT_SECONDS = 300
+SLOW_TIMEOUT_SECONDS = 1800
 
 
 @dataclass
@@ -35,6 +37,10 @@ class Task:
     expected_seconds: float
     # The share of one core that it uses.
     load: float
+
+    @property
+    def timeout_seconds(self) -> int:
+        return self.item.config.option.timeout or (SLOW_TIMEOUT_SECONDS if self.has_mark("slow") else TIMEOUT_SECONDS)
 
     def has_mark(self, name: str) -> bool:
         return self.item.get_closest_marker(name) is not None
@@ -113,11 +119,13 @@ class Pool:
         if pid == 0:
             for stream in (sys.stdout, sys.stderr):
                 os.dup2(run.output.fileno(), stream.fileno())
-            isolation.exit_after(lambda: isolation.supervise(lambda: self.run_test(run)))
+            isolation.exit_after(lambda: isolation.supervise(lambda: self.run_test(run), task.timeout_seconds))
         self.running[pid] = run
 
     def run_test(self, run: Run) -> int:
         """In the child process."""
+        # As a failure, an interruption shows where the test was, and its fixtures clean up.
+        signal.signal(signal.SIGINT, lambda *_: pytest.fail("interrupted"))
         for report in runtestprotocol(run.task.item, log=False):
             data = self.config.hook.pytest_report_to_serializable(config=self.config, report=report)
             print(json.dumps(data), file=run.reports, flush=True)
@@ -135,11 +143,15 @@ class Pool:
                 hook.pytest_report_from_serializable(config=self.config, data=json.loads(line)) for line in run.reports
             ]
         item = run.task.item
-        if not any(report.when == "teardown" for report in reports):
-            why = f"its process ended with status {os.waitstatus_to_exitcode(status)}"
+        code = os.waitstatus_to_exitcode(status)
+        if code != 0 or not any(report.when == "teardown" for report in reports):
+            why = f"its process ended with status {code}"
+            if code == isolation.TIMED_OUT:
+                why = f"timed out after {run.task.timeout_seconds} s"
+            why += "".join(f"\n{report.longreprtext}" for report in reports if report.failed)
             reports = [pytest.TestReport(item.nodeid, item.location, {}, "failed", why, "call")]
         self.log(item, reports, output)
-        if output and not any(report.failed for report in reports):
+        if output and self.config.option.verbose > 0 and not any(report.failed for report in reports):
             print("\n" + output.rstrip(), end="", flush=True)
 
     def log(self, item: pytest.Item, reports: list[pytest.TestReport], output: str) -> None:
@@ -151,8 +163,7 @@ class Pool:
             if report.skipped and self.config.option.no_skips:
                 report.outcome = "failed"
                 report.longrepr = f"a skipped test fails this run (--no-skips): {report.longrepr}"
-            if report.failed:
-                report.sections.append(("its output", output))
+            report.sections.append(("its output", output))
             item.ihook.pytest_runtest_logreport(report=report)
         item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
 
@@ -162,9 +173,8 @@ class Pool:
         slowest = sorted(self.timings, key=lambda timing: -timing.wall)[:SLOWEST_SHOWN]
         lines = [f"{'wall s':>7} {'CPU s':>7}  slowest tests"]
         lines += [f"{timing.wall:7.0f} {timing.cpu:7.0f}  {timing.name}" for timing in slowest]
-        terminalreporter.write_line("\n" + "\n".join(lines))
-        if self.config.option.slowest_file:
-            Path(self.config.option.slowest_file).write_text("\n".join(lines) + "\n")
+        if len(self.timings) > SLOWEST_SHOWN:
+            terminalreporter.write_line("\n" + "\n".join(lines))
         if self.config.option.record_durations:
             self.durations |= {timing.name: [round(timing.wall), round(timing.cpu)] for timing in self.timings}
             rows = [f"{json.dumps(name)}: {json.dumps(times)}" for name, times in sorted(self.durations.items())]

@@ -11,6 +11,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
+import pytest
 import steady_inserts
 from cluster import address, cqlsh, expect, load_schemas, request, wait_until
 
@@ -47,6 +48,7 @@ def sign_up(node, email):
     return ask(node, "POST", "/accounts", {"email": email, "password": PASSWORD, "country": "GB", "device": f"television {node}"})
 
 
+@pytest.mark.slow
 def test_one_address_has_one_account(directory):
     with harness.running_cluster(directory, 3) as cluster:
         load_schemas()

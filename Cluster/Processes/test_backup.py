@@ -115,11 +115,13 @@ def check_restores(directory, target, configuration, size):
             print(f"{nodes} nodes: {len(tables[1])} rows, and {len(acknowledged)} acknowledged under load, are equal")
 
 
+@pytest.mark.slow
 def test_a_backup_in_a_folder_restores_onto_five_nodes(directory):
     check_restores(directory, directory / "target", "", 5)
 
 
 @pytest.mark.peers
+@pytest.mark.slow
 def test_an_encrypted_backup_in_a_busy_bucket_restores_onto_two_nodes(directory):
     requests = itertools.count()
 

@@ -7,6 +7,7 @@ import time
 
 import backups
 import harness
+import pytest
 from cassandra import ConsistencyLevel
 from cluster import address, wait_until
 from strict_load import KEYSPACE, make_table, session
@@ -53,6 +54,7 @@ def rows(opened, table):
     return dict(tuple(row) for row in opened.execute(f"SELECT k, v FROM t.{table}"))
 
 
+@pytest.mark.slow
 def test_any_second_can_be_restored_and_a_lost_cluster_loses_seconds(directory):
     target, dice = directory / "target", random.Random(1)
     configuration = f"backup: {{target: {target}}}\n"

@@ -7,6 +7,7 @@ from urllib.parse import urljoin
 
 import backups
 import harness
+import pytest
 import stateful_stripe
 from billing import Customer, audit_at_rest
 from cluster import address, cqlsh, load_schemas, request, wait_until
@@ -21,6 +22,7 @@ def sign_in(email):
     return ask(1, "POST", "/sessions", {"email": email, "password": PASSWORD})
 
 
+@pytest.mark.slow
 def test_viewers_resume_nobody_pays_twice_and_erased_accounts_stay_erased(directory):
     target = directory / "target"
     with stateful_stripe.running(directory) as stripe:

@@ -3,6 +3,7 @@ import re
 import subprocess
 
 import harness
+import pytest
 from cluster import MARQUEE, TOOLS, address, cqlsh, expect, load_schemas, request
 
 USER = "5b3d1e2a-94d3-4f6e-8a8e-5f1f0f1c9a01"
@@ -74,6 +75,7 @@ def test_a_clip_that_takes_a_tool_over_finds_nothing(directory):
         expect(not kept.exists(), "it has written")
 
 
+@pytest.mark.slow
 def test_clips_of_every_shape_become_titles(directory):
     with harness.running_cluster(directory) as cluster:
         load_schema()

@@ -7,6 +7,7 @@ import threading
 from contextlib import contextmanager
 
 import harness
+import pytest
 import test_twin
 from billing import CONFIGURATION, Customer, audit_at_rest
 from cluster import address, cqlsh, expect, load_schemas, request, wait_until
@@ -47,6 +48,7 @@ def serving(handle):
             server.shutdown()
 
 
+@pytest.mark.slow
 def test_each_charge_is_made_once_while_nodes_are_broken(directory):
     test_twin.hold_promises(directory, "billing", test_twin.MINUTES / 4, CONFIGURATION)
 

@@ -13,13 +13,13 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import harness
+import pytest
 from cluster import TOOLS, cqlsh, expect, wait_until
+from peer_software import PEERS
 from command_line import private_file
 from test_bad_clips import encode, load_schema
 from test_media_store import expect_whole, folder, is_whole, short_clip, tracks
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 SERVER = ("127.0.0.1", 7070)
 
 
@@ -73,6 +73,8 @@ def add_large_title(media):
     return name
 
 
+@pytest.mark.peers("s3")
+@pytest.mark.slow
 def test_a_bucket_has_whole_files_or_none(directory):
     bucket, credentials = directory / "s3" / "films", directory / "credentials"
     (bucket / "sources").mkdir(parents=True)

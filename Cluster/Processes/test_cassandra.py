@@ -1,13 +1,10 @@
 """An unmodified Cassandra as the oracle: our schema loads there too, and both describe it alike."""
-from pathlib import Path
 
 import harness
+import pytest
 import steady_inserts
 from cluster import expect, load_schemas
 from oracle import ORACLE, running_cassandra
-
-# The folder of the peers; set by the runner.
-PEERS = Path()
 
 
 def columns(node):
@@ -21,8 +18,9 @@ def columns(node):
     return found
 
 
+@pytest.mark.slow
 def test_the_schema_loads_in_cassandra_and_means_the_same(directory):
-    with running_cassandra(PEERS, directory), harness.running_cluster(directory):
+    with running_cassandra(directory), harness.running_cluster(directory):
         for node in (1, ORACLE):
             load_schemas(node)
         ours, theirs = columns(1), columns(ORACLE)

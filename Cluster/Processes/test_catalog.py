@@ -4,6 +4,7 @@ import re
 import subprocess
 import time
 
+import pytest
 from cluster import MARQUEE, address, expect, load_schemas, request, wait_until
 from harness import running_cluster
 from test_accounts import ask, sign_up
@@ -11,6 +12,7 @@ from test_accounts import ask, sign_up
 TITLES = 20_000
 
 
+@pytest.mark.slow
 def test_a_catalogue_is_imported_while_nodes_die(directory):
     words = ["storm", "harbour", "winter", "letter", "garden", "river", "stranger", "island", "night", "mirror"]
     lines = [

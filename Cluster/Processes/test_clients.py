@@ -6,6 +6,7 @@ import time
 
 import clients
 import harness
+import pytest
 from cluster import TOOLS, address, cqlsh, expect, wait_until
 
 NODES = 3
@@ -35,6 +36,7 @@ def test_cassandra_driver_at_protocol_4(directory):
     matrix(directory, 4, ["lz4", "snappy"])
 
 
+@pytest.mark.slow
 def test_cassandra_driver_at_protocol_5(directory):
     matrix(directory, 5, ["lz4"])
 
@@ -70,6 +72,7 @@ APPLY BATCH;
 """
 
 
+@pytest.mark.slow
 def test_cqlsh(directory):
     """Describes, writes, reads, pages, copies and traces; its node dies and comes back under one session."""
     with harness.running_cluster(directory, NODES) as cluster:

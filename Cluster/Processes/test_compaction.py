@@ -73,6 +73,7 @@ def test_dead_data_leaves_the_disk_unasked(directory):
         assert not read(opened, "expired")
 
 
+@pytest.mark.slow
 def test_the_compact_command_and_kills_during_it(directory):
     with running_cluster(directory, 1, SMALL_MEMTABLE + NO_AUTO_REPAIR) as cluster:
         with session() as opened:
@@ -131,6 +132,7 @@ def test_reads_warn_and_fail_at_the_tombstone_thresholds(directory):
             queue.keys()
 
 
+@pytest.mark.slow
 def test_tombstones_wait_for_a_replica_that_is_down(directory):
     """With gc_grace_seconds = 0. A table whose only replica is node 1 shows when purging would have happened."""
     with running_cluster(directory, 3) as cluster:

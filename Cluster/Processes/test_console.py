@@ -8,6 +8,7 @@ import time
 
 import fleet
 import harness
+import pytest
 import viewers
 from browser import browser
 from cluster import MARQUEE, address, cqlsh, load_schemas, request, wait_until
@@ -69,6 +70,7 @@ def make_traffic(cluster):
     cqlsh(1, "-f", script)
 
 
+@pytest.mark.slow
 def test_every_screen_shows_the_cluster_and_actions_have_dry_runs(directory):
     with harness.running_cluster(directory, 3) as cluster, browser() as device:
         load_schemas()
@@ -173,6 +175,7 @@ def shows_a_hundred_nodes(device):
     assert device.focus.startswith("Filter by"), "a redraw keeps the focus"
 
 
+@pytest.mark.slow
 def test_it_says_what_is_wrong_while_nodes_die(directory):
     with harness.running_cluster(directory, 3) as cluster, browser() as device:
         load_schemas()

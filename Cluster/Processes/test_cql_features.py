@@ -127,6 +127,7 @@ def check(opened, model):
     assert list(map(tuple, nearest)) == sorted(model)[:7]
 
 
+@pytest.mark.slow
 def test_indexes_follow_their_table_through_failures_growth_and_restores(directory):
     model, dice = {}, random.Random(1)
     with running_cluster(directory, 3, "recovery: {hinted_handoff_enabled: false}\n") as cluster:

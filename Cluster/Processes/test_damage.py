@@ -8,6 +8,7 @@ from cassandra.concurrent import execute_concurrent_with_args
 from cassandra.query import SimpleStatement
 
 import rebuilding
+import pytest
 from cluster import expect, wait_until
 from harness import running_cluster
 from rebuilding import QUARANTINED, flip
@@ -140,6 +141,7 @@ def suffer(cluster, rows, earlier, kind, how, does, says, lacks):
     expect(not list(file.parent.glob("*.damaged")), "damaged files are left")
 
 
+@pytest.mark.slow
 def test_no_damage_is_silent_and_none_is_for_good(directory):
     with running_cluster(directory, nodes=3) as cluster, session(1, ConsistencyLevel.ALL) as opened:
         make_table(opened, replication=3)

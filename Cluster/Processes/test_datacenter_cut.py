@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 
+import pytest
 from cluster import MARQUEE, ROOT, TOOLS, expect, wait_until
 from harness import NO_AUTO_REPAIR
 from machines import running_machines
@@ -63,6 +64,7 @@ class Clients:
         self.finish(self.rows("read", [machine], "LOCAL_ONE", "--rows", count))
 
 
+@pytest.mark.slow
 def test_a_datacenter_is_cut_off_and_a_third_one_added(directory):
     with running_machines(directory, 7, configuration) as (network, machines):
         clients = Clients(network)

@@ -7,6 +7,7 @@ import billing
 import encodes
 import harness
 import library
+import pytest
 from browser import browser
 from cluster import address, load_schemas, request, wait_until
 from pages import SITE, TRAILER, plays, served, sign_up, video
@@ -56,6 +57,7 @@ def save(device, button="Save"):
     device.until("document.querySelector('.save-bar').hidden && !document.querySelector('[aria-busy]')")
 
 
+@pytest.mark.slow
 def test_an_editor_publishes_a_clip_and_a_viewer_plays_it(directory):
     with harness.running_cluster(directory, configuration=CHUNKS) as cluster, browser() as desk, browser() as viewer:
         load_schemas()
@@ -173,6 +175,7 @@ def plays_where_it_is_licensed(viewer, desk):
     viewer.open("about:blank")
 
 
+@pytest.mark.slow
 def test_the_inbox_leads_to_findings_and_acts_in_bulk(directory):
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as desk:
         load_schemas()
@@ -232,6 +235,7 @@ def extends_licences(desk, token):
     has_no_faults(desk)
 
 
+@pytest.mark.slow
 def test_no_edit_is_lost_and_no_title_breaks_a_page(directory):
     with harness.running_cluster(directory) as cluster, browser() as desk:
         load_schemas()
@@ -390,6 +394,7 @@ def is_not_abused_by_another_site(desk, directory):
     desk.find("heading", "Inbox")
 
 
+@pytest.mark.slow
 def test_support_finds_an_account_and_a_refund_needs_approval(directory):
     with harness.running_cluster(directory, configuration=billing.CONFIGURATION) as cluster, browser() as desk:
         load_schemas()

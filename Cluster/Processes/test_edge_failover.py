@@ -2,7 +2,6 @@
 
 import json
 import time
-from pathlib import Path
 from urllib.parse import quote
 
 import fleet
@@ -16,8 +15,6 @@ from pages import BUNNY, SITE, plays, publish, sign_up, video
 from titles import beeps, ffmpeg
 
 pytestmark = pytest.mark.peers
-# The folder of the peers; set by the runner.
-PEERS = Path()
 # A little longer than the time between two renewals.
 PASS_SECONDS = 24
 # At this speed our player's buffer of 60 seconds lasts for 6.
@@ -37,6 +34,7 @@ def play_past_the_buffer(device):
 
 
 @pytest.mark.alone
+@pytest.mark.slow
 def test_our_player_outlives_its_edge_its_site_and_all_nodes(directory):
     configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\n"
     with running_cluster(directory, 3, configuration) as cluster, browser() as device:
@@ -78,8 +76,9 @@ def test_our_player_outlives_its_edge_its_site_and_all_nodes(directory):
         print(f"        {len(stalls)} stalls; {time.monotonic() - began:.0f} s without a node", flush=True)
 
 
+@pytest.mark.peers("players")
+@pytest.mark.slow
 def test_three_web_players_play_through_the_death_of_their_edge(directory):
-    test_players.PEERS = PEERS
     with running_cluster(directory) as cluster, test_players.pages() as base, browser(flags=AUTOPLAY) as device:
         clip = directory / "film.mp4"
         ffmpeg("-f", "lavfi", "-i", "testsrc2=s=160x90:r=6:d=36", *beeps(36), "-preset", "ultrafast", clip)

@@ -7,7 +7,6 @@ import os
 import signal
 import uuid
 from contextlib import contextmanager
-from pathlib import Path
 
 import billing
 import harness
@@ -21,8 +20,6 @@ from journey import EMAIL, Journey, ok
 from store_faults import survives_faults
 from test_accounts import PASSWORD, ask
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 NODES = int(os.environ.get("MARQUEE_CASSANDRA_NODES", "1"))
 KEYSPACES = ["marquee", "marquee_strong"]
 TABLES = "SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'marquee_strong'"
@@ -97,6 +94,7 @@ class Installation:
 
 @pytest.mark.peers
 @pytest.mark.cassandra
+@pytest.mark.slow
 def test_the_services_run_on_cassandra_and_move_to_the_embedded_store(directory, monkeypatch):
     installation = Installation(directory)
     # For the audit.
@@ -104,7 +102,7 @@ def test_the_services_run_on_cassandra_and_move_to_the_embedded_store(directory,
     monkeypatch.setenv("MARQUEE_CQL_PASSWORD_FILE", str(installation.password_file))
     configuration = billing.CONFIGURATION + installation.section
     cluster = Cluster(directory / "cluster", NODES, configuration)
-    with cassandra(PEERS, directory, **installation.cassandra_options()) as store, stopping(cluster):
+    with cassandra(directory, **installation.cassandra_options()) as store, stopping(cluster):
         for node in range(1, NODES + 1):
             cluster._configure(node)
         assert "cannot be reached" in cluster.run("cluster", "up", "--directory", cluster.directory).stdout
@@ -233,12 +231,13 @@ def moves_to_the_embedded_store(journey, installation, store):
 
 @pytest.mark.peers
 @pytest.mark.cassandra
+@pytest.mark.slow
 def test_an_installation_moves_to_cassandra(directory):
     """By the manual's steps."""
     migrate = ["migrate", "--from", address(1), "--to", STORE, "--keyspaces", ",".join(KEYSPACES)]
     migrate += ["--state", directory / "migration.json"]
     cluster = Cluster(directory / "cluster", 1, billing.CONFIGURATION)
-    with cassandra(PEERS, directory) as store, stopping(cluster):
+    with cassandra(directory) as store, stopping(cluster):
         store.run("up", 1)
         cluster.up()
         journey = Journey(cluster)

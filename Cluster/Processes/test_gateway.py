@@ -6,6 +6,7 @@ import signal
 import time
 import uuid
 
+import pytest
 from cluster import address, expect, load_schemas, request, wait_until
 from harness import running_cluster
 from test_accounts import ask, sign_up
@@ -65,6 +66,7 @@ def test_answers_say_how_sure_they_are(directory):
         expect(status == 503, f"who is signed in, without a quorum: {status}")
 
 
+@pytest.mark.slow
 def test_operators_hold_requests_up(directory):
     with running_cluster(directory, 3) as cluster:
         load_schemas()

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import clients
 import harness
+import pytest
 from cluster import expect
 from test_clients import NODES, addresses
 
@@ -27,6 +28,7 @@ def test_gocql(directory):
         clients.drive(cluster, [program, "gocql", *addresses()])
 
 
+@pytest.mark.slow
 def test_gocql_over_tls_with_a_password(directory):
     """And the one test of its suite that wants a password: user and password are cassandra."""
     program, own = client(directory), suite(directory)
@@ -95,6 +97,7 @@ def said_by(name, text):
     return "\n".join(line[:300] for line in part.splitlines()[:12])
 
 
+@pytest.mark.slow
 def test_gocqls_own_suite(directory):
     program = suite(directory)
     with harness.running_cluster(directory, NODES):

@@ -4,6 +4,7 @@ import threading
 from contextlib import contextmanager
 
 import harness
+import pytest
 import steady_inserts
 from cluster import StepFailed, address, expect, wait_until
 
@@ -61,6 +62,7 @@ def grow_while_one_dies(cluster, nodes, victim):
     wait_until(lambda: count(cluster, "UN") == nodes, 120, "all have joined")
 
 
+@pytest.mark.slow
 def test_a_cluster_grows_and_shrinks_under_load_while_nodes_die(directory):
     with harness.running_cluster(directory, BEFORE) as cluster:
         cluster.marquee("schema", "apply", "--secret-file", cluster.directory / "token-secret")
@@ -75,6 +77,7 @@ def test_a_cluster_grows_and_shrinks_under_load_while_nodes_die(directory):
             check_rows(report["rows"], "QUORUM", node)
 
 
+@pytest.mark.slow
 def test_a_node_leaves_and_lost_disks_are_replaced_under_load(directory):
     with harness.running_cluster(directory, 4, harness.NO_AUTO_REPAIR) as cluster:
         cluster.marquee("schema", "apply", "--secret-file", cluster.directory / "token-secret")

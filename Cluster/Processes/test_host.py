@@ -5,6 +5,7 @@ import subprocess
 from pathlib import Path
 
 import steady_inserts
+import pytest
 from cluster import MARQUEE, ROOT, address, cqlsh, expect, wait_until
 
 ROWS = 2_000
@@ -59,6 +60,7 @@ def are_well(count):
     return lambda: sum(line.startswith("UN") for line in members(1)) == count == len(members(1))
 
 
+@pytest.mark.slow
 def test_machines_of_several_nodes(directory):
     hosts = [Host(directory / name, nodes) for name, nodes in (("m1", [1, 2, 3]), ("m2", [4, 5]))]
     first, second = hosts

@@ -14,6 +14,7 @@ import uuid
 import zipfile
 
 import harness
+import pytest
 import steady_inserts
 from cluster import ROOT, StepFailed, address, expect, wait_until
 
@@ -199,6 +200,7 @@ def attack(cluster, secret, tables, verbs):
     print(f"        {who}: {stranger.sent:,} messages over {stranger.connections:,} connections, the node holds {most} MiB", flush=True)
 
 
+@pytest.mark.slow
 def test_nonsense_between_nodes_ends_nobody_and_is_not_stored(directory):
     with harness.running_cluster(directory, 1) as cluster:
         opened, session = steady_inserts.connect([address(1)], "ONE")

@@ -5,6 +5,7 @@ import threading
 import time
 
 import harness
+import pytest
 import steady_inserts
 from cluster import address, expect
 from test_bad_clients import greeted, query
@@ -74,6 +75,7 @@ def grow(session, space, column):
         session.execute(update, (CELLS[column], k), timeout=60)
 
 
+@pytest.mark.slow
 def test_rows_of_many_mebibytes_are_read_whole_at_quorum(directory):
     """They grew by updates, some of which one replica has missed; and of r2's rows each node lacks some."""
     with harness.running_cluster(directory, nodes=3, configuration=NO_HINTS) as nodes:

@@ -3,15 +3,14 @@ import json
 import os
 import subprocess
 import time
-from pathlib import Path
 
 import harness
+import pytest
 from bench import Latte
 from cluster import address, cqlsh, expect, wait_until
+from peer_software import PEERS
 from test_clients import NODES, addresses
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 
 ROWS = 20_000
 ROUNDS = 3
@@ -34,6 +33,7 @@ def report_of(file):
     return report["percentiles"].index(99.0), report["result"]
 
 
+@pytest.mark.peers("latte")
 def test_latte_writes_and_reads(directory):
     with harness.running_cluster(directory, NODES):
         for script, parameters in (("kv.rn", ["rows=5000"]), ("history.rn", ["profiles=50", "depth=100"])):
@@ -58,6 +58,8 @@ def test_latte_writes_and_reads(directory):
         expect("CREATE TABLE latte.kv" in cqlsh(2, "-e", "DESCRIBE latte.kv"), "latte's table is not described")
 
 
+@pytest.mark.peers("latte")
+@pytest.mark.slow
 def test_a_node_killed_under_latte_fails_nothing_and_holds_up_nobody(directory):
     """Each node in turn, at QUORUM: no operation fails, and the 99th percentile stays below 100 ms in the second of the
     kill, in the next one, and to the end. What was in flight to the dead node waits latte's own 100 ms before it is sent
@@ -68,7 +70,7 @@ def test_a_node_killed_under_latte_fails_nothing_and_holds_up_nobody(directory):
             victim = number % NODES + 1
             file = directory / f"kill-{number}.json"
             process = subprocess.Popen(
-                [str(latte.folder / "latte"), "run", str(latte.folder / "kv.rn"), "-P", f"rows={ROWS}", "-f", "read:0.5", "-f",
+                [str(latte.program), "run", str(latte.folder / "kv.rn"), "-P", f"rows={ROWS}", "-f", "read:0.5", "-f",
                  "write:0.5", "-d", f"{RUN_SECONDS}s", "-w", "1s", "-p", "64", "-c", "1", "-t", "1", "--consistency", "QUORUM",
                  "--retry-on-all-errors", "-s", "1s", "-q", "-o", str(file), *addresses()],
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=latte.environment,
@@ -101,6 +103,8 @@ def judge(file, victim):
     expect(worst < MAX_P99_MILLISECONDS, f"after the kill p99 was {worst:.1f} ms in a second")
 
 
+@pytest.mark.peers("latte")
+@pytest.mark.slow
 def test_1024_connections_at_once(directory):
     """All to one node, which is 1,024 and the driver's own for events; then through all three."""
     with harness.running_cluster(directory, NODES) as cluster:

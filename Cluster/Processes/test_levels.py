@@ -8,11 +8,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import harness
+import pytest
 import levels
 from cluster import address, expect
+from peer_software import CASSANDRA_LAUNCHER
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 CASSANDRA_BASE = int(os.environ.get("PEER_BASE", 100))
 # Where a run leaves both tables for a person to read; nowhere by default.
 TABLES = os.environ.get("MARQUEE_LEVELS_DIR")
@@ -107,7 +107,7 @@ def cassandra(directory):
     environment = {
         "PEER_HEAP": "512M", "PEER_YAML": str(patient), **os.environ, "PEER_DIR": str(directory / "cassandra"),
     }
-    theirs = Theirs(PEERS / "cassandra" / "peer", environment)
+    theirs = Theirs(CASSANDRA_LAUNCHER, environment)
     with open(LOCK, "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         try:
@@ -142,6 +142,7 @@ def compare(name, ours, theirs):
     print(f"{len(ours)} outcomes compared", flush=True)
 
 
+@pytest.mark.slow
 def test_levels_and_timeouts_answer_as_cassandras_do(directory):
     """Timeouts first: the other table kills nodes."""
     with harness.running_cluster(directory, 3) as cluster:

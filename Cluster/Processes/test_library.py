@@ -8,6 +8,7 @@ import zlib
 from urllib.parse import urljoin
 
 import harness
+import pytest
 import library
 from cluster import MARQUEE, address, expect, request, wait_until
 from library import SUBRIP, ffmpeg
@@ -131,6 +132,7 @@ def test_a_dry_run_shows_how_a_library_is_understood(directory):
         assert message in told
 
 
+@pytest.mark.slow
 def test_a_jellyfin_library_moves_in(directory):
     with harness.running_cluster(directory, 3) as cluster:
         load_schema()

@@ -5,6 +5,7 @@ import subprocess
 import uuid
 
 import harness
+import pytest
 import test_accounts
 from cluster import TOOLS, address, expect
 
@@ -13,6 +14,7 @@ MIN_CASES = 2000
 CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
 
 
+@pytest.mark.slow
 def test_made_up_requests_get_the_answers_that_are_documented(directory):
     with harness.running_cluster(directory) as cluster:
         test_accounts.load_schemas()

@@ -1,15 +1,14 @@
-"""The clips on which people's tools have stumbled, which lie beside the peers: each with what must come of it."""
+"""The clips on which people's tools have stumbled: each with what must come of it."""
 import subprocess
 from pathlib import Path
 
 import harness
+import pytest
 import titles
 from cluster import TOOLS
 from test_bad_clips import load_schema
 from titles import FILM
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 # SMPTE RP 219: 75% white, yellow, green and blue.
 BARS = {(0.18, 0.3): (191, 191, 191), (0.285, 0.3): (191, 191, 0), (0.5, 0.3): (0, 191, 0), (0.82, 0.3): (0, 0, 191)}
 WHITE = {(0.18, 0.3): (191, 191, 191)}
@@ -83,10 +82,9 @@ mirror.mp4 anam.mpg mbaff.mp4""".split()
 TONE_MAPPED = ["hdr10.mp4", "pq_half.mkv"]
 
 
+@pytest.mark.slow
 def test_each_clip_that_people_stumbled_over(directory):
-    maker = PEERS.parent / "cases" / "media" / "make.sh"
-    if not maker.exists():
-        raise harness.Skipped(f"{maker} is not there")
+    maker = Path(__file__).with_name("media_cases") / "make.sh"
     subprocess.run(["bash", maker, directory / "clips", TOOLS], check=True, capture_output=True)
     with harness.running_cluster(directory, configuration=titles.WORKERS) as cluster:
         load_schema()

@@ -10,6 +10,7 @@ from urllib.parse import urljoin
 from urllib.request import urlopen
 
 import harness
+import pytest
 from cluster import TOOLS, address, cqlsh, expect, request, wait_until
 from test_bad_clips import USER, load_schema, manifest
 from titles import Title, beeps, ffmpeg, flashes
@@ -52,6 +53,7 @@ def short_clip(directory):
     return directory / "short.mp4"
 
 
+@pytest.mark.slow
 def test_a_damaged_file_is_never_served_and_is_healed(directory):
     with harness.running_cluster(directory, 3, lambda node: "media: {scrub_s: 1}\n" * (node == 3)) as cluster:
         load_schema()
@@ -104,6 +106,7 @@ def test_a_long_file_is_checked_as_it_goes_out(directory):
             expect(cut.partial and film.startswith(cut.partial), "what came before the cut is not the film's")
 
 
+@pytest.mark.slow
 def test_a_title_plays_while_the_worker_of_its_next_encode_is_killed(directory):
     with harness.running_cluster(directory, 3, lambda node: "encoding: {workers: 0}\n" * (node == 1)) as cluster:
         load_schema()
@@ -121,6 +124,7 @@ def test_a_title_plays_while_the_worker_of_its_next_encode_is_killed(directory):
         again.ended("published", [2])
 
 
+@pytest.mark.slow
 def test_an_upload_breaks_three_times_and_ends_on_another_node(directory):
     dice = random.Random(1)
     clip = b"".join(dice.randbytes(100_000_000) for _ in range(3))

@@ -8,15 +8,13 @@ import random
 import subprocess
 import threading
 import time
-from pathlib import Path
 
 import harness
+import pytest
 import steady_inserts
 from cluster import MARQUEE, expect, wait_until
 from oracle import ORACLE, running_cassandra
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 
 ROWS = int(os.environ.get("MARQUEE_MIGRATED_ROWS", 20_000))
 ROWS_PER_PARTITION = 20
@@ -172,10 +170,11 @@ def say(what, began):
     print(f"  {what}: {time.monotonic() - began:.1f} s", flush=True)
 
 
+@pytest.mark.slow
 def test_a_keyspace_moves_in_while_it_is_written_to(directory):
     state = directory / "state.json"
     words = ["migrate", "--from", f"127.0.0.{ORACLE}", "--keyspaces", "moving", "--state", str(state)]
-    with running_cassandra(PEERS, directory), harness.running_cluster(directory) as cluster:
+    with running_cassandra(directory), harness.running_cluster(directory) as cluster:
         driver, session = steady_inserts.connect([f"127.0.0.{ORACLE}"], "ONE")
         for statement in SCHEMA:
             session.execute(statement)

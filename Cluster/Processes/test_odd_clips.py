@@ -2,6 +2,7 @@
 import re
 
 import harness
+import pytest
 import titles
 from cluster import address, expect, request
 from test_bad_clips import encode, load_schema, manifest
@@ -38,6 +39,7 @@ def make_joined(path, *parts):
     path.write_bytes(b"".join(ffmpeg(*words, "-c:v", "libx264", *QUICK, "-f", "mpegts", "-")[0] for words in parts))
 
 
+@pytest.mark.slow
 def test_what_comes_out_is_what_went_in(directory):
     make_tracks(directory)
     make_pulldown(directory)
@@ -91,6 +93,7 @@ def test_what_comes_out_is_what_went_in(directory):
         expect(b'"markers":[{"kind":"intro","from_ms":0,"to_ms":1000}]' in answer, answer)
 
 
+@pytest.mark.slow
 def test_a_black_film_is_held_until_an_editor_overrules(directory):
     clip = directory / "Mr. Black's \"film\".mp4"
     ffmpeg("-f", "lavfi", "-i", "color=black:s=320x180:d=3", *QUICK, clip)

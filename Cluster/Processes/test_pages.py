@@ -3,20 +3,19 @@ import datetime
 import json
 import re
 import subprocess
-from pathlib import Path
 from urllib.parse import quote
 
 import billing
 import harness
+import pytest
 import library
 import viewers
 from browser import browser
 from cluster import ROOT, TOOLS, address, expect, request
+from peer_software import PEERS
 from pages import BUNNY, PASSWORD, SITE, TRAILER, plays, publish, served, sign_in, sign_up, video
 from titles import WORKERS, beeps, ffmpeg
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 SCREENSHOTS = ROOT / ".build" / "screenshots"
 SCREENS = [(390, 844), (1280, 800), (2560, 1440)]
 EPISODES = [f"rides-{number}" for number in range(1, 6)]
@@ -54,6 +53,7 @@ def has_no_faults(*devices):
         expect(not device.run("seen.faults"), device.run("seen.faults"))
 
 
+@pytest.mark.slow
 def test_an_evening_from_signing_up_to_the_last_episode(directory):
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as laptop, browser(390, 844) as phone:
         (directory / "cues.srt").write_text(library.SUBRIP.format("A <i>rabbit</i> wakes up."))
@@ -208,6 +208,7 @@ def leaves(device, other):
     other.find("heading", "Sign in")
 
 
+@pytest.mark.slow
 def test_a_film_goes_on_whichever_node_dies(directory):
     def stat(name):
         return int(device.wait(lambda: re.search(rf"{name}\s+127.0.0.(\d)", device.text), f"it says {name}")[1])
@@ -273,6 +274,8 @@ def look(device, name, screens=SCREENS, is_live=False):
     device.resize(*SCREENS[1])
 
 
+@pytest.mark.peers("traces")
+@pytest.mark.slow
 def test_each_page_is_sound_and_nobodys_to_abuse(directory):
     SCREENSHOTS.mkdir(parents=True, exist_ok=True)
     with harness.running_cluster(directory, configuration=WORKERS) as cluster, browser() as device:

@@ -5,6 +5,7 @@ import re
 import urllib.parse
 
 import harness
+import pytest
 import key_server
 from cluster import TOOLS, address, expect, request, wait_until
 from test_bad_clips import USER, load_schema, manifest
@@ -33,6 +34,7 @@ def begun(cluster):
     return sum((cluster.directory / f"node-{node}" / "node.log").read_text().count("encode attempt started") for node in NODES)
 
 
+@pytest.mark.slow
 def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
     with harness.running_cluster(directory, 3, CHUNKS) as cluster:
         load_schema()
@@ -55,7 +57,9 @@ def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
             cluster.start(node)
         names = [[url.rpartition("/")[2] for url in tracks(title)] for title in (calm, shaken)]
         extra = begun(cluster) - 2 * attempts
-        expect(names[0] == names[1] and extra <= len(kills), f"{extra} attempts more, and the files {names}")
+        expect(names[0] == names[1], names)
+        expect(extra <= len(kills), f"{extra} attempts more:\n" + "\n".join(
+            f"node {node}: {line}" for node in NODES for line in cluster.log_tail(node, 10_000).splitlines() if shaken.id in line))
         wait_until(lambda: not list(cluster.directory.glob("node-*/data/media/pieces/*")), 30, "the pieces are removed")
         print(f"        {len(kills)} kills cost {extra} attempts besides {attempts}; the same {len(names[0])} files", flush=True)
         # Each segment decodes by itself to what it is within the whole, also where the size changes.
@@ -72,6 +76,7 @@ def test_kills_cost_the_chunks_in_hand_and_change_no_byte(directory):
         expect(len(alone) == 250 and alone == frames(url), "a shot decodes to other frames within the title")
 
 
+@pytest.mark.slow
 def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
     def workers(node):
         return f"encoding: {{chunk_s: 5, profile: fixed_ladder, workers: {node - 1}}}\n"
@@ -91,6 +96,7 @@ def test_a_workers_rotten_copy_of_the_clip_is_not_encoded(directory):
         expect("fetching it again" in cluster.log_tail(2, 1000), "the copy was not used")
 
 
+@pytest.mark.slow
 def test_an_editor_steers_jobs(directory):
     with harness.running_cluster(directory, configuration="encoding: {chunk_s: 5, profile: fixed_ladder}\n") as cluster:
         load_schema()
@@ -114,6 +120,7 @@ def test_an_editor_steers_jobs(directory):
         expect("The job has already ended" in steer("resume", cancelled.id).stderr, "a cancelled job went on")
 
 
+@pytest.mark.slow
 def test_three_codecs_clear_and_encrypted(directory):
     clip = directory / "clip.mp4"
     ffmpeg("-i", BIKES, "-f", "lavfi", "-i", "sine=r=48000,volume=-15dB", "-t", 3, "-s", "320x136", "-preset", "ultrafast", clip)

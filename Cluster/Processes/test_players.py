@@ -1,23 +1,20 @@
 """hls.js, Shaka Player and dash.js play a title of a running cluster to its end, in headless Chromium: also after a pause
 that outlasts the addresses of its media."""
 import json
-import subprocess
-import sys
 import uuid
 from contextlib import contextmanager
-from pathlib import Path
 from urllib.parse import quote
 
 import harness
+import pytest
 import library
 import test_bad_clips
 import test_odd_clips
 from cluster import ROOT, TOOLS, address, expect, request
-from pages import Files, served
+from pages import served
+from play import PAGES, PlayerFiles, to_end
 from titles import FILM, WORKERS, Title, beeps, ffmpeg, flashes
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 CLIP = TOOLS / "clips" / "trailer_bbb.mp4"
 CLIP_SECONDS = 20
 PLAYERS = [("hlsjs", "hls"), ("shaka", "dash"), ("shaka", "hls"), ("dashjs", "dash")]
@@ -107,7 +104,7 @@ const ask = async (method, url, body) => (await fetch(url, {method, body, header
 OWN_PAGES = {"all.html": ALL_PAGES, "upload.html": UPLOAD_PAGE}
 
 
-class PlayerPages(Files):
+class PlayerPages(PlayerFiles):
     def do_GET(self):
         name = self.path.rpartition("/")[2]
         if name not in (*OWN_PAGES, "report.js"):
@@ -115,14 +112,14 @@ class PlayerPages(Files):
         self.send_response(200)
         self.send_header("Content-Type", self.guess_type(name))
         self.end_headers()
-        self.wfile.write((OWN_PAGES.get(name) or (PEERS / "players" / name).read_text() + NOTE_ENDS + RESTLESS).encode())
+        self.wfile.write((OWN_PAGES.get(name) or (PAGES / name).read_text() + NOTE_ENDS + RESTLESS).encode())
 
 
 @contextmanager
 def pages():
     """The players' pages on another origin than the media: CORS must let them in."""
-    with served(PEERS, PlayerPages) as origin:
-        yield f"{origin}/players"
+    with served(PAGES, PlayerPages) as origin:
+        yield origin
 
 
 def play(base, player, source, script):
@@ -132,15 +129,11 @@ def play(base, player, source, script):
 
 
 def report_of(url, script=""):
-    done = subprocess.run(
-        [sys.executable, str(PEERS / "players" / "play.py"), url, "--until", "ended", "--seconds", str(PLAY_SECONDS),
-         "--script", script],
-        capture_output=True, text=True, timeout=PLAY_SECONDS + 60, stdin=subprocess.DEVNULL,
-    )
-    expect(done.returncode == 0, f"{url[:300]}: {done.stderr[-1200:]}{done.stdout[-1200:]}")
-    return json.loads(done.stdout)
+    return to_end(url, PLAY_SECONDS, script)
 
 
+@pytest.mark.peers("players")
+@pytest.mark.slow
 def test_three_web_players_play_a_title_to_its_end(directory):
     configuration = f"limits: {{media_pass_s: {PASS_SECONDS}}}\nencoding: {{profile: fixed_ladder}}\n"
     with harness.running_cluster(directory, 3, lambda node: configuration) as cluster, pages() as base:
@@ -170,6 +163,8 @@ def test_three_web_players_play_a_title_to_its_end(directory):
             )
 
 
+@pytest.mark.peers("players")
+@pytest.mark.slow
 def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
     ffmpeg(*flashes(4, "180x320"), *beeps(4), directory / "vertical.mp4")
     ffmpeg(*flashes(3.2), *beeps(4), directory / "held.mp4")
@@ -189,6 +184,8 @@ def test_picture_and_sound_of_odd_clips_agree_in_each_player(directory):
     print(f"        picture and sound are {max(abs(one['ends'][0] - one['ends'][1]) for one in reports) * 1000:.0f} ms apart at most", flush=True)
 
 
+@pytest.mark.peers("players")
+@pytest.mark.slow
 def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(directory):
     clip = directory / "bikes.mkv"
     (directory / "cues.srt").write_text(f"1\n00:00:00,500 --> 00:00:09,000\n{CUE}\n")
@@ -220,6 +217,7 @@ def test_shots_play_through_seeks_and_changes_of_rung_clear_and_encrypted(direct
     print(f"        {min(one['seen']['switches'] for one in reports)} changes of rung on the screen at least, in 5 shots and 2 seeks", flush=True)
 
 
+@pytest.mark.slow
 def test_a_browser_goes_on_with_an_upload_on_another_node(directory):
     with harness.running_cluster(directory, 2) as cluster, pages() as base:
         test_bad_clips.load_schema()

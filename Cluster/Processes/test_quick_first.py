@@ -12,6 +12,7 @@ from test_media_store import expect_whole, tracks
 from titles import Title, beeps, ffmpeg, flashes
 
 
+@pytest.mark.slow
 def test_the_ladder_replaces_the_quick_rendition_under_a_viewer(directory):
     clip = directory / "clip.mp4"
     ffmpeg(*flashes(2, "960x540", "5"), *beeps(2), "-preset", "ultrafast", clip)

@@ -3,6 +3,7 @@
 import shutil
 from contextlib import suppress
 
+import pytest
 from bulk_data import write_rows
 from cassandra import ConsistencyLevel, CoordinationFailure, Timeout, Unavailable
 from cassandra.cluster import NoHostAvailable
@@ -136,6 +137,7 @@ def test_kills_during_a_repair_lose_and_resurrect_nothing(directory):
             assert read(opened) == rows
 
 
+@pytest.mark.slow
 def test_a_node_restored_from_a_copy_is_noticed_and_rebuilt(directory):
     with running_cluster(directory, 3) as cluster:
         with session(1, ConsistencyLevel.ALL) as opened:

@@ -3,6 +3,7 @@ repeats anything, and no request may fail or wait for a timeout."""
 from cassandra import ConsistencyLevel
 
 import harness
+import pytest
 from cluster import expect
 from strict_load import Load, make_table, session, write_and_read
 
@@ -13,6 +14,7 @@ OPERATIONS_BEFORE, OPERATIONS_AFTER = 500, 3000
 MAX_SECONDS = 1.0
 
 
+@pytest.mark.slow
 def test_a_replicas_death_fails_nothing_and_delays_nothing(directory):
     with harness.running_cluster(directory, NODES) as cluster, session([1, 2], ConsistencyLevel.QUORUM) as opened:
         make_table(opened, replication=3)

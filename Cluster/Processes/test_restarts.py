@@ -5,6 +5,7 @@ from contextlib import ExitStack
 from cassandra import ConsistencyLevel
 from cassandra.cluster import NoHostAvailable
 
+import pytest
 from cluster import expect, wait_until
 from harness import running_cluster
 from strict_load import Load, make_table, session, write_and_read
@@ -48,6 +49,7 @@ class Clients:
             return self.load.end()
 
 
+@pytest.mark.slow
 def test_rolling_restarts_fail_nothing(directory):
     with running_cluster(directory, nodes=3) as cluster:
         with session() as opened:

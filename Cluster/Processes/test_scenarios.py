@@ -4,9 +4,11 @@ import shutil
 import subprocess
 
 import harness
+import pytest
 from cluster import ROOT, expect
 
 
+@pytest.mark.slow
 def test_each_scenario_of_the_runbook(directory):
     if os.geteuid() != 0 or not shutil.which("ip"):
         raise harness.Skipped("needs root and the package iproute2")

@@ -19,6 +19,7 @@ from cassandra.query import SimpleStatement
 
 import steady_inserts
 from certificates import Authority, serial
+import pytest
 from cluster import MARQUEE, address, expect, load_schemas, request, wait_until
 from harness import running_cluster
 
@@ -224,6 +225,7 @@ def test_a_renewed_certificate_is_used_without_a_restart(directory):
             expect(old.execute("SELECT key FROM system.local").one(), "the old connection is gone")
 
 
+@pytest.mark.slow
 def test_nodes_believe_their_own_authority_alone(directory):
     """Three nodes under mutual TLS: ALL works, and neither a node of another authority nor a client comes in."""
     nodes = Authority(directory / "nodes", "nodes")

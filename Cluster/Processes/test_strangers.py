@@ -7,6 +7,7 @@ import time
 from contextlib import contextmanager
 
 import harness
+import pytest
 from cluster import address, expect, request
 from test_bad_clients import OPTIONS, frame, startup
 from test_security import password_lines, session, set_password
@@ -84,6 +85,7 @@ def strangers(port):
         process.join()
 
 
+@pytest.mark.slow
 def test_thousands_of_strangers_keep_nobody_out(directory):
     """Logins, questions, pages and a node that comes back: each is served, and the node does not grow."""
     credentials = directory / "credentials"

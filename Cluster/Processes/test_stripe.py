@@ -8,16 +8,15 @@ import socket
 import subprocess
 import time
 import urllib.parse
-from pathlib import Path
 
 import harness
+import pytest
 from billing import Customer, audit_at_rest
 from cluster import ROOT, address, cqlsh, expect, load_schemas, request, wait_until
+from peer_software import PEERS
 from test_accounts import PASSWORD, ask, sign_up
 from test_billing import EMAIL, secret_file, serving
 
-# The folder of the peers; set by the runner.
-PEERS = Path()
 MOCK = "http://127.0.0.1:12111"
 SECRET = "whsec_the_endpoints_own_secret"
 CALLS = {
@@ -67,6 +66,7 @@ def webhook(kind, thing, altered=False):
     return json.loads(text).get("outcome", status)
 
 
+@pytest.mark.peers("stripe-mock")
 def test_stripe_takes_each_call(directory):
     relay = Relay()
     mock = subprocess.Popen([PEERS / "stripe-mock" / "stripe-mock", "-http-addr", MOCK.removeprefix("http://")], stdout=subprocess.DEVNULL)

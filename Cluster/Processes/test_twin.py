@@ -9,6 +9,7 @@ import subprocess
 import time
 from pathlib import Path
 
+import pytest
 from cluster import MARQUEE, expect, wait_until
 from machines import running_machines
 
@@ -89,6 +90,7 @@ class Breaker:
             self.rest(0.1, 0.6)
 
 
+@pytest.mark.slow
 def test_twin(directory):
     hold_promises(directory, WORKLOADS, MINUTES)
 

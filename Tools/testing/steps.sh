@@ -1,0 +1,105 @@
+# shellcheck shell=bash
+# Runs the steps of a test tier, each with a timeout and a log, and ends with a summary. Source it after common.sh.
+#
+# Steps that depend on timing run one after the other (`check`). Builds and simulations do not, so they may run beside
+# those at idle priority (`start` and `await`). A step that the results folder records as passed is not run again.
+
+steps=()
+declare -A background=()
+
+# open_results TIER: sets $results. One run of a tier may use a checkout at a time.
+open_results() {
+  results="${root:?}/.build/checks/$1"
+  mkdir -p "$results"
+  exec {results_lock}>"$results.lock"
+  flock --nonblock "$results_lock" || fail "these tests are already running in this checkout. Wait for them, or stop them"
+  trap stop_steps EXIT
+  trap 'exit 130' INT TERM HUP
+}
+clear_results() { find "$results" -mindepth 1 -delete; }
+
+stop_steps() {
+  local job
+  trap '' INT TERM HUP
+  for job in $(jobs -p); do kill -TERM -- "-$job" 2>/dev/null || true; done
+  wait
+}
+
+has_passed() { [ -e "$results/$1.passed" ]; }
+forget() { rm -f "$results/$1.passed"; }
+
+# measure NAME MINUTES [--idle] COMMAND...
+measure() {
+  local file="$results/$1" seconds=$(($2 * 60)) TIMEFORMAT='%0R %0U %0S'
+  shift 2
+  # Only isolation.py acts on the signal of `stop_steps`. This shell and tee wait until it has ended the step.
+  trap '' TERM TTOU
+  if { time python3 "$root/Cluster/Processes/isolation.py" --timeout "$seconds" "$@" </dev/null 2>&1 |
+    tee -p "$file.log"; } 2>"$file.time"; then
+    touch "$file.passed"
+  fi
+}
+
+# In a process group of its own.
+launch() {
+  set -m
+  measure "$@" &
+  set +m
+}
+
+announce() {
+  steps+=("$1")
+  step "$1 (at $((SECONDS / 60)):$(printf %02d $((SECONDS % 60))))"
+}
+
+# check NAME MINUTES COMMAND...
+check() {
+  announce "$1"
+  if has_passed "$1"; then
+    say "passed earlier"
+  else
+    launch "$@"
+    wait $!
+  fi
+}
+
+# start NAME MINUTES COMMAND...: the minutes include the time that it waits for a free core.
+start() {
+  ! has_passed "$1" || return 0
+  launch "$1" "$2" --idle "${@:3}" >/dev/null
+  background[$1]=$!
+}
+
+await() {
+  announce "$1"
+  if [ -n "${background[$1]:-}" ]; then
+    tail --lines=+1 --follow --retry --pid="${background[$1]}" "$results/$1.log" 2>/dev/null &
+    wait "${background[$1]}" $!
+  else
+    say "passed earlier"
+  fi
+}
+
+# Ends the run if a step has failed that the rest depends on.
+require() { has_passed "$1" || finish; }
+
+# finish [ADVICE AFTER A FAILURE]
+finish() {
+  local name wall user system result failed=0
+  for name in "${steps[@]}"; do
+    ! has_passed "$name" || continue
+    failed=$((failed + 1))
+    step "$name failed; the end of ${results#"$root/"}/$name.log:"
+    tail -n 40 "$results/$name.log" | cut -c 1-500
+  done
+  printf '\n%7s %7s  %s\n' "wall s" "CPU s" "step (* at idle priority)"
+  for name in "${steps[@]}"; do
+    read -r wall user system < <(tail -n 1 "$results/$name.time") || true
+    result=
+    has_passed "$name" || result="  FAILED"
+    printf '%7d %7d  %s%s%s\n' "${wall:-0}" $((user + system)) "$name" "${background[$name]:+ *}" "$result"
+  done
+  printf '%7d %7s  in all\n\n%d passed, %d failed\n' "$SECONDS" "" $((${#steps[@]} - failed)) "$failed"
+  [ "$failed" = 0 ] || [ $# = 0 ] || say "$1"
+  exit $((failed > 0))
+}
