@@ -3,12 +3,14 @@
 Tools/test --upgrade builds that release from the repository's history, and names it in $MARQUEE_LAST_RELEASE.
 """
 import os
+import re
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
+import pytest
 import cluster as binaries
 import data_formats
 import steady_inserts
@@ -38,6 +40,12 @@ def play(token, stopped, done):
     return plays
 
 
+def feature_level(binary):
+    """Commit 6bcfd1e prints none."""
+    found = re.search(r"\blevel (\d+)", subprocess.check_output([binary, "version"], text=True))
+    return int(found[1]) if found else 2
+
+
 class Stopped:
     """The node that is being exchanged. A play that has begun at a node ends before that node stops."""
 
@@ -45,9 +53,11 @@ class Stopped:
         self.lock, self.node = threading.Lock(), None
 
 
+@pytest.mark.slow
 def test_nodes_are_exchanged_one_by_one_under_load(directory):
     old, new = Path(os.environ["MARQUEE_LAST_RELEASE"]), binaries.MARQUEE
     binaries.MARQUEE = old
+    has_new_level = feature_level(new) > feature_level(old)
     everybody = list(range(1, NODES + 1))
     stopped, done = Stopped(), threading.Event()
     with harness.running_cluster(directory, NODES) as cluster, ThreadPoolExecutor(2) as pool:
@@ -76,8 +86,9 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
                 exchange(node, new)
             # Until the feature level rises, the old binary can be put back.
             exchange(2, old)
-            refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
-            expect(f"{address(2)} supports only level" in refused.stderr, f"finalize beside an old node: {refused}")
+            if has_new_level:
+                refused = cluster.run("upgrade", "finalize", "--secret-file", cluster.directory / "token-secret")
+                expect(f"{address(2)} supports only level" in refused.stderr, f"finalize beside an old node: {refused}")
             exchange(2, new)
             expect("the newest" in operate("upgrade", "finalize"), "the level did not rise")
             expect(not load.done(), "the load ended before the upgrade did")
@@ -87,7 +98,8 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
         plays = playing.result()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
-        expect_refusal_of(old, cluster)
+        if has_new_level:
+            expect_refusal_of(old, cluster)
         binaries.MARQUEE = new
         cluster.grow(NODES + 1)
         wait_until(lambda: cluster.marquee("status").count("UN") == NODES + 1, 120, "a new node has its share")
