@@ -8,7 +8,7 @@ import pytest
 import steady_inserts
 from cluster import StepFailed, address, expect, wait_until
 
-RATE = 600
+RATE = 1_500
 BEFORE, AFTER = 3, 6
 
 
