@@ -38,6 +38,8 @@ CASES = {
     "poster.mkv": lambda t: t.plays(100, 25, 3).has_size(320, 180).has_remarks("mjpeg.*stream 1 is the main video"),
     **each("ac4.mp4 mpegh.mp4 apac.mov", lambda t: t.has("audio_tracks", "format", ["stereo"]).has_remarks("stream 2.*it cannot be decoded")),
     "ac4_only.mp4": lambda t: t.plays(75, 25).has("audio_tracks", "format", []).has_remarks("it cannot be decoded"),
+    "pq_lossless.mp4": lambda t: t.shows(BARS, 12),
+    # These three sources' own compression has already moved their bars by up to 26.
     "pq_half.mkv": lambda t: t.shows(BARS, 30).shows(WHITE, 8).has_remarks("HDR10, and was tone-mapped").is_high("hdr10", "smpte2084"),
     "hdr10.mp4": lambda t: t.shows(BARS, 30).shows(WHITE, 8).is_high("hdr10", "smpte2084", "max_luminance=1000", "MaxCLL=1000, MaxFALL=400"),
     "hlg.mp4": lambda t: t.shows(BARS, 30).shows(WHITE, 8).has_remarks("HLG, and was tone-mapped").is_high("hlg", "arib-std-b67"),
@@ -77,9 +79,7 @@ CASES = {
 # container, and get the fixed ladder, which costs a fraction.
 SEARCHED = """cover_song.mp4 slideshow.mp4 ts_res.ts hdr10.mp4 hlg.mp4 rgb.mkv alpha.mov telecine.ts rot90.mp4 rotanam.mp4
 vfr_phone.mp4 timelapse.mp4 slowmo.mov one.mp4 inter.ts outlier.mkv cover_song.mkv vp8_res.webm pq_half.mkv full.mp4 rot180.mp4
-mirror.mp4 anam.mpg mbaff.mp4""".split()
-# Tone mapping alone moves their yellow by 25 of the 30 that are allowed, and one step of coarse chroma is 7.
-TONE_MAPPED = ["hdr10.mp4", "pq_half.mkv"]
+mirror.mp4 anam.mpg mbaff.mp4 pq_lossless.mp4""".split()
 
 
 @pytest.mark.slow
@@ -88,6 +88,5 @@ def test_each_clip_that_people_stumbled_over(directory):
     subprocess.run(["bash", maker, directory / "clips", TOOLS], check=True, capture_output=True)
     with harness.running_cluster(directory, configuration=titles.WORKERS) as cluster:
         load_schema()
-        titles.check(cluster, directory / "clips", {name: CASES[name] for name in SEARCHED if name not in TONE_MAPPED})
-        titles.check(cluster, directory / "clips", {name: CASES[name] for name in TONE_MAPPED}, target_vmaf=97)
+        titles.check(cluster, directory / "clips", {name: CASES[name] for name in SEARCHED})
         titles.check(cluster, directory / "clips", {name: CASES[name] for name in CASES if name not in SEARCHED}, profile="fixed_ladder")

@@ -103,6 +103,7 @@ wide=colorprim=bt2020:colormatrix=bt2020nc
 display="G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(10000000,50)"
 untagged=,setparams=color_primaries=unknown:colorspace=unknown
 hdr_bars "$pq" "" "hdr10=1:$wide:transfer=smpte2084:master-display=$display:max-cll=1000,400" hdr10.mp4
+hdr_bars "$pq" "" "lossless=1:$wide:transfer=smpte2084" pq_lossless.mp4
 hdr_bars t=arib-std-b67:m=bt2020nc:r=tv "" "$wide:transfer=arib-std-b67" hlg.mp4
 hdr_bars "$pq" "$untagged:color_trc=smpte2084" transfer=smpte2084 pq_half.mkv
 hdr_bars t=smpte2084:m=ictcp:r=pc "$untagged:color_trc=unknown:range=pc" range=full -tag:v hvc1 ictcp.mp4
