@@ -92,6 +92,7 @@ public final class EncodingService {
   private var attempts: [UUID: Attempt] = [:]
   private var task: SpawnedTask?
   private var rounds = 0
+  private var assignerRounds = 0
   /// How many jobs the last round looked at, by state.
   private(set) var openJobs: [TaskState: Int] = [:]
   private var uploadsDue = Instant(nanoseconds: .min)
@@ -312,6 +313,7 @@ public final class EncodingService {
       }
     }
     marks = next
+    assignerRounds += 1
     openJobs = Dictionary(grouping: jobs.filter { !$0.isOver }, by: \.state).mapValues(\.count)
     guard !jobs.isEmpty else { return }
     var core = AssignCore(
@@ -325,9 +327,8 @@ public final class EncodingService {
   /// known to the others so.
   private func openJobs(_ shard: Int) async throws(QueryFailure) -> [UUID] {
     let last = marks[shard]
-    if rounds % Self.exactRounds == 0, let page = try? await store.openJobs(shard: shard, after: last, isExact: true) {
-      return page
-    }
+    let isExact = assignerRounds % Self.exactRounds == 0
+    if isExact, let page = try? await store.openJobs(shard: shard, after: last, isExact: true) { return page }
     return try await store.openJobs(shard: shard, after: last)
   }
 

@@ -53,7 +53,7 @@ import World
     let bed = Bed()
     bed.seams.tools = tools(nil)
     let id = try start(bed)
-    bed.pass(2)
+    bed.pass(1)
     #expect(try task(bed, id).attempt == nil)
     bed.pass(1)
     #expect(try task(bed, id).attempt?.number == 1)
