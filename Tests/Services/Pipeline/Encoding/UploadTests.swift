@@ -72,7 +72,7 @@ import Testing
     _ = try makeJob()
     bed.store.replica.isBehind = true
     bed.start()
-    bed.pass(1)
+    bed.pass(2)
     #expect(bed.service.openJobs == [.queued: 1])
   }
 
