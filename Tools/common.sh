@@ -53,6 +53,8 @@ show_build_progress() {
   local line count=0
   while IFS= read -r line; do
     if [[ $line =~ ^\[[0-9]+/[0-9]+\]\ Compiling\ ([A-Za-z]+)\ .*\.swift$ ]]; then
+      # SwiftPM's own modules have a line for each file.
+      [[ ${BASH_REMATCH[1]} != marqueePackage* ]] || continue
       count=$((count + 1))
       printf -v line 'build: %d:%02d  module %d of about %d, %s' $((SECONDS / 60)) $((SECONDS % 60)) "$count" "$1" \
         "${BASH_REMATCH[1]}"

@@ -81,7 +81,7 @@ await() {
 }
 
 # Ends the run if a step has failed that the rest depends on.
-require() { has_passed "$1" || finish; }
+require() { has_passed "$1" || finish "The other steps need $1, and did not run."; }
 
 # finish [ADVICE AFTER A FAILURE]
 finish() {

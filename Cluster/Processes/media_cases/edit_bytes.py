@@ -32,7 +32,7 @@ def dolby_vision_5(data: bytearray) -> None:
     box = struct.pack(">I4sBBH20x", 32, b"dvcC", 1, 0, 5 << 9 | 1 << 3 | 1 << 2 | 1)
     position = 0
     for kind in (b"moov", b"trak", b"mdia", b"minf", b"stbl", b"stsd", b"hvc1"):
-        while data[position + 4 : position + 8] != kind:
+        while not data.startswith(kind, position + 4):
             position += struct.unpack_from(">I", data, position)[0]
         (size,) = struct.unpack_from(">I", data, position)
         struct.pack_into(">I", data, position, size + len(box))
