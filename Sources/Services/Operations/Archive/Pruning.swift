@@ -8,7 +8,7 @@ public final class Pruning {
   private static let temporaryFileSeconds: Int64 = 86_400
 
   public private(set) var removedBases: [BaseName] = []
-  public private(set) var keptBases: [BaseName] = []
+  private(set) var keptBases: [BaseName] = []
   public private(set) var removedObjects = 0
   private let target: BackupTarget
   private let lock: TargetLock
