@@ -5,6 +5,7 @@
 Swift Testing's own time limits cannot stop a synchronous test, so the binary is killed when it stops making progress.
 """
 
+import os
 import queue
 import re
 import subprocess
@@ -65,7 +66,14 @@ def follow(lines: Iterator[str], log: IO[str]) -> list[str]:
 
 
 def run(log: Path, command: list[str], max_silent_seconds: float = MAX_SILENT_SECONDS) -> int:
-    process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    process = subprocess.Popen(
+        command,
+        env=os.environ | {"NO_COLOR": "1"},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        errors="replace",
+    )
     assert process.stdout
     try:
         with log.open("w") as file:
