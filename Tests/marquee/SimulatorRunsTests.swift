@@ -21,12 +21,16 @@ import Testing
     #expect(seeds[1].swarm.workloads == ["purges"])
   }
 
-  @Test(arguments: ["7 --workload purges", "7 --workloads purge", "7 --joins", "seven"])
+  @Test(arguments: ["7 --workload purges", "7 --workloads purge", "7 --joins", "7 —joins 1", "seven"])
   func aMistakeInAListOfSeedsNamesItsLine(line: String) {
     let failure = #expect(throws: CommandFailure.self) {
       try SimulatorSeed.list("1\n\n\(line)", named: "seeds.txt", common: [])
     }
     #expect(failure?.message.hasPrefix("seeds.txt, line 3: ") == true)
+  }
+
+  @Test func aListWithoutSeedsIsRefused() {
+    #expect(throws: CommandFailure.self) { try SimulatorSeed.list("# none\n", named: "seeds.txt", common: []) }
   }
 
   @Test func anOldListProvesNothing() {

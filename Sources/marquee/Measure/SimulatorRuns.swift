@@ -124,7 +124,7 @@ struct SimulatorRuns {
     if let place = words.firstIndex(of: "--jobs") { words.removeSubrange(place...min(place + 1, words.count - 1)) }
     words.removeAll { $0.hasPrefix("--jobs=") }
     let asksSometimes = words.contains("--sometimes")
-    let command = ([binary] + words).map { "'\($0)'" }.joined(separator: " ")
+    let command = ([binary] + words).map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }.joined(separator: " ")
     var pipes: [UnsafeMutablePointer<FILE>] = unsafe []
     for job in 0..<jobs {
       guard let pipe = unsafe popen("\(strideVariable)=\(job)/\(jobs) \(command)", "r") else {

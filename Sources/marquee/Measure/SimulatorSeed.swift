@@ -45,7 +45,8 @@ struct SimulatorSeed {
         guard let number = UInt64(first) else {
           throw UsageFailure(message: "a line must begin with a seed, or with # if it is a comment")
         }
-        let given = words.contains { $0.hasPrefix("--") } ? Array(words.dropFirst()) : []
+        let hasOptions = words.contains { word in word.count > 1 && "-–—".contains { $0 == word.first } }
+        let given = hasOptions ? Array(words.dropFirst()) : []
         let own = try overrides(Arguments.parse(given, positions: [], options: options))
         let kept = own.filter { override in !common.contains { $0.name == override.name } }
         seeds.append(SimulatorSeed(number: number, overrides: kept + common))
@@ -53,6 +54,7 @@ struct SimulatorSeed {
         throw CommandFailure("\(path), line \(index + 1): \(failure.message)")
       }
     }
+    guard !seeds.isEmpty else { throw CommandFailure("\(path) has no seeds") }
     return seeds
   }
 
