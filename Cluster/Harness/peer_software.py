@@ -39,7 +39,7 @@ KNOWN = {
         " It needs Java 17 (openjdk-17-jre-headless on Debian 12), on PATH or in $JAVA.",
         os.environ.get("JAVA", "java"),
     ),
-    "latte": Peer(["latte/latte"], "Build it with: cargo install latte-cli --version 0.29.0"),
+    "latte": Peer(["latte/latte"], "Copy it from ~/.cargo/bin after: cargo install latte-cli --version 0.29.0"),
     "players": Peer(
         ["players/dashjs/dash.all.min.js", "players/shaka/shaka-player.compiled.js", "players/hlsjs/hls.min.js"],
         "Take them from the npm packages dashjs 5.2.1 (its UMD build), shaka-player 5.2.12 and hls.js 1.7.4.",
@@ -61,7 +61,7 @@ def missing(names: Iterable[str]) -> list[str]:
 
 
 def instructions(names: list[str]) -> str:
-    lines = [f"These peers are missing from {PEERS} (MARQUEE_PEERS names another folder):"]
+    lines = [f"These peers are missing. Their paths derive from $MARQUEE_PEERS, which is {PEERS}."]
     for name in names:
         lines += ["", name, *(f"  not found: {part}" for part in KNOWN[name].missing_parts)]
         lines += [f"  {line}" for line in textwrap.wrap(KNOWN[name].source, 100, break_on_hyphens=False)]
@@ -69,5 +69,6 @@ def instructions(names: list[str]) -> str:
 
 
 if __name__ == "__main__":
-    absent = missing(KNOWN)
-    sys.exit(instructions(absent) if absent else 0)
+    if absent := missing(KNOWN):
+        sys.exit(instructions(absent))
+    print("peers: all there")

@@ -32,16 +32,26 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--results", type=Path, help="a folder for the outcomes; tests that have passed there are left out"
     )
     parser.addoption("--timeout", type=int, help="seconds for each test, instead of the usual limits")
-    parser.addoption("--no-skips", action="store_true", help="a skipped test fails the run")
+    parser.addoption("--without-slow", action="store_true", help="leaves out the tests that are marked slow")
+    parser.addoption(
+        "--no-skips", action="store_true", default=os.getuid() == 0, help="a skipped test fails (default: as root)"
+    )
     parser.addoption("--record-durations", action="store_true", help="updates durations.json")
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(Pool(config))
+    if config.option.without_slow:
+        config.option.markexpr = f"({config.option.markexpr}) and not slow" if config.option.markexpr else "not slow"
     if config.option.results:
         config.pluginmanager.register(Results(config.option.results))
     # Cassandra lives for a minute here: Java's second compiler would cost more than it saves.
     os.environ.setdefault("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
+
+
+def pytest_collectreport(report: pytest.CollectReport) -> None:
+    if report.skipped:
+        raise pytest.UsageError(f"{report.nodeid} is skipped as a whole. Skip in its tests, so that they are counted.")
 
 
 def missing_peers(item: pytest.Item) -> list[str]:
@@ -61,7 +71,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     yield
     lacking = {item: peers for item in items if (peers := missing_peers(item))}
     if lacking and not config.option.without_missing_peers:
-        raise pytest.UsageError(peer_software.instructions(sorted(set().union(*lacking.values()))))
+        instructions = peer_software.instructions(sorted(set().union(*lacking.values())))
+        raise pytest.UsageError(f"{instructions} Add --without-missing-peers to run the other tests.")
     config.stash[LEFT_OUT] = [f"{item.nodeid} needs {', '.join(peers)}" for item, peers in lacking.items()]
     config.hook.pytest_deselected(items=list(lacking))
     items[:] = [item for item in items if item not in lacking]

@@ -1,6 +1,7 @@
 """The test tools themselves: timeouts, resuming, missing peers, and what counts as a caught mutant."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -74,7 +75,8 @@ def test_each_missing_peer_has_instructions(directory):
     assert all(peer.source in " ".join(done.stderr.split()) for peer in peer_software.KNOWN.values())
 
 
-def test_an_interrupted_tier_leaves_no_process_and_resumes(directory):
+@pytest.mark.parametrize("stop", ["SIGINT", "SIGKILL"])
+def test_an_interrupted_tier_leaves_no_process_and_resumes(directory, stop):
     (directory / "Cluster").symlink_to(ROOT / "Cluster")
     tier = ["bash", "-c", SAMPLE_STEPS.format(root=ROOT)]
     pids = directory / "pids"
@@ -82,9 +84,9 @@ def test_an_interrupted_tier_leaves_no_process_and_resumes(directory):
     with subprocess.Popen(tier, cwd=directory) as first:
         wait_until(lambda: len(pids.read_text().split()) == 2, 60, "both steps have begun")
         assert "already running" in run(directory, *tier).stderr
-        first.send_signal(signal.SIGINT)
-    assert first.returncode == 130
-    assert [pid for pid in pids.read_text().split() if Path("/proc", pid).exists()] == []
+        first.send_signal(signal.Signals[stop])
+    assert first.returncode != 0
+    wait_until(lambda: not any(Path("/proc", pid).exists() for pid in pids.read_text().split()), 40, "the steps end")
 
     for fix, status, summary in (("fixed", 1, "3 passed, 1 failed"), ("also-fixed", 0, "4 passed, 0 failed")):
         (directory / fix).touch()
@@ -125,6 +127,11 @@ PASSED = Outcome(0, [])
 def test_only_its_own_failure_catches_a_mutant(mutated, unmutated, is_caught):
     mutant = mutant_build.MUTANTS["stream-limit-skipped"]
     assert judge(mutant, [1], lambda _, is_mutated: mutated if is_mutated else unmutated).is_caught == is_caught
+
+
+def test_no_mutant_accepts_just_any_failure():
+    unrelated = "Fatal error: Index out of range; only 477 operations in an hour; the cluster did not come up: []"
+    assert [name for name, mutant in mutant_build.MUTANTS.items() if re.search(mutant.failure, unrelated)] == []
 
 
 def test_every_mutant_still_applies():

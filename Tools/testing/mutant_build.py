@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
-COPY = ROOT / ".build" / "mutants"
+COPY = (ROOT / ".build" / "mutants").resolve()
 SIMULATOR = COPY / ".build" / "release" / "marquee"
 UNIT_TESTS = COPY / ".build-unit" / "debug" / "marqueePackageTests.xctest"
 FOLDERS = ["Sources", "Cluster", "Tests", "Tools"]

@@ -116,12 +116,15 @@ def hunt_all(names: list[str], arguments: argparse.Namespace) -> dict[str, Verdi
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser("Tools/mutants", description=__doc__)
-    parser.add_argument("seeds", nargs="?", type=int, default=100, help="how many seeds to search (default: 100)")
+    parser.add_argument("--seeds", type=int, default=100, help="how many seeds to search (default: 100)")
     parser.add_argument("names", nargs="*", help="the mutants (default: all)")
     parser.add_argument("--record", action="store_true", help="updates mutant-seeds.txt")
     parser.add_argument("--without-checker", choices=list(CHECKERS), help="switches this checker off")
     parser.add_argument("--results", type=Path, help="a folder for the outcomes; mutants caught there are left out")
     arguments = parser.parse_args()
+    # A number before the names is short for --seeds.
+    if arguments.names and arguments.names[0].isdigit():
+        arguments.seeds = int(arguments.names.pop(0))
     if unknown := set(arguments.names) - set(MUTANTS):
         parser.error(f"Tools/testing/mutants.toml has no mutant {', '.join(sorted(unknown))}")
     return arguments

@@ -5,14 +5,21 @@
 # those at idle priority (`start` and `await`). A step that the results folder records as passed is not run again.
 
 steps=()
-declare -A background=()
+declare -A background=() reused=()
 
-# open_results TIER: sets $results. One run of a tier may use a checkout at a time.
+# open_results TIER: sets $results. One tier may use a checkout at a time, with the tiers that it calls.
 open_results() {
-  results="${root:?}/.build/checks/$1"
+  local lock="${root:?}/.build/checks/lock"
+  results="$root/.build/checks/$1"
   mkdir -p "$results"
-  exec {results_lock}>"$results.lock"
-  flock --nonblock "$results_lock" || fail "these tests are already running in this checkout. Wait for them, or stop them"
+  if [ "${MARQUEE_HELD_LOCK:-}" != "$lock" ]; then
+    exec 9>>"$lock"
+    flock --wait 2 9 || fail "tests are already running in this checkout, as process $(cat "$lock"). Wait, or stop it"
+    echo $$ >"$lock"
+    export MARQUEE_HELD_LOCK=$lock
+  fi
+  # These would narrow a tier, or have it test something else.
+  unset PYTEST_ADDOPTS MARQUEE_ONLY MARQUEE_BINARY
   trap stop_steps EXIT
   trap 'exit 130' INT TERM HUP
 }
@@ -32,16 +39,20 @@ forget() { rm -f "$results/$1.passed"; }
 measure() {
   local file="$results/$1" seconds=$(($2 * 60)) TIMEFORMAT='%0R %0U %0S'
   shift 2
-  # Only isolation.py acts on the signal of `stop_steps`. This shell and tee wait until it has ended the step.
+  # Stops the step if the tier's own process is killed.
+  { tail --pid=$$ --follow /dev/null && kill -TERM 0; } &
+  # Only isolation.py acts on that signal. This shell and tee wait until it has ended the step.
   trap '' TERM TTOU
   if { time python3 "$root/Cluster/Processes/isolation.py" --timeout "$seconds" "$@" </dev/null 2>&1 |
-    tee -p "$file.log"; } 2>"$file.time"; then
+    tee -p "$file.log" 2>&3; } 3>&2 2>"$file.time"; then
     touch "$file.passed"
   fi
+  kill -TERM 0
 }
 
 # In a process group of its own.
 launch() {
+  : >"$results/$1.log"
   set -m
   measure "$@" &
   set +m
@@ -49,14 +60,19 @@ launch() {
 
 announce() {
   steps+=("$1")
-  step "$1 (at $((SECONDS / 60)):$(printf %02d $((SECONDS % 60))))"
+  step "$1"
+}
+
+reuse() {
+  reused[$1]=yes
+  say "passed earlier"
 }
 
 # check NAME MINUTES COMMAND...
 check() {
   announce "$1"
   if has_passed "$1"; then
-    say "passed earlier"
+    reuse "$1"
   else
     launch "$@"
     wait $!
@@ -66,6 +82,7 @@ check() {
 # start NAME MINUTES COMMAND...: the minutes include the time that it waits for a free core.
 start() {
   ! has_passed "$1" || return 0
+  say "$1 runs in the background"
   launch "$1" "$2" --idle "${@:3}" >/dev/null
   background[$1]=$!
 }
@@ -73,10 +90,10 @@ start() {
 await() {
   announce "$1"
   if [ -n "${background[$1]:-}" ]; then
-    tail --lines=+1 --follow --retry --pid="${background[$1]}" "$results/$1.log" 2>/dev/null &
+    tail --lines=+1 --follow --pid="${background[$1]}" "$results/$1.log" &
     wait "${background[$1]}" $!
   else
-    say "passed earlier"
+    reuse "$1"
   fi
 }
 
@@ -95,7 +112,7 @@ finish() {
   printf '\n%7s %7s  %s\n' "wall s" "CPU s" "step (* at idle priority)"
   for name in "${steps[@]}"; do
     read -r wall user system < <(tail -n 1 "$results/$name.time") || true
-    result=
+    result=${reused[$name]:+  (passed earlier)}
     has_passed "$name" || result="  FAILED"
     printf '%7d %7d  %s%s%s\n' "${wall:-0}" $((user + system)) "$name" "${background[$name]:+ *}" "$result"
   done

@@ -54,7 +54,7 @@ def follow(lines: Iterator[str], log: IO[str]) -> list[str]:
                 running[event["name"]] -= 1
                 finished += 1
                 if finished % PROGRESS_STEP == 0:
-                    print(f"{finished:,} tests done", flush=True)
+                    print(f"{finished:,} tests done, {running.total():,} running", flush=True)
             elif SUMMARY.search(line):
                 has_summary = True
                 print(line, end="")
