@@ -40,7 +40,7 @@ struct Module {
   static var all: [Module] {
     [
       Module(AccountService.self) { $0.accounts },
-      Module(StaffService.self) { StaffService(accounts: $0.accounts) },
+      Module(StaffService.self) { StaffService(accounts: $0.accounts, directory: $0.staff) },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
@@ -103,7 +103,8 @@ final class Assembly {
     Authorization(
       bearerTokens: bearerTokens, session: session,
       isSignedIn: { [accountStore] in try await accountStore.isSignedIn($0, $1) },
-      hasEnded: { [accountStore] in try await accountStore.signOuts.hasEnded($0, isChange: $1) })
+      hasEnded: { [accountStore] in try await accountStore.signOuts.hasEnded($0, isChange: $1) },
+      isCurrentStaff: { [staff] in try await staff.isCurrent($0, version: $1, isChange: $2) })
   }
 
   private func session(of service: String) -> Session { host.session.acting(for: .service(service)) }
@@ -117,6 +118,9 @@ final class Assembly {
       isReliable: { [host] in host.isInStep(from: .three) })
     return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: world.entropy)
   }()
+
+  fileprivate lazy var staff = StaffDirectory(
+    session: StrongSession(session: session(of: "accounts")), clock: world.clock)
 
   private lazy var streams: Streams = {
     let leases = StreamLeases(

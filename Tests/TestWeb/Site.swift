@@ -22,7 +22,8 @@ public struct Site {
     _ table: RouteTable, loop: TestLoop = TestLoop(), store: any StatementRunner = TableStore(),
     isSecretSet: Bool = true, options: DispatcherOptions = .init(),
     isSignedIn: @escaping Authorization.IsSignedIn = { _, _ in true },
-    hasEnded: @escaping Authorization.HasEnded = { _, _ in false }
+    hasEnded: @escaping Authorization.HasEnded = { _, _ in false },
+    isCurrentStaff: @escaping Authorization.IsCurrentStaff = { _, _, _ in false }
   ) {
     self.loop = loop
     check = AnswerCheck(table)
@@ -31,7 +32,7 @@ public struct Site {
       authorization: Authorization(
         bearerTokens: isSecretSet ? BearerTokens(secret: Self.secret) : nil,
         session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-        isSignedIn: isSignedIn, hasEnded: hasEnded),
+        isSignedIn: isSignedIn, hasEnded: hasEnded, isCurrentStaff: isCurrentStaff),
       options: options, world: loop.world)
   }
 

@@ -32,7 +32,7 @@ extension Command {
         let name = arguments.words[0]
         _ = try operate(.delete, "/staff/\(inPath(name))", arguments, "the staff member")
         return CommandResult(
-          .object(["removed": .string(name)]), "removed: \(name); their token expires within 15 minutes")
+          .object(["removed": .string(name)]), "removed: \(name)")
       },
       .remote(
         ["staff", "sign-in"], "Prints a 15-minute token. Reads the password from standard input.", positions: ["NAME"],

@@ -28,11 +28,16 @@ public struct SessionToken: Sendable {
 
 /// Who bears a token.
 public struct Bearer: Equatable, Sendable {
+  /// So that no member's token passes for a customer's, whatever the name.
+  public static let staffPrefix = "staff:"
+
   public let subject: String
   public let sessionID: UUID?
   /// Nil for whom is no user.
   let account: Account?
   let issuedAt: Int64
+
+  fileprivate var staffName: String { String(subject.trimmingPrefix(Self.staffPrefix)) }
 
   init(_ claims: BearerClaims) {
     (subject, sessionID) = (claims.subject, claims.sessionID)
@@ -47,6 +52,8 @@ public final class Authorization {
   public typealias IsSignedIn = (_ userID: UUID, _ sessionID: UUID) async throws -> Bool
   /// Whether a token's session is known to have ended: at once for a change, within two seconds for anything else.
   public typealias HasEnded = (_ token: SessionToken, _ isChange: Bool) async throws -> Bool
+  /// Whether a member of staff is unchanged since a token of this version was made, with the same bounds.
+  public typealias IsCurrentStaff = (_ name: String, _ version: UUID, _ isChange: Bool) async throws -> Bool
 
   /// A client shows one token for minutes: so many are kept, each of at most so many bytes.
   private static let maxKnownTokens = 32_768
@@ -59,14 +66,17 @@ public final class Authorization {
   private let bearerTokens: BearerTokens?
   private let isSignedIn: IsSignedIn
   private let hasEnded: HasEnded
+  private let isCurrentStaff: IsCurrentStaff
 
   /// - Parameters:
   ///   - bearerTokens: without one (no secret is configured) only open routes are served.
   ///   - session: without one nobody has a profile.
   public init(
     bearerTokens: BearerTokens?, session: AvailableSession? = nil,
-    isSignedIn: @escaping IsSignedIn = { _, _ in false }, hasEnded: @escaping HasEnded = { _, _ in true }
+    isSignedIn: @escaping IsSignedIn = { _, _ in false }, hasEnded: @escaping HasEnded = { _, _ in true },
+    isCurrentStaff: @escaping IsCurrentStaff = { _, _, _ in false }
   ) {
+    self.isCurrentStaff = isCurrentStaff
     self.hasEnded = hasEnded
     self.bearerTokens = bearerTokens
     profiles = ProfileReader(session: session)
@@ -106,7 +116,10 @@ public final class Authorization {
   /// Checks that the bearer's session has not ended, as strictly as the route requires.
   /// - Throws: 401 if it has; what the store throws.
   func checkSession(of bearer: Bearer, for route: Route) async throws {
-    guard let userID = bearer.account?.userID, let sessionID = bearer.sessionID else { return }
+    guard let sessionID = bearer.sessionID else { return }
+    guard let userID = bearer.account?.userID else {
+      return try await checkStaff(bearer, version: sessionID, for: route)
+    }
     if route.access == .account {
       if try await isSignedIn(userID, sessionID) { return }
     } else {
@@ -114,6 +127,29 @@ public final class Authorization {
       guard try await hasEnded(token, route.changesUserData) else { return }
     }
     throw route.whenSignedOut ?? Self.unauthorized("This device was signed out.", error: "invalid_token")
+  }
+
+  /// A member of staff could hold a body back until after their removal.
+  func watch(_ body: RequestBody, of bearer: Bearer) {
+    guard bearer.account == nil, let version = bearer.sessionID else { return }
+    body.refusal = { [isCurrentStaff] isEnd in
+      guard let isCurrent = try? await isCurrentStaff(bearer.staffName, version, isEnd) else {
+        return HTTPRefusal(503, "too few nodes are up to check your staff account")
+      }
+      return isCurrent ? nil : HTTPRefusal(403, "your staff account was changed or removed")
+    }
+  }
+
+  private func checkStaff(_ bearer: Bearer, version: UUID, for route: Route) async throws {
+    let isConsoleRead = route.method == .get && [.operations, .scope("metrics")].contains(route.access)
+    do {
+      if try await isCurrentStaff(bearer.staffName, version, route.method != .get) { return }
+    } catch is QueryFailure where isConsoleRead {
+      // The console is needed most when there is no quorum.
+      return
+    }
+    throw route.whenSignedOut
+      ?? Self.unauthorized("Your staff account was changed or removed. Sign in again.", error: "invalid_token")
   }
 
   /// - Parameter request: the audience of tokens that are for this request alone; nil where none are taken.

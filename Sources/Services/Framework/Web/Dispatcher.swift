@@ -215,6 +215,8 @@ public final class Dispatcher {
     if let bearer = admitted.bearer { try await authorization.checkSession(of: bearer, for: admitted.route) }
     if let members = admitted.route.members {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
+      // A member of staff could hold the body back until after their removal.
+      if let bearer = admitted.bearer, bearer.account == nil { try await authorization.checkSession(of: bearer, for: admitted.route) }
     }
     try request.readQuery(admitted.route.query)
     if admitted.route.access == .profile, let account = admitted.bearer?.account {

@@ -89,13 +89,13 @@ extension StaffService {
 
   private func renewSession(_ request: WebRequest, on listener: RouteListener) async throws -> WebResponse {
     let tokens = try tokens(for: request)
-    guard let session = session(of: request, tokens), let id = session.id else { throw Self.signedOut }
+    guard let session = session(of: request, tokens), let id = session.id, let version = session.sessionID else { throw Self.signedOut }
     let scopes = Self.scopes(of: session, on: listener)
     let operatorScopes = scopes.filter(StaffRole.operator.scopes.contains)
     do {
       let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
       guard try await accounts.strong.read(select, [.text(id)]).first == nil,
-        try await isCurrent(session.subject, version: session.sessionID)
+        try await directory.isCurrent(Self.name(of: session), version: version, isChange: true)
       else { throw Self.signedOut }
     } catch QueryFailure.request where !operatorScopes.isEmpty {
       return access(to: session, scopes: operatorScopes.map(RouteAccess.readOnlyScope), tokens)
@@ -115,6 +115,10 @@ extension StaffService {
     return response
   }
 
+  private static func name(of session: BearerClaims) -> String {
+    String(session.subject.trimmingPrefix(Bearer.staffPrefix))
+  }
+
   private static func scopes(of session: BearerClaims, on listener: RouteListener) -> [String] {
     listener == .admin ? session.scopes : session.scopes.filter(StaffRole.licensing.scopes.contains)
   }
@@ -126,7 +130,7 @@ extension StaffService {
       scopes: scopes, sessionID: session.sessionID)
     return WebResponse(
       StaffSession(
-        name: String(session.subject.dropFirst(Self.subjectPrefix.count)), accessToken: tokens.mint(claims),
+        name: Self.name(of: session), accessToken: tokens.mint(claims),
         expiresInSeconds: Self.accessSeconds, scopes: scopes))
   }
 }

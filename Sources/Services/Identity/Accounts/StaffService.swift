@@ -1,11 +1,10 @@
 // Who works here: names, passwords and roles, apart from customers' accounts. A member signs in for a short token with
 // the scopes of their roles, so nobody but the first operator needs the token secret, and the audit trail has true
-// names. Routes believe the token without a read: an operator is needed most when there is no quorum.
+// names.
 
 import Access
 import Base
 import Crypto
-import Query
 import Web
 import World
 
@@ -23,44 +22,22 @@ enum StaffRole: String, CaseIterable {
   }
 }
 
-private struct StaffMember {
-  var name: String
-  /// New with each change. Tokens carry it as their session.
-  var version: UUID
-  var password: String
-  var roles: [String]
-
-  init(_ row: ResultRow) throws(QueryFailure) {
-    name = try row.required("name")
-    version = try row.required("version")
-    password = try row.required("password")
-    roles = try row.optional("roles") ?? []
-  }
-}
-
 /// Loop-bound.
 public final class StaffService {
   private static let tokenSeconds: Int64 = 900
-  private static let maxMembers = 2000
   private static let maxNameBytes = 64
-  /// So that no member's token passes for a customer's, whatever the name.
-  static let subjectPrefix = "staff:"
   static let signInPath = "/api/v1/staff/sessions"
   static let signInFields = [RouteField("name", .string), RouteField("password", .string, format: "password")]
-  private static let table = "marquee_strong.staff"
-  private static let select = "SELECT name, version, password, roles FROM \(table) WHERE team = 'all'"
+  private static let changed = Problem(
+    403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
 
   let accounts: AccountService
+  let directory: StaffDirectory
 
   /// - Parameter accounts: checks the passwords, so that one bound holds for customers and staff together.
-  public init(accounts: AccountService) { self.accounts = accounts }
-
-  private func members() async throws -> [StaffMember] {
-    try await accounts.strong.read(Self.select).map(StaffMember.init)
-  }
-
-  private func member(_ name: String) async throws -> StaffMember? {
-    try await accounts.strong.read(Self.select + " AND name = ?", [.text(name)]).first.map(StaffMember.init)
+  public init(accounts: AccountService, directory: StaffDirectory) {
+    self.accounts = accounts
+    self.directory = directory
   }
 
   private func signIn(_ request: WebRequest) async throws -> WebResponse {
@@ -74,8 +51,8 @@ public final class StaffService {
   func authenticate(_ request: WebRequest, audience: String, seconds: Int64) async throws -> BearerClaims {
     let name = try request.json["name"].identifier(maxBytes: Self.maxNameBytes)
     let password = try request.json["password"].text(maxBytes: Credentials.maxPasswordBytes)
-    let subject = Self.subjectPrefix + name
-    let member = try await member(name)
+    let subject = Bearer.staffPrefix + name
+    let member = try await directory.member(name)
     guard try await accounts.isRight(password, of: [UInt8](subject.utf8), from: request.place, member?.password),
       let member
     else { throw Problem(403, "password", "Sign-in failed", "The name or the password is wrong.") }
@@ -84,21 +61,6 @@ public final class StaffService {
     return BearerClaims(
       subject: subject, audience: audience, issuedAt: now, expiresAt: now + seconds,
       scopes: Set(member.roles.flatMap { StaffRole(rawValue: $0)?.scopes ?? [] }).sorted(), sessionID: member.version)
-  }
-
-  /// Whether the member has been neither changed nor removed since signing in.
-  func isCurrent(_ subject: String, version: UUID?) async throws -> Bool {
-    guard let member = try await member(String(subject.dropFirst(Self.subjectPrefix.count))) else { return false }
-    return member.version == version
-  }
-
-  /// An operator who was removed must not use the token's last minutes to come back.
-  private func confirm(_ bearer: Bearer?) async throws {
-    guard let bearer, bearer.subject.hasPrefix(Self.subjectPrefix) else { return }
-    guard try await isCurrent(bearer.subject, version: bearer.sessionID) else {
-      throw Problem(
-        403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
-    }
   }
 
   private static func name(in request: WebRequest) throws(Problem) -> String {
@@ -116,24 +78,17 @@ public final class StaffService {
     let roles = try request.json["roles"].items().map { try $0.oneOf(StaffRole.names) }
     guard !roles.isEmpty else { throw request.json["roles"].refused("At least one role is needed.") }
     let password = try await accounts.hashed(request.json["password"].newPassword(of: nil), from: request.place)
-    try await confirm(request.bearer)
-    guard try await members().count(where: { $0.name != name }) < Self.maxMembers else {
-      throw Problem(409, "staff", "Too many staff members", "The limit is \(Self.maxMembers). Remove one first.")
+    guard try await directory.members().count(where: { $0.name != name }) < StaffDirectory.maxMembers else {
+      throw Problem(409, "staff", "Too many staff members", "The limit is \(StaffDirectory.maxMembers). Remove one first.")
     }
-    let version = CQLValue.uuid(request.ids.id())
-    // Only an earlier try of this very change makes the condition fail.
-    _ = try await accounts.strong.settle(
-      "UPDATE \(Self.table) SET version = ?, password = ?, roles = ? WHERE team = 'all' AND name = ? IF version != ?",
-      [version, .text(password), .texts(set: Set(roles)), .text(name), version])
+    try await directory.put(name, password: password, roles: Set(roles), version: request.ids.id())
     return WebResponse(204)
   }
 
   private func remove(_ request: WebRequest) async throws -> WebResponse {
     let name = try Self.name(in: request)
-    try await confirm(request.bearer)
-    guard try await member(name) != nil else { throw Problem(404, "no-member", "No member of staff has this name") }
-    _ = try await accounts.strong.settle(
-      "DELETE FROM \(Self.table) WHERE team = 'all' AND name = ? IF EXISTS", [.text(name)])
+    guard try await directory.member(name) != nil else { throw Problem(404, "no-member", "No member of staff has this name") }
+    try await directory.remove(name)
     return WebResponse(204)
   }
 }
@@ -160,19 +115,19 @@ extension StaffService: Service {
         summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), AccountService.noQuorum],
         result: .json([RouteField("members", .array(of: .object([name, roles])))])
       ) { _ in
-        let members = try await self.members().map {
+        let members = try await self.directory.members().map {
           JSON.object(["name": .string($0.name), "roles": .array($0.roles.map(JSON.string))])
         }
         return WebResponse(json: .object(["members": .array(members)]))
       },
       Route(
-        .put, "/staff/{name}", access: .operations, listener: .admin, operation: "putStaff",
+        .put, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin, operation: "putStaff",
         summary: "Adds a member of staff, or gives one a new password and roles.", body: .json([password, roles]),
         answers: [(204, "The member can sign in."), (409, "There are too many staff members.")] + refusals
       ) { try await self.put($0) },
       Route(
-        .delete, "/staff/{name}", access: .operations, listener: .admin, operation: "removeStaff",
-        summary: "Removes a member of staff. Their tokens expire within 15 minutes.",
+        .delete, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin, operation: "removeStaff",
+        summary: "Removes a member of staff, and ends their tokens.",
         answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
       ) { try await self.remove($0) },
     ] + browserRoutes(on: .admin) + browserRoutes(on: .api)
@@ -180,13 +135,5 @@ extension StaffService: Service {
 }
 
 extension StaffService {
-  public static let tables = [
-    ServiceTable(
-      "marquee_strong.staff",
-      "All staff in one partition (team is 'all'): a scrypt hash, and the roles.",
-      """
-      (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name))
-      """),
-    signOutTable,
-  ]
+  public static let tables = [StaffDirectory.table, signOutTable]
 }

@@ -146,6 +146,7 @@ export async function exchange(method, path, content, options) {
     return await transfer(method, path, content, session.token, options)
   } catch (error) {
     if (session.renewAt === Infinity) endOn(error, 401)
+    else if (error instanceof Refusal && error.status === 401) await renew().catch(ended => endOn(ended, 403))
     throw error instanceof Refusal && error.status === 401 && renewalFailure || error
   }
 }

@@ -14,10 +14,11 @@ import Web
     bed = try AccountBed()
     var options = DispatcherOptions()
     options.audit = AuditService(session: bed.service.available, world: bed.site.loop.world)
+    let directory = StaffDirectory(session: bed.service.strong, clock: bed.site.loop.clock)
     // The public listener has a browser's routes under the same paths.
-    let staff = StaffService(accounts: bed.service).routes.filter { !$0.operation.hasSuffix("EditorBrowser") }
+    let staff = StaffService(accounts: bed.service, directory: directory).routes.filter { !$0.operation.hasSuffix("EditorBrowser") }
     let routes = bed.service.routes + staff
-    site = Site(RouteTable(routes), loop: bed.site.loop, options: options)
+    site = Site(RouteTable(routes), loop: bed.site.loop, options: options, isCurrentStaff: { try await directory.isCurrent($0, version: $1, isChange: $2) })
   }
 
   private var root: String { site.token(subject: "root", scopes: ["operations"]) }
@@ -64,6 +65,17 @@ import Web
     #expect(try add("olga", "operator", by: token) == 403)
     #expect(try site.ask(.delete, "/staff/olga", token: root, json: "").status == 204)
     #expect(try [add("olga", "operator", by: token), signIn("olga").status] == [403, 403])
+  }
+
+  @Test func aRemovedMemberChangesNothingAndSoonReadsNothing() throws {
+    let token = try hire("sam", "support")
+    _ = try bed.signUp()
+    func status(_ method: HTTPMethod) throws -> Int {
+      try site.ask(method, "/accounts/ada@example.org", token: token, json: "").status
+    }
+    #expect(try status(.get) == 200)
+    #expect(try site.ask(.delete, "/staff/sam", token: root, json: "").status == 204)
+    #expect(try [status(.delete), status(.get)] == [401, 401])
   }
 
   private func browse(
