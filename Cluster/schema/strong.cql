@@ -32,9 +32,9 @@ CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID,
 CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
   gc_grace_seconds = 10800;
 
--- All staff in one partition (team is 'all'): a scrypt hash, and the roles.
-CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY
-  ((team), name));
+-- All staff in one partition (team is 'all'): a scrypt hash, the roles, and the TOTP secret and state as JSON.
+CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, totp TEXT,
+  PRIMARY KEY ((team), name));
 
 -- The browser sessions of staff that were ended before they expired.
 CREATE TABLE IF NOT EXISTS staff_sign_outs (session_id TEXT PRIMARY KEY);

@@ -40,7 +40,7 @@ struct Module {
   static var all: [Module] {
     [
       Module(AccountService.self) { $0.accounts },
-      Module(StaffService.self) { StaffService(accounts: $0.accounts, directory: $0.staff) },
+      Module(StaffService.self) { StaffService(accounts: $0.accounts, directory: $0.staff, entropy: $0.world.entropy) },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
@@ -120,7 +120,7 @@ final class Assembly {
   }()
 
   fileprivate lazy var staff = StaffDirectory(
-    session: StrongSession(session: session(of: "accounts")), clock: world.clock)
+    session: StrongSession(session: session(of: "accounts")), clock: world.clock, settings: host.settings[StaffSettings.self])
 
   private lazy var streams: Streams = {
     let leases = StreamLeases(

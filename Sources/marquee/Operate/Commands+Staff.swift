@@ -24,7 +24,10 @@ extension Command {
         let staff = try operate(.get, "/staff", arguments, "the staff list")
         let rows = (staff["members"]?.array ?? []).map { member -> [String] in
           let roles = member["roles"]?.array ?? []
-          return [member["name"]?.string ?? "", roles.compactMap(\.string).joined(separator: ",")]
+          return [
+            member["name"]?.string ?? "", roles.compactMap(\.string).joined(separator: ","),
+            member["has_totp"] == true ? "totp" : "",
+          ]
         }
         return CommandResult(staff, lines: rows.isEmpty ? ["no staff members"] : TextTable.lines(rows))
       },
@@ -36,20 +39,66 @@ extension Command {
       },
       .remote(
         ["staff", "sign-in"], "Prints a 15-minute token. Reads the password from standard input.", positions: ["NAME"],
+        options: [codeOption],
         notes: "Commands use it instead of the token secret:\n  export MARQUEE_TOKEN=$(marquee staff sign-in NAME)",
         signIn),
-    ]
+    ] + totpCommands
   }
 
   private static func passwordText() throws -> JSON { .string(String(decoding: try password(), as: UTF8.self)) }
 
+  private static var codeOption: OptionRule {
+    OptionRule(name: "--code", value: "CODE", help: "From the member's authenticator app, or a recovery code.")
+  }
+
+  private static var totpCommands: [Command] {
+    [
+      .remote(
+        ["staff", "enrol"], "Prints a secret for an authenticator app. Reads the password from standard input.",
+        positions: ["NAME"], options: [codeOption], notes: "--code is needed only to replace an enrolled app."
+      ) { arguments in
+        let answer = try authenticated("totp", arguments, code: arguments.text("--code"), "the enrolment")
+        let lines = ["secret", "uri"].map { "\($0): \(answer[$0]?.string ?? "")" }
+        return CommandResult(
+          answer, lines: lines + ["Add it to the app, then run: marquee staff confirm \(arguments.words[0]) CODE"])
+      },
+      .remote(
+        ["staff", "confirm"], "Completes an enrolment with the app's code. Reads the password from standard input.",
+        positions: ["NAME", "CODE"]
+      ) { arguments in
+        let answer = try authenticated("totp/confirmation", arguments, code: arguments.words[1], "the enrolment")
+        let codes = answer["recovery_codes"]?.array?.compactMap(\.string) ?? []
+        return CommandResult(answer, lines: ["Keep these recovery codes. Each replaces the app's code once."] + codes)
+      },
+      .remote(["staff", "reset-totp"], "Forgets a member's authenticator app.", positions: ["NAME"]) { arguments in
+        let name = arguments.words[0]
+        _ = try operate(.delete, "/staff/\(inPath(name))/totp", arguments, "the staff member")
+        return CommandResult(.object(["reset": .string(name)]), "\(name) is signed out, and can enrol again")
+      },
+    ]
+  }
+
   private static func signIn(_ arguments: Arguments) throws -> CommandResult {
-    let client = APIClient(try ConnectionSettings(arguments).connection(to: .api), .anonymous, scope: "")
-    let body = JSON.object(["name": .string(arguments.words[0]), "password": try passwordText()])
-    let request = FetchRequest(
-      .post, client.url("/api/v1/staff/sessions"), headers: [FetchHeader("Content-Type", "application/json")],
-      body: .bytes(body.utf8))
-    let answer = try RealLoop.run { try await client.send(request, "the sign-in", world: $0) }
+    let answer = try authenticated("sessions", arguments, code: arguments.text("--code"), "the sign-in")
     return CommandResult(answer, answer["access_token"]?.string ?? "")
+  }
+
+  /// Posts the member's credentials to a path below /api/v1/staff.
+  private static func authenticated(_ path: String, _ arguments: Arguments, code: String?, _ what: String) throws
+    -> JSON
+  {
+    let client = APIClient(try ConnectionSettings(arguments).connection(to: .api), .anonymous, scope: "")
+    let body = JSON.present([
+      "name": .string(arguments.words[0]), "password": try passwordText(), "code": code.map(JSON.string),
+    ])
+    let request = FetchRequest(
+      .post, client.url("/api/v1/staff/\(path)"), headers: [FetchHeader("Content-Type", "application/json")],
+      body: .bytes(body.utf8))
+    do {
+      return try RealLoop.run { try await client.send(request, what, world: $0) }
+    } catch let failure as CommandFailure where failure.problem == "totp-code" && code == nil {
+      throw CommandFailure(
+        "\(arguments.words[0]) has an authenticator app. Give its code with --code.", status: failure.status)
+    }
   }
 }

@@ -230,6 +230,9 @@ static const csite_file files[] = {
   {"staff/staff.css", (const unsigned char[]){
 #embed "../../../UI/Site/staff/staff.css"
   , 0}},
+  {"staff/totp.js", (const unsigned char[]){
+#embed "../../../UI/Site/staff/totp.js"
+  , 0}},
   {"style.css", (const unsigned char[]){
 #embed "../../../UI/Site/style.css"
   , 0}},

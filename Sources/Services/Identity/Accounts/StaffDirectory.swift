@@ -11,12 +11,16 @@ struct StaffMember {
   var version: UUID
   var password: String
   var roles: [String]
+  let totp: TOTPState
+  fileprivate let storedTOTP: String?
 
-  init(_ row: ResultRow) throws(QueryFailure) {
+  init(_ row: ResultRow, totp stored: String?) throws {
     name = try row.required("name")
     version = try row.required("version")
     password = try row.required("password")
     roles = try row.optional("roles") ?? []
+    storedTOTP = stored
+    totp = try storedTOTP.map(TOTPState.init(text:)) ?? TOTPState()
   }
 }
 
@@ -30,25 +34,36 @@ public final class StaffDirectory {
 
   static let maxMembers = 2000
   static let table = ServiceTable(
-    "marquee_strong.staff", "All staff in one partition (team is 'all'): a scrypt hash, and the roles.",
-    "(team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, PRIMARY KEY ((team), name))")
-  private static let select = "SELECT name, version, password, roles FROM \(table.qualifiedName) WHERE team = 'all'"
+    "marquee_strong.staff",
+    "All staff in one partition (team is 'all'): a scrypt hash, the roles, and the TOTP secret and state as JSON.",
+    "(team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, totp TEXT, PRIMARY KEY ((team), name))")
   private static let whereName = "WHERE team = 'all' AND name = ?"
   private static let verdictLifetime = Duration.seconds(1)
 
+  let requiresTOTP: Bool
   private let session: StrongSession
   private let clock: any Clock
   private var verdicts = BoundedCache<UUID, Verdict>(capacity: 2 * maxMembers)
 
-  public init(session: StrongSession, clock: any Clock) {
+  public init(session: StrongSession, clock: any Clock, settings: StaffSettings = .init()) {
+    requiresTOTP = settings.requiresTOTP
     self.session = session
     self.clock = clock
   }
 
-  func members() async throws -> [StaffMember] { try await session.read(Self.select).map(StaffMember.init) }
+  func members() async throws -> [StaffMember] { try await read("WHERE team = 'all'", []) }
+  func member(_ name: String) async throws -> StaffMember? { try await read(Self.whereName, [.text(name)]).first }
 
-  func member(_ name: String) async throws -> StaffMember? {
-    try await session.read(Self.select + " AND name = ?", [.text(name)]).first.map(StaffMember.init)
+  private func read(_ condition: String, _ values: [CQLValue]) async throws -> [StaffMember] {
+    let rest = "name, version, password, roles FROM \(Self.table.qualifiedName) \(condition)"
+    do {
+      return try await session.read("SELECT totp, \(rest)", values).map {
+        try StaffMember($0, totp: $0.optional("totp"))
+      }
+    } catch QueryFailure.invalid(let message) where message.contains("Undefined column name totp") {
+      // An upgraded cluster gets the column a little after this node has started. Until then nobody can enrol.
+      return try await session.read("SELECT \(rest)", values).map { try StaffMember($0, totp: nil) }
+    }
   }
 
   /// Whether the member has been neither changed nor removed since signing in.
@@ -60,9 +75,24 @@ public final class StaffDirectory {
     case .current(let until) where !isChange && began < until: return true
     default: break
     }
-    let isCurrent = try await member(name)?.version == version
+    let isCurrent =
+      try await member(name).map { $0.version == version && ($0.totp.isEnrolled || !requiresTOTP) } ?? false
     verdicts.set(version, isCurrent ? .current(until: began + Self.verdictLifetime) : .ended)
     return isCurrent
+  }
+
+  /// - Parameter version: nil keeps the member's sessions.
+  /// - Throws: 429 if the member has changed since it was read.
+  func setTOTP(_ state: TOTPState, of member: StaffMember, version: UUID?) async throws {
+    let isApplied = try await session.settle(
+      "UPDATE \(Self.table.qualifiedName) SET version = ?, totp = ? \(Self.whereName) IF version = ? AND totp = ?",
+      [
+        .uuid(version ?? member.version), .text(state.text), .text(member.name), .uuid(member.version),
+        .text(member.storedTOTP),
+      ])
+    guard isApplied else {
+      throw Problem(429, "totp-pause", "Another request for this member came first", "Try again.", retryAfterSeconds: 1)
+    }
   }
 
   func put(_ name: String, password: String, roles: Set<String>, version: UUID) async throws {

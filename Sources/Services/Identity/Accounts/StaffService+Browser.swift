@@ -44,7 +44,7 @@ extension StaffService {
       Route(
         .post, Self.cookie.path, access: .open, listener: listener, operation: "signIn\(user)Browser",
         summary: "Signs a member of staff in for 12 hours, with a cookie. Only for Marquee's own web pages.",
-        body: .json(Self.signInFields),
+        body: .json(StaffAuthenticator.fields),
         answers: [
           (200, "The browser is signed in."), (400, "The request is malformed."),
           (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), AccountService.noQuorum,
@@ -89,7 +89,9 @@ extension StaffService {
 
   private func renewSession(_ request: WebRequest, on listener: RouteListener) async throws -> WebResponse {
     let tokens = try tokens(for: request)
-    guard let session = session(of: request, tokens), let id = session.id, let version = session.sessionID else { throw Self.signedOut }
+    guard let session = session(of: request, tokens), let id = session.id, let version = session.sessionID else {
+      throw Self.signedOut
+    }
     let scopes = Self.scopes(of: session, on: listener)
     let operatorScopes = scopes.filter(StaffRole.operator.scopes.contains)
     do {

@@ -2,7 +2,6 @@
 // the scopes of their roles, so nobody but the first operator needs the token secret, and the audit trail has true
 // names.
 
-import Access
 import Base
 import Crypto
 import Web
@@ -25,17 +24,17 @@ enum StaffRole: String, CaseIterable {
 /// Loop-bound.
 public final class StaffService {
   private static let tokenSeconds: Int64 = 900
-  private static let maxNameBytes = 64
   static let signInPath = "/api/v1/staff/sessions"
-  static let signInFields = [RouteField("name", .string), RouteField("password", .string, format: "password")]
   private static let changed = Problem(
     403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
 
   let accounts: AccountService
   let directory: StaffDirectory
+  private let authenticator: StaffAuthenticator
 
   /// - Parameter accounts: checks the passwords, so that one bound holds for customers and staff together.
-  public init(accounts: AccountService, directory: StaffDirectory) {
+  public init(accounts: AccountService, directory: StaffDirectory, entropy: any Entropy) {
+    authenticator = StaffAuthenticator(accounts: accounts, directory: directory, entropy: entropy)
     self.accounts = accounts
     self.directory = directory
   }
@@ -47,24 +46,19 @@ public final class StaffService {
       201, json: .object(["access_token": .string(tokens.mint(claims)), "expires_in": .integer(Self.tokenSeconds)]))
   }
 
-  /// Checks the request's name and password.
+  /// Checks the request's name, password and code.
   func authenticate(_ request: WebRequest, audience: String, seconds: Int64) async throws -> BearerClaims {
-    let name = try request.json["name"].identifier(maxBytes: Self.maxNameBytes)
-    let password = try request.json["password"].text(maxBytes: Credentials.maxPasswordBytes)
-    let subject = Bearer.staffPrefix + name
-    let member = try await directory.member(name)
-    guard try await accounts.isRight(password, of: [UInt8](subject.utf8), from: request.place, member?.password),
-      let member
-    else { throw Problem(403, "password", "Sign-in failed", "The name or the password is wrong.") }
-    accounts.logger.info("a member of staff signed in", ["name": name, "from": request.host])
+    let member = try await authenticator.signIn(request)
+    accounts.logger.info("a member of staff signed in", ["name": member.name, "from": request.host])
     let now = accounts.clock.wallSeconds
     return BearerClaims(
-      subject: subject, audience: audience, issuedAt: now, expiresAt: now + seconds,
+      subject: Bearer.staffPrefix + member.name, audience: audience, issuedAt: now, expiresAt: now + seconds,
       scopes: Set(member.roles.flatMap { StaffRole(rawValue: $0)?.scopes ?? [] }).sorted(), sessionID: member.version)
   }
 
   private static func name(in request: WebRequest) throws(Problem) -> String {
     let name = request.parameters["name"] ?? ""
+    let maxNameBytes = StaffAuthenticator.maxNameBytes
     let isPlain = name.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || ".-_".contains($0)) }
     guard isPlain, name.utf8.count <= maxNameBytes else {
       throw .badRequest(
@@ -79,16 +73,27 @@ public final class StaffService {
     guard !roles.isEmpty else { throw request.json["roles"].refused("At least one role is needed.") }
     let password = try await accounts.hashed(request.json["password"].newPassword(of: nil), from: request.place)
     guard try await directory.members().count(where: { $0.name != name }) < StaffDirectory.maxMembers else {
-      throw Problem(409, "staff", "Too many staff members", "The limit is \(StaffDirectory.maxMembers). Remove one first.")
+      throw Problem(
+        409, "staff", "Too many staff members", "The limit is \(StaffDirectory.maxMembers). Remove one first.")
     }
     try await directory.put(name, password: password, roles: Set(roles), version: request.ids.id())
     return WebResponse(204)
   }
 
+  private func member(in request: WebRequest) async throws -> StaffMember {
+    guard let member = try await directory.member(Self.name(in: request)) else {
+      throw Problem(404, "no-member", "No member of staff has this name")
+    }
+    return member
+  }
+
+  private func resetTOTP(_ request: WebRequest) async throws -> WebResponse {
+    try await directory.setTOTP(TOTPState(), of: member(in: request), version: request.ids.id())
+    return WebResponse(204)
+  }
+
   private func remove(_ request: WebRequest) async throws -> WebResponse {
-    let name = try Self.name(in: request)
-    guard try await directory.member(name) != nil else { throw Problem(404, "no-member", "No member of staff has this name") }
-    try await directory.remove(name)
+    try await directory.remove(member(in: request).name)
     return WebResponse(204)
   }
 }
@@ -103,7 +108,7 @@ extension StaffService: Service {
       // Content teams reach this listener alone, and it is the one that speaks TLS.
       Route(
         .post, Self.signInPath, access: .open, operation: "signInStaff",
-        summary: "Signs a member of staff in.", body: .json(Self.signInFields),
+        summary: "Signs a member of staff in.", body: .json(StaffAuthenticator.fields),
         answers: [(201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords.")]
           + refusals,
         result: .json([
@@ -113,27 +118,37 @@ extension StaffService: Service {
       Route(
         .get, "/staff", access: .operations, listener: .admin, operation: "staff",
         summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), AccountService.noQuorum],
-        result: .json([RouteField("members", .array(of: .object([name, roles])))])
+        result: .json([RouteField("members", .array(of: .object([name, roles, RouteField("has_totp", .boolean)])))])
       ) { _ in
         let members = try await self.directory.members().map {
-          JSON.object(["name": .string($0.name), "roles": .array($0.roles.map(JSON.string))])
+          JSON.object([
+            "name": .string($0.name), "roles": .array($0.roles.map(JSON.string)), "has_totp": .bool($0.totp.isEnrolled),
+          ])
         }
         return WebResponse(json: .object(["members": .array(members)]))
       },
       Route(
-        .put, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin, operation: "putStaff",
+        .put, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin,
+        operation: "putStaff",
         summary: "Adds a member of staff, or gives one a new password and roles.", body: .json([password, roles]),
         answers: [(204, "The member can sign in."), (409, "There are too many staff members.")] + refusals
       ) { try await self.put($0) },
       Route(
-        .delete, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin, operation: "removeStaff",
+        .delete, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin,
+        operation: "removeStaff",
         summary: "Removes a member of staff, and ends their tokens.",
         answers: [(204, "The member cannot sign in any more."), (404, "No such member.")] + refusals
       ) { try await self.remove($0) },
-    ] + browserRoutes(on: .admin) + browserRoutes(on: .api)
+      Route(
+        .delete, "/staff/{name}/totp", access: .operations, listener: .admin, operation: "resetStaffTOTP",
+        summary: "Forgets a member's authenticator app and recovery codes, and ends their tokens.",
+        answers: [(204, "The member can enrol again."), (404, "No such member.")] + refusals
+      ) { try await self.resetTOTP($0) },
+    ] + [RouteListener.admin, .api].flatMap { browserRoutes(on: $0) + authenticator.routes(on: $0) }
   }
 }
 
 extension StaffService {
+  public static var settings: [any SettingsGroup.Type] { [StaffSettings.self] }
   public static let tables = [StaffDirectory.table, signOutTable]
 }

@@ -74,6 +74,9 @@ export const read = async answer => JSON.parse(await answer.body.text() || "{}")
 /** @param {string} method @param {string} path @param {Json | undefined} body @param {string} token */
 const send = (method, path, body, token) => transfer(method, path, body, token).then(read)
 
+/** @param {string} path @param {Json} body */
+export const askSignedOut = (path, body) => send("POST", path, body, "")
+
 /** @param {Json} answer */
 function adopt(answer) {
   session.name = answer.name

@@ -1,10 +1,11 @@
 // @ts-check
 // What the console and the desk have around their screens: the sign-in, the session and the navigation.
 import {fill, h} from "../frame/dom.js"
-import {field, form, passwordField} from "../frame/forms.js"
+import {field, form} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {describe, resume, session, signIn, signOut, useToken} from "./api.js"
 import {hint} from "./parts.js"
+import {credentials, ENROL, enrol} from "./totp.js"
 
 /** @typedef {import("./api.js").Json} Json */
 /**
@@ -87,14 +88,13 @@ function drawHeader(current) {
 
 /** @param {string} reason Why the last session has ended, or empty. */
 function signInPage(reason) {
-  const fields = [field("Name", "name", {autocomplete: "username", autofocus: true}), passwordField("Password")]
-  /** @param {Json} values */
-  const submit = values => signIn(values).then(() => show(), error => {
+  const {fields, submit} = credentials(values => signIn(values).then(() => show(), error => {
     if (error.status === 503 && app.takesTokens) error.message += " Without a quorum, sign in with a token."
     throw error
-  })
+  }))
   const byPassword = form(fields, "Sign in", submit, {describe})
   return h(".door", h(".panel", h("h1", app.name), reason && h("p.alert", {role: "alert"}, reason), byPassword,
+    h("button.button.small", {onclick: enrol}, ENROL),
     app.takesTokens && h("details", h("summary", "Sign in with a token"), tokenForm())))
 }
 

@@ -16,9 +16,12 @@ import Web
     options.audit = AuditService(session: bed.service.available, world: bed.site.loop.world)
     let directory = StaffDirectory(session: bed.service.strong, clock: bed.site.loop.clock)
     // The public listener has a browser's routes under the same paths.
-    let staff = StaffService(accounts: bed.service, directory: directory).routes.filter { !$0.operation.hasSuffix("EditorBrowser") }
+    let staff = StaffService(accounts: bed.service, directory: directory, entropy: bed.site.loop.world.entropy).routes
+      .filter { !$0.operation.contains("Editor") }
     let routes = bed.service.routes + staff
-    site = Site(RouteTable(routes), loop: bed.site.loop, options: options, isCurrentStaff: { try await directory.isCurrent($0, version: $1, isChange: $2) })
+    site = Site(
+      RouteTable(routes), loop: bed.site.loop, options: options,
+      isCurrentStaff: { try await directory.isCurrent($0, version: $1, isChange: $2) })
   }
 
   private var root: String { site.token(subject: "root", scopes: ["operations"]) }
@@ -49,6 +52,12 @@ import Web
     #expect(try site.ask(.get, "/staff", token: token, json: "").status == 401)
   }
 
+  @Test func membersSignInBeforeAnUpgradeHasAddedTheTOTPColumn() throws {
+    let session = bed.service.available
+    _ = try site.loop.run { try await session.execute("ALTER TABLE marquee_strong.staff DROP totp") }
+    #expect(try site.ask(.get, "/staff", token: hire("olga", "operator"), json: "").status == 200)
+  }
+
   @Test func strangersLearnNothing() throws {
     _ = try hire("sam", "support")
     _ = try bed.signUp()
@@ -76,6 +85,20 @@ import Web
     #expect(try status(.get) == 200)
     #expect(try site.ask(.delete, "/staff/sam", token: root, json: "").status == 204)
     #expect(try [status(.delete), status(.get)] == [401, 401])
+  }
+
+  @Test func aBodyThatIsHeldBackUntilAfterTheRemovalIsRefused() throws {
+    let fields = "Host: node\r\nAuthorization: Bearer \(try hire("olga", "operator"))\r\nContent-Length: 1"
+    let directory = StaffDirectory(session: bed.service.strong, clock: site.loop.clock)
+    var pieces = [Array(#"{"password":"open sesame","roles":["operator"]}"#.utf8)]
+    let body = RequestBody { completion in
+      site.loop.world.spawner.spawn {
+        try? await directory.remove("olga")
+        completion(.success(pieces.popLast()))
+      }
+    }
+    #expect(
+      try [site.ask("PUT /staff/olga HTTP/1.1\r\n\(fields)", body: body).status, signIn("olga").status] == [403, 403])
   }
 
   private func browse(
