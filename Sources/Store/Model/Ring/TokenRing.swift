@@ -28,7 +28,7 @@ public final class TokenRing: Sendable {
     let ends = tokens.indices.filter { $0 == 0 || tokens[$0].token != tokens[$0 - 1].token }
     let side = { [self] (placement: Placement, absent: Set<Int>) in
       Handover.Side(
-        replicas: ends.map { replicas(from: $0, placement, without: absent) },
+        replicas: replicas(from: ends, placement, without: absent),
         factors: Factors(placement, datacenters: datacenters))
     }
     let newcomers = members.indices.filter { transition?.isJoining(members[$0].hostID) ?? false }
@@ -49,50 +49,22 @@ public final class TokenRing: Sendable {
   }
 
   /// - Parameter absent: members that are passed over.
-  private func replicas(from start: Int, _ placement: Placement, without absent: Set<Int> = []) -> [Int] {
+  private func replicas(from starts: [Int], _ placement: Placement, without absent: Set<Int>) -> [[Int]] {
     switch placement {
     case .simple(let factor):
-      var chosen: [Int] = []
-      for step in tokens.indices where chosen.count < factor {
-        let owner = tokens[(start + step) % tokens.count].owner
-        if !chosen.contains(owner), !absent.contains(owner) { chosen.append(owner) }
+      return starts.map { start in
+        var chosen: [Int] = []
+        for step in tokens.indices {
+          if chosen.count >= factor { break }
+          let owner = tokens[(start + step) % tokens.count].owner
+          if !chosen.contains(owner), !absent.contains(owner) { chosen.append(owner) }
+        }
+        return chosen
       }
-      return chosen
-    case .networkTopology(let factors): return spreadReplicas(from: start, factors, without: absent)
+    case .networkTopology(let factors):
+      let walk = RackAwareWalk(members: members, owners: tokens.map(\.owner), factors: factors, absent: absent)
+      return starts.map(walk.replicas)
     }
-  }
-
-  /// NetworkTopologyStrategy.java: a rack is used again only once every rack of its datacenter has a copy.
-  private func spreadReplicas(from start: Int, _ factors: [String: Int], without absent: Set<Int>) -> [Int] {
-    var chosen: [Int] = []
-    var racks: [String: Set<String>] = [:]
-    var skipped: [String: [Int]] = [:]
-    var counts: [String: Int] = [:]
-    let present = members.indices.filter { !absent.contains($0) }.map { members[$0] }
-    let racksIn = Dictionary(grouping: present, by: \.datacenter).mapValues { Set($0.map(\.rack)).count }
-    for step in tokens.indices {
-      let owner = tokens[(start + step) % tokens.count].owner
-      let member = members[owner]
-      let datacenter = member.datacenter
-      guard counts[datacenter, default: 0] < factors[datacenter] ?? 0, !chosen.contains(owner), !absent.contains(owner)
-      else { continue }
-      if racks[datacenter, default: []].contains(member.rack),
-        racks[datacenter, default: []].count < racksIn[datacenter] ?? 0
-      {
-        if !skipped[datacenter, default: []].contains(owner) { skipped[datacenter, default: []].append(owner) }
-        continue
-      }
-      racks[datacenter, default: []].insert(member.rack)
-      chosen.append(owner)
-      counts[datacenter, default: 0] += 1
-      guard racks[datacenter, default: []].count == racksIn[datacenter] ?? 0 else { continue }
-      for owner in skipped.removeValue(forKey: datacenter) ?? []
-      where counts[datacenter, default: 0] < factors[datacenter] ?? 0 {
-        chosen.append(owner)
-        counts[datacenter, default: 0] += 1
-      }
-    }
-    return chosen
   }
 }
 
