@@ -77,7 +77,7 @@ final class NodeHost: ServiceHost {
     return metadata.snapshot.members.map { member in
       ClusterMember(
         hostID: member.hostID, httpAddress: member.httpAddress, isLive: metadata.isAlive(member.hostID),
-        isLeaving: leaving.contains(member.hostID))
+        isLeaving: leaving.contains(member.hostID), datacenter: member.datacenter, rack: member.rack)
     }
   }
 

@@ -126,7 +126,8 @@ public final class NodeServices {
         result: .response(SecurityReview.self)
       ) { [unowned node] in
         await external?.review()
-        return SecurityReview(node.configuration, services: services.flatMap(\.findings), store: external?.report).json
+        let findings = PlacementReview.findings(node.metadata.snapshot) + services.flatMap(\.findings)
+        return SecurityReview(node.configuration, services: findings, store: external?.report).json
       },
     ]
   }

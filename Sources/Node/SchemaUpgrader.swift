@@ -86,10 +86,8 @@ final class SchemaUpgrader: SchemaKeeper {
   private var replication: String {
     if let keyspace = schema.keyspaces[Self.keyspace] { return keyspace.replication.cql }
     let datacenters = Set(node.metadata.snapshot.members.map(\.datacenter)).sorted()
-    let factors = datacenters.map { ", '\($0)': 3" }.joined()
-    // In a cluster of one datacenter the copies become three by themselves as nodes come.
-    return datacenters.count == 1
-      ? "{'class': 'SimpleStrategy', 'replication_factor': 3}" : "{'class': 'NetworkTopologyStrategy'\(factors)}"
+    let factors = datacenters.map { ", '\($0.replacing("'", with: "''"))': 3" }.joined()
+    return "{'class': 'NetworkTopologyStrategy'\(factors)}"
   }
 
   // MARK: Upgrading

@@ -13,6 +13,7 @@ import Web
 struct ClusterFiles {
   static let superuser = "cassandra"
   private static let template = "template.yaml"
+  private static let rackPrefix = "host-"
   /// The operator's files that every host gets too.
   private static let shared = ["token-secret", "cluster-secret", "credentials", "internode-ca.pem"]
 
@@ -104,6 +105,7 @@ struct ClusterFiles {
     file.address = hosts[0].name
     if let datacenter = hosts[0].datacenter { file.values.datacenter = datacenter }
     if hosts.contains(where: { $0.addresses.count > 1 }) { file.hostAddresses = hosts[0].addresses }
+    file.values.rack = Self.rackPrefix + hosts[0].name
     file.adminNames = names
     file.ports.https = 8443
     file.tokenSecretFile = "token-secret"
@@ -125,8 +127,11 @@ struct ClusterFiles {
     file.hostAddresses = host.addresses.count > 1 ? host.addresses : []
     file.adminNames += names.filter { !template.adminNames.contains($0) }
     if let datacenter = host.datacenter { file.values.datacenter = datacenter }
-    // Nodes that share a machine fail together, so in such a cluster each machine is a rack.
-    if !template.hostAddresses.isEmpty || !file.hostAddresses.isEmpty { file.values.rack = "host-\(host.name)" }
+    // Nodes that share a machine fail together, so each machine is a rack. A node's rack cannot change, and the template
+    // of an earlier release gave all single nodes the same.
+    if template.values.rack.hasPrefix(Self.rackPrefix) || !template.hostAddresses.isEmpty || !file.hostAddresses.isEmpty {
+      file.values.rack = Self.rackPrefix + host.name
+    }
     return file
   }
 }

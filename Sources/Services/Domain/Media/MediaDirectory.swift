@@ -10,12 +10,16 @@ public struct MediaNode: Hashable, Sendable {
   public var isLive: Bool
   /// It gives up what it has, and takes nothing new.
   public var isLeaving: Bool
+  public var datacenter: String
+  public var rack: String
 
-  public init(hostID: String, httpAddress: String, isLive: Bool, isLeaving: Bool = false) {
+  public init(hostID: String, httpAddress: String, isLive: Bool, isLeaving: Bool = false, datacenter: String = "", rack: String = "") {
     self.hostID = hostID
     self.httpAddress = httpAddress
     self.isLive = isLive
     self.isLeaving = isLeaving
+    self.datacenter = datacenter
+    self.rack = rack
   }
 }
 

@@ -11,12 +11,16 @@ public struct ClusterMember {
   public let httpAddress: String
   public let isLive: Bool
   public let isLeaving: Bool
+  public let datacenter: String
+  public let rack: String
 
-  public init(hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool) {
+  public init(hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool, datacenter: String = "", rack: String = "") {
     self.hostID = hostID
     self.httpAddress = httpAddress
     self.isLive = isLive
     self.isLeaving = isLeaving
+    self.datacenter = datacenter
+    self.rack = rack
   }
 }
 

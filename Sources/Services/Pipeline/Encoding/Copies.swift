@@ -127,12 +127,18 @@ final class Copies {
     try await add(copies: [("\(paths.uploads)/\(upload)", .upload("\(upload)"))], besides: [localHostID])
   }
 
-  /// Has one other node take something: the first by lot that does.
+  /// Has one other node take something: the first that does, from the racks and datacenters with the fewest copies.
   private func give(
     besides holders: [String], _ body: (_ address: String) async throws(MediaFailure) -> Void
   ) async throws(MediaFailure) -> String {
     var failure = MediaFailure(.copyFailed, "no other node is up")
-    for node in files.others.live() where !node.isLeaving && !holders.contains(node.hostID) {
+    let holding = directory.members().filter { holders.contains($0.hostID) }
+    func crowding(_ node: MediaNode) -> (rack: Int, datacenter: Int) {
+      let near = holding.filter { $0.datacenter == node.datacenter }
+      return (near.count { $0.rack == node.rack }, near.count)
+    }
+    let candidates = files.others.live().filter { !$0.isLeaving && !holders.contains($0.hostID) }
+    for node in candidates.sorted(by: { crowding($0) < crowding($1) }) {
       do throws(MediaFailure) {
         try await body(node.httpAddress)
         return node.hostID

@@ -19,6 +19,8 @@ final class Holdings {
     var able: Set<String>
     /// On how many a title should stand.
     var copies: Int
+    /// By host ID, its datacenter and rack.
+    var racks: [String: [String]] = [:]
 
     init(_ directory: any EncodingDirectory) {
       let nodes = directory.members()
@@ -26,6 +28,15 @@ final class Holdings {
       staying = Set(nodes.filter { !$0.isLeaving }.map(\.hostID))
       able = staying.intersection(nodes.filter(\.isLive).map(\.hostID))
       copies = min(directory.replicationFactor, staying.count)
+      for node in nodes { racks[node.hostID] = [node.datacenter, node.rack] }
+    }
+
+    /// Whether the copies are too few, or in too few racks, and a node that is up could change that.
+    func canImprove(_ holders: [String]) -> Bool {
+      if holders.count < copies { return !able.isSubset(of: holders) }
+      let used = Set(holders.map { racks[$0] })
+      // The bound is for a rack whose nodes are up but take nothing.
+      return used.count < copies && holders.count < 2 * copies && able.contains { !used.contains(racks[$0]) }
     }
   }
 
@@ -97,7 +108,7 @@ final class Holdings {
     guard title.holders.contains(localHostID) else { return false }
     let staying = title.holders.filter(members.staying.contains)
     if !members.staying.contains(localHostID) { return true }
-    guard staying.count < members.copies, !members.able.isSubset(of: staying) else { return false }
+    guard members.canImprove(staying) else { return false }
     let living = title.holders.filter { directory.liveAddress(ofNode: $0) != nil }.sorted()
     return living.first { !members.staying.contains($0) } ?? living.first == localHostID
   }
@@ -105,14 +116,14 @@ final class Holdings {
   private func keep(_ title: PlacedTitle, _ members: Members) async throws(MediaFailure) {
     var holders = title.holders.filter(members.staying.contains)
     let before = holders.count
-    if before < members.copies {
+    if before < members.copies || members.canImprove(holders) {
       do throws(MediaFailure) {
         let files = try await whole(title)
         // What is lost here is no reason to stay.
         guard !files.isEmpty else { return }
         repeat {
           holders.append(try await copies.add(files, besides: holders))
-        } while holders.count < members.copies && !members.able.isSubset(of: holders)
+        } while members.canImprove(holders)
       } catch {
         // Another one that has it makes the copy when this node has left: what is here may be damaged.
         let isLeft = !members.staying.contains(localHostID) && before > 0
