@@ -52,7 +52,7 @@ public struct Configuration: Hashable, Sendable {
     public var admin: Endpoint
     /// By which the admin endpoint may be asked, besides addresses and `localhost`.
     public var adminNames: [String] = []
-    /// Addresses of proxies before the HTTP port, which say for whom they ask.
+    /// Addresses and CIDR ranges of proxies before the HTTP port, which say for whom they ask.
     public var httpProxies: [String] = []
 
     public init(address: String, cqlPort: UInt16, httpPort: UInt16, internodePort: UInt16, adminPort: UInt16) {
@@ -170,6 +170,11 @@ public struct Configuration: Hashable, Sendable {
   public var externalStore = ExternalStore()
   /// After its start, a node keeps the cluster's feature level from rising for so long.
   public var featureLevelDelaySeconds = 3_600
+
+  public var proxy: ProxySettings { services[ProxySettings.self] }
+
+  /// Entries of `listen.httpProxies` that match nothing. Earlier releases started with them, so a node still does.
+  public var unusableProxies: [String] { listen.httpProxies.filter { IPPrefix($0) == nil } }
 
   /// Whether there are files of keys or passwords that may change while the node runs.
   public var isSecured: Bool {

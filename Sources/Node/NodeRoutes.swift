@@ -21,8 +21,10 @@ enum NodeRoutes {
 
   /// The services' routes with liveness and the OpenAPI document of them all.
   /// - Parameter trouble: why the node does not do all that it should; nil: it does.
-  static func api(_ services: [any Service], version: String, trouble: @escaping () -> Trouble?) -> RouteTable {
-    var table = RouteTable(services.flatMap(\.routes).filter { $0.listener == .api })
+  static func api(_ services: [any Service], more: [Route] = [], version: String, trouble: @escaping () -> Trouble?)
+    -> RouteTable
+  {
+    var table = RouteTable(services.flatMap(\.routes).filter { $0.listener == .api } + more)
     table.add(health(listener: .api, operation: "health", trouble))
     table.addDocument(version: version)
     return table

@@ -4,6 +4,7 @@
 import Base
 import Data
 import ExternalStore
+import HTTP
 import HTTPServer
 import Metadata
 import Query
@@ -21,6 +22,7 @@ public final class NodeServices {
   private let node: Node
   private let host: NodeHost
   private let services: [any Service]
+  private let readiness: Readiness
   private let api: HTTPListener
   private let admin: HTTPListener
 
@@ -44,21 +46,28 @@ public final class NodeServices {
     self.services = services
     node.isOwing = { services.contains(where: \.isOwing) }
     let configuration = node.configuration
+    let proxy = configuration.proxy
+    let readiness = Readiness(node: node, services: services)
+    self.readiness = readiness
     func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
       var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
+      options.publicOrigins = PublicOrigins(proxy)
       if kind == .api {
         options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
+        if proxy.publicOrigin != nil { options.hold = { try await readiness.hold($0) } }
       } else {
         options.audience = .operators(names: configuration.listen.adminNames)
       }
       for service in services { service.configure(&options, for: kind) }
       let dispatcher = Dispatcher(
         table: table, authorization: authorization, options: options, world: node.world, logger: node.log)
-      return HTTPListener(dispatcher: dispatcher, world: node.world, maxConnections: maxConnections)
+      var limits = HTTPLimits()
+      limits.idleTimeout = .seconds(proxy.idleSeconds)
+      return HTTPListener(dispatcher: dispatcher, world: node.world, limits: limits, maxConnections: maxConnections)
     }
     let trouble = { [unowned node] in node.trouble }
     api = listener(
-      .api, NodeRoutes.api(services, version: Self.version, trouble: trouble),
+      .api, NodeRoutes.api(services, more: [readiness.route], version: Self.version, trouble: trouble),
       maxConnections: configuration.limits.httpConnections)
     host.assembled = (services, api.dispatcher)
     let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
@@ -154,10 +163,12 @@ public final class NodeServices {
   }
 
   public func start() throws(NodeStartFailure) {
+    let listen = node.configuration.listen
+    let proxies = node.configuration.proxy.usesProxyProtocol ? listen.httpProxies.compactMap(IPPrefix.init) : []
     do throws(WireFailure) {
-      try api.listen(node.configuration.listen.http)
-      if let https = node.configuration.listen.https { try api.listen(https, node.configuration.webSecurity) }
-      try admin.listen(node.configuration.listen.admin, node.configuration.adminSecurity)
+      try api.listen(listen.http, proxies: proxies)
+      if let https = listen.https { try api.listen(https, node.configuration.webSecurity, proxies: proxies) }
+      try admin.listen(listen.admin, node.configuration.adminSecurity)
     } catch { throw .wire(error) }
     host.externalStore?.runner.cluster.start()
     for service in services { service.start() }
@@ -173,6 +184,11 @@ public final class NodeServices {
   }
 
   private func stop(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
+    readiness.isDraining = true
+    api.drain(for: .seconds(node.configuration.proxy.drainSeconds)) { [self] in stopNow(listeners, completion) }
+  }
+
+  private func stopNow(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
     host.jobRunner.stop()
     for service in services { service.stop() }
     var left = listeners.count

@@ -56,6 +56,11 @@ public struct SecurityReview: Equatable, Sendable {
         "certificates",
         (.open, "any client certificate is accepted as a node's", "give server_encryption_options a ca of its own"))
     }
+    let proxyRemedy = "list IP addresses or ranges, such as 10.0.1.0/24, in listen.http_proxies"
+    for entry in configuration.unusableProxies { add("proxies", (.look, "\(entry) matches no proxy", proxyRemedy)) }
+    if configuration.proxy.publicOrigin != nil, listen.httpProxies.isEmpty {
+      add("proxies", (.look, "none is trusted, so viewers share a rate limit and their countries are unknown", proxyRemedy))
+    }
     if configuration.allowsWeakPasswords {
       add("passwords", (.look, "roles may have passwords that are easy to guess", "set allow_weak_passwords: false"))
     }

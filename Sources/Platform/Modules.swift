@@ -83,6 +83,7 @@ final class Assembly {
   private let outside: Platform.Outside
   private let bearerTokens: BearerTokens?
   private let directory: HostDirectory
+  private let emailSite: String
   fileprivate let encodingOptions: EncodingOptions
 
   init(_ host: any ServiceHost, _ outside: Platform.Outside) throws {
@@ -94,9 +95,11 @@ final class Assembly {
     bearerTokens = BearerTokens(host.secrets)
     directory = HostDirectory(host)
     encodingOptions = EncodingOptions(host.settings, tools: outside.tools)
+    let site = host.settings[EmailSettings.self].site
+    emailSite = site.isEmpty ? (host.settings[ProxySettings.self].publicOrigin ?? "") : site
     backup = try BackupService(host: host, stores: outside.backupStores)
     billing = try BillingService.make(
-      host: host, machine: outside.machine, mailer: outside.mailer, site: host.settings[EmailSettings.self].site)
+      host: host, machine: outside.machine, mailer: outside.mailer, site: emailSite)
   }
 
   var authorization: Authorization {
@@ -134,7 +137,7 @@ final class Assembly {
 
   private var post: Post? {
     guard let mailer = outside.mailer else { return nil }
-    var post = Post(mailer: mailer, site: host.settings[EmailSettings.self].site)
+    var post = Post(mailer: mailer, site: emailSite)
     if let billing { post.isPaused = billing.isPaused }
     return post
   }

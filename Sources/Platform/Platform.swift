@@ -48,7 +48,7 @@ public enum Platform {
     }
   }
 
-  public static var settings: [any SettingsGroup.Type] { Module.all.flatMap { $0.type.settings } }
+  public static var settings: [any SettingsGroup.Type] { [ProxySettings.self] + Module.all.flatMap { $0.type.settings } }
   public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } }
 
   public static func modules(_ outside: Outside) -> ServiceModules {

@@ -2,6 +2,9 @@
 
 /// Text forms of IPv4 and IPv6 addresses (RFC 4291, section 2.2).
 public enum InternetAddress {
+  /// Stands for a client whose proxy gave no readable address.
+  public static let unknown = "unknown"
+
   /// 4 or 16 bytes; nil for what is no address.
   public static func bytes(_ text: String) -> [UInt8]? {
     text.contains(":") ? v6(text) : v4(text)
@@ -66,6 +69,25 @@ public enum InternetAddress {
       return String(group, radix: 16)
     }
     return groups.joined(separator: ":")
+  }
+
+  /// Whether it is a DNS name. A last label of digits makes it a mistyped address instead.
+  public static func isHostName(_ text: String) -> Bool {
+    let labels = text.split(separator: ".", omittingEmptySubsequences: false)
+    return text.utf8.count <= 253 && labels.last?.allSatisfy(\.isNumber) == false
+      && labels.allSatisfy { label in
+        (1...63).contains(label.utf8.count) && label.first != "-"
+          && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
+      }
+  }
+
+  /// Whether it is a name or an address by which another machine could be reached.
+  public static func isHost(_ text: String) -> Bool { bytes(text) == nil ? isHostName(text) : !isUnspecified(text) }
+
+  /// Whether two addresses, or two names, differ at most in spelling.
+  public static func areSame(_ first: String, _ second: String) -> Bool {
+    if first.utf8.contains(UInt8(ascii: ":")), let address = bytes(first) { return address == bytes(second) }
+    return first.utf8.elementsEqual(second.utf8) { $0 | 0x20 == $1 | 0x20 }
   }
 
   /// Whether it means every address of a machine: good to listen at, and none that anybody could reach.

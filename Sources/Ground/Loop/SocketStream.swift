@@ -30,7 +30,7 @@ import World
   enum State { case connecting, open, finishing, lingering, closed }
 
   let loop: Loop
-  let peer: Endpoint
+  var peer: Endpoint
   private(set) var local: Endpoint
   private(set) var state: State
   private(set) var receivedBytes: UInt64 = 0
@@ -42,7 +42,7 @@ import World
 
   private let socket: Int32
   private var poll: UnsafeMutablePointer<uv_poll_t>?
-  private var handler: (any StreamHandler)?
+  var handler: (any StreamHandler)?
   private var output = ByteWriter()
   /// Bytes at the front of `output` that the kernel has.
   private var sentOffset = 0

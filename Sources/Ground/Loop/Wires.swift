@@ -17,27 +17,35 @@ public final class Wires: Wire {
   static let backlog: Int32 = 1024
 
   private let loop: Loop
+  private let logger: Logger
   let contexts: TLSContexts
 
   /// - Parameter logger: told of certificates in use and of handshakes that failed.
   public init(loop: Loop, logger: Logger = .silent) {
     self.loop = loop
+    self.logger = logger
     contexts = TLSContexts(loop: loop, logger: logger)
   }
 
   public func listen(
     _ endpoint: Endpoint, accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
-    try listenPlain(endpoint, accept: accept)
+    try listen(endpoint, security: .plain, accept: accept)
   }
 
   public func listen(
     _ endpoint: Endpoint, security: WireSecurity, accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
-    guard case .tls(let settings) = security else { return try listenPlain(endpoint, accept: accept) }
+    try listen(endpoint, security: security, proxies: [], accept: accept)
+  }
+
+  public func listen(
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+  ) throws(WireFailure) -> any Listener {
+    guard case .tls(let settings) = security else { return try listenPlain(endpoint, proxies, accept: accept) }
     if settings.certificateFile.isEmpty { throw .security("a listener needs a certificate") }
     let context = try contexts.context(settings)
-    return try listenPlain(endpoint) { [contexts] socket in
+    return try listenPlain(endpoint, proxies) { [contexts] socket in
       let stream = TLSStream(socket, context: context, isServer: true, contexts: contexts)
       guard let handler = accept(stream) else { return nil }
       stream.handler = handler
@@ -51,12 +59,13 @@ public final class Wires: Wire {
   public func check(_ settings: TLSSettings) throws(WireFailure) { _ = try contexts.context(settings) }
 
   private func listenPlain(
-    _ endpoint: Endpoint, accept: @escaping (SocketStream) -> (any StreamHandler)?
+    _ endpoint: Endpoint, _ proxies: [IPPrefix], accept: @escaping (SocketStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
     let socket = unsafe cuv_listen(endpoint.host, endpoint.port, Self.backlog)
     if socket < 0 { throw Self.listenFailure(-socket, endpoint) }
     let local = Self.localAddress(of: socket) ?? endpoint
-    return try SocketListener(loop: loop, socket: socket, local: local, accept: accept)
+    let acceptor = ProxyAcceptor(proxies: proxies, logger: logger, next: accept)
+    return try SocketListener(loop: loop, socket: socket, local: local, accept: acceptor.accept)
   }
 
   public func connect(to endpoint: Endpoint, handler: any StreamHandler, timeout: Duration) -> any ByteStream {

@@ -105,6 +105,11 @@ public protocol Wire: AnyObject {
     _ endpoint: Endpoint, security: WireSecurity, accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener
 
+  /// The same, where connections from `proxies` start with a PROXY protocol header, which gives the stream's `peer`.
+  func listen(
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+  ) throws(WireFailure) -> any Listener
+
   /// The same with a say about security. Output that is appended before the handshake is done is never sent in the
   /// open. A file that cannot be used ends the stream as any other failure.
   func connect(

@@ -1,6 +1,8 @@
 // How connections are secured: TLS, said by the files that an operator knows. What makes it so stands behind
 // `Wire`; nothing above sees more of TLS than these words, and a stream looks the same with it and without.
 
+import Base
+
 /// Whether bytes travel as they are or under TLS.
 public enum WireSecurity: Hashable, Sendable {
   case plain
@@ -42,6 +44,13 @@ extension Wire {
   ) throws(WireFailure) -> any Listener {
     guard security == .plain else { throw .security("not supported by this transport") }
     return try listen(endpoint, accept: accept)
+  }
+
+  public func listen(
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+  ) throws(WireFailure) -> any Listener {
+    precondition(proxies.isEmpty, "this wire has no PROXY protocol")
+    return try listen(endpoint, security: security, accept: accept)
   }
 
   public func connect(

@@ -1,5 +1,5 @@
 // The viewer's pages. Each address is answered with the same document, which knows nobody; its scripts ask the API as
-// any application does. It names the other nodes, so that they have somebody to ask when this one dies.
+// any application does. Without a load balancer it names the other nodes, for when this one dies.
 
 import Base
 import HTTP
@@ -29,9 +29,11 @@ public final class PageService: Service {
         operation: "page_" + (path.split(separator: "/").first ?? "home").replacing("-", with: "_"),
         summary: "Returns a page of the web app.", answers: [(200, "The page.")], result: .binary
       ) { request in
-        Self.shell(
-          200, nodes: self.nodes().prefix(Self.maxNodes).map(request.arrival.origin),
-          edges: Array(self.edges(request.host).prefix(Self.maxEdges)))
+        let arrival = request.arrival
+        let cdn = arrival.mediaOrigin == arrival.origin ? [] : [arrival.mediaOrigin]
+        return Self.shell(
+          200, nodes: arrival.isBalanced ? [] : self.nodes().prefix(Self.maxNodes).map(arrival.origin(ofNode:)),
+          edges: cdn + self.edges(request.host).prefix(Self.maxEdges))
       }
     } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + StaffPages.routes
   }

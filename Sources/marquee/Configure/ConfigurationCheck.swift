@@ -45,6 +45,9 @@ struct ConfigurationCheck {
   private mutating func check(_ configuration: Configuration) {
     checkPorts(configuration.listen)
     checkMemory(configuration.memory)
+    for entry in configuration.unusableProxies {
+      add("listen.http_proxies takes IP addresses and ranges without host bits, such as 10.0.1.0/24, not \(entry)")
+    }
     let secrets = [
       ("token_secret_file", configuration.tokenSecret), ("cluster_secret_file", configuration.clusterSecret),
     ]

@@ -263,10 +263,10 @@ extension ConfigurationKey {
           + " are rejected, to prevent DNS rebinding."
       ),
       ConfigurationKey(
-        section: "listen", name: "http_proxies", kind: .names(\.httpProxies),
+        section: "listen", name: "http_proxies", kind: .names(\.httpProxies), example: "10.0.1.0/24",
         comment:
-          "IP addresses of reverse proxies whose X-Forwarded-For header is trusted. Without this, all clients of a"
-          + " proxy share one client's limits."
+          "IP addresses or CIDR ranges of the proxies whose X-Forwarded-For and X-Forwarded-Proto are trusted. Without"
+          + " this, all clients of a proxy share one client's limits and country."
       ),
     ]
   }

@@ -24,6 +24,8 @@ struct ClusterFiles {
   var dataDirectory: String
   /// The operator's folder of a cluster that exists; nil for a new cluster.
   var existing: String?
+  var proxy = ProxySettings()
+  var proxies: [String] = []
 
   func write(to directory: String) throws {
     guard Files.type(of: directory) == nil else {
@@ -107,6 +109,8 @@ struct ClusterFiles {
     if hosts.contains(where: { $0.addresses.count > 1 }) { file.hostAddresses = hosts[0].addresses }
     file.values.rack = Self.rackPrefix + hosts[0].name
     file.adminNames = names
+    file.values.services[ProxySettings.self] = proxy
+    file.httpProxies = proxies
     file.ports.https = 8443
     file.tokenSecretFile = "token-secret"
     file.clusterSecretFile = "cluster-secret"

@@ -1,5 +1,8 @@
 // Commands that set a machine up: `marquee tools install` and `marquee init`.
 
+import Base
+import Web
+
 extension Command {
   private static let defaultDirectory = "marquee-cluster"
   private static let defaultDataDirectory = "/var/lib/marquee/data"
@@ -31,6 +34,9 @@ extension Command {
         OptionRule(name: "--hosts", value: "LIST", help: "IP addresses, separated by commas.", isRequired: true),
         OptionRule(name: "--directory", value: "DIR", help: "The folder to create (default: \(defaultDirectory))."),
         OptionRule(name: "--names", value: "LIST", help: "DNS names by which clients reach the nodes."),
+        OptionRule(name: "--public-url", value: "URL", help: "The load balancer's URL, such as https://tv.example.org."),
+        OptionRule(name: "--media-url", value: "URL", help: "The URL of a CDN or cache for media."),
+        OptionRule(name: "--proxies", value: "LIST", help: "The load balancers' IP addresses or CIDR ranges."),
         OptionRule(name: "--cluster-name", value: "NAME", help: "The cluster's name (default: marquee)."),
         OptionRule(
           name: "--data-directory", value: "DIR", help: "Where each host keeps data (default: \(defaultDataDirectory))."
@@ -47,7 +53,7 @@ extension Command {
   }
 
   private static func initialize(_ arguments: Arguments) throws -> Int32 {
-    for option in ["--cluster-name", "--data-directory"] where arguments.has(option) && arguments.has("--from") {
+    for option in ["--cluster-name", "--data-directory", "--public-url", "--media-url", "--proxies"] where arguments.has(option) && arguments.has("--from") {
       throw UsageFailure(message: "\(option) cannot be used with --from, which takes it from template.yaml")
     }
     let files = ClusterFiles(
@@ -55,7 +61,11 @@ extension Command {
       names: try arguments.text("--names").map(HostPlan.parseNames) ?? [],
       clusterName: arguments.text("--cluster-name") ?? "marquee",
       dataDirectory: try folder(arguments, "--data-directory") ?? defaultDataDirectory,
-      existing: try folder(arguments, "--from").map(Files.absolute))
+      existing: try folder(arguments, "--from").map(Files.absolute), proxy: try proxySettings(arguments),
+      proxies: arguments.text("--proxies")?.split(separator: ",").map(String.init) ?? [])
+    guard files.proxies.allSatisfy({ IPPrefix($0) != nil }) else {
+      throw UsageFailure(message: "--proxies takes IP addresses and ranges without host bits, such as 10.0.1.0/24")
+    }
     guard HostPlan.isLabel(files.clusterName, punctuation: "-_. ") else {
       throw UsageFailure(message: "--cluster-name takes 1 to 63 letters, digits, spaces, dots, - or _")
     }
@@ -66,7 +76,27 @@ extension Command {
       Console.line("\(directory)/operator: CA keys and secrets; back it up, and copy it to no node")
     }
     Console.line("The hosts' certificates expire in \(CertificateAuthority.certificateDays) days.")
+    if arguments.has("--public-url"), files.proxies.isEmpty {
+      Console.line("No --proxies were given: add the load balancer's address to listen.http_proxies on each host.")
+    }
     return 0
+  }
+
+  private static func proxySettings(_ arguments: Arguments) throws(UsageFailure) -> ProxySettings {
+    func origin(_ option: String) throws(UsageFailure) -> String {
+      guard let url = arguments.text(option) else { return "" }
+      guard arguments.has("--public-url") else { throw UsageFailure(message: "\(option) needs --public-url") }
+      guard let origin = ProxySettings.origin(url) else { throw UsageFailure(message: "\(option) \(ProxySettings.originRule)") }
+      return origin
+    }
+    var settings = ProxySettings()
+    settings.publicURL = try origin("--public-url")
+    settings.mediaURL = try origin("--media-url")
+    guard !settings.publicURL.isEmpty else { return settings }
+    // Google's balancers keep idle connections for a fixed 600 seconds.
+    settings.idleSeconds = 620
+    settings.drainSeconds = 5
+    return settings
   }
 
   /// An option's path, without trailing slashes.

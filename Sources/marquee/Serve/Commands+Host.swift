@@ -133,7 +133,7 @@ struct HostCommands {
       } else if let pid, pid > 1, Files.exists(lockFile) {
         kill(pid, SIGTERM)
       }
-      let deadline = world.clock.now + Self.stopDeadline
+      let deadline = world.clock.now + Self.stopDeadline + .seconds(nodes.first?.configuration.proxy.drainSeconds ?? 0)
       for node in nodes { node.process.terminate() }
       for node in nodes { try await node.process.waitForEnd(world, until: deadline) }
       let addresses = nodes.map(\.address)

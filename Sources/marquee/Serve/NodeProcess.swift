@@ -217,7 +217,7 @@ enum NodeProcess {
       guard !isStopping else { return loop.stop() }
       isStopping = true
       log.info("stopping")
-      loop.schedule(after: stopTimeout) { loop.stop() }
+      loop.schedule(after: stopTimeout + .seconds(node.configuration.proxy.drainSeconds)) { loop.stop() }
       services.stop {
         node.stop {
           log.info("stopped")

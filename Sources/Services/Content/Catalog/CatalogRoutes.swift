@@ -39,6 +39,8 @@ extension SearchQuery {
 }
 
 extension CatalogService: Service {
+  public var isReady: Bool { shelf.isWhole }
+
   private static let notModified = (304, "Not modified: If-None-Match matches.")
   private static let noStore = (503, "Too few nodes are up, or the catalogue is still loading.")
 

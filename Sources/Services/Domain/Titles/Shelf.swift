@@ -2,6 +2,7 @@
 // charts, and each service that offers titles looks here. It may be seconds behind the store, so it decides what is
 // shown and never what is granted.
 
+import Base
 import Web
 import World
 
@@ -56,7 +57,7 @@ public final class Shelf {
   /// - Parameter country: in which one an address is (ISO 3166); nil where nobody knows.
   public init(clock: any Clock, country: @escaping (_ address: String) -> String? = { _ in nil }) {
     self.clock = clock
-    self.country = country
+    self.country = { $0 == InternetAddress.unknown ? Viewer.anywhere : country($0) }
   }
 
   // MARK: Looking

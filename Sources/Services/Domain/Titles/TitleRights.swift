@@ -80,7 +80,7 @@ public struct TitleRights: Equatable, Sendable {
   public func refusal(of viewer: Viewer, nowMilliseconds: Int64) -> LicenceRefusal? {
     if takeDown != nil { return .takenDown }
     let places: [String?] = viewer.countries.isEmpty ? [nil] : viewer.countries
-    return places.lazy.compactMap { refusal(in: $0, viewer.plan, nowMilliseconds) }.first
+    return places.lazy.compactMap { refusal(in: $0 == Viewer.anywhere ? nil : $0, viewer.plan, nowMilliseconds) }.first
   }
 
   /// The windows that end between two times and that no other window continues for all their countries and plans.
@@ -135,7 +135,7 @@ extension LicenceRefusal: ProblemConvertible {
     case .notHere(nil):
       refused(
         "territory", "The title is only available in some countries",
-        detail: "Your country is unknown. Set it in your account.")
+        detail: "Your country is unknown. Set it in your account. If it is set, a proxy did not pass on your address.")
     case .notYet(let from): refused("not-yet", "The title is not available yet", ("from_ms", from))
     case .ended: refused("ended", "The title is no longer available")
     case .notInPlan(let plans):

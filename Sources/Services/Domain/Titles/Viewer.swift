@@ -4,6 +4,9 @@ import Web
 
 /// Who wants to see a title, as far as that decides whether he may. Many people are the same viewer.
 public struct Viewer: Hashable, Sendable {
+  /// In place of a country, for a viewer whose address is unreadable.
+  static let anywhere = "*"
+
   var plan: Plan
   /// All in which he may be, in order; none where nobody knows.
   var countries: [String]

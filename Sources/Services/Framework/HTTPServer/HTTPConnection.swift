@@ -166,6 +166,7 @@ final class HTTPConnection: StreamHandler {
   }
 
   private func begin(_ head: RequestHead) {
+    if listener.isDraining { shutDown() }
     let hasRoom = listener.serves(self, from: stream.peer.host)
     if !hasRoom { return answer(listener.dispatcher.busy("Too many concurrent requests from your IP address.")) }
     if isTurnedAway { return answer(listener.dispatcher.busy("Too many connections are open: try another node.")) }

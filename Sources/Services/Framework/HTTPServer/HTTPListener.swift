@@ -29,6 +29,7 @@ public final class HTTPListener {
   private var givingWay: Set<UInt64> = []
   private var lastNumber: UInt64 = 0
   private var places: ConnectionPlaces
+  private(set) var isDraining = false
   private var isStopping = false
   private var onStopped: (() -> Void)?
 
@@ -53,10 +54,13 @@ public final class HTTPListener {
   public var openConnections: Int { connections.count }
 
   /// Listens at one more endpoint; where, with its true port, is returned.
+  /// - Parameter proxies: those that use the PROXY protocol.
   /// - Throws: `addressInUse`, `addressNotAvailable`, `invalidAddress`, `permissionDenied`, `security`.
   @discardableResult
-  public func listen(_ endpoint: Endpoint, _ security: WireSecurity = .plain) throws(WireFailure) -> Endpoint {
-    let listener = try world.wire.listen(endpoint, security: security) { stream in
+  public func listen(_ endpoint: Endpoint, _ security: WireSecurity = .plain, proxies: [IPPrefix] = [])
+    throws(WireFailure) -> Endpoint
+  {
+    let listener = try world.wire.listen(endpoint, security: security, proxies: proxies) { stream in
       self.accept(stream, isSecure: security != .plain)
     }
     listeners.append(listener)
@@ -119,13 +123,28 @@ public final class HTTPListener {
     if isStopping, connections.isEmpty { stopped() }
   }
 
+  /// Prepares for `stop`. A load balancer cannot repeat a POST that crosses the closing of its connection. So for a
+  /// period each response closes its connection, and those accepted last get a moment to send their request.
+  public func drain(for period: Duration, completion: @escaping () -> Void) {
+    guard period > .zero, !isStopping else { return completion() }
+    isDraining = true
+    world.timers.schedule(after: period) { [self] in
+      stopListening()
+      world.timers.schedule(after: .milliseconds(500), completion)
+    }
+  }
+
+  private func stopListening() {
+    for listener in listeners { listener.close() }
+    listeners = []
+  }
+
   /// Takes no more connections, ends the idle ones, lets the others answer what they began. `completion` is called
   /// when the last has ended; the caller bounds how long it waits.
   public func stop(completion: @escaping () -> Void) {
     isStopping = true
     onStopped = completion
-    for listener in listeners { listener.close() }
-    listeners = []
+    stopListening()
     for (_, connection) in connections.sorted(by: { $0.key < $1.key }) { connection.shutDown() }
     if connections.isEmpty { stopped() }
   }

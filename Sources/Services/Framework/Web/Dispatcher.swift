@@ -56,7 +56,8 @@ public struct DispatcherOptions {
   /// One client's; nil: as many as it likes.
   public var maxRequestsPerSecond: Int?
   /// Addresses of those that say for whom they ask (`X-Forwarded-For`).
-  public var proxies: [String]
+  let proxies: [IPPrefix]
+  public var publicOrigins: PublicOrigins?
   /// Nil: what comes again is run again.
   public var repeated: RepeatedRequests?
   /// What operators have done to some requests.
@@ -65,6 +66,8 @@ public struct DispatcherOptions {
   public var audit: AuditService?
   /// Why no request is served now, if that is so.
   public var refusal: (() -> Problem?)?
+  /// May delay a request.
+  public var hold: ((Route) async throws -> Void)?
   /// The status with which requests are shed.
   public var busyStatus = 503
   /// May answer a request for a path that no route has, in a problem document's place.
@@ -73,7 +76,7 @@ public struct DispatcherOptions {
   public init(audience: Audience = .everybody, maxRequestsPerSecond: Int? = nil, proxies: [String] = []) {
     self.audience = audience
     self.maxRequestsPerSecond = maxRequestsPerSecond
-    self.proxies = proxies
+    self.proxies = proxies.compactMap(IPPrefix.init)
   }
 }
 
@@ -180,9 +183,12 @@ public final class Dispatcher {
       counters.ended(admitted.route.operation, after: clock.exactNow - began)
     }
     var request = WebRequest(
-      head: head, parameters: admitted.parameters, body: body, local: local, host: host(of: peer, head),
+      head: head, parameters: admitted.parameters, body: body, local: local, host: peer.host,
       ids: RequestIDs(time: admitted.time ?? timeUUIDs.next(), seed: entropy.bytes(16)))
     request.isSecure = isSecure
+    request.publicOrigins = options.publicOrigins
+    request.isFromProxy = isProxy(peer.host)
+    if request.isFromProxy { request.host = head.forwardedClient(behind: options.proxies) ?? peer.host }
     var response: WebResponse
     do {
       response = try await handle(admitted, &request)
@@ -211,12 +217,14 @@ public final class Dispatcher {
     // First, so that the audit log names the author of a malformed request too.
     request.bearer = admitted.bearer
     try takeTurn(admitted, from: request.place)
+    try await options.hold?(admitted.route)
     if admitted.route.access != .node, let problem = options.refusal?() { throw problem }
-    if let bearer = admitted.bearer { try await authorization.checkSession(of: bearer, for: admitted.route) }
+    if let bearer = admitted.bearer {
+      try await authorization.checkSession(of: bearer, for: admitted.route)
+      authorization.watch(request.body, of: bearer)
+    }
     if let members = admitted.route.members {
       try await request.readJSON(members: members, maxBytes: Int(admitted.route.maxBodyBytes))
-      // A member of staff could hold the body back until after their removal.
-      if let bearer = admitted.bearer, bearer.account == nil { try await authorization.checkSession(of: bearer, for: admitted.route) }
     }
     try request.readQuery(admitted.route.query)
     if admitted.route.access == .profile, let account = admitted.bearer?.account {
@@ -244,17 +252,8 @@ public final class Dispatcher {
       retryAfterSeconds: 1)
   }
 
-  /// Where the client is. Of a list only the last is the proxy's own word.
-  private func host(of peer: Endpoint, _ head: RequestHead) -> String {
-    guard options.proxies.contains(peer.host), let list = head.values(of: "x-forwarded-for").last else {
-      return peer.host
-    }
-    let last = list.split(separator: ",").last.map { String($0.filter { $0 != " " }) } ?? ""
-    return InternetAddress.bytes(last) == nil ? peer.host : last
-  }
-
   /// Whether it speaks for many.
-  public func isProxy(_ host: String) -> Bool { options.proxies.contains(host) }
+  public func isProxy(_ host: String) -> Bool { options.proxies.contains(host: host) }
 
   /// The answer to what the parser refused.
   public func answer(to refusal: HTTPRefusal) -> WebResponse {

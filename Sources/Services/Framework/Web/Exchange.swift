@@ -68,7 +68,9 @@ public struct WebRequest {
   public var local: Endpoint
   /// Whether it has come under TLS.
   public internal(set) var isSecure = false
-  /// The client's address; behind one of the node's proxies what that says.
+  var isFromProxy = false
+  var publicOrigins: PublicOrigins?
+  /// The client's address. Behind a trusted proxy it is what that says, or `InternetAddress.unknown`.
   public internal(set) var host: String
   /// Nil on open routes, and where a node asks.
   public internal(set) var bearer: Bearer?

@@ -34,6 +34,8 @@ public protocol Service: AnyObject {
   var findings: [ServiceFinding] { get }
   /// Whether something that only this node has must go to others before the node may leave.
   var isOwing: Bool { get }
+  /// False until it has loaded what its requests need.
+  var isReady: Bool { get }
 
   /// Work under way that is not one of its `jobs`, for the operators' list.
   func work() async throws -> [WorkItem]
@@ -68,6 +70,7 @@ extension Service {
   public var gauges: [ServiceGauge] { [] }
   public var findings: [ServiceFinding] { [] }
   public var isOwing: Bool { false }
+  public var isReady: Bool { true }
   public func work() async throws -> [WorkItem] { [] }
   public func data(about person: Person, before milliseconds: Int64) async throws -> [JSON.Member] { [] }
   public func forget(account userID: UUID) async throws {}

@@ -36,7 +36,7 @@ extension WebRequest {
   func checkOrigin(signInPath: String = "/api/v1/sessions") throws(Problem) {
     let isOwn =
       head.value(of: "sec-fetch-site").map { $0 == "same-origin" }
-      ?? ["http", "https"].contains { "\($0)://\(head.host)" == head.value(of: "origin") }
+      ?? ["http://\(head.host)", "https://\(head.host)", arrival.origin].contains(head.value(of: "origin") ?? "")
     guard isOwn else {
       throw Problem(
         403, "origin", "This route is only for Marquee's own web pages", "Applications sign in at \(signInPath).")

@@ -49,8 +49,8 @@ public struct EmailSettings: SettingsGroup {
       SettingKey(
         section: "mail", name: "site", kind: .text(\.site),
         comment:
-          "The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain only"
-          + " the codes."
+          "The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, listen.public_url;"
+          + " without that, emails contain only the codes."
       ),
     ]
   }

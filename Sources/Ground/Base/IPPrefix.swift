@@ -1,10 +1,8 @@
 // A network in CIDR notation, such as 192.0.2.0/24 or 2001:db8::/32.
 
-import Base
-
 public struct IPPrefix: Hashable, Sendable {
   private let address: [UInt8]
-  let bits: Int
+  public let bits: Int
 
   /// An address without a length is a network of one host. Nil if the text is malformed, or has host bits set.
   public init?(_ text: String) {
@@ -18,11 +16,18 @@ public struct IPPrefix: Hashable, Sendable {
   }
 
   /// - Parameter other: as `InternetAddress.bytes` gives it.
-  func contains(_ other: [UInt8]) -> Bool {
+  public func contains(_ other: [UInt8]) -> Bool {
     other.count == address.count
       && address.indices.allSatisfy { index in
         let mask = ~(UInt8.max >> max(0, bits - 8 * index))
         return other[index] & mask == address[index]
       }
+  }
+}
+
+extension [IPPrefix] {
+  public func contains(host: String) -> Bool {
+    guard !isEmpty, let address = InternetAddress.bytes(host) else { return false }
+    return contains { $0.contains(address) }
   }
 }

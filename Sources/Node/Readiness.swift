@@ -1,0 +1,58 @@
+// Whether a load balancer should send this node requests. Unlike /health, it holds for a node with a full disk, which
+// still plays titles and coordinates writes.
+
+import Base
+import Web
+import World
+
+/// Loop-bound.
+final class Readiness {
+  private static let maxHold = Duration.seconds(10)
+
+  private unowned let node: Node
+  private let services: [any Service]
+  private let holdUntil: Instant
+  var isDraining = false
+
+  init(node: Node, services: [any Service]) {
+    self.node = node
+    self.services = services
+    holdUntil = node.world.clock.now + Self.maxHold
+  }
+
+  private var obstacle: String? {
+    if isDraining { return "The node is stopping." }
+    if !node.isServing { return "The node is starting, joining or leaving." }
+    if node.refusedSkewMicroseconds != nil { return "Its clock is too far from the other nodes'." }
+    return services.allSatisfy(\.isReady)
+      ? nil : "The catalogue is not loaded. A new cluster needs marquee schema apply."
+  }
+
+  /// A balancer without active checks, such as nginx, sends requests as soon as the port is open. They wait here.
+  func hold(_ route: Route) async throws {
+    guard node.world.clock.now < holdUntil, route.access != .node, route.operation != "health" else {
+      return
+    }
+    let needsCatalogue = route.access != .open
+    while node.world.clock.now < holdUntil, !isDraining, needsCatalogue ? obstacle != nil : !node.isServing {
+      try await node.world.spawner.sleep(.milliseconds(20))
+    }
+  }
+
+  var route: Route {
+    let route = Route(
+      .get, "/ready", access: .open, importance: .playback, operation: "ready",
+      summary: "Tells a load balancer whether to send this node requests.",
+      answers: [(200, "The node is ready."), (503, "The node is starting or about to stop.")],
+      result: .json([RouteField("status", .string)])
+    ) { _ in self.response }
+    // No rate limit or injected fault may take the node out of service.
+    route.shortcut = { _, _ in self.response }
+    return route
+  }
+
+  private var response: WebResponse {
+    guard let obstacle else { return WebResponse(json: .object(["status": "ready"])) }
+    return Problem(503, "unavailable", "The node is not ready", obstacle).response
+  }
+}
