@@ -90,7 +90,7 @@ private var table: RouteTable {
   /// Else one of them could keep all others out.
   @Test func aProxySaysWhoseRequestItIs() throws {
     for (proxies, list, host) in [
-      (["10.0.0.9"], "10.1.1.1, 10.1.1.2", "10.1.1.2"), (["10.0.0.9"], "nobody", "10.0.0.9"),
+      (["10.0.0.9"], "10.1.1.1, 10.1.1.2", "10.1.1.2"), (["10.0.0.9"], "nobody", "unknown"),
       (["10.0.0.9"], "10.1.1.1\r\nX-Forwarded-For: 10.1.1.2", "10.1.1.2"),
       ([], "10.1.1.1", "10.0.0.9"),
     ] {
