@@ -61,7 +61,11 @@ struct APIClient {
     guard !response.isSuccess else { return json ?? .null }
     // A problem document's words where there is one.
     let parts = ["title", "pointer", "detail"].compactMap { json?[$0]?.string }
-    let words = parts.filter { !$0.isEmpty }.joined(separator: ": ")
+    var words = parts.filter { !$0.isEmpty }.joined(separator: ": ")
+    if words.isEmpty, response.status == 413 {
+      words =
+        "a proxy refused it as too large. Raise its body limit (client_max_body_size in nginx), or ask a node directly"
+    }
     let advice = self.advice(status: response.status).map { " (\($0))" } ?? ""
     let isFinal = (400..<500).contains(response.status) && response.status != 429
     throw CommandFailure(

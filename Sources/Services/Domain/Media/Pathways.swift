@@ -46,9 +46,10 @@ public struct SteeredManifest: Equatable {
 
   /// - Parameters:
   ///   - origin: that of the node which serves the manifest.
+  ///   - mediaOrigin: a CDN in front of it.
   ///   - pass: the one in the manifest's own URL.
-  public init(edges: [Pathway], origin: String, pass: String) {
-    pathways = edges + [Pathway(id: Pathway.originID, origin: origin)]
+  public init(edges: [Pathway], origin: String, mediaOrigin: String? = nil, pass: String) {
+    pathways = edges + [Pathway(id: Pathway.originID, origin: mediaOrigin ?? origin)]
     steeringURL = origin + Pathway.steeringPath + Pathway.query(naming: edges)
     self.pass = pass
   }

@@ -64,14 +64,10 @@ public final class FileStore {
   /// - Returns: its size, and a live holder's `host:port` unless this node has it. Nil if no live node has it.
   public func locate(_ file: PublishedFile) async throws -> (sizeBytes: Int64, address: String?)? {
     if let status = try await world.disk.status(path(file)) { return (status.sizeBytes, nil) }
-    for node in others.live() {
-      guard let answer = try? await others.ask(.head, .copy(file.name), at: node.httpAddress), answer.isSuccess,
-        let size = answer.header("Content-Length").flatMap({ Int64($0) })
-      else { continue }
-      return (size, node.httpAddress)
-    }
-    return nil
+    return await others.holder(of: .copy(file.name)).map { ($0.sizeBytes, $0.node.httpAddress) }
   }
+
+  public func has(_ file: PublishedFile) async throws -> Bool { try await world.disk.status(path(file)) != nil }
 
   private func checked(_ file: PublishedFile, in ranges: (Int64) -> [Range<Int64>]) async throws -> CheckedFile {
     if let sound = try await sound(file, ranges) { return sound }

@@ -7,6 +7,11 @@ import World
 
 /// Loop-bound.
 public struct OtherNodes {
+  public struct Holder {
+    public let node: MediaNode
+    public let sizeBytes: Int64
+  }
+
   /// A request begins within a minute, and clocks may be a minute apart.
   private static let tokenSeconds: Int64 = 120
 
@@ -26,20 +31,36 @@ public struct OtherNodes {
     return rest.indices.map { _ in rest.remove(at: Int(world.entropy.below(UInt64(rest.count)))) }
   }
 
+  public func isLive(_ node: MediaNode) -> Bool { directory.liveAddress(ofNode: node.hostID) != nil }
+
+  /// Nil if the node lacks the file or does not answer.
+  public func size(of path: MediaPath, on node: MediaNode) async -> Int64? {
+    guard let answer = try? await ask(.head, path, at: node.httpAddress), answer.isSuccess else { return nil }
+    return answer.header("Content-Length").flatMap { Int64($0) }
+  }
+
+  /// Any other node that has a file.
+  public func holder(of path: MediaPath, besides tried: [MediaNode] = []) async -> Holder? {
+    for node in live() where !tried.contains(node) {
+      if let size = await size(of: path, on: node) { return Holder(node: node, sizeBytes: size) }
+    }
+    return nil
+  }
+
   /// Takes as long as bytes move. Who is sent a file may pause to sync it; who sends one has no reason to.
   /// - Parameter address: `host:port`.
   public func ask(
-    _ method: FetchMethod, _ path: MediaPath, at address: String, body: FetchBody = .none, sink: FetchSink = .bytes,
-    maxBytes: Int64 = 1 << 16
+    _ method: FetchMethod, _ path: MediaPath, at address: String, query: String = "", headers: [FetchHeader] = [], body: FetchBody = .none, sink: FetchSink = .bytes,
+    maxBytes: Int64 = 1 << 16, idleTimeout: Duration? = nil
   ) async throws(FetchFailure) -> FetchResponse {
     let now = world.clock.wallSeconds
     let claims = BearerClaims(
       subject: localHostID, audience: BearerTokens.audience(of: method.rawValue, path.text), issuedAt: now,
       expiresAt: now + Self.tokenSeconds)
-    let headers = bearerTokens.map { [FetchHeader("Authorization", "Bearer \($0.mint(claims))")] } ?? []
+    let authorization = bearerTokens.map { [FetchHeader("Authorization", "Bearer \($0.mint(claims))")] } ?? []
     return try await world.fetch.send(
       FetchRequest(
-        method, path.url(at: address), headers: headers, body: body, sink: sink, maxBodyBytes: maxBytes,
-        timeout: method == .head ? .seconds(5) : nil, idleTimeout: .seconds(method == .get ? 5 : 30)))
+        method, path.url(at: address) + query, headers: authorization + headers, body: body, sink: sink, maxBodyBytes: maxBytes,
+        timeout: method == .head ? .seconds(5) : nil, idleTimeout: idleTimeout ?? .seconds(method == .get ? 5 : 30)))
   }
 }

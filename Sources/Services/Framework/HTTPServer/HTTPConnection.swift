@@ -13,6 +13,8 @@ import World
 final class HTTPConnection: StreamHandler {
   /// Between two looks whether an answer has gone out.
   private static let lookInterval = Duration.milliseconds(250)
+  /// Above the mark from which a stream reports `drained`.
+  private static let maxQueuedBeforePartBytes = 512 << 10
 
   /// Its own among the listener's.
   let number: UInt64
@@ -29,6 +31,7 @@ final class HTTPConnection: StreamHandler {
   /// What of the answer in hand is not queued yet, and how many of its files the kernel has not taken.
   private var unsent: ArraySlice<WebBodyPart> = []
   private var filesQueued = 0
+  private var isMakingPart = false
   /// Its client is told that there are too many.
   private let isTurnedAway: Bool
 
@@ -67,7 +70,10 @@ final class HTTPConnection: StreamHandler {
     perform()
   }
 
-  func drained() { outputChanged() }
+  func drained() {
+    makeNextPart()
+    outputChanged()
+  }
 
   func ended() { step { $0.peerEnded(now: $1, into: &$2) } }
 
@@ -241,9 +247,13 @@ final class HTTPConnection: StreamHandler {
 
   /// No faster than the client takes them.
   private func makeNextPart() {
-    guard filesQueued == 0, case .later(_, let make)? = unsent.first else { return }
+    guard !isMakingPart, filesQueued == 0, stream.queuedBytes <= Self.maxQueuedBeforePartBytes,
+      case .later(_, let make)? = unsent.first
+    else { return }
+    isMakingPart = true
     listener.world.spawner.spawn { [self] in
       guard let parts = try? await make() else { return stream.close() }
+      isMakingPart = false
       guard !unsent.isEmpty, core.isServing else { return }
       unsent = (parts + unsent.dropFirst())[...]
       sendRest()

@@ -10,6 +10,8 @@ public final class RequestBody {
   /// One piece, nil at the end, or why there is none; called once, on this loop.
   public typealias Completion = (Result<[UInt8]?, HTTPRefusal>) -> Void
   private let pull: (@escaping Completion) -> Void
+  /// Asked after each piece, and at the end.
+  var refusal: ((_ isEnd: Bool) async -> HTTPRefusal?)?
 
   /// `pull` is never called again before its completion was, nor after the end or a refusal.
   public init(pull: @escaping (@escaping Completion) -> Void) { self.pull = pull }
@@ -30,7 +32,9 @@ public final class RequestBody {
   /// The next piece, not empty; nil at the end.
   /// - Throws: where the body breaks a rule or a limit.
   public func next() async throws(HTTPRefusal) -> [UInt8]? {
-    try await suspend { self.pull($0) }.get()
+    let piece = try await suspend { self.pull($0) }.get()
+    if let refusal = await refusal?(piece == nil) { throw refusal }
+    return piece
   }
 
   /// The whole body.
@@ -141,7 +145,7 @@ public enum WebBodyPart {
   case bytes([UInt8])
   /// `count` bytes of a file.
   case file(any DiskFile, offset: Int64, count: Int64)
-  /// `count` bytes, made when the files before them have gone out. Where that fails the connection is cut.
+  /// `count` bytes, made when the parts before them have gone out. Where that fails the connection is cut.
   case later(count: Int64, make: () async throws -> [WebBodyPart])
 
   public var byteCount: UInt64 {

@@ -74,6 +74,12 @@ final class Copies {
     guard response.isSuccess else { throw MediaFailure(.fetchFailed, "HTTP status \(response.status)") }
   }
 
+  /// The host ID of a live node that has a completed upload.
+  func holder(ofUpload upload: UUID) async -> String? {
+    if (try? await world.disk.status("\(paths.uploads)/\(upload)"))?.isDirectory == false { return localHostID }
+    return await files.others.holder(of: .upload("\(upload)"))?.node.hostID
+  }
+
   /// Forgets an upload that is used up, wherever it is. What cannot be reached stays until its node sweeps.
   func removeUpload(_ upload: UUID, at hostID: String) async {
     if hostID == localHostID {

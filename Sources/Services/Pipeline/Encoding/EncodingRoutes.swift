@@ -11,12 +11,12 @@ extension EncodingFailure: ProblemConvertible {
     switch self {
     case .noUpload:
       Problem(
-        404, "no-upload", "No such upload", "Create the job on the node that received the upload or its checksum.",
+        404, "no-upload", "No such upload", "No live node has it. Complete the upload with its checksum first.",
         pointer: "/upload_id")
     case .leaving:
       Problem(
-        503, "leaving", "This node is leaving the cluster",
-        "Upload the source to another node and create the job there.")
+        503, "leaving", "The node with the upload is leaving the cluster",
+        "Upload the source again, to another node.")
     case .noEncoder(let problem):
       Problem(
         503, "no-encoder", "No node can encode",
@@ -114,11 +114,11 @@ extension EncodingService: Service {
     [
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
-        summary: "Creates an encode job for a source that was uploaded to this node or is stored in the bucket.",
+        summary: "Creates an encode job for a source that was uploaded or is stored in the bucket.",
         body: .request(EncodeRequest.self),
         answers: [
           (202, "The new job."), (400, "The request is malformed. The upload is removed."),
-          (404, "This node has no such upload."), (409, "quick_first needs feature level 3."),
+          (404, "No live node has this upload."), (409, "quick_first needs feature level 3."),
           (503, "The schema is not loaded, too few nodes are up, or no node has fit tools."),
         ],
         result: .response(EncodeJob.self)

@@ -199,17 +199,16 @@ public final class EncodingService {
 
   // MARK: for clients
 
-  /// Makes a job of a clip that was uploaded to this node, or stands in the bucket.
+  /// Makes a job of a clip that was uploaded to any node, or stands in the bucket.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
   func createJob(
     _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil, recipe: Recipe? = nil,
     priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
-    let status: DiskStatus?
-    do { status = try await world.disk.status("\(paths.uploads)/\(uploadID)") } catch { status = nil }
-    guard sourceKey != nil || status?.isDirectory == false else { throw .noUpload }
-    if directory.members().contains(where: { $0.hostID == localHostID && $0.isLeaving }) { throw .leaving }
+    let uploadNode = sourceKey == nil ? await copies.holder(ofUpload: uploadID) : localHostID
+    guard let uploadNode else { throw .noUpload }
+    if directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) { throw .leaving }
     var recipe = recipe ?? self.recipe
     if recipe.isQuickFirst, directory.featureLevel < .three {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: directory.featureLevel))
@@ -222,7 +221,7 @@ public final class EncodingService {
       if recipe.isQuickFirst, try await store.published(videoID)?.isQuick == false { recipe.isQuickFirst = false }
     } catch { throw .store(error) }
     let job = JobRecord(
-      id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: localHostID,
+      id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
       sourceKey: sourceKey, recipe: recipe, priority: priority)
     do throws(QueryFailure) {

@@ -12,6 +12,7 @@ import World
 /// Loop-bound.
 public final class DeliveryService: Service {
   private let files: MediaFiles
+  private let relayed: MediaFiles
   private let store: FileStore
   private let disk: any Disk
   private let addresses: MediaAddresses
@@ -43,6 +44,8 @@ public final class DeliveryService: Service {
     self.edges = edges
     self.licences = licences
     files = MediaFiles(source: store, addresses: addresses)
+    relayed = MediaFiles(
+      source: RelayedMedia(store: store, addresses: addresses, clock: world.clock), addresses: addresses)
     (self.store, disk) = (store, world.disk)
     self.addresses = addresses
     (self.world, self.pieces, clock) = (world, pieces, world.clock)
@@ -63,7 +66,8 @@ public final class DeliveryService: Service {
   }
 
   public var routes: [Route] {
-    uploadRoutes + resumable.routes + [mediaRoute, licenceRoute, copyRoute, fetchRoute, PlayerPage.route] + pieceRoutes
+    uploadRoutes + resumable.routes + [mediaRoute, accessRoute, licenceRoute, copyRoute, fetchRoute, PlayerPage.route]
+      + pieceRoutes
   }
 
   /// Published files, for players.
@@ -86,7 +90,21 @@ public final class DeliveryService: Service {
       let grant = try self.grant(request.parameters["path"] ?? "")
       if grant.playback == MediaAddresses.fillPlayback { return try await self.fill(grant, request) }
       if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await self.licences.fetch(grant) }
-      return try await self.files.serve(grant, request.head, steering: self.steering(request))
+      let files = request.arrival.isBalanced ? self.relayed : self.files
+      return try await files.serve(grant, request.head, steering: self.steering(request))
+    }
+  }
+
+  private var accessRoute: Route {
+    Route(
+      .get, "/api/v1/media-access/{path...}", access: .open, importance: .playback, operation: "mediaAccess",
+      summary: "Tells a CDN whether a media URL is valid now. path is what follows /media/ in it.",
+      answers: [(204, "The URL is valid."), (403, "The URL is invalid or has expired.")], result: .binary
+    ) { request in
+      _ = try self.grant(request.parameters["path"] ?? "")
+      var response = WebResponse(204)
+      response.head.add("Cache-Control", "no-store")
+      return response
     }
   }
 
@@ -95,11 +113,15 @@ public final class DeliveryService: Service {
     guard let list = request.head.target.parameter(Pathway.parameter), let serving = edges?.edges(listedIn: list),
       !serving.isEmpty
     else { return nil }
-    return SteeredManifest(edges: serving, origin: request.arrival.origin, pass: request.head.target.segments[1])
+    return SteeredManifest(
+      edges: serving, origin: request.arrival.origin, mediaOrigin: request.arrival.mediaOrigin,
+      pass: request.head.target.segments[1])
   }
 
   /// An edge is sent to a holder, so that this node need not fetch a whole file for one range of it.
   private func fill(_ grant: MediaAddresses.Grant, _ request: WebRequest) async throws -> WebResponse {
+    if request.head.value(of: RelayedMedia.header) != nil { return try await files.serve(grant, request.head) }
+    if request.arrival.isBalanced { return try await relayed.serve(grant, request.head) }
     guard let file = PublishedFile(name: grant.file), let holder = try await store.locate(file)?.address else {
       return try await files.serve(grant, request.head)
     }
@@ -223,6 +245,11 @@ public final class DeliveryService: Service {
       ) { request in
         let id = try Self.uploadID(request)
         guard try await self.uploads.precondition(id, request.head) == .holds else { throw Problem.preconditionFailed }
+        if request.arrival.isBalanced, request.bearer != nil,
+          await self.store.others.holder(of: .upload("\(id)")) != nil
+        {
+          throw Uploads.taken
+        }
         let received = try await self.uploads.receive(
           id, of: request.bearer?.subject ?? "", body: request.body, announcedBytes: request.announcedBytes)
         return WebResponse(ReceivedUpload(id: "\(id)", file: received), status: 201)

@@ -20,7 +20,7 @@ final class ResumableUploads {
     let partID: UUID
 
     init(_ request: WebRequest, _ secrets: SecretRing) throws(Problem) {
-      (id, owner) = (try DeliveryService.uploadID(request), request.bearer?.subject ?? "")
+      (id, owner) = (try DeliveryService.uploadID(request), UploadForwarder.owner(of: request))
       partID = UUID(bytes: Array(hmacSHA256(key: secrets.first, Array("upload \(id) \(owner)".utf8)).prefix(16))) ?? id
     }
   }
@@ -28,6 +28,7 @@ final class ResumableUploads {
   private let uploads: Uploads
   private let world: World
   private let others: OtherNodes
+  private let forwarder: UploadForwarder
   private let secrets: SecretRing
   private let maxBytes: Int64
   /// By part, the one request that may write: the newest, since a broken connection can seem open for long.
@@ -36,10 +37,17 @@ final class ResumableUploads {
   /// - Parameter maxBytes: of a clip.
   init(_ uploads: Uploads, world: World, others: OtherNodes, secrets: SecretRing, maxBytes: Int64) {
     self.secrets = secrets
+    forwarder = UploadForwarder(others: others)
     (self.uploads, self.world, self.others, self.maxBytes) = (uploads, world, others, maxBytes)
   }
 
   private func size(_ id: UUID) async throws -> Int64? { try await world.disk.status(uploads.path(id))?.sizeBytes }
+
+  /// Nil if this node is to serve the request.
+  private func home(of upload: Upload, _ request: WebRequest) async throws -> MediaNode? {
+    guard request.arrival.isBalanced, request.bearer != nil, try await size(upload.id) == nil else { return nil }
+    return await forwarder.home(of: upload.id, partID: upload.partID, localBytes: try await size(upload.partID) ?? 0)
+  }
 
   /// Runs a request as the upload's writer.
   /// - Parameter body: is given what throws once a newer request has come.
@@ -61,15 +69,13 @@ final class ResumableUploads {
   private func gather(_ upload: Upload, _ checkTurn: () throws -> Void) async throws -> Int64 {
     var bytes = try await size(upload.partID) ?? 0
     let path = MediaPath.upload("\(upload.partID)")
-    for address in others.live().map(\.httpAddress) {
-      guard let head = try? await others.ask(.head, path, at: address), head.isSuccess,
-        let theirs = Int64(head.header("content-length") ?? ""), theirs > bytes
-      else { continue }
+    for node in others.live() {
+      guard let theirs = await others.size(of: path, on: node), theirs > bytes else { continue }
       try await uploads.makeRoom(theirs, for: upload.partID, of: upload.owner)
       let temporary = "\(uploads.directory)/.incoming-\(world.entropy.uuid())"
       defer { world.disk.remove(temporary) { _ in } }
       let sink = FetchSink.file(absolutePath: try world.disk.absolutePath(temporary))
-      guard let answer = try? await others.ask(.get, path, at: address, sink: sink, maxBytes: maxBytes),
+      guard let answer = try? await others.ask(.get, path, at: node.httpAddress, sink: sink, maxBytes: maxBytes),
         answer.isSuccess, answer.bodyBytes > bytes
       else { continue }
       try checkTurn()
@@ -115,6 +121,7 @@ final class ResumableUploads {
   {
     let hasEnded = try await size(upload.id) != nil
     if !hasEnded, try await gather(upload, checkTurn) == 0 {
+      if try await size(upload.id) != nil { return try await end(upload, as: expected, checkTurn) }
       throw Problem(404, "no-upload", "No such upload", "No live node has any data for this upload_id.")
     }
     let file = try await world.disk.open(uploads.path(hasEnded ? upload.id : upload.partID), .read)
@@ -151,6 +158,7 @@ final class ResumableUploads {
         answers: [(200, "The offset.")] + refusals, result: .response(UploadOffset.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
+        if let node = try await home(of: upload, request) { return try await forwarder.askOffset(request, of: node) }
         var bytes = try await size(upload.id)
         if bytes == nil { bytes = try await writing(upload) { try await gather(upload, $0) } }
         return WebResponse(UploadOffset(offset: bytes ?? 0))
@@ -162,12 +170,16 @@ final class ResumableUploads {
         result: .response(UploadOffset.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
+        let offset = try request.query["offset"].integer(in: 0...maxBytes)
+        if let node = try await home(of: upload, request) {
+          return try await forwarder.append(request, to: upload.partID, at: offset, on: node)
+        }
         let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
         return WebResponse(UploadOffset(offset: bytes))
       },
       Route(
         .put, path + "/checksum", access: .content, operation: "endUpload",
-        summary: "Completes an upload by verifying its checksum or size. Create its encode job on the same node.",
+        summary: "Completes an upload by verifying its checksum or size.",
         body: .request(UploadChecksum.self),
         answers: [
           (200, "The upload is complete."), (404, "No bytes have been received."),
@@ -178,6 +190,9 @@ final class ResumableUploads {
       ) { [self] request in
         let upload = try Upload(request, secrets)
         let expected = try UploadChecksum(request: request.json)
+        if let node = try await home(of: upload, request) {
+          return try await forwarder.complete(request, as: expected, on: node)
+        }
         return WebResponse(try await writing(upload) { try await end(upload, as: expected, $0) })
       },
     ]

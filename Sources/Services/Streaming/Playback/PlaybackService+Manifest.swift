@@ -107,7 +107,8 @@ extension PlaybackService {
       let query = file == grant.dashPath || file == grant.hlsPath ? Pathway.query(naming: edges) : ""
       // The published manifests name all renditions; delivery cuts them to the plan.
       let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.maxLines, playback: sessionID)
-      return origin + addresses.path(grant, pass: pass).text + query
+      let isCached = reached.isBalanced && !file.hasSuffix(".\(PublishedFile.keyType)")
+      return (isCached ? reached.mediaOrigin : origin) + addresses.path(grant, pass: pass).text + query
     }
     return Manifest(
       videoID: request.videoID, sessionID: sessionID, dashURL: url(grant.dashPath), hlsURL: url(grant.hlsPath),

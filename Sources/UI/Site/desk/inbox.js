@@ -92,7 +92,7 @@ async function retry(job) {
   const request = {...recipe, video_id: job.video_id, title: job.title, upload_id: job.upload_id}
   if (job.state !== "failed") throw new Refusal(409, "Only a failed encode can be retried.")
   await ask("POST", "/api/v1/encodes", request, {headers: {"Idempotency-Key": `retry-${job.job_id}`}}).catch(error => {
-    throw error.status === 404 ? new Refusal(404, "This node does not have its source. Upload it again.") : error
+    throw error.status === 404 ? new Refusal(404, "No live node has its source. Upload it again.") : error
   })
   await dismiss(job)
 }

@@ -67,9 +67,10 @@ export class Transfer {
         return await this.#send(signal)
       } catch (error) {
         if (signal.aborted) return
-        const {status, message} = /** @type {Refusal} */ (error)
+        const {status, message, pointer} = /** @type {Refusal} */ (error)
         failures = this.sentBytes > before ? 1 : failures + 1
-        if (![0, 429, 503].includes(status) || failures > MAX_FAILURES) return this.#set("stopped", message)
+        const isTemporary = [0, 429, 502, 503, 504].includes(status) || (status === 409 && pointer === "/offset")
+        if (!isTemporary || failures > MAX_FAILURES) return this.#set("stopped", message)
         this.#set("uploading", `${message} Trying again…`)
         await pause(Math.min(failures, 5) * 1000, signal)
       }

@@ -1,5 +1,5 @@
 // Who is signed in, and who is watching. The access token is in memory alone; the next comes for a cookie that no script reads.
-import {kept} from "./dom.js"
+import {kept, pause} from "./dom.js"
 import {send} from "./net.js"
 import {speak} from "./texts.js"
 
@@ -39,8 +39,19 @@ export async function signIn(way, fields) {
   tabs.postMessage("in")
 }
 
+/** Behind a load balancer, the next try goes to another node. */
+async function refresh(tries) {
+  try {
+    await enter("refresh", {})
+  } catch (problem) {
+    if (![502, 503, 504].includes(problem.status) || tries === 1) throw problem
+    await pause(400)
+    await refresh(tries - 1)
+  }
+}
+
 export function renew() {
-  return renewing ??= enter("refresh", {}).finally(() => renewing = null)
+  return renewing ??= refresh(3).finally(() => renewing = null)
 }
 
 /** A token that is getting old is still good while the next cannot be had. */

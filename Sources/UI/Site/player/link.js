@@ -16,7 +16,9 @@ export class Link {
     // Holders first. Any other node fetches what it lacks.
     this.nodes = [...new Set([first.origin, ...manifest.other_origins, ...nodes])].filter(origin => nodes.includes(origin))
     this.edges = (manifest.edges ?? []).filter(edge => edges.includes(edge.origin))
-    this.origins = [...this.edges.map(edge => edge.origin), ...this.nodes]
+    // A CDN comes before the nodes.
+    this.cdn = edges.filter(origin => origin === first.origin)
+    this.origins = [...this.edges.map(edge => edge.origin), ...this.cdn, ...this.nodes]
     this.pass = first.pathname.split("/")[2]
     this.renew = renew
   }
@@ -30,7 +32,7 @@ export class Link {
         const steering = await (await fetch(url, {signal: AbortSignal.any([signal, AbortSignal.timeout(SILENCE_MILLISECONDS)])})).json()
         const isRested = ({origin}) => !(performance.now() - this.#failedAt.get(origin) < EDGE_REST_MILLISECONDS)
         const chosen = steering["PATHWAY-PRIORITY"].flatMap(id => this.edges.filter(edge => edge.id === id && isRested(edge)))
-        this.origins = [...new Set([...chosen.map(edge => edge.origin), ...this.origins.filter(origin => nodes.includes(origin)), ...this.origins])]
+        this.origins = [...new Set([...chosen.map(edge => edge.origin), ...this.origins.filter(origin => [...this.cdn, ...nodes].includes(origin)), ...this.origins])]
         seconds = steering.TTL
       } catch {
         turn++
@@ -48,6 +50,11 @@ export class Link {
 
   /** `range` is `[first, last]`; a `body` is posted; `progress` is told the bytes so far. Throws a `Problem`, or the signal's reason. */
   async bytes(url, options) {
+    // The CDN is used again once it has rested.
+    const [cdn] = this.cdn
+    if (nodes.includes(this.origins[0]) && performance.now() - this.#failedAt.get(cdn) > EDGE_REST_MILLISECONDS) {
+      this.origins = [...new Set([cdn, ...this.origins])]
+    }
     // Only nodes give out licences.
     const usable = () => this.origins.filter(origin => !options.body || nodes.includes(origin))
     const spare = usable().filter(origin => !nodes.includes(origin)).length

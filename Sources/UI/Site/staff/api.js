@@ -62,10 +62,19 @@ async function transfer(method, path, content, token, {headers, seconds = TIMEOU
   }
   if (response.ok) return {body, headers: response.headers}
   /** @type {Json} */
-  const problem = await read({body, headers: response.headers}).catch(() => ({title: `Error ${response.status}`}))
+  const problem = await read({body, headers: response.headers}).catch(() => proxyProblem(response.status))
   // A bad request's title, "The request is malformed", adds nothing to its detail.
   const title = response.status === 400 && problem.detail ? "" : problem.title
   throw new Refusal(response.status, [title, problem.detail].filter(Boolean).join(". "), problem.pointer)
+}
+
+/** For a failure without a problem document, which is not a node's. @param {number} status */
+function proxyProblem(status) {
+  if (status !== 413) return {title: `A proxy answered with error ${status}`, detail: "Check that it reaches a node."}
+  return {
+    title: "A proxy refused the request as too large",
+    detail: "Raise its body limit (client_max_body_size in nginx). Videos are sent in parts of 8 MiB.",
+  }
 }
 
 /** @param {Answer} answer @returns {Promise<Json>} */
