@@ -10,8 +10,8 @@ data_directory: data
 # The directory for uploads and published media. If empty, media inside the data directory.
 media_directory: ""
 
-# The nodes to contact first, as ADDRESS or ADDRESS:PORT. Use the same list in the same order on every
-# node: the first seed creates the cluster. If empty, this node is its own seed.
+# The nodes to contact first, as HOST or HOST:PORT. Use the same list in the same order on every node:
+# the first seed creates the cluster. If empty, this node is its own seed.
 seeds: []
 
 # The node's datacenter.
@@ -29,8 +29,8 @@ num_tokens: 16
 # synced.
 durability: periodic
 
-# The IP addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at
-# each, in a subdirectory of data_directory. If empty, there is one node, at listen.address.
+# The addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at each,
+# in a subdirectory of data_directory. If empty, there is one node, at listen.address.
 host_addresses: []
 
 # A file with the secret (at least 32 characters) that signs bearer tokens. Must be the same on every
@@ -67,6 +67,9 @@ allow_weak_passwords: false
 # REVOKE. Must be the same on every node.
 authorizer: AllowAllAuthorizer
 
+# If true, staff must enrol an authenticator app before they can sign in. Set it on every node.
+require_staff_totp: false
+
 # A MaxMind database (.mmdb) that maps IP addresses to countries, for titles licensed by territory. If
 # empty, Debian's geoip-database is used if it is installed. In Debian 12, its data is from December
 # 2019.
@@ -77,8 +80,10 @@ canary: false
 
 # Addresses and ports. Every port must be free.
 listen:
-  # The IP address that this node advertises to drivers, players and other nodes.
+  # The IP address or host name that this node advertises to drivers, players and other nodes.
   address: 127.0.0.1
+  # The address that drivers are given, if not listen.address.
+  broadcast_rpc_address: ""
   # The address that CQL binds to, if not listen.address. 0.0.0.0 is every IPv4 address, and "::" every
   # IPv6 address.
   cql_address: ""
@@ -90,12 +95,15 @@ listen:
   admin_address: ""
   # The port for Cassandra drivers and cqlsh.
   cql_port: 9042
-  # The port for the HTTP API, the viewer's pages and media.
+  # The port for the HTTP API, the viewer's pages and media. With https_port and media_port, 0 closes
+  # it.
   http_port: 8080
   # The same over TLS, with the certificate of client_encryption_options; 0 disables it. Must be the
-  # same on every node; commands expect 8443. Nodes still use http_port among themselves: keep that one
-  # private.
+  # same on every node; commands expect 8443.
   https_port: 0
+  # The port on which other nodes exchange media with this one, over TLS with the certificates of
+  # server_encryption_options. If 0, they use http_port, unencrypted.
+  media_port: 0
   # The port for traffic between nodes.
   internode_port: 7000
   # The port for metrics, health checks and administration. Keep it private. Changes require a token
@@ -104,9 +112,22 @@ listen:
   # Host names under which the admin listener may be reached, besides IP addresses and localhost. Other
   # names are rejected, to prevent DNS rebinding.
   admin_names: []
-  # IP addresses of reverse proxies whose X-Forwarded-For header is trusted. Without this, all clients
-  # of a proxy share one client's limits.
+  # IP addresses or CIDR ranges of the proxies whose X-Forwarded-For and X-Forwarded-Proto are trusted.
+  # Without this, all clients of a proxy share one client's limits and country.
   http_proxies: []
+  # The load balancer's URL, such as https://tv.example.org. Responses and emails then name no node, and
+  # any node answers any request. Must be the same on every node. If empty, clients reach each node
+  # directly.
+  public_url: ""
+  # The URL of a CDN or cache that viewers fetch media from. Needs public_url, which is the default.
+  media_url: ""
+  # If true, connections from http_proxies to http_port and https_port must start with a PROXY protocol
+  # header, of version 1 or 2.
+  proxy_protocol: false
+  # Seconds until an idle HTTP connection is closed. Must exceed the load balancer's idle timeout.
+  http_idle_timeout_s: 60
+  # Seconds for which a stopping node fails /ready but still serves, so that a load balancer notices.
+  drain_s: 0
 
 # TLS for CQL and for https_port. Files are PEM, and are reloaded when they change and on SIGHUP.
 # Relative paths start at this file's directory.
@@ -258,7 +279,7 @@ snapshots:
 # A Cassandra cluster that holds the services' keyspaces instead of the embedded store.
 store:
   external:
-    # Some of its nodes, as IP or IP:PORT (default port: 9042). If empty, the embedded store is used.
+    # Some of its nodes, as HOST or HOST:PORT (default port: 9042). If empty, the embedded store is used.
     contact_points: []
     # The datacenter whose nodes are used. Required if the cluster has several.
     local_datacenter: ""
@@ -295,8 +316,8 @@ mail:
   tls: auto
   # A PEM file with the mail server's CA or self-signed certificate. If empty, the system's CAs.
   ca_file: ""
-  # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty, emails contain
-  # only the codes.
+  # The base URL of links in emails: SITE/password#CODE and SITE/address#CODE. If empty,
+  # listen.public_url; without that, emails contain only the codes.
   site: ""
 
 # Video encoding on this node.

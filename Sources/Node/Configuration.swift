@@ -44,10 +44,15 @@ public struct Configuration: Hashable, Sendable {
     /// they have addresses of their own, as `0.0.0.0` for all of the machine's.
     public var address: String
     public var cql: Endpoint
+    /// What drivers are told instead of `address`.
+    public var driverAddress: String?
+    /// Closed if its port is 0.
     public var http: Endpoint
     /// The same under TLS; nil: there is none.
     public var https: Endpoint?
     public var internode: Endpoint
+    /// HTTPS between nodes, with their internode certificates.
+    public var media: Endpoint?
     /// Metrics, health, status: not for the public.
     public var admin: Endpoint
     /// By which the admin endpoint may be asked, besides addresses and `localhost`.

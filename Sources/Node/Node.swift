@@ -72,6 +72,7 @@ public final class Node {
   private var lastRefusal: String?
   /// What keeps this node from joining.
   var joinTrouble: String? { storageTrouble.map { "its storage is rejecting writes: \($0.reason)" } ?? lastRefusal }
+  let endpoints: MemberEndpoints
   /// Whether a service has something that must go to others before this node leaves.
   var isOwing: () -> Bool = { false }
   /// Ends the services, as this node leaves.
@@ -104,6 +105,7 @@ public final class Node {
     identity = try Self.open(store, configuration, world: world, log: log)
     let metadata = Self.makeMetadata(configuration, identity)
     self.metadata = metadata
+    endpoints = MemberEndpoints(listen: configuration.listen, localHostID: identity.record.hostID, wire: world.wire)
     store.setIndexes(of: metadata.snapshot.schema.tables)
     peers = Self.makePeers(configuration, hostID: identity.record.hostID, world: world, log: log)
     membership = Membership(
@@ -156,6 +158,10 @@ public final class Node {
     try Self.count(hints, batchlog, serialReplica, log)
     mendRecords()
     tendStore()
+    connect()
+  }
+
+  private func connect() {
     connectParts()
     connectVitals()
     connectRepair()
@@ -204,7 +210,13 @@ public final class Node {
       var vitals = Vitals(
         isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
       vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
+      vitals.endpoints = endpoints.local
       return vitals
+    }
+    vitals.onEndpoints = { [unowned self] announced, hostID in
+      guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
+      cql.publish(.topologyChange(.newNode, member))
+      cql.publish(.statusChange(.up, member))
     }
     engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
     coordinator.timestamps.judge = engine.timestamps.judge
@@ -230,6 +242,8 @@ public final class Node {
     coordinator.lookups = indexCalls
     engine.isPersonal = snapshots.personal.isOriginal
     engine.facts.settings = configuration.shownSettings
+    engine.facts.ipAddress = endpoints.ipAddress
+    engine.facts.driverAddress = endpoints.driverAddress
     engine.facts.indexes = { [store] in store.indexStates }
     serialCalls.serveReads { [coordinator] read, _, answer in
       let request = ReadRequest(
@@ -273,6 +287,7 @@ public final class Node {
     case .memberRemoved(let member):
       log.info("a node has left", ["host": "\(member.hostID)", "address": member.address])
       cql.publish(.topologyChange(.removedNode, member))
+      endpoints.forget(member.hostID)
     case .memberChanged: break
     case .alive(let member):
       log.info("a node is up", ["host": "\(member.hostID)", "address": member.address])

@@ -85,6 +85,12 @@ final class NodeHost: ServiceHost {
     metadata.isAlive(hostID) ? metadata.snapshot.member(hostID)?.httpAddress : nil
   }
 
+  func mediaOrigin(at address: String) -> String? {
+    let endpoint = Endpoint(address)
+    return metadata.snapshot.members.first { Endpoint($0.address, $0.httpPort) == endpoint }.map(
+      node.endpoints.mediaOrigin)
+  }
+
   func isInStep(from level: FeatureLevel) -> Bool {
     node.metadataService.levels.commonLevel >= level && node.refusedSkewMicroseconds == nil
   }

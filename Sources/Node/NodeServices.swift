@@ -56,7 +56,7 @@ public final class NodeServices {
         options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
         if proxy.publicOrigin != nil { options.hold = { try await readiness.hold($0) } }
       } else {
-        options.audience = .operators(names: configuration.listen.adminNames)
+        options.audience = .operators(names: configuration.listen.adminNames + [configuration.listen.address])
       }
       for service in services { service.configure(&options, for: kind) }
       let dispatcher = Dispatcher(
@@ -166,7 +166,8 @@ public final class NodeServices {
     let listen = node.configuration.listen
     let proxies = node.configuration.proxy.usesProxyProtocol ? listen.httpProxies.compactMap(IPPrefix.init) : []
     do throws(WireFailure) {
-      try api.listen(listen.http, proxies: proxies)
+      if listen.http.port != 0 { try api.listen(listen.http, proxies: proxies) }
+      if let media = listen.media { try api.listen(media, node.configuration.internodeSecurity) }
       if let https = listen.https { try api.listen(https, node.configuration.webSecurity, proxies: proxies) }
       try admin.listen(listen.admin, node.configuration.adminSecurity)
     } catch { throw .wire(error) }

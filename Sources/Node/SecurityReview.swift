@@ -34,14 +34,7 @@ public struct SecurityReview: Equatable, Sendable {
   init(_ configuration: Configuration, services: [ServiceFinding], store: StoreReport? = nil) {
     let listen = configuration.listen
     look(at: "cql", listen.cql) { Self.cql(configuration) }
-    look(at: "http", listen.http) {
-      listen.https == nil
-        ? (
-          .look, "tokens and media are sent unencrypted",
-          "set listen.https_port, or put a TLS proxy in front of it"
-        )
-        : (.look, "accepts plain HTTP as well as https_port", "restrict it to the other nodes with a firewall")
-    }
+    look(at: "http", listen.http.port == 0 ? (listen.https ?? listen.http) : listen.http) { Self.http(listen) }
     look(at: "internode", listen.internode) { Self.internode(configuration) }
     look(at: "admin", listen.admin) {
       configuration.adminSecurity == .plain
@@ -59,7 +52,9 @@ public struct SecurityReview: Equatable, Sendable {
     let proxyRemedy = "list IP addresses or ranges, such as 10.0.1.0/24, in listen.http_proxies"
     for entry in configuration.unusableProxies { add("proxies", (.look, "\(entry) matches no proxy", proxyRemedy)) }
     if configuration.proxy.publicOrigin != nil, listen.httpProxies.isEmpty {
-      add("proxies", (.look, "none is trusted, so viewers share a rate limit and their countries are unknown", proxyRemedy))
+      add(
+        "proxies",
+        (.look, "none is trusted, so viewers share a rate limit and their countries are unknown", proxyRemedy))
     }
     if configuration.allowsWeakPasswords {
       add("passwords", (.look, "roles may have passwords that are easy to guess", "set allow_weak_passwords: false"))
@@ -79,6 +74,17 @@ public struct SecurityReview: Equatable, Sendable {
 
   private mutating func add(_ subject: String, _ answer: Answer) {
     findings.append(Finding(state: answer.state, subject: subject, text: answer.text, remedy: answer.remedy))
+  }
+
+  private static func http(_ listen: Configuration.Listen) -> Answer {
+    if listen.http.port == 0 { return (.good, "accepts only HTTPS", "") }
+    guard listen.https != nil else {
+      return (
+        .look, "tokens and media are sent unencrypted", "set listen.https_port, or put a TLS proxy in front of it"
+      )
+    }
+    let closing = listen.media == nil ? "set listen.media_port, and then http_port: 0" : "set listen.http_port: 0"
+    return (.look, "accepts plain HTTP as well as https_port", "\(closing), or restrict it with a firewall")
   }
 
   private static func cql(_ configuration: Configuration) -> Answer {

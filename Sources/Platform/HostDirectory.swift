@@ -17,10 +17,13 @@ final class HostDirectory: EncodingDirectory {
 
   func members() -> [MediaNode] {
     host.members.map {
-      MediaNode(hostID: $0.hostID.description, httpAddress: $0.httpAddress, isLive: $0.isLive, isLeaving: $0.isLeaving, datacenter: $0.datacenter, rack: $0.rack)
+      MediaNode(
+        hostID: $0.hostID.description, httpAddress: $0.httpAddress, isLive: $0.isLive, isLeaving: $0.isLeaving,
+        datacenter: $0.datacenter, rack: $0.rack)
     }
   }
 
   func liveAddress(ofNode hostID: String) -> String? { UUID(hostID).flatMap(host.liveAddress) }
+  func origin(at address: String) -> String? { host.mediaOrigin(at: address) }
   func isFirstLiveReplica(ofPartition partitionKey: [UInt8]) -> Bool { host.owns(partitionKey) }
 }

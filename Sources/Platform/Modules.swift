@@ -123,7 +123,8 @@ final class Assembly {
   }()
 
   fileprivate lazy var staff = StaffDirectory(
-    session: StrongSession(session: session(of: "accounts")), clock: world.clock, settings: host.settings[StaffSettings.self])
+    session: StrongSession(session: session(of: "accounts")), clock: world.clock,
+    settings: host.settings[StaffSettings.self])
 
   private lazy var streams: Streams = {
     let leases = StreamLeases(
@@ -191,7 +192,8 @@ final class Assembly {
   private lazy var files = FileStore(
     world: world, directory: encodingOptions.paths.media,
     others: OtherNodes(
-      world: world, directory: directory, localHostID: host.hostID.description, bearerTokens: bearerTokens),
+      world: world, directory: directory, localHostID: host.hostID.description, bearerTokens: bearerTokens,
+      fetch: outside.nodeFetch),
     bucket: outside.bucket, logger: host.log)
 
   fileprivate lazy var fleet: FleetService = {

@@ -18,6 +18,7 @@ public enum Platform {
     let bucket: Bucket?
     let keyServer: KeyServer?
     let backupStores: BackupStores
+    let nodeFetch: any Fetch
 
     /// - Parameters:
     ///   - country: an IP address's (ISO 3166); nil if it is unknown.
@@ -25,11 +26,13 @@ public enum Platform {
     ///   - mailer: nil if no email is sent.
     ///   - bucket: nil if only the nodes store media.
     ///   - keyServer: nil if protected titles use ClearKey.
+    ///   - nodeFetch: for requests to other nodes, with this one's internode certificate.
     public init(
       machine: Machine, tools: MediaTools, country: @escaping (_ address: String) -> String?,
       countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, keyServer: KeyServer?,
-      backupStores: BackupStores
+      backupStores: BackupStores, nodeFetch: any Fetch
     ) {
+      self.nodeFetch = nodeFetch
       self.machine = machine
       self.tools = tools
       self.country = country
@@ -44,11 +47,13 @@ public enum Platform {
     public init(simulated world: World, tools: MediaTools, backupStores: BackupStores = .none) {
       self.init(
         machine: Machine(simulated: world), tools: tools, country: { _ in nil }, countryProblem: { nil }, mailer: nil,
-        bucket: nil, keyServer: nil, backupStores: backupStores)
+        bucket: nil, keyServer: nil, backupStores: backupStores, nodeFetch: world.fetch)
     }
   }
 
-  public static var settings: [any SettingsGroup.Type] { [ProxySettings.self] + Module.all.flatMap { $0.type.settings } }
+  public static var settings: [any SettingsGroup.Type] {
+    [ProxySettings.self] + Module.all.flatMap { $0.type.settings }
+  }
   public static var tables: [ServiceTable] { Module.all.flatMap { $0.type.tables } }
 
   public static func modules(_ outside: Outside) -> ServiceModules {

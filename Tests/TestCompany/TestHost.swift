@@ -58,6 +58,7 @@ public final class TestHost: ServiceHost {
     [ClusterMember(hostID: hostID, httpAddress: "a:1", isLive: true, isLeaving: false)]
   }
   public func liveAddress(of hostID: UUID) -> String? { hostID == self.hostID ? "a:1" : nil }
+  public func mediaOrigin(at address: String) -> String? { nil }
   public func isInStep(from level: FeatureLevel) -> Bool { true }
   public func owns(_ partitionKey: [UInt8]) -> Bool { true }
   public func watch(_ tables: [ServiceTable], except service: String, tell: @escaping ([UInt8]) -> Void) {}

@@ -39,8 +39,9 @@ import World
   var allowsHalfOpen = false
   /// Called once, when the kernel next has taken all output.
   var onEmptied: (() -> Void)?
+  var onConnectFailure: (() -> Void)?
 
-  private let socket: Int32
+  private var socket: Int32 = -1
   private var poll: UnsafeMutablePointer<uv_poll_t>?
   var handler: (any StreamHandler)?
   private var output = ByteWriter()
@@ -59,13 +60,19 @@ import World
   private var ending: (sentBytes: UInt64, lingeredBytes: Int) = (0, 0)
   private var failure: WireFailure?
 
-  /// - Parameter socket: a non-blocking socket; the stream closes it.
-  init(loop: Loop, socket: Int32, peer: Endpoint, local: Endpoint, state: State) {
+  /// - Parameter socket: a non-blocking socket; the stream closes it. Nil for one that has yet to `connect`.
+  init(loop: Loop, socket: Int32?, peer: Endpoint, local: Endpoint, state: State) {
     self.loop = loop
-    self.socket = socket
     self.peer = peer
     self.local = local
     self.state = state
+    if let socket { attach(socket) }
+    loop.adopt(self)
+    loop.counters.connections += 1
+  }
+
+  private func attach(_ socket: Int32) {
+    self.socket = socket
     let poll = unsafe Handle.make(uv_poll_t.self, owner: self)
     let result = unsafe uv_poll_init(loop.uv, poll, socket)
     if result == 0 {
@@ -74,8 +81,6 @@ import World
       unsafe Handle.discard(poll)
       failure = .system(call: "uv_poll_init", errno: -result)
     }
-    loop.adopt(self)
-    loop.counters.connections += 1
   }
 
   /// Begins an accepted stream's life; its handler hears of it in the next turn.
@@ -92,11 +97,18 @@ import World
   /// Begins a connecting stream's life.
   func startConnecting(_ handler: any StreamHandler, timeout: Duration) {
     self.handler = handler
-    if let failure {
-      loop.later { [self] in fail(failure) }
-      return
+    timer = loop.schedule(after: timeout) { [self] in fail(socket < 0 ? .unresolved(peer.host) : .connectTimedOut(peer))
     }
-    timer = loop.schedule(after: timeout) { [self] in fail(.connectTimedOut(peer)) }
+  }
+
+  /// - Parameter address: the peer's IP address.
+  func connect(to address: String) {
+    guard state == .connecting else { return }
+    let socket = unsafe cuv_connect(address, peer.port)
+    guard socket >= 0 else { return loop.later { [self] in fail(Wires.connectFailure(-socket, peer)) } }
+    attach(socket)
+    if let failure { return loop.later { [self] in fail(failure) } }
+    local = Wires.localAddress(of: socket) ?? local
     wantsWrite = true
     updateEvents()
   }
@@ -419,8 +431,9 @@ import World
   func close() { fail(nil) }
 
   /// Ends the stream; its handler hears of it when libuv let go of the handle.
-  private func fail(_ failure: WireFailure?) {
+  func fail(_ failure: WireFailure?) {
     guard state != .closed else { return }
+    if state == .connecting, failure != nil { onConnectFailure?() }
     state = .closed
     self.failure = failure
     if let timer { loop.cancel(timer) }
@@ -434,7 +447,7 @@ import World
   }
 
   func handleClosed() {
-    _ = Glibc.close(socket)
+    if socket >= 0 { _ = Glibc.close(socket) }
     loop.counters.connections -= 1
     loop.disown(self)
     output = ByteWriter()

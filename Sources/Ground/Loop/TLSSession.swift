@@ -119,7 +119,7 @@ import World
   /// Whether the peer has shown a certificate that names this address.
   func certifies(_ address: String) -> Bool {
     guard let certificate = unsafe SSL_get0_peer_certificate(ssl) else { return false }
-    return unsafe X509_check_ip_asc(certificate, address, 0) == 1
+    return unsafe CertificateFile.lists(address, certificate: certificate)
   }
 
   /// See `ByteStream.certifies(host:)`.

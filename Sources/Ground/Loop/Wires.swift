@@ -19,11 +19,13 @@ public final class Wires: Wire {
   private let loop: Loop
   private let logger: Logger
   let contexts: TLSContexts
+  let resolver: Resolver
 
   /// - Parameter logger: told of certificates in use and of handshakes that failed.
   public init(loop: Loop, logger: Logger = .silent) {
     self.loop = loop
     self.logger = logger
+    resolver = Resolver(loop: loop)
     contexts = TLSContexts(loop: loop, logger: logger)
   }
 
@@ -61,8 +63,11 @@ public final class Wires: Wire {
   private func listenPlain(
     _ endpoint: Endpoint, _ proxies: [IPPrefix], accept: @escaping (SocketStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
-    let socket = unsafe cuv_listen(endpoint.host, endpoint.port, Self.backlog)
-    if socket < 0 { throw Self.listenFailure(-socket, endpoint) }
+    guard let address = InternetAddress.isHostName(endpoint.host) ? resolver.resolveNow(endpoint.host) : endpoint.host else {
+      throw .unresolved(endpoint.host)
+    }
+    let socket = unsafe cuv_listen(address, endpoint.port, Self.backlog)
+    if socket < 0 { throw Self.listenFailure(-socket, Endpoint(address, endpoint.port)) }
     let local = Self.localAddress(of: socket) ?? endpoint
     let acceptor = ProxyAcceptor(proxies: proxies, logger: logger, next: accept)
     return try SocketListener(loop: loop, socket: socket, local: local, accept: acceptor.accept)
@@ -90,18 +95,27 @@ public final class Wires: Wire {
         return failed(endpoint, error, handler)
       }
     }
-    let socket = unsafe cuv_connect(endpoint.host, endpoint.port)
-    if socket < 0 { return failed(endpoint, Self.connectFailure(-socket, endpoint), handler) }
-    let local = Self.localAddress(of: socket) ?? Endpoint("", 0)
-    let stream = SocketStream(loop: loop, socket: socket, peer: endpoint, local: local, state: .connecting)
-    guard let context else {
-      stream.startConnecting(handler, timeout: timeout)
-      return stream
+    let isName = InternetAddress.isHostName(endpoint.host)
+    let stream = SocketStream(loop: loop, socket: nil, peer: endpoint, local: Endpoint("", 0), state: .connecting)
+    let secured = context.map {
+      TLSStream(stream, context: $0, isServer: false, contexts: contexts, server: isName ? endpoint.host : server)
     }
-    let secured = TLSStream(stream, context: context, isServer: false, contexts: contexts, server: server)
-    secured.handler = handler
-    stream.startConnecting(secured, timeout: timeout)
-    return secured
+    secured?.handler = handler
+    stream.startConnecting(secured ?? handler, timeout: timeout)
+    if isName { connect(stream, toName: endpoint.host) } else { stream.connect(to: endpoint.host) }
+    return secured ?? stream
+  }
+
+  private func connect(_ stream: SocketStream, toName name: String) {
+    resolver.resolve(name) { [resolver] address in
+      guard let address else { return stream.fail(.unresolved(name)) }
+      stream.onConnectFailure = { resolver.connectionFailed(to: name, at: address) }
+      stream.connect(to: address)
+    }
+  }
+
+  public func addresses(of host: String) -> [String] {
+    InternetAddress.isHostName(host) ? resolver.addresses(of: host) : [host]
   }
 
   private func failed(_ endpoint: Endpoint, _ failure: WireFailure, _ handler: any StreamHandler) -> any ByteStream {

@@ -7,8 +7,7 @@
 
 import Base
 
-/// An address to listen on or to connect to: an IPv4 or IPv6 address in text, and a port.
-/// Names are not looked up here.
+/// An address to listen on or to connect to: an IP address or a host name, and a port.
 public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
   /// `127.0.0.1` or `::1`; without brackets.
   public var host: String
@@ -46,6 +45,8 @@ public enum WireFailure: Error, Hashable, Sendable, CustomStringConvertible {
   case addressNotAvailable(Endpoint)
   /// The host is neither an IPv4 nor an IPv6 address.
   case invalidAddress(Endpoint)
+  /// The host name has no address.
+  case unresolved(String)
   /// The port may not be bound by this user.
   case permissionDenied(Endpoint)
   /// Nobody listens there.
@@ -72,6 +73,7 @@ public enum WireFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case .addressInUse(let endpoint): "address in use: \(endpoint)"
     case .addressNotAvailable(let endpoint): "this machine has no address \(endpoint.host)"
     case .invalidAddress(let endpoint): "not an IP address: \(endpoint.host)"
+    case .unresolved(let name): "the name \(name) does not resolve; check its spelling, DNS and /etc/hosts"
     case .permissionDenied(let endpoint): "not allowed to listen on \(endpoint)"
     case .refused(let endpoint): "connection refused by \(endpoint)"
     case .connectTimedOut(let endpoint): "connection to \(endpoint) timed out"
@@ -116,9 +118,16 @@ public protocol Wire: AnyObject {
     to endpoint: Endpoint, security: WireSecurity, handler: any StreamHandler, timeout: Duration
   ) -> any ByteStream
 
+  /// A name's IP addresses as far as they are known now, or the address itself. It never waits.
+  func addresses(of host: String) -> [String]
+
   /// Looks now whether certificate files have changed, rather than at the next of the regular looks. Files that
   /// cannot be used are logged, and those before them stay in use.
   func reloadSecurity()
+}
+
+extension Wire {
+  public func addresses(of host: String) -> [String] { [host] }
 }
 
 /// A listening socket; ends with `close()`.
@@ -170,7 +179,7 @@ public protocol ByteStream: AnyObject {
   /// when the kernel took the last byte (true) or the stream ended before (false).
   func sendFile(_ file: any DiskFile, offset: Int64, count: Int64, completion: @escaping (_ sent: Bool) -> Void)
 
-  /// Whether the other end has shown a certificate that names this IP address.
+  /// Whether the other end has shown a certificate that names this IP address or host name.
   func certifies(_ address: String) -> Bool
 
   /// Whether the certificate that the other end has shown names this host id (`URI:urn:uuid:…`); nil where it names

@@ -11,6 +11,8 @@ extension Configuration {
     else { return }
     throw CommandFailure(
       "\(settings.certificateFile) was issued for another host, so other nodes will refuse this one. "
-        + "Use a certificate with IP:\(listen.address) in subjectAltName; `marquee init --from` issues one.")
+        + "Use a certificate with \(CertificateAuthority.alternativeName(listen.address)) in subjectAltName; "
+        + "`marquee init --from` issues one."
+    )
   }
 }

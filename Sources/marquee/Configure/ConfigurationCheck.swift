@@ -80,10 +80,13 @@ struct ConfigurationCheck {
       ("admin_port", listen.admin),
     ]
     if let https = listen.https { listeners.append(("https_port", https)) }
+    if let media = listen.media { listeners.append(("media_port", media)) }
     for (index, first) in listeners.enumerated() {
       for second in listeners[(index + 1)...] where first.at.port == second.at.port {
         let hosts = [first.at.host, second.at.host]
-        guard hosts[0] == hosts[1] || hosts.contains(where: InternetAddress.isUnspecified) else { continue }
+        guard InternetAddress.areSame(hosts[0], hosts[1]) || hosts.contains(where: InternetAddress.isUnspecified) else {
+          continue
+        }
         add("listen.\(first.key) and listen.\(second.key) are both \(first.at.port); give each its own port")
       }
     }

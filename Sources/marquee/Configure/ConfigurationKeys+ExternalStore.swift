@@ -16,7 +16,7 @@ extension ConfigurationKey {
     return [
       key(
         "contact_points", .addresses(\.values.externalStore.contactPoints),
-        "Some of its nodes, as IP or IP:PORT (default port: 9042). If empty, the embedded store is used."),
+        "Some of its nodes, as HOST or HOST:PORT (default port: 9042). If empty, the embedded store is used."),
       key(
         "local_datacenter", .text(\.values.externalStore.localDatacenter),
         "The datacenter whose nodes are used. Required if the cluster has several."),

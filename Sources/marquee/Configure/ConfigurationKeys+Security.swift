@@ -193,9 +193,6 @@ extension ConfigurationFile {
     {
       problems.append((nil, "authenticator must be PasswordAuthenticator when authorizer is \(authorizer)"))
     }
-    if values.proxy.usesProxyProtocol, httpProxies.isEmpty {
-      problems.append(("listen", "listen.proxy_protocol needs the proxies' addresses in listen.http_proxies"))
-    }
     let internode = hostAddresses + [ownAddresses.internode.isEmpty ? address : ownAddresses.internode]
     if let open = internode.first(where: { !$0.isEmpty && !InternetAddress.isLoopback($0) }),
       serverEncryption.mode == "none", clusterSecretFile.isEmpty, !trustsWhoeverReachesInternode

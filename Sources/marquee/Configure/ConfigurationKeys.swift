@@ -9,9 +9,10 @@ import Web
 /// A file's values before paths and secrets are resolved.
 struct ConfigurationFile: Equatable {
   var address = ""
+  var driverAddress = ""
   /// Those that listeners have for themselves.
   var ownAddresses = (cql: "", http: "", internode: "", admin: "")
-  var ports = (cql: 9042, http: 8080, https: 0, internode: 7000, admin: 10000)
+  var ports = (cql: 9042, http: 8080, https: 0, internode: 7000, admin: 10000, media: 0)
   var seeds: [String] = []
   var hostAddresses: [String] = []
   var adminNames: [String] = []
@@ -35,7 +36,7 @@ struct ConfigurationFile: Equatable {
 
   static func == (left: Self, right: Self) -> Bool {
     left.address == right.address && left.ownAddresses == right.ownAddresses && left.ports == right.ports
-      && left.seeds == right.seeds
+      && left.seeds == right.seeds && left.driverAddress == right.driverAddress
       && left.hostAddresses == right.hostAddresses && left.adminNames == right.adminNames
       && left.httpProxies == right.httpProxies
       && left.mediaDirectory == right.mediaDirectory
@@ -62,7 +63,7 @@ struct ConfigurationKey {
     case mebibytes(WritableKeyPath<ConfigurationFile, Int>, ClosedRange<Int>)
     /// The same, or `auto` for nil.
     case share(WritableKeyPath<ConfigurationFile, Int?>, ClosedRange<Int>)
-    /// An IP address; one that must be there is one that others can reach.
+    /// An IP address or a host name; one that must be there is one that others can reach.
     case address(WritableKeyPath<ConfigurationFile, String>)
     /// Addresses that others can reach.
     case addresses(WritableKeyPath<ConfigurationFile, [String]>)
@@ -157,7 +158,7 @@ extension ConfigurationKey {
       ConfigurationKey(
         name: "seeds", kind: .addresses(\.seeds),
         comment:
-          "The nodes to contact first, as ADDRESS or ADDRESS:PORT. Use the same list in the same order on every"
+          "The nodes to contact first, as HOST or HOST:PORT. Use the same list in the same order on every"
           + " node: the first seed creates the cluster. If empty, this node is its own seed."
       ),
       ConfigurationKey(name: "datacenter", kind: .text(\.values.datacenter), comment: "The node's datacenter."),
@@ -180,7 +181,7 @@ extension ConfigurationKey {
       ConfigurationKey(
         name: "host_addresses", kind: .addresses(\.hostAddresses),
         comment:
-          "The IP addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at each, in"
+          "The addresses of this machine's nodes; a node uses one core. `marquee host up` runs a node at each, in"
           + " a subdirectory of data_directory. If empty, there is one node, at listen.address."
       ),
       ConfigurationKey(
@@ -211,13 +212,15 @@ extension ConfigurationKey {
     ] + authentication
   }
 
-  private static var listen: [ConfigurationKey] {
-    let ports = 1...65535
-    return [
+  private static var listenAddresses: [ConfigurationKey] {
+    [
       ConfigurationKey(
         section: "listen", name: "address", kind: .address(\.address), isRequired: true,
-        comment: "The IP address that this node advertises to drivers, players and other nodes."
+        comment: "The IP address or host name that this node advertises to drivers, players and other nodes."
       ),
+      ConfigurationKey(
+        section: "listen", name: "broadcast_rpc_address", kind: .address(\.driverAddress),
+        comment: "The address that drivers are given, if not listen.address."),
       ConfigurationKey(
         section: "listen", name: "cql_address", kind: .address(\.ownAddresses.cql),
         comment:
@@ -233,18 +236,31 @@ extension ConfigurationKey {
       ConfigurationKey(
         section: "listen", name: "admin_address", kind: .address(\.ownAddresses.admin),
         comment: "The address that the admin listener binds to, if not listen.address."),
+    ]
+  }
+
+  private static var listen: [ConfigurationKey] {
+    let ports = 1...65535
+    return listenAddresses + [
       ConfigurationKey(
         section: "listen", name: "cql_port", kind: .integer(\.ports.cql, ports),
         comment: "The port for Cassandra drivers and cqlsh."
       ),
       ConfigurationKey(
-        section: "listen", name: "http_port", kind: .integer(\.ports.http, ports),
-        comment: "The port for the HTTP API, the viewer's pages and media."),
+        section: "listen", name: "http_port", kind: .integer(\.ports.http, 0...65535),
+        comment: "The port for the HTTP API, the viewer's pages and media. With https_port and media_port, 0 closes it."
+      ),
       ConfigurationKey(
         section: "listen", name: "https_port", kind: .integer(\.ports.https, 0...65535),
         comment:
           "The same over TLS, with the certificate of client_encryption_options; 0 disables it. Must be the same on"
-          + " every node; commands expect 8443. Nodes still use http_port among themselves: keep that one private."
+          + " every node; commands expect 8443."
+      ),
+      ConfigurationKey(
+        section: "listen", name: "media_port", kind: .integer(\.ports.media, 0...65535),
+        comment:
+          "The port on which other nodes exchange media with this one, over TLS with the certificates of"
+          + " server_encryption_options. If 0, they use http_port, unencrypted."
       ),
       ConfigurationKey(
         section: "listen", name: "internode_port", kind: .integer(\.ports.internode, ports),

@@ -99,7 +99,7 @@ struct ConfigurationReader {
       requireKeys(of: section, among: [], line: node.line)
     }
     let storeProblems = file.externalStoreProblems.map { (ConfigurationKey.externalStoreSection.name, $0) }
-    for (section, message) in file.securityProblems + storeProblems {
+    for (section, message) in file.securityProblems + file.listenProblems + storeProblems {
       problem(entries.first { $0.key == section ?? "authenticator" }?.line ?? node.line, message)
     }
   }
@@ -178,9 +178,9 @@ struct ConfigurationReader {
         return problem(line, "\(key.path) must be a list, such as [127.0.0.1, 127.0.0.2]")
       }
       file[keyPath: path] = items.compactMap { item in
-        if let text = scalar(item), Self.isReachable(Endpoint(text)?.host ?? text) { return text }
+        if let text = scalar(item), InternetAddress.isHost(Endpoint(text)?.host ?? text) { return text }
         let port = key.section == ConfigurationKey.externalStoreSection.name ? 9042 : 7000
-        problem(item.line, "\(key.path) must list IP addresses, such as 127.0.0.1 or 127.0.0.1:\(port)")
+        problem(item.line, "\(key.path) must list IP addresses or host names, such as 127.0.0.1 or 127.0.0.1:\(port)")
         return nil
       }
     case .names(let path):
@@ -197,17 +197,14 @@ struct ConfigurationReader {
     }
   }
 
-  /// Whether it may be the address of somebody else.
-  private static func isReachable(_ text: String) -> Bool {
-    InternetAddress.bytes(text) != nil && !InternetAddress.isUnspecified(text)
-  }
-
   private mutating func address(_ node: YAMLNode, of key: ConfigurationKey) -> String? {
     let text = scalar(node)
-    if let text, key.isRequired ? Self.isReachable(text) : text.isEmpty || InternetAddress.bytes(text) != nil {
+    if let text,
+      InternetAddress.isHost(text) || (!key.isRequired && (text.isEmpty || InternetAddress.isUnspecified(text)))
+    {
       return text
     }
-    var wanted = "\(key.path) must be an IP address"
+    var wanted = "\(key.path) must be an IP address or a host name"
     if key.isRequired { wanted += " that other machines can reach" }
     if let text {
       wanted += ", not \(text)"
@@ -274,6 +271,8 @@ extension ConfigurationFile {
     for (address, listener) in own where !address.isEmpty { result.listen[keyPath: listener].host = address }
     result.services = withAbsoluteServiceFiles(in: folder).values.services
     if ports.https != 0 { result.listen.https = Endpoint(result.listen.http.host, UInt16(ports.https)) }
+    if ports.media != 0 { result.listen.media = Endpoint(result.listen.internode.host, UInt16(ports.media)) }
+    if !driverAddress.isEmpty { result.listen.driverAddress = driverAddress }
     result.listen.adminNames = adminNames
     result.listen.httpProxies = httpProxies
     let internodePort = UInt16(ports.internode)
@@ -283,6 +282,25 @@ extension ConfigurationFile {
     result.externalStore = resolvedExternalStore(in: folder)
     resolveSecurity(&result, folder: folder)
     return result
+  }
+
+  fileprivate var listenProblems: [(section: String?, message: String)] {
+    let rules = [
+      (
+        values.proxy.usesProxyProtocol && httpProxies.isEmpty,
+        "proxy_protocol needs the proxies' addresses in http_proxies"
+      ),
+      (
+        ports.media != 0 && serverEncryption.mode == "none",
+        "media_port needs server_encryption_options; or set it to 0"
+      ),
+      (
+        ports.http == 0 && (ports.https == 0 || ports.media == 0),
+        "http_port may be 0 only with https_port and media_port"
+      ),
+      (InternetAddress.isUnspecified(driverAddress), "broadcast_rpc_address must be one that drivers can reach"),
+    ]
+    return rules.filter(\.0).map { ("listen", "listen.\($0.1)") }
   }
 
   private func withAbsoluteServiceFiles(in folder: String) -> ConfigurationFile {

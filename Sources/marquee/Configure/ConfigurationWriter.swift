@@ -62,8 +62,8 @@ extension ConfigurationFile {
     case .choice(_, let names): names.joined(separator: ", ")
     case .text: "string"
     case .integer(_, let range), .mebibytes(_, let range): "\(range.lowerBound) to \(range.upperBound)"
-    case .address: "IP address"
-    case .addresses: "list of IP addresses"
+    case .address: "IP address or host name"
+    case .addresses: "list of IP addresses or host names"
     case .names: "list of strings"
     case .share(_, let range): "auto, or \(range.lowerBound) to \(range.upperBound)"
     case .durability: Configuration.Durability.allCases.map(\.rawValue).joined(separator: ", ")

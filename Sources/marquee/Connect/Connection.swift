@@ -66,7 +66,7 @@ struct Connection {
   ) throws -> Value {
     try RealLoop.run { world in
       for connection in connections {
-        guard HostNames.address(of: connection.endpoint.host) != nil else {
+        guard !HostNames.addresses(of: connection.endpoint.host).isEmpty else {
           let origin = connection.origins.node ?? connection.origins.nodeFlag
           throw CommandFailure("cannot resolve the host name \(connection.endpoint.host); check \(origin)")
         }
@@ -95,6 +95,10 @@ extension World {
 extension Configuration {
   /// For tools that run beside the node and have read its configuration.
   var adminConnection: Connection { localConnection(listen.admin, .admin, adminSecurity) }
+  var apiConnection: Connection {
+    guard listen.http.port == 0, let https = listen.https else { return localConnection(listen.http, .api, .plain) }
+    return localConnection(https, .api, webSecurity)
+  }
   var cqlConnection: Connection { localConnection(listen.cql, .cql, clientSecurity) }
 
   /// The configured certificate itself is trusted, so it need not name a loopback or wildcard address. It also serves

@@ -84,8 +84,8 @@ struct Probe {
   }
 
   /// Whether anything at all comes back from the HTTP address.
-  func answersHTTP(_ endpoint: Endpoint) async -> Bool {
-    await get("/health", Connection(endpoint: endpoint, listener: .api)) != nil
+  func answersHTTP(_ api: Connection) async -> Bool {
+    await get("/health", api) != nil
   }
 
   /// Whether the admin endpoint says that the node is well.

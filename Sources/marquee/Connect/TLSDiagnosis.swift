@@ -46,7 +46,7 @@ struct TLSDiagnosis {
     let origins = connection.origins
     if reason.contains("address mismatch") || reason.contains("hostname mismatch") {
       let host = connection.endpoint.host
-      let entry = (InternetAddress.bytes(host) == nil ? "DNS:" : "IP:") + host
+      let entry = CertificateAuthority.alternativeName(host)
       return
         "the certificate of \(subject) was issued for another host; connect by a name or address that it lists, or"
         + " reissue it with \(entry) in subjectAltName"

@@ -1,5 +1,6 @@
 // A private CA and the certificates that it issues, made with the openssl command. Keys are ECDSA P-256.
 
+import Base
 import World
 
 struct CertificateAuthority {
@@ -10,6 +11,8 @@ struct CertificateAuthority {
   /// The path of its certificate and its key, without `.pem` and `.key`.
   let stem: String
 
+  static func alternativeName(_ host: String) -> String { (InternetAddress.bytes(host) == nil ? "DNS:" : "IP:") + host }
+
   func create(name: String) async throws {
     let extensions = ["basicConstraints=critical,CA:TRUE,pathlen:0", "keyUsage=critical,keyCertSign,cRLSign"]
     try await request(stem, name: name, extensions: extensions, options: ["-days", "\(Self.authorityDays)"])
@@ -18,13 +21,13 @@ struct CertificateAuthority {
   /// Writes `target`.pem and `target`.key.
   /// - Parameter usage: the extended key usage, in OpenSSL's words.
   func issue(_ target: String, addresses: [String], names: [String] = [], usage: String) async throws {
-    let alternatives = addresses.map { "IP:\($0)" } + names.map { "DNS:\($0)" }
+    let alternatives = (addresses + names).map(Self.alternativeName)
     let extensions = [
       "basicConstraints=critical,CA:FALSE", "keyUsage=critical,digitalSignature", "extendedKeyUsage=\(usage)",
       "authorityKeyIdentifier=keyid", "subjectAltName=\(alternatives.joined(separator: ","))",
     ]
     let options = ["-days", "\(Self.certificateDays)", "-CA", "\(stem).pem", "-CAkey", "\(stem).key"]
-    try await request(target, name: addresses[0], extensions: extensions, options: options)
+    try await request(target, name: String(addresses[0].prefix(64)), extensions: extensions, options: options)
   }
 
   private func request(_ target: String, name: String, extensions: [String], options: [String]) async throws {

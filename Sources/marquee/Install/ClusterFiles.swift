@@ -60,8 +60,11 @@ struct ClusterFiles {
     for host in hosts {
       let folder = "\(directory)/\(host.name)"
       try Files.makeNewFolder(folder, mode: 0o700)
-      for name in Self.shared {
-        try Files.write(try Files.text("\(operatorFolder)/\(name)"), to: "\(folder)/\(name)", mode: 0o600)
+      for name in Self.shared + serviceFiles(of: template, in: operatorFolder) {
+        guard let text = String(validating: try Files.read("\(operatorFolder)/\(name)"), as: UTF8.self) else {
+          throw CommandFailure("\(operatorFolder)/\(name) is not UTF-8 text. Move it away, and copy it yourself.")
+        }
+        try Files.write(text, to: "\(folder)/\(name)", mode: 0o600)
       }
       let file = configuration(of: host, template: template)
       let heading = ["Host \(host.name), written by `marquee init`. Relative paths begin at this file's folder."]
@@ -88,6 +91,15 @@ struct ClusterFiles {
     try put(newTemplate.rendered(heading: heading), Self.template)
   }
 
+  /// Secrets beside the template that it names, such as the backups' key. Other files may be large or binary.
+  private func serviceFiles(of template: ConfigurationFile, in folder: String) -> [String] {
+    ConfigurationKey.serviceKeys.compactMap { key in
+      guard case .file(let path) = key.kind, key.name.hasSuffix("_file") else { return nil }
+      let name = template[keyPath: path]
+      return !name.isEmpty && !name.contains("/") && Files.exists("\(folder)/\(name)") ? name : nil
+    }
+  }
+
   private func readTemplate(in folder: String) throws -> ConfigurationFile {
     for name in Self.shared + [Self.template, "ca.pem", "ca.key", "internode-ca.key"] {
       guard (try? Files.size("\(folder)/\(name)")) != nil, (try? Files.read("\(folder)/\(name)")) != nil else {
@@ -108,10 +120,13 @@ struct ClusterFiles {
     if let datacenter = hosts[0].datacenter { file.values.datacenter = datacenter }
     if hosts.contains(where: { $0.addresses.count > 1 }) { file.hostAddresses = hosts[0].addresses }
     file.values.rack = Self.rackPrefix + hosts[0].name
-    file.adminNames = names
+    // A load balancer verifies all nodes' certificates against one name.
+    let publicName = proxy.publicURL.split(separator: "/").dropFirst().map { String($0.prefix { $0 != ":" }) }
+    file.adminNames = names + publicName.filter { InternetAddress.isHostName($0) && !names.contains($0) }
     file.values.services[ProxySettings.self] = proxy
     file.httpProxies = proxies
     file.ports.https = 8443
+    file.ports.media = 7001
     file.tokenSecretFile = "token-secret"
     file.clusterSecretFile = "cluster-secret"
     file.authenticator = Configuration.Authentication.password.rawValue
@@ -131,9 +146,10 @@ struct ClusterFiles {
     file.hostAddresses = host.addresses.count > 1 ? host.addresses : []
     file.adminNames += names.filter { !template.adminNames.contains($0) }
     if let datacenter = host.datacenter { file.values.datacenter = datacenter }
-    // Nodes that share a machine fail together, so each machine is a rack. A node's rack cannot change, and the template
-    // of an earlier release gave all single nodes the same.
-    if template.values.rack.hasPrefix(Self.rackPrefix) || !template.hostAddresses.isEmpty || !file.hostAddresses.isEmpty {
+    // Nodes that share a machine fail together, so each machine is a rack. A node's rack cannot change, and the
+    // template of an earlier release gave all single nodes the same.
+    if template.values.rack.hasPrefix(Self.rackPrefix) || !template.hostAddresses.isEmpty || !file.hostAddresses.isEmpty
+    {
       file.values.rack = Self.rackPrefix + host.name
     }
     return file

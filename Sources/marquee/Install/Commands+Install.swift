@@ -31,10 +31,12 @@ extension Command {
     Command(
       words: ["init"], summary: "Writes a production cluster's configurations, secrets and certificates.",
       options: [
-        OptionRule(name: "--hosts", value: "LIST", help: "IP addresses, separated by commas.", isRequired: true),
+        OptionRule(
+          name: "--hosts", value: "LIST", help: "IP addresses or host names, separated by commas.", isRequired: true),
         OptionRule(name: "--directory", value: "DIR", help: "The folder to create (default: \(defaultDirectory))."),
         OptionRule(name: "--names", value: "LIST", help: "DNS names by which clients reach the nodes."),
-        OptionRule(name: "--public-url", value: "URL", help: "The load balancer's URL, such as https://tv.example.org."),
+        OptionRule(
+          name: "--public-url", value: "URL", help: "The load balancer's URL, such as https://tv.example.org."),
         OptionRule(name: "--media-url", value: "URL", help: "The URL of a CDN or cache for media."),
         OptionRule(name: "--proxies", value: "LIST", help: "The load balancers' IP addresses or CIDR ranges."),
         OptionRule(name: "--cluster-name", value: "NAME", help: "The cluster's name (default: marquee)."),
@@ -53,7 +55,8 @@ extension Command {
   }
 
   private static func initialize(_ arguments: Arguments) throws -> Int32 {
-    for option in ["--cluster-name", "--data-directory", "--public-url", "--media-url", "--proxies"] where arguments.has(option) && arguments.has("--from") {
+    for option in ["--cluster-name", "--data-directory", "--public-url", "--media-url", "--proxies"]
+    where arguments.has(option) && arguments.has("--from") {
       throw UsageFailure(message: "\(option) cannot be used with --from, which takes it from template.yaml")
     }
     let files = ClusterFiles(
@@ -86,7 +89,9 @@ extension Command {
     func origin(_ option: String) throws(UsageFailure) -> String {
       guard let url = arguments.text(option) else { return "" }
       guard arguments.has("--public-url") else { throw UsageFailure(message: "\(option) needs --public-url") }
-      guard let origin = ProxySettings.origin(url) else { throw UsageFailure(message: "\(option) \(ProxySettings.originRule)") }
+      guard let origin = ProxySettings.origin(url) else {
+        throw UsageFailure(message: "\(option) \(ProxySettings.originRule)")
+      }
       return origin
     }
     var settings = ProxySettings()

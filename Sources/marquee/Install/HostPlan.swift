@@ -18,8 +18,8 @@ struct HostPlan: Equatable {
     let hosts = try text.split(separator: ",", omittingEmptySubsequences: false).map(host)
     let addresses = hosts.flatMap(\.addresses)
     guard addresses.count <= maxNodes else { throw UsageFailure(message: "--hosts takes at most \(maxNodes) nodes") }
-    var seen: Set<[UInt8]?> = []
-    for address in addresses where !seen.insert(InternetAddress.bytes(address)).inserted {
+    for (index, address) in addresses.enumerated()
+    where addresses[..<index].contains(where: { InternetAddress.areSame($0, address) }) {
       throw UsageFailure(message: "--hosts lists \(address) twice")
     }
     guard Set(hosts.map { $0.datacenter == nil }).count == 1 else {
@@ -31,10 +31,9 @@ struct HostPlan: Equatable {
   private static func host(_ text: Substring) throws(UsageFailure) -> HostPlan {
     let parts = text.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
     let addresses = parts[0].split(separator: "+", omittingEmptySubsequences: false).map(String.init)
-    for address in addresses where InternetAddress.bytes(address) == nil || InternetAddress.isUnspecified(address) {
+    for address in addresses where !InternetAddress.isHost(address) || address == "operator" {
       throw UsageFailure(
-        message: "--hosts needs the IP address of each node, such as 10.0.0.1, not \(quoted(address)). "
-          + "Give DNS names with --names.")
+        message: "--hosts needs each node's IP address or host name, such as node1.example.org, not \(quoted(address))")
     }
     guard parts.count == 2 else { return HostPlan(addresses: addresses) }
     let datacenter = String(parts[1])
@@ -48,11 +47,8 @@ struct HostPlan: Equatable {
   static func parseNames(_ text: String) throws(UsageFailure) -> [String] {
     let names = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     guard names.count <= maxNames else { throw UsageFailure(message: "--names takes at most \(maxNames) names") }
-    for name in names {
-      let labels = name.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-      guard name.utf8.count <= 253, InternetAddress.bytes(name) == nil,
-        labels.allSatisfy({ isLabel($0, punctuation: "-") })
-      else { throw UsageFailure(message: "--names needs DNS names, such as tv.example.org, not \(quoted(name))") }
+    for name in names where !InternetAddress.isHostName(name) {
+      throw UsageFailure(message: "--names needs DNS names, such as tv.example.org, not \(quoted(name))")
     }
     return names
   }

@@ -236,7 +236,7 @@ struct Departure {
       let probe = Probe(world: world, client.identity)
       let report = try await ring(world)
       let lines = try names.map { name in
-        let found = report.lines.filter { $0.hostID == name || $0.address == name }
+        let found = report.lines.filter { $0.hostID == name || InternetAddress.areSame($0.address, name) }
         guard let line = found.first(where: { !$0.isUp }) ?? found.first else {
           throw CommandFailure("the cluster has no node \(name); see `marquee status`")
         }

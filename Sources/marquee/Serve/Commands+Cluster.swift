@@ -406,7 +406,7 @@ struct ClusterCommands {
           + " marquee cluster start \(node) --replace"
       }
       if report?.dataDirectory == configuration.dataDirectory,
-        await probe.isHealthy(configuration.adminConnection), await probe.answersHTTP(listen.http),
+        await probe.isHealthy(configuration.adminConnection), await probe.answersHTTP(configuration.apiConnection),
         await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
       {
         return nil

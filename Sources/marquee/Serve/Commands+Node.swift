@@ -105,7 +105,7 @@ extension ConfigurationFile {
       return self
     }
     guard hostAddresses.contains(address) else { throw CommandFailure("host_addresses does not list \(address)") }
-    guard ownAddresses == ("", "", "", "") else {
+    guard ownAddresses == ("", "", "", ""), driverAddress.isEmpty else {
       throw CommandFailure(
         "listen.cql_address and the other listen.*_address keys cannot be combined with host_addresses; remove them")
     }

@@ -1,6 +1,7 @@
 // What a node checks at its start about the store that its services use.
 
 import Backup
+import Loop
 import Node
 import Web
 import World
@@ -20,7 +21,9 @@ struct ExternalStoreChecks {
       throw CommandFailure(
         "backup.target would not back up the data in store.external: remove it, and back up that cluster")
     }
-    if store.endpoints.contains(configuration.listen.cql) {
+    let own = configuration.listen.cql
+    let addresses = store.endpoints.filter { $0.port == own.port }.flatMap { HostNames.addresses(of: $0.host) }
+    if HostNames.addresses(of: own.host).contains(where: addresses.contains) {
       throw CommandFailure(
         "store.external.contact_points lists this node's own CQL port; to use the embedded store, leave it empty")
     }

@@ -24,8 +24,8 @@ struct LocalExternalStore {
     guard let hosts = arguments.text(Self.option.name) else { return settings }
     settings.contactPoints = hosts.split(separator: ",").map(String.init)
     guard settings.isEnabled,
-      settings.contactPoints.allSatisfy({ InternetAddress.bytes(Endpoint($0)?.host ?? $0) != nil })
-    else { throw UsageFailure(message: "--store must be an IP address or IP:PORT, such as 127.0.0.101, not \(hosts)") }
+      settings.contactPoints.allSatisfy({ InternetAddress.isHost(Endpoint($0)?.host ?? $0) })
+    else { throw UsageFailure(message: "--store must be HOST or HOST:PORT, such as 127.0.0.101, not \(hosts)") }
     if let existing = try existing, existing.contactPoints != settings.contactPoints {
       throw CommandFailure(
         "the cluster exists, and --store does not change it; edit store.external in each node's marquee.yaml, or use"

@@ -53,6 +53,7 @@ enum NodeProcess {
     try storeChecks.checkSettings()
     for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
+    try configuration.resolveNames(in: world, log: log)
     let authenticator = try authenticator(configuration, world: world, log: log)
     let countries = try countries(configuration)
     let countryProblem = CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds)
@@ -68,7 +69,7 @@ enum NodeProcess {
       status = 1
       loop.stop()
     }
-    let modules = Platform.modules(try outside(configuration.services, tools, countries, loop: loop, world, log: log))
+    let modules = Platform.modules(try outside(configuration, tools, countries, loop: loop, world, log: log))
     let node = try Node(
       configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
       authenticator: authenticator)
@@ -128,15 +129,22 @@ enum NodeProcess {
   }
 
   private static func outside(
-    _ settings: Settings, _ tools: MediaTools, _ countries: CountryDatabase?, loop: Loop, _ world: World, log: Logger
+    _ configuration: Configuration, _ tools: MediaTools, _ countries: CountryDatabase?, loop: Loop, _ world: World,
+    log: Logger
   ) throws -> Platform.Outside {
-    Platform.Outside(
+    let settings = configuration.services
+    let internodeTLS: TLSSettings? = if case .tls(let tls) = configuration.internodeSecurity { tls } else { nil }
+    // Behind a load balancer, viewers' requests are relayed too.
+    let isRelaying = configuration.proxy.publicOrigin != nil
+    return Platform.Outside(
       machine: machine(loop), tools: tools, country: { countries?.country(of: $0) },
       countryProblem: { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) },
       mailer: try mailer(settings[EmailSettings.self], loop: loop, world: world),
       bucket: try bucket(settings[MediaSettings.self], world, log: log),
       keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log),
-      backupStores: try backupStores(settings[BackupSettings.self], loop: loop, world: world, log: log))
+      backupStores: try backupStores(settings[BackupSettings.self], loop: loop, world: world, log: log),
+      nodeFetch: CurlFetch(
+        loop: loop, threads: isRelaying ? 16 : 4, tls: internodeTLS, keepsConnections: isRelaying, names: world.wire))
   }
 
   /// The steps of a start that read only the configuration and the files that it names, for `marquee config check`.
@@ -147,6 +155,7 @@ enum NodeProcess {
     let services = configuration.services
     steps += [
       { _ = try authenticator(configuration, world: world(), log: log) },
+      { try configuration.resolveNames(in: world(), log: log) },
       { try configuration.checkInternodeCertificate() },
       { try ExternalStoreChecks(configuration: configuration).checkSettings() },
       { _ = try countries(configuration) },

@@ -147,7 +147,7 @@ struct ServedNode {
     if status.state == .stopped { status.reason = reason } else { status.pid = pid }
     guard status.state == .running else { return status }
     status.answersCQL = await probe.answersCQL(listen.cql, security: configuration.clientSecurity)
-    status.answersHTTP = await probe.answersHTTP(listen.http)
+    status.answersHTTP = await probe.answersHTTP(configuration.apiConnection)
     status.seedTroubles = await probe.ring(configuration.adminConnection)?.seedTroubles ?? []
     return status
   }

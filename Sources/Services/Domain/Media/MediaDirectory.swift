@@ -13,7 +13,10 @@ public struct MediaNode: Hashable, Sendable {
   public var datacenter: String
   public var rack: String
 
-  public init(hostID: String, httpAddress: String, isLive: Bool, isLeaving: Bool = false, datacenter: String = "", rack: String = "") {
+  public init(
+    hostID: String, httpAddress: String, isLive: Bool, isLeaving: Bool = false, datacenter: String = "",
+    rack: String = ""
+  ) {
     self.hostID = hostID
     self.httpAddress = httpAddress
     self.isLive = isLive
@@ -29,9 +32,13 @@ public protocol MediaDirectory: AnyObject {
   func members() -> [MediaNode]
   /// `host:port` of a node's HTTP interface, by its host id in text; nil for a node that is not known or down.
   func liveAddress(ofNode hostID: String) -> String?
+  /// The scheme, host and port at which nodes reach the one with this `httpAddress`; nil if there is none.
+  func origin(at address: String) -> String?
 }
 
 extension MediaDirectory {
+  public func origin(at address: String) -> String? { "http://\(address)" }
+
   public func liveAddress(ofNode hostID: String) -> String? {
     members().first { $0.hostID == hostID && $0.isLive }?.httpAddress
   }
@@ -54,7 +61,4 @@ public struct MediaPath: Hashable, Sendable {
 
   /// The page that plays a published playlist, whose path stands behind its `#`.
   public static let player = "/player"
-
-  /// - Parameter address: `host:port`.
-  public func url(at address: String) -> String { "http://\(address)\(text)" }
 }

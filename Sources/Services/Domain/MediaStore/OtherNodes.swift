@@ -1,4 +1,4 @@
-// Files go between nodes over HTTP, each request with a token that permits it alone: it travels in the open.
+// Files go between nodes over HTTP or HTTPS. Each request has a token that permits it alone, since it may be seen.
 
 import Base
 import Crypto
@@ -16,12 +16,17 @@ public struct OtherNodes {
   private static let tokenSeconds: Int64 = 120
 
   private let world: World
+  private let fetch: any Fetch
   private let directory: any MediaDirectory
   private let localHostID: String
   private let bearerTokens: BearerTokens?
 
   /// - Parameter bearerTokens: nil where the cluster has no secret.
-  public init(world: World, directory: any MediaDirectory, localHostID: String, bearerTokens: BearerTokens?) {
+  public init(
+    world: World, directory: any MediaDirectory, localHostID: String, bearerTokens: BearerTokens?,
+    fetch: (any Fetch)? = nil
+  ) {
+    self.fetch = fetch ?? world.fetch
     (self.world, self.directory, self.localHostID, self.bearerTokens) = (world, directory, localHostID, bearerTokens)
   }
 
@@ -50,17 +55,20 @@ public struct OtherNodes {
   /// Takes as long as bytes move. Who is sent a file may pause to sync it; who sends one has no reason to.
   /// - Parameter address: `host:port`.
   public func ask(
-    _ method: FetchMethod, _ path: MediaPath, at address: String, query: String = "", headers: [FetchHeader] = [], body: FetchBody = .none, sink: FetchSink = .bytes,
+    _ method: FetchMethod, _ path: MediaPath, at address: String, query: String = "", headers: [FetchHeader] = [],
+    body: FetchBody = .none, sink: FetchSink = .bytes,
     maxBytes: Int64 = 1 << 16, idleTimeout: Duration? = nil
   ) async throws(FetchFailure) -> FetchResponse {
+    guard let origin = directory.origin(at: address) else { throw .unreachable("\(address) is not a member") }
     let now = world.clock.wallSeconds
     let claims = BearerClaims(
       subject: localHostID, audience: BearerTokens.audience(of: method.rawValue, path.text), issuedAt: now,
       expiresAt: now + Self.tokenSeconds)
     let authorization = bearerTokens.map { [FetchHeader("Authorization", "Bearer \($0.mint(claims))")] } ?? []
-    return try await world.fetch.send(
+    return try await fetch.send(
       FetchRequest(
-        method, path.url(at: address) + query, headers: authorization + headers, body: body, sink: sink, maxBodyBytes: maxBytes,
+        method, origin + path.text + query, headers: authorization + headers, body: body, sink: sink,
+        maxBodyBytes: maxBytes,
         timeout: method == .head ? .seconds(5) : nil, idleTimeout: idleTimeout ?? .seconds(method == .get ? 5 : 30)))
   }
 }

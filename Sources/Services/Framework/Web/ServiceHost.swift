@@ -14,7 +14,9 @@ public struct ClusterMember {
   public let datacenter: String
   public let rack: String
 
-  public init(hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool, datacenter: String = "", rack: String = "") {
+  public init(
+    hostID: UUID, httpAddress: String, isLive: Bool, isLeaving: Bool, datacenter: String = "", rack: String = ""
+  ) {
     self.hostID = hostID
     self.httpAddress = httpAddress
     self.isLive = isLive
@@ -47,6 +49,8 @@ public protocol ServiceHost: AnyObject {
   var members: [ClusterMember] { get }
   /// A member's `httpAddress`; nil if it is down or unknown.
   func liveAddress(of hostID: UUID) -> String?
+  /// Where this node exchanges files with the member that has this `httpAddress`, such as `https://host:7001`.
+  func mediaOrigin(at address: String) -> String?
   /// The services' main keyspace's, over all datacenters. With an external store, 3.
   var replicationFactor: Int { get }
   var featureLevel: FeatureLevel { get }

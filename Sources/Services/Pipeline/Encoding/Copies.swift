@@ -156,7 +156,7 @@ final class Copies {
   }
 
   private func put(_ file: String, to path: MediaPath, at address: String) async throws(MediaFailure) {
-    let url = path.url(at: address)
+    let url = (directory.origin(at: address) ?? address) + path.text
     let response: FetchResponse
     do {
       let source = try world.disk.absolutePath(file)

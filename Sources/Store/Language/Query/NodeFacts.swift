@@ -2,6 +2,7 @@
 
 import Base
 import Data
+import Ring
 
 /// A driver's connection.
 public struct ClientFacts {
@@ -30,6 +31,9 @@ public struct NodeFacts {
   /// By the configuration file's keys.
   public var settings: [String: String] = [:]
   public var indexes: () -> [IndexState] = { [] }
+  /// A member's IP address among the nodes, and that for drivers.
+  public var ipAddress: (Member) -> String = { $0.address }
+  public var driverAddress: (Member) -> String = { $0.address }
 
   func rows(of table: Table, localHostID: UUID) -> [SystemRow] {
     switch (table.keyspace, table.name) {

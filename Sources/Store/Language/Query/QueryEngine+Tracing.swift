@@ -77,7 +77,7 @@ extension QueryEngine {
     let keyBytes = trace.id.bytes
     let key = PartitionKey(token: Murmur3.token(of: keyBytes), bytes: keyBytes)
     let local = metadata.snapshot.local
-    let source = InternetAddress.bytes(local.address)
+    let source = InternetAddress.bytes(facts.ipAddress(local))
     let low = random()
     let times = TraceRow.Times(
       timestampMicroseconds: trace.startedWallMicroseconds + trace.elapsedMicroseconds, nowInSeconds: clock.wallSeconds)
@@ -89,7 +89,7 @@ extension QueryEngine {
       var row = TraceRow(table: events, times: times)
       row.set("activity", Values.text(event.text))
       let member = event.source.flatMap(metadata.snapshot.member) ?? local
-      row.set("source", InternetAddress.bytes(member.address))
+      row.set("source", InternetAddress.bytes(facts.ipAddress(member)))
       row.set("source_elapsed", Values.int(Int32(clamping: event.elapsedMicroseconds)))
       row.set("source_port", Values.int(Int32(member.internodePort)))
       row.set("thread", Values.text("loop-1"))

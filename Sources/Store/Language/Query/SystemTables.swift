@@ -110,7 +110,10 @@ extension SystemView {
 
   // MARK: - Nodes
 
-  private var peers: [Member] { snapshot.members.filter { $0.hostID != snapshot.localHostID } }
+  /// Without those whose names do not resolve, since the address is the row's key.
+  private var peers: [Member] {
+    snapshot.members.filter { $0.hostID != snapshot.localHostID && !node.ipAddress($0).isEmpty }
+  }
 
   private var localRow: SystemRow {
     let local = snapshot.local
@@ -122,7 +125,8 @@ extension SystemView {
     row.text("native_protocol_version", ServerIdentity.nativeProtocolVersion)
     row.text("partitioner", ServerIdentity.partitioner)
     row.int("gossip_generation", generation)
-    for name in ["broadcast_address", "listen_address", "rpc_address"] { row.address(name, local.address) }
+    for name in ["broadcast_address", "listen_address"] { row.address(name, node.ipAddress(local)) }
+    row.address("rpc_address", node.driverAddress(local))
     row.int("broadcast_port", Int32(local.internodePort))
     row.int("listen_port", Int32(local.internodePort))
     row.int("rpc_port", Int32(local.cqlPort))
@@ -141,17 +145,17 @@ extension SystemView {
 
   private func peerRow(_ member: Member) -> SystemRow {
     var row = SystemRow()
-    row.address("peer", member.address)
-    row.address("rpc_address", member.address)
+    row.address("peer", node.ipAddress(member))
+    row.address("rpc_address", node.driverAddress(member))
     describe(member, in: &row, version: schemaVersion(member))
     return row
   }
 
   private func peerV2Row(_ member: Member) -> SystemRow {
     var row = SystemRow()
-    row.address("peer", member.address)
+    row.address("peer", node.ipAddress(member))
     row.int("peer_port", Int32(member.internodePort))
-    row.address("native_address", member.address)
+    row.address("native_address", node.driverAddress(member))
     row.int("native_port", Int32(member.cqlPort))
     describe(member, in: &row, version: schemaVersion(member))
     return row

@@ -5,7 +5,7 @@ import Base
 /// A node of the cluster as the others know it.
 public struct Member: Hashable, Sendable {
   public var hostID: UUID
-  /// The address it listens on, in text, IPv4 or IPv6.
+  /// Its IP address or host name.
   public var address: String
   public var cqlPort: UInt16
   public var httpPort: UInt16
@@ -69,5 +69,7 @@ extension Member {
 
 extension Member {
   /// Whether other nodes reach both at the same place.
-  public func hasAddress(of other: Member) -> Bool { address == other.address && internodePort == other.internodePort }
+  public func hasAddress(of other: Member) -> Bool {
+    internodePort == other.internodePort && InternetAddress.areSame(address, other.address)
+  }
 }

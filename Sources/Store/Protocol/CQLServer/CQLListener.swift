@@ -174,7 +174,7 @@ public final class CQLListener {
 
   /// Tells every connection that registered for this kind of event.
   public func publish(_ event: CQLEvent) {
-    guard let event = Self.message(event) else { return }
+    guard let event = message(event) else { return }
     let listening = connections.values.filter { $0.isRegistered(event.type) }
     var frames: [ProtocolVersion: [UInt8]] = [:]
     for connection in listening.sorted(by: { $0.number < $1.number }) {
@@ -192,9 +192,11 @@ public final class CQLListener {
     return writer.take()
   }
 
-  private static func message(_ event: CQLEvent) -> ServerEvent? {
+  private func message(_ event: CQLEvent) -> ServerEvent? {
     func address(_ member: Member) -> InetAddress? {
-      InternetAddress.bytes(member.address).map { InetAddress(bytes: $0, port: Int32(member.cqlPort)) }
+      InternetAddress.bytes(engine.facts.driverAddress(member)).map {
+        InetAddress(bytes: $0, port: Int32(member.cqlPort))
+      }
     }
     switch event {
     case .schemaChange(let change): return .schemaChange(SchemaChangeMessage(change))

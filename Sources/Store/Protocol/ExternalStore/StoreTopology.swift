@@ -19,16 +19,25 @@ struct StoreTopology {
 
   /// Nil if the node does not answer. All nodes are taken to have its port.
   init?(asking node: StoreNode) async {
-    guard let local = await node.rows("SELECT data_center, tokens FROM system.local"),
+    // A name may lead to any node, so the one that answers is then known by its address, as the others are.
+    let isName = InternetAddress.isHostName(node.endpoint.host)
+    guard
+      let local = await node.rows(
+        "SELECT data_center, tokens\(isName ? ", rpc_address, broadcast_address" : "") FROM system.local"),
       let peers = await node.rows("SELECT data_center, tokens, rpc_address, peer FROM system.peers"),
-      local.columns.count == 2, peers.columns.count == 4, let own = local.rows.first
+      local.columns.count >= 2, peers.columns.count == 4, let own = local.rows.first
     else { return nil }
-    members = [Self.member(own, at: node.endpoint, tokensType: local.columns[1].type)]
+    let endpoint = Endpoint(Self.address(in: own) ?? node.endpoint.host, node.endpoint.port)
+    members = [Self.member(own, at: endpoint, tokensType: local.columns[1].type)]
     for row in peers.rows where row[0] != nil && row[1] != nil {
-      let addresses = row[2...].compactMap(\.self).filter { [4, 16].contains($0.count) }.map(InternetAddress.text)
-      guard let address = addresses.first(where: { !InternetAddress.isUnspecified($0) }) else { continue }
+      guard let address = Self.address(in: row) else { continue }
       members.append(Self.member(row, at: Endpoint(address, node.endpoint.port), tokensType: peers.columns[1].type))
     }
+  }
+
+  private static func address(in row: [[UInt8]?]) -> String? {
+    let addresses = row[2...].compactMap(\.self).filter { [4, 16].contains($0.count) }.map(InternetAddress.text)
+    return addresses.first { !InternetAddress.isUnspecified($0) }
   }
 
   private static func member(_ row: [[UInt8]?], at endpoint: Endpoint, tokensType: CQLType) -> Member {

@@ -53,7 +53,8 @@ public struct GossipCore: Core {
   var configuration: Configuration
   /// Internode addresses where somebody must be: while nobody is known to live there they are gossiped to, so that two
   /// halves find each other.
-  private let seeds: [(address: String, port: UInt16)]
+  /// Without this node.
+  public var seeds: [(address: String, port: UInt16)]
   public private(set) var local: NodeState
   var peers: [UUID: Peer] = [:]
   /// States of strangers that there was no room for.
@@ -117,7 +118,7 @@ public struct GossipCore: Core {
     let own = local.member
     var others = peers.values.map(\.state.member).sorted { $0.hostID < $1.hostID }.filter {
       // One of before may have had this node's address.
-      $0.address != own.address || $0.internodePort != own.internodePort
+      !$0.hasAddress(of: own)
     }
     for _ in 0..<min(configuration.fanout, others.count) {
       let chosen = others.remove(at: generator.below(others.count))

@@ -39,6 +39,19 @@ public struct Vitals: Equatable, Sendable {
     public init() {}
   }
 
+  /// How a node is reached, beyond what gossip says.
+  public struct Endpoints: Equatable, Sendable {
+    /// The IP address for drivers; empty if it is the member's own address.
+    public var driverAddress: String
+    /// Where nodes exchange media over TLS; 0 if they use its HTTP port.
+    public var mediaPort: UInt16
+
+    public init(driverAddress: String = "", mediaPort: UInt16 = 0) {
+      self.driverAddress = driverAddress
+      self.mediaPort = mediaPort
+    }
+  }
+
   /// Since 1970, when it answered.
   public var wallMicroseconds: Int64 = 0
   /// It refuses writes that would go by that clock.
@@ -48,6 +61,7 @@ public struct Vitals: Equatable, Sendable {
   /// For how much longer it keeps the cluster's feature level from rising.
   public var levelWaitSeconds: UInt32 = 0
   public var recovery = Recovery()
+  public var endpoints = Endpoints()
 
   public init(isClockRefused: Bool = false, rows: Rows = .whole, log: Log = .unled) {
     self.isClockRefused = isClockRefused
@@ -67,6 +81,9 @@ extension Vitals: ByteCodable {
     for seconds in [recovery.repairedSeconds, recovery.hintSeconds, recovery.batchSeconds] { writer.seconds(seconds) }
     writer.varint(recovery.loss)
     writer.varint(recovery.acknowledgedLoss)
+    guard endpoints != Endpoints() else { return }
+    writer.lengthPrefixed(endpoints.driverAddress)
+    writer.uint16(endpoints.mediaPort)
   }
 
   /// What stands behind the last field is left for newer releases.
@@ -83,5 +100,8 @@ extension Vitals: ByteCodable {
     recovery.batchSeconds = try reader.seconds()
     recovery.loss = try reader.varint()
     recovery.acknowledgedLoss = try reader.varint()
+    if reader.isAtEnd { return }
+    endpoints.driverAddress = try reader.lengthPrefixedString(max: 64)
+    endpoints.mediaPort = try reader.uint16()
   }
 }

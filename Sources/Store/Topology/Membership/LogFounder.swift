@@ -8,7 +8,7 @@ import Ring
 import World
 
 struct LogFounder {
-  private let seeds: [Endpoint]
+  private let seedList: SeedList
   private let clusterLog: ClusterLog
   private let exchange: MetadataExchange
   private let reports: any MemberReports
@@ -21,7 +21,7 @@ struct LogFounder {
     seeds: [Endpoint], clusterLog: ClusterLog, exchange: MetadataExchange, reports: any MemberReports,
     metadata: Metadata, peers: Peers, world: World, log: Logger
   ) {
-    self.seeds = seeds
+    seedList = SeedList(configured: seeds, metadata: metadata, wire: world.wire)
     self.clusterLog = clusterLog
     self.exchange = exchange
     self.reports = reports
@@ -35,6 +35,7 @@ struct LogFounder {
   /// higher epoch; otherwise a seed that has lost its disk would start a second cluster while the others are down.
   func foundIfFirst() {
     let snapshot = metadata.snapshot
+    let seeds = seedList.all
     let alive = snapshot.members.filter { metadata.isAlive($0.hostID) }
     let seedsThere = alive.count { seeds.contains(Endpoint($0.address, $0.internodePort)) }
     let isFirst = seeds.first.map { $0 == Endpoint(snapshot.local.address, snapshot.local.internodePort) } ?? true

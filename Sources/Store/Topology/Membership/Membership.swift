@@ -24,8 +24,8 @@ public final class Membership {
   private let log: Logger
   private let gossip: Notice<NodeStates>
   public let vitals: VitalsExchange
-  /// Without this node.
-  private let seeds: [Endpoint]
+  private let seedList: SeedList
+  private var seeds: [Endpoint] { seedList.others }
   private var complaintPause = minComplaintPause
   private var nextComplaint: Instant
   private var timer: RepeatingTimer?
@@ -60,7 +60,7 @@ public final class Membership {
     self.world = world
     self.log = log
     let member = metadata.snapshot.local
-    self.seeds = seeds.filter { $0 != Endpoint(member.address, member.internodePort) }
+    seedList = SeedList(configured: seeds, metadata: metadata, wire: world.wire)
     started = world.clock.now
     nextComplaint = started + Self.minComplaintPause
     let local = NodeState(
@@ -265,6 +265,7 @@ public final class Membership {
 
   private func tick() {
     complain()
+    core.seeds = seeds.map { ($0.host, $0.port) }
     step { $0.tick(now: world.clock.now, random: world.entropy.next(), into: &$1) }
     // A pull that failed is tried again as long as somebody has more.
     let epoch = metadata.snapshot.epoch

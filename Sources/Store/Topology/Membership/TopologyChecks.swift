@@ -64,12 +64,14 @@ struct TopologyChecks {
   /// Another member, which is away, by its host id or address.
   private func replaceable(_ name: String, by member: Member) throws(SchemaConflict) -> UUID? {
     let other = metadata.snapshot.members.first { other in
-      let isThere = other.address == name && (name != member.address || other.internodePort == member.internodePort)
+      let isThere =
+        InternetAddress.areSame(other.address, name)
+        && (!InternetAddress.areSame(name, member.address) || other.internodePort == member.internodePort)
       return other.hostID != member.hostID && (isThere || "\(other.hostID)" == name)
     }
     guard let other, metadata.isAlive(other.hostID) else { return other?.hostID }
     // Two cannot answer at one address: soon it is found away.
-    throw SchemaConflict(other.address == member.address ? .membersMove : .memberLives)
+    throw SchemaConflict(InternetAddress.areSame(other.address, member.address) ? .membersMove : .memberLives)
   }
 
   /// Whether there would be enough nodes, and all answer from which rows are fetched.

@@ -33,6 +33,7 @@ public final class VitalsExchange {
   /// The part of them that depends on the receiver, and what another node has said there, asking or answering.
   public var recovery: (_ receiver: UUID) -> Vitals.Recovery = { _ in Vitals.Recovery() }
   public var onRecovery: (Vitals.Recovery, _ from: UUID) -> Void = { _, _ in }
+  public var onEndpoints: (Vitals.Endpoints, _ from: UUID) -> Void = { _, _ in }
 
   init(metadata: Metadata, peers: Peers, world: World, log: Logger) {
     call = Call(.vitals, peers)
@@ -42,6 +43,7 @@ public final class VitalsExchange {
     lastOrigin = ClockReadings.origin(wallMicroseconds: world.clock.wallMicroseconds, at: world.clock.now)
     call.serve { [unowned self] theirs, from, answer in
       onRecovery(theirs.recovery, from)
+      onEndpoints(theirs.endpoints, from)
       answer(.success(own(for: from)))
     }
     metadata.observe { [unowned self] in
@@ -98,6 +100,7 @@ public final class VitalsExchange {
         clocks.heard(vitals.wallMicroseconds, from: hostID, asked: began, now: world.clock.now)
         roundTrips[hostID] = world.clock.now.microseconds(since: began)
         onRecovery(vitals.recovery, hostID)
+        onEndpoints(vitals.endpoints, hostID)
       }
       done()
     }

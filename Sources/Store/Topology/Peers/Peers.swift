@@ -135,7 +135,7 @@ public final class Peers {
   public func setEndpoint(_ endpoint: Endpoint, of hostID: UUID) {
     guard hostID != localHostID else { return }
     // A member of before had this node's address: there it is not.
-    let isHere = endpoint == Endpoint(identity.address, identity.port)
+    let isHere = endpoint.port == identity.port && InternetAddress.areSame(endpoint.host, identity.address)
     for lane in Lane.allCases { linkOf[Int(lane.rawValue)][hostID] = isHere ? nil : link(endpoint, lane) }
   }
 
@@ -158,7 +158,9 @@ public final class Peers {
     case true?: return nil
     case false?: return "the certificate was not issued for this host id"
     case nil:
-      guard let known = linkOf[0][theirs.hostID]?.endpoint.host, known != theirs.address else { return nil }
+      guard let known = linkOf[0][theirs.hostID]?.endpoint.host, !InternetAddress.areSame(known, theirs.address) else {
+        return nil
+      }
       return "host \(theirs.hostID) is known at \(known); to move, its certificate must name its id (URI:urn:uuid:…)"
     }
   }
