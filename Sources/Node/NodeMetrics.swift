@@ -37,9 +37,17 @@ struct NodeMetrics {
     tables(&lines)
     repair(&lines)
     cluster(&lines)
+    certificates(&lines)
     services(&lines)
     lines.backgroundJobs(node.world.jobs)
     return lines.text
+  }
+
+  private func certificates(_ lines: inout MetricLines) {
+    lines.family("certificate_expiry_seconds", "gauge", "Seconds until a TLS certificate that this node uses expires.")
+    for (file, seconds) in node.world.wire.certificateSecondsLeft.sorted(by: { $0.key < $1.key }) {
+      lines.sample("certificate_expiry_seconds", labels: ["file": file], "\(seconds)")
+    }
   }
 
   private func snapshots(_ lines: inout MetricLines) {

@@ -105,8 +105,8 @@ import World
     return Failure(message: "\(words): \(unsafe String(cString: reason))")
   }
 
-  /// The certificate's serial number in hex and the days until it expires; nil where there is none.
-  var certificate: (serial: String, daysLeft: Int)? {
+  /// The certificate's serial number in hex and the time until it expires; nil where there is none.
+  var certificate: (serial: String, secondsLeft: Int)? {
     guard let certificate = unsafe SSL_CTX_get0_certificate(pointer) else { return nil }
     var days: Int32 = 0
     var seconds: Int32 = 0
@@ -115,7 +115,7 @@ import World
     defer { unsafe BN_free(number) }
     guard let text = unsafe BN_bn2hex(number) else { return nil }
     defer { unsafe CRYPTO_free(text, "TLSContext", 0) }
-    return (unsafe String(cString: text), Int(days))
+    return (unsafe String(cString: text), Int(days) * 86_400 + Int(seconds))
   }
 }
 
@@ -154,6 +154,14 @@ final class TLSContexts {
     }
   }
 
+  /// By certificate file.
+  var secondsLeft: [String: Int] {
+    let pairs = contexts.compactMap { settings, context in
+      context.certificate.map { (settings.certificateFile, $0.secondsLeft) }
+    }
+    return Dictionary(pairs, uniquingKeysWith: min)
+  }
+
   func reload() {
     for context in contexts.values {
       do throws(TLSContext.Failure) {
@@ -165,7 +173,8 @@ final class TLSContexts {
   }
 
   private func say(_ event: String, _ context: TLSContext) {
-    guard let (serial, daysLeft) = context.certificate else { return }
+    guard let (serial, secondsLeft) = context.certificate else { return }
+    let daysLeft = secondsLeft / 86_400
     let level: LogLevel = daysLeft < Self.warnDays ? .warning : .info
     logger.log(
       level, level == .warning ? "\(event) that expires soon or has expired; renew it" : event,

@@ -42,7 +42,8 @@ public final class Wires: Wire {
   }
 
   public func listen(
-    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix],
+    accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
     guard case .tls(let settings) = security else { return try listenPlain(endpoint, proxies, accept: accept) }
     if settings.certificateFile.isEmpty { throw .security("a listener needs a certificate") }
@@ -56,6 +57,7 @@ public final class Wires: Wire {
   }
 
   public func reloadSecurity() { contexts.reload() }
+  public var certificateSecondsLeft: [String: Int] { contexts.secondsLeft }
 
   /// Loads the files of these settings, as listening or connecting would.
   public func check(_ settings: TLSSettings) throws(WireFailure) { _ = try contexts.context(settings) }
@@ -63,7 +65,8 @@ public final class Wires: Wire {
   private func listenPlain(
     _ endpoint: Endpoint, _ proxies: [IPPrefix], accept: @escaping (SocketStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
-    guard let address = InternetAddress.isHostName(endpoint.host) ? resolver.resolveNow(endpoint.host) : endpoint.host else {
+    guard let address = InternetAddress.isHostName(endpoint.host) ? resolver.resolveNow(endpoint.host) : endpoint.host
+    else {
       throw .unresolved(endpoint.host)
     }
     let socket = unsafe cuv_listen(address, endpoint.port, Self.backlog)

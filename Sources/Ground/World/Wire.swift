@@ -109,7 +109,8 @@ public protocol Wire: AnyObject {
 
   /// The same, where connections from `proxies` start with a PROXY protocol header, which gives the stream's `peer`.
   func listen(
-    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix],
+    accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener
 
   /// The same with a say about security. Output that is appended before the handshake is done is never sent in the
@@ -124,6 +125,9 @@ public protocol Wire: AnyObject {
   /// Looks now whether certificate files have changed, rather than at the next of the regular looks. Files that
   /// cannot be used are logged, and those before them stay in use.
   func reloadSecurity()
+
+  /// By file, the seconds until the certificate that was loaded from it expires.
+  var certificateSecondsLeft: [String: Int] { get }
 }
 
 extension Wire {

@@ -47,7 +47,8 @@ extension Wire {
   }
 
   public func listen(
-    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix], accept: @escaping (any ByteStream) -> (any StreamHandler)?
+    _ endpoint: Endpoint, security: WireSecurity, proxies: [IPPrefix],
+    accept: @escaping (any ByteStream) -> (any StreamHandler)?
   ) throws(WireFailure) -> any Listener {
     precondition(proxies.isEmpty, "this wire has no PROXY protocol")
     return try listen(endpoint, security: security, accept: accept)
@@ -61,4 +62,5 @@ extension Wire {
   }
 
   public func reloadSecurity() {}
+  public var certificateSecondsLeft: [String: Int] { [:] }
 }
