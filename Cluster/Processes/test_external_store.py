@@ -38,12 +38,13 @@ def test_settings_that_cannot_work_are_refused(directory):
     cluster = Cluster(directory / "cluster")
     file = directory / "marquee.yaml"
     for text, words in [
-        ("store: {external: {contact_points: [db.example]}}", "must list IP addresses"),
+        ("store: {external: {contact_points: [db..example]}}", "must list IP addresses"),
         ("store: {contact_points: [10.0.0.1]}", "its keys belong in store.external"),
         ("store: {external: {user: marquee}}", "needs contact_points"),
         ("store: {external: {contact_points: [10.0.0.1], user: marquee}}", "both user and password_file"),
         ("store: {external: {contact_points: [10.0.0.1], user: marquee, password_file: gone}}", "gone"),
         ("store: {external: {contact_points: [127.0.0.1]}}", "own CQL port"),
+        ("store: {external: {contact_points: [localhost]}}", "own CQL port"),
         ("store: {external: {contact_points: [10.0.0.1, '10.0.0.2:9142']}}", "the same port"),
         ("store: {external: {contact_points: [10.0.0.1], ca_file: gone.pem}}", "gone.pem"),
         ("store: {external: {contact_points: [10.0.0.1]}}\nbackup: {target: /backups}", "would not back up"),
@@ -52,7 +53,7 @@ def test_settings_that_cannot_work_are_refused(directory):
         done = cluster.run("config", "check", file)
         assert done.returncode == 1 and words in done.stdout + done.stderr, (text, done)
     up = ["cluster", "up", "--nodes", 1, "--directory", cluster.directory, "--store"]
-    assert "must be an IP address" in cluster.run(*up, "db.example").stderr
+    assert "must be HOST" in cluster.run(*up, "db..example").stderr
     try:
         done = cluster.run(*up, STORE)
         assert done.returncode == 1 and f"connection refused by {STORE}:9042" in done.stdout, done

@@ -87,6 +87,12 @@ def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
     assert setting(added, "seeds") == setting(first, "seeds")
     assert (added / "token-secret").read_bytes() == (first / "token-secret").read_bytes()
 
+    (operator / "backup-key").write_text("a secret")
+    template = operator / "template.yaml"
+    template.write_text(template.read_text().replace(' key_file: ""', " key_file: backup-key"))
+    marquee(directory, "init", "--hosts", "10.0.0.5", "--from", operator, "--directory", "keyed")
+    assert (directory / "keyed/10.0.0.5/backup-key").read_text() == "a secret"
+
     marquee(directory, "config", "check", added / "marquee.yaml")
     for name in ("internode.pem", "internode.key"):
         (added / name).write_bytes((first / name).read_bytes())
@@ -96,7 +102,7 @@ def test_each_host_gets_its_own_keys_and_no_ca_key(directory):
 @pytest.mark.parametrize(
     ("options", "status", "words"),
     [
-        (["--hosts", "db1.example.org"], 64, "--names"),
+        (["--hosts", "db1..example.org"], 64, "host name"),
         (["--hosts", "10.0.0.1,,10.0.0.2"], 64, "IP address"),
         (["--hosts", "0.0.0.0"], 64, "IP address"),
         (["--hosts", "\x1b[2J"], 64, "IP address"),

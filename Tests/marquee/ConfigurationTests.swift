@@ -135,7 +135,10 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     ("durability: always\n", "5: durability must be one of periodic, group"),
     ("seeds: 127.0.0.1\n", "5: seeds must be a list, such as [127.0.0.1, 127.0.0.2]"),
     ("  admin_names: [a, []]\n", "5: listen.admin_names must be a list, such as [node1.example]"),
-    ("seeds:\n  - 127.0.0.1\n  - []\n", "7: seeds must list IP addresses, such as 127.0.0.1 or 127.0.0.1:7000"),
+    (
+      "seeds:\n  - 127.0.0.1\n  - []\n",
+      "7: seeds must list IP addresses or host names, such as 127.0.0.1 or 127.0.0.1:7000"
+    ),
     ("memory: 3\n", "5: memory is a section; put its keys on indented lines below it"),
     ("rack: {a: b}\n", "5: rack must be a string"),
     ("data_directory: other\n", "5: data_directory is already set on line 2"),
@@ -175,7 +178,7 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
   }
 
   /// Drivers and the other nodes are told this address: it must be one that they can reach.
-  @Test(arguments: ["0.0.0.0", "::", "0:0::0", "node1.example", "127.0.0.1:9042", "127.0.0"])
+  @Test(arguments: ["0.0.0.0", "::", "0:0::0", "node1..example", "127.0.0.1:9042", "127.0.0"])
   func anAddressThatNobodyCanReachIsRefused(address: String) {
     let found = problems("cluster_name: film\ndata_directory: data\nlisten:\n  address: '\(address)'\n")
     #expect(found.count == 1 && found.allSatisfy { $0.hasPrefix("4: listen.address must be ") })
@@ -196,7 +199,10 @@ private let least = "cluster_name: film\ndata_directory: data\nlisten:\n  addres
     #expect(configuration.listen.internode == Endpoint("127.0.0.1", 7000))
     #expect(configuration.listen.admin == Endpoint("127.0.0.8", 10000))
     #expect(configuration.seeds == [Endpoint("127.0.0.1", 7000)])
-    #expect(problems(least + "  admin_address: here\n") == ["5: listen.admin_address must be an IP address, not here"])
+    #expect(
+      problems(least + "  admin_address: a/b\n") == [
+        "5: listen.admin_address must be an IP address or a host name, not a/b"
+      ])
     let several = try read(least + "  cql_address: 0.0.0.0\nhost_addresses: [10.0.0.1]\n" + secret)
     #expect(throws: CommandFailure.self) { try several.ofNode(at: "10.0.0.1") }
   }

@@ -212,8 +212,8 @@ import World
       #expect(throws: WireFailure.addressInUse(first.local)) {
         _ = try world.wire.listen(first.local) { _ in nil }
       }
-      #expect(throws: WireFailure.invalidAddress(Endpoint("no.such.host", 1))) {
-        _ = try world.wire.listen(Endpoint("no.such.host", 1)) { _ in nil }
+      #expect(throws: WireFailure.invalidAddress(Endpoint("no such host", 1))) {
+        _ = try world.wire.listen(Endpoint("no such host", 1)) { _ in nil }
       }
       #expect(throws: WireFailure.addressNotAvailable(Endpoint("203.0.113.1", 0))) {
         _ = try world.wire.listen(Endpoint("203.0.113.1", 0)) { _ in nil }
