@@ -12,6 +12,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Harness"))
 
+from certificates import Authority
 from cluster import ROOT, Cluster, address, request, wait_until
 from fleet import PORT, Fleet, edge_address
 
@@ -136,8 +137,10 @@ def metrics_page(cluster: Cluster) -> str:
 
 
 def pages(directory: Path) -> dict[Path, str]:
-    """Two nodes, so that the metrics about peers have samples."""
-    cluster = Cluster(directory / "cluster", 2, "canary: true\nbilling: {provider: test}\n")
+    """Two nodes, so that the metrics about peers have samples, and HTTPS for that about certificates."""
+    certificate, key = Authority(directory / "authority", "references").issue("node")
+    tls = f"client_encryption_options: {{certificate: {certificate}, private_key: {key}}}\n"
+    cluster = Cluster(directory / "cluster", 2, tls + "canary: true\nbilling: {provider: test}\n", ", https_port: 8443")
     return {
         DOCS / "reference-commands.md": commands_page(json.loads(cluster.marquee("help", "--json"))),
         DOCS / "reference-configuration.md": configuration_page(

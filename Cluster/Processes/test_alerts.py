@@ -56,6 +56,12 @@ CASES = {
     "JobFailing": {"marquee_background_job_failures_total": (SETTLED, RISING)},
     "BillingPaused": {"marquee_billing_paused": (ZERO, ONE)},
     "BillingLate": {"marquee_billing_late_seconds": ((60, 0), NOW)},
+    "PaymentProviderFailing": {"marquee_billing_provider_failures_total": (SETTLED, RISING)},
+    "PaymentsDeclined": {
+        'marquee_billing_payments_total,outcome="failed"': (RISING, (0, 3)),
+        'marquee_billing_payments_total,outcome="succeeded"': ((0, 2), (0, 2)),
+    },
+    "CertificateExpiring": {"marquee_certificate_expiry_seconds": ((30 * 86400, -60), (22 * 86400, -60))},
     "StrayCharge": {
         'marquee_billing_webhooks_total,outcome="stray"': (SETTLED, RISING),
         'marquee_billing_webhooks_total,outcome="other"': (RISING, RISING),

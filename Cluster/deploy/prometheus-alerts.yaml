@@ -71,6 +71,13 @@ groups:
         annotations:
           summary: "The newest restorable second is {{ $value | humanizeDuration }} old."
           runbook: backup.md#backups-fall-behind
+      - alert: MarqueePaymentProviderFailing
+        expr: sum by (job) (increase(marquee_billing_provider_failures_total[15m])) > 0
+        for: 20m
+        labels: {severity: page}
+        annotations:
+          summary: "Calls to the payment provider keep failing, so customers watch without paying."
+          runbook: billing.md#when-a-payment-fails
       - alert: MarqueeBackupTestFailed
         expr: marquee_backup_test_failed == 1
         labels: {severity: page}
@@ -187,6 +194,20 @@ groups:
         annotations:
           summary: "Renewals or billing events are overdue on {{ $labels.instance }}."
           runbook: billing.md#send-events-to-other-systems
+      - alert: MarqueePaymentsDeclined
+        expr: >-
+          sum by (job) (increase(marquee_billing_payments_total{outcome="failed"}[6h])) > 10
+          > sum by (job) (increase(marquee_billing_payments_total{outcome="succeeded"}[6h]))
+        labels: {severity: ticket}
+        annotations:
+          summary: "More payments have failed than succeeded in the last six hours."
+          runbook: billing.md#when-a-payment-fails
+      - alert: MarqueeCertificateExpiring
+        expr: marquee_certificate_expiry_seconds < 21 * 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          runbook: deploying.md#add-hosts-or-renew-certificates
       - alert: MarqueeStrayCharge
         expr: increase(marquee_billing_webhooks_total{outcome="stray"}[1h]) > 0
         labels: {severity: ticket}
