@@ -1,0 +1,85 @@
+"""Runs nginx or HAProxy in front of a deployment, from the files in Cluster/deploy with other names and paths."""
+
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from cluster import ROOT, expect, request, wait_until
+from deployment import Deployment
+from private_network import unpacked
+
+DEPLOY = ROOT / "Cluster" / "deploy"
+
+
+class Proxies:
+    """They listen at `address`, and connect to the nodes from `source`. This process trusts their certificate."""
+
+    def __init__(self, deployment: Deployment, site: str, media: str, address: str, source: str) -> None:
+        self.deployment = deployment
+        self.site = site
+        self.media = media
+        self.address = address
+        self.source = source
+        self.folder = deployment.directory / "proxy"
+        self.folder.mkdir()
+        self.certificate = self.folder / "public.pem"
+        names = ",".join(f"DNS:{urlsplit(url).hostname}" for url in (site, media))
+        command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-subj", "/CN=Marquee test"]
+        command += ["-addext", f"subjectAltName={names}", "-out", "public.pem", "-keyout", "public.pem.key"]
+        subprocess.run(command, cwd=self.folder, check=True, capture_output=True)
+        authority = Path(shutil.copy(deployment.operator / "ca.pem", self.folder))
+        (self.folder / "trusted.pem").write_text(self.certificate.read_text() + authority.read_text())
+        os.environ["SSL_CERT_FILE"] = str(self.folder / "trusted.pem")
+
+    def adapted(self, name: str, url: str) -> str:
+        def servers(match: re.Match[str]) -> str:
+            return "".join(re.sub(r"node1(\.example\.org)?", node, match[1]) for node in self.deployment.nodes)
+
+        text = re.sub(r"( +server node1.*\n)( +server node.*\n)+", servers, (DEPLOY / name).read_text())
+        text = re.sub(r" :?443 ", f" {self.address}:{urlsplit(url).port or 443} ", text)
+        text = text.replace("tv.example.org", urlsplit(self.site).hostname or "")
+        text = text.replace("media.example.org", urlsplit(self.media).hostname or "")
+        return re.sub("/etc/marquee-proxy|/var/lib/nginx", str(self.folder), text)
+
+    def configuration(self, program: str) -> str:
+        if program == "haproxy":
+            text = re.sub(r" +(user|group) haproxy\n", "", self.adapted("haproxy.cfg", self.site))
+            return f"{text}    source {self.source}\n"
+        kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+        lines = ["user root;" if os.getuid() == 0 else "", "daemon off; pid nginx.pid; error_log stderr; events {}"]
+        lines += ["http {", f"access_log access.log; proxy_bind {self.source};"]
+        lines += [f"{kind}_temp_path {kind};" for kind in kinds]
+        lines += [self.adapted("nginx.conf", self.site), self.adapted("nginx-cache.conf", self.media), "}"]
+        return "\n".join(lines)
+
+    @contextmanager
+    def running(self, program: str, changes: dict[str, str] | None = None) -> Iterator[None]:
+        """`program` is nginx, which is also the cache, or haproxy. `changes` replace texts of its configuration."""
+        text = self.configuration(program)
+        for old, new in (changes or {}).items():
+            expect(old in text, f"{program}'s configuration lacks {old}")
+            text = text.replace(old, new)
+        file = self.folder / f"{program}.conf"
+        file.write_text(text)
+        options = ["-f"] if program == "haproxy" else ["-e", "stderr", "-p", str(self.folder), "-c"]
+        log = self.folder / f"{program}.log"
+        with self.deployment.inside(), log.open("ab") as output:
+            process = subprocess.Popen([*unpacked(program), *options, file], stdout=output, stderr=output)
+
+        def is_ready() -> bool:
+            expect(process.poll() is None, f"{program} has stopped: {log.read_text()}")
+            with suppress(OSError):
+                return all(request("GET", f"{self.site}/ready")[0] == 200 for _ in self.deployment.nodes)
+            return False
+
+        try:
+            wait_until(is_ready, 60, f"the nodes are ready behind {program}")
+            yield
+        finally:
+            process.terminate()
+            process.wait()
