@@ -23,6 +23,8 @@ NOT_RUN_HERE = {"host status", "host drain", "host down"}
 NOT_RUN_HERE.add("backup test")
 # It needs an index; test_cql_features.py reads its JSON.
 NOT_RUN_HERE.add("index verify")
+# It needs an app's code; test_staff_totp.py reads its JSON.
+NOT_RUN_HERE.add("staff confirm")
 
 
 def field_names(value):
@@ -193,6 +195,8 @@ def customers(user):
     customer.give_card()
     customer.choose("basic")
     user.check("staff add sam support", typed=PASSWORD)
+    user.check("staff enrol sam", typed=PASSWORD)
+    user.check("staff reset-totp sam")
     as_sam = {"MARQUEE_TOKEN": user.check("staff sign-in sam", typed=PASSWORD)["access_token"]}
     user.check(f"billing refund {EMAIL} 1 1.00 --reason test")
     user.check(f"billing extend {EMAIL} 1 --reason test")

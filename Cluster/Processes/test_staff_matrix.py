@@ -80,6 +80,35 @@ def test_no_role_gets_at_another_roles_routes(directory):
         assert min(counts.values()) >= 5, counts
 
 
+def test_a_changed_members_token_opens_no_route(directory):
+    with running_cluster(directory, 3) as cluster:
+        load_schemas()
+        secret = ["--secret-file", cluster.directory / "token-secret"]
+        nobody = cluster.marquee("token", "--scope", "metrics", *secret).strip()
+        routes = [route for route in guarded_routes() if refused_scope(*route[:2], nobody)]
+        roles = ",".join(SCOPES)
+        assert len(routes) > 50
+        # A removal, a demotion and a new password, each on another node than the one that is asked.
+        for change in (["remove", "sam"], ["add", "sam", "content"], ["add", "sam", roles]):
+            for is_read in (False, True):
+                token = cluster.hire("sam", roles, PASSWORD)
+                assert request("GET", f"http://{address(1)}:10000/staff", token=token)[0] == 200
+                cluster.marquee("staff", *change, *secret, "--node", address(2), typed="another password")
+                time.sleep(2 if is_read else 0)
+                for method, url, _ in routes:
+                    if (method == "GET") == is_read:
+                        assert b"changed or removed" in request(method, url, token=token)[2], (change, method, url)
+
+        current = cluster.hire("olga", roles, PASSWORD)
+        cluster.kill(2)
+        cluster.kill(3)
+        for method, url, scope in routes:
+            if (method, scope) != ("GET", "operations"):
+                assert request(method, url, token=current)[0] == 503, (method, url)
+        figures = f"http://{address(1)}:10000/figures"
+        assert [request("GET", figures, token=one)[0] for one in (current, token)] == [200, 401]
+
+
 def browser_session(name, port):
     body = {"name": name, "password": PASSWORD}
     own_page = {"Sec-Fetch-Site": "same-origin"}
