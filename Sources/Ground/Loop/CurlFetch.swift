@@ -21,11 +21,16 @@ public final class CurlFetch: Fetch {
   private let tls: TLSSettings?
   /// Nil: each request has a connection of its own.
   private let idle: IdleHandles?
+  private var names: (any Wire)?
 
   /// - Parameters:
   ///   - threads: as many requests run at once.
   ///   - keepsConnections: for a client that asks the same few servers all the time.
-  public init(loop: Loop, threads: Int = 4, tls: TLSSettings? = nil, keepsConnections: Bool = false) {
+  ///   - names: gives the addresses of URLs with a port, so that they outlast a failure of DNS.
+  public init(
+    loop: Loop, threads: Int = 4, tls: TLSSettings? = nil, keepsConnections: Bool = false, names: (any Wire)? = nil
+  ) {
+    self.names = names
     self.loop = loop
     pool = ThreadPool(threads: threads, maxQueued: Self.maxWaiting)
     self.tls = tls
@@ -87,6 +92,12 @@ public final class CurlFetch: Fetch {
     }
   }
 
+  /// An entry for CURLOPT_RESOLVE.
+  private static func resolution(of server: Endpoint, to addresses: [String]) -> String? {
+    guard !addresses.isEmpty, addresses != [server.host] else { return nil }
+    return "\(server):" + addresses.map { $0.contains(":") ? "[\($0)]" : $0 }.joined(separator: ",")
+  }
+
   private func submit(
     _ request: FetchRequest, _ transfer: Transfer, completion: @escaping (Result<FetchResponse, FetchFailure>) -> Void
   ) -> any FetchTransfer {
@@ -98,8 +109,11 @@ public final class CurlFetch: Fetch {
       completion(transfer.shared.result.take() ?? .failure(.cancelled))
     }
     let shared = transfer.shared
+    let server = request.url.split(separator: "/").dropFirst().first.flatMap { Endpoint(String($0)) }
+    let addresses = server.flatMap { names?.addresses(of: $0.host) } ?? []
+    let known = server.flatMap { Self.resolution(of: $0, to: addresses) }
     let isQueued = pool.submit { [tls, idle] in
-      shared.result.put(CurlRequest(request, shared, tls: tls, idle: idle).run())
+      shared.result.put(CurlRequest(request, shared, tls: tls, idle: idle, resolution: known).run())
       mailbox.post(number)
     }
     if !isQueued {

@@ -16,6 +16,7 @@ import World
   private let shared: SharedTransfer
   private let tls: TLSSettings?
   private let idle: IdleHandles?
+  private let resolution: String?
   private var headers: [FetchHeader] = []
   private var headerBytes = 0
   private var body: [UInt8] = []
@@ -29,7 +30,8 @@ import World
   private let report: (@Sendable () -> Void)?
   private let reportArrival: (@Sendable () -> Void)?
 
-  init(_ request: FetchRequest, _ shared: SharedTransfer, tls: TLSSettings?, idle: IdleHandles?) {
+  init(_ request: FetchRequest, _ shared: SharedTransfer, tls: TLSSettings?, idle: IdleHandles?, resolution: String?) {
+    self.resolution = resolution
     self.idle = idle
     self.tls = tls
     self.request = request
@@ -118,6 +120,10 @@ import World
       unsafe list = unsafe curl_slist_append(list, line)
     }
     defer { unsafe curl_slist_free_all(list) }
+    var resolutions: UnsafeMutablePointer<curl_slist>?
+    if let resolution { unsafe resolutions = unsafe curl_slist_append(nil, resolution) }
+    defer { unsafe curl_slist_free_all(resolutions) }
+    unsafe ccurl_set_list(handle, CURLOPT_RESOLVE, resolutions)
     setOptions()
     unsafe ccurl_set_list(handle, CURLOPT_HTTPHEADER, list)
     return unsafe curl_easy_perform(handle)

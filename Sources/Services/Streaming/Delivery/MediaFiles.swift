@@ -71,7 +71,7 @@ public final class MediaFiles {
   }
 
   private func representation(of file: PublishedFile, sizeBytes: Int64) -> Representation {
-    if let known = representations.get(file) { return known }
+    if let known = representations.get(file), known.sizeBytes == sizeBytes { return known }
     let made = Representation(file, sizeBytes: sizeBytes)
     representations.set(file, made)
     return made

@@ -9,7 +9,7 @@ import Media
 import Web
 
 public struct Representation {
-  private let sizeBytes: Int64
+  let sizeBytes: Int64
   private let tag: String
   private let contentType: String
   private var fields = ResponseHead(200)
