@@ -35,6 +35,23 @@ import Testing
     Store(home: .directory(path), options: options, timers: TestTimers(), wake: {})
   }
 
+  /// A step that misses the page cache goes on only at the end of a tick, and these tests have no event loop.
+  @discardableResult
+  private func takeStep(_ store: Store) -> Bool {
+    while store.maintenance.isLoading, !store.resumeLoadedReads() { sched_yield() }
+    return store.maintain()
+  }
+
+  /// As the kernel may at any time.
+  private func evictTables(in path: String) {
+    for number in 0..<100 {
+      let file = open("\(path)/\(String(1_000_000 + number).dropFirst()).ldb", O_RDONLY)
+      guard file >= 0 else { continue }
+      posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED)
+      close(file)
+    }
+  }
+
   @Test func reopen() throws {
     try withDirectory { path in
       var options = StoreOptions()
@@ -122,7 +139,7 @@ import Testing
       store.erase(partitionKey(5), incarnation: someIncarnation)
       for _ in 0..<2_000_000 where store.counters.erasures == 0 {
         store.endTick()
-        store.maintain()
+        takeStep(store)
         sched_yield()
       }
       #expect(store.counters.erasures == 1)
@@ -152,7 +169,7 @@ import Testing
       try store.apply(mutation(partitionKey(5), [.partitionDeletion(deletion)]))
       store.erase(partitionKey(5), incarnation: someIncarnation)
       store.endTick()
-      store.maintain()
+      takeStep(store)
       try store.close()
       store = make(path)
       try store.open()
@@ -160,7 +177,7 @@ import Testing
       store.keepsForOthers = { isKept }
       func maintain(until isDone: (_ isPassDone: Bool) -> Bool) {
         for _ in 0..<2_000_000 {
-          let isPassDone = store.maintain()
+          let isPassDone = takeStep(store)
           store.endTick()
           if isDone(isPassDone) { return }
           sched_yield()
@@ -171,7 +188,7 @@ import Testing
       try store.deleteLocal(Array("hint".utf8))
       isKept = false
       // The deletion is still in the tick's batch, and the compaction is faster than the end of the tick.
-      store.maintain()
+      takeStep(store)
       while store.database.isCompacting { sched_yield() }
       maintain { _ in store.counters.erasures > 0 }
       #expect(store.counters.erasures == 1)
@@ -214,6 +231,7 @@ import Testing
       try store.write(mutation(partitionKey(1), [kept], incarnation: 4))
       #expect(bytes(in: path) > 1_500_000)
       #expect((store.approximateBytes(incarnation: someIncarnation) > 0) == isFlushed)
+      evictTables(in: path)
       var job: CompactionJob?
       if isDropped {
         try store.drop(incarnation: someIncarnation)
@@ -222,7 +240,7 @@ import Testing
         job = store.compact(incarnations: [someIncarnation], includesRecords: false)
       }
       for _ in 0..<10_000 {
-        if store.maintain() { break }
+        if takeStep(store) { break }
         while store.database.isCompacting || store.database.pressure != .none { sched_yield() }
       }
       #expect(job?.isDone != false && job?.failure == nil)
