@@ -202,7 +202,7 @@ def test_the_inbox_leads_to_findings_and_acts_in_bulk(directory):
         desk.sees("broken: The job is not held")
         assert api("GET", "videos/black/encoding", token)["quality"]["overruled"]["by"] == "staff:eve"
         desk.click("button", "Retry")
-        desk.sees("broken: This node does not have its source")
+        desk.sees("broken: No live node has its source")
         desk.click("button", "Dismiss")
         desk.sees("No encode is held")
         extends_licences(desk, token)
