@@ -168,9 +168,10 @@ def test_viewers_share_one_cached_copy_and_still_need_a_pass(directory, machines
             url.replace(name, other.split("/")[-1]),
         ):
             assert request("GET", altered)[0] == 403
+        url = media_files(viewers[0].playlist("film"))[0]
         bed.cluster.configure({"limits.media_pass_s": 5})
         bed.cluster.stop(*bed.cluster.nodes)
-        assert request("GET", url)[0] >= 500, "without a node's word, the cache serves nothing"
+        assert request("GET", url)[0] >= 500, "without a node's word, the cache serves no new URL"
         bed.cluster.start(*bed.cluster.nodes)
         wait_until(lambda: request("GET", url)[0] == 200, 30, "the cache reaches a node again")
         short_lived = media_files(viewers[0].playlist("film"))[0]

@@ -101,9 +101,12 @@ public final class DeliveryService: Service {
       summary: "Tells a CDN whether a media URL is valid now. path is what follows /media/ in it.",
       answers: [(204, "The URL is valid."), (403, "The URL is invalid or has expired.")], result: .binary
     ) { request in
-      _ = try self.grant(request.parameters["path"] ?? "")
+      let path = request.parameters["path"] ?? ""
+      _ = try self.grant(path)
+      // Caches count whole seconds, and must forget this before the pass expires.
+      let seconds = try self.addresses.verified(path).endsAt - self.clock.wallSeconds - 3
       var response = WebResponse(204)
-      response.head.add("Cache-Control", "no-store")
+      response.head.add("Cache-Control", seconds > 0 ? "max-age=\(min(seconds, 60))" : "no-store")
       return response
     }
   }
