@@ -199,7 +199,7 @@ public final class EncodingService {
 
   // MARK: for clients
 
-  /// Makes a job of a clip that was uploaded to any node, or stands in the bucket.
+  /// Makes a job of a clip that was uploaded to any node, or is stored in the bucket.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
   func createJob(

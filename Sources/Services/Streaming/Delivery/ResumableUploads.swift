@@ -20,7 +20,8 @@ final class ResumableUploads {
     let partID: UUID
 
     init(_ request: WebRequest, _ secrets: SecretRing) throws(Problem) {
-      (id, owner) = (try DeliveryService.uploadID(request), UploadForwarder.owner(of: request))
+      id = try DeliveryService.uploadID(request)
+      owner = UploadForwarder.owner(of: request)
       partID = UUID(bytes: Array(hmacSHA256(key: secrets.first, Array("upload \(id) \(owner)".utf8)).prefix(16))) ?? id
     }
   }

@@ -19,7 +19,7 @@ final class UploadForwarder {
 
   private let others: OtherNodes
   private var requests = 0
-  /// By part, the host ID of a node that had no room for more of it. Another node then takes the upload over.
+  /// By part, the host ID of a node that had no space for more of it. Another node then takes the upload over.
   private var fullNodes = BoundedCache<UUID, String>(capacity: 256)
 
   init(others: OtherNodes) { self.others = others }
