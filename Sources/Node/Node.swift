@@ -39,6 +39,7 @@ public final class Node {
   let snapshots: LocalSnapshots
   let snapshotEraser: SnapshotEraser
   let snapshotCalls: SnapshotCalls
+  private lazy var droppedColumns = DroppedColumnSweeps(store: store, metadata: metadata, clock: world.clock)
   let peers: Peers
   let replicaCalls: ReplicaCalls
   let serialReplica: SerialReplica
@@ -362,6 +363,7 @@ public final class Node {
       levelRaiser.raiseIfDue()
       snapshots.tick()
       snapshotEraser.tick()
+      droppedColumns.tick()
     }
     membership.tell(loadBytes: loadBytes)
     loadTimer = world.timers.every(.seconds(5)) { [unowned self] in membership.tell(loadBytes: loadBytes) }

@@ -283,14 +283,17 @@ final class Sweep {
     let limits = PurgeLimits(purgeBefore: isComplete ? current?.purgeBefore ?? 0 : 0, expiredBefore: expiredBefore)
     let range = versions.kind == .row ? current?.ranges.deletion(over: versions.clustering) : nil
     let outer = range ?? current?.deletion
-    if versions.count == 1, outer == nil, EntryCodec.deletionTimes(versions.values[0]).earliest > nowSeconds,
+    let dropped = job == nil ? [] : table?.droppedColumns ?? []
+    let isUnshadowed = outer == nil && dropped.isEmpty
+    if versions.count == 1, isUnshadowed, EntryCodec.deletionTimes(versions.values[0]).earliest > nowSeconds,
       nowSeconds >= limits.purgeBefore
     {
       return
     }
-    if outer == nil, let newest = versions.survivor { return replace(versions, by: newest, in: store) }
+    if isUnshadowed, let newest = versions.survivor { return replace(versions, by: newest, in: store) }
     var row = try decoded { () throws(DecodeError) in try versions.mergedRow() }
     if let outer { row = row.hidden(by: outer) }
+    if !dropped.isEmpty { row.removeValues(of: dropped) }
     let purged = row.purge(limits)
     if purged > 0 { sometimes("tombstone purged") }
     tally.purgedTombstones += purged

@@ -28,7 +28,7 @@ public struct Column: Hashable, Sendable {
   }
 }
 
-/// A column that was dropped. Its cells lie in storage still, and are passed over where rows are read.
+/// A column that was dropped. Reads skip its cells until compaction has removed them.
 public struct DroppedColumn: Hashable, Sendable {
   /// As it was.
   public var column: Column

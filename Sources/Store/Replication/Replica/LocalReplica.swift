@@ -95,7 +95,7 @@ public final class LocalReplica {
     }
     if decidedSeconds == nil { willWrite(mutation) }
     do throws(StorageFailure) {
-      let ticket = try store.apply(mutation)
+      let ticket = try store.apply(table.droppedColumns.isEmpty ? mutation : withoutDropped(mutation, of: table))
       // Without a date, what this node makes itself is streamed from other replicas.
       if let writeLog, writeLog.isActive, !(date?.isCopy ?? isOwn) {
         writeLog.note(mutation, seconds: decidedSeconds ?? date?.seconds)
@@ -108,6 +108,12 @@ public final class LocalReplica {
       if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket { waiting.append((ticket, [])) }
       waiting[waiting.count - 1].completions.append(completion)
     } catch { throw PeerFailure(error) }
+  }
+
+  /// A hint, or a replica that has not compacted yet, must not bring a dropped column's values back.
+  private func withoutDropped(_ mutation: Mutation, of table: Table) -> Mutation {
+    guard let partition = try? mutation.partition.withoutValues(of: table.droppedColumns) else { return mutation }
+    return Mutation(table: mutation.table, incarnation: mutation.incarnation, partition: partition)
   }
 
   /// What this node has; an outdated incarnation is refused, or who asks would show its own rows of it.
