@@ -241,7 +241,7 @@ public final class Node {
     }
     coordinator.serial = serialCalls
     coordinator.lookups = indexCalls
-    engine.isPersonal = snapshots.personal.isOriginal
+    engine.isPersonal = { [personal = snapshots.personal] in personal.original(of: $0) != nil }
     engine.facts.settings = configuration.shownSettings
     engine.facts.ipAddress = endpoints.ipAddress
     engine.facts.driverAddress = endpoints.driverAddress
