@@ -103,6 +103,7 @@ public final class Migration {
     guard !tables.isEmpty else {
       throw MigrationFailure((["there is no table to copy"] + schema.notes).joined(separator: "\n  "))
     }
+    if let users = tables.first(where: StaleAccounts.holdsAccounts) { try await checkAccounts(users) }
     state.begin(nowMicroseconds: world.clock.wallMicroseconds)
     for table in tables where state.tables[table.fullName] == nil || options.isOnlyCompared {
       state.tables[table.fullName] = TableState(
@@ -117,6 +118,19 @@ public final class Migration {
     state.isOver = true
     try saveNow()
     return result
+  }
+
+  private func checkAccounts(_ table: MovedTable) async throws(MigrationFailure) {
+    let known = state.tables[table.fullName]
+    // A pass that is resumed has been checked.
+    let isDue = if let known { state.isOver && known.slices.missing.isEmpty } else { try await !isEmptyHere(table) }
+    guard isDue, !options.isOnlyCompared else { return }
+    let accounts: StaleAccounts
+    do throws(SessionFailure) {
+      accounts = StaleAccounts(
+        source: try await TableReader(table, there), target: try await TableReader(table, here), world: world)
+    } catch { throw MigrationFailure(error) }
+    try await accounts.check(copiedMicroseconds: known == nil ? nil : state.beganMicroseconds)
   }
 
   private func isEmptyHere(_ table: MovedTable) async throws(MigrationFailure) -> Bool {
