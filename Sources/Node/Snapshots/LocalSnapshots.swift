@@ -63,7 +63,7 @@ final class LocalSnapshots {
     worker = SnapshotWorker(folder: store.snapshotFolder, world: world)
     nextMeasurement = world.clock.now
     nextExpiry = nextMeasurement
-    guard let folder = store.snapshotFolder else { return }
+    let folder = store.snapshotFolder
     do throws(StorageFailure) { try folder.removeUnfinished() } catch {
       log.error("cannot remove an unfinished snapshot", ["why": "\(error)"])
     }

@@ -49,7 +49,6 @@ final class SnapshotEraser {
     self.log = log
     nextAttempt = world.clock.now
     nextFetch = nextAttempt
-    guard store.snapshotFolder != nil else { return }
     hasErasures = (try? store.scanLocal(prefix: Self.erasurePrefix, limit: 1))?.isEmpty != true
     let records = (try? store.scanLocal(prefix: Self.droppedPrefix, limit: Self.maxDropped)) ?? []
     dropped = records.map { record in record.key.suffix(4).reduce(0) { $0 << 8 | UInt32($1) } }
@@ -73,7 +72,7 @@ final class SnapshotEraser {
 
   /// Tables have been dropped or truncated.
   func noteDropped(_ tables: [Table]) throws(StorageFailure) {
-    for table in tables where store.snapshotFolder != nil && snapshots.personal.original(of: table) != nil {
+    for table in tables where snapshots.personal.original(of: table) != nil {
       try store.putLocal(Self.droppedPrefix + table.incarnation.encoded, [])
       dropped.append(table.incarnation)
       if dropped.count > Self.maxDropped { try store.deleteLocal(Self.droppedPrefix + dropped.removeFirst().encoded) }

@@ -7,13 +7,12 @@ import World
 final class SnapshotWorker {
   private static let retryPause = Duration.milliseconds(100)
 
-  private let folder: SnapshotFolder?
+  private let folder: SnapshotFolder
   private let world: World
   /// The first is running.
   private var jobs: [() -> Void] = []
 
-  /// - Parameter folder: nil on a simulated disk, where every job fails.
-  init(folder: SnapshotFolder?, world: World) {
+  init(folder: SnapshotFolder, world: World) {
     self.folder = folder
     self.world = world
   }
@@ -38,7 +37,6 @@ final class SnapshotWorker {
     _ completion: @escaping (Result<Value, StorageFailure>) -> Void
   ) {
     let job: @Sendable () -> Result<Value, StorageFailure> = { [folder] in
-      guard let folder else { return .failure(.io("a simulated disk has no snapshots")) }
       do { return .success(try work(folder)) } catch { return .failure(error as? StorageFailure ?? .io("\(error)")) }
     }
     do throws(WorkersRefused) {

@@ -1,10 +1,12 @@
 // The shim's blocking functions for the folders of snapshots, as safe Swift. They may run on any thread.
 
 import CLevelDB
+import World
 
 /// A state of a database whose files are held (`Store.holdFiles`).
 public struct Checkpoint: Sendable {
   let files: mq_checkpoint
+  var simulatedCopy: OnLoop<SimulatedDisk>?
 
   /// Makes an empty folder a database with this state.
   func write(from source: String, to target: String) throws(StorageFailure) {

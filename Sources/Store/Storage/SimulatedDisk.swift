@@ -9,6 +9,8 @@ import CLevelDB
   let handle: OpaquePointer
   /// How long a sync takes on it; nil for what the store's options say.
   public var syncDelay: Duration?
+  /// It has no hard links, so each of its store's snapshots is a disk of its own. Faults do not reach those.
+  var snapshots: [String: SimulatedDisk] = [:]
 
   public init() {
     guard let made = unsafe mq_disk_new() else { preconditionFailure("the shim made no disk") }
@@ -21,6 +23,7 @@ import CLevelDB
   public func copy() -> SimulatedDisk {
     let copy = SimulatedDisk()
     unsafe mq_disk_copy(copy.handle, handle)
+    copy.snapshots = snapshots.mapValues { $0.copy() }
     return copy
   }
 

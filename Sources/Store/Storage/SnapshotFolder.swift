@@ -3,6 +3,8 @@
 //
 // A snapshot is built and removed under a name that begins with a dot, so a folder with any other name is complete.
 
+import World
+
 /// Every call blocks. Only one may work on a snapshot at a time.
 public struct SnapshotFolder: Sendable {
   public struct Usage: Sendable {
@@ -17,9 +19,14 @@ public struct SnapshotFolder: Sendable {
   private static let descriptionName = "SNAPSHOT"
 
   private let dataDirectory: String
+  /// The simulator's workers run on its one thread.
+  private let simulated: OnLoop<SimulatedDisk>?
   private var path: String { "\(dataDirectory)/snapshots" }
 
-  init(dataDirectory: String) { self.dataDirectory = dataDirectory }
+  init(dataDirectory: String, disk: SimulatedDisk?) {
+    self.dataDirectory = dataDirectory
+    simulated = disk.map(OnLoop.init)
+  }
 
   /// The complete snapshots.
   public func names() throws(StorageFailure) -> [String] { try subfolders().filter { !$0.hasPrefix(".") } }
@@ -33,6 +40,11 @@ public struct SnapshotFolder: Sendable {
   /// - Throws: `diskFull`, `io`; then there is no snapshot of this name.
   public func create(_ name: String, from checkpoint: Checkpoint, description: [UInt8]) throws(StorageFailure) {
     guard try !names().contains(name) else { throw .io("\(path)/\(name) exists") }
+    if let copy = checkpoint.simulatedCopy?.value {
+      copy.snapshots = [:]
+      simulated?.value.snapshots[name] = copy
+      return try setDescription(description, of: name)
+    }
     let draft = "\(path)/.\(name)"
     do throws(StorageFailure) {
       try Folder.make(path)
@@ -48,6 +60,10 @@ public struct SnapshotFolder: Sendable {
   }
 
   public func remove(_ name: String) throws(StorageFailure) {
+    if let disk = simulated?.value {
+      disk.snapshots[name] = nil
+      return
+    }
     let hidden = "\(path)/.\(name)"
     if try names().contains(name) {
       try Folder.remove(hidden)
@@ -69,6 +85,7 @@ public struct SnapshotFolder: Sendable {
   }
 
   public func usage() throws(StorageFailure) -> Usage {
+    guard simulated == nil else { return Usage() }
     let shared = Set(try Folder.list(dataDirectory).map(\.inode))
     var counted: Set<UInt64> = []
     var usage = Usage()
@@ -86,7 +103,7 @@ public struct SnapshotFolder: Sendable {
     of name: String, isReadOnly: Bool = false, _ body: (Database) throws(StorageFailure) -> Value
   ) throws(StorageFailure) -> Value {
     let database = database(of: name)
-    database.useOwnThread(isPaused: isReadOnly)
+    if simulated == nil { database.useOwnThread(isPaused: isReadOnly) }
     // Opening would create an empty database in place of a missing one.
     guard try database.inspect(isThorough: false) != nil else { throw .corrupt("its data files are missing") }
     try database.open()
@@ -100,10 +117,14 @@ public struct SnapshotFolder: Sendable {
     options.blockCacheBytes = 1 << 20
     // LevelDB raises this to its minimum.
     options.maxOpenFiles = 1
-    return Database(.directory("\(path)/\(name)"), options: options, wake: {})
+    let home = simulated.map {
+      StoreHome.simulated($0.value.snapshots[name] ?? SimulatedDisk(), directory: dataDirectory)
+    }
+    return Database(home ?? .directory("\(path)/\(name)"), options: options, wake: {})
   }
 
   private func subfolders() throws(StorageFailure) -> [String] {
-    try Folder.list(path).filter(\.isFolder).map(\.name).sorted()
+    if let disk = simulated?.value { return disk.snapshots.keys.sorted() }
+    return try Folder.list(path).filter(\.isFolder).map(\.name).sorted()
   }
 }

@@ -2,12 +2,10 @@
 // deleting files. `SnapshotFolder` then links and copies them on another thread, while writes go on.
 
 import Base
+import World
 
 extension Store {
-  /// Nil on a simulated disk.
-  public var snapshotFolder: SnapshotFolder? {
-    database.disk == nil ? SnapshotFolder(dataDirectory: database.directory) : nil
-  }
+  public var snapshotFolder: SnapshotFolder { SnapshotFolder(dataDirectory: database.directory, disk: database.disk) }
 
   /// Commits what is pending, and keeps the files of this state until `releaseFiles`.
   /// - Throws: `diskFull`, `closed`, or why nothing can be written.
@@ -19,7 +17,9 @@ extension Store {
     }
     commit(mayWait: true)
     if let broken { throw broken }
-    return try database.holdFiles()
+    var checkpoint = try database.holdFiles()
+    checkpoint.simulatedCopy = database.disk.map { OnLoop(value: $0.copy()) }
+    return checkpoint
   }
 
   /// Call it once for each `holdFiles` that succeeded.

@@ -21,7 +21,7 @@ import Testing
     options.database.writeBufferBytes = 64 << 10
     let store = Store(home: .directory(path), options: options, timers: TestTimers(), wake: {})
     try store.open()
-    let folder = try #require(store.snapshotFolder)
+    let folder = store.snapshotFolder
     defer {
       try? store.close()
       try? Folder.remove(path)
@@ -33,7 +33,7 @@ import Testing
     let checkpoint = try store.holdFiles()
     defer { store.releaseFiles() }
     try meanwhile()
-    try store.snapshotFolder?.create(name, from: checkpoint, description: [1, 2])
+    try store.snapshotFolder.create(name, from: checkpoint, description: [1, 2])
   }
 
   private func write(_ text: String, at timestamp: Int64, partitions: Range<Int>, rows: Int, to store: Store) throws {
