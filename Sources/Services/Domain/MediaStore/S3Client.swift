@@ -54,16 +54,20 @@ public struct S3Client {
   /// - Parameters:
   ///   - key: empty for the bucket itself.
   ///   - query: in the order and spelling that is signed.
+  ///   - md5: the body's. Batched deletes need it, and so does a bucket with Object Lock.
   ///   - isExpected: whether an error response is returned instead of thrown.
   @discardableResult
   public func ask(
     _ method: FetchMethod, _ key: String, _ query: String = "", body: FetchBody = .none, sha256: String? = nil,
-    sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16, passing isExpected: (S3Error) -> Bool = { _ in false }
+    md5: [UInt8]? = nil, sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16,
+    passing isExpected: (S3Error) -> Bool = { _ in false }
   ) async throws(Failure) -> FetchResponse {
     let path = key.split(separator: "/").map { String($0).percentEncoded }.joined(separator: "/")
+    var headers = [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))]
+    if let md5 { headers.append(FetchHeader("Content-MD5", Base64URL.padded(md5))) }
     let request = FetchRequest(
       method, url + path + (query.isEmpty ? "" : "?" + query),
-      headers: [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))], body: body, sink: sink,
+      headers: headers, body: body, sink: sink,
       maxBodyBytes: maxBytes, timeout: nil)
     let subject = "\(method.rawValue) \(key.isEmpty ? url : key)"
     switch await sendWithRetries(request) {

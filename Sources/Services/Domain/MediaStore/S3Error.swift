@@ -7,9 +7,10 @@ public struct S3Error {
   /// These also come with the status 400, or with 200 when parts are joined.
   private static let transientCodes: Set = ["InternalError", "SlowDown", "RequestTimeout", "ServiceUnavailable"]
 
-  let status: Int
+  public let status: Int
   /// Nil for HEAD, whose response has no body.
   let code: String?
+  private let message: String?
   private let region: String?
 
   /// Nil for a success. Joining parts can fail after the server has sent the status 200.
@@ -18,6 +19,7 @@ public struct S3Error {
     if response.isSuccess, method == .get { return nil }
     status = response.status
     code = response.element("Code")
+    message = response.element("Message").map { String($0.prefix(200).filter { $0 >= " " && $0 <= "~" }) }
     region = response.header("x-amz-bucket-region") ?? response.element("Region")
     if response.isSuccess, code == nil { return nil }
   }
@@ -27,8 +29,12 @@ public struct S3Error {
   /// A missing bucket has the status 404 too.
   public var isMissingKey: Bool { status == 404 && (code == nil || code == "NoSuchKey") }
 
+  /// The object is in an archive storage class, and must be restored in S3 before it can be read.
+  public var isArchived: Bool { code == "InvalidObjectState" }
+
   func text(_ names: S3Client.SettingNames) -> String {
-    "HTTP status \(status)" + (code.map { " \($0)" } ?? "") + (remedy(names).map { ". \($0)" } ?? "")
+    let explanation = remedy(names) ?? message
+    return "HTTP status \(status)" + (code.map { " \($0)" } ?? "") + (explanation.map { ". \($0)" } ?? "")
   }
 
   private func remedy(_ names: S3Client.SettingNames) -> String? {
