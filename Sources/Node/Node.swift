@@ -133,7 +133,8 @@ public final class Node {
       clock: world.clock, timers: world.timers, configuration: configuration.coordinator)
     writeLog = WriteLog(
       store: store, replica: replica, batchlog: batchlog, peers: peers, clock: world.clock,
-      nowSeconds: { [coordinator] in coordinator.nowSeconds }, cluster: { metadata.snapshot.cluster })
+      nowSeconds: { [coordinator] in coordinator.nowSeconds }, cluster: { metadata.snapshot.cluster },
+      quorums: { metadata.logQuorums })
     storedTables = StoredTables(
       metadata: metadata, coordinator: coordinator, changer: metadataService.requester, world: world)
     snapshots = try LocalSnapshots(

@@ -1,6 +1,7 @@
 // The write log, from which backups are cut at a second: what a node has stored, as a run of records.
 //
-//     kind 1 | seconds (varint) | a mutation; or a length and a batch's mutations; or a length and cluster metadata
+//     kind 1 | seconds (varint) | a mutation; or a length and a batch's mutations; or a length and cluster metadata;
+//     or, from feature level 4 on, an epoch and its `LogQuorums`
 //
 // A record's second is the same on every replica, and for every part of a batch or a lightweight transaction.
 
@@ -11,12 +12,14 @@ public struct LoggedWrite {
     case mutation = 1
     case batch = 2
     case definitions = 3
+    case quorums = 4
   }
 
   public enum Content {
     case mutations([Mutation])
     /// `ClusterMetadata.definitions`, encoded.
     case definitions([UInt8])
+    case quorums(epoch: UInt32, LogQuorums)
   }
 
   /// When it was made, since 1970.
@@ -29,6 +32,7 @@ public struct LoggedWrite {
     switch kind {
     case .mutation: content = .mutations([try Mutation(from: &reader)])
     case .definitions: content = .definitions(try reader.lengthPrefixed())
+    case .quorums: content = .quorums(epoch: try reader.uint32(), try LogQuorums(from: &reader))
     case .batch:
       content = .mutations(
         try reader.lengthPrefixed().withReader { (reader: inout ByteReader) throws(DecodeError) in
@@ -74,6 +78,13 @@ public struct WriteRecords: ByteCodable, Sendable {
   public mutating func append(_ cluster: ClusterMetadata, seconds: Int64) {
     begin(.definitions, seconds)
     writer.lengthPrefixed(cluster.definitions.encoded)
+    hasDefinitions = true
+  }
+
+  public mutating func append(_ quorums: LogQuorums, epoch: UInt32, seconds: Int64) {
+    begin(.quorums, seconds)
+    writer.uint32(epoch)
+    quorums.encode(to: &writer)
     hasDefinitions = true
   }
 

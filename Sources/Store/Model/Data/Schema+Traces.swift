@@ -46,6 +46,11 @@ extension Schema {
       }, options: options, nextColumnID: UInt16(columns.count))
   }
 
+  /// Only what users have created, also after `system_traces` was altered.
+  public var withoutTraces: Schema {
+    keyspaces[Self.traces.name] == nil ? self : Schema(keyspaces: keyspaces.filter { $0.key != Self.traces.name })
+  }
+
   /// A keyspace that has replicas: a user's, or a built-in one.
   public func keyspace(_ name: String) -> Keyspace? {
     keyspaces[name] ?? (name == Self.traces.name ? Self.traces : nil)

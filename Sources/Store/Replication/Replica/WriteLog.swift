@@ -21,6 +21,8 @@ public final class WriteLog {
   private let batchlog: Batchlog
   private let nowSeconds: () -> Int64
   private let cluster: () -> ClusterMetadata
+  private let quorums: () -> LogQuorums
+  private var loggedQuorums: LogQuorums?
   private let drainCall: Call<CaptureRequest, LogSegment>
   /// For the batch that the store writes next.
   private var pending = WriteRecords()
@@ -29,19 +31,21 @@ public final class WriteLog {
   /// - Parameter nowSeconds: since 1970, by the cluster's clock.
   public init(
     store: Store, replica: LocalReplica, batchlog: Batchlog, peers: Peers, clock: any Clock,
-    nowSeconds: @escaping () -> Int64, cluster: @escaping () -> ClusterMetadata
+    nowSeconds: @escaping () -> Int64, cluster: @escaping () -> ClusterMetadata, quorums: @escaping () -> LogQuorums
   ) {
     self.store = store
     self.clock = clock
     self.batchlog = batchlog
     self.nowSeconds = nowSeconds
     self.cluster = cluster
+    self.quorums = quorums
     spool = LogSpool(store: store, clock: clock, nowSeconds: nowSeconds)
     drainCall = Call(.drainCapture, peers)
     replica.writeLog = self
     batchlog.writeLog = self
     spool.onStart = { [unowned self] in
       isActive = true
+      loggedQuorums = nil
       noteDefinitions()
     }
     store.willCommit.append { [unowned self] in if isActive { flush() } }
@@ -57,10 +61,15 @@ public final class WriteLog {
     pending.append(batch: body, seconds: LoggedBatchRequest.date(of: id)?.seconds ?? nowSeconds())
   }
 
-  /// The schema or the roles may have changed.
+  /// The schema, the roles or the ring may have changed.
   public func noteDefinitions() {
     guard isActive else { return }
     pending.append(cluster(), seconds: nowSeconds())
+    if spool.isOn, cluster().level >= .four {
+      let current = quorums()
+      if current != loggedQuorums { pending.append(current, epoch: cluster().epoch, seconds: nowSeconds()) }
+      loggedQuorums = current
+    }
     // If the store takes nothing now, the record goes into its next batch.
     try? store.gather()
   }
