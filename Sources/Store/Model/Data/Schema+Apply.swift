@@ -82,7 +82,15 @@ extension Schema {
       return try change.settled(.tableMissing)
     }
     guard !owner.hasTableOrView(name) else { throw SchemaConflict(.tableExists) }
-    let new = old.changed(name: name)
+    var attachments = old.attachments
+    let prefix = SchemaChange.hiddenViewPrefix(of: old.name)
+    for index in attachments.views.indices where attachments.views[index].name.hasPrefix(prefix) {
+      let shown = String(attachments.views[index].name.dropFirst(prefix.count))
+      guard !owner.hasTableOrView(shown), shown != name else { throw .invalid("The name of view \(shown) is taken") }
+      attachments.views[index].name = shown
+    }
+    attachments.views.sort { $0.name < $1.name }
+    let new = old.changed(name: name, attachments: attachments)
     return Edit(keyspace: owner.setting(nil, named: old.name).setting(new, named: name), removed: [old], added: [new])
   }
 

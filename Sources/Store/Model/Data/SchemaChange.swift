@@ -52,6 +52,10 @@ public struct SchemaChange: Equatable, Sendable {
     }
   }
 
+  /// `renameTable` removes this from the names of the table's views, so that all appear at once. A view may be given
+  /// such a name from feature level 4 on.
+  public static func hiddenViewPrefix(of table: String) -> String { "\(table)__" }
+
   public static let maxTables = 10_000
   public static let maxColumns = 10_000
 
