@@ -129,6 +129,9 @@ let modules: [Module] = [
     tests: ["Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Framework/HTTPServer", imports: ["Base", "HTTP", "Web", "World"], tests: ["Crypto", "TestWorld"]),
+  Module(
+    "Sources/Services/Framework/Restoring",
+    imports: ["Base", "Codec", "Data", "Metadata", "Query", "Ring", "Web", "World"]),
   Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
@@ -208,7 +211,8 @@ let modules: [Module] = [
     imports: ["Base", "Codec", "Crypto", "Data", "HTTP", "MediaStore", "Ring", "World", "XML"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Operations/Backup",
-    imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Ring", "Web", "World"], tests: nil),
+    imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Restoring", "Ring", "Web", "World"],
+    tests: nil),
   Module("Sources/UI/Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
@@ -227,8 +231,8 @@ let modules: [Module] = [
     "Sources/Node",
     imports: [
       "Access", "Base", "CQLServer", "Coordinator", "Crypto", "Data", "ExternalStore", "Frames", "Gossip", "HTTP",
-      "HTTPServer", "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Ring", "Storage", "Web",
-      "World",
+      "HTTPServer", "Membership", "Metadata", "Paxos", "Peers", "Query", "Repair", "Replica", "Restoring", "Ring",
+      "Storage", "Web", "World",
     ], tests: ["Catalog", "Media", "Platform", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Edge",
@@ -244,10 +248,11 @@ let modules: [Module] = [
   Module(
     "Cluster/Simulation/Simulator",
     imports: [
-      "Archive", "Backup", "Base", "Billing", "Checkers", "Codec", "Coordinator", "Crypto", "Data", "Encoding", "Media",
-      "Node", "Platform",
-      "Query", "Repair", "Ring", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
-    ], tests: ["Access", "Client", "Frames"], exclude: ["seeds.txt"]),
+      "Archive", "Backup", "Base", "Billing", "Checkers", "Client", "Codec", "Coordinator", "Crypto", "Data",
+      "Encoding", "Frames", "Media", "Node", "Platform", "Query", "Repair", "Ring", "ServicesSchema", "Shots",
+      "Storage", "TestWorld",
+      "Web", "Workloads", "World",
+    ], tests: ["Access"], exclude: ["seeds.txt"]),
   Module(
     "Sources/marquee",
     imports: [

@@ -21,6 +21,8 @@ WITHOUT_JSON = {"serve", "edge", "host up", "sim", "twin", "completion", "init",
 NOT_RUN_HERE = {"host status", "host drain", "host down"}
 # It needs continuous backup; test_backup_history.py reads its JSON.
 NOT_RUN_HERE.add("backup test")
+# It needs an unfinished restore; test_restores.py reads its JSON.
+NOT_RUN_HERE.add("backup abandon")
 # It needs an index; test_cql_features.py reads its JSON.
 NOT_RUN_HERE.add("index verify")
 # It needs an app's code; test_staff_totp.py reads its JSON.
@@ -151,6 +153,7 @@ def backing_up(user, target):
     user.check("backup create --to", target)
     for line in ("list", "verify", "prune", "restore --table marquee.profiles --as c"):
         user.check(f"backup {line} --from", target)
+    user.check("backup adopt", target)
     user.check("backup forget", target)
 
 

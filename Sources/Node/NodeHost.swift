@@ -20,7 +20,7 @@ final class NodeHost: ServiceHost {
   let availableSession: AvailableSession
   let secrets: SecretRing
   let jobRunner: JobRunner
-  let backupSource: (tables: StoredTables, logs: any WriteLogs)?
+  let backupSource: BackupSource?
   let readingAccess: RouteAccess
   let repairs: RepairRoutes
   let compactions: CompactionRoutes
@@ -55,7 +55,9 @@ final class NodeHost: ServiceHost {
     jobRunner = JobRunner(
       world: world, session: availableSession, isHeld: { [metadata] in metadata.isRestoring },
       owns: { [metadata] in metadata.isFirstLiveReplica($0, isStoreExternal: isExternal) })
-    backupSource = (node.storedTables, NodeWriteLogs(node.writeLog))
+    backupSource = BackupSource(
+      tables: node.storedTables, logs: NodeWriteLogs(node.writeLog, store: node.store),
+      link: NodeBackupLink(node.peers, spawner: world.spawner), internodeSecret: node.configuration.clusterSecret)
   }
 
   var hostID: UUID { metadata.snapshot.localHostID }

@@ -4,13 +4,21 @@ import Base
 import Data
 import Query
 import Replica
+import Storage
 import World
 
 /// Loop-bound.
 final class NodeWriteLogs: WriteLogs {
-  private let log: WriteLog
+  /// Below the spool's prefix.
+  private static let stateKey = Array("backup/shipper".utf8)
 
-  init(_ log: WriteLog) { self.log = log }
+  private let log: WriteLog
+  private let store: Store
+
+  init(_ log: WriteLog, store: Store) {
+    self.log = log
+    self.store = store
+  }
 
   var spooledBytes: Int { log.spool.bytes }
   var hasOverflowed: Bool { log.spool.hasOverflowed }
@@ -24,6 +32,14 @@ final class NodeWriteLogs: WriteLogs {
     try await send(segment)
     try log.spool.shipped(segment)
     return segment.hasMore
+  }
+
+  func shipperState() -> [UInt8]? { try? store.getLocal(Self.stateKey) }
+
+  func save(shipperState: [UInt8]) async throws {
+    try store.putLocal(Self.stateKey, shipperState)
+    let failure: StorageFailure? = await suspend { store.afterSync($0) }
+    if let failure { throw failure }
   }
 
   func drain(capture id: UUID, at hostID: UUID, after segment: LogSegment?, isLast: Bool) async throws -> LogSegment {

@@ -25,7 +25,7 @@ public final class TestHost: ServiceHost {
   public let isServing = true
   public let isMigrating = false
   public let isRestoring = false
-  public let backupSource: (tables: StoredTables, logs: any WriteLogs)? = nil
+  public let backupSource: BackupSource? = nil
   public let upheavals: UInt64 = 0
   public let work: [WorkItem] = []
   public private(set) var services: [any Service] = []

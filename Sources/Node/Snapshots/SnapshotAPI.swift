@@ -149,6 +149,7 @@ public struct SnapshotRestoreProgress: APIObject, Sendable {
   public var rows = 0
   public var missingPercent = 0.0
   public var warnings: [String] = []
+  public var notes: [String] = []
   public var failure: String?
 
   public mutating func list(_ field: inout APIFields) {
@@ -159,6 +160,7 @@ public struct SnapshotRestoreProgress: APIObject, Sendable {
     field("rows", &rows, "The rows written so far, including deleted and expired ones.")
     field("missing_percent", &missingPercent, "The share of the ring that was in no reachable snapshot.")
     field("warnings", &warnings, "The nodes whose snapshots were not used, each with the reason.")
+    field("notes", &notes, "What to know or do next.")
     field("failure", &failure, "Why it stopped early.", presence: .nullable)
   }
 }

@@ -7,6 +7,7 @@ import Data
 import Metadata
 import Peers
 import Query
+import Restoring
 import Ring
 import Web
 import World
@@ -21,7 +22,6 @@ final class SnapshotRestore {
 
   private(set) var progress: SnapshotRestoreProgress
   private let plan: SnapshotRestorePlan
-  private let copy: TableCopy
   private let calls: SnapshotCalls
   private let stored: StoredTables
   private let world: World
@@ -40,62 +40,37 @@ final class SnapshotRestore {
     self.stored = stored
     self.world = world
     self.personal = personal.original(of: plan.original.table)
-    copy = TableCopy(of: plan.original.table)
     sources = plan.sources
     progress = SnapshotRestoreProgress(id: "\(id)", table: "\(plan.keyspace).\(plan.table)", warnings: plan.warnings)
   }
 
   private var schema: Schema { stored.metadata.snapshot.schema }
 
-  func run() async {
+  func run(with restorer: TableRestorer) async {
     do {
-      let target = try await createTable()
-      for segment in TokenSet.segments(of: sources.map(\.part.tokens)) { try await restore(segment, to: target) }
-      // A partial copy keeps its mark, so that it can be completed when the other nodes are back.
-      if missing.isEmpty {
-        let attachments = copy.attachmentCreations(keyspace: plan.keyspace, name: plan.table)
-        for change in attachments + [copy.completion(keyspace: plan.keyspace, name: plan.table)] {
-          try await stored.change(change)
-        }
+      let notes = try await restorer.run(plan.source) { copy in
+        for segment in TokenSet.segments(of: sources.map(\.tokens)) { try await restore(segment, copy) }
+        return missing.isEmpty
       }
+      progress.notes = notes
     } catch {
       progress.failure = (error as? QueryFailure)?.message ?? "\(error)"
     }
     progress.isDone = true
   }
 
-  private func createTable() async throws(QueryFailure) -> Table {
-    if schema.keyspaces[plan.keyspace] == nil {
-      let old = plan.original.keyspace
-      try await stored.change(
-        SchemaChange(
-          keyspace: plan.keyspace, isConditional: true,
-          .createKeyspace(old.replication, durableWrites: old.durableWrites)))
-    }
-    if schema.table(plan.keyspace, plan.table) == nil {
-      for change in copy.typeCreations(keyspace: plan.keyspace) { try await stored.change(change) }
-      try await stored.change(
-        copy.creation(
-          keyspace: plan.keyspace, name: plan.table, id: world.entropy.uuid(), comment: plan.unfinishedComment))
-    }
-    guard let table = schema.table(plan.keyspace, plan.table), table.options.comment == plan.unfinishedComment else {
-      throw .invalid("Another client has created or dropped table \(progress.table) meanwhile")
-    }
-    return table
-  }
-
-  private func restore(_ segment: TokenRange, to target: Table) async throws {
+  private func restore(_ segment: TokenRange, _ copy: TableCopy) async throws {
     var cursor: ReadCursor?
     repeat {
       guard let page = try await read(segment, after: cursor) else {
         missing.append(TokenRange(first: cursor?.key.token ?? segment.first, last: segment.last))
         progress.missingPercent = TokenSet(missing).percent
         if plan.request.allowsPartial { return }
-        let lost = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.part.tokens.ranges)))
+        let lost = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.tokens.ranges)))
         throw QueryFailure.invalid(SnapshotRestorePlan.text(of: lost, progress.warnings))
       }
       let partitions = try await withoutErased(page.partitions).compactMap { try copy.translate($0) }
-      try await stored.write(partitions, to: target)
+      try await stored.write(partitions, to: copy.destination)
       for partition in partitions { progress.rows += partition.entries.count { $0.kind == .row } }
       cursor = page.hasMore ? page.end(isReversed: false) : nil
       progress.donePercent = TokenSet([TokenRange(first: .min, last: cursor?.key.token ?? segment.last)]).percent
@@ -104,7 +79,7 @@ final class SnapshotRestore {
 
   /// - Returns: nil if no source is left for the segment.
   private func read(_ segment: TokenRange, after cursor: ReadCursor?) async throws -> ReadResponse? {
-    let reads = sources.filter { $0.part.tokens.contains(segment.first) }.map { source -> () async -> ReadResponse? in
+    let reads = sources.filter { $0.tokens.contains(segment.first) }.map { source -> () async -> ReadResponse? in
       { await self.read(segment, after: cursor, from: source) }
     }
     let pages = await world.spawner.concurrently(reads).compactMap { $0 }

@@ -4,6 +4,7 @@ import Base
 import Data
 import Metadata
 import Peers
+import Restoring
 import Ring
 import Web
 
@@ -14,21 +15,31 @@ struct SnapshotRestorePlan {
     let name: String
     let isAutomatic: Bool
     let part: SnapshotTable
+    /// The ranges for which it is read.
+    var tokens: TokenSet
   }
 
+  /// Parts that were taken up to so many seconds apart belong together, as far as `gc_grace_seconds` allows.
+  private static let spreadSeconds: ClosedRange<Int64> = 5...3600
+
   let request: SnapshotRestoreRequest
-  let sources: [Source]
+  private(set) var sources: [Source]
   /// The newest definition among the sources.
   let original: SnapshotTable
   /// For each of the other nodes, why it is no source.
-  let warnings: [String]
+  private(set) var warnings: [String]
 
   var keyspace: String { request.newKeyspace ?? request.keyspace }
   var table: String { request.newTable ?? request.table }
   /// The new table's comment until it is complete. The same restore may go on with such a table.
   var unfinishedComment: String {
     let source = original.table
-    return "Unfinished restore of \(source.qualifiedName) (\(source.incarnation)) from snapshot \(request.name)"
+    return "\(SchemaScript.unfinished) of \(source.qualifiedName) (\(source.incarnation)) from snapshot \(request.name)"
+  }
+
+  /// A snapshot's name can be used again, so an earlier attempt may have written other rows.
+  var source: RestoreSource {
+    RestoreSource(original.table, of: original.keyspace, mark: unfinishedComment, isResumable: false)
   }
 
   init(_ request: SnapshotRestoreRequest, calls: SnapshotCalls) async throws(Problem) {
@@ -49,6 +60,27 @@ struct SnapshotRestorePlan {
     original = newest.part
     warnings = answers.filter { answer in !sources.contains { $0.member.hostID == answer.member.hostID } }.map(
       Self.text)
+    if !newest.isAutomatic { await setAsideEarlierParts(calls) }
+  }
+
+  /// A node that was down for `snapshot clear` keeps its part when the name is used again. That part may have rows
+  /// whose tombstones have been purged since, so it is read only for ranges that no newer part has.
+  private mutating func setAsideEarlierParts(_ calls: SnapshotCalls) async {
+    var taken: [UUID: Int64] = [:]
+    for answer in await calls.manage(.list, isLocal: false) {
+      let part = (try? answer.result.get())?.list.snapshots.first { $0.name == request.name }
+      taken[answer.member.hostID] = part?.createdMilliseconds.map { $0 / 1000 }
+    }
+    guard let newest = sources.compactMap({ taken[$0.member.hostID] }).max() else { return }
+    let grace = Int64(original.table.options.gcGraceSeconds)
+    let limit = min(max(grace, Self.spreadSeconds.lowerBound), Self.spreadSeconds.upperBound)
+    func age(_ source: Source) -> Int64 { newest - (taken[source.member.hostID] ?? newest) }
+    let covered = TokenSet(sources.filter { age($0) <= limit }.flatMap(\.tokens.ranges))
+    for (index, source) in sources.enumerated() where age(source) > limit {
+      sources[index].tokens = source.tokens.subtracting(covered)
+      let use = sources[index].tokens.isEmpty ? "is not used" : "is used only for ranges that they lack"
+      warnings.append("\(source.member.address): its part is \(age(source)) seconds older than the others, and \(use)")
+    }
   }
 
   /// - Throws: if the restore would touch an existing table, escape erasures, or lose ranges without permission.
@@ -65,7 +97,7 @@ struct SnapshotRestorePlan {
         409, "table-exists", "Table \(keyspace).\(table) exists",
         "A restore never changes an existing table. Give a new name with --as.")
     }
-    let missing = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.part.tokens.ranges)))
+    let missing = TokenSet.all.subtracting(TokenSet(sources.flatMap(\.tokens.ranges)))
     guard missing.isEmpty || request.allowsPartial else {
       throw Problem(409, "incomplete-snapshot", "The snapshot is incomplete", Self.text(of: missing, warnings))
     }
@@ -81,7 +113,7 @@ struct SnapshotRestorePlan {
   private static func sources(in answers: [SnapshotCalls.Answer<SnapshotMatch>]) -> [Source] {
     answers.compactMap { answer in
       guard case .success(.found(let name, let isAutomatic, let part)) = answer.result else { return nil }
-      return Source(member: answer.member, name: name, isAutomatic: isAutomatic, part: part)
+      return Source(member: answer.member, name: name, isAutomatic: isAutomatic, part: part, tokens: part.tokens)
     }
   }
 

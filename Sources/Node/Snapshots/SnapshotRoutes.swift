@@ -4,6 +4,7 @@ import Base
 import Data
 import Metadata
 import Peers
+import Restoring
 import Ring
 import Web
 import World
@@ -69,7 +70,7 @@ struct SnapshotRoutes {
         answers: [
           (202, "The restore has started."), (400, "The request is malformed."),
           (404, "The snapshot, its table or the new keyspace does not exist."),
-          (409, "The new table exists, or some ranges are in no reachable snapshot."),
+          (409, "The new table exists or cannot hold the rows, or some ranges are in no reachable snapshot."),
           (429, "Too many restores are running."),
         ],
         result: .response(SnapshotRestoreProgress.self)
@@ -118,13 +119,18 @@ struct SnapshotRoutes {
   private func restore(_ request: SnapshotRestoreRequest) async throws(Problem) -> SnapshotRestoreProgress {
     let plan = try await SnapshotRestorePlan(request, calls: node.snapshotCalls)
     try plan.check(in: node.metadata.snapshot.schema, personal: node.snapshots.personal)
+    let restorer = TableRestorer(
+      to: TableName(keyspace: plan.keyspace, table: plan.table),
+      personal: node.snapshots.personal.original(keyspace: plan.keyspace, name: plan.table), tables: node.storedTables,
+      entropy: node.world.entropy)
+    do { try restorer.check(plan.source) } catch { throw error.problem }
     let id = node.world.entropy.uuid()
     let restore = try restores.add(id) {
       SnapshotRestore(
         id: id, plan, personal: node.snapshots.personal, calls: node.snapshotCalls, stored: node.storedTables,
         world: node.world)
     }
-    node.world.spawner.spawn { await restore.run() }
+    node.world.spawner.spawn { await restore.run(with: restorer) }
     return restore.progress
   }
 }

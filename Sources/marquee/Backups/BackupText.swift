@@ -58,6 +58,12 @@ struct BackupText {
       guard let at = result.atMilliseconds else { return "The restore test failed.\n" }
       let compared = "\(TextTable.counted(result.rows ?? 0, "row")) of \(tableCount)"
       return "Restored \(compared) as of \(time(at)): they \(result.problems.isEmpty ? "match" : "differ").\n"
+    case .adopt:
+      let history = result.history.map { " Continuous backup goes on in history \($0)." } ?? ""
+      return "\(result.target) belongs to this cluster.\(history)\n"
+    case .abandon:
+      guard let table = result.tables?.first else { return "Abandoned the restore. The cluster is empty again.\n" }
+      return "Abandoned the restore to \(table).\n"
     case .forget: return "Erasures are no longer added to \(result.target).\n"
     }
   }
@@ -73,21 +79,25 @@ struct BackupText {
 
   private var backups: String {
     let rows = (result.backups ?? []).map {
-      [time($0.atMilliseconds), "\($0.rows)", RingText.size($0.rowBytes), "\($0.files)", $0.id]
+      [time($0.atMilliseconds), "\($0.rows)", RingText.size($0.rowBytes), "\($0.files)", $0.id, $0.history]
     }
-    let heads = ["AS OF", "ROWS", "SIZE", "MEDIA FILES", "ID"]
+    let heads = ["AS OF", "ROWS", "SIZE", "MEDIA FILES", "ID", "HISTORY"]
     return TextTable.text(heads, rows, orElse: "\(result.target) has no complete backup.") + "\n"
   }
 
   private var windows: String {
-    (result.windows ?? []).filter { $0.toMilliseconds > $0.fromMilliseconds }.map {
-      "Any second from \(time($0.fromMilliseconds)) to \(time($0.toMilliseconds)) can be restored.\n"
+    let all = result.windows ?? []
+    let hasForked = Set(all.map(\.history)).count > 1
+    return all.filter { $0.toMilliseconds > $0.fromMilliseconds }.map {
+      let history = hasForked ? " (history \($0.history))" : ""
+      return "Any second from \(time($0.fromMilliseconds)) to \(time($0.toMilliseconds)) can be restored\(history).\n"
     }.joined()
   }
 
   private var restored: String {
     let what = request.table == nil ? tableCount : result.tables?.first ?? ""
-    let text = "Restored \(what) as of \(time(result.atMilliseconds ?? 0)).\n"
+    let text =
+      "\(request.merges ? "Merged the rows of" : "Restored") \(what) as of \(time(result.atMilliseconds ?? 0)).\n"
     guard let count = result.erasures else { return text }
     guard let newest = result.newestErasureMilliseconds else {
       return text + "The target knows of no account erased since its base backup.\n"
@@ -99,9 +109,13 @@ struct BackupText {
 extension BackupStatus {
   /// Empty without continuous backup.
   var text: String {
-    let restoring = isRestoring ? "A restore is unfinished, and the services wait. See `marquee work list`.\n" : ""
+    let unfinished =
+      "A restore is unfinished, and the services wait. Unless `marquee work list` shows it running, run it again, or"
+      + " `marquee backup abandon`."
+    let restoring = isRestoring ? TextTable.wrapped("", unfinished) : ""
     guard let target else { return restoring }
-    let reach = restorableMilliseconds.map { "restorable up to \(time($0))" } ?? "no complete backup yet"
+    let without = problems.isEmpty ? "waiting for a base backup" : "stopped"
+    let reach = restorableMilliseconds.map { "restorable up to \(time($0))" } ?? without
     return restoring + "Backup to \(target): \(reach)\n"
       + problems.map { TextTable.wrapped("  Warning: ", $0) }.joined()
   }

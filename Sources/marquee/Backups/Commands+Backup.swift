@@ -21,18 +21,36 @@ extension Command {
         ["backup", "create"], "Backs up the whole cluster: rows, schema, roles and published media.",
         options: [target("--to"), rate],
         notes:
-          "The cluster goes on serving, and one node may be down. Only what the target lacks is uploaded. After Ctrl-C"
-          + " the backup goes on."
+          "The cluster goes on serving, and a minority of each range's replicas may be down. Only what the target lacks"
+          + " is uploaded. After Ctrl-C the backup goes on."
       ) { try backupJob(BackupRequest(.create), $0, target: $0.text("--to")) },
-      .remote(["backup", "list"], "Lists a target's backups and the times that can be restored.", options: [from]) {
+      .remote(
+        ["backup", "list"], "Lists a target's backups, their histories, and the times that can be restored.",
+        options: [from]
+      ) {
         try backupJob(BackupRequest(.list), $0, target: $0.text(from.name))
       },
       .remote(
-        ["backup", "verify"], "Reads every object of a target's backups, and checks it.", options: [from, rate],
-        notes: "Exits with 1 if an object is missing or altered."
+        ["backup", "verify"], "Rehearses a restore of each backup, and reads every object.", options: [from, rate],
+        notes: "Exits with 1 if an object is missing or altered, or a restore would fail for another reason."
       ) { try backupJob(BackupRequest(.verify), $0, target: $0.text(from.name)) },
       pruneCommand,
       restoreCommand,
+      .remote(
+        ["backup", "abandon"], "Drops what an unfinished restore has written.",
+        options: [
+          OptionRule(name: "--table", value: "KEYSPACE.TABLE", help: "The name that a single table was to get.")
+        ],
+        notes:
+          "With --table it also serves for a snapshot's restore. Without it, it drops ALL keyspaces and roles, and"
+          + " works only while a restore of the whole cluster is unfinished."
+      ) { try backupJob(tableRequest(.abandon, $0), $0, target: nil) },
+      .remote(
+        ["backup", "adopt"], "Makes this copy of a cluster the one that writes to a target.", positions: ["TARGET"],
+        notes:
+          "Use it after changing the cluster secret, or when a clone replaces its original, which then stops writing."
+          + " Continuous backup begins a new history. It deletes nothing."
+      ) { try backupJob(BackupRequest(.adopt), $0, target: $0.words[0]) },
       .remote(
         ["backup", "test"], "Restores random slices from continuous backup, and compares them with the cluster.",
         options: [rate], notes: "It changes nothing, and also runs automatically. Exits with 1 if they differ."
@@ -72,6 +90,7 @@ extension Command {
         OptionRule(
           name: "--at", value: "TIME",
           help: "Such as 2027-01-31T14:05:00Z, or \"10m ago\". The default is the newest second."),
+        OptionRule(name: "--history", value: "ID", help: "The default is the newest history that has the time."),
         OptionRule(name: "--table", value: "KEYSPACE.TABLE", help: "Restores only this table."),
         OptionRule(name: "--as", value: "NAME", help: "The table's new name, as TABLE or KEYSPACE.TABLE."),
         OptionRule(name: "--merge", help: "Adds the rows to the table itself. Newer writes and deletions win."),
@@ -83,17 +102,23 @@ extension Command {
       restore)
   }
 
-  private static func restore(_ arguments: Arguments) throws -> CommandResult {
-    var request = BackupRequest(.restore)
-    request.atMilliseconds = try arguments.text("--at").map {
-      try BackupTime.milliseconds($0, now: try RealLoop.run { $0.clock.wallMilliseconds })
-    }
+  private static func tableRequest(_ action: BackupRequest.Action, _ arguments: Arguments) throws -> BackupRequest {
+    var request = BackupRequest(action)
     if let table = arguments.text("--table") {
       let names = try? tableSelection([table])
       request.keyspace = names?["keyspace"]?.string
       request.table = names?["table"]?.string
       if request.table == nil { throw UsageFailure(message: "--table must be KEYSPACE.TABLE, not \"\(table)\"") }
     }
+    return request
+  }
+
+  private static func restore(_ arguments: Arguments) throws -> CommandResult {
+    var request = try tableRequest(.restore, arguments)
+    request.atMilliseconds = try arguments.text("--at").map {
+      try BackupTime.milliseconds($0, now: try RealLoop.run { $0.clock.wallMilliseconds })
+    }
+    request.history = arguments.text("--history")
     request.merges = arguments.has("--merge")
     guard request.table != nil || (!request.merges && !arguments.has("--as")) else {
       throw UsageFailure(message: "--as and --merge require --table")

@@ -7,7 +7,7 @@ import Web
 struct SnapshotRestoreReport: JobReport {
   static let path = "/snapshot-restores"
   static let noun = "restore"
-  private static let printedFields = ["table", "rows", "missing_percent", "warnings", "failure"]
+  private static let printedFields = ["table", "rows", "missing_percent", "warnings", "notes", "failure"]
 
   private let json: JSON
   private let job: SnapshotRestoreProgress
@@ -40,6 +40,7 @@ struct SnapshotRestoreReport: JobReport {
     let printed = JSON.object((json.members ?? []).filter { Self.printedFields.contains($0.key) })
     let isComplete = job.failure == nil && job.missingPercent == 0
     let verb = isComplete ? "Restored" : "Partly restored"
-    return CommandResult(printed, "\(verb) \(job.table): \(rows).", status: isComplete ? 0 : 1)
+    let notes = job.notes.map { TextTable.wrapped("Note: ", $0) }.joined()
+    return CommandResult(printed, "\(verb) \(job.table): \(rows).\n" + notes, status: isComplete ? 0 : 1)
   }
 }

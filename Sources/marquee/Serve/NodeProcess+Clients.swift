@@ -86,11 +86,11 @@ extension NodeProcess {
       guard let credentials else {
         throw BackupFailure("\(address) requires backup.s3_credentials_file in the node's configuration")
       }
-      fetch = fetch ?? CurlFetch(loop: loop, threads: backupThreads, keepsConnections: true)
+      fetch = fetch ?? CurlFetch(loop: loop, threads: BackupTarget.maxRequests + backupThreads, keepsConnections: true)
       let client = S3Client(
         world: world, fetch: fetch, url: endpoint + bucket, region: backup.region, names: .backup, maxAttempts: 6
       ) { credentials.current }
-      return S3Store(client: client, folder: address.folder, workers: world.workers)
+      return S3Store(client: client, folder: address.folder, world: world)
     }
   }
 

@@ -48,6 +48,8 @@ public protocol Service: AnyObject {
   func forget(profile profileID: UUID) async throws
   /// Adds the files that its rows refer to. It may be called again.
   func backUp(filesTo archive: any FileArchive) async throws
+  /// Brings back the files that its restored rows refer to. It may be called again.
+  func restore(filesFrom archive: any FileArchive) async throws
   /// Adapts its restored rows to the new cluster. It is called again if the restore is resumed.
   func finish(_ restore: Restore) async throws
   /// Erases an account that a restore has brought back. It follows `finish`, and may be called again.
@@ -76,6 +78,7 @@ extension Service {
   public func forget(account userID: UUID) async throws {}
   public func forget(profile profileID: UUID) async throws {}
   public func backUp(filesTo archive: any FileArchive) async throws {}
+  public func restore(filesFrom archive: any FileArchive) async throws {}
   public func finish(_ restore: Restore) async throws {}
   public func eraseAgain(account userID: UUID) async throws {}
   public func migrate(_ migration: Format1Migration) async throws {}

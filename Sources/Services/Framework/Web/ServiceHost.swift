@@ -38,7 +38,7 @@ public protocol ServiceHost: AnyObject {
   var secrets: SecretRing { get }
   var jobRunner: JobRunner { get }
   /// The store below CQL, for backups. Nil where there is no real store.
-  var backupSource: (tables: StoredTables, logs: any WriteLogs)? { get }
+  var backupSource: BackupSource? { get }
   /// Whether the services' keyspaces are in an external Cassandra cluster, whose nodes are not the `members`.
   var isStoreExternal: Bool { get }
   /// What a route needs that only reads the node's state.

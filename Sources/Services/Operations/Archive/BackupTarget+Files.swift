@@ -11,7 +11,12 @@ extension BackupTarget {
     "media/\(Hex.encode([UInt8(truncatingIfNeeded: XXH3.hash(Array(name.utf8)))]))/\(name)"
   }
 
-  public func has(file name: String) async throws -> Bool { try await store.has(Self.key(ofFile: name)) }
+  /// Lifecycle rules skip small objects such as a list of chunks, so the first chunk is looked at too.
+  public func hasReadable(file name: String) async throws -> Bool {
+    guard let chunks = try await unlessDamaged({ try await chunks(ofFile: name) }) else { return false }
+    guard let first = chunks.first else { return true }
+    return try await store.has(Self.key(ofChunk: first))
+  }
 
   /// The caller must hold a lock.
   /// - Parameter didRead: is told each chunk's size, and may slow the upload down.
@@ -25,8 +30,25 @@ extension BackupTarget {
     try await put(Self.key(ofFile: name), names: chunks)
   }
 
-  public func get(file name: String, _ take: ([UInt8]) async throws -> Void) async throws {
-    for chunk in try await chunks(ofFile: name) { try await take(try await get(Self.key(ofChunk: chunk))) }
+  /// - Returns: false if the target lacks the file.
+  public func get(file name: String, _ take: ([UInt8]) async throws -> Void) async throws -> Bool {
+    guard let chunks = try await findChunks(ofFile: name) else { return false }
+    try await getEach(chunks.map(Self.key(ofChunk:))) { try await take($1.get()) }
+    return true
+  }
+
+  /// Nil if the target lacks the file.
+  func findChunks(ofFile name: String) async throws -> [String]? {
+    let key = Self.key(ofFile: name)
+    guard let bytes = try await find(key) else { return nil }
+    return try decoding(bytes, of: key) { (reader: inout ByteReader) throws(DecodeError) in try reader.names() }
+  }
+
+  /// Those that the base backup lists, and those that were copied later.
+  func files(of base: BaseName, _ manifest: Manifest) async throws -> Set<String> {
+    var files = Set(manifest.files)
+    for key in try await publications(around: base).later { files.formUnion(try await names(in: key)) }
+    return files
   }
 
   func chunks(ofFile name: String) async throws -> [String] { try await names(in: Self.key(ofFile: name)) }

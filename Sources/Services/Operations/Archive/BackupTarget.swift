@@ -1,11 +1,12 @@
 // An open backup target. Every object but the marker, the erasures and the locks is in an `Envelope`.
 //
-//     marquee-backup.json    the format, the cluster that writes here, and a check of the key
+//     marquee-backup.json    the format, the cluster that writes here, and checks of the key and of its cluster secret
 //     backups/NAME           a base backup's `Manifest`, written last
 //     data/AB/HASH           a chunk of rows, of logged writes or of a media file, named by its contents
 //     media/AB/NAME          the chunks of a media file
 //     published/NAME         media files that were published between two base backups
 //     log/PERIOD/NAME        a part of one node's write log (`LogObject`)
+//     rings/NAME             a `RingChange`
 //     erasures/PERIOD/NAME   an `Erasure`
 //     locks/NAME             a `TargetLock`
 //     last-test              the outcome of the last restore test
@@ -24,8 +25,12 @@ public final class BackupTarget {
     case writing(cluster: String, mayBegin: Bool)
   }
 
+  /// How many requests one operation has under way at most.
+  public static let maxRequests = 32
+  private static let readAheadBytes = 8 << 20
   private static let markerKey = "marquee-backup.json"
-  private static let format: Int64 = 1
+  /// Format 2 has histories. A cluster at feature level 4 converts a target to it before it adds a backup.
+  private static let formats: ClosedRange<Int64> = 1...2
   private static let maxMarkerBytes = 4096
   /// What a new target's folder may already have.
   private static let harmlessNames: Set = ["lost+found", FolderStore.temporaryFolder, markerKey]
@@ -33,11 +38,16 @@ public final class BackupTarget {
   public let address: TargetAddress
   /// The ID of the cluster whose backups these are.
   public private(set) var cluster = ""
+  /// Nil until a cluster at feature level 4 has claimed the target.
+  public private(set) var secretCheck: String?
+  /// Is told the stored size of each object that is read or written.
+  public var didTransfer: (Int) -> Void = { _ in }
   /// Bytes that were written through this object.
   public private(set) var uploadedBytes: Int64 = 0
   let store: any ObjectStore
   let world: World
   private let envelope: Envelope
+  private var format = BackupTarget.formats.lowerBound
 
   /// - Parameter key: nil if backups are not encrypted.
   public init(_ address: TargetAddress, store: any ObjectStore, key: [UInt8]?, for use: Use, world: World) async throws
@@ -68,8 +78,23 @@ public final class BackupTarget {
     if let other = names.first(where: { !Self.harmlessNames.contains($0) }) {
       throw BackupFailure("\(address) contains \"\(other)\" but no \(Self.markerKey): choose a new or empty folder")
     }
+    return try await putMarker(cluster: cluster, format: format, secretCheck: nil)
+  }
+
+  /// Names the secret of the cluster that may write here.
+  /// - Parameter converts: otherwise earlier releases can still read the target.
+  public func claim(secretCheck: String, converts: Bool = true) async throws {
+    let wanted = converts ? Self.formats.upperBound : format
+    guard secretCheck != self.secretCheck || wanted != format else { return }
+    _ = try await putMarker(cluster: cluster, format: wanted, secretCheck: secretCheck)
+    format = wanted
+    self.secretCheck = secretCheck
+  }
+
+  private func putMarker(cluster: String, format: Int64, secretCheck: String?) async throws -> [UInt8] {
     let marker = JSON.present([
-      "format": .integer(Self.format), "cluster": .string(cluster), "key_check": envelope.keyCheck.map(JSON.string),
+      "format": .integer(format), "cluster": .string(cluster),
+      "key_check": envelope.keyCheck.map(JSON.string), "secret_check": secretCheck.map(JSON.string),
     ]).utf8
     try await store.put(Self.markerKey, marker)
     return marker
@@ -80,10 +105,12 @@ public final class BackupTarget {
       throw BackupFailure(
         "\(address)/\(Self.markerKey) is not valid: check the name, and backup.s3_endpoint for a bucket")
     }
-    guard format == Self.format else {
+    guard Self.formats.contains(format) else {
       throw BackupFailure("\(address) has backups of format \(format): use the release that made them, or a newer one")
     }
+    self.format = format
     self.cluster = cluster
+    secretCheck = marker["secret_check"]?.string
   }
 
   /// An unencrypted target is refused too. Otherwise, anyone with write access could pass off a forged backup.
@@ -106,11 +133,13 @@ public final class BackupTarget {
     let wrapped = try await world.workers.run { [envelope] in envelope.wrap(bytes, as: key, nonce: nonce) }
     try await store.put(key, wrapped)
     uploadedBytes += Int64(wrapped.count)
+    didTransfer(wrapped.count)
   }
 
   /// - Returns: nil if there is no such object.
   func find(_ key: String) async throws -> [UInt8]? {
     guard let stored = try await store.get(key, maxBytes: Envelope.maxBytes) else { return nil }
+    didTransfer(stored.count)
     guard let bytes = try await world.workers.run({ [envelope] in envelope.unwrap(stored, as: key) }) else {
       throw damage(key)
     }
@@ -123,8 +152,30 @@ public final class BackupTarget {
   }
 
   func get<Value>(_ key: String, _ decode: (inout ByteReader) throws(DecodeError) -> Value) async throws -> Value {
-    let bytes = try await get(key)
+    try decoding(try await get(key), of: key, decode)
+  }
+
+  func decoding<Value>(
+    _ bytes: [UInt8], of key: String, _ decode: (inout ByteReader) throws(DecodeError) -> Value
+  ) throws -> Value {
     do { return try bytes.withReader(decode) } catch { throw damage(key) }
+  }
+
+  /// Visits the objects in order, and reads ahead: the smaller they are, the further.
+  func getEach(_ keys: [String], _ visit: (_ index: Int, Result<[UInt8], any Error>) async throws -> Void) async throws
+  {
+    var ahead: [Pending<[UInt8]>] = []
+    var limit = 4
+    for index in keys.indices {
+      try Task.checkCancellation()
+      for key in keys[index...].prefix(limit).dropFirst(ahead.count) {
+        ahead.append(world.spawner.begin { try await self.get(key) })
+      }
+      let result = await ahead.removeFirst().result()
+      let bytes = (try? result.get().count) ?? 0
+      limit = min(limit + 2, Self.maxRequests, 2 + Self.readAheadBytes / (bytes + 1))
+      try await visit(index, result)
+    }
   }
 
   func damage(_ key: String) -> BackupFailure {

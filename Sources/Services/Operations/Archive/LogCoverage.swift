@@ -1,18 +1,21 @@
-// The seconds for which enough nodes' write logs are complete. Every replica logs a write, so one node's log may be
-// missing as long as each write that a quorum acknowledged is also on another.
+// The seconds for which enough nodes' write logs are complete. Every replica logs a write, so some logs may be
+// missing as long as each write that a quorum acknowledged, in any token range, is in another.
 
 import Base
+import Data
 
 public struct LogCoverage {
   /// A write is stored at most so long after its second began: that second, and a write's timeout.
   public static let marginSeconds: Int64 = 3
+  /// After a change of the ring, the logs that were needed before are still needed for so long: clocks differ.
+  public static let overlapSeconds: Int64 = 2
 
   /// Seconds of one node's log.
   public struct Stretch: Hashable, Sendable {
     let hostID: UUID
     let from: Int64
     fileprivate(set) var until: Int64
-    /// How many nodes' logs are needed for them.
+    /// How many nodes' logs are needed for them. It counts only where no ring is known, as below feature level 4.
     let needed: Int
     /// If it was shipped much later, `needed` may not be that of its time.
     let isLate: Bool
@@ -31,6 +34,8 @@ public struct LogCoverage {
     let from: Int64
   }
 
+  /// By any unique names.
+  public var rings: [String: RingChange] = [:]
   private var stretches: [Stretch] = []
   private var parts: [Start: Set<UInt64>] = [:]
   /// Stretches that count only with this many parts before them.
@@ -64,14 +69,14 @@ public struct LogCoverage {
   /// Sorted, and with gaps between them.
   public var spans: [Range<Int64>] {
     let all = stretches + divided.filter { hasParts($0.value, before: $0.key) }.keys
-    let bounds = Set(all.flatMap { [$0.from, $0.until] }).sorted()
+    let changes = rings.sorted { ($0.value.epoch, $0.key) < ($1.value.epoch, $1.key) }.map(\.value)
+    let changeBounds = changes.flatMap { [$0.seconds, $0.seconds + Self.overlapSeconds] }
+    let bounds = Set(all.flatMap { [$0.from, $0.until] } + changeBounds).sorted()
     var spans: [Range<Int64>] = []
     for (from, until) in zip(bounds, bounds.dropFirst()) {
       let covering = all.filter { $0.from <= from && until <= $0.until }
-      let timely = covering.filter { !$0.isLate }
-      guard let needed = (timely.isEmpty ? covering : timely).map(\.needed).max(),
-        Set(covering.map(\.hostID)).count >= needed
-      else { continue }
+      let current = [from - Self.overlapSeconds, from].compactMap { time in changes.last { $0.seconds <= time } }
+      guard Self.suffice(covering, for: current) else { continue }
       if let last = spans.last, last.upperBound == from {
         spans[spans.count - 1] = last.lowerBound..<until
       } else {
@@ -79,6 +84,13 @@ public struct LogCoverage {
       }
     }
     return spans
+  }
+
+  private static func suffice(_ stretches: [Stretch], for rings: [RingChange]) -> Bool {
+    let hostIDs = Set(stretches.map(\.hostID))
+    guard rings.isEmpty else { return rings.allSatisfy { $0.quorums?.areMet(by: hostIDs) == true } }
+    let timely = stretches.filter { !$0.isLate }
+    return hostIDs.count >= ((timely.isEmpty ? stretches : timely).map(\.needed).max() ?? 1)
   }
 
   /// How many nodes have shipped something.

@@ -2,20 +2,25 @@
 
 import Base
 import Data
+import World
 
-struct LogObject {
+public struct LogObject {
   /// Each folder has the objects that were shipped within so many seconds.
   static let periodSeconds: Int64 = 1000
   private static let lateSeconds: Int64 = 30
 
-  let shippedSeconds: Int64
+  /// Nil if it was shipped below feature level 4.
+  public let namedHistory: History?
+  public let shippedSeconds: Int64
   let stretch: LogCoverage.Stretch
   let part: UInt64
   /// The second of its oldest record; nil if it has none.
   let oldestSeconds: Int64?
   let hasDefinitions: Bool
 
-  init(_ segment: LogSegment, hostID: UUID, needed: Int, shippedSeconds: Int64) {
+  /// - Parameter needed: as `LogCoverage.Stretch` has it.
+  public init(_ segment: LogSegment, hostID: UUID, history: History?, needed: Int, shippedSeconds: Int64) {
+    namedHistory = history
     self.shippedSeconds = shippedSeconds
     stretch = LogCoverage.Stretch(hostID: hostID, from: segment.from, until: segment.until, needed: needed)
     part = segment.number
@@ -25,10 +30,12 @@ struct LogObject {
 
   init?(name: String) {
     let parts = name.split(separator: "-")
-    guard parts.count == 8, let shipped = Int64(seconds: parts[0]),
+    guard let history = parts.count == 9 ? History(parts[8]) : .first, (8...9).contains(parts.count),
+      let shipped = Int64(seconds: parts[0]),
       let hostID = Hex.decode(parts[1]).flatMap(UUID.init(bytes:)), let from = Int64(seconds: parts[2]),
       let until = Int64(seconds: parts[3]), let part = UInt32(parts[4]), let needed = Int(parts[5])
     else { return nil }
+    namedHistory = parts.count == 9 ? history : nil
     shippedSeconds = shipped
     stretch = LogCoverage.Stretch(
       hostID: hostID, from: from, until: until, needed: needed, isLate: shipped - from > Self.lateSeconds)
@@ -39,13 +46,24 @@ struct LogObject {
 
   static func folder(at seconds: Int64) -> String { (seconds - seconds % periodSeconds).padded }
 
-  var key: String {
+  public var history: History { namedHistory ?? .first }
+  public var hostID: UUID { stretch.hostID }
+  /// Whether it has no records and covers no second.
+  public var isEmpty: Bool { oldestSeconds == nil && stretch.until == stretch.from }
+
+  public var key: String {
     let parts = [
       shippedSeconds.padded, Hex.encode(stretch.hostID.bytes), "\(stretch.from)", "\(stretch.until)", "\(part)",
       "\(stretch.needed)", oldestSeconds.map { "\($0)" } ?? "none", hasDefinitions ? "d" : "w",
     ]
     return "log/\(Self.folder(at: shippedSeconds))/\(parts.joined(separator: "-"))"
+      + (namedHistory.map { "-\($0)" } ?? "")
   }
+}
+
+public struct RestoreWindow {
+  public let history: History
+  public let seconds: ClosedRange<Int64>
 }
 
 extension BaseName {
@@ -54,35 +72,61 @@ extension BaseName {
 }
 
 extension BackupTarget {
-  /// - Parameter needed: how many nodes' logs it takes to cover a second.
-  public func ship(_ segment: LogSegment, hostID: UUID, needed: Int, nowSeconds: Int64) async throws {
-    let object = LogObject(segment, hostID: hostID, needed: needed, shippedSeconds: nowSeconds)
-    try await put(object.key, segment.records.bytes)
+  public func ship(_ records: WriteRecords, as object: LogObject) async throws {
+    // It is never read. Without an envelope it fits on a full disk, which can then be pruned.
+    if object.isEmpty { return try await store.put(object.key, []) }
+    for write in records.hasDefinitions ? try records.bytes.withReader(LoggedWrite.all) : [] {
+      guard case .quorums(let epoch, let quorums) = write.content else { continue }
+      try await record(quorums, epoch: epoch, seconds: write.seconds, in: object.history)
+    }
+    try await put(object.key, records.bytes)
   }
 
-  /// Visits the objects that were shipped in these seconds, the oldest first.
-  func eachLogObject(shipped seconds: ClosedRange<Int64>, _ visit: (LogObject) async throws -> Void) async throws {
-    let before = max(0, seconds.lowerBound - LogObject.periodSeconds)
-    for folder in try await store.list("log", after: LogObject.folder(at: before)) {
-      guard let first = Int64(seconds: folder), first <= seconds.upperBound else { continue }
-      try Task.checkCancellation()
-      for name in try await store.list("log/\(folder)", after: seconds.lowerBound.padded) {
-        if let object = LogObject(name: name), seconds.contains(object.shippedSeconds) { try await visit(object) }
+  /// Visits the objects of all histories that were shipped since a second, the oldest first.
+  /// - Parameter periods: looks only at so many of the last folders.
+  private func eachLogObject(since seconds: Int64, periods: Int, _ visit: (LogObject) -> Void) async throws {
+    let before = LogObject.folder(at: max(0, seconds - LogObject.periodSeconds))
+    let folders = try await store.list("log", after: before).filter { Int64(seconds: $0) != nil }.suffix(periods)
+    for batch in Array(folders).batches(of: Self.maxRequests) {
+      let listings = try await world.spawner.map(batch, atOnce: Self.maxRequests) { [store] in
+        try await store.list("log/\($0)", after: seconds.padded)
       }
+      for name in listings.joined() { LogObject(name: name).map(visit) }
     }
   }
 
-  /// Adds what was shipped since a second.
-  public func extend(_ coverage: LogCoverage, since seconds: Int64) async throws -> LogCoverage {
+  func eachLogObject(since seconds: Int64, _ visit: (LogObject) -> Void) async throws {
+    try await eachLogObject(since: seconds, periods: .max, visit)
+  }
+
+  /// Those shipped since a second, but at most the log's last half hour.
+  public func lastLogObjects(since seconds: Int64) async throws -> [LogObject] {
+    var objects: [LogObject] = []
+    try await eachLogObject(since: seconds, periods: 2) { objects.append($0) }
+    return objects
+  }
+
+  /// Adds what a base backup's history has shipped since a second.
+  public func extend(_ coverage: LogCoverage, of base: BaseName, since seconds: Int64) async throws -> LogCoverage {
     var coverage = coverage
-    try await eachLogObject(shipped: seconds ... .max) { coverage.add($0.stretch, part: $0.part) }
+    try await eachLogObject(since: seconds) {
+      if $0.history == base.history { coverage.add($0.stretch, part: $0.part) }
+    }
+    try await addRings(after: base, to: &coverage)
     return coverage
   }
 
-  /// The seconds that can be restored from these bases, sorted.
-  public func windows(of bases: [BaseName]) async throws -> [ClosedRange<Int64>] {
-    guard let oldest = bases.first else { return [] }
-    let coverage = try await extend(LogCoverage(), since: oldest.firstLogSeconds)
+  /// The seconds that can be restored from these bases, sorted by history and time.
+  public func windows(of bases: [BaseName]) async throws -> [RestoreWindow] {
+    var all: [RestoreWindow] = []
+    for (history, own) in Dictionary(grouping: bases, by: \.history).sorted(by: { $0.key < $1.key }) {
+      let coverage = try await extend(LogCoverage(), of: own[0], since: own[0].firstLogSeconds)
+      all += Self.windows(of: own, coverage).map { RestoreWindow(history: history, seconds: $0) }
+    }
+    return all
+  }
+
+  private static func windows(of bases: [BaseName], _ coverage: LogCoverage) -> [ClosedRange<Int64>] {
     var windows: [ClosedRange<Int64>] = []
     for base in bases {
       let reach = coverage.reach(from: base.seconds)

@@ -9,9 +9,11 @@ public struct BaseName: Hashable, Sendable, CustomStringConvertible {
   public let seconds: Int64
   /// When it began to read.
   public let beganSeconds: Int64
+  public let history: History
   private let suffix: String
 
-  public init(seconds: Int64, beganSeconds: Int64, random: [UInt8]) {
+  public init(seconds: Int64, beganSeconds: Int64, random: [UInt8], history: History = .first) {
+    self.history = history
     self.seconds = seconds
     self.beganSeconds = beganSeconds
     suffix = Hex.encode(random)
@@ -19,25 +21,35 @@ public struct BaseName: Hashable, Sendable, CustomStringConvertible {
 
   public init?(_ text: String) {
     let parts = text.split(separator: "-")
-    guard parts.count == 3, let seconds = Int64(seconds: parts[0]), let took = Int64(seconds: parts[1]),
-      let random = Hex.decode(parts[2])
+    guard parts.count >= 3, let seconds = Int64(seconds: parts[0]), let took = Int64(seconds: parts[1]),
+      let random = Hex.decode(parts[2]), let history = parts.count > 3 ? History(parts[3]) : .first
     else { return nil }
-    self.init(seconds: seconds, beganSeconds: seconds - took, random: random)
+    self.init(seconds: seconds, beganSeconds: seconds - took, random: random, history: history)
     if description != text { return nil }
   }
 
-  public var description: String { "\(seconds.padded)-\(seconds - beganSeconds)-\(suffix)" }
+  public var description: String { "\(seconds.padded)-\(seconds - beganSeconds)-\(suffix)\(history.suffix)" }
   var key: String { "backups/\(self)" }
 }
 
 public struct Manifest {
-  public struct Chunk {
+  public struct Chunk: ByteCodable {
     let name: String
     let tokens: TokenRange
 
     public init(name: String, tokens: TokenRange) {
       self.name = name
       self.tokens = tokens
+    }
+
+    public func encode(to writer: inout ByteWriter) {
+      writer.lengthPrefixed(name)
+      tokens.encode(to: &writer)
+    }
+
+    public init(from reader: inout ByteReader) throws(DecodeError) {
+      name = try reader.name()
+      tokens = try TokenRange(from: &reader)
     }
   }
 
@@ -48,6 +60,8 @@ public struct Manifest {
   /// Chunks of `LoggedWrite`s.
   public var writes: [String] = []
   public var files: [String] = []
+  /// Titles whose media was still to be copied. It is stored only if there are any, from feature level 4 on.
+  public var missingTitles = 0
   public var rows: Int64 = 0
   /// The size of the rows before compression.
   public var rowBytes: Int64 = 0
@@ -63,14 +77,11 @@ public struct Manifest {
     writer.count(Int(rowBytes))
     writer.list(tables.sorted { $0.key < $1.key }) { writer, table in
       writer.uint32(table.key)
-      writer.list(table.value) { writer, chunk in
-        writer.lengthPrefixed(chunk.name)
-        writer.int64(chunk.tokens.first)
-        writer.int64(chunk.tokens.last)
-      }
+      writer.list(table.value) { $1.encode(to: &$0) }
     }
     writer.names(writes)
     writer.names(files)
+    if missingTitles > 0 { writer.count(missingTitles) }
     return writer.take()
   }
 
@@ -80,30 +91,26 @@ public struct Manifest {
     rowBytes = Int64(try reader.number())
     for _ in 0..<(try reader.count(max: SchemaChange.maxTables)) {
       let incarnation = try reader.uint32()
-      var chunks: [Chunk] = []
-      for _ in 0..<(try reader.count(max: reader.remaining)) {
-        let name = try reader.name()
-        let first = try reader.int64()
-        chunks.append(Chunk(name: name, tokens: TokenRange(first: first, last: max(first, try reader.int64()))))
-      }
-      tables[incarnation] = chunks
+      tables[incarnation] = try reader.list(Chunk.init(from:))
     }
     writes = try reader.names()
     files = try reader.names()
+    if !reader.isAtEnd { missingTitles = try reader.number() }
   }
 }
 
 extension BackupTarget {
-  /// The oldest is first.
+  /// The base backups of all histories. The oldest is first.
   public func bases() async throws -> [BaseName] { try await store.list("backups").compactMap(BaseName.init) }
 
   public func manifest(of base: BaseName) async throws -> Manifest { try await get(base.key, Manifest.init) }
 
-  /// Makes the backup restorable. All of its objects must be in the target.
+  /// Makes the backup restorable. All of its objects must be in the target. It may be repeated with more files.
   public func commit(_ manifest: Manifest, as base: BaseName, under lock: TargetLock) async throws {
     try await lock.keep()
+    let isNew = try await !store.has(base.key)
     try await put(base.key, manifest.encoded)
-    do { try await lock.keep() } catch {
+    do { try await lock.keep() } catch  where isNew {
       try? await store.remove(base.key)
       throw error
     }

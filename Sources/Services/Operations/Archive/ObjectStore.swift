@@ -6,6 +6,7 @@ public protocol ObjectStore: AnyObject {
   func put(_ key: String, _ bytes: [UInt8]) async throws
   /// - Returns: nil if there is no such object.
   func get(_ key: String, maxBytes: Int) async throws -> [UInt8]?
+  /// False also for an object that is archived, and so cannot be read at once.
   func has(_ key: String) async throws -> Bool
   /// The sorted names of the objects and folders directly in a folder.
   /// - Parameters:
@@ -14,10 +15,28 @@ public protocol ObjectStore: AnyObject {
   func list(_ folder: String, after name: String) async throws -> [String]
   /// Removes an object or an emptied folder. One that does not exist is no error.
   func remove(_ key: String) async throws
+  /// At most `maxRemovals` objects, in any order.
+  func remove(_ keys: [String]) async throws
+  /// In a versioned bucket, deletes what removing and overwriting have left behind.
+  /// - Parameter isExpired: whether a key's old versions may go.
+  /// - Returns: a note for the operator if some had to stay.
+  func removeOldVersions(where isExpired: (String) async throws -> Bool) async throws -> String?
 }
 
 extension ObjectStore {
   func list(_ folder: String) async throws -> [String] { try await list(folder, after: "") }
+
+  public func remove(_ keys: [String]) async throws { for key in keys { try await remove(key) } }
+  public func removeOldVersions(where isExpired: (String) async throws -> Bool) async throws -> String? { nil }
+}
+
+/// S3's limit for one request.
+let maxRemovals = 1000
+
+extension Array {
+  public func batches(of size: Int) -> [[Element]] {
+    stride(from: 0, to: count, by: size).map { Array(self[$0...].prefix(size)) }
+  }
 }
 
 /// Tells the operator the cause and the remedy.
@@ -30,6 +49,11 @@ public struct BackupFailure: Error, CustomStringConvertible {
     self.description = description
     self.isDamage = isDamage
   }
+}
+
+/// - Returns: nil if an object is missing or altered.
+func unlessDamaged<Value>(_ read: () async throws -> Value) async throws -> Value? {
+  do { return try await read() } catch let failure as BackupFailure where failure.isDamage { return nil }
 }
 
 extension Int64 {

@@ -2,6 +2,7 @@
 // goes before the object, so a prune that is cut short leaves only garbage.
 
 import Base
+import World
 
 /// Loop-bound.
 public final class Pruning {
@@ -10,6 +11,8 @@ public final class Pruning {
   public private(set) var removedBases: [BaseName] = []
   private(set) var keptBases: [BaseName] = []
   public private(set) var removedObjects = 0
+  /// About objects that the bucket keeps all the same.
+  public private(set) var note: String?
   private let target: BackupTarget
   private let lock: TargetLock
   private let isDryRun: Bool
@@ -33,14 +36,23 @@ public final class Pruning {
     let oldest = keptBases.first ?? BaseName(seconds: max(0, cutoffSeconds), beganSeconds: cutoffSeconds, random: [])
     let publications = try await target.publications(around: oldest)
     let needed = try await neededObjects(publications: publications.later)
-    for key in removedBases.map(\.key) + publications.earlier { try await remove(key) }
-    try await sweep("media", keeping: needed.files)
-    try await sweep("data", keeping: needed.chunks)
-    try await removePeriods(of: "log", seconds: LogObject.periodSeconds, before: oldest.firstLogSeconds)
-    try await removePeriods(of: "erasures", seconds: Erasure.periodSeconds, before: oldest.firstErasureSeconds)
-    let stale = (target.world.clock.wallSeconds - Self.temporaryFileSeconds).padded
-    for name in try await target.store.list(FolderStore.temporaryFolder) where name < stale {
-      try await remove("\(FolderStore.temporaryFolder)/\(name)")
+    try await remove(removedBases.map(\.key) + publications.earlier)
+    let expiry = Expiry(
+      oldest: oldest, files: needed.files, chunks: needed.chunks,
+      temporarySeconds: target.world.clock.wallSeconds - Self.temporaryFileSeconds)
+    for folder in ["media", "data"] {
+      try await sweep(try await keys(in: folder).filter { $0.count == folder.count + "/AB".count }, expiry)
+    }
+    for folder in ["log", "erasures"] {
+      let periods = try await keys(in: folder).filter(expiry.covers)
+      try await sweep(periods, expiry)
+      if !isDryRun { for batch in periods.batches(of: maxRemovals) { try? await target.store.remove(batch) } }
+    }
+    try await sweep(["rings", FolderStore.temporaryFolder], expiry)
+    guard !isDryRun else { return }
+    note = try await target.store.removeOldVersions { key in
+      try await lock.keep()
+      return expiry.covers(key)
     }
   }
 
@@ -55,34 +67,56 @@ public final class Pruning {
       chunks.formUnion(manifest.chunkNames)
     }
     for key in publications { files.formUnion(try await target.names(in: key)) }
-    for file in files.sorted() {
+    _ = try await target.world.spawner.map(files.sorted(), atOnce: BackupTarget.maxRequests) { [self] file in
       try await lock.keep()
-      if try await target.has(file: file) { chunks.formUnion(try await target.chunks(ofFile: file)) }
+      let found = try await target.findChunks(ofFile: file)
+      chunks.formUnion(found ?? [])
     }
     return (files, chunks)
   }
 
-  private func sweep(_ folder: String, keeping needed: Set<String>) async throws {
-    for shard in try await target.store.list(folder) where shard.count == 2 {
-      try await lock.keep()
-      for name in try await target.store.list("\(folder)/\(shard)") where !needed.contains(name) {
-        sometimes("a backup's object pruned")
-        try await remove("\(folder)/\(shard)/\(name)")
-      }
-    }
-  }
-
-  private func removePeriods(of folder: String, seconds: Int64, before limit: Int64) async throws {
-    for period in try await target.store.list(folder) {
-      guard let first = Int64(seconds: period), first + seconds <= limit else { continue }
-      for name in try await target.store.list("\(folder)/\(period)") { try await remove("\(folder)/\(period)/\(name)") }
-      if !isDryRun { try? await target.store.remove("\(folder)/\(period)") }
-    }
-  }
-
-  private func remove(_ key: String) async throws {
+  private func keys(in folder: String) async throws -> [String] {
     try await lock.keep()
-    if !isDryRun { try await target.store.remove(key) }
-    removedObjects += 1
+    return try await target.store.list(folder).map { "\(folder)/\($0)" }
+  }
+
+  private func sweep(_ folders: [String], _ expiry: Expiry) async throws {
+    _ = try await target.world.spawner.map(folders, atOnce: BackupTarget.maxRequests) { [self] folder in
+      try await remove(try await keys(in: folder).filter(expiry.covers))
+    }
+  }
+
+  private func remove(_ keys: [String]) async throws {
+    for batch in keys.batches(of: maxRemovals) {
+      sometimes("a backup's object pruned")
+      try await lock.keep()
+      if !isDryRun { try await target.store.remove(batch) }
+      removedObjects += batch.count
+    }
+  }
+}
+
+/// Which objects no backup that is kept needs.
+private struct Expiry {
+  let oldest: BaseName
+  let files: Set<String>
+  let chunks: Set<String>
+  let temporarySeconds: Int64
+
+  func covers(_ key: String) -> Bool {
+    let parts = key.split(separator: "/").map(String.init)
+    guard parts.count > 1, let name = parts.last else { return false }
+    func isBefore(_ limit: Int64) -> Bool { Int64(seconds: parts[1].prefix(10)).map { $0 < limit } ?? false }
+    return switch parts[0] {
+    case "media": !files.contains(name)
+    case "data": !chunks.contains(name)
+    case "backups": isBefore(oldest.seconds)
+    case "published": isBefore(oldest.beganSeconds)
+    case "log": isBefore(oldest.firstLogSeconds - LogObject.periodSeconds + 1)
+    case "rings": isBefore(oldest.firstLogSeconds)
+    case "erasures": isBefore(oldest.firstErasureSeconds - Erasure.periodSeconds + 1)
+    case TargetLock.folder, FolderStore.temporaryFolder: isBefore(temporarySeconds)
+    default: false
+    }
   }
 }

@@ -3,22 +3,10 @@
 
 import Base
 import Data
+import World
 
 /// Loop-bound.
 public struct RestorePlan {
-  public enum Step {
-    case rows(Table, Manifest.Chunk)
-    /// Writes from before `floorSeconds` are skipped.
-    case writes(key: String, floorSeconds: Int64)
-
-    public var key: String {
-      switch self {
-      case .rows(_, let chunk): BackupTarget.key(ofChunk: chunk.name)
-      case .writes(let key, _): key
-      }
-    }
-  }
-
   /// A younger gap may be closed by a node that has yet to ship.
   private static let lastingGapSeconds: Int64 = 15
 
@@ -28,8 +16,10 @@ public struct RestorePlan {
   public private(set) var definitions: ClusterMetadata
   /// Whether the log goes on after a gap that ends the restorable seconds.
   public let hasLaterGap: Bool
+  /// Whether the cluster has gone on in another history.
+  public let isSuperseded: Bool
+  let manifest: Manifest
   private let target: BackupTarget
-  private let manifest: Manifest
   private var logged: [LogObject] = []
 
   /// - Parameter seconds: nil for the newest that the base and the logs reach.
@@ -37,25 +27,33 @@ public struct RestorePlan {
   public init?(of target: BackupTarget, base: BaseName, seconds: Int64?) async throws {
     var coverage = LogCoverage()
     var objects: [LogObject] = []
-    try await target.eachLogObject(shipped: base.firstLogSeconds ... .max) { object in
+    var newestHistory = base.history
+    try await target.eachLogObject(since: base.firstLogSeconds) { object in
+      newestHistory = max(newestHistory, object.history)
+      guard object.history == base.history else { return }
       coverage.add(object.stretch, part: object.part)
       guard let oldest = object.oldestSeconds, oldest < seconds ?? .max, object.shippedSeconds >= base.seconds else {
         return
       }
       objects.append(object)
     }
+    try await target.addRings(after: base, to: &coverage)
     let reach = coverage.reach(from: base.seconds)
     let chosen = seconds ?? reach
     guard (base.seconds...reach).contains(chosen) else { return nil }
     self.target = target
     self.base = base
     self.seconds = chosen
+    isSuperseded = newestHistory > base.history
     hasLaterGap = coverage.spans.last?.upperBound ?? 0 > reach + Self.lastingGapSeconds
     manifest = try await target.manifest(of: base)
     definitions = manifest.definitions
     if chosen > base.seconds { logged = objects.filter { $0.oldestSeconds ?? .max < chosen } }
     definitions = try await newestDefinitions { _ in true } ?? definitions
   }
+
+  /// Those of a whole restore.
+  public var tables: [Table] { definitions.schema.withoutTraces.tables }
 
   /// The table of this name that existed last, also if it has been dropped since the base backup.
   public func lastTable(_ keyspace: String, _ name: String) async throws -> (table: Table, keyspace: Keyspace)? {
@@ -66,8 +64,9 @@ public struct RestorePlan {
 
   private func newestDefinitions(where isWanted: (ClusterMetadata) -> Bool) async throws -> ClusterMetadata? {
     var newest = isWanted(manifest.definitions) ? manifest.definitions : nil
-    for object in logged where object.hasDefinitions {
-      for write in try await target.get(object.key, LoggedWrite.all) where write.seconds < seconds {
+    let keys = logged.filter(\.hasDefinitions).map(\.key)
+    try await target.getEach(keys) { index, result in
+      for write in try target.decoding(result.get(), of: keys[index], LoggedWrite.all) where write.seconds < seconds {
         guard let found = try write.definitions, found.epoch > newest?.epoch ?? manifest.definitions.epoch,
           isWanted(found)
         else { continue }
@@ -79,35 +78,42 @@ public struct RestorePlan {
 
   /// Segments that arrive later only add steps at the end.
   /// - Parameter tokens: of each table, the part that is wanted.
-  public func steps(for tables: [Table], tokens: (Table) -> TokenRange = { _ in .all }) -> [Step] {
-    var steps: [Step] = []
+  public func steps(for tables: [Table], tokens: (Table) -> TokenRange = { _ in .all }) -> [RestoreStep] {
+    var steps: [RestoreStep] = []
     for table in tables {
       let wanted = tokens(table)
       for chunk in manifest.tables[table.incarnation] ?? []
       where chunk.tokens.first <= wanted.last && wanted.first <= chunk.tokens.last {
-        steps.append(.rows(table, chunk))
+        steps.append(
+          RestoreStep(key: BackupTarget.key(ofChunk: chunk.name), incarnation: table.incarnation, seconds: 0..<0))
       }
     }
-    steps += manifest.writes.map { .writes(key: BackupTarget.key(ofChunk: $0), floorSeconds: 0) }
-    // A backlog may have writes from long before the base, whose tombstones have been purged since.
+    for name in manifest.writes {
+      steps.append(RestoreStep(key: BackupTarget.key(ofChunk: name), incarnation: 0, seconds: 0..<seconds))
+    }
+    for object in logged {
+      // A backlog may have writes from long before the base, whose tombstones have been purged since.
+      let floor = object.stretch.from < base.beganSeconds ? base.beganSeconds : 0
+      steps.append(RestoreStep(key: object.key, incarnation: 0, seconds: floor..<seconds))
+    }
     return steps
-      + logged.map { .writes(key: $0.key, floorSeconds: $0.stretch.from < base.beganSeconds ? base.beganSeconds : 0) }
   }
 
-  /// - Parameter tables: by their incarnations.
-  /// - Returns: what the step has of those tables, in the order of the incarnations.
-  public func read(_ step: Step, of tables: [UInt32: Table]) async throws -> [(table: Table, partitions: [Partition])] {
-    switch step {
-    case .rows(let table, _): return [(table, try await target.get(step.key, RowChunk.partitions))]
-    case .writes(let key, let floorSeconds):
-      var found: [UInt32: [Partition]] = [:]
-      for write in try await target.get(key, LoggedWrite.all) where write.seconds >= floorSeconds {
-        guard write.seconds < seconds, case .mutations(let mutations) = write.content else { continue }
-        for mutation in mutations where tables[mutation.incarnation]?.id == mutation.table {
-          found[mutation.incarnation, default: []].append(mutation.partition)
-        }
-      }
-      return found.sorted { $0.key < $1.key }.compactMap { entry in tables[entry.key].map { ($0, entry.value) } }
+  /// Makes sure that every chunk of rows is there, and reads a random chunk each of some media files.
+  /// - Parameter didRead: is told the bytes of each request.
+  public func spotCheck(files count: Int, didRead: @escaping (Int) async throws -> Void) async throws {
+    let keys = manifest.chunkNames.map(BackupTarget.key(ofChunk:))
+    _ = try await target.world.spawner.map(keys, atOnce: BackupTarget.maxRequests) { [target] key in
+      // Reading it gives the cause.
+      try await didRead(try await target.store.has(key) ? 0 : try await target.get(key).count)
+    }
+    let entropy = target.world.entropy
+    var files = try await target.files(of: base, manifest).sorted()
+    for _ in 0..<min(count, files.count) {
+      let chunks = try await target.chunks(ofFile: files.remove(at: Int(entropy.below(UInt64(files.count)))))
+      guard !chunks.isEmpty else { continue }
+      let chunk = chunks[Int(entropy.below(UInt64(chunks.count)))]
+      try await didRead(try await target.get(BackupTarget.key(ofChunk: chunk)).count)
     }
   }
 }

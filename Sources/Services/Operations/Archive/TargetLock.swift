@@ -22,15 +22,15 @@ public final class TargetLock {
 
   public enum Kind: String { case shared, exclusive }
 
-  private static let folder = "locks"
+  static let folder = "locks"
   private static let lifetimeSeconds: Int64 = 300
   private static let trustedFor = Duration.seconds(180)
   private static let renewalInterval = Duration.seconds(30)
 
+  public let id: String
   private let target: BackupTarget
   private let kind: Kind
   private let holder: Holder
-  private let id: String
   private var name: String?
   private var writtenAt: Instant
   private var isRenewing = false
@@ -67,6 +67,11 @@ public final class TargetLock {
       throw error
     }
     return lock
+  }
+
+  /// Shows another node that it sees the same target, and not a folder of that name on its own machine.
+  public static func isHeld(_ id: String, in target: BackupTarget) async throws -> Bool {
+    try await target.store.list(folder).contains { $0.hasSuffix("-\(id)") }
   }
 
   /// Must be called often, and before each step that relies on the lock.

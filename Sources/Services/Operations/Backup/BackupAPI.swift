@@ -2,10 +2,13 @@
 
 import Archive
 import Base
+import Restoring
 import Web
 
 public struct BackupRequest: APIObject {
-  public enum Action: String, CaseIterable, APIValue { case create, list, verify, prune, restore, test, forget }
+  public enum Action: String, CaseIterable, APIValue {
+    case create, list, verify, prune, restore, test, forget, adopt, abandon
+  }
 
   public static var blank: BackupRequest { BackupRequest(.list) }
   private static let maxMilliseconds: Int64 = 253_402_300_799_000
@@ -13,6 +16,7 @@ public struct BackupRequest: APIObject {
   public var action: Action
   public var target: String?
   public var atMilliseconds: Int64?
+  public var history: String?
   public var keyspace: String?
   public var table: String?
   public var newKeyspace: String?
@@ -32,7 +36,8 @@ public struct BackupRequest: APIObject {
     field("at_ms", &atMilliseconds, "restore: the time, rounded down to a second. The default is the newest.") {
       try $0.integer(in: 0...Self.maxMilliseconds)
     }
-    field("keyspace", &keyspace, "restore: with table, the one table to restore.")
+    field("history", &history, "restore: a history's ID. The default is the newest that has the time.")
+    field("keyspace", &keyspace, "restore: with table, the one table to restore. abandon: the new table.")
     field("table", &table)
     field("new_keyspace", &newKeyspace, "restore: where that table goes. The default is its own keyspace.")
     field("new_table", &newTable, "restore: its new name. The default is its own.")
@@ -49,6 +54,9 @@ public struct BackupRequest: APIObject {
   public mutating func validate(_ request: RequestValue) throws(Problem) {
     guard (keyspace == nil) == (table == nil), table != nil || (newKeyspace == nil && newTable == nil && !merges) else {
       throw request.refused("To restore one table, give both keyspace and table.")
+    }
+    if let history, History(history) == nil {
+      throw request.refused("Take the history from the HISTORY column of `marquee backup list`.")
     }
     guard !isDryRun || action == .prune else { throw request.refused("Only prune has a dry run.") }
     for (name, limit) in [(keyspace, 48), (newKeyspace, 48), (table, 222), (newTable, 222)] {
@@ -71,6 +79,7 @@ public struct BackupResult: APIObject {
     public var rows: Int64 = 0
     public var rowBytes: Int64 = 0
     public var files = 0
+    public var history = ""
 
     public mutating func list(_ field: inout APIFields) {
       field("id", &id)
@@ -78,6 +87,7 @@ public struct BackupResult: APIObject {
       field("rows", &rows, "With the deleted rows that are not purged yet.")
       field("row_bytes", &rowBytes, "Before compression.")
       field("media_files", &files)
+      field("history", &history)
     }
   }
 
@@ -86,10 +96,12 @@ public struct BackupResult: APIObject {
 
     public var fromMilliseconds: Int64 = 0
     public var toMilliseconds: Int64 = 0
+    public var history = ""
 
     public mutating func list(_ field: inout APIFields) {
       field("from_ms", &fromMilliseconds)
       field("to_ms", &toMilliseconds)
+      field("history", &history)
     }
   }
 
@@ -102,6 +114,7 @@ public struct BackupResult: APIObject {
   public var objects: Int?
   public var removedBackups: [String]?
   public var atMilliseconds: Int64?
+  public var history: String?
   public var tables: [String]?
   public var rows: Int?
   public var erasures: Int?
@@ -117,6 +130,7 @@ public struct BackupResult: APIObject {
     field("objects", &objects, "verify: the objects that were read. prune: those that were deleted.")
     field("removed_backups", &removedBackups, "prune: their IDs.")
     field("at_ms", &atMilliseconds, "restore, test: the second that was restored.")
+    field("history", &history, "restore: the history of that second. adopt: the new history of continuous backup.")
     field("tables", &tables, "restore, test: the tables.")
     field("rows", &rows, "test: the rows that were compared.")
     field("erasures", &erasures, "restore: the accounts that were erased again, or left out.")
@@ -174,12 +188,22 @@ extension BackupResult.Base {
   init(_ name: BaseName, _ manifest: Manifest) {
     self.init(
       id: "\(name)", atMilliseconds: name.seconds * 1000, rows: manifest.rows, rowBytes: manifest.rowBytes,
-      files: manifest.files.count)
+      files: manifest.files.count, history: "\(name.history)")
   }
 }
 
 extension BackupResult.Window {
-  init(_ seconds: ClosedRange<Int64>) {
-    self.init(fromMilliseconds: seconds.lowerBound * 1000, toMilliseconds: seconds.upperBound * 1000)
+  init(_ window: RestoreWindow) {
+    self.init(
+      fromMilliseconds: window.seconds.lowerBound * 1000, toMilliseconds: window.seconds.upperBound * 1000,
+      history: "\(window.history)")
+  }
+}
+
+extension BackupResult {
+  init(restoring plan: RestorePlan, from target: BackupTarget, tables: [TableName]) {
+    self.init(
+      target: "\(target.address)", atMilliseconds: plan.seconds * 1000, history: "\(plan.base.history)",
+      tables: tables.map(\.description))
   }
 }

@@ -3,6 +3,7 @@
 import Archive
 import Base
 import Query
+import Restoring
 import Web
 
 /// Loop-bound.
@@ -11,9 +12,11 @@ struct BackupActions {
   let continuous: ContinuousBackup?
   let progress: BackupProgress
 
-  func run(_ request: BackupRequest, on address: TargetAddress) async throws -> BackupResult {
+  /// - Parameter address: only `abandon` needs none.
+  func run(_ request: BackupRequest, on address: TargetAddress?) async throws -> BackupResult {
+    guard let address else { return request.action == .abandon ? try await abandon(request) : .blank }
     switch request.action {
-    case .create: return try await BaseBackup(context: context, progress: progress).run(to: address)
+    case .create: return try await BaseBackup(context: context, progress: progress).run(to: address, copiesMedia: true)
     case .list: return try await list(try await context.open(address))
     case .verify: return try await verify(try await context.open(address))
     case .prune: return try await prune(try await context.open(address), request)
@@ -25,6 +28,8 @@ struct BackupActions {
         throw BackupFailure("only continuous backup can be tested: set backup.target, or use `marquee backup verify`")
       }
       return try await continuous.test(progress)
+    case .adopt: return try await adopt(address)
+    case .abandon: return try await abandon(request)
     case .forget:
       guard continuous?.shipper.address != address else {
         throw BackupFailure("\(address) is in use: first remove backup.target from the nodes' configuration")
@@ -32,6 +37,36 @@ struct BackupActions {
       try await context.erasures.unregister(address)
       return BackupResult(target: "\(address)")
     }
+  }
+
+  private func adopt(_ address: TargetAddress) async throws -> BackupResult {
+    let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: false))
+    guard context.hasHistories else {
+      throw BackupFailure(FeatureLevel.four.refusal(of: "Adopting a target", at: context.host.featureLevel))
+    }
+    var result = BackupResult(target: "\(address)")
+    if let histories = context.histories, histories.address == address {
+      // First, so that no node ships into the old history.
+      if !histories.isCleared || target.secretCheck != context.secretCheck { try await histories.adopt(target) }
+      result.history = "\(histories.history)"
+    }
+    try await target.claim(secretCheck: context.secretCheck, converts: result.history != nil)
+    guard context.hasServiceTables else { return result }
+    try await context.erasures.register(address)
+    let others = try await context.erasures.targets().filter { $0 != "\(address)" }.joined(separator: ", ")
+    if !others.isEmpty { result.notes.append("Adopt this cluster's other targets too, unless you have: \(others).") }
+    return result
+  }
+
+  private func abandon(_ request: BackupRequest) async throws -> BackupResult {
+    progress.begin("Dropping what was restored")
+    guard let keyspace = request.keyspace, let table = request.table else {
+      try await ClusterRestore.abandon(context)
+      return BackupResult()
+    }
+    let name = TableName(keyspace: keyspace, table: table)
+    try await context.restorer(to: name).abandon()
+    return BackupResult(tables: ["\(name)"])
   }
 
   private func list(_ target: BackupTarget) async throws -> BackupResult {
@@ -52,13 +87,15 @@ struct BackupActions {
   }
 
   private func verify(_ target: BackupTarget) async throws -> BackupResult {
-    let verification = Verification(target)
+    let verification = Verification(target) {
+      try await ClusterDefinitions($0).rehearse(context)
+    } didRead: { bytes, done, total in
+      progress.advance(to: done, of: total)
+      try await progress.count(bytes: bytes)
+    }
     try await context.reading(target, progress) {
       progress.begin("Verifying")
-      try await verification.run { bytes, done, total in
-        progress.advance(to: done, of: total)
-        try await progress.count(bytes: bytes)
-      }
+      try await verification.run()
     }
     guard !verification.bases.isEmpty else { throw BackupFailure("\(target.address) has no complete backup") }
     let windows = try await target.windows(of: verification.bases).map(BackupResult.Window.init)
@@ -68,7 +105,8 @@ struct BackupActions {
       let times = verification.damagedBases.map { timeText($0.seconds) }.joined(separator: ", ")
       result.notes.append("These backups cannot be restored whole: \(times).")
     }
-    if verification.damagedBases.isEmpty, let gaps = try? await context.plan(from: target, at: nil).gapWarnings {
+    if verification.damagedBases.isEmpty, let newest = try? await RestorePoint().plan(from: target) {
+      let gaps = RestorePoint().warnings(about: newest)
       result.problems += gaps
       if !gaps.isEmpty, continuous?.shipper.address == target.address { continuous?.shipper.relist() }
     }
@@ -81,6 +119,7 @@ struct BackupActions {
   }
 
   private func prune(_ target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
+    try await context.checkMayChange(target)
     let cutoff = context.tables.nowSeconds - (request.keepSeconds ?? Int64(context.settings.retentionSeconds))
     return try await context.locking(request.isDryRun ? .shared : .exclusive, of: target, progress) { lock in
       progress.begin("Pruning")
@@ -88,21 +127,25 @@ struct BackupActions {
       try await pruning.run(cutoffSeconds: cutoff)
       return BackupResult(
         target: "\(target.address)", objects: pruning.removedObjects,
-        removedBackups: pruning.removedBases.map(\.description))
+        removedBackups: pruning.removedBases.map(\.description), notes: pruning.note.map { [$0] } ?? [])
     }
   }
 
   private func restore(from target: BackupTarget, _ request: BackupRequest) async throws -> BackupResult {
     progress.begin("Planning")
-    let seconds = request.atMilliseconds.map { $0 / 1000 }
+    let point = RestorePoint(
+      seconds: request.atMilliseconds.map { $0 / 1000 }, history: request.history.flatMap { History($0) })
+    let work = SharedWork(context, target: target, progress: progress)
     guard let keyspace = request.keyspace, let table = request.table else {
-      return try await ClusterRestore(context: context, progress: progress, target: target).run(at: seconds)
+      return try await ClusterRestore(work: work).run(at: point)
+    }
+    let isShipped = context.histories.map {
+      $0.address == target.address && !$0.isInDoubt && $0.history == (point.history ?? $0.history)
     }
     let restore = TableRestore(
-      context: context, progress: progress, target: target,
-      shipper: continuous?.shipper.address == target.address ? continuous?.shipper : nil,
+      work: work, shipper: isShipped == true ? continuous?.shipper : nil,
       source: TableName(keyspace: keyspace, table: table),
-      destination: TableName(keyspace: request.newKeyspace ?? keyspace, table: request.newTable ?? table))
-    return try await restore.run(at: seconds, merges: request.merges)
+      destination: TableName(keyspace: request.newKeyspace ?? keyspace, table: request.newTable ?? table), point: point)
+    return try await restore.run(merges: request.merges)
   }
 }

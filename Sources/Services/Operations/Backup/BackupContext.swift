@@ -6,12 +6,16 @@ import Crypto
 import Data
 import Metadata
 import Query
+import Restoring
 import Ring
 import Web
 import World
 
 /// Loop-bound.
 final class BackupContext {
+  /// How long a job waits for a node that has just started to be cleared by its `HistoryGuard`.
+  private static let clearancePatience = Duration.seconds(60)
+
   let host: any ServiceHost
   let world: World
   let settings: BackupSettings
@@ -19,16 +23,29 @@ final class BackupContext {
   let logs: any WriteLogs
   let stores: BackupStores
   let erasures: ErasureOutbox
+  let peers: BackupPeers
+  /// When this process started.
+  let startSeconds: Int64
+  /// Nil without continuous backup.
+  weak var histories: HistoryGuard?
+  /// To and from all targets.
+  private(set) var transferredBytes = 0
+  private let internodeSecret: [UInt8]
   private lazy var holder = TargetLock.Holder(hostID: host.hostID, entropy: world.entropy)
 
-  init(host: any ServiceHost, tables: StoredTables, logs: any WriteLogs, stores: BackupStores) {
+  init(host: any ServiceHost, source: BackupSource, stores: BackupStores) {
     self.host = host
-    self.tables = tables
-    self.logs = logs
+    tables = source.tables
+    logs = source.logs
+    startSeconds = source.tables.nowSeconds
+    internodeSecret = source.internodeSecret
+    peers = BackupPeers(link: source.link, host: host)
     self.stores = stores
     world = host.world
     settings = host.settings[BackupSettings.self]
-    erasures = ErasureOutbox(session: host.availableSession.acting(for: .service("backup")), clock: world.clock)
+    erasures = ErasureOutbox(
+      session: host.availableSession.acting(for: .service("backup")), clock: world.clock,
+      continuousTarget: try? settings.continuousTarget())
   }
 
   var snapshot: ClusterSnapshot { tables.metadata.snapshot }
@@ -39,7 +56,14 @@ final class BackupContext {
     Hex.encode(hmacSHA256(key: snapshot.cluster.secret.bytes, Array("backup target".utf8)).prefix(8))
   }
 
-  /// How many nodes' write logs together have every write that a quorum has acknowledged.
+  var secretCheck: String {
+    Hex.encode(hmacSHA256(key: snapshot.cluster.secret.bytes, [0] + internodeSecret).prefix(8))
+  }
+  /// Also whether the nodes can ask one another.
+  var hasHistories: Bool { host.featureLevel >= .four }
+  var liveHostIDs: Set<UUID> { Set(host.members.filter(\.isLive).map(\.hostID)) }
+
+  /// How many nodes' write logs are enough, whichever they are. It is all that a log says below feature level 4.
   var neededLogs: Int {
     let nodes = snapshot.members.count
     let factors = snapshot.schema.keyspaces.values.filter { !$0.tables.isEmpty }.map {
@@ -54,7 +78,51 @@ final class BackupContext {
   }
 
   func open(_ address: TargetAddress, for use: BackupTarget.Use = .reading) async throws -> BackupTarget {
-    try await BackupTarget(address, store: stores.open(address), key: stores.key, for: use, world: world)
+    let target = try await BackupTarget(address, store: stores.open(address), key: stores.key, for: use, world: world)
+    target.didTransfer = { [weak self] in self?.transferredBytes += $0 }
+    return target
+  }
+
+  /// Keeps a copy of the cluster from changing the original's backups.
+  func checkMayChange(_ target: BackupTarget) async throws {
+    guard target.cluster == clusterID else { return }
+    try checkMarker(of: target)
+    guard let histories, histories.address == target.address else {
+      if let histories, histories.isInDoubt, try await !target.bases().isEmpty { throw histories.refusal }
+      let recent = try await target.lastLogObjects(since: tables.nowSeconds - LogShipper.listingSlackSeconds / 2)
+      guard !hasHistories || recent.isEmpty else {
+        throw BackupFailure(
+          "\(target.address) gets the continuous backup of another copy of this cluster, or of other nodes: use a node"
+            + " whose backup.target is exactly this, or another target")
+      }
+      return
+    }
+    let deadline = world.clock.now + Self.clearancePatience
+    while !histories.isCleared {
+      guard !histories.isCopy, world.clock.now < deadline else { throw histories.refusal }
+      try await world.spawner.sleep(.milliseconds(250))
+    }
+  }
+
+  func checkMarker(of target: BackupTarget) throws(BackupFailure) {
+    guard target.cluster == clusterID, let check = target.secretCheck else { return }
+    guard hasHistories else {
+      throw BackupFailure(FeatureLevel.four.refusal(of: "Writing to \(target.address)", at: host.featureLevel))
+    }
+    guard check == secretCheck else { throw .copy(of: target.address, because: .otherSecret) }
+  }
+
+  /// As `StoredTables.read`, but a failure names the table.
+  func read(_ table: Table, _ range: TokenRange, after cursor: ReadCursor?, maxRows: Int) async throws -> ReadResponse?
+  {
+    do { return try await tables.read(table, range, after: cursor, maxRows: maxRows) } catch {
+      throw BackupFailure("cannot read \(TableName(table)): \(operatorText(error))")
+    }
+  }
+
+  /// False if all datacenters of its keyspace are gone.
+  func hasReplicas(_ table: Table) -> Bool {
+    tables.metadata.replicaMap(keyspace: table.keyspace)?.replicas(of: 0).isEmpty != true
   }
 
   func lock(_ kind: TargetLock.Kind, of target: BackupTarget, _ progress: BackupProgress) async throws -> TargetLock {
@@ -73,11 +141,14 @@ final class BackupContext {
     return try await releasing(progress) { try await body(lock) }
   }
 
-  /// Holds a shared lock if the target takes one. It may be read-only.
+  /// Holds a shared lock if the target takes one. It may be read-only, or this cluster a copy, whose lock
+  /// would void the original's.
   func reading<Value>(
     _ target: BackupTarget, _ progress: BackupProgress, _ body: () async throws -> Value
   ) async throws -> Value {
-    progress.lock = try? await lock(.shared, of: target, progress)
+    let isCopy =
+      (histories?.address == target.address && histories?.isInDoubt == true) || (try? checkMarker(of: target)) == nil
+    if !isCopy { progress.lock = try? await lock(.shared, of: target, progress) }
     return try await releasing(progress, body)
   }
 
@@ -88,22 +159,6 @@ final class BackupContext {
     await progress.lock?.release()
     progress.lock = nil
     return try outcome.get()
-  }
-
-  /// - Parameter seconds: nil for the newest that can be restored.
-  func plan(from target: BackupTarget, at seconds: Int64?) async throws -> RestorePlan {
-    let bases = try await target.bases()
-    if let base = bases.last(where: { $0.seconds <= seconds ?? .max }),
-      let plan = try await RestorePlan(of: target, base: base, seconds: seconds)
-    {
-      return plan
-    }
-    guard let seconds, !bases.isEmpty else { throw BackupFailure("\(target.address) has no complete backup") }
-    let windows = try await target.windows(of: bases).suffix(5).map {
-      $0.count == 1 ? timeText($0.lowerBound) : "\(timeText($0.lowerBound)) to \(timeText($0.upperBound))"
-    }
-    throw BackupFailure(
-      "\(timeText(seconds)) cannot be restored from \(target.address). Choose from: \(windows.joined(separator: ", "))")
   }
 }
 

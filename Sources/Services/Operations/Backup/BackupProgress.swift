@@ -14,8 +14,8 @@ final class BackupProgress {
   private(set) var total: Int64 = 0
   private(set) var bytes: Int64 = 0
   var lock: TargetLock?
+  var bytesPerSecond: Int?
   private let world: World
-  private let bytesPerSecond: Int?
   /// When the bytes so far are paid for.
   private var due: Instant
 
@@ -38,12 +38,17 @@ final class BackupProgress {
 
   /// - Throws: if the operation must end, because it was cancelled or has lost its lock.
   func count(bytes more: Int) async throws {
+    try await count(bytesElsewhere: more)
+    let now = world.clock.now
+    if due > now { try await world.spawner.sleep(due - now) }
+  }
+
+  /// For another node's bytes. That node has waited for them itself.
+  func count(bytesElsewhere more: Int) async throws {
     try Task.checkCancellation()
     try await lock?.keep()
     bytes += Int64(more)
     guard let bytesPerSecond else { return }
-    let now = world.clock.now
-    due = max(due, now + (.zero - Self.burst)) + .seconds(Double(more) / Double(bytesPerSecond))
-    if due > now { try await world.spawner.sleep(due - now) }
+    due = max(due, world.clock.now + (.zero - Self.burst)) + .seconds(Double(more) / Double(bytesPerSecond))
   }
 }

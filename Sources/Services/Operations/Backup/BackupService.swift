@@ -2,7 +2,10 @@
 
 import Archive
 import Base
+import Data
+import Metadata
 import Query
+import Restoring
 import Web
 import World
 
@@ -38,24 +41,35 @@ public final class BackupService: Service {
 
   private let context: BackupContext
   private let continuous: ContinuousBackup?
+  private let worker: BackupWorker
   private let started = JobList<Job>(of: "backup job") { $0.isDone }
 
   /// Must be made before the node takes writes. Nil on a host without a real store.
   public init?(host: any ServiceHost, stores: BackupStores) throws {
     guard let source = host.backupSource else { return nil }
-    let context = BackupContext(host: host, tables: source.tables, logs: source.logs, stores: stores)
+    let context = BackupContext(host: host, source: source, stores: stores)
     let address = try context.settings.continuousTarget()
     try source.logs.spool(for: address?.description, maxBytes: context.settings.maxSpoolBytes)
     self.context = context
     continuous = address.map { ContinuousBackup(context, address: $0) }
+    worker = BackupWorker(context)
+    context.peers.serve(worker: worker, histories: context.histories)
   }
 
   public var jobs: [BackgroundJob] {
     let erasures = BackgroundJob("ship_erasures", every: .seconds(2)) { [context] _ in
-      try await context.erasures.deliver { try await context.open($0, for: .addingErasures) }
+      guard context.histories?.isInDoubt != true else { return }
+      if context.erasures.isDue { try? await RegisteredTargets(context: context).review() }
+      try await context.erasures.deliver { address in
+        let target = try await context.open(address, for: .addingErasures)
+        try await context.checkMayChange(target)
+        return target
+      }
     }
     return [erasures] + (continuous?.jobs ?? [])
   }
+
+  public var isOwing: Bool { continuous?.shipper.holdsUpLeaving() ?? false }
 
   public func forget(account userID: UUID) async throws { try await context.erasures.add(.account, userID) }
   public func forget(profile profileID: UUID) async throws { try await context.erasures.add(.profile, profileID) }
@@ -70,6 +84,7 @@ public final class BackupService: Service {
 
   public func stop() {
     for job in started.all { job.task?.cancel() }
+    worker.stop()
     continuous?.shipper.stop()
   }
 
@@ -84,6 +99,9 @@ public final class BackupService: Service {
         "backup_restorable_timestamp_seconds", "The newest second that continuous backup can restore; 0 if none.",
         restorable ?? 0),
       ServiceGauge("backup_spool_bytes", "This node's writes that wait to be shipped.", context.logs.spooledBytes),
+      ServiceGauge(
+        "backup_transferred_bytes_total", "Bytes that this node has sent to backup targets or read from them.",
+        context.transferredBytes),
       ServiceGauge("backup_test_failed", "1 if the last restore test failed.", test?.problems.isEmpty == false ? 1 : 0),
       ServiceGauge(
         "backup_test_timestamp_seconds", "When the last restore test ended; 0 if none has.", Int(test?.seconds ?? 0)),
@@ -95,7 +113,14 @@ public final class BackupService: Service {
   }
 
   public var findings: [ServiceFinding] {
-    problems.map { ServiceFinding("backup", $0, remedy: "see \"Troubleshooting\" in the manual's backup page") }
+    let marked = context.snapshot.schema.tables.filter { $0.options.comment.hasPrefix(SchemaScript.unfinished) }
+    let unfinished = (context.host.isRestoring ? [] : marked).map {
+      ServiceFinding(
+        "restore", "table \(TableName($0)) is an unfinished restore",
+        remedy: "unless it is running, run it again, or `marquee backup abandon --table \(TableName($0))`")
+    }
+    return unfinished
+      + problems.map { ServiceFinding("backup", $0, remedy: "see \"Troubleshooting\" in the manual's backup page") }
   }
 
   public func work() async throws -> [WorkItem] {
@@ -146,12 +171,14 @@ public final class BackupService: Service {
     do { address = try request.target.map(TargetAddress.init) ?? continuous?.shipper.address } catch {
       throw .badRequest("\(error)", pointer: "/target")
     }
-    guard let address else {
+    guard address != nil || request.action == .abandon else {
       let naming = "Name a target with \(request.action == .create ? "--to" : "--from"), or set"
       let remedy = request.action == .test ? "Set" : naming
       throw Problem(400, "no-target", "Continuous backup is off", "\(remedy) backup.target in the configuration.")
     }
-    if request.action == .restore, started.all.contains(where: { $0.request.action == .restore && !$0.isDone }) {
+    if [.restore, .abandon].contains(request.action),
+      started.all.contains(where: { $0.request.action == .restore && !$0.isDone })
+    {
       throw Problem(409, "restoring", "A restore is running on this node", "Follow it with `marquee work list`.")
     }
     // An empty cluster has no clients to leave time for.
@@ -166,7 +193,7 @@ public final class BackupService: Service {
     }
   }
 
-  private func run(_ job: Job, on address: TargetAddress) async {
+  private func run(_ job: Job, on address: TargetAddress?) async {
     let actions = BackupActions(context: context, continuous: continuous, progress: job.progress)
     do { job.result = try await actions.run(job.request, on: address) } catch {
       let text = Task.isCancelled ? "the node is stopping: run the command again" : operatorText(error)
@@ -184,7 +211,7 @@ public final class BackupService: Service {
       ) { _ in WebResponse(await self.status()) },
       Route(
         .post, BackupJobReport.path, access: .operations, listener: .admin, operation: "startBackupJob",
-        summary: "Starts to create, list, verify, prune, restore or test backups, or to forget a target.",
+        summary: "Starts one of the actions of `marquee backup`.",
         body: .request(BackupRequest.self),
         answers: [
           (202, "The job has started."), (400, "The request is malformed."),

@@ -1,94 +1,117 @@
-// Takes a base backup: the media, one merged copy of every table, and the writes made meanwhile. The manifest comes
-// last, so a backup that ends early is never listed.
+// Takes a base backup: one merged copy of every table, the writes made meanwhile, and the media. It is listed as soon
+// as its rows are complete, because a first copy of the media may take weeks.
 
 import Archive
 import Base
 import Data
 import Metadata
 import Query
+import Restoring
 import Web
 import World
 
 /// Loop-bound.
 struct BaseBackup {
-  private static let pageRows = 5000
-  /// The bytes that are being uploaded, in chunks of the mean size.
-  private static let maxUploads = 4
+  private static let sampleRows = 1000
+  private static let chunksInRange = 16
+  private static let maxRangeBits = 12
 
   let context: BackupContext
   let progress: BackupProgress
 
-  func run(to address: TargetAddress) async throws -> BackupResult {
+  /// - Parameter copiesMedia: otherwise it lists only the files that the target has already.
+  func run(to address: TargetAddress, copiesMedia: Bool) async throws -> BackupResult {
     guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
     guard !context.snapshot.schema.keyspaces.isEmpty else { throw BackupFailure("the cluster has no keyspaces yet") }
     try context.checkLevel()
     let target = try await context.open(address, for: .writing(cluster: context.clusterID, mayBegin: true))
+    try await context.checkMayChange(target)
+    if context.hasHistories { try await target.claim(secretCheck: context.secretCheck) }
     if context.hasServiceTables { try await context.erasures.register(address) }
     return try await context.locking(.shared, of: target, progress) { lock in
-      let files = TargetFiles(context, target: target, progress: progress)
-      // Before the tables, so that writes are captured for a short time; after them, for what was published meanwhile.
-      try await files.addAll()
-      var (name, manifest) = try await readTables(into: target)
-      try await files.addAll()
-      manifest.files = files.names.sorted()
+      let work = SharedWork(context, target: target, progress: progress)
+      let capture = WriteCapture(context, target: target, progress: progress)
+      var (name, manifest) = try await readTables(work, capture)
+      let media = MediaTransfer(work: work)
+      let survey = try await media.survey()
+      manifest.files = survey.names.sorted()
+      if context.hasHistories { manifest.missingTitles = survey.titles.count }
+      try await context.checkMayChange(target)
       try await target.commit(manifest, as: name, under: lock)
+      var result = BackupResult(target: "\(address)", problems: survey.warnings)
+      if copiesMedia, !survey.titles.isEmpty {
+        let copied = try await media.complete(survey)
+        manifest.files = copied.files.sorted()
+        manifest.missingTitles = min(manifest.missingTitles, copied.warnings.count)
+        result.problems = copied.warnings
+        try await target.commit(manifest, as: name, under: lock)
+      }
       context.host.log.info("a base backup is complete", ["target": "\(address)", "at": timeText(name.seconds)])
-      return BackupResult(
-        target: "\(address)", backups: [BackupResult.Base(name, manifest)], uploadedBytes: target.uploadedBytes,
-        problems: files.warnings)
+      result.backups = [BackupResult.Base(name, manifest)]
+      result.uploadedBytes = target.uploadedBytes + work.uploadedBytes + capture.uploadedBytes
+      result.notes = Set(tables.filter { !context.hasReplicas($0) }.map(\.keyspace)).sorted().map {
+        "Keyspace \($0) has no replica in any of the cluster's datacenters, so the backup has none of its rows."
+      }
+      return result
     }
   }
 
-  private func readTables(into target: BackupTarget) async throws -> (BaseName, Manifest) {
-    let capture = WriteCapture(context, target: target)
+  private var tables: [Table] { context.snapshot.schema.withoutTraces.tables }
+
+  private func history(of target: BackupTarget) async throws -> History {
+    if let histories = context.histories, histories.address == target.address { return histories.history }
+    return try await target.bases().map(\.history).max() ?? .first
+  }
+
+  private func readTables(_ work: SharedWork, _ capture: WriteCapture) async throws -> (BaseName, Manifest) {
+    let history = try await history(of: work.target)
     defer { capture.stop() }
     progress.begin("Asking the nodes for their writes")
     let began = try await capture.start()
-    var manifest = Manifest()
     // All rows of a table that is created or truncated from here on are in the capture.
-    let tables = context.snapshot.schema.tables
-    for (index, table) in tables.enumerated() {
-      progress.begin("Table \(index + 1) of \(tables.count), \(table.keyspace).\(table.name)")
-      try await read(table, into: &manifest, target: target, capture: capture)
+    var parts: [(table: Table, range: TokenRange)] = []
+    for table in tables.filter(context.hasReplicas) { parts += try await ranges(of: table).map { (table, $0) } }
+    let results = try await work.run(
+      parts.map { .readRows(incarnation: $0.table.incarnation, $0.range) },
+      willBegin: { index in
+        try capture.check()
+        progress.begin("Table \(TableName(parts[index].table))")
+      })
+    var manifest = Manifest()
+    for (part, result) in zip(parts, results) {
+      manifest.tables[part.table.incarnation, default: []] += result.chunks
+      manifest.rows += Int64(result.rows)
+      manifest.rowBytes += Int64(result.rowBytes)
     }
     progress.begin("Collecting the last writes")
+    let quorums = context.tables.metadata.logQuorums
+    let epoch = context.snapshot.epoch
     let seconds = try await capture.finish(began: began)
+    if context.hasHistories {
+      try await work.target.record(quorums, epoch: epoch, seconds: seconds - LogCoverage.overlapSeconds, in: history)
+    }
     manifest.definitions = capture.definitions
     manifest.writes = capture.chunks
-    return (BaseName(seconds: seconds, beganSeconds: began, random: context.world.entropy.bytes(2)), manifest)
+    let random = context.world.entropy.bytes(2)
+    return (BaseName(seconds: seconds, beganSeconds: began, random: random, history: history), manifest)
   }
 
-  /// A table that is dropped or truncated meanwhile is left out.
-  private func read(_ table: Table, into manifest: inout Manifest, target: BackupTarget, capture: WriteCapture)
-    async throws
-  {
-    var chunker = RowChunker(meanBytes: context.stores.chunkBytes)
-    var uploads: [(bytes: Int, chunk: Pending<Manifest.Chunk>)] = []
-    var chunks: [Manifest.Chunk] = []
-    var cursor: ReadCursor?
-    repeat {
-      try capture.check()
-      guard let page = try await context.tables.read(table, .all, after: cursor, maxRows: Self.pageRows) else { return }
-      cursor = page.hasMore ? page.end(isReversed: false) : nil
-      var complete = chunker.add(page.partitions)
-      if cursor == nil, let rest = chunker.finish() { complete.append(rest) }
-      for chunk in complete {
-        manifest.rowBytes += Int64(chunk.bytes.count)
-        let limit = Self.maxUploads * context.stores.chunkBytes - chunk.bytes.count
-        while !uploads.isEmpty, uploads.reduce(0, { $0 + $1.bytes }) > limit {
-          chunks.append(try await uploads.removeFirst().chunk.result().get())
-        }
-        let upload = context.world.spawner.begin {
-          Manifest.Chunk(name: try await target.putChunk(chunk.bytes), tokens: chunk.tokens)
-        }
-        uploads.append((chunk.bytes.count, upload))
-      }
-      // The share of the token range that has been read.
-      if let cursor { progress.advance(to: Int(cursor.key.token >> 48) + 1 << 15, of: 1 << 16) }
-      try await progress.count(bytes: complete.reduce(0) { $0 + $1.bytes.count })
-    } while cursor != nil
-    for upload in uploads { chunks.append(try await upload.chunk.result().get()) }
-    manifest.tables[table.incarnation] = chunks
-    manifest.rows += chunker.rows
+  /// Equal parts of the ring, by the size that the first rows suggest. Their number is a power of two, so their bounds
+  /// stay as the table grows, and so do its chunks.
+  private func ranges(of table: Table) async throws -> [TokenRange] {
+    try await progress.count(bytes: 0)
+    guard let page = try await context.read(table, .all, after: nil, maxRows: Self.sampleRows),
+      page.hasMore || !page.partitions.isEmpty
+    else { return [] }
+    let lastToken = (page.hasMore ? page.end(isReversed: false)?.key.token : nil) ?? .max
+    let share = (Double(lastToken) - Double(Token.min) + 1) / 0x1p64
+    let bytes = Double(page.partitions.reduce(0) { $0 + $1.byteCount }) / share
+    let wanted = bytes / Double(Self.chunksInRange * context.stores.chunkBytes)
+    let bits = (0..<Self.maxRangeBits).first { Double(1 << $0) >= wanted } ?? Self.maxRangeBits
+    let width = Int128(1) << (64 - bits)
+    return (0..<1 << bits).map { (index: Int) in
+      let first = Int128(Token.min) + Int128(index) * width
+      return TokenRange(first: Token(first), last: Token(first + width - 1))
+    }
   }
 }

@@ -6,6 +6,8 @@ import Base
 import Data
 import Metadata
 import Query
+import Restoring
+import Ring
 import Web
 import World
 
@@ -13,56 +15,105 @@ import World
 struct ClusterRestore {
   private static let source = "cluster"
   private static let markTable = "plan"
+  private static let abandonPause = Duration.seconds(2)
 
-  let context: BackupContext
-  let progress: BackupProgress
-  let target: BackupTarget
+  let work: SharedWork
 
-  /// - Parameter seconds: nil for the newest.
-  func run(at seconds: Int64?) async throws -> BackupResult {
-    let plan = try await begin(at: seconds)
+  private var context: BackupContext { work.context }
+  private var progress: BackupProgress { work.progress }
+  private var target: BackupTarget { work.target }
+
+  func run(at point: RestorePoint) async throws -> BackupResult {
+    let isResumed = markTable != nil
+    let plan = try await begin(at: point)
+    let definitions = ClusterDefinitions(plan.definitions)
     let mark = RestoreMark(source: Self.source, target: target, plan: plan)
-    let schema = plan.definitions.schema
-    var result = BackupResult(target: "\(target.address)", atMilliseconds: plan.seconds * 1000)
-    result.tables = schema.tables.map { "\($0.keyspace).\($0.name)" }
-    progress.begin("Creating tables")
-    result.notes = try await context.create(keyspaces: schema.keyspaces) + (seconds == nil ? plan.gapWarnings : [])
-    for (name, keyspace) in schema.keyspaces.sorted(by: { $0.key < $1.key }) {
-      for type in keyspace.sortedTypes { try await context.ensure(SchemaChange(creating: type, in: name)) }
+    var result = BackupResult(restoring: plan, from: target, tables: plan.tables.map(TableName.init))
+    let creation = try definitions.creation(context.tables.script, mark: mark.comment) {
+      context.personalTable($0) != nil
     }
-    var destinations: [RowRestore.Destination] = []
-    for table in schema.tables {
-      progress.advance(to: destinations.count, of: result.tables?.count ?? 0)
-      let copy = TableCopy(of: table)
-      try await context.ensure(
-        copy.creation(keyspace: table.keyspace, name: table.name, id: table.id, comment: mark.comment))
-      let created = try context.table(table.keyspace, table.name)
-      guard created.id == table.id else {
-        throw BackupFailure("\(table.keyspace).\(table.name) was created during the restore: drop it, and try again")
-      }
-      destinations.append(RowRestore.Destination(copy: copy, table: created))
-    }
-    try await RowRestore(context: context, progress: progress, plan: plan, destinations: destinations).run()
+    result.notes = creation.notes + point.warnings(about: plan, isResumed: isResumed)
+    try await apply(creation, phase: "Creating tables")
+    let destinations = RowDestinations(
+      definitions: plan.definitions, incarnations: try definitions.incarnations(in: context.snapshot.schema))
+    try await RowRestore(work: work, plan: plan, destinations: destinations).run()
     if context.hasServiceTables { try await finishServices(plan, &result) }
-    progress.begin("Finishing")
-    try await restore(plan.definitions.roles)
-    for destination in destinations {
-      let table = destination.table
-      for change in destination.copy.attachmentCreations(keyspace: table.keyspace, name: table.name) {
-        try await context.ensure(change)
-      }
-      try await context.tables.change(destination.copy.completion(keyspace: table.keyspace, name: table.name))
+    try await apply(definitions.completion(context.tables.script), phase: "Finishing")
+    if let traces = plan.definitions.schema.keyspaces[Schema.traces.name], await !restoreReplication(of: traces) {
+      result.notes.append("\(traces.name) has its default replication. Set yours again with ALTER KEYSPACE.")
     }
-    try await context.ensure(SchemaChange(keyspace: StoredTables.restoreKeyspace, .dropKeyspace))
+    try await changeMarkKeyspace(.dropKeyspace)
     context.host.log.info("the cluster was restored", ["from": "\(target.address)", "at": timeText(plan.seconds)])
     return result
   }
 
-  private func begin(at seconds: Int64?) async throws -> RestorePlan {
+  /// Empties the cluster again. The mark goes last, so this can be repeated.
+  static func abandon(_ context: BackupContext) async throws {
+    guard context.host.isRestoring else {
+      throw BackupFailure("no restore of the whole cluster is unfinished. For a single table, give --table")
+    }
+    let mark = TableName(keyspace: StoredTables.restoreKeyspace, table: markTable)
+    if context.snapshot.schema.table(mark) != nil {
+      // A restore that is running on another node stops at this, after at most one more change.
+      var script = context.tables.script
+      try script.set(graceSeconds: nil, comment: "Abandoned", of: mark)
+      try await script.apply(to: context.tables)
+      try await context.world.spawner.sleep(abandonPause)
+      script = context.tables.script
+      for name in keyspaces(of: script.cluster) { try script.add(.dropKeyspace, keyspace: name) }
+      for name in script.cluster.roles.byName.keys.sorted() + [Roles.firstAdministrator] { try script.add(.drop(name)) }
+      try await script.apply(to: context.tables)
+    }
+    try await context.tables.change(SchemaChange(keyspace: mark.keyspace, isConditional: true, .dropKeyspace))
+  }
+
+  private var markTable: Table? { context.snapshot.schema.table(StoredTables.restoreKeyspace, Self.markTable) }
+
+  private func checkNotAbandoned() throws(BackupFailure) {
+    guard RestoreMark(of: markTable) == nil else { return }
+    throw BackupFailure(
+      "the restore was abandoned or finished elsewhere. If `marquee status` calls it unfinished, run"
+        + " `marquee backup abandon`")
+  }
+
+  private static func keyspaces(of cluster: ClusterMetadata) -> [String] {
+    cluster.schema.withoutTraces.keyspaces.keys.filter { $0 != StoredTables.restoreKeyspace }.sorted()
+  }
+
+  private func apply(_ script: SchemaScript, phase: String) async throws {
+    progress.begin(phase)
+    try checkNotAbandoned()
+    try await script.apply(to: context.tables) { done, total in
+      progress.advance(to: done, of: total)
+      try await progress.count(bytes: 0)
+      try checkNotAbandoned()
+    }
+  }
+
+  private func changeMarkKeyspace(_ action: SchemaChange.Action) async throws {
+    try await context.tables.change(SchemaChange(keyspace: StoredTables.restoreKeyspace, isConditional: true, action))
+  }
+
+  /// - Returns: false if it does not fit this cluster.
+  private func restoreReplication(of keyspace: Keyspace) async -> Bool {
+    let change: ReplicationChange
+    switch keyspace.replication.placement {
+    case .simple(let factor): change = .simple(factor: factor)
+    case .networkTopology(let factors) where Set(factors.keys).isSubset(of: context.snapshot.members.map(\.datacenter)):
+      change = .networkTopology(factors: factors, common: nil, datacenters: [])
+    default: return false
+    }
+    let alteration = SchemaChange(
+      keyspace: keyspace.name, .alterKeyspace(change, durableWrites: keyspace.durableWrites))
+    return (try? await context.tables.change(alteration)) != nil
+  }
+
+  private func begin(at point: RestorePoint) async throws -> RestorePlan {
     let keyspace = StoredTables.restoreKeyspace
-    if let mark = RestoreMark(of: context.snapshot.schema.table(keyspace, Self.markTable)) {
-      let startOver = "To start over, empty the nodes' data directories"
-      guard mark.isResumed(by: Self.source, from: target, at: seconds) else {
+    if markTable != nil { try checkNotAbandoned() }
+    if let mark = RestoreMark(of: markTable) {
+      let startOver = "To start over, run `marquee backup abandon`"
+      guard mark.isResumed(by: Self.source, from: target, at: point) else {
         throw BackupFailure(
           "a restore to \(timeText(mark.seconds)) is unfinished: run it again with the same target. \(startOver)")
       }
@@ -72,15 +123,16 @@ struct ClusterRestore {
       return plan
     }
     try checkEmpty()
-    let plan = try await context.plan(from: target, at: seconds)
+    let plan = try await point.plan(from: target)
+    try await ClusterDefinitions(plan.definitions).rehearse(context)
     try checkEmpty()
     var options = TableOptions()
     options.comment = RestoreMark(source: Self.source, target: target, plan: plan).comment
     let columns = [Column(name: "id", type: .text, kind: .partitionKey, id: 0)]
-    try await context.ensure(SchemaChange(keyspace: keyspace, .createKeyspace(.simple(1), durableWrites: true)))
+    try await changeMarkKeyspace(.createKeyspace(.simple(1), durableWrites: true))
     // A new cluster's level is settled by its first change.
     do { try context.checkLevel() } catch {
-      try await context.ensure(SchemaChange(keyspace: keyspace, .dropKeyspace))
+      try await changeMarkKeyspace(.dropKeyspace)
       throw error
     }
     // Of two restores that begin at once, one fails here.
@@ -91,7 +143,7 @@ struct ClusterRestore {
 
   private func checkEmpty() throws(BackupFailure) {
     let cluster = context.snapshot.cluster
-    let names = cluster.schema.keyspaces.keys.filter { $0 != StoredTables.restoreKeyspace }.sorted()
+    let names = Self.keyspaces(of: cluster)
     guard names.isEmpty, cluster.roles.byName.isEmpty else {
       let found = names.isEmpty ? "CQL roles" : "keyspaces (\(names.prefix(5).joined(separator: ", ")))"
       throw BackupFailure(
@@ -101,8 +153,8 @@ struct ClusterRestore {
   }
 
   private func finishServices(_ plan: RestorePlan, _ result: inout BackupResult) async throws {
-    progress.begin("Restoring media")
-    let restore = Restore(seconds: plan.seconds, files: TargetFiles(context, target: target, progress: progress))
+    result.notes += try await MediaTransfer(work: work).restore()
+    let restore = Restore(seconds: plan.seconds)
     for service in context.host.services { try await service.finish(restore) }
     let erasures = try await target.erasures(after: plan.base)
     let accounts = erasures.filter { $0.kind == .account }
@@ -118,28 +170,5 @@ struct ClusterRestore {
     result.notes += restore.notes
     result.notes.append(
       "This cluster adds its erasures to: \(targets). If it is only a copy, run `marquee backup forget` for each.")
-  }
-
-  private func restore(_ roles: Roles) async throws {
-    let sorted = roles.byName.sorted { $0.key < $1.key }
-    func apply(_ change: RoleChange) async throws {
-      try await context.ensure(SchemaChange(keyspace: "", .role(change)))
-    }
-    // Superusers come first: the built-in administrator is reset while there is none.
-    for (name, role) in sorted.filter(\.value.isSuperuser) + sorted.filter({ !$0.value.isSuperuser }) {
-      let options = RoleChange.Options(isSuperuser: role.isSuperuser, canLogIn: role.canLogIn, password: role.password)
-      try await apply(.create(name, options))
-      if name == Roles.firstAdministrator { try await apply(.alter(name, options)) }
-    }
-    for (name, role) in sorted {
-      for (resource, permissions) in role.permissions.sorted(by: { $0.key < $1.key }) {
-        try await apply(.grant(RoleGrant(role: name, resource: resource, permissions: permissions)))
-      }
-      for other in role.memberships.sorted()
-      where !context.snapshot.cluster.roles.effectiveRoles(of: name).contains(other) {
-        try await apply(.join(member: name, role: other))
-      }
-    }
-    if !sorted.isEmpty, roles[Roles.firstAdministrator] == nil { try await apply(.drop(Roles.firstAdministrator)) }
   }
 }

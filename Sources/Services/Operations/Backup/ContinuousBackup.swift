@@ -60,7 +60,9 @@ final class ContinuousBackup {
     let retry = Retry()
     return BackgroundJob(name, every: interval, isPausable: true) { [self] _ in
       let host = context.host
-      guard shipper.isReady, host.isServing, host.members.filter(\.isLive).map(\.hostID).min() == host.hostID else {
+      guard shipper.isReady, shipper.histories.isCleared, host.isServing,
+        host.members.filter(\.isLive).map(\.hostID).min() == host.hostID
+      else {
         return
       }
       try await retry.run(context.world.clock) {
@@ -92,7 +94,7 @@ final class ContinuousBackup {
     let progress = newProgress()
     running = progress
     defer { running = nil }
-    let result = try await BaseBackup(context: context, progress: progress).run(to: shipper.address)
+    let result = try await BaseBackup(context: context, progress: progress).run(to: shipper.address, copiesMedia: false)
     try await shipper.refresh(ifOlderThan: .zero)
     if let problem = result.problems.first { throw BackupFailure(problem) }
   }
@@ -102,7 +104,9 @@ final class ContinuousBackup {
     let target = try await shipper.open()
     let cutoff = context.tables.nowSeconds - Int64(context.settings.retentionSeconds)
     try await context.locking(.exclusive, of: target, newProgress()) { lock in
-      try await Pruning(target, under: lock, isDryRun: false).run(cutoffSeconds: cutoff)
+      let pruning = Pruning(target, under: lock, isDryRun: false)
+      try await pruning.run(cutoffSeconds: cutoff)
+      if let note = pruning.note { context.host.log.warning("a prune has left old versions", ["why": note]) }
     }
     prunedAfter = base
   }
@@ -110,17 +114,18 @@ final class ContinuousBackup {
   private func copyMedia() async throws {
     guard let base = shipper.base, context.hasServiceTables else { return }
     let target = try await shipper.open()
-    if copied?.base != base { copied = (base, Set(try await target.manifest(of: base).files)) }
+    // A base backup may list a title's manifests without all its other files, so each starts a full survey.
+    if copied?.base != base { copied = (base, []) }
     let progress = newProgress()
-    let files = TargetFiles(context, target: target, progress: progress, known: copied?.files ?? [])
+    let media = MediaTransfer(work: SharedWork(context, target: target, progress: progress))
     try await context.releasing(progress) {
-      try await files.addAll()
-      guard !files.names.isEmpty else { return }
+      let (files, warnings) = try await media.complete(media.survey(known: copied?.files ?? []))
+      let new = files.isEmpty ? [] : files.subtracting(try await target.manifest(of: base).files)
       try await progress.lock?.keep()
-      try await target.record(published: files.names.sorted(), nowSeconds: context.tables.nowSeconds)
+      if !new.isEmpty { try await target.record(published: new.sorted(), nowSeconds: context.tables.nowSeconds) }
+      copied?.files.formUnion(files)
+      if let warning = warnings.first { throw BackupFailure(warning) }
     }
-    copied?.files.formUnion(files.names)
-    if let warning = files.warnings.first { throw BackupFailure(warning) }
   }
 
   /// The first test follows the first base backup and its prune. A failed one is repeated after the next base backup.
@@ -136,6 +141,7 @@ final class ContinuousBackup {
   func test(_ progress: BackupProgress) async throws -> BackupResult {
     guard shipper.isReady else { throw BackupFailure("the cluster has no keyspaces yet") }
     let target = try await shipper.open()
+    try await context.checkMayChange(target)
     let test = RestoreTest(context: context, progress: progress, target: target, shipper: shipper)
     var result = BackupResult(target: "\(target.address)")
     do {

@@ -24,23 +24,34 @@ final class ErasureOutbox {
 
   private let session: AvailableSession
   private let clock: any Clock
+  /// It gets the log before it is registered.
+  private let continuousTarget: String?
   private var nextPoll: Instant
   private var failure: BackupFailure?
 
-  init(session: AvailableSession, clock: any Clock) {
+  init(session: AvailableSession, clock: any Clock, continuousTarget: TargetAddress?) {
+    self.continuousTarget = continuousTarget?.description
     self.session = session
     self.clock = clock
     nextPoll = clock.now + Self.pollInterval
   }
 
-  func targets() async throws(QueryFailure) -> [String] {
+  func targets() async throws(QueryFailure) -> [String] { try await registered() ?? [] }
+
+  private func recipients() async throws(QueryFailure) -> [String] {
+    guard let registered = try await registered() else { return [] }
+    guard let continuousTarget, !registered.contains(continuousTarget) else { return registered }
+    return registered + [continuousTarget]
+  }
+
+  private func registered() async throws(QueryFailure) -> [String]? {
     do {
       let rows = try await session.execute("SELECT target FROM marquee.backup_targets WHERE scope = 'all'")
       return try rows.map { row throws(QueryFailure) in try row.required("target") }
     } catch {
       // During an upgrade the table may not exist yet, and then there is no backup either.
       guard error.saysSchemaIsMissing else { throw error }
-      return []
+      return nil
     }
   }
 
@@ -62,7 +73,7 @@ final class ErasureOutbox {
   }
 
   func add(_ kind: Erasure.Kind, _ id: UUID) async throws(QueryFailure) {
-    for target in try await targets() {
+    for target in try await recipients() {
       _ = try await session.execute(
         "INSERT INTO marquee.backup_erasures (target, id, kind, erased_at) VALUES (?, ?, ?, ?)",
         [.text(target), .uuid(id), .text(kind.rawValue), .timestamp(clock.wallMilliseconds)])
@@ -70,12 +81,14 @@ final class ErasureOutbox {
     }
   }
 
-  /// Acts at once after an erasure through this node, and otherwise now and then.
+  /// At once after an erasure through this node, and otherwise now and then.
+  var isDue: Bool { clock.now >= nextPoll }
+
   func deliver(open: (TargetAddress) async throws -> BackupTarget) async throws {
-    if clock.now >= nextPoll {
+    if isDue {
       nextPoll = clock.now + Self.pollInterval
       failure = nil
-      for target in try await targets() { try await deliver(to: target, open: open) }
+      for target in try await recipients() { try await deliver(to: target, open: open) }
     }
     if let failure { throw failure }
   }

@@ -5,6 +5,7 @@ import Base
 import Data
 import Metadata
 import Query
+import Ring
 import Web
 import World
 
@@ -12,16 +13,20 @@ import World
 final class LogShipper {
   static let interval = Duration.seconds(5)
   /// An object may appear so long after the time in its name.
-  private static let listingSlackSeconds: Int64 = 60
+  static let listingSlackSeconds: Int64 = 60
   /// A longer delay is a problem.
   private static let maxLagSeconds: Int64 = 60
+  /// So many rounds without clearance are normal after a start.
+  private static let maxQuietRounds = 15
   private static let relistInterval = Duration.seconds(300)
   private static let maxBufferedBytes = 64 << 20
+  /// A leaving node waits no longer for the target. Its last writes may then leave a gap.
+  private static let maxLeavingSeconds: Int64 = 60
 
   let address: TargetAddress
-  /// The newest base backup, as `refresh` last saw it.
-  private(set) var base: BaseName?
-  private(set) var restorableSeconds: Int64?
+  let histories: HistoryGuard
+  /// The newest base backup and its reach, as `refresh` last saw them.
+  private var listed: (base: BaseName, restorableSeconds: Int64)?
   private var refreshedAt: Instant?
   private let context: BackupContext
   private var coverage = LogCoverage()
@@ -34,12 +39,22 @@ final class LogShipper {
   private var failure: String?
   /// When the target last had everything.
   private var caughtUpAt: Instant?
+  private var heldRounds = 0
+  private var shippedSeconds: Int64 = 0
+  /// The step of the ring's change in which this node is leaving, and when it first waited in it.
+  private var leaving: (epoch: UInt32?, seconds: Int64) = (nil, 0)
   private var isStopping = false
 
   init(_ context: BackupContext, address: TargetAddress) {
     self.context = context
     self.address = address
+    histories = HistoryGuard(context, address: address)
+    context.histories = histories
   }
+
+  /// The newest of this cluster's own history.
+  var base: BaseName? { listed?.base.history == histories.history && !histories.isInDoubt ? listed?.base : nil }
+  var restorableSeconds: Int64? { base == nil ? nil : listed?.restorableSeconds }
 
   /// Before the first keyspace the cluster's ID may change, and there is nothing to lose.
   var isReady: Bool { hasOpened || (!context.snapshot.schema.keyspaces.isEmpty && context.host.featureLevel >= .three) }
@@ -54,13 +69,16 @@ final class LogShipper {
     guard isReady else { return }
     do {
       let target = try await open()
+      try await histories.check(target)
+      heldRounds = histories.isCleared ? 0 : heldRounds + 1
+      if histories.isInDoubt || heldRounds > Self.maxQuietRounds { throw histories.refusal }
+      guard histories.isCleared else { return }
       var hasMore = true
-      while hasMore, !Task.isCancelled {
+      while hasMore, histories.isCleared, !Task.isCancelled {
         hasMore = try await context.logs.ship { segment in
           let needed = context.neededLogs
-          try await target.ship(
-            segment, hostID: context.host.hostID, needed: min(needed, neededBefore),
-            nowSeconds: context.tables.nowSeconds)
+          try await histories.ship(segment, to: target, needed: min(needed, neededBefore))
+          shippedSeconds = segment.until
           if segment.until > segment.from { neededBefore = needed }
         }
       }
@@ -80,6 +98,15 @@ final class LogShipper {
       keepsUp && isCovered && failure == nil && !isStopping && context.logs.spooledBytes < Self.maxBufferedBytes)
   }
 
+  /// Whether a backup still needs writes that this leaving node has not shipped.
+  func holdsUpLeaving() -> Bool {
+    let now = context.tables.nowSeconds
+    let epoch = context.snapshot.topology.transition?.since
+    if leaving.epoch != epoch { leaving = (epoch, now) }
+    return isReady && !histories.isCopy && shippedSeconds <= leaving.seconds + LogCoverage.overlapSeconds
+      && now < leaving.seconds + Self.maxLeavingSeconds
+  }
+
   func stop() {
     isStopping = true
     chooseBuffering()
@@ -91,19 +118,18 @@ final class LogShipper {
     guard isReady, refreshedAt.map({ now - $0 >= age }) ?? true else { return }
     let target = try await open()
     let seconds = context.tables.nowSeconds
-    let newest = try await target.bases().last
-    let isAfresh = newest != base || now >= nextRelist
+    let newest = try await target.bases().last { $0.history == histories.history }
+    let isAfresh = newest != listed?.base || now >= nextRelist
     let since = isAfresh ? newest?.firstLogSeconds : listedSeconds - Self.listingSlackSeconds
     var extended = isAfresh ? LogCoverage() : coverage
-    if newest != nil, let since { extended = try await target.extend(extended, since: since) }
+    if let newest, let since { extended = try await target.extend(extended, of: newest, since: since) }
     // Another refresh has overtaken this one.
     if let refreshedAt, refreshedAt > now { return }
     if isAfresh { nextRelist = now + Self.relistInterval }
-    base = newest
     coverage = extended
     listedSeconds = seconds
     refreshedAt = now
-    restorableSeconds = newest.map { extended.reach(from: $0.seconds) }
+    listed = newest.map { ($0, extended.reach(from: $0.seconds)) }
   }
 
   /// Has the next refresh list the whole log.

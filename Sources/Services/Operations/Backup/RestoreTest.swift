@@ -1,4 +1,5 @@
-// Restores random slices of some tables into memory, and compares them with the running cluster.
+// Checks the plan of a whole restore and some media, restores random slices of some tables into memory, and compares
+// them with the running cluster.
 //
 // The cluster is read before and after the restored second. The backup must lack nothing of the first reading, and add
 // nothing to the second. That holds whatever is written meanwhile, and whatever timestamps clients choose.
@@ -8,6 +9,7 @@ import Base
 import Data
 import Metadata
 import Query
+import Restoring
 import World
 
 /// Loop-bound.
@@ -38,6 +40,7 @@ struct RestoreTest {
   }
 
   private static let maxSlices = 8
+  private static let sampledFiles = 8
   private static let sliceRows = 1000
   /// A slice is dropped if the backup has more, as it may of a queue that has been emptied since.
   private static let maxSliceBytes = 32 << 20
@@ -50,7 +53,8 @@ struct RestoreTest {
 
   func run() async throws -> BackupResult {
     let entropy = context.world.entropy
-    let tables = context.snapshot.schema.tables.map { (table: $0, lot: entropy.below(.max)) }.sorted { $0.lot < $1.lot }
+    let readable = context.snapshot.schema.withoutTraces.tables.filter(context.hasReplicas)
+    let tables = readable.map { (table: $0, lot: entropy.below(.max)) }.sorted { $0.lot < $1.lot }
     var result = try await compare(tables.map { ($0.table, Token(truncatingIfNeeded: entropy.below(.max))) })
     // A write that one node has logged may be on its way to the replicas still, so a difference must show twice.
     if !result.differing.isEmpty { result = try await compare(result.differing) }
@@ -63,7 +67,9 @@ struct RestoreTest {
     for (table, token) in starts where slices.count < Self.maxSlices {
       slices[table.incarnation] = try await slice(of: table, from: token)
     }
+    let before = context.snapshot.cluster
     let plan = try await plan(after: context.tables.nowSeconds + 1)
+    try await checkWhole(plan, against: before)
     try await restore(&slices, by: plan)
     progress.begin("Comparing")
     var report = BackupResult(target: "\(target.address)", atMilliseconds: plan.seconds * 1000, tables: [], rows: 0)
@@ -104,7 +110,24 @@ struct RestoreTest {
     guard try await shipper.waitUntilRestorable(seconds + 1, patience: Self.patience, progress) else {
       throw BackupFailure("continuous backup is behind, so it cannot be tested: see `marquee status`")
     }
-    return try await context.plan(from: target, at: nil)
+    return try await RestorePoint().plan(from: target)
+  }
+
+  /// - Parameter before: the cluster's, from before the plan's second.
+  private func checkWhole(_ plan: RestorePlan, against before: ClusterMetadata) async throws {
+    progress.begin("Checking the plan")
+    let after = context.snapshot.cluster
+    for table in before.schema.withoutTraces.tables
+    where after.schema.table(id: table.id)?.incarnation == table.incarnation {
+      guard plan.definitions.schema.table(id: table.id)?.incarnation == table.incarnation else {
+        throw BackupFailure("a restore would not have the rows of \(TableName(table))", isDamage: true)
+      }
+    }
+    guard before.epoch != after.epoch || plan.definitions.encoded == after.definitions.encoded else {
+      throw BackupFailure("a restore would have another schema or other roles than the cluster", isDamage: true)
+    }
+    try await ClusterDefinitions(plan.definitions).rehearse(context)
+    try await plan.spotCheck(files: Self.sampledFiles) { [progress] in try await progress.count(bytes: $0) }
   }
 
   private func restore(_ slices: inout [UInt32: Slice], by plan: RestorePlan) async throws {
@@ -112,16 +135,17 @@ struct RestoreTest {
     let tables = slices.mapValues(\.table)
     let ranges = slices.mapValues(\.tokens)
     let steps = plan.steps(for: tables.sorted { $0.key < $1.key }.map(\.value)) { ranges[$0.incarnation] ?? .all }
-    for (index, step) in steps.enumerated() {
-      progress.advance(to: index, of: steps.count)
+    try await target.read(steps, of: tables) { mutations in
+      progress.advance(to: Int(progress.done) + 1, of: steps.count)
       var bytes = 0
-      for (table, partitions) in try await plan.read(step, of: tables) {
+      for (incarnation, found) in Dictionary(grouping: mutations, by: \.incarnation) {
+        let partitions = found.map(\.partition)
         bytes += partitions.reduce(0) { $0 + $1.byteCount }
-        guard var slice = slices.removeValue(forKey: table.incarnation) else { continue }
+        guard var slice = slices.removeValue(forKey: incarnation) else { continue }
         var rows = slice.restored
         try slice.add(partitions, to: &rows)
         slice.restored = rows
-        if rows.values.reduce(0, { $0 + $1.byteCount }) <= Self.maxSliceBytes { slices[table.incarnation] = slice }
+        if rows.values.reduce(0, { $0 + $1.byteCount }) <= Self.maxSliceBytes { slices[incarnation] = slice }
       }
       try await progress.count(bytes: bytes)
     }

@@ -1,21 +1,13 @@
-// Restores one table into a running cluster. A new table is filled under a temporary name, so clients never see a part
-// of it. A merge writes the old rows with their old write times, so it overwrites nothing newer.
+// Restores one table of a backup into a running cluster: as a new table, or merged into the table itself.
 
 import Archive
 import Base
-import Codec
 import Data
 import Metadata
 import Query
+import Restoring
 import Web
 import World
-
-struct TableName: Equatable, CustomStringConvertible {
-  let keyspace: String
-  let table: String
-
-  var description: String { "\(keyspace).\(table)" }
-}
 
 /// Loop-bound.
 struct TableRestore {
@@ -28,61 +20,53 @@ struct TableRestore {
   /// Several times what shipping takes.
   private static let patience = Duration.seconds(30)
 
-  let context: BackupContext
-  let progress: BackupProgress
-  let target: BackupTarget
+  let work: SharedWork
   /// Nil unless the cluster's writes are being shipped to the target.
   let shipper: LogShipper?
   let source: TableName
   let destination: TableName
+  let point: RestorePoint
 
+  private var context: BackupContext { work.context }
+  private var progress: BackupProgress { work.progress }
+  private var target: BackupTarget { work.target }
   private var schema: Schema { context.snapshot.schema }
 
-  /// The table with personal data of which the source is the original or a copy.
-  private var personal: ServiceTable? {
-    context.host.services.flatMap { type(of: $0).tables }.first {
-      $0.isPersonal && $0.isOrHasCopy(keyspace: source.keyspace, name: source.table)
-    }
-  }
-
-  /// Erasures reach a copy of personal data while it is filled, too.
-  private var temporaryName: String {
-    let name = "restoring_\(XXH3.hash(Array(destination.table.utf8)) >> 32)"
-    return personal.map { "\($0.copyName)_\(name)" } ?? name
-  }
-
-  /// - Parameter seconds: nil for the newest at which the table existed.
-  func run(at seconds: Int64?, merges: Bool) async throws -> BackupResult {
+  /// Without a time, it takes the newest at which the table existed.
+  func run(merges: Bool) async throws -> BackupResult {
     try checkDestination(merges: merges)
-    let existing = schema.table(destination.keyspace, destination.table)
-    let unfinished = RestoreMark(of: existing ?? schema.table(destination.keyspace, temporaryName))
-    let resumed = unfinished?.isResumed(by: "\(source)", from: target, at: seconds) == true ? unfinished : nil
+    let restorer = context.restorer(to: destination)
+    let existing = schema.table(destination)
+    let unfinished = RestoreMark(of: existing ?? restorer.unfinished)
+    let resumed = unfinished?.isResumed(by: "\(source)", from: target, at: point) == true ? unfinished : nil
     guard existing == nil || resumed != nil || merges else {
       throw BackupFailure(
-        "\(destination) exists, and a restore overwrites nothing: give a new name with --as, or add the old rows to it"
-          + " with --merge")
+        "\(destination) exists, and a restore overwrites nothing: give a new name with --as"
+          + (destination == source ? ", or add the old rows to it with --merge" : ""))
     }
-    let found = try await findOnceShipped(at: seconds, resuming: resumed)
-    var result = BackupResult(
-      target: "\(target.address)", atMilliseconds: found.plan.seconds * 1000, tables: ["\(destination)"])
+    let found = try await findOnceShipped(resuming: resumed)
+    var result = BackupResult(restoring: found.plan, from: target, tables: [destination])
     if found.plan.definitions.schema.table(id: found.table.id) == nil {
       result.notes.append("\(source) had been dropped by then. It has the rows that it had when it was dropped.")
-    } else if seconds == nil, shipper != nil, schema.table(id: found.table.id) == nil {
+    } else if point.seconds == nil, shipper != nil, schema.table(id: found.table.id) == nil {
       result.notes.append("Continuous backup is behind: what was written to \(source) after that time is missing.")
     }
-    if seconds == nil { result.notes += found.plan.gapWarnings }
+    result.notes += point.warnings(about: found.plan, isResumed: found.plan.seconds == resumed?.seconds)
     let erasures = try await erasures(after: found.plan.base)
     if ServiceTable.keyspaces.contains(source.keyspace) { result.report(erasures) }
     if let existing, resumed == nil {
-      try await merge(found, into: existing, erasures, isNewest: seconds == nil)
+      let merge = MergeCheck(copy: try TableCopy(of: found.table, into: existing, in: schema), plan: found.plan)
+      result.notes += try merge.notes(
+        isNewest: point.seconds == nil && !found.plan.isSuperseded, nowSeconds: context.tables.nowSeconds)
+      try await write(found, into: existing, erasures, isResumable: false)
     } else {
-      if schema.keyspaces[destination.keyspace] == nil {
-        let notes = try await context.create(keyspaces: [destination.keyspace: found.keyspace])
-        result.notes += ["Keyspace \(destination.keyspace) was created."] + notes
+      let mark = RestoreMark(source: "\(source)", target: target, plan: found.plan).comment
+      result.notes += try await restorer.run(
+        RestoreSource(found.table, of: found.keyspace, mark: mark, isResumable: true)
+      ) {
+        try await write(found, into: $0.destination, erasures, isResumable: true)
+        return true
       }
-      let copy = TableCopy(of: found.table)
-      if existing == nil { try await create(copy, from: found.plan, erasures) }
-      try await context.tables.change(copy.completion(keyspace: destination.keyspace, name: destination.table))
     }
     context.host.log.info("a table was restored", ["table": "\(destination)", "at": timeText(found.plan.seconds)])
     return result
@@ -93,14 +77,13 @@ struct TableRestore {
     if context.snapshot.schema.hasTables { try context.checkLevel() }
     guard !context.host.isRestoring else { throw BackupFailure("the cluster is being restored: finish that first") }
     let keyspace = destination.keyspace
-    guard keyspace != "system", !keyspace.hasPrefix("system_"), keyspace != StoredTables.restoreKeyspace else {
-      throw BackupFailure("keyspace \(keyspace) is reserved: choose another")
-    }
+    guard source.keyspace != Schema.traces.name else { throw BackupFailure("a backup has no traces") }
     guard !merges || destination == source else {
       throw BackupFailure(
         "the deletions of \(source) would remove rows of \(destination): give --as or --merge, not both")
     }
-    if let personal, !personal.isOrHasCopy(keyspace: keyspace, name: destination.table) {
+    if let personal = context.personalTable(source), !personal.isOrHasCopy(keyspace: keyspace, name: destination.table)
+    {
       throw BackupFailure(personal.copyNamingRule)
     }
     let isStrong = ServiceTable.keyspaces.contains(keyspace) && keyspace != ServiceTable.mainKeyspace
@@ -111,41 +94,29 @@ struct TableRestore {
     }
   }
 
-  private func merge(_ found: Found, into table: Table, _ erasures: [Erasure], isNewest: Bool) async throws {
-    if isNewest, found.table.incarnation == table.incarnation, found.plan.seconds > found.plan.base.seconds {
-      throw BackupFailure(
-        "the newest state of \(source) is the table itself: give --at a time before the rows were lost")
-    }
-    guard let copy = TableCopy(of: found.table, into: table) else {
-      throw BackupFailure(
-        "\(destination) has another primary key or lacks columns of the backup: restore under a new name with --as")
-    }
-    try await write(copy, from: found.plan, into: table, erasures)
-  }
-
-  /// Waits for the last seconds' writes if they are wanted: for a recent time, or for a table that was just dropped.
-  private func findOnceShipped(at seconds: Int64?, resuming mark: RestoreMark?) async throws -> Found {
-    guard let shipper, mark == nil else { return try await find(at: seconds, resuming: mark) }
+  /// Waits for the last seconds' writes if they are wanted: for a recent time, or for a table that was just emptied.
+  private func findOnceShipped(resuming mark: RestoreMark?) async throws -> Found {
+    guard let shipper, mark == nil else { return try await find(resuming: mark) }
     let now = context.tables.nowSeconds
-    if let seconds {
+    if let seconds = point.seconds {
       if seconds <= now, shipper.base != nil {
         _ = try await shipper.waitUntilRestorable(seconds, patience: Self.patience, progress)
       }
-      return try await find(at: seconds, resuming: nil)
+      return try await find(resuming: nil)
     }
-    let plan = try await context.plan(from: target, at: nil)
+    let plan = try await point.plan(from: target)
     let shipped = plan.definitions.schema.table(source.keyspace, source.table)
     let live = schema.table(source.keyspace, source.table)
-    if live == nil || live?.id != shipped?.id, plan.definitions.epoch < context.snapshot.epoch {
+    if live == nil || live?.incarnation != shipped?.incarnation, plan.definitions.epoch < context.snapshot.epoch {
       _ = try await shipper.waitUntilRestorable(now + 1, patience: Self.patience, progress)
     }
-    return try await find(at: nil, resuming: nil)
+    return try await find(resuming: nil)
   }
 
-  private func find(at seconds: Int64?, resuming mark: RestoreMark?) async throws -> Found {
+  private func find(resuming mark: RestoreMark?) async throws -> Found {
     if let plan = try await mark?.plan(from: target), let found = try await lastTable(in: plan) { return found }
-    let plan = try await context.plan(from: target, at: seconds)
-    if let seconds {
+    let plan = try await point.plan(from: target)
+    if let seconds = point.seconds {
       guard let keyspace = plan.definitions.schema.keyspaces[source.keyspace], let table = keyspace.tables[source.table]
       else {
         throw BackupFailure(
@@ -154,14 +125,17 @@ struct TableRestore {
       return Found(plan: plan, table: table, keyspace: keyspace)
     }
     if let found = try await lastTable(in: plan) { return found }
-    let bases = try await target.bases()
+    let all = try await target.bases()
+    let bases = all.filter { $0.history == plan.base.history }
     for (base, next) in zip(bases, bases.dropFirst()).reversed() {
       var plan = try await RestorePlan(of: target, base: base, seconds: next.seconds)
       if plan == nil { plan = try await RestorePlan(of: target, base: base, seconds: nil) }
       if let plan, let found = try await lastTable(in: plan) { return found }
       try await progress.count(bytes: 0)
     }
-    throw BackupFailure("no backup in \(target.address) has a table \(source): check the name")
+    let scope = bases.count == all.count ? "\(target.address)" : "history \(plan.base.history)"
+    let others = bases.count == all.count ? "" : ", or choose another with --history"
+    throw BackupFailure("no backup in \(scope) has a table \(source): check the name\(others)")
   }
 
   private func lastTable(in plan: RestorePlan) async throws -> Found? {
@@ -174,44 +148,27 @@ struct TableRestore {
     return try await target.erasures(after: base) + waiting
   }
 
-  private func create(_ copy: TableCopy, from plan: RestorePlan, _ erasures: [Erasure]) async throws {
-    let keyspace = destination.keyspace
-    let mark = RestoreMark(source: "\(source)", target: target, plan: plan)
-    if let earlier = RestoreMark(of: schema.table(keyspace, temporaryName)), earlier != mark {
-      try await context.ensure(SchemaChange(keyspace: keyspace, table: temporaryName, .dropTable))
-    }
-    let id = context.world.entropy.uuid()
-    for change in copy.typeCreations(keyspace: keyspace) { try await context.ensure(change) }
-    try await context.ensure(copy.creation(keyspace: keyspace, name: temporaryName, id: id, comment: mark.comment))
-    let table = try context.table(keyspace, temporaryName)
-    guard RestoreMark(of: table) == mark else {
-      throw BackupFailure("\(keyspace).\(temporaryName) belongs to something else: give another name with --as")
-    }
-    try await write(copy, from: plan, into: table, erasures)
-    if let rival = schema.table(keyspace, destination.table) {
-      guard rival.id != table.id else { return }
-      try await context.ensure(SchemaChange(keyspace: keyspace, table: temporaryName, .dropTable))
-      throw BackupFailure("\(destination) was created during the restore: give another name with --as")
-    }
-    try await context.tables.change(
-      SchemaChange(keyspace: keyspace, table: temporaryName, .renameTable(id: table.id, to: destination.table)))
-    for change in copy.attachmentCreations(keyspace: keyspace, name: destination.table) {
-      try await context.ensure(change)
+  /// Leaves out the partitions of erased accounts and deleted profiles.
+  private func write(_ found: Found, into table: Table, _ erasures: [Erasure], isResumable: Bool) async throws {
+    let definitions = ClusterMetadata(
+      epoch: found.plan.definitions.epoch, schema: Schema(keyspaces: [source.keyspace: found.keyspace]),
+      level: context.host.featureLevel)
+    let destinations = RowDestinations(
+      definitions: definitions, incarnations: [found.table.incarnation: table.incarnation],
+      erased: Set(erasures.map(\.id)))
+    try await RowRestore(work: work, plan: found.plan, destinations: destinations, isResumable: isResumable).run()
+  }
+}
+
+extension BackupContext {
+  /// The table with personal data of which this is the original or a copy.
+  func personalTable(_ name: TableName) -> ServiceTable? {
+    host.services.flatMap { type(of: $0).tables }.first {
+      $0.isPersonal && $0.isOrHasCopy(keyspace: name.keyspace, name: name.table)
     }
   }
 
-  /// Leaves out the partitions of erased accounts and deleted profiles.
-  private func write(_ copy: TableCopy, from plan: RestorePlan, into table: Table, _ erasures: [Erasure]) async throws {
-    let erased = Set(erasures.map(\.id))
-    var rows = RowRestore(
-      context: context, progress: progress, plan: plan, destinations: [RowRestore.Destination(copy: copy, table: table)]
-    )
-    if !erased.isEmpty {
-      rows.isOmitted = { key in
-        let parts = (try? PartitionKeyCodec.decode(key.bytes, columns: table.partitionKey.count)) ?? []
-        return parts.compactMap(UUID.init(bytes:)).contains(where: erased.contains)
-      }
-    }
-    try await rows.run()
+  func restorer(to name: TableName) -> TableRestorer {
+    TableRestorer(to: name, personal: personalTable(name), tables: tables, entropy: world.entropy)
   }
 }

@@ -7,40 +7,58 @@ import World
 
 /// Loop-bound.
 final class TargetFiles: FileArchive {
+  enum Purpose {
+    /// Finds the files that the target has, and the titles that lack some. `known` files are referred to already.
+    case survey(known: Set<String>)
+    /// Only collects the titles.
+    case listing
+    case transfer(titles: Set<String>)
+  }
+
   private static let maxWarnings = 100
 
   /// Those that were kept or added.
   private(set) var names: Set<String> = []
+  /// Those that need a transfer.
+  private(set) var titles: Set<String> = []
   private(set) var warnings: [String] = []
   private let context: BackupContext
   private let target: BackupTarget
   private let progress: BackupProgress
-  private let known: Set<String>
+  private let purpose: Purpose
+  private var title = ""
 
-  /// - Parameter known: files that something in the target refers to already.
-  init(_ context: BackupContext, target: BackupTarget, progress: BackupProgress, known: Set<String> = []) {
+  init(_ context: BackupContext, target: BackupTarget, progress: BackupProgress, _ purpose: Purpose) {
     self.context = context
     self.target = target
     self.progress = progress
-    self.known = known
+    self.purpose = purpose
   }
 
-  /// Takes a lock for the progress when it first needs one.
-  func addAll() async throws {
-    guard context.hasServiceTables else { return }
-    progress.begin("Copying media")
-    warnings = []
-    for service in context.host.services { try await service.backUp(filesTo: self) }
+  func begin(title: String) -> Bool {
+    self.title = title
+    switch purpose {
+    case .survey: return true
+    case .transfer(let wanted): return wanted.contains(title)
+    case .listing:
+      titles.insert(title)
+      return false
+    }
   }
 
-  func includes(_ name: String) -> Bool { known.contains(name) || names.contains(name) }
+  func includes(_ name: String) -> Bool {
+    if case .survey(let known) = purpose, known.contains(name) { return true }
+    return names.contains(name)
+  }
 
+  /// A survey takes a lock for the progress when it first needs one.
   func keep(_ name: String) async throws -> Bool {
-    if progress.lock == nil { progress.lock = try await context.lock(.shared, of: target, progress) }
     try await progress.count(bytes: 0)
-    guard try await target.has(file: name) else { return false }
-    names.insert(name)
-    return true
+    let isSurvey = if case .survey = purpose { true } else { false }
+    if isSurvey, progress.lock == nil { progress.lock = try await context.lock(.shared, of: target, progress) }
+    let isThere = try await target.hasReadable(file: name)
+    if isThere { names.insert(name) } else { titles.insert(title) }
+    return isThere || isSurvey
   }
 
   func add(_ name: String, from file: any DiskFile) async throws {
@@ -51,7 +69,6 @@ final class TargetFiles: FileArchive {
   func warn(_ text: String) { if warnings.count < Self.maxWarnings { warnings.append(text) } }
 
   func get(_ name: String, to path: String) async throws -> Bool {
-    guard try await target.has(file: name) else { return false }
     let disk = context.world.disk
     let temporary = "restored-\(context.world.entropy.uuid())"
     let file = try await disk.open(temporary, .create)
@@ -59,10 +76,11 @@ final class TargetFiles: FileArchive {
       file.close()
       disk.remove(temporary) { _ in }
     }
-    try await target.get(file: name) { bytes in
+    let isFound = try await target.get(file: name) { bytes in
       try await file.append(bytes)
       try await progress.count(bytes: bytes.count)
     }
+    guard isFound else { return false }
     try await file.sync()
     try await disk.rename(temporary, to: path)
     return true

@@ -1,4 +1,4 @@
-// Collects every node's writes while a base backup reads the tables, and uploads them.
+// Collects every node's writes while a base backup reads the tables, and has them uploaded.
 
 import Archive
 import Base
@@ -20,18 +20,24 @@ final class WriteCapture {
   private(set) var chunks: [String] = []
   /// The newest schema and roles from before `cutSeconds`.
   private(set) var definitions = ClusterMetadata.empty
+  /// By the other nodes.
+  private(set) var uploadedBytes: Int64 = 0
   private var cutSeconds = Int64.max
   private let context: BackupContext
   private let target: BackupTarget
+  private let progress: BackupProgress
   private let id: UUID
   private var tasks: [UUID: SpawnedTask] = [:]
   private var newest: [UUID: LogSegment] = [:]
   private var coverage = LogCoverage()
   private var waiting = WriteRecords()
+  /// Nodes whose writes this node uploads for them.
+  private var relayed: Set<UUID> = []
   private var uploads = 0
   private var failure: (any Error)?
 
-  init(_ context: BackupContext, target: BackupTarget) {
+  init(_ context: BackupContext, target: BackupTarget, progress: BackupProgress) {
+    self.progress = progress
     self.context = context
     self.target = target
     id = context.world.entropy.uuid()
@@ -39,7 +45,7 @@ final class WriteCapture {
 
   /// - Returns: a second that has begun, and from which on all writes are captured.
   func start() async throws -> Int64 {
-    guard context.host.members.count(where: \.isLive) >= context.neededLogs else { throw gap }
+    guard context.tables.metadata.logQuorums.areMet(by: context.liveHostIDs) else { throw gap }
     let began = try await waitForSpan { $0.last }.lowerBound
     // A table that only other nodes know yet must be read too.
     let deadline = context.world.clock.now + Self.patience
@@ -51,13 +57,20 @@ final class WriteCapture {
     return began
   }
 
-  /// Follows nodes that have joined since.
   /// - Throws: if an upload has failed.
   func check() throws {
+    followRing()
+    if let failure { throw failure }
+  }
+
+  private func followRing() {
+    let epoch = context.snapshot.epoch
+    guard coverage.rings["\(epoch)"] == nil else { return }
+    let seconds = coverage.rings.isEmpty ? 0 : context.tables.nowSeconds - 1
+    coverage.rings["\(epoch)"] = RingChange(seconds: seconds, epoch: epoch, quorums: context.tables.metadata.logQuorums)
     for member in context.snapshot.members where tasks[member.hostID] == nil {
       tasks[member.hostID] = context.world.spawner.spawn { await self.follow(member.hostID) }
     }
-    if let failure { throw failure }
   }
 
   /// Called when all tables have been read.
@@ -100,7 +113,7 @@ final class WriteCapture {
   private var gap: BackupFailure {
     let down = context.snapshot.members.filter { !context.tables.metadata.isAlive($0.hostID) }.map(\.address)
     return BackupFailure(
-      "a backup needs \(context.neededLogs) of the \(context.snapshot.members.count) nodes throughout"
+      "a backup needs most replicas of every token range throughout"
         + (down.isEmpty ? ", and too many restarted or stalled" : ". Down now: \(down.joined(separator: ", "))")
         + ". Run it again when they are up")
   }
@@ -108,11 +121,11 @@ final class WriteCapture {
   private func follow(_ hostID: UUID) async {
     var last: LogSegment?
     while !Task.isCancelled, context.snapshot.member(hostID) != nil {
-      let needed = context.neededLogs
-      if let segment = try? await context.logs.drain(capture: id, at: hostID, after: last, isLast: false) {
+      followRing()
+      if let segment = try? await drain(hostID, after: last) {
         last = segment
         if Task.isCancelled { break }
-        do { try await take(segment, of: hostID, needed: min(needed, context.neededLogs)) } catch { failure = error }
+        do { try await take(segment, of: hostID) } catch { failure = error }
         if segment.hasMore { continue }
       }
       try? await context.world.spawner.sleep(Self.pollInterval)
@@ -120,7 +133,22 @@ final class WriteCapture {
     _ = try? await context.logs.drain(capture: id, at: hostID, after: last, isLast: true)
   }
 
-  private func take(_ segment: LogSegment, of hostID: UUID, needed: Int) async throws {
+  /// A segment is sent again until the next is asked for, so this node can take over at any time.
+  private func drain(_ hostID: UUID, after last: LogSegment?) async throws -> LogSegment {
+    if let last, context.hasHistories, hostID != context.host.hostID, !relayed.contains(hostID) {
+      let order = DrainOrder(
+        target: TargetReference(target, progress, context), capture: id, previous: last.withoutRecords)
+      if let drained = try? await context.peers.drain(order, at: hostID) {
+        if !drained.chunk.isEmpty { chunks.append(drained.chunk) }
+        uploadedBytes += Int64(drained.uploadedBytes)
+        return drained.segment
+      }
+      relayed.insert(hostID)
+    }
+    return try await context.logs.drain(capture: id, at: hostID, after: last, isLast: false)
+  }
+
+  private func take(_ segment: LogSegment, of hostID: UUID) async throws {
     if segment.records.hasDefinitions {
       for write in try segment.records.bytes.withReader(LoggedWrite.all) where write.seconds < cutSeconds {
         if let found = try write.definitions { take(found) }
@@ -128,7 +156,7 @@ final class WriteCapture {
     }
     waiting.append(segment.records)
     newest[hostID] = segment
-    coverage.add(LogCoverage.Stretch(hostID: hostID, from: segment.from, until: segment.until, needed: needed))
+    coverage.add(LogCoverage.Stretch(hostID: hostID, from: segment.from, until: segment.until, needed: .max))
     if waiting.byteCount >= context.stores.chunkBytes { try await upload() }
   }
 

@@ -169,7 +169,7 @@ public final class EncodingService {
   }
 
   public func backUp(filesTo archive: any FileArchive) async throws { try await mediaBackup.backUp(to: archive) }
-  public func finish(_ restore: Restore) async throws { try await mediaBackup.finish(restore) }
+  public func restore(filesFrom archive: any FileArchive) async throws { try await mediaBackup.restore(from: archive) }
 
   /// Attempts under way here, for metrics.
   public var runningAttempts: Int { attempts.count }

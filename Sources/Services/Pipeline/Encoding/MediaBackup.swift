@@ -24,7 +24,7 @@ struct MediaBackup {
   /// A manifest is added after the files that it names, so a title is whole once its manifests are in.
   func backUp(to archive: any FileArchive) async throws {
     try await store.eachTitle(isExact: false) { title in
-      if title.roots.allSatisfy({ archive.includes($0.name) }) { return }
+      guard !title.roots.allSatisfy({ archive.includes($0.name) }), archive.begin(title: title.videoID) else { return }
       do {
         for file in try await files.files(namedBy: title.roots) where !archive.includes(file.name) {
           if try await archive.keep(file.name) { continue }
@@ -38,14 +38,14 @@ struct MediaBackup {
     }
   }
 
-  func finish(_ restore: Restore) async throws {
+  func restore(from archive: any FileArchive) async throws {
     try await world.disk.makeDirectories(files.directory)
     var lost: [String] = []
     try await store.eachTitle(isExact: true) { title in
       let members = directory.members().map(\.hostID)
       // A resumed restore has placed it already.
-      guard !title.holders.contains(where: members.contains) else { return }
-      guard let (all, fetched) = try await fetch(title, from: restore.files) else { return lost.append(title.videoID) }
+      guard !title.holders.contains(where: members.contains), archive.begin(title: title.videoID) else { return }
+      guard let (all, fetched) = try await fetch(title, from: archive) else { return lost.append(title.videoID) }
       let count = min(directory.replicationFactor, members.count)
       // This node keeps its share of the titles, like any other.
       let isKept = world.entropy.below(UInt64(members.count)) < count
@@ -57,7 +57,7 @@ struct MediaBackup {
     }
     guard !lost.isEmpty else { return }
     let more = lost.count > Self.maxNamedTitles ? " and \(lost.count - Self.maxNamedTitles) more" : ""
-    restore.notes.append(
+    archive.warn(
       "The backup lacks the media of \(lost.prefix(Self.maxNamedTitles).joined(separator: ", "))\(more)."
         + " Encode those titles again.")
   }

@@ -16,6 +16,10 @@ public protocol WriteLogs: AnyObject {
   /// Passes the spool's oldest records on, and deletes them unless that throws.
   /// - Returns: whether more are waiting.
   func ship(_ send: (LogSegment) async throws -> Void) async throws -> Bool
+  /// A record of the shipper's own. It is deleted with the spool when the target changes.
+  func shipperState() -> [UInt8]?
+  /// Returns when the record, and every write before it, has been synced.
+  func save(shipperState: [UInt8]) async throws
 
   /// What a node has stored since the segment before. The first call for an ID starts the capture there.
   /// - Parameter isLast: ends it.

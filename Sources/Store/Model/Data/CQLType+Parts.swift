@@ -14,7 +14,7 @@ extension CQLType {
     }
   }
 
-  func mappingInnerTypes<Failure>(_ transform: (CQLType) throws(Failure) -> CQLType) throws(Failure) -> CQLType {
+  public func mappingInnerTypes<Failure>(_ transform: (CQLType) throws(Failure) -> CQLType) throws(Failure) -> CQLType {
     switch self {
     case .list(let inner): return .list(try transform(inner))
     case .set(let inner): return .set(try transform(inner))

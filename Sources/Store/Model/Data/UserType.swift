@@ -44,7 +44,7 @@ public struct UserType: Hashable, Sendable {
   }
 
   /// The given types and those that they mention, each after the ones that it needs.
-  static func inDependencyOrder(_ types: [CQLType]) -> [UserType] {
+  public static func inDependencyOrder(_ types: [CQLType]) -> [UserType] {
     var ordered: [UserType] = []
     var seen: Set<String> = []
     func visit(_ type: CQLType) {

@@ -80,6 +80,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   // Backup
   /// Asks for what a node has stored while a backup runs.
   case drainCapture = 48
+  /// Between the nodes' backup services (`Backup/BackupPeers.swift`).
+  case backupRequest = 55
 
   // Snapshots
   /// Takes, lists or clears a node's snapshots.
@@ -108,6 +110,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
       .lookUpIndex, .figures:
       .three
+    case .backupRequest: .four
     }
   }
 
@@ -115,7 +118,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   public var lane: Lane {
     switch self {
     case .handOver, .bequeath, .fetch, .fetchDigest, .repairBegin, .repairPlan, .repairDigests, .repairDifference,
-      .repairWrite, .repairFinish, .repairCommit, .repairMarks, .drainCapture, .readSnapshot:
+      .repairWrite, .repairFinish, .repairCommit, .repairMarks, .drainCapture, .backupRequest, .readSnapshot:
       .bulk
     default: .requests
     }

@@ -33,7 +33,7 @@ extension BillingBed {
     }
     // The second time is a restore that was resumed.
     for _ in 0..<2 {
-      let restore = Restore(seconds: backup.seconds, files: NoFiles())
+      let restore = Restore(seconds: backup.seconds)
       try loop.run { try await self.service.finish(restore) }
       #expect(restore.notes.count == 1)
     }

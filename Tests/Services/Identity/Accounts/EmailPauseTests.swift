@@ -29,7 +29,7 @@ import World
   }
 
   @Test func aRestoreDropsQueuedEmails() throws {
-    let restore = Restore(seconds: bed.site.loop.clock.wallSeconds, files: NoFiles())
+    let restore = Restore(seconds: bed.site.loop.clock.wallSeconds)
     bed.pass(.seconds(1))
     try bed.site.loop.run { try await self.bed.service.finish(restore) }
     try bed.deliver()

@@ -61,6 +61,28 @@ import World
     #expect(coverage.spans == [0..<100])
   }
 
+  private func ring(_ groups: [[UInt64]], seconds: Int64, epoch: UInt32) -> RingChange {
+    RingChange(
+      seconds: seconds, epoch: epoch, quorums: LogQuorums(groups: groups.map { $0.map { UUID(high: 0, low: $0) } }))
+  }
+
+  @Test func twoLogsMayBeMissingUnlessTheyShareARange() {
+    var coverage = LogCoverage()
+    coverage.rings["a"] = ring([[1, 3, 4], [2, 3, 4]], seconds: 0, epoch: 1)
+    for one in [stretch(3, 0, 100), stretch(4, 0, 50), stretch(1, 50, 100)] { coverage.add(one) }
+    #expect(coverage.spans == [0..<50])
+  }
+
+  @Test func aNodeThatHasLeftIsStillNeededForItsTime() {
+    var coverage = LogCoverage()
+    coverage.rings["a"] = ring([[1], [2]], seconds: 0, epoch: 1)
+    coverage.rings["b"] = ring([[1]], seconds: 60, epoch: 5)
+    // A node that was down starts with what it knew.
+    coverage.rings["c"] = ring([[1], [2]], seconds: 80, epoch: 2)
+    for one in [stretch(1, 0, 100, needed: 1), stretch(2, 0, 20)] { coverage.add(one) }
+    #expect(coverage.spans == [0..<20, 62..<100])
+  }
+
   @Test func aSegmentCountsOnlyWithAllItsParts() {
     var coverage = LogCoverage()
     coverage.add(stretch(1, 10, 20, needed: 1), part: 2)
@@ -94,7 +116,9 @@ import World
     loop.disk.put("film", file)
     try loop.run {
       var manifest = Manifest()
-      for byte in chunks { manifest.writes.append(try await target.putChunk([byte])) }
+      for byte in chunks {
+        manifest.tables[1, default: []].append(Manifest.Chunk(name: try await target.putChunk([byte]), tokens: .all))
+      }
       try await target.put(file: file, from: loop.disk.open("film", .read)) { _ in }
       manifest.files = [file]
       try await target.commit(manifest, as: BaseName(seconds: seconds, beganSeconds: seconds, random: [1]), under: lock)
@@ -107,8 +131,8 @@ import World
     return try loop.run {
       try await Pruning(target, under: lock, isDryRun: false).run(cutoffSeconds: cutoff)
       await lock.release()
-      let verification = Verification(target)
-      try await verification.run { _, _, _ in }
+      let verification = Verification(target, rehearse: { _ in }, didRead: { _, _, _ in })
+      try await verification.run()
       #expect(verification.problems.isEmpty)
       return verification.bases.map(\.seconds)
     }
@@ -130,11 +154,26 @@ import World
     for seconds: Int64 in [10_000, 20_000, 30_000] { try backUp(at: seconds, chunks: [1], file: "a.mp4") }
     for seconds in stride(from: Int64(10_000), through: 30_000, by: 1000) {
       let segment = LogSegment(number: 0, from: seconds - 1000, until: seconds, records: WriteRecords(), hasMore: false)
-      try loop.run { try await target.ship(segment, hostID: UUID(high: 0, low: 1), needed: 1, nowSeconds: seconds) }
+      let object = LogObject(
+        segment, hostID: UUID(high: 0, low: 1), history: .first, needed: 1, shippedSeconds: seconds)
+      try loop.run { try await target.ship(segment.records, as: object) }
     }
     #expect(try prune(cutoff: 25_000) == [20_000, 30_000])
-    #expect(try loop.run { try await target.windows(of: target.bases()) } == [20_000...29_997, 30_000...30_000])
+    let windows = try loop.run { try await target.windows(of: target.bases()) }
+    #expect(windows.map(\.seconds) == [20_000...29_997, 30_000...30_000])
     #expect(count(in: "log") == 12)
+  }
+
+  @Test func anIntactObjectThatARestoreCannotUseFailsVerification() throws {
+    let lock = try lock(.shared, host: 1)
+    let verification = Verification(target, rehearse: { _ in }, didRead: { _, _, _ in })
+    try loop.run {
+      var manifest = Manifest()
+      manifest.writes = [try await target.putChunk([99])]
+      try await target.commit(manifest, as: BaseName(seconds: 9, beganSeconds: 9, random: [1]), under: lock)
+      try await verification.run()
+    }
+    #expect(verification.problems.count == 1 && verification.damagedBases.count == 1)
   }
 
   @Test func nothingIsPrunedWhileAManifestIsDamaged() throws {

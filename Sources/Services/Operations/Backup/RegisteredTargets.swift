@@ -1,0 +1,38 @@
+// Looks after the targets that get this cluster's erasures, other than that of continuous backup. A clone inherits
+// their list from its original.
+
+import Archive
+import Base
+import Web
+
+/// Loop-bound.
+struct RegisteredTargets {
+  let context: BackupContext
+
+  /// Forgets them all if the original turns out to write to one. Otherwise it claims those of an earlier release.
+  func review() async throws {
+    guard context.hasHistories else { return }
+    let addresses = try await context.erasures.targets().compactMap { try? TargetAddress($0) }.filter {
+      $0 != context.histories?.address
+    }
+    var unclaimed: [TargetAddress] = []
+    for address in addresses {
+      guard let target = try? await context.open(address, for: .addingErasures), target.cluster == context.clusterID,
+        let shipped = try? await target.lastLogObjects(since: context.startSeconds + 1)
+      else { continue }
+      if shipped.contains(where: { $0.hostID == context.host.hostID }) {
+        context.host.log.warning(
+          "this cluster is a clone, and forgets its original's backup targets", ["seen_in": "\(address)"])
+        // The evidence goes last.
+        for inherited in addresses.filter({ $0 != address }) + [address] {
+          try await context.erasures.unregister(inherited)
+        }
+        return
+      }
+      if target.secretCheck == nil { unclaimed.append(address) }
+    }
+    for address in unclaimed {
+      try? await context.open(address).claim(secretCheck: context.secretCheck, converts: false)
+    }
+  }
+}

@@ -1,0 +1,87 @@
+// What an operator has asked to restore, and the mark by which an interrupted restore is resumed.
+
+import Archive
+import Data
+import Restoring
+
+struct RestorePoint {
+  /// Nil for the newest that can be restored.
+  var seconds: Int64?
+  /// Nil for the newest that has the second.
+  var history: History?
+
+  func plan(from target: BackupTarget) async throws -> RestorePlan {
+    let bases = try await target.bases().filter { $0.history == (history ?? $0.history) }
+    for history in Set(bases.map(\.history)).sorted(by: >) {
+      guard let base = bases.last(where: { $0.history == history && $0.seconds <= (seconds ?? .max) }) else { continue }
+      if let plan = try await RestorePlan(of: target, base: base, seconds: seconds) { return plan }
+    }
+    guard let seconds, !bases.isEmpty else {
+      let scope = history.map { " in history \($0): see `marquee backup list`" } ?? ""
+      throw BackupFailure("\(target.address) has no complete backup\(scope)")
+    }
+    let windows = try await target.windows(of: bases).suffix(5).map(\.seconds).map {
+      $0.count == 1 ? timeText($0.lowerBound) : "\(timeText($0.lowerBound)) to \(timeText($0.upperBound))"
+    }
+    let source = history.map { "history \($0)" } ?? "\(target.address)"
+    throw BackupFailure(
+      "\(timeText(seconds)) cannot be restored from \(source). Choose from: \(windows.joined(separator: ", "))")
+  }
+
+  /// Where the plan is not what the operator may expect.
+  func warnings(about plan: RestorePlan, isResumed: Bool = false) -> [String] {
+    if isResumed { return ["This has resumed an interrupted restore, with its time and its history."] }
+    var warnings: [String] = []
+    if seconds == nil, plan.hasLaterGap {
+      warnings.append("The write log has a gap after \(timeText(plan.seconds)), so later writes cannot be restored.")
+    }
+    if history == nil, plan.isSuperseded {
+      let newer = seconds == nil ? "which has no base backup yet" : "and may have undone these writes"
+      warnings.append(
+        "\(timeText(plan.seconds)) is in history \(plan.base.history). The cluster has begun a newer one, \(newer).")
+    }
+    return warnings
+  }
+}
+
+/// Marks a table's comment with the restore that is filling it.
+struct RestoreMark: Equatable {
+  private static let words = "\(SchemaScript.unfinished):"
+
+  /// `keyspace.table`, or `cluster`.
+  let source: String
+  /// The ID of the backup's cluster.
+  let cluster: String
+  let base: BaseName
+  let seconds: Int64
+
+  init(source: String, target: BackupTarget, plan: RestorePlan) {
+    self.source = source
+    cluster = target.cluster
+    base = plan.base
+    seconds = plan.seconds
+  }
+
+  init?(of table: Table?) {
+    guard let comment = table?.options.comment, comment.hasPrefix(Self.words) else { return nil }
+    let parts = comment.dropFirst(Self.words.count).split(separator: " ").map(String.init)
+    guard parts.count == 4, let base = BaseName(parts[2]), let seconds = Int64(parts[3]) else { return nil }
+    source = parts[0]
+    cluster = parts[1]
+    self.base = base
+    self.seconds = seconds
+  }
+
+  var comment: String { "\(Self.words) \(source) \(cluster) \(base) \(seconds)" }
+
+  func isResumed(by source: String, from target: BackupTarget, at point: RestorePoint) -> Bool {
+    source == self.source && target.cluster == cluster && (point.seconds ?? seconds) == seconds
+      && (point.history ?? base.history) == base.history
+  }
+
+  /// - Returns: nil if the backup has been pruned since.
+  func plan(from target: BackupTarget) async throws -> RestorePlan? {
+    guard try await target.bases().contains(base) else { return nil }
+    return try await RestorePlan(of: target, base: base, seconds: seconds)
+  }
+}
