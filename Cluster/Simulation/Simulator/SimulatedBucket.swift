@@ -8,6 +8,7 @@ final class SimulatedBucket {
   static let address = "/backups"
 
   var isFaulty = true
+  var isReachable = true
   fileprivate var objects: [String: [UInt8]] = [:]
 
   /// As one process reaches it.
@@ -35,6 +36,7 @@ private final class BucketConnection: ObjectStore {
   private func travel() async throws {
     let delay = Duration.milliseconds(world.entropy.below(20))
     await suspend { resume in _ = world.timers.schedule(after: delay) { resume(()) } }
+    guard bucket.isReachable else { throw BackupFailure("the target cannot be reached") }
     guard bucket.isFaulty, world.entropy.below(Self.failsOneIn) == 0 else { return }
     sometimes("a backup target fails")
     throw BackupFailure("HTTP status 503")

@@ -20,12 +20,22 @@ public final class SimulatedCluster {
   public var problems: [String] = []
   /// A node's store reported a failure after which it has to stop.
   var onDiskFailure: (SimulatedHost) -> Void = { _ in }
-  let bucket = SimulatedBucket()
+  let bucket: SimulatedBucket
+  /// Nil without continuous backup.
+  var baseBackupIntervalSeconds: Int?
+  var secret: [UInt8] = []
   /// The nodes'.
   var log = Logger.silent
 
-  public init(seed: UInt64, swarm: Swarm) {
-    simulation = Simulation(seed: seed)
+  public convenience init(seed: UInt64, swarm: Swarm) {
+    self.init(simulation: Simulation(seed: seed), bucket: SimulatedBucket(), swarm: swarm)
+    if swarm.workloads.contains("backups") { baseBackupIntervalSeconds = 20 }
+  }
+
+  /// Clusters may share their time and their bucket. Each has a network of its own.
+  init(simulation: Simulation, bucket: SimulatedBucket, swarm: Swarm) {
+    self.simulation = simulation
+    self.bucket = bucket
     network = SimulatedNetwork(simulation: simulation)
     self.swarm = swarm
     for (datacenter, count) in swarm.datacenters.enumerated() {
@@ -75,6 +85,7 @@ public final class SimulatedCluster {
     configuration.durability = swarm.isGroupDurable ? .group : .periodic
     configuration.limits.hintBytes = swarm.hintBytes
     configuration.tokenSecret = Self.tokenSecret
+    configuration.clusterSecret = secret
     configuration.replacedNode = host.replacesDead ? host.address : nil
     configuration.recovery.maxHintWindowMilliseconds = 1_000 * swarm.hintWindowSeconds
     configuration.recovery.paxosPurgeGraceSeconds = 5
@@ -116,6 +127,9 @@ public final class SimulatedCluster {
     host.start()
     return host
   }
+
+  /// Switches the last machine off for good.
+  func shrink() { hosts.removeLast().kill() }
 
   /// Starts what does not run.
   func startAll() { for host in hosts where !host.isRunning { host.start() } }

@@ -96,9 +96,9 @@ public final class SimulatedHost {
     var configuration = cluster.configuration(of: self)
     configuration.services[EncodingSettings.self].chunkSeconds = 1
     if cluster.swarm.workloads.contains("billing") { configuration.services[BillingSettings.self].provider = .test }
-    if cluster.swarm.workloads.contains("backups") {
+    if let interval = cluster.baseBackupIntervalSeconds {
       configuration.services[BackupSettings.self].target = SimulatedBucket.address
-      configuration.services[BackupSettings.self].baseIntervalSeconds = 20
+      configuration.services[BackupSettings.self].baseIntervalSeconds = interval
     }
     let stores = BackupStores(key: nil, chunkBytes: 400) { [bucket = cluster.bucket, unowned process] _ in
       bucket.store(for: process.world)

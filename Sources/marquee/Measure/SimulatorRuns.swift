@@ -85,7 +85,11 @@ struct SimulatorRuns {
   private func run(_ seed: SimulatorSeed) -> RunReport {
     // A run that traps leaves its seed behind.
     Console.out("seed \(seed.number) ")
-    let report = SimulationRun(seed: seed.number, swarm: seed.swarm, log: printsLog ? { Console.line($0) } : nil).run()
+    let log: ((String) -> Void)? = printsLog ? { Console.line($0) } : nil
+    let report =
+      seed.swarm.workloads == [OperatorRun.name]
+      ? OperatorRun(seed: seed.number, log: log).run()
+      : SimulationRun(seed: seed.number, swarm: seed.swarm, log: log).run()
     Console.line(report.text)
     for problem in report.problems.prefix(10) { Console.line("  \(problem)") }
     if !report.problems.isEmpty {

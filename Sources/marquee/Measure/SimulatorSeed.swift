@@ -70,9 +70,12 @@ struct SimulatorSeed {
       return value
     }
     if let list = arguments.text("--workloads") {
-      let all = WorkloadRunner.workloadNames
+      let all = WorkloadRunner.workloadNames + [OperatorRun.name]
       let names = try list.split(separator: ",").map(String.init).map { name in
         try known(name, "workload", all.contains(name) ? name : nil, all)
+      }
+      guard names.count == 1 || !names.contains(OperatorRun.name) else {
+        throw UsageFailure(message: "the workload \(OperatorRun.name) runs alone: remove the others")
       }
       add("--workloads", list) { $0.workloads = names }
     }
