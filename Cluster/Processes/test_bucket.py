@@ -131,11 +131,11 @@ def minio(root):
             server.kill()
 
 
-def temporary_credentials():
-    """An AWS credentials file from MinIO's token service, for the objects of the bucket films and nothing else."""
+def temporary_credentials(statements=None):
+    """An AWS credentials file from MinIO's token service; by default only for the objects of the bucket films."""
     actions = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
     statement = {"Effect": "Allow", "Action": actions, "Resource": ["arn:aws:s3:::films/*"]}
-    policy = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    policy = json.dumps({"Version": "2012-10-17", "Statement": statements or [statement]})
     form = ["--data", "Action=AssumeRole&Version=2011-06-15", "--data-urlencode", f"Policy={policy}"]
     answer = dict(re.findall(r"<(\w+)>([^<]+)</", ask_minio("", *form, service="sts").decode()))
     names = {"access_key_id": "AccessKeyId", "secret_access_key": "SecretAccessKey", "session_token": "SessionToken"}

@@ -6,9 +6,11 @@ import os
 import re
 import subprocess
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import backups
 import harness
 import pytest
 import cluster as binaries
@@ -60,7 +62,7 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
     has_new_level = feature_level(new) > feature_level(old)
     everybody = list(range(1, NODES + 1))
     stopped, done = Stopped(), threading.Event()
-    with harness.running_cluster(directory, NODES) as cluster, ThreadPoolExecutor(2) as pool:
+    with harness.running_cluster(directory, NODES, f"backup: {{target: {directory}/target}}\n") as cluster, ThreadPoolExecutor(2) as pool:
         def operate(*words):
             return cluster.marquee(*words, "--secret-file", cluster.directory / "token-secret")
 
@@ -98,6 +100,10 @@ def test_nodes_are_exchanged_one_by_one_under_load(directory):
         expect(report["acknowledged"] == ROWS and not report["failures"], f"{report}")
         plays = playing.result()
         cqlsh(2, "-e", "CREATE TABLE marquee.upgraded (id int PRIMARY KEY)")
+        upgraded = time.time()
+        wait_until(lambda: backups.restorable() > upgraded, 180, "continuous backup goes on")
+        for check in ("verify", "test"):
+            backups.run(cluster, check)
         if has_new_level:
             expect_refusal_of(old, cluster)
         binaries.MARQUEE = new
