@@ -61,6 +61,8 @@ final class BackupContext {
   }
   /// Also whether the nodes can ask one another.
   var hasHistories: Bool { host.featureLevel >= .four }
+  /// A cluster that has shipped since this second counts as running.
+  var recentSeconds: Int64 { tables.nowSeconds - LogShipper.listingSlackSeconds / 2 }
   var liveHostIDs: Set<UUID> { Set(host.members.filter(\.isLive).map(\.hostID)) }
 
   /// How many nodes' write logs are enough, whichever they are. It is all that a log says below feature level 4.
@@ -89,7 +91,7 @@ final class BackupContext {
     try checkMarker(of: target)
     guard let histories, histories.address == target.address else {
       if let histories, histories.isInDoubt, try await !target.bases().isEmpty { throw histories.refusal }
-      let recent = try await target.lastLogObjects(since: tables.nowSeconds - LogShipper.listingSlackSeconds / 2)
+      let recent = try await target.lastLogObjects(since: recentSeconds)
       guard !hasHistories || recent.isEmpty else {
         throw BackupFailure(
           "\(target.address) gets the continuous backup of another copy of this cluster, or of other nodes: use a node"

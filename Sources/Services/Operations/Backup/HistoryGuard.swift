@@ -146,7 +146,7 @@ final class HistoryGuard {
     let known = Set(context.snapshot.members.map(\.hostID) + context.snapshot.topology.left)
     let areAllReplaced = found != .cleared && !objects.contains { known.contains($0.hostID) }
     let foreign = objects.filter {
-      $0.history > history || areAllReplaced || (mustBeOwn($0) && ownKeys[$0.key] == nil)
+      $0.history > history || areAllReplaced || (mustBeOwn($0) && !hasShipped($0))
     }
     guard foreign.isEmpty else {
       try await watch(foreign, mayDecide: isMajority(nodes))
@@ -157,6 +157,9 @@ final class HistoryGuard {
     ownKeys = ownKeys.filter { $0.value > floorSeconds }
     return true
   }
+
+  /// Known for the last minute.
+  func hasShipped(_ object: LogObject) -> Bool { ownKeys[object.key] != nil }
 
   /// An earlier release has kept no record of its uploads.
   private func mustBeOwn(_ object: LogObject) -> Bool {

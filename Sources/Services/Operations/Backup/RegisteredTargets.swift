@@ -9,6 +9,11 @@ import Web
 struct RegisteredTargets {
   let context: BackupContext
 
+  /// A registered target may also be another name for that of continuous backup.
+  private func isFromOriginal(_ object: LogObject) -> Bool {
+    object.hostID == context.host.hostID && object.namedHistory != nil && context.histories?.hasShipped(object) != true
+  }
+
   /// Forgets them all if the original turns out to write to one. Otherwise it claims those of an earlier release.
   func review() async throws {
     guard context.hasHistories else { return }
@@ -18,9 +23,9 @@ struct RegisteredTargets {
     var unclaimed: [TargetAddress] = []
     for address in addresses {
       guard let target = try? await context.open(address, for: .addingErasures), target.cluster == context.clusterID,
-        let shipped = try? await target.lastLogObjects(since: context.startSeconds + 1)
+        let shipped = try? await target.lastLogObjects(since: max(context.startSeconds + 1, context.recentSeconds))
       else { continue }
-      if shipped.contains(where: { $0.hostID == context.host.hostID }) {
+      if shipped.contains(where: isFromOriginal) {
         context.host.log.warning(
           "this cluster is a clone, and forgets its original's backup targets", ["seen_in": "\(address)"])
         // The evidence goes last.
