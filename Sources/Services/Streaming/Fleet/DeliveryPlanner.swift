@@ -57,7 +57,11 @@ final class DeliveryPlanner {
       try await documents.write(allowed, as: .allowed, replacing: versions)
     }
     guard isComplete else { return }
-    if isPlanDue { try await plan(edges, titles: titles, versions) }
+    if isPlanDue {
+      // The node's own list may lack a change that was made just before the request for a plan.
+      let current = try await documents.session.read(EdgeRegistry.all).map(\.record).sorted { $0.name < $1.name }
+      if !current.isEmpty { try await plan(current, titles: titles, versions) }
+    }
     lastScan = scan
   }
 

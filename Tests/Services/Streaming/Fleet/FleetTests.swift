@@ -141,6 +141,19 @@ private final class Bed {
     #expect(try bed.videos(plannedFor: "london") == [videos[1]] && bed.videos(plannedFor: "berlin").isEmpty)
   }
 
+  @Test func aRequestedPlanHasAnEdgeThatTheNodeHasNotSeenYet() throws {
+    let bed = try Bed()
+    let video = try bed.publish("one")
+    try bed.add("a")
+    bed.company.pass(seconds: 4)
+    let known = bed.service.statuses.map(\.record)
+    try bed.add("b", site: "other")
+    try bed.company.operate(.post, "/delivery/plan")
+    let round = JobRound(spawner: bed.company.loop.world.spawner) { _ in true }
+    try bed.company.loop.run { try await bed.service.planner.run(round, edges: known) }
+    #expect(try bed.videos(plannedFor: "b") == [video])
+  }
+
   @Test func aLaunchIsPlacedBeforeItGoesLive() throws {
     let bed = try Bed()
     try bed.publish("old")
