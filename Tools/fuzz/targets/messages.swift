@@ -81,6 +81,8 @@ private func read(_ verb: Verb, _ payload: [UInt8], _ voter: inout Voter) {
   case .manageSnapshots: break
   // An integer and a flag.
   case .figures: break
+  // Bytes for the backup service, which is not linked here.
+  case .backupRequest: break
   case .progress: _ = checked(UInt64.self, in: payload)
   case .answer, .pullSchema, .ping, .challenge, .settle: break
   case .sealedHello: open(payload)
