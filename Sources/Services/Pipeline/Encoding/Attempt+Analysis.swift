@@ -22,7 +22,7 @@ extension Attempt {
     try await step(.analysing, Stage.analysis.percents.upperBound / 2...Stage.analysis.percents.upperBound)
     var (progress, picture) = (EncodeProgress(), ActivePicture())
     let command = plan.analysisCommand(
-      service.tools, input: input, directory: try absolute(directory), thumbnail: ShotDetector.filters)
+      context.tools, input: input, directory: try absolute(directory), thumbnail: ShotDetector.filters)
     try await run(command, input, for: .analysis, blaming: .unsupported) { line in
       picture.take(line: line)
       if progress.take(line: line) { self.advance(to: progress.percent(of: plan.expectedFrames)) }
@@ -68,8 +68,8 @@ extension Attempt {
       }
       return text
     }
-    let source = try SourceInfo(ffprobe: await answer(Probe.streams(service.tools, input: input, sizeBytes: sizeBytes)))
-    guard let command = Probe.mastering(service.tools, input: input, of: source) else { return source }
+    let source = try SourceInfo(ffprobe: await answer(Probe.streams(context.tools, input: input, sizeBytes: sizeBytes)))
+    guard let command = Probe.mastering(context.tools, input: input, of: source) else { return source }
     return try source.adding(mastering: await answer(command))
   }
 
@@ -78,7 +78,7 @@ extension Attempt {
     var (survey, failure) = (Survey(source), MediaFailure(.unreadable, "its audio cannot be decoded"))
     do {
       survey.complaint = try await run(
-        survey.command(service.tools, input: input), input, for: .analysis, blaming: .unreadable
+        survey.command(context.tools, input: input), input, for: .analysis, blaming: .unreadable
       ) {
         survey.take(line: $0)
       }.complaint
@@ -95,7 +95,7 @@ extension Attempt {
   private func withoutMuteTracks(_ source: SourceInfo, _ input: String) async throws -> SourceInfo {
     var (audible, trial) = (source, Survey(source))
     for (number, sound) in source.audio.enumerated() {
-      let command = trial.command(service.tools, input: input, trying: number)
+      let command = trial.command(context.tools, input: input, trying: number)
       do { try await run(command, input, for: .analysis, blaming: .unreadable) { trial.take(line: $0) } } catch {
         guard error.code.isFinal else { throw error }
       }
@@ -106,7 +106,7 @@ extension Attempt {
 
   func inspect(_ plan: EncodePlan) async throws {
     var inspection = Inspection(plan)
-    for (command, input) in inspection.commands(service.tools, directory: try absolute(directory)) {
+    for (command, input) in inspection.commands(context.tools, directory: try absolute(directory)) {
       try await run(command, input, for: .packaging) { inspection.take(line: $0) }
     }
     remarks += inspection.remarks()

@@ -23,7 +23,7 @@ extension Attempt {
     guard analysis.isCovered(by: findings) else { throw MediaFailure(.badOutput, "a shot was not encoded") }
     let (plan, chosen) = (analysis.plan, try await beside { analysis.chosen(findings) })
     remarks = plan.remarks + analysis.remarks(on: chosen)
-    try await world.disk.makeDirectories(service.paths.media)
+    try await world.disk.makeDirectories(context.paths.media)
     var pictures: [Written] = []
     for (number, takes) in chosen.enumerated() {
       pictures.append(try await join(takes, of: findings, as: plan.videoFile(number)))
@@ -76,14 +76,14 @@ extension Attempt {
     for (number, track) in plan.audio.enumerated() {
       var loudness = Loudness()
       if !track.isCopied {
-        let command = plan.loudnessCommand(service.tools, input: input, track: number)
+        let command = plan.loudnessCommand(context.tools, input: input, track: number)
         try await run(command, input, for: .packaging, blaming: .unsupported) { loudness.take(line: $0) }
       }
       let (gain, remark) = loudness.gain(toLUFS: plan.recipe.loudnessLUFS, for: track)
       gains.append(gain)
       if let remark { remarks.append(remark) }
     }
-    let command = plan.soundCommand(service.tools, input: input, directory: try absolute(directory), gains: gains)
+    let command = plan.soundCommand(context.tools, input: input, directory: try absolute(directory), gains: gains)
     try await run(command, input, for: .packaging, blaming: .unsupported)
     let starts = picture.segments.map(\.startTicks) + [picture.durationTicks]
     var written: [Written] = []
@@ -101,22 +101,22 @@ extension Attempt {
     if let encryption {
       let (path, output) = (try absolute(directory), "encrypted.mp4")
       let command = encryption.command(
-        service.tools, directory: path, clear.track, from: clear.name, digest: clear.file.sha256, to: output)
+        context.tools, directory: path, clear.track, from: clear.name, digest: clear.file.sha256, to: output)
       try await run(command, path, for: .packaging)
       written = try await repack(output, as: clear.name) { try $0.packed(asEncrypted: clear.track) }
     }
-    try await world.disk.rename("\(directory)/\(written.name)", to: service.files.path(written.file))
+    try await world.disk.rename("\(directory)/\(written.name)", to: context.files.path(written.file))
     return written
   }
 
   private func encryption(_ recipe: Recipe) async throws -> Encryption? {
     guard let scheme = recipe.protection else { return nil }
     guard !recipe.licensers.isEmpty else {
-      let key = try await retrying { try await service.keys.key(of: job.videoID) }
+      let key = try await retrying { try await context.keys.key(of: job.videoID) }
       return Encryption(scheme, videoID: job.videoID, key: ContentKey(key))
     }
-    guard let server = service.keyServer else { throw MediaFailure(.keyServerFailed, "\(KeyServer.Failure.unknown)") }
-    try await retrying { try await service.keys.noteLicensedKey(of: job.videoID) }
+    guard let server = context.keyServer else { throw MediaFailure(.keyServerFailed, "\(KeyServer.Failure.unknown)") }
+    try await retrying { try await context.keys.noteLicensedKey(of: job.videoID) }
     let key = try await server.key(of: job.videoID, scheme, for: recipe.licensers)
     return Encryption(scheme, videoID: job.videoID, key: key)
   }
@@ -194,7 +194,7 @@ extension Attempt {
     let file = PublishedFile(sha256: Hex.encode(SHA256.digest(bytes)), type: type)
     // Another attempt may write a file of the same name at the same time.
     try await world.disk.replace("\(directory)/\(file.name)", with: bytes)
-    try await world.disk.rename("\(directory)/\(file.name)", to: service.files.path(file))
+    try await world.disk.rename("\(directory)/\(file.name)", to: context.files.path(file))
     return file
   }
 
@@ -203,10 +203,10 @@ extension Attempt {
   private func spread(_ files: [PublishedFile]) async throws -> [String] {
     try await step(.copying, 97...99)
     for file in files {
-      try await service.files.mend(file)
-      try await service.files.bucket?.put(file, from: service.files.path(file))
+      try await context.files.mend(file)
+      try await context.files.bucket?.put(file, from: context.files.path(file))
     }
-    let holders = try await service.copies.spread(files)
+    let holders = try await context.copies.spread(files)
     try await step(.copying, 99...99)
     return holders
   }

@@ -16,8 +16,8 @@ extension Attempt {
   /// Those that were sent beside the clip, and those within it that these do not replace.
   func publishSubtitles(_ plan: EncodePlan, _ input: String) async throws -> [PublishedSubtitles] {
     var published: [PublishedSubtitles] = []
-    for track in try await retrying({ try await service.subtitles.tracks(of: job.videoID) }) {
-      guard let text = try await retrying({ try await service.subtitles.webVTT(track, of: job.videoID) }) else {
+    for track in try await retrying({ try await context.subtitles.tracks(of: job.videoID) }) {
+      guard let text = try await retrying({ try await context.subtitles.webVTT(track, of: job.videoID) }) else {
         continue
       }
       let file = try await publish(text, PublishedFile.subtitlesType)
@@ -37,7 +37,7 @@ extension Attempt {
   private func webVTT(of source: SubtitleSource) async throws -> String? {
     var reason = "over 2 MiB"
     if let bytes = try await contents(of: source.file, maxBytes: Self.maxExtractedSubtitleBytes) {
-      switch try await retrying({ try await service.subtitles.read(bytes, as: source.track) }) {
+      switch try await retrying({ try await context.subtitles.read(bytes, as: source.track) }) {
       case .success(let file) where file.webVTT.utf8.count <= SubtitleTrack.maxBytes: return file.webVTT
       case .success: break
       case .failure(let failure): reason = failure.description
@@ -49,7 +49,7 @@ extension Attempt {
 
   /// - Returns: whether their files are written.
   private func extractSubtitles(_ plan: EncodePlan, _ input: String) async throws -> Bool {
-    let command = plan.subtitlesCommand(service.tools, input: input, directory: try absolute(directory))
+    let command = plan.subtitlesCommand(context.tools, input: input, directory: try absolute(directory))
     do {
       if let complaint = try await run(command, input, for: .packaging, blaming: .unreadable).complaint {
         remarks.append(Remark(.damaged, .look, "some subtitle cues may be missing: \(complaint)"))
@@ -79,10 +79,10 @@ extension Attempt {
       let layout = TrickPlay(title)
       let input = "\(path)/\(plan.videoFile(layout.rung))"
       var frames = ThumbnailChoice(layout)
-      try await run(frames.command(service.tools, input: input), input, for: .packaging) { frames.take(line: $0) }
+      try await run(frames.command(context.tools, input: input), input, for: .packaging) { frames.take(line: $0) }
       let trickPlay = try await beside { [frames] in frames.chosen }
       var choice = StillChoice(trickPlay)
-      try await run(trickPlay.sheetsCommand(service.tools, input: input, directory: path), input, for: .packaging) {
+      try await run(trickPlay.sheetsCommand(context.tools, input: input, directory: path), input, for: .packaging) {
         choice.take(line: $0)
       }
       var (images, sheets): ([[UInt8]], [PublishedFile]) = ([], [])
@@ -91,7 +91,7 @@ extension Attempt {
       made.filmstrip = Filmstrip(trickPlay, sheets: images)
       made.files = sheets + [try await publish(trickPlay.index(sheets: sheets.map(\.name)), "vtt")]
       let top = "\(path)/\(plan.videoFile(0))"
-      guard let command = choice.command(service.tools, input: top, directory: path) else { return made }
+      guard let command = choice.command(context.tools, input: top, directory: path) else { return made }
       try await run(command, top, for: .packaging)
       made.still = try await image(StillChoice.file)
     } catch { lacks(made.files.isEmpty ? "thumbnails" : "artwork", error) }
@@ -100,12 +100,12 @@ extension Attempt {
 
   /// Last of all: what is held, cancelled or outdated changes nothing that viewers see.
   func handOver(still: [UInt8]?) async {
-    guard let still, Verdict(remarks) != .hold, (try? await service.store.isOutdated(job)) != true else { return }
-    do { try await retrying { try await service.takeStill(still, job.videoID) } } catch { lacks("artwork", error) }
+    guard let still, Verdict(remarks) != .hold, (try? await context.store.isOutdated(job)) != true else { return }
+    do { try await retrying { try await context.takeStill(still, job.videoID) } } catch { lacks("artwork", error) }
   }
 
   private func lacks(_ which: String, _ error: any Error) {
-    service.logger.warning(
+    context.logger.warning(
       "could not generate images for a title", ["video": job.videoID, "which": which, "reason": "\(error)"])
   }
 

@@ -77,7 +77,7 @@ extension Attempt {
     func decode(from seek: Timeline.Seek?, thumbnail: String? = nil) async throws {
       let input = try await clip()
       let command = analysis.plan.framesCommand(
-        service.tools, input: input, directory: try absolute(directory), frames: frames, seek: seek,
+        context.tools, input: input, directory: try absolute(directory), frames: frames, seek: seek,
         thumbnail: thumbnail)
       try await run(command, input, for: .decoding)
     }
@@ -95,11 +95,11 @@ extension Attempt {
     }
     if let seek = analysis.plan.timeline.seek(to: frames.lowerBound) {
       if try await isAsSeen(from: seek) { return }
-      service.logger.info("seeking returned the wrong frames; decoding the source from the start", names)
+      context.logger.info("seeking returned the wrong frames; decoding the source from the start", names)
     }
     if hasKeptCopy {
       if try await isAsSeen(from: nil) { return }
-      service.logger.warning("the local copy of a source decodes to the wrong frames; fetching it again", names)
+      context.logger.warning("the local copy of a source decodes to the wrong frames; fetching it again", names)
       try await dropKeptCopy()
     }
     try await decode(from: nil)
@@ -112,7 +112,7 @@ extension Attempt {
     let frames = analysis.shots[place.shot].frames
     let first = frames.lowerBound - analysis.frames(of: stretch).lowerBound
     let path = try absolute(directory)
-    let commands = ShotCommands(plan, service.tools, directory: path, rendition, frames: first..<first + frames.count)
+    let commands = ShotCommands(plan, context.tools, directory: path, rendition, frames: first..<first + frames.count)
     let isScored = plan.recipe.profile != .fixed
     let cpuSeconds = try await run(
       commands.encode(factor: isScored ? factor : nil), path, for: .encoding, blaming: .unsupported

@@ -40,7 +40,7 @@ final class Attempt {
 
   let job: JobRecord
   let assignment: Assignment
-  let service: EncodingService
+  let context: EncodingContext
   /// Milliseconds since the Unix epoch.
   let beganAt: Int64
   private(set) var state = TaskState.probing
@@ -57,21 +57,32 @@ final class Attempt {
   private var isPart: Bool
   /// Pieces that are known to be here and whole.
   private var pieces: Set<PublishedFile> = []
+  private let threads: ThreadBudget
+  private let heartbeat: (Attempt) async -> Void
   private var child: (any ChildProcess)?
   private var isCancelled = false
   private var lacksRoom = false
 
-  var world: World { service.world }
-  var directory: String { "\(service.paths.work)/\(assignment.attemptID)" }
+  var world: World { context.world }
+  var directory: String { "\(context.paths.work)/\(assignment.attemptID)" }
 
   /// As logs name it.
   var names: KeyValuePairs<String, String> {
     ["task": assignment.task.description, "attempt": assignment.attemptID.description]
   }
 
-  init(_ job: JobRecord, _ assignment: Assignment, service: EncodingService) {
-    (self.job, self.assignment, self.service) = (job, assignment, service)
-    (beganAt, isPart) = (service.store.nowMilliseconds, assignment.task.number > 0)
+  /// - Parameter heartbeat: is called at the start of each step, and may cancel the attempt.
+  init(
+    _ job: JobRecord, _ assignment: Assignment, context: EncodingContext, threads: ThreadBudget,
+    heartbeat: @escaping (Attempt) async -> Void
+  ) {
+    self.job = job
+    self.assignment = assignment
+    self.context = context
+    self.threads = threads
+    self.heartbeat = heartbeat
+    beganAt = context.store.nowMilliseconds
+    isPart = assignment.task.number > 0
   }
 
   /// Ends it as soon as may be: its tool is killed, nothing is published.
@@ -172,7 +183,7 @@ final class Attempt {
   func step(_ next: TaskState, _ percents: ClosedRange<Int>) async throws(MediaFailure) {
     try goOn()
     (state, share, percent) = (next, percents, percents.lowerBound)
-    await service.beat(self)
+    await heartbeat(self)
     try goOn()
   }
 
@@ -181,7 +192,7 @@ final class Attempt {
 
   // MARK: pieces
 
-  private var piecesDirectory: String { isPart ? service.pieces.directory(of: job.id) : directory }
+  private var piecesDirectory: String { isPart ? context.pieces.directory(of: job.id) : directory }
 
   /// Makes a file of the attempt's a piece.
   func keep(_ path: String, as piece: PublishedFile) async throws {
@@ -197,7 +208,7 @@ final class Attempt {
   /// Fetches it if need be.
   func path(of piece: PublishedFile) async throws -> String {
     if !pieces.contains(piece) {
-      try await fetchInput { try await service.pieces.fetch(piece, of: job.id, through: "\(directory)/incoming") }
+      try await fetchInput { try await context.pieces.fetch(piece, of: job.id, through: "\(directory)/incoming") }
     }
     pieces.insert(piece)
     return "\(piecesDirectory)/\(piece.name)"
@@ -213,7 +224,7 @@ final class Attempt {
     let piece = PublishedFile(sha256: Hex.encode(SHA256.digest(bytes)), type: "result")
     try await world.disk.replace("\(directory)/result", with: bytes)
     try await keep("\(directory)/result", as: piece)
-    try await service.pieces.spread(packs + [piece], of: job.id)
+    try await context.pieces.spread(packs + [piece], of: job.id)
     return piece
   }
 
@@ -254,11 +265,11 @@ final class Attempt {
 
   private static let clipName = "clip"
 
-  private var isClipHere: Bool { job.sourceKey == nil && job.uploadNode == service.localHostID }
+  private var isClipHere: Bool { job.sourceKey == nil && job.uploadNode == context.localHostID }
 
   /// Where it was uploaded, or its copy.
   var clipPath: String {
-    isClipHere ? "\(service.paths.uploads)/\(job.uploadID)" : "\(piecesDirectory)/\(Self.clipName)"
+    isClipHere ? "\(context.paths.uploads)/\(job.uploadID)" : "\(piecesDirectory)/\(Self.clipName)"
   }
 
   /// Whether the clip is read from a copy that stays here from task to task, and may have rotted since.
@@ -273,7 +284,7 @@ final class Attempt {
       let copy = "\(directory)/\(Self.clipName)"
       try await fetchInput {
         try await world.disk.remove(copy)
-        try await service.copies.fetchClip(of: job, to: try absolute(copy))
+        try await context.copies.fetchClip(of: job, to: try absolute(copy))
       }
       if isPart { try await keep(copy, named: Self.clipName) }
     }
@@ -301,8 +312,8 @@ final class Attempt {
     _ command: ProcessCommand, _ input: String, for part: Cost.Part, blaming code: MediaFailure.Code = .badOutput,
     output: @escaping (String) -> Void = { _ in }
   ) async throws(MediaFailure) -> (complaint: String?, cpuSeconds: Double) {
-    await service.threads.take()
-    defer { service.threads.giveBack() }
+    await threads.take()
+    defer { threads.giveBack() }
     try goOn()
     var (errors, seconds) = (ToolErrors(input: input), 0.0)
     let result: Result<ProcessStatus, ProcessFailure> = await suspend { resume in

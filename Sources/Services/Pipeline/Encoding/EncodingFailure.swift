@@ -1,6 +1,8 @@
 // What a client is told when a job cannot be made or read.
 
+import Media
 import Query
+import Web
 
 public enum EncodingFailure: Error, Equatable, Sendable {
   /// This node has no such upload.
@@ -23,4 +25,34 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case heldFilesGone
   /// The store did not do it.
   case store(QueryFailure)
+}
+
+extension EncodingFailure: ProblemConvertible {
+  public var problem: Problem {
+    switch self {
+    case .noUpload:
+      Problem(
+        404, "no-upload", "No such upload", "No live node has it. Complete the upload with its checksum first.",
+        pointer: "/upload_id")
+    case .leaving:
+      Problem(
+        503, "leaving", "The node with the upload is leaving the cluster",
+        "Upload the source again, to another node.")
+    case .noEncoder(let problem):
+      Problem(
+        503, "no-encoder", "No node can encode",
+        "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
+    case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
+    case .noJob: Problem(404, "no-job", "No such job")
+    case .over(let state): Problem(409, "job-over", "The job has already ended", "Its state is \(state).")
+    case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job that QC has held can be overruled.")
+    case .outdated:
+      Problem(409, "outdated", "A newer encode of this title is published", "To replace it, encode this source again.")
+    case .heldFilesGone:
+      Problem(
+        409, "held-gone", "The held encode is no longer available",
+        "It is over 30 days old, or the nodes that stored it have left the cluster. Encode the source again.")
+    case .store(let failure): failure.problem
+    }
+  }
 }

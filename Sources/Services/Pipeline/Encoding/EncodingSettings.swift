@@ -79,17 +79,3 @@ public struct EncodingSettings: SettingsGroup {
     ]
   }
 }
-
-extension EncodingOptions {
-  public init(_ settings: Settings, tools: MediaTools) {
-    let encoding = settings[EncodingSettings.self]
-    self.init(
-      workers: encoding.workers, tools: tools, maxUploadBytes: Int64(clamping: encoding.uploadBytes),
-      maxUploadsBytes: Int64(clamping: encoding.uploadsBytes))
-    if encoding.threads > 0 { threads = encoding.threads }
-    recipe = Recipe(.object(["profile": .string(encoding.profile), "preset": .string(encoding.preset)]))
-    recipe.chunkSeconds = encoding.chunkSeconds
-    recipe.loudnessLUFS = encoding.loudnessLUFS
-    scrubInterval = .seconds(settings[MediaSettings.self].scrubSeconds)
-  }
-}

@@ -22,7 +22,8 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
       id: task.job, videoID: "film", title: nil, uploadID: UUID(high: 3, low: 4), uploadNode: node, createdAt: 0,
       tasks: [TaskRecord(id: task)])
     bed.seams.files.insert("uploads/\(job.uploadID)")
-    return Attempt(job, Assignment(task: task, attemptID: UUID(high: 5, low: 6)), service: bed.service)
+    let assignment = Assignment(task: task, attemptID: UUID(high: 5, low: 6))
+    return Attempt(job, assignment, context: bed.service.context, threads: ThreadBudget(threads: 1)) { _ in }
   }
 
   /// nil where the attempt was cancelled.
@@ -144,7 +145,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     let bed = Bed()
     let files = files
     bed.seams.answer = { _ in Self.kept }
-    let holders = try bed.run { try await bed.service.copies.spread(files) }
+    let holders = try bed.run { try await bed.service.context.copies.spread(files) }
     #expect(holders.count == 2 && holders[0] == "a" && ["b", "c"].contains(holders[1]))
     #expect(
       bed.seams.requests.map(\.url) == files.map { "http://\(holders[1]):8080/api/v1/media/\($0.name)" })
@@ -158,7 +159,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
       request.url.hasPrefix("http://c") ? Self.kept : .failure(.unreachable("refused"))
     }
     for _ in 0..<8 {
-      let holders = try bed.run { try await bed.service.copies.spread(files) }
+      let holders = try bed.run { try await bed.service.context.copies.spread(files) }
       #expect(holders == ["a", "c"])
     }
   }
@@ -167,7 +168,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     let bed = Bed()
     let files = files
     bed.members.nodes = [bed.members.nodes[0]]
-    let holders = try bed.run { try await bed.service.copies.spread(files) }
+    let holders = try bed.run { try await bed.service.context.copies.spread(files) }
     #expect(holders == ["a"])
   }
 
@@ -178,7 +179,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     bed.seams.answer = { _ in .success(FetchResponse(status: 507, headers: [], body: [], bodyBytes: 0)) }
     let url = "http://c:8080/api/v1/media/abcd.mp4"
     #expect(throws: MediaFailure(.copyFailed, "copying media/abcd.mp4 to \(url): HTTP status 507")) {
-      try bed.run { try await bed.service.copies.spread(files) }
+      try bed.run { try await bed.service.context.copies.spread(files) }
     }
     #expect(bed.seams.requests.count == 6)
   }
@@ -190,13 +191,13 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
     let job = try bed.run {
-      try await bed.service.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
+      try await bed.service.manager.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
     }
-    #expect(try bed.run { try await bed.service.job(job.id) } == job)
+    #expect(try bed.run { try await bed.service.manager.job(job.id) } == job)
     #expect(job.shown.state == "queued" && job.uploadNode == "a" && job.videoID == "film")
     #expect(throws: EncodingFailure.noUpload) {
       try bed.run {
-        try await bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 8))
+        try await bed.service.manager.createJob(bed.newID, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 8))
       }
     }
     let site = Site(RouteTable(bed.service.routes))
@@ -205,6 +206,6 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
       let json = #"{"video_id":"\#(bad)","upload_id":"\#(upload)"}"#
       #expect(try site.ask(.post, "/api/v1/encodes", token: token, json: json).status == 400)
     }
-    #expect(throws: EncodingFailure.noJob) { try bed.run { try await bed.service.job(UUID(high: 1, low: 1)) } }
+    #expect(throws: EncodingFailure.noJob) { try bed.run { try await bed.service.manager.job(UUID(high: 1, low: 1)) } }
   }
 }

@@ -24,14 +24,14 @@ import World
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
     let job = try bed.run {
-      try await bed.service.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
+      try await bed.service.manager.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
     }
     bed.start()
     return job.id
   }
 
   private func task(_ bed: Bed, _ id: UUID) throws -> TaskRecord {
-    try #require(try bed.run { try await bed.service.job(id) }.tasks.first)
+    try #require(try bed.run { try await bed.service.manager.job(id) }.tasks.first)
   }
 
   private func openJobs(_ bed: Bed) -> Int { bed.store.rows("SELECT job_id FROM marquee.open_encode_jobs").count }
@@ -94,17 +94,17 @@ import World
     b.pass(30)
     let task = try task(b, id)
     #expect(task.state == .analysing && task.attempt?.worker == "b" && task.attempt?.number == 2)
-    #expect(b.service.runningAttempts == 1)
+    #expect(b.service.worker.runningAttempts == 1)
   }
 
   @Test func aWorkerThatComesBackGivesWayToTheOneInItsPlace() throws {
     let (a, b, id) = try pair()
     b.pass(30)
-    #expect(a.service.runningAttempts == 1 && b.service.runningAttempts == 1)
+    #expect(a.service.worker.runningAttempts == 1 && b.service.worker.runningAttempts == 1)
     a.pass(30, with: b)
     let task = try task(b, id)
     #expect(task.state == .analysing && task.attempt?.worker == "b" && task.attempt?.number == 2)
-    #expect(a.service.runningAttempts == 0 && a.seams.killed == 1 && b.seams.killed == 0)
+    #expect(a.service.worker.runningAttempts == 0 && a.seams.killed == 1 && b.seams.killed == 0)
   }
 
   @Test func moreOpenJobsThanAPageAreAllLookedAt() throws {
@@ -142,7 +142,7 @@ import World
     let bed = Bed()
     bed.seams.files = ["uploads/\(UUID(high: 9, low: 9))"]
     func jobs(before last: UUID? = nil) throws -> [String] {
-      try bed.run { try await bed.service.jobs(before: last) }.map(\.videoID)
+      try bed.run { try await bed.service.manager.jobs(before: last) }.map(\.videoID)
     }
     #expect(try jobs() == [])
     var ids: [UUID] = []
@@ -151,7 +151,8 @@ import World
       if number == 3 { bed.clock.advance(.seconds(365 * 86_400)) }
       ids.append(
         try bed.run {
-          try await bed.service.createJob(bed.newID, videoID: "f\(number)", title: nil, uploadID: UUID(high: 9, low: 9))
+          try await bed.service.manager.createJob(
+            bed.newID, videoID: "f\(number)", title: nil, uploadID: UUID(high: 9, low: 9))
         }.id)
       bed.clock.advance(.seconds(1))
     }
@@ -173,9 +174,9 @@ import World
   @Test func aLateAttemptIsFencedOffAndWhatWasGivenUpStaysSo() throws {
     let bed = Bed()
     bed.seams.files = ["uploads/\(UUID(high: 9, low: 9))"]
-    let (store, id) = (bed.service.store, bed.newID)
+    let (store, id) = (bed.service.context.store, bed.newID)
     _ = try bed.run {
-      try await bed.service.createJob(id, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 9))
+      try await bed.service.manager.createJob(id, videoID: "film", title: nil, uploadID: UUID(high: 9, low: 9))
     }
     func finish(_ number: Int, attempt: Int, sparing: [Int] = []) throws -> JobRecord {
       let piece = PublishedFile(sha256: String(repeating: "\(attempt)", count: 64), type: "result")
@@ -184,7 +185,7 @@ import World
           TaskID(job: id, number: number), attempt: attempt, with: piece, chunks: number == 0 ? 2 : nil,
           sparing: sparing)
       }
-      return try bed.run { try await bed.service.job(id) }
+      return try bed.run { try await bed.service.manager.job(id) }
     }
     _ = try finish(0, attempt: 2)
     let job = try finish(0, attempt: 1)
@@ -220,7 +221,7 @@ import World
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
     let id = try bed.run {
-      try await bed.service.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
+      try await bed.service.manager.createJob(bed.newID, videoID: "film", title: "Film", uploadID: upload)
     }.id
     let title = Publication(
       videoID: "film", title: "Film", jobID: id, attemptID: id, dashPath: "a.mpd", hlsPath: "a.m3u8",
@@ -232,7 +233,7 @@ import World
     try bed.run { try await store.progress(task, state: .copying, percent: 99) }
     // Another attempt that was named before anybody there heard of this one's end.
     try bed.run { try await store.fail(task, MediaFailure(.clipGone)) }
-    let json = try bed.run { try await bed.service.job(id) }.shown.json
+    let json = try bed.run { try await bed.service.manager.job(id) }.shown.json
     #expect(json["state"]?.string == "published" && json["reason"] == nil)
     #expect(bed.store.rows("SELECT title, duration_ms FROM marquee.videos") == ["Film|9000"])
     #expect(bed.store.rows("SELECT dash_path, holders FROM marquee.encodes") == ["a.mpd|{'a', 'b'}"])

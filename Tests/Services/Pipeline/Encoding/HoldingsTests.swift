@@ -50,7 +50,7 @@ extension MemoryDisk {
     let waiting = Publication(
       videoID: "held", jobID: id, attemptID: id, dashPath: root.name, hlsPath: "", variants: .null, audioTracks: .null,
       subtitleTracks: .null, segmentMilliseconds: 1, durationMilliseconds: 1, holders: ["a"])
-    try bed.run { try await self.bed.service.store.hold(waiting, TaskID(job: id, number: 0)) }
+    try bed.run { try await self.bed.service.context.store.hold(waiting, TaskID(job: id, number: 0)) }
   }
 
   private func holders() throws -> [String] {
@@ -81,14 +81,16 @@ extension MemoryDisk {
     bed.start()
     bed.pass(3)
     var holders: [String] = []
-    try bed.run { try await self.bed.service.store.eachTitle(isExact: false) { holders += $0.holders } }
+    try bed.run { try await self.bed.service.context.store.eachTitle(isExact: false) { holders += $0.holders } }
     #expect(holders.sorted() == ["b", "c"] && sent.count == 4 && !bed.service.isOwing)
   }
 
   @Test func aFileIsNotGivenUpWhileANodeDoesNotAnswer() throws {
     disk.files = [:]
     bed.seams.answer = { _ in .failure(.timedOut) }
-    #expect(throws: FileStoreFailure.damaged) { try bed.run { try await self.bed.service.files.mend(self.video) } }
+    #expect(throws: FileStoreFailure.damaged) {
+      try bed.run { try await self.bed.service.context.files.mend(self.video) }
+    }
   }
 
   @Test func aNodeThatComesBackGetsTheCopyThatWasMissing() throws {
@@ -105,7 +107,7 @@ extension MemoryDisk {
   private func collect(after pause: Duration) throws -> Set<PublishedFile> {
     bed.clock.advance(pause)
     try? bed.run { try await self.bed.service.upkeep.collect() }
-    return Set(try bed.run { try await self.bed.service.files.list() })
+    return Set(try bed.run { try await self.bed.service.context.files.list() })
   }
 
   @Test func whatNothingNamesGoesAfterTwoDays() throws {
@@ -163,7 +165,9 @@ extension MemoryDisk {
     let upload = UUID(high: 9, low: 9)
     disk.files["uploads/\(upload)"] = MemoryDisk.Contents()
     bed.seams.tools = { _, _ in ([], [], nil) }
-    _ = try bed.run { try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload) }
+    _ = try bed.run {
+      try await self.bed.service.manager.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload)
+    }
     disk.files = [:]
     bed.members.nodes[0].isLeaving = true
     bed.start()
@@ -181,10 +185,10 @@ extension MemoryDisk {
 
   @Test func aTitleThatIsPublishedAnewMeanwhileKeepsItsOwnHolders() throws {
     try publish(["a", "gone"])
-    let old = try #require(try bed.run { try await self.bed.service.store.titles(after: nil) }.first)
+    let old = try #require(try bed.run { try await self.bed.service.context.store.titles(after: nil) }.first)
     bed.clock.advance(.seconds(1))
     try publish(["b", "c"])
-    try bed.run { try await self.bed.service.store.move(old, to: ["a", "b"]) }
+    try bed.run { try await self.bed.service.context.store.move(old, to: ["a", "b"]) }
     #expect(try holders() == ["b", "c"])
   }
 
@@ -193,16 +197,18 @@ extension MemoryDisk {
     disk.files["uploads/\(upload)"] = MemoryDisk.Contents()
     bed.seams.tools = { _, _ in ([], [], nil) }
     let job = try bed.run {
-      try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload)
+      try await self.bed.service.manager.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload)
     }
     bed.members.nodes[0].isLeaving = true
     bed.start()
     bed.pass(2)
-    let moved = try bed.run { try await self.bed.service.job(job.id) }
+    let moved = try bed.run { try await self.bed.service.manager.job(job.id) }
     #expect(["b", "c"].contains(moved.uploadNode) && !bed.service.isOwing)
     #expect(sent == ["http://\(moved.uploadNode):8080/api/v1/uploads/\(upload)"])
     #expect(throws: EncodingFailure.leaving) {
-      try bed.run { try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload) }
+      try bed.run {
+        try await self.bed.service.manager.createJob(bed.newID, videoID: "film", title: nil, uploadID: upload)
+      }
     }
   }
 }

@@ -18,7 +18,7 @@ extension Bed {
 
   fileprivate func job(_ made: SiteAnswer, _ field: String) throws -> JobRecord {
     let id = try #require(UUID(made.json?[field]?.string ?? ""))
-    return try run { try await self.service.job(id) }
+    return try run { try await self.service.manager.job(id) }
   }
 }
 
@@ -45,7 +45,7 @@ extension Bed {
     #expect(try bed.job(made, "quick_job_id").state == .probing)
     let full = try bed.job(made, "job_id")
     #expect(full.tasks[0].attempt == nil)
-    _ = try bed.run { try await bed.service.steer(full.id, state: .cancelled, priority: nil) }
+    _ = try bed.run { try await bed.service.manager.steer(full.id, state: .cancelled, priority: nil) }
     #expect(try bed.job(made, "quick_job_id").state == .cancelled)
   }
 
@@ -68,10 +68,10 @@ extension Bed {
     bed.pass(1)
     let newerQuick = try bed.job(bed.encode(quickFirst), "quick_job_id")
     publish(newerQuick, as: "quick")
-    #expect(try !bed.run { try await bed.service.store.isOutdated(older) })
+    #expect(try !bed.run { try await bed.service.context.store.isOutdated(older) })
     bed.pass(1)
     publish(older, as: "per_shot_optimal")
-    #expect(try bed.run { try await bed.service.store.isOutdated(newerQuick) })
+    #expect(try bed.run { try await bed.service.context.store.isOutdated(newerQuick) })
     let again = try bed.encode(quickFirst)
     #expect(again.status == 202 && again.json?["quick_job_id"] == nil)
   }

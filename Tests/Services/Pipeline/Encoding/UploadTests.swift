@@ -30,7 +30,9 @@ import Testing
   }
 
   private func makeJob() throws -> JobRecord {
-    try bed.run { try await self.bed.service.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload) }
+    try bed.run {
+      try await self.bed.service.manager.createJob(bed.newID, videoID: "film", title: nil, uploadID: self.upload)
+    }
   }
 
   @Test func aClipStaysForItsSecondJob() throws {
@@ -48,7 +50,8 @@ import Testing
     bed.seams.freeBytes = 1 << 20
     bed.pass(30)
     #expect(bed.seams.commands.count == 1 && bed.seams.killed == 1 && bed.seams.files.contains(path))
-    #expect(try bed.run { try await self.bed.service.job(id) }.tasks[0].reason?.contains("disk is full") == true)
+    #expect(
+      try bed.run { try await self.bed.service.manager.job(id) }.tasks[0].reason?.contains("disk is full") == true)
   }
 
   @Test func anOpenJobsClipStays() throws {
@@ -73,7 +76,7 @@ import Testing
     bed.store.replica.isBehind = true
     bed.start()
     bed.pass(2)
-    #expect(bed.service.openJobs == [.queued: 1])
+    #expect(bed.service.scheduler.openJobs == [.queued: 1])
   }
 
   private func create(_ json: String) throws -> Int { try bed.ask("createEncode", json: json).status }

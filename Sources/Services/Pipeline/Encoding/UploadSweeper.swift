@@ -7,17 +7,29 @@ import Query
 import Web
 import World
 
-extension EncodingService {
+/// Loop-bound.
+final class UploadSweeper {
   /// How long a client may take from an upload's end to its job.
   private static let unusedUploadMicroseconds: Int64 = 86_400_000_000
+  private static let interval = Duration.seconds(3600)
 
-  /// Removes what has been here for a day and no open job needs.
-  func removeOldUploads() async throws(QueryFailure) {
+  private let context: EncodingContext
+  private var due = Instant(nanoseconds: .min)
+  private var world: World { context.world }
+  private var store: JobStore { context.store }
+
+  init(_ context: EncodingContext) { self.context = context }
+
+  /// Once an hour, removes what has been here for a day and no open job needs.
+  func round() async throws(QueryFailure) {
+    guard world.clock.now >= due else { return }
+    due = world.clock.now + Self.interval
     let latest = world.clock.wallMicroseconds - Self.unusedUploadMicroseconds
     var old: Set<UUID> = []
-    for name in (try? await world.disk.list(paths.uploads)) ?? [] {
+    for name in (try? await world.disk.list(context.paths.uploads)) ?? [] {
       // What is still coming in has another kind of name.
-      guard let upload = UUID(name), let status = try? await world.disk.status("\(paths.uploads)/\(name)") else {
+      guard let upload = UUID(name), let status = try? await world.disk.status("\(context.paths.uploads)/\(name)")
+      else {
         continue
       }
       if status.modifiedMicroseconds < latest { old.insert(upload) }
@@ -30,7 +42,7 @@ extension EncodingService {
   func removingRefused<Job>(_ upload: UUID, _ make: () async throws -> Job) async throws -> Job {
     do { return try await make() } catch let refusal as Problem {
       do throws(QueryFailure) { try await removeUnused([upload]) } catch {
-        logger.debug(
+        context.logger.debug(
           "could not delete the upload of a rejected job; it is kept for a day",
           ["upload": "\(upload)", "error": error.message])
       }
@@ -39,19 +51,19 @@ extension EncodingService {
   }
 
   /// Removes the clip of a job that is over, unless another has the same; in doubt it stays for its day.
-  func removeClip(of job: JobRecord) async {
+  func remove(usedBy job: JobRecord) async {
     // The full encode that follows a quick one removes the source.
     guard job.sourceKey == nil, !job.recipe.isQuick, let open = try? await store.allOpenJobs(isExact: false),
       !open.contains(where: { $0.uploadID == job.uploadID && $0.id != job.id })
     else { return }
-    await copies.removeUpload(job.uploadID, at: job.uploadNode)
+    await context.copies.removeUpload(job.uploadID, at: job.uploadNode)
   }
 
   private func removeUnused(_ uploads: Set<UUID>) async throws(QueryFailure) {
     guard !uploads.isEmpty, let jobs = try await store.allOpenJobs(isExact: true) else { return }
     for upload in uploads.subtracting(jobs.map(\.uploadID)) {
-      logger.info("deleting an unused upload", ["upload": "\(upload)"])
-      await copies.removeUpload(upload, at: localHostID)
+      context.logger.info("deleting an unused upload", ["upload": "\(upload)"])
+      await context.copies.removeUpload(upload, at: context.localHostID)
     }
   }
 }

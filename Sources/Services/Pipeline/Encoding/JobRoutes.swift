@@ -1,4 +1,4 @@
-// The encoding service over HTTP: a job is made of an upload, and looked at until it is published.
+// Encode jobs over HTTP.
 
 import Base
 import Media
@@ -6,60 +6,12 @@ import MediaStore
 import Web
 import World
 
-extension EncodingFailure: ProblemConvertible {
-  public var problem: Problem {
-    switch self {
-    case .noUpload:
-      Problem(
-        404, "no-upload", "No such upload", "No live node has it. Complete the upload with its checksum first.",
-        pointer: "/upload_id")
-    case .leaving:
-      Problem(
-        503, "leaving", "The node with the upload is leaving the cluster",
-        "Upload the source again, to another node.")
-    case .noEncoder(let problem):
-      Problem(
-        503, "no-encoder", "No node can encode",
-        "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
-    case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
-    case .noJob: Problem(404, "no-job", "No such job")
-    case .over(let state): Problem(409, "job-over", "The job has already ended", "Its state is \(state).")
-    case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job that QC has held can be overruled.")
-    case .outdated:
-      Problem(409, "outdated", "A newer encode of this title is published", "To replace it, encode this source again.")
-    case .heldFilesGone:
-      Problem(
-        409, "held-gone", "The held encode is no longer available",
-        "It is over 30 days old, or the nodes that stored it have left the cluster. Encode the source again.")
-    case .store(let failure): failure.problem
-    }
-  }
-}
+struct JobRoutes {
+  let context: EncodingContext
+  let manager: JobManager
+  let uploads: UploadSweeper
 
-extension EncodingService: Service {
-  public var gauges: [ServiceGauge] {
-    [
-      ServiceGauge("encoding_attempts", "Encode attempts running on this node.", runningAttempts),
-      ServiceGauge(
-        "media_damaged_total", "Times a published file was found damaged on this node.", files.counts.damaged),
-      ServiceGauge(
-        "media_healed_total", "Published files restored from another node or the bucket.", files.counts.healed),
-      ServiceGauge("media_scrubs_total", "Completed scrubs of this node's published files.", upkeep.counts.rounds),
-      ServiceGauge(
-        "media_unmended_titles", "Titles with a file that the last scrub could not repair.", upkeep.counts.lost),
-      ServiceGauge(
-        "media_collected_total", "Files deleted because no title referred to them.", upkeep.counts.collected),
-    ]
-      + TaskState.allCases.filter { !$0.isFinal }.map { state in
-        ServiceGauge(
-          "encode_jobs", "Unfinished encode jobs that this node schedules, by state. Only one node counts each job.",
-          openJobs[state, default: 0], label: ("state", state.rawValue))
-      }
-  }
-
-  public var routes: [Route] {
-    jobRoutes + [steeringRoute, overrulingRoute, interimReports.route] + inbox.routes + subtitles.routes
-  }
+  var routes: [Route] { jobRoutes + [steeringRoute, overrulingRoute] }
 
   private var steeringRoute: Route {
     Route(
@@ -75,7 +27,7 @@ extension EncodingService: Service {
       guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
       let wanted = try SteeringRequest(request: request.json)
       let state = wanted.state.map { TaskState(rawValue: $0) ?? .queued }
-      return WebResponse(try await self.steer(id, state: state, priority: wanted.priority).shown)
+      return WebResponse(try await manager.steer(id, state: state, priority: wanted.priority).shown)
     }
   }
 
@@ -92,7 +44,7 @@ extension EncodingService: Service {
     ) { request in
       guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
       let reason = try OverrulingRequest(request: request.json).reason
-      return WebResponse(try await self.overrule(id, by: request.bearer?.subject ?? "", reason: reason).shown)
+      return WebResponse(try await manager.overrule(id, by: request.bearer?.subject ?? "", reason: reason).shown)
     }
   }
 
@@ -100,7 +52,7 @@ extension EncodingService: Service {
   private func sourceKey(_ body: RequestValue) throws(Problem) -> String? {
     guard let value = body.optional("source_key") else { return nil }
     let key = try value.text(maxBytes: 1024)
-    guard files.bucket != nil else {
+    guard context.files.bucket != nil else {
       throw value.refused("This node has no bucket. Set media.s3_url, or upload the source.")
     }
     guard body.optional("upload_id") == nil else { throw value.refused("Give either source_key or upload_id.") }
@@ -123,17 +75,17 @@ extension EncodingService: Service {
         ],
         result: .response(EncodeJob.self)
       ) { request in
-        let key = try self.sourceKey(request.json)
+        let key = try sourceKey(request.json)
         let upload = key == nil ? try request.json["upload_id"].uuid() : request.ids.time
-        let job = try await self.removingRefused(upload) {
+        let job = try await uploads.removingRefused(upload) {
           var wanted = EncodeRequest.blank
           // The target limits floor_vmaf even if the request names none.
-          wanted.recipe.targetVMAF = self.recipe.targetVMAF
+          wanted.recipe.targetVMAF = manager.defaultRecipe.targetVMAF
           try wanted.read(request.json)
-          var recipe = self.recipe
+          var recipe = manager.defaultRecipe
           // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
-          recipe.protection = try await self.store.protection(of: wanted.videoID)
-          return try await self.createJob(
+          recipe.protection = try await context.store.protection(of: wanted.videoID)
+          return try await manager.createJob(
             request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, sourceKey: key,
             recipe: wanted.recipe.applied(to: recipe), priority: wanted.priority ?? 0)
         }
@@ -151,7 +103,7 @@ extension EncodingService: Service {
         result: .response(APIList<EncodeJob>.self)
       ) { request in
         let last = try request.query.optional("before")?.uuid()
-        return WebResponse(APIList(try await self.jobs(before: last).map(\.shown)))
+        return WebResponse(APIList(try await manager.jobs(before: last).map(\.shown)))
       },
       Route(
         .get, "/api/v1/encodes/{job_id:uuid}", access: .content, operation: "encode",
@@ -160,7 +112,7 @@ extension EncodingService: Service {
         result: .response(EncodeJob.self)
       ) { request in
         guard let id = UUID(request.parameters["job_id"] ?? "") else { throw EncodingFailure.noJob }
-        return WebResponse(try await self.job(id).shown)
+        return WebResponse(try await manager.job(id).shown)
       },
     ]
   }

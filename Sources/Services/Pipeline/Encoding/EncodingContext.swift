@@ -1,0 +1,53 @@
+// What the API, the scheduler and the worker of one node's encoding service share.
+
+import Base
+import KeyServer
+import Media
+import MediaStore
+import Query
+import Web
+import World
+
+/// Loop-bound.
+final class EncodingContext {
+  let world: World
+  let localHostID: String
+  let directory: any EncodingDirectory
+  let tools: MediaTools
+  let paths: EncodingPaths
+  let store: JobStore
+  let files: FileStore
+  let copies: Copies
+  let pieces: Pieces
+  let subtitles: SubtitleFiles
+  let keys: TitleKeys
+  let keyServer: KeyServer?
+  let takeStill: EncodingService.TakeStill
+  let logger: Logger
+
+  init(
+    session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
+    options: EncodingOptions, keyServer: KeyServer?, logger: Logger, takeStill: @escaping EncodingService.TakeStill
+  ) {
+    self.world = world
+    self.localHostID = localHostID
+    self.directory = directory
+    self.files = files
+    self.keyServer = keyServer
+    self.takeStill = takeStill
+    self.logger = logger
+    tools = options.tools
+    paths = options.paths
+    keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
+    store = JobStore(session: session, clock: world.clock)
+    store.fewNodes = {
+      let count = directory.members().count
+      return count < directory.replicationFactor && !directory.isStoreExternal ? count : nil
+    }
+    subtitles = SubtitleFiles(session: AvailableSession(session: session, clock: world.clock), workers: world.workers)
+    copies = Copies(
+      world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
+      maxUploadBytes: options.maxUploadBytes)
+    pieces = Pieces(world: world, others: files.others, copies: copies, store: store, root: options.paths.pieces)
+  }
+}

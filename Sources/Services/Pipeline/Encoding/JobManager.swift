@@ -1,0 +1,126 @@
+// What editors do with encode jobs: create, read, steer and overrule them. `JobRoutes` offers it over HTTP.
+
+import Base
+import Media
+import Query
+import Titles
+import Web
+import World
+
+/// Loop-bound.
+final class JobManager {
+  /// What a job asks for where its editor says nothing.
+  let defaultRecipe: Recipe
+  private let context: EncodingContext
+  private let uploads: UploadSweeper
+  private let hasLocalWorker: Bool
+  private var store: JobStore { context.store }
+
+  init(_ context: EncodingContext, uploads: UploadSweeper, recipe: Recipe, hasLocalWorker: Bool) {
+    self.context = context
+    self.uploads = uploads
+    self.hasLocalWorker = hasLocalWorker
+    var recipe = recipe
+    recipe.drmSystems = context.keyServer?.systems ?? []
+    defaultRecipe = recipe
+  }
+
+  /// Makes a job of a clip that was uploaded to any node, or is stored in the bucket.
+  /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
+  /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
+  func createJob(
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil, recipe: Recipe? = nil,
+    priority: Int = 0
+  ) async throws(EncodingFailure) -> JobRecord {
+    let uploadNode = sourceKey == nil ? await context.copies.holder(ofUpload: uploadID) : context.localHostID
+    guard let uploadNode else { throw .noUpload }
+    if context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) { throw .leaving }
+    var recipe = recipe ?? defaultRecipe
+    if recipe.isQuickFirst, context.directory.featureLevel < .three {
+      throw .level(FeatureLevel.three.refusal(of: "quick_first", at: context.directory.featureLevel))
+    }
+    recipe.scoresOnTwoScreens = context.directory.featureLevel >= .three
+    recipe.has720pAlternate = context.directory.featureLevel >= .three
+    try await checkEncoders(for: recipe)
+    do throws(QueryFailure) {
+      // A title with a ladder is playable already.
+      if recipe.isQuickFirst, try await store.published(videoID)?.isQuick == false { recipe.isQuickFirst = false }
+    } catch { throw .store(error) }
+    let job = JobRecord(
+      id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
+      createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
+      sourceKey: sourceKey, recipe: recipe, priority: priority)
+    do throws(QueryFailure) {
+      try await store.insert(job)
+      if let quick = job.quickJob { try await store.insert(quick) }
+    } catch { throw .store(error) }
+    context.logger.info("encode job created", ["job": job.id.description])
+    return job
+  }
+
+  /// Refuses where the nodes that are meant to encode all have unfit tools. Without any such node, a job waits for one.
+  private func checkEncoders(for recipe: Recipe) async throws(EncodingFailure) {
+    let problem =
+      context.tools.check.encoderProblem ?? (recipe.protection == nil ? nil : context.tools.check.packagerProblem)
+    guard !hasLocalWorker || problem != nil else { return }
+    let others: [WorkerRecord]
+    do throws(QueryFailure) { others = try await store.workers().filter { $0.id != context.localHostID } } catch {
+      throw .store(error)
+    }
+    if others.allSatisfy({ $0.slots == 0 }), !others.isEmpty || problem != nil { throw .noEncoder(problem) }
+  }
+
+  /// How far a job is.
+  /// - Throws: `noJob`, `store`.
+  func job(_ id: UUID) async throws(EncodingFailure) -> JobRecord {
+    let job: JobRecord?
+    do throws(QueryFailure) { job = try await store.job(id) } catch { throw .store(error) }
+    guard let job else { throw .noJob }
+    return job
+  }
+
+  /// What overruling QC would publish; nil unless the job is held.
+  func heldEncode(of id: UUID) async throws -> (any PublishedEncode)? {
+    let job = try await job(id)
+    return job.state == .held ? try await store.held(by: job) : nil
+  }
+
+  /// Publishes what a job holds, and keeps who has said so and why.
+  /// - Throws: `noJob`, `notHeld`, `outdated`, `heldFilesGone`, and what the store does.
+  func overrule(_ id: UUID, by editor: String, reason: String) async throws -> JobRecord {
+    let job = try await job(id)
+    guard job.state == .held else { throw EncodingFailure.notHeld }
+    guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }
+    guard var publication = try await store.held(by: job) else { throw EncodingFailure.heldFilesGone }
+    let staying = context.directory.members().filter { !$0.isLeaving }.map(\.hostID)
+    publication.holders = publication.holders.filter(staying.contains)
+    guard !publication.holders.isEmpty else { throw EncodingFailure.heldFilesGone }
+    let overruling = QualityReport.Overruling(editor: editor, reason: reason, atMilliseconds: store.nowMilliseconds)
+    publication.quality = publication.quality.adding([JSON.Member("overruled", overruling.json)])
+    try await store.publish(publication, job.lastTask.id)
+    return try await self.job(id)
+  }
+
+  /// Changes how a job that is not over goes on.
+  /// - Parameter state: `paused`, `cancelled`, or any other for one that is to run.
+  /// - Throws: `noJob`, `over`, and what the store does.
+  func steer(_ id: UUID, state: TaskState?, priority: Int?) async throws -> JobRecord {
+    let job = try await job(id)
+    if job.state == .cancelled, state == .cancelled { return job }
+    guard !job.isOver else { throw EncodingFailure.over(job.state.shownName) }
+    if let priority { try await store.steer(id, priority: priority) }
+    if state == .cancelled {
+      if let quick = job.quickJob { try await store.giveUp(quick.id, as: .cancelled) }
+      try await store.giveUp(id, as: .cancelled)
+      await uploads.remove(usedBy: job)
+    } else if let state {
+      try await store.steer(id, isPaused: state == .paused)
+    }
+    return try await self.job(id)
+  }
+
+  /// The newest jobs; see `JobStore.newestJobs`.
+  func jobs(before last: UUID?) async throws(EncodingFailure) -> [JobRecord] {
+    do throws(QueryFailure) { return try await store.newestJobs(before: last) } catch { throw .store(error) }
+  }
+}

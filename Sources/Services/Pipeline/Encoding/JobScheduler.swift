@@ -1,0 +1,83 @@
+// Gives the tasks of open jobs to workers. One node does it: the first live replica of the first shard of open jobs.
+// Each round reads a page of every shard, and writes what `AssignCore` decides.
+
+import Base
+import Media
+import Query
+import World
+
+/// Loop-bound.
+final class JobScheduler {
+  /// Rounds between two in which all replicas are asked for open jobs.
+  private static let exactRounds = 60
+
+  /// How many jobs the last round looked at, by state.
+  private(set) var openJobs: [TaskState: Int] = [:]
+  private let context: EncodingContext
+  private let uploads: UploadSweeper
+  /// By shard, the job after which the next round continues; without one it starts with the oldest.
+  private var marks: [Int: UUID] = [:]
+  private var rounds = 0
+  private var store: JobStore { context.store }
+
+  init(_ context: EncodingContext, uploads: UploadSweeper) {
+    self.context = context
+    self.uploads = uploads
+  }
+
+  func round() async throws(QueryFailure) {
+    // One node for all shards: priorities hold among what one node sees.
+    let isMine = context.directory.isFirstLiveReplica(ofPartition: JobStore.partitionKey(ofShard: 0))
+    var jobs: [JobRecord] = []
+    var next: [Int: UUID] = [:]
+    for shard in 0...JobStore.urgentShard where isMine {
+      let page = try await openJobs(shard)
+      if page.count == JobStore.pageJobs { next[shard] = page.last }
+      for id in page where !jobs.contains(where: { $0.id == id }) {
+        if let job = try await store.job(id) { jobs.append(job) }
+      }
+    }
+    marks = next
+    rounds += 1
+    openJobs = Dictionary(grouping: jobs.filter { !$0.isOver }, by: \.state).mapValues(\.count)
+    guard !jobs.isEmpty else { return }
+    var core = AssignCore(
+      workers: try await store.workers(), nodes: context.directory.members(), nowMilliseconds: store.nowMilliseconds)
+    for directive in core.look(at: jobs, draw: { context.world.entropy.uuid() }) { try await carryOut(directive) }
+    // The oldest come first again as soon as all workers are busy.
+    if !core.hasRoom { marks = [:] }
+  }
+
+  /// The next page of a shard. Now and then all replicas are asked, if they are there: what one alone was told becomes
+  /// known to the others so.
+  private func openJobs(_ shard: Int) async throws(QueryFailure) -> [UUID] {
+    let last = marks[shard]
+    let isExact = rounds % Self.exactRounds == 0
+    if isExact, let page = try? await store.openJobs(shard: shard, after: last, isExact: true) { return page }
+    return try await store.openJobs(shard: shard, after: last)
+  }
+
+  private func carryOut(_ directive: AssignDirective) async throws(QueryFailure) {
+    switch directive {
+    case .assign(let task, let attempt):
+      context.logger.info(
+        "encode task assigned to a worker",
+        ["task": task.description, "worker": attempt.worker, "attempt": "\(attempt.number)"])
+      try await store.assign(task, attempt)
+    case .withdraw(let task, let worker): try await store.withdraw(task, worker: worker)
+    case .release(let task, let failure):
+      context.logger.info("encode task is waiting", ["task": task.description, "reason": "\(failure)"])
+      try await store.release(task, failure)
+    case .fail(let task, let failure): try await fail(task, failure)
+    case .close(let job): try await store.close(job)
+    }
+  }
+
+  /// Fails a task, and its job with it. An upload that is not at fault is kept for a day, for another job.
+  func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
+    context.logger.warning("encode task failed", ["task": task.description, "reason": "\(failure)"])
+    try await store.fail(task, failure)
+    guard failure.code.isFinal else { return }
+    if let job = try await store.job(task.job) { await uploads.remove(usedBy: job) }
+  }
+}
