@@ -192,7 +192,7 @@ let modules: [Module] = [
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
-    imports: ["Base", "Crypto", "HTTP", "KeyServer", "Media", "MediaStore", "Web", "World"],
+    imports: ["Base", "Codec", "Crypto", "HTTP", "KeyServer", "Media", "MediaStore", "Web", "World"],
     tests: ["TestWeb", "TestWorld"]),
   Module("Sources/Services/Streaming/Placement", imports: ["Base", "Codec"], system: ["Glibc"]),
   Module("Sources/Services/Streaming/EdgeAPI", imports: ["Base", "Codec", "Crypto", "Media", "Placement", "Web"]),
@@ -213,7 +213,7 @@ let modules: [Module] = [
     "Sources/Services/Operations/Backup",
     imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Restoring", "Ring", "Web", "World"],
     tests: nil),
-  Module("Sources/UI/Pages", imports: ["Base", "CSite", "CZ", "HTTP", "Web"]),
+  Module("Sources/UI/Pages", imports: ["Base", "CSite", "Codec", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
     "Sources/Importers/MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Web", "XML"],

@@ -17,8 +17,7 @@ extension SiteFiles {
       else {
         throw Problem.notFound("Reload the page.")
       }
-      let codings = request.head.value(of: "accept-encoding")?.filter { $0 != " " }.split(separator: ",") ?? []
-      let isPacked = codings.contains("gzip")
+      let isPacked = request.head.acceptsGzip
       var response = WebResponse(200, contentType: file.contentType, bytes: isPacked ? file.gzipped : file.bytes)
       if isPacked { response.head.add("Content-Encoding", "gzip") }
       response.head.add("Vary", "Accept-Encoding")

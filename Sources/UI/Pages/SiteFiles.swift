@@ -2,7 +2,7 @@
 // name one another as they do in Sources/UI/Site, and a browser keeps them for ever.
 
 import CSite
-import CZ
+import Codec
 import Web
 
 struct SiteFiles: Sendable {
@@ -37,7 +37,9 @@ struct SiteFiles: Sendable {
         let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
         return (
           path,
-          File(contentType: type + "; charset=utf-8", bytes: Array(text.utf8), gzipped: Self.gzip(Array(text.utf8)))
+          File(
+            contentType: type + "; charset=utf-8", bytes: Array(text.utf8),
+            gzipped: Gzip.compress(Array(text.utf8), level: 9))
         )
       })
     // All at once, and not one import after the other; and nothing more is needed of this node later.
@@ -62,27 +64,5 @@ struct SiteFiles: Sendable {
       let path = String(line.dropFirst(3).prefix { $0 != "\"" })
       return path.count > 1 && path.hasSuffix("/") ? path + "{video_id}" : path
     }
-  }
-
-  /// RFC 1952.
-  static func gzip(_ bytes: [UInt8]) -> [UInt8] {
-    var (input, output) = (bytes, [UInt8](repeating: 0, count: Int(compressBound(uLong(bytes.count))) + 32))
-    let count = unsafe input.withUnsafeMutableBufferPointer { input in
-      unsafe output.withUnsafeMutableBufferPointer { output in
-        unsafe withUnsafeTemporaryAllocation(of: z_stream.self, capacity: 1) { streams in
-          // zlib wants it to stay where it is.
-          guard let stream = streams.baseAddress else { return 0 }
-          unsafe stream.initialize(to: z_stream())
-          let size = Int32(unsafe MemoryLayout<z_stream>.size)
-          let status = unsafe deflateInit2_(stream, 9, Z_DEFLATED, 15 + 16, 8, Z_DEFAULT_STRATEGY, zlibVersion(), size)
-          defer { unsafe deflateEnd(stream) }
-          unsafe (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
-          unsafe (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, uInt(output.count))
-          precondition(unsafe status == Z_OK && deflate(stream, Z_FINISH) == Z_STREAM_END, "zlib lacks memory")
-          return Int(unsafe stream.pointee.total_out)
-        }
-      }
-    }
-    return Array(output[..<count])
   }
 }

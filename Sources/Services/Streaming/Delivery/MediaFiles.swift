@@ -1,6 +1,7 @@
 // Published media over HTTP: whole files and ranges (RFC 9110 section 14), sent by the kernel from the page cache.
 
 import Base
+import Codec
 import HTTP
 import Media
 import MediaStore
@@ -38,6 +39,8 @@ public protocol MediaSource: AnyObject {
 public final class MediaFiles {
   /// With this query parameter, a fill request gets the file's signed `BlockChecksums` instead of its bytes.
   public static let checksumsParameter = "checksums"
+  /// Every manifest is compressed anew, on the event loop, because its URLs are signed for one playback.
+  private static let gzipLevel: Int32 = 4
 
   private let source: any MediaSource
   private let addresses: MediaAddresses
@@ -91,8 +94,16 @@ public final class MediaFiles {
       text = steering.applied(to: text)
       name = text
     }
-    let content = MediaContent(Array(text.utf8))
-    return try Representation(file, sizeBytes: content.sizeBytes, variant: name).answer(head, from: content)
+    // A client that asks for a range means one of the text.
+    let isCompressed = head.acceptsGzip && head.value(of: "range") == nil
+    let bytes = Array(text.utf8)
+    let content = MediaContent(isCompressed ? Gzip.compress(bytes, level: Self.gzipLevel) : bytes)
+    let representation = Representation(
+      file, sizeBytes: content.sizeBytes, variant: isCompressed ? "gzip \(name)" : name)
+    var response = try representation.answer(head, from: content)
+    response.head.add("Vary", "Accept-Encoding")
+    if isCompressed, response.head.status == 200 { response.head.add("Content-Encoding", "gzip") }
+    return response
   }
 }
 

@@ -85,6 +85,23 @@ private struct Bed {
     #expect(answer.header("ETag") != nil)
   }
 
+  @Test(arguments: [
+    ("gzip", true), ("br, GZIP;q=0.5", true), ("*", true), ("gzip;q=0", false), ("*, gzip; q=0.0", false),
+    ("identity", false), ("br", false), ("gzip\r\nRange: bytes=0-", false),
+  ])
+  func aPlaylistIsCompressedOnRequest(codings: String, isCompressed: Bool) throws {
+    let playlist = bed.publish("m3u8", String(repeating: "#EXTINF:2.002,\n\(segment)\n", count: 200))
+    let plain = try get(playlist)
+    let answer = try get(playlist, "Accept-Encoding: \(codings)")
+    #expect(answer.header("Content-Encoding") == (isCompressed ? "gzip" : nil))
+    #expect((answer.text.utf8.count < plain.text.utf8.count / 10) == isCompressed)
+    #expect((answer.header("ETag") != plain.header("ETag")) == isCompressed)
+    #expect([plain, answer].allSatisfy { $0.header("Vary") == "Accept-Encoding" })
+    let again = try get(playlist, "Accept-Encoding: \(codings)\r\nIf-None-Match: \(answer.header("ETag") ?? "")")
+    #expect(again.status == 304)
+    #expect(try get(segment, "Accept-Encoding: \(codings)").text == "0123456789")
+  }
+
   /// From the manifest's address on, and to nothing that it does not name.
   @Test func aPlayerGetsWhereItIsLed() throws {
     let (small, large) = (bed.publish("mp4", "small"), bed.publish("mp4", "large"))
