@@ -79,7 +79,9 @@ final class ScriptedTools: Processes {
 
   /// One for each frame that the command asks for; there is a cut each second and a quarter.
   private static func thumbnails(_ command: ProcessCommand) -> [UInt8] {
-    let bounds = ["start_frame=", "end_frame="].map { number(behind: $0, in: command) }
+    let start = command.arguments.joined().split(separator: "start_time=").dropFirst().first?.prefix { $0 != ":" }
+    let first = Int(((Double(start ?? "") ?? 0) * 24).rounded())
+    let bounds = ["start_frame=", "end_frame="].map { first + number(behind: $0, in: command) }
     return (bounds[0]..<bounds[1]).flatMap { frame in
       let line = (0..<64).map { UInt8(40 + ($0 / (2 + frame / 30 % 3 * 5) + frame / 30) % 2 * 150) }
       return Array(repeatElement(line, count: ShotDetector.frameBytes / 64).joined())

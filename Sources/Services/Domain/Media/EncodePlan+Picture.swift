@@ -21,7 +21,7 @@ extension EncodePlan {
     _ tools: MediaTools, input: String, directory: String, thumbnail: String
   ) -> ProcessCommand {
     let graph =
-      sourceFilters(from: nil) + ",\(standardFilters(0..<expectedFrames)),"
+      sourceFilters(from: nil) + ",\(standardFilters(0..<expectedFrames, from: nil)),"
       + "\(ActivePicture.filters(rate: timeline.rate)),\(thumbnail)[t]"
     let arguments =
       tools.quietFFmpeg + ["-progress", "pipe:1"] + pictureInput(tools, input, from: nil) + ["-filter_complex", graph]
@@ -41,10 +41,11 @@ extension EncodePlan {
     var outputs = Self.raw("s", Self.framesFile(Coding()))
     if let high {
       let converting = ["scale=out_color_matrix=bt2020nc:out_range=tv", "format=\(high.pixelFormat)"]
-      graph += ",split[high][low];[high]\((converting + gridFilters(frames)).joined(separator: ","))[h];[low]null"
+      let filters = converting + gridFilters(frames, from: seek)
+      graph += ",split[high][low];[high]\(filters.joined(separator: ","))[h];[low]null"
       outputs += Self.raw("h", Self.framesFile(high))
     }
-    graph += ",\(standardFilters(frames))" + (thumbnail.map { ",split[s][same];[same]\($0)[t]" } ?? "[s]")
+    graph += ",\(standardFilters(frames, from: seek))" + (thumbnail.map { ",split[s][same];[same]\($0)[t]" } ?? "[s]")
     if thumbnail != nil { outputs += Self.raw("t", Self.thumbnailsFile) }
     let arguments = tools.quietFFmpeg + pictureInput(tools, input, from: seek) + ["-filter_complex", graph] + outputs
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
@@ -73,21 +74,25 @@ extension EncodePlan {
     let origin = timeline.origin + (timeline.isThinned ? 600 : 0)
     let times = timeline.tracks[0].expression(origin: origin, from: seek?.frame)
     let filters = ["settb=1/1000000", "setpts=" + times] + source.video.colour.taggingFilters
-    return "[0:\(source.video.index)]" + (filters + fittingFilters + fieldFilters).joined(separator: ",")
+    return "[0:\(source.video.index)]" + (filters + fittingFilters + fieldFilters(from: seek)).joined(separator: ",")
   }
 
-  private func standardFilters(_ frames: Range<Int>) -> String {
-    (source.video.colour.convertingFilters + gridFilters(frames)).joined(separator: ",")
+  private func standardFilters(_ frames: Range<Int>, from seek: Timeline.Seek?) -> String {
+    (source.video.colour.convertingFilters + gridFilters(frames, from: seek)).joined(separator: ",")
   }
 
   /// Behind the scaling: a frame that is held is then one in memory, however often it comes.
-  private func gridFilters(_ frames: Range<Int>) -> [String] {
+  private func gridFilters(_ frames: Range<Int>, from seek: Timeline.Seek?) -> [String] {
     // Of several frames for one place ffmpeg takes the last, which must not be a later one.
     let rounding = timeline.isThinned ? "up" : "near"
+    // `fps` repeats its first frame back to its start time. From 0, a chunk would cost more the later it is.
+    let first = seek?.firstFrame ?? 0
+    // ffmpeg truncates the time to microseconds after reading it as a double, so it gets a tenth of one more.
+    let start = decimal(timeline.microseconds(ofFrame: first) * 10 + 1, unit: 10_000_000)
     return [
       "scale=\(rungs[0].size.width):\(rungs[0].size.height):flags=bicubic", "setsar=1",
-      "fps=\(timeline.rate):round=\(rounding):start_time=0:eof_action=pass", "tpad=stop=-1:stop_mode=clone",
-      "trim=start_frame=\(frames.lowerBound):end_frame=\(frames.upperBound)",
+      "fps=\(timeline.rate):round=\(rounding):start_time=\(start):eof_action=pass", "tpad=stop=-1:stop_mode=clone",
+      "trim=start_frame=\(frames.lowerBound - first):end_frame=\(frames.upperBound - first)",
     ]
   }
 
@@ -106,11 +111,12 @@ extension EncodePlan {
   }
 
   /// A broadcast may change to fields at any frame.
-  private var fieldFilters: [String] {
+  private func fieldFilters(from seek: Timeline.Seek?) -> [String] {
     let flagged = "bwdif=mode=send_frame:deint=interlaced"
     // `decimate` tells its end too early, which would cost the last frame.
-    let film = ["fps=\(FrameRate.television)", "fieldmatch", flagged, "decimate", "tpad=stop=5:stop_mode=clone"]
-    if timeline.isTelecined { return film }
+    let film = ["fieldmatch", flagged, "decimate", "tpad=stop=5:stop_mode=clone"]
+    let alignment = seek?.cycleStart.map { ["trim=start_pts=\($0)"] } ?? []
+    if timeline.isTelecined { return ["fps=\(FrameRate.television)"] + alignment + film }
     return source.isBroadcast ? [flagged] : source.video.isInterlaced ? ["bwdif=mode=send_frame"] : []
   }
 }

@@ -13,6 +13,8 @@ public struct Timeline: Sendable {
   private static let noticeable: Int64 = 1_000_000
   /// In one track.
   private static let maxSteps = 200
+  private static let pulldownFrames: Int64 = 5
+  private static let settlingCycles: Int64 = 3
   private static let disordered = MediaFailure(
     .unreadable, "its timestamps have discontinuities that cannot be repaired; export it again")
 
@@ -28,7 +30,7 @@ public struct Timeline: Sendable {
   private(set) var isThinned = false
   private(set) var remarks: [Remark] = []
 
-  var length: Int64 { scaled(Int64(frameCount) * rate.denominator, by: 1_000_000, over: rate.numerator) }
+  var length: Int64 { microseconds(ofFrame: frameCount) }
   private let longestPause: Int64
   /// The picture's, as the clip has them.
   private let frameTimes: [Int64]
@@ -103,18 +105,46 @@ public struct Timeline: Sendable {
   public struct Seek: Sendable {
     var frame: Int
     var time: Int64
+    /// The title's frame at which the filters start to count. Its time is a whole number of microseconds, so that they
+    /// round other times as they would from the start.
+    var firstFrame: Int
+    /// In a telecined source, the frame at 29.97 fps, counted from `origin`, that starts a pulldown cycle.
+    var cycleStart: Int64?
   }
 
-  /// Where decoding may begin for a frame of the title; nil: at the start. Pulldown is undone in cycles that count from
-  /// there.
+  /// Where decoding may begin for a frame of the title; nil: at the start.
   public func seek(to frame: Int) -> Seek? {
-    let wanted = origin + scaled(Int64(frame) * rate.denominator, by: 1_000_000, over: rate.numerator) - runUp
-    guard !isTelecined,
-      let later = tracks[0].mending(frameTimes).firstIndex(where: { $0 > wanted }) ?? frameTimes.indices.last,
-      later > 2
-    else { return nil }
+    let times = tracks[0].mending(frameTimes)
+    var needed = origin + microseconds(ofFrame: frame)
+    var cycleStart: Int64?
+    if isTelecined {
+      let cycle = pulldownCycle(before: min(needed, times[times.count - 1]), firstTime: times[0])
+      cycleStart = cycle
+      needed = origin + Int64(Double(cycle) * 1e6 / FrameRate.television.double)
+    }
+    guard let later = times.firstIndex(where: { $0 > needed - runUp }) ?? times.indices.last, later > 2 else {
+      return nil
+    }
+    let seconds = Double(max(0, times[later - 2] - origin)) / 1e6
+    var firstFrame = min(frame, Int(seconds * rate.double))
+    while !(Int64(firstFrame) * rate.denominator * 1_000_000).isMultiple(of: rate.numerator) { firstFrame -= 1 }
     // A little before it: a container rounds its times.
-    return Seek(frame: later - 2, time: frameTimes[later - 2] - 1000)
+    return Seek(frame: later - 2, time: frameTimes[later - 2] - 1000, firstFrame: firstFrame, cycleStart: cycleStart)
+  }
+
+  func microseconds(ofFrame frame: Int) -> Int64 {
+    scaled(Int64(frame) * rate.denominator, by: 1_000_000, over: rate.numerator)
+  }
+
+  /// Pulldown is removed in cycles of five frames, which count from the source's first frame. The filters compare each
+  /// frame with its neighbours, so they get some cycles to settle.
+  private func pulldownCycle(before time: Int64, firstTime: Int64) -> Int64 {
+    func number(at time: Int64) -> Int64 {
+      Int64((Double(time - origin) * FrameRate.television.double / 1e6).rounded())
+    }
+    let first = number(at: firstTime)
+    let cycles = (number(at: time) - first) / Self.pulldownFrames - Self.settlingCycles
+    return first + max(0, cycles) * Self.pulldownFrames
   }
 
   // MARK: Mending

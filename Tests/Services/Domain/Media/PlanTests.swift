@@ -114,6 +114,29 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
     #expect(timeline.seek(to: 0) == nil && timeline.seek(to: 48)?.frame == 41)
   }
 
+  @Test func aLateChunkCountsFramesFromItsSeek() throws {
+    let plan = try EncodePlan(clip(rate: FrameRate.film, frames: 3000))
+    let seek = plan.timeline.seek(to: 2400)
+    let command = plan.framesCommand(
+      tools, input: "/a", directory: "/b", frames: 2400..<2448, seek: seek, thumbnail: nil)
+    let words = command.arguments.joined(separator: " ")
+    // Frame 2391 is at exactly 99.724625 s.
+    #expect(words.contains("start_time=99.7246251:") && words.contains("trim=start_frame=9:end_frame=57"))
+  }
+
+  @Test(arguments: [0, 2], [240, 241, 243, 5000])
+  func aTelecinedSourceIsSoughtAtACycle(lateFrames: Int, frame: Int) throws {
+    let step = 1001.0 / 30
+    let times = (lateFrames..<600).map { Double($0) * step }
+    var made = survey(try source(rate: FrameRate.television, [sound()]), frames: times, sounds: [0..<1])
+    for _ in 0..<240 { made.take(line: "lavfi.idet.repeated.current_frame=top") }
+    let seek = try #require(try Timeline(made).seek(to: frame))
+    let cycle = Int(try #require(seek.cycleStart))
+    let wanted = min(frame * 5 / 4, 599)
+    #expect((cycle - lateFrames) % 5 == 0 && (15...20).contains(wanted - cycle))
+    #expect((1...12).contains(cycle - lateFrames - seek.frame) && seek.firstFrame * 5 / 4 <= cycle)
+  }
+
   @Test(arguments: [(-30.0, 0.1, 7.0, false), (-10, 1, -13, false), (-30, 0.5, 4, true), (-70, 0, 0, false)])
   func loudnessIsReachedWherePeaksAllow(lufs: Double, peak: Double, gain: Double, isRemarked: Bool) throws {
     var loudness = Loudness()
