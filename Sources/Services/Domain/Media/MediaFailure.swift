@@ -44,14 +44,19 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case workerDied = "worker_died"
     /// The job failed under format 1, which had no codes; the details are its reason.
     case migrated
+    /// One run of a tool reached `encoding.cpu_seconds`. Rows have it from feature level 4.
+    case cpuLimit = "cpu_limit"
 
     /// Whether every other try would meet the same.
-    public var isFinal: Bool {
+    public var isFinal: Bool { rulesOutSource || self == .cpuLimit }
+
+    /// Whether another job with the same source would fail too, whatever the nodes' settings.
+    public var rulesOutSource: Bool {
       switch self {
       case .unreadable, .noVideo, .unsupported, .outdated, .clipGone, .migrated: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
-        .bucketFailed, .keyServerFailed, .storeFailed:
+        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit:
         false
       }
     }
@@ -75,6 +80,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .keyServerFailed: "the key server request failed"
       case .storeFailed: "a database query failed"
       case .migrated: ""
+      case .cpuLimit: "the encoder reached its CPU limit"
       case .workerDied: "the worker node stopped responding"
       }
     }

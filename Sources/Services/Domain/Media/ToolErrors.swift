@@ -11,6 +11,7 @@ public struct ToolErrors: Sendable {
     "Resource temporarily unavailable", "Read-only file system",
   ]
   private static let cpuLimitSignal: Int32 = 24
+  private static let killSignal: Int32 = 9
   /// SIGILL, SIGABRT, SIGFPE, SIGSEGV and SIGXFSZ: what a tool brings upon itself.
   private static let ownSignals: Set<Int32> = [4, 6, 8, 11, 25]
 
@@ -38,19 +39,51 @@ public struct ToolErrors: Sendable {
 
   /// Nil where it has ended well.
   /// - Parameter code: what it means where the tool's input is at fault.
-  public func failure(_ status: ProcessStatus, blaming code: MediaFailure.Code) -> MediaFailure? {
+  public func failure(_ status: ProcessStatus, blaming code: MediaFailure.Code, cpu: CPUUse? = nil) -> MediaFailure? {
     if status.isSuccess { return nil }
+    if Self.isOutOfCPU(status, cpu) {
+      guard let cpu, cpu.limitSeconds >= cpu.capSeconds else {
+        return MediaFailure(code, "processing it exceeded the CPU time limit for a file of its size")
+      }
+      return MediaFailure(
+        .cpuLimit,
+        "one run needs more than encoding.cpu_seconds (\(cpu.capSeconds)). Raise it on every node, and encode again")
+    }
     if let shortage { return MediaFailure(.encoderFailed, shortage) }
     switch status {
     case .exited(ProcessSandbox.failedStatus): return MediaFailure(.toolMissing, cause ?? "it cannot be confined")
-    // ffmpeg ends so when it is told to: by an operator, or by the kernel as its CPU time runs out.
+    // ffmpeg ends so when an operator stops it.
     case .exited(255), .timedOut: return MediaFailure(.encoderFailed, "\(status)")
-    // The kernel tells ffmpeg each second that its CPU time is over; at the fourth it ends with 123.
-    case .exited(123), .signalled(Self.cpuLimitSignal):
-      return MediaFailure(code, "processing it exceeded the CPU time limit for a file of its size")
     case .exited: return MediaFailure(code, cause ?? "\(status)")
     case .signalled(let signal):
       return MediaFailure(Self.ownSignals.contains(signal) ? code : .encoderFailed, "\(status)")
     }
+  }
+
+  /// The kernel sends SIGXCPU each second once the time is over. ffmpeg takes that as a request to stop, and ends with
+  /// 255, or with 123 at the fourth. So only the time that it has used tells the limit from an operator's signal.
+  private static func isOutOfCPU(_ status: ProcessStatus, _ cpu: CPUUse?) -> Bool {
+    switch status {
+    case .exited(123), .signalled(cpuLimitSignal): return true
+    case .exited(255), .signalled(killSignal):
+      // The kernel compares a sampled time with the limit.
+      return cpu.map { $0.usedSeconds >= 0.9 * Double($0.limitSeconds) } ?? false
+    default: return false
+    }
+  }
+}
+
+/// A run's CPU time and its limits.
+public struct CPUUse: Sendable {
+  let usedSeconds: Double
+  /// The run's own, which depends on its input.
+  let limitSeconds: Int
+  /// `encoding.cpu_seconds`.
+  let capSeconds: Int
+
+  public init(seconds: Double, of command: ProcessCommand, _ tools: MediaTools) {
+    usedSeconds = seconds
+    capSeconds = tools.maxEncodeCPUSeconds
+    limitSeconds = command.limits.cpuSeconds ?? capSeconds
   }
 }

@@ -84,7 +84,7 @@ extension Attempt {
       }.complaint
       if source.audio.indices.allSatisfy(survey.hasHeard) { return survey }
     } catch {
-      guard error.code.isFinal else { throw error }
+      guard error.code.rulesOutSource else { throw error }
       failure = error
     }
     let audible = try await withoutMuteTracks(source, input)
@@ -97,7 +97,7 @@ extension Attempt {
     for (number, sound) in source.audio.enumerated() {
       let command = trial.command(context.tools, input: input, trying: number)
       do { try await run(command, input, for: .analysis, blaming: .unreadable) { trial.take(line: $0) } } catch {
-        guard error.code.isFinal else { throw error }
+        guard error.code.rulesOutSource else { throw error }
       }
       if !trial.hasHeard(number) { audible.leaveOut(sound) }
     }

@@ -56,7 +56,7 @@ extension Attempt {
       }
       return true
     } catch {
-      guard error.code.isFinal else { throw error }
+      guard error.code.rulesOutSource else { throw error }
       remarks.append(Remark(.leftOut, .look, "the embedded subtitles were left out: \(error.details)"))
       return false
     }

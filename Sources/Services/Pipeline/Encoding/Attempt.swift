@@ -332,7 +332,8 @@ final class Attempt {
     cost.seconds[part, default: 0] += seconds
     try goOn()
     let status = try result.mapError { MediaFailure(.toolMissing, "\($0)") }.get()
-    if let failure = errors.failure(status, blaming: code) { throw failure }
+    let cpu = CPUUse(seconds: seconds, of: command, context.tools)
+    if let failure = errors.failure(status, blaming: code, cpu: cpu) { throw failure }
     return (errors.cause, seconds)
   }
 }

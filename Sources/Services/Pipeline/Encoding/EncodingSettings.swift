@@ -53,7 +53,7 @@ public struct EncodingSettings: SettingsGroup {
         comment: "How many cores all workers may use together; 0 means one per worker."),
       SettingKey(
         section: "encoding", name: "cpu_seconds", kind: .integer(\.cpuSeconds, 1...10_000_000),
-        comment: "The CPU time limit of one ffmpeg run. An encode that exceeds it fails."),
+        comment: "The CPU time limit of one ffmpeg run. A job whose run exceeds it fails at once, and says so."),
       SettingKey(
         section: "encoding", name: "profile",
         kind: .choice(\.profile, Recipe.Profile.allCases.map(\.rawValue)),

@@ -27,6 +27,7 @@ final class BedSeams: Disk, Processes, Fetch {
     ([], [], .exited(code: 0))
   }
   var commands: [ProcessCommand] = []
+  var toolCPUTime = Duration.zero
   var killed = 0
   var missingTool = false
   /// How another node answers.
@@ -70,9 +71,12 @@ final class BedSeams: Disk, Processes, Fetch {
 
   private final class BedChild: ChildProcess {
     let id: Int32 = 1
-    let cpuTime = Duration.zero
+    let cpuTime: Duration
     let ended: () -> Void
-    init(ended: @escaping () -> Void) { self.ended = ended }
+    init(cpuTime: Duration, ended: @escaping () -> Void) {
+      self.cpuTime = cpuTime
+      self.ended = ended
+    }
     func terminate(grace: Duration) { ended() }
     func kill() { ended() }
   }
@@ -89,7 +93,7 @@ final class BedSeams: Disk, Processes, Fetch {
       for text in said.error { line(.error, text) }
       if let status = said.status { exited(status) }
     }
-    return BedChild {
+    return BedChild(cpuTime: toolCPUTime) {
       self.killed += 1
       self.completions.add { exited(.signalled(signal: 9)) }
     }
@@ -156,7 +160,10 @@ final class Bed {
   /// - Parameters:
   ///   - other: a node of the same cluster.
   ///   - disk: one with contents.
-  init(_ host: String = "a", beside other: Bed? = nil, disk: MemoryDisk? = nil, toolProblem: String? = nil) {
+  init(
+    _ host: String = "a", beside other: Bed? = nil, disk: MemoryDisk? = nil, toolProblem: String? = nil,
+    cpuSeconds: Int = 86_400
+  ) {
     clock = other?.clock ?? TestClock()
     members =
       other?.members
@@ -171,7 +178,7 @@ final class Bed {
       processes: seams, workers: absent, fetch: seams, tick: absent,
       spawner: Spawner(executor: executor, timers: timers))
     let others = OtherNodes(world: world, directory: members, localHostID: host, bearerTokens: nil)
-    var tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
+    var tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe", maxEncodeCPUSeconds: cpuSeconds)
     tools.check.encoderProblem = toolProblem
     service = EncodingService(
       session: session, world: world, directory: members, localHostID: host,
