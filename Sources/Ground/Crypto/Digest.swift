@@ -46,6 +46,14 @@ import COpenSSL
     return digest
   }
 
+  /// The digest of what has been added so far. More can be added afterwards.
+  public var digestSoFar: [UInt8] {
+    let other = SHA256()
+    let done = unsafe EVP_MD_CTX_copy_ex(other.context, context)
+    precondition(done == 1, "EVP_MD_CTX_copy_ex answered \(done)")
+    return other.finish()
+  }
+
   /// The 32-byte digest of `bytes`.
   public static func digest(_ bytes: [UInt8]) -> [UInt8] {
     var hash = SHA256()

@@ -81,13 +81,16 @@ struct APIClient {
   }
 
   /// The same for a request that does no harm twice: it is sent again while its node is away or busy.
+  /// - Parameter lasting: a problem that waiting would not solve.
   func sendRetrying(
-    _ request: FetchRequest, _ what: String, world: World, progress: ((FetchProgress) -> Void)? = nil
+    _ request: FetchRequest, _ what: String, world: World, except lasting: String? = nil,
+    progress: ((FetchProgress) -> Void)? = nil
   ) async throws -> JSON {
     for _ in 1..<Self.maxTries {
       do {
         return try await send(request, what, world: world, progress: progress)
       } catch let failure as CommandFailure where failure.status != Self.finalStatus {
+        if let lasting, failure.problem == lasting { throw failure }
         try await world.spawner.sleep(.seconds(1))
       }
     }

@@ -162,19 +162,7 @@ struct RingText {
   }
 
   /// Bytes in the unit that fits, one digit behind the point.
-  static func size(_ bytes: Int64?) -> String {
-    guard let bytes else { return "?" }
-    if bytes < 1024 { return "\(bytes) bytes" }
-    var value = Double(bytes)
-    for unit in ["KiB", "MiB", "GiB", "TiB"] {
-      value /= 1024
-      if value < 1024 || unit == "TiB" {
-        let tenths = Int((value * 10).rounded())
-        return "\(tenths / 10).\(tenths % 10) \(unit)"
-      }
-    }
-    return "?"
-  }
+  static func size(_ bytes: Int64?) -> String { bytes.map(byteSizeText) ?? "?" }
 
   private static func table(_ rows: [[String]]) -> String { TextTable.lines(rows).map { $0 + "\n" }.joined() }
 }

@@ -33,6 +33,15 @@ struct FileFailure: Error, CustomStringConvertible {
   var description: String { maxBytes == nil ? "\(path): \(call): \(reason)" : "\(path): \(reason)" }
 }
 
+/// Changes when a file is written to or replaced.
+struct FileVersion: Equatable, Sendable, CustomStringConvertible {
+  let sizeBytes: Int64
+  let modifiedSeconds: Int
+  let nanoseconds: Int
+
+  var description: String { "\(sizeBytes) \(modifiedSeconds) \(nanoseconds)" }
+}
+
 enum Files {
   /// An errno in words.
   static func reason(_ number: Int32) -> String {
@@ -40,11 +49,15 @@ enum Files {
   }
 
   /// Bytes of a file.
-  static func size(_ path: String) throws(FileFailure) -> Int64 {
+  static func size(_ path: String) throws(FileFailure) -> Int64 { try version(path).sizeBytes }
+
+  /// A regular file's.
+  static func version(_ path: String) throws(FileFailure) -> FileVersion {
     var status = stat()
     guard unsafe stat(path, &status) == 0 else { throw FileFailure(path, "open") }
     guard status.st_mode & S_IFMT == S_IFREG else { throw FileFailure(path, "open", EISDIR) }
-    return Int64(status.st_size)
+    return FileVersion(
+      sizeBytes: Int64(status.st_size), modifiedSeconds: status.st_mtim.tv_sec, nanoseconds: status.st_mtim.tv_nsec)
   }
 
   /// `S_IFREG`, `S_IFLNK`, ...: of the name itself, not of what a link names. Nil where it cannot be looked at.

@@ -23,7 +23,7 @@ public struct EncodingOptions: Sendable {
 
   public init(
     workers: Int = 1, tools: MediaTools, paths: EncodingPaths = EncodingPaths(),
-    maxUploadBytes: Int64 = 16 << 30, maxUploadsBytes: Int64 = 128 << 30
+    maxUploadBytes: Int64 = 2 << 40, maxUploadsBytes: Int64 = 2 << 40
   ) {
     self.workers = max(0, workers)
     self.tools = tools

@@ -23,9 +23,9 @@ public struct EncodingSettings: SettingsGroup {
   public var chunkSeconds = Recipe().chunkSeconds
   public var loudnessLUFS = Recipe().loudnessLUFS
   /// One source file.
-  public var uploadBytes = 16 << 30
+  public var uploadBytes = 2 << 40
   /// One uploader's source files that wait on this node.
-  public var uploadsBytes = 128 << 30
+  public var uploadsBytes = 2 << 40
 
   public init() {}
 
@@ -72,7 +72,7 @@ public struct EncodingSettings: SettingsGroup {
         comment: "The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow."),
       SettingKey(
         section: "limits", name: "upload_mib", kind: .mebibytes(\.uploadBytes, 1...1 << 24),
-        comment: "The largest uploaded source file."),
+        comment: "The largest source file."),
       SettingKey(
         section: "limits", name: "uploads_mib", kind: .mebibytes(\.uploadsBytes, 1...1 << 24),
         comment: "The total size of one uploader's source files that are waiting on this node."),

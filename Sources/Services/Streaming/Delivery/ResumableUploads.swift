@@ -26,6 +26,9 @@ final class ResumableUploads {
     }
   }
 
+  /// While a hash is behind its file, it reads so many bytes from the disk for each that arrives.
+  private static let catchUpFactor: Int64 = 8
+
   private let uploads: Uploads
   private let world: World
   private let others: OtherNodes
@@ -34,6 +37,10 @@ final class ResumableUploads {
   private let maxBytes: Int64
   /// By part, the one request that may write: the newest, since a broken connection can seem open for long.
   private var writers: [UUID: UUID] = [:]
+  /// By part.
+  private var hashes = BoundedCache<UUID, UploadHash>(capacity: 1024)
+  /// By upload ID, with the file's status at the time, since an ID can be used again.
+  private var completed = BoundedCache<UUID, (status: DiskStatus?, hash: UploadHash)>(capacity: 1024)
 
   /// - Parameter maxBytes: of a clip.
   init(_ uploads: Uploads, world: World, others: OtherNodes, secrets: SecretRing, maxBytes: Int64) {
@@ -43,6 +50,39 @@ final class ResumableUploads {
   }
 
   private func size(_ id: UUID) async throws -> Int64? { try await world.disk.status(uploads.path(id))?.sizeBytes }
+
+  /// A part is only ever appended to. If it is shorter than what was hashed, it was removed and has begun again.
+  private func hash(of upload: Upload, sizeBytes: Int64) -> UploadHash {
+    if let known = hashes.get(upload.partID), known.hashedBytes <= sizeBytes { return known }
+    let fresh = UploadHash()
+    hashes.set(upload.partID, fresh)
+    return fresh
+  }
+
+  private func hash(ofCompleted id: UUID) async throws -> UploadHash {
+    let status = try await world.disk.status(uploads.path(id))
+    if let known = completed.get(id), known.status == status { return known.hash }
+    let fresh = UploadHash()
+    completed.set(id, (status, fresh))
+    return fresh
+  }
+
+  private func tooLarge(_ bytes: Int64?) -> Problem {
+    let size = bytes.map { "It has \(byteSizeText($0)). " } ?? ""
+    return Problem(
+      413, "request", "The source file is too large",
+      "\(size)The limit is \(byteSizeText(maxBytes)); raise limits.upload_mib to accept it.")
+  }
+
+  /// Where an upload continues.
+  /// - Parameter total: the whole file's bytes. If given, a file that this node cannot take is refused.
+  private func offset(of upload: Upload, total: Int64?) async throws -> Int64 {
+    if let bytes = try await size(upload.id) { return bytes }
+    if let total, total > maxBytes { throw tooLarge(total) }
+    let bytes = try await writing(upload) { try await gather(upload, $0) }
+    if let total, total > bytes { try await uploads.makeRoom(total - bytes, for: upload.partID, of: upload.owner) }
+    return bytes
+  }
 
   /// Nil if this node is to serve the request.
   private func home(of upload: Upload, _ request: WebRequest) async throws -> MediaNode? {
@@ -82,6 +122,7 @@ final class ResumableUploads {
       try checkTurn()
       try uploads.own(upload.partID, answer.bodyBytes - bytes, upload.owner)
       try await world.disk.rename(temporary, to: uploads.path(upload.partID))
+      hashes.remove(upload.partID)
       bytes = answer.bodyBytes
     }
     return bytes
@@ -99,18 +140,26 @@ final class ResumableUploads {
     try await uploads.makeRoom(Int64(clamping: request.announcedBytes ?? 0), for: upload.partID, of: upload.owner)
     let file = try await world.disk.open(uploads.path(upload.partID), .write)
     defer { file.close() }
+    let hash = hash(of: upload, sizeBytes: file.sizeBytes)
     while let piece = try await request.body.next() {
       let new = Array(piece.dropFirst(Int(max(0, file.sizeBytes - at))))
       at += Int64(piece.count)
-      guard at <= maxBytes else {
-        throw Problem(413, "request", "The source file is too large", "The limit is \(maxBytes) bytes.")
-      }
+      guard at <= maxBytes else { throw tooLarge(nil) }
       if at % FileReceiver.bytesBetweenLooks < piece.count {
         try await uploads.makeRoom(0, for: upload.partID, of: upload.owner)
       }
       try checkTurn()
       try uploads.own(upload.partID, Int64(new.count), upload.owner)
-      if !new.isEmpty { try await file.append(new) }
+      guard !new.isEmpty else { continue }
+      let end = file.sizeBytes
+      try await file.append(new)
+      do { try checkTurn() } catch {
+        // Two requests may have written at this offset, and only the disk knows which came last.
+        hashes.remove(upload.partID)
+        throw error
+      }
+      hash.take(new, at: end)
+      try await hash.catchUp(with: file, maxBytes: Int64(new.count) * Self.catchUpFactor)
     }
     try await file.sync()
     return file.sizeBytes
@@ -127,14 +176,20 @@ final class ResumableUploads {
     }
     let file = try await world.disk.open(uploads.path(hasEnded ? upload.id : upload.partID), .read)
     defer { file.close() }
-    let found = ReceivedFile(sizeBytes: file.sizeBytes, sha256: try await Fingerprint(of: file, world).sha256)
+    let hash = hasEnded ? try await hash(ofCompleted: upload.id) : hash(of: upload, sizeBytes: file.sizeBytes)
+    try await hash.catchUp(with: file)
+    let found = hash.result
     if hasEnded {
       guard expected.matches(found) else { throw Uploads.taken }
       return found
     }
     try await file.sync()
     try checkTurn()
-    if expected.matches(found) { try await uploads.rename(upload.partID, to: upload.id) }
+    hashes.remove(upload.partID)
+    if expected.matches(found) {
+      try await uploads.rename(upload.partID, to: upload.id)
+      completed.set(upload.id, (try await world.disk.status(uploads.path(upload.id)), hash))
+    }
     try await uploads.remove(upload.partID)
     for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
     guard expected.matches(found) else {
@@ -156,13 +211,19 @@ final class ResumableUploads {
       Route(
         .get, path + "/bytes", access: .content, operation: "uploadOffset",
         summary: "Returns the offset at which to resume an upload, whichever nodes received it; 0 for a new upload.",
+        query: [
+          RouteField(
+            "size_bytes", .integer, isRequired: false,
+            "The whole file's size. If given, a file that exceeds a limit or the free disk space is refused now.")
+        ],
         answers: [(200, "The offset.")] + refusals, result: .response(UploadOffset.self)
       ) { [self] request in
         let upload = try Upload(request, secrets)
-        if let node = try await home(of: upload, request) { return try await forwarder.askOffset(request, of: node) }
-        var bytes = try await size(upload.id)
-        if bytes == nil { bytes = try await writing(upload) { try await gather(upload, $0) } }
-        return WebResponse(UploadOffset(offset: bytes ?? 0))
+        let total = try request.query.optional("size_bytes")?.integer(in: 1 ... .max)
+        if let node = try await home(of: upload, request) {
+          return try await forwarder.askOffset(request, to: upload.partID, total: total, of: node)
+        }
+        return WebResponse(UploadOffset(offset: try await offset(of: upload, total: total)))
       },
       Route(
         .put, path + "/bytes", access: .content, maxBodyBytes: UInt64(maxBytes), operation: "uploadBytes",

@@ -14,7 +14,7 @@ final class UploadForwarder {
   private static let pieceBytes = 4 << 20
   /// Each holds one piece in memory, and one of the threads that also relay media.
   private static let maxRequests = 8
-  /// To complete an upload, a node reads all of it.
+  /// A node that has restarted may have to read all of an upload to complete it.
   private static let completionTimeout = Duration.seconds(900)
 
   private let others: OtherNodes
@@ -42,8 +42,17 @@ final class UploadForwarder {
     return longest > 0 ? home : await others.holder(of: .upload("\(id)"))?.node
   }
 
-  func askOffset(_ request: WebRequest, of node: MediaNode) async throws -> WebResponse {
-    try await send(.get, request, to: node)
+  func askOffset(_ request: WebRequest, to partID: UUID, total: Int64?, of node: MediaNode) async throws -> WebResponse
+  {
+    let response = try await send(.get, request, query: total.map { "?size_bytes=\($0)" } ?? "", to: node)
+    try checkSpace(response, for: partID, on: node)
+    return response
+  }
+
+  private func checkSpace(_ response: WebResponse, for partID: UUID, on node: MediaNode) throws(Problem) {
+    guard response.head.status == 507 else { return }
+    fullNodes.set(partID, node.hostID)
+    throw Problem.busy("The node that has this upload is full. Ask for the offset, and resume there.")
   }
 
   func complete(_ request: WebRequest, as checksum: UploadChecksum, on node: MediaNode) async throws -> WebResponse {
@@ -63,10 +72,7 @@ final class UploadForwarder {
       } catch { interruption = error }
       let response = try await send(.put, request, query: "?offset=\(offset)", body: .bytes(piece), to: node)
       if let interruption { throw interruption }
-      if response.head.status == 507 {
-        fullNodes.set(partID, node.hostID)
-        throw Problem.busy("The node that has this upload is full. Ask for the offset, and resume there.")
-      }
+      try checkSpace(response, for: partID, on: node)
       if response.head.status != 200 || piece.count < Self.pieceBytes { return response }
       offset += Int64(piece.count)
     }

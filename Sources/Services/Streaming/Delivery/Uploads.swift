@@ -66,7 +66,7 @@ final class FileReceiver {
     }
   }
 
-  func makeSure(of bytes: Int64, for path: String) async throws {
+  private func makeSure(of bytes: Int64, for path: String) async throws {
     guard try await bytes <= world.disk.space().spareBytes else { throw DiskFailure.full(path) }
   }
 
@@ -152,7 +152,12 @@ final class Uploads {
     try await disownUsedUp(of: owner)
     try own(id, bytes, owner, isSure: false)
     try await disk.makeDirectories(directory)
-    try await receiver.makeSure(of: bytes, for: path(id))
+    let spare = try await disk.space().spareBytes
+    guard bytes > spare else { return }
+    throw Problem(
+      507, "disk-full", "The node has too little disk space",
+      "The upload needs \(bytes > 0 ? byteSizeText(bytes) : "more"), and \(byteSizeText(max(0, spare))) can be used."
+        + " Free some space, or upload to another node.")
   }
 
   /// Gives a clip another id, which none has.
@@ -172,7 +177,8 @@ final class Uploads {
     guard bytes <= maxBytesOfOne - all else {
       throw Problem(
         413, "quota", "Upload quota exceeded on this node",
-        "Your pending uploads use \(all) of \(maxBytesOfOne) bytes. Encode them, or upload to another node.")
+        "This one needs \(byteSizeText(bytes)) more, and your pending uploads use \(byteSizeText(all)) of"
+          + " \(byteSizeText(maxBytesOfOne)) (limits.uploads_mib). Encode them, or upload to another node.")
     }
     guard isSure else { return }
     ownedBytes[owner] = all + bytes

@@ -11,7 +11,7 @@ import {path, uuid} from "./parts.js"
 const PART_BYTES = 8 << 20
 /** A node keeps what has arrived by then. */
 const PART_SECONDS = 60
-/** The node reads the whole file. */
+/** A node that has restarted may read the whole file. */
 const END_SECONDS = 900
 const MAX_FAILURES = 20
 
@@ -84,7 +84,8 @@ export class Transfer {
     await file.slice(0, 1).arrayBuffer().catch(() => {
       throw new Refusal(400, "The file cannot be read. It may be a folder, or have been moved or changed.")
     })
-    this.sentBytes = (await ask("GET", `${route}/bytes`, undefined, {signal, seconds: END_SECONDS})).offset
+    const start = `${route}/bytes?size_bytes=${file.size}`
+    this.sentBytes = (await ask("GET", start, undefined, {signal, seconds: END_SECONDS})).offset
     while (this.sentBytes < file.size) {
       signal.throwIfAborted()
       this.#set("uploading", "")

@@ -301,6 +301,51 @@ private struct Bed {
     #expect(site.loop.disk.text("uploads/\(Site.userID)") == "hello")
   }
 
+  private func offset(ofSize bytes: Int64) throws -> SiteAnswer {
+    let token = site.token(subject: "x", scopes: ["content"])
+    return try site.get("/api/v1/uploads/\(Site.userID)/bytes?size_bytes=\(bytes)", "Authorization: Bearer \(token)")
+  }
+
+  @Test func aSizeThatCannotBeTakenIsRefusedBeforeTheFirstByte() throws {
+    let large = try offset(ofSize: 2 << 30)
+    #expect(large.status == 413 && large.json?["detail"]?.string?.contains("limits.upload_mib") == true)
+    #expect(try offset(ofSize: 200 << 20).problem == "quota")
+    #expect(try offset(ofSize: 0).status == 400)
+    site.loop.disk.freeBytes = (10 << 30) + 10
+    #expect(try offset(ofSize: 11).problem == "disk-full")
+    #expect(try offset(ofSize: 10).json?["offset"] == 0 && site.loop.disk.files.isEmpty)
+    // Only the rest needs space.
+    _ = try put("/api/v1/uploads/\(Site.userID)/bytes?offset=0", scope: "content", pieces(["he"]))
+    #expect(try offset(ofSize: 11).json?["offset"] == 2)
+  }
+
+  private func complete(on site: Site) throws -> Int {
+    let token = site.token(subject: "x", scopes: ["content"])
+    return try site.ask(.put, "/api/v1/uploads/\(Site.userID)/checksum", token: token, json: #"{"sha256":"\#(hello)"}"#)
+      .status
+  }
+
+  @Test func anUploadIsHashedAsItArrives() throws {
+    let path = "/api/v1/uploads/\(Site.userID)/bytes"
+    _ = try put("\(path)?offset=0", scope: "content", pieces(["he", "l"]))
+    _ = try put("\(path)?offset=2", scope: "content", pieces(["llo"]))
+    // Reading it again would give another digest.
+    site.loop.disk.put(try #require(site.loop.disk.files.keys.first), "jello")
+    #expect(try complete(on: site) == 200)
+  }
+
+  @Test(arguments: ["", "h", "hel", "hello"])
+  func theHashFollowsWhatIsOnTheDisk(found: String) throws {
+    let path = "/api/v1/uploads/\(Site.userID)/bytes"
+    _ = try put("\(path)?offset=0", scope: "content", pieces([found.count > 1 ? "h" : "another"]))
+    // As after a sweep, or a write whose request broke off.
+    site.loop.disk.put(try #require(site.loop.disk.files.keys.first), found)
+    _ = try put("\(path)?offset=0", scope: "content", pieces(["hell", "o"]))
+    #expect(try complete(on: site) == 200)
+    site.loop.disk.put("uploads/\(Site.userID)", "another")
+    #expect(try complete(on: site) == 409)
+  }
+
   @Test func aFullDiskLeavesNothing() throws {
     site.loop.disk.fullAfterBytes = 3
     #expect(try put("/api/v1/uploads/\(Site.userID)", scope: "content", pieces(["he", "llo"])).problem == "disk-full")
