@@ -62,7 +62,8 @@ CREATE TABLE IF NOT EXISTS encode_jobs (job_id UUID, video_id TEXT STATIC, title
   upload_node TEXT STATIC, created_at TIMESTAMP STATIC, task INT, state TEXT, outcome TEXT, progress_percent INT,
   attempt INT, attempt_id UUID, worker TEXT, heard_at TIMESTAMP, failure TEXT, failure_details TEXT, quality TEXT,
   source_key TEXT STATIC, recipe TEXT STATIC, priority INT STATIC, paused BOOLEAN STATIC, given_up TEXT STATIC, result
-  TEXT, chunks INT, frames INT, began_at TIMESTAMP, PRIMARY KEY ((job_id), task));
+  TEXT, chunks INT, frames INT, began_at TIMESTAMP, source_path TEXT STATIC, source_version TEXT STATIC, PRIMARY KEY
+  ((job_id), task));
 
 -- The jobs that have not ended. A deleted row that comes back is harmless, so tombstones need only outlive hints.
 CREATE TABLE IF NOT EXISTS open_encode_jobs (shard INT, job_id UUID, PRIMARY KEY ((shard), job_id)) WITH

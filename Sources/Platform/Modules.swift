@@ -204,7 +204,8 @@ final class Assembly {
 
   fileprivate lazy var encoding = EncodingService(
     session: session(of: "encoding"), world: world, directory: directory, localHostID: host.hostID.description,
-    files: files, options: encodingOptions, keyServer: outside.keyServer, logger: host.log, takeStill: artwork.take)
+    files: files, sharedFiles: outside.sharedFiles, options: encodingOptions, keyServer: outside.keyServer,
+    logger: host.log, takeStill: artwork.take)
 
   fileprivate var playback: PlaybackService {
     let playback = PlaybackService(

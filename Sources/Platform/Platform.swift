@@ -1,6 +1,7 @@
 // All services together, as a node and the command line take them.
 
 import Backup
+import Encoding
 import KeyServer
 import Media
 import MediaStore
@@ -16,6 +17,7 @@ public enum Platform {
     let countryProblem: () -> String?
     let mailer: (any Mailer)?
     let bucket: Bucket?
+    let sharedFiles: (any SharedFiles)?
     let keyServer: KeyServer?
     let backupStores: BackupStores
     let nodeFetch: any Fetch
@@ -25,11 +27,13 @@ public enum Platform {
     ///   - countryProblem: why `country` cannot be relied on.
     ///   - mailer: nil if no email is sent.
     ///   - bucket: nil if only the nodes store media.
+    ///   - sharedFiles: nil if there is no file system beyond the node's own disk.
     ///   - keyServer: nil if protected titles use ClearKey.
     ///   - nodeFetch: for requests to other nodes, with this one's internode certificate.
     public init(
       machine: Machine, tools: MediaTools, country: @escaping (_ address: String) -> String?,
-      countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, keyServer: KeyServer?,
+      countryProblem: @escaping () -> String?, mailer: (any Mailer)?, bucket: Bucket?, sharedFiles: (any SharedFiles)?,
+      keyServer: KeyServer?,
       backupStores: BackupStores, nodeFetch: any Fetch
     ) {
       self.nodeFetch = nodeFetch
@@ -39,6 +43,7 @@ public enum Platform {
       self.countryProblem = countryProblem
       self.mailer = mailer
       self.bucket = bucket
+      self.sharedFiles = sharedFiles
       self.keyServer = keyServer
       self.backupStores = backupStores
     }
@@ -47,7 +52,7 @@ public enum Platform {
     public init(simulated world: World, tools: MediaTools, backupStores: BackupStores = .none) {
       self.init(
         machine: Machine(simulated: world), tools: tools, country: { _ in nil }, countryProblem: { nil }, mailer: nil,
-        bucket: nil, keyServer: nil, backupStores: backupStores, nodeFetch: world.fetch)
+        bucket: nil, sharedFiles: nil, keyServer: nil, backupStores: backupStores, nodeFetch: world.fetch)
     }
   }
 

@@ -139,9 +139,11 @@ extension ConfigurationKey {
       case .flag(let path): .flag(path)
       case .choice(let path, let names): .choice(path, names)
       case .text(let path), .file(let path): .text(path)
+      case .list(let path, _): .names(path)
       case .integer(let path, let range): .integer(path, range)
       case .mebibytes(let path, let range): .mebibytes(path, range)
       }
+    if case .list(_, let item) = key.kind { example = item }
   }
 
   private static var top: [ConfigurationKey] {

@@ -48,9 +48,12 @@ extension Command {
           OptionRule(name: "--title", value: "TEXT", help: "The name of a new title (default: the file name)."),
           OptionRule(
             name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
+          OptionRule(name: "--in-place", help: "INPUT is in a folder that the nodes share; do not upload it."),
           priority,
         ] + recipeOptions,
-        notes: "INPUT is a local file, or s3:sources/NAME for a file in the cluster's bucket."
+        notes:
+          "INPUT is a file, or an object in the cluster's bucket: s3://BUCKET/KEY or s3:KEY. The same command resumes"
+          + " an interrupted upload."
       ) { try EncodeCommand($0).run() },
       .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
         let client = try APIClient(arguments)

@@ -11,9 +11,15 @@ import World
 struct EncodeCommand {
   private static let pollInterval = Duration.milliseconds(500)
 
+  private enum Source {
+    case upload
+    case bucket
+    case sharedFolder
+  }
+
+  private let source: Source
+  /// A file's absolute path, or an object's key or URL.
   private let path: String
-  /// Where the clip stands in the cluster's bucket, and not here.
-  private let sourceKey: String?
   /// Its name without the ending.
   private let stem: String
   private let videoID: String
@@ -23,8 +29,17 @@ struct EncodeCommand {
   private let client: APIClient
 
   init(_ arguments: Arguments) throws {
-    sourceKey = arguments.words[0].hasPrefix("s3:") ? String(arguments.words[0].dropFirst(3)) : nil
-    path = sourceKey ?? Files.absolute(arguments.words[0])
+    let input = arguments.words[0]
+    if input.hasPrefix("s3:") {
+      source = .bucket
+      path = input.hasPrefix("s3://") ? input : String(input.dropFirst(3))
+    } else if arguments.has("--in-place") {
+      source = .sharedFolder
+      path = Self.withoutDots(Files.absolute(input))
+    } else {
+      source = .upload
+      path = Files.absolute(input)
+    }
     videoID = arguments.text("--video-id") ?? ""
     if let problem = VideoID.problem(with: videoID) { throw UsageFailure(message: "--video-id \(videoID): \(problem)") }
     stem = LibraryFile(String(path.split(separator: "/").last ?? ""), in: Files.folder(of: path)).stem
@@ -32,7 +47,16 @@ struct EncodeCommand {
     if let problem = VideoID.problem(withTitle: title) { throw UsageFailure(message: "--title: \(problem)") }
     wishes = try Self.wishes(arguments)
     client = try APIClient(arguments)
-    guard try sourceKey != nil || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
+    guard try source != .upload || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
+  }
+
+  /// The path is for the nodes, and need not exist on this machine.
+  private static func withoutDots(_ path: String) -> String {
+    var names: [Substring] = []
+    for name in path.split(separator: "/") where name != "." {
+      if name == ".." { _ = names.popLast() } else { names.append(name) }
+    }
+    return "/" + names.joined(separator: "/")
   }
 
   /// They are checked here too: the node would refuse them only after the upload.
@@ -74,15 +98,9 @@ struct EncodeCommand {
       do { _ = try await client.get("/api/v1/encodes", "encoding", world: world) } catch let failure as CommandFailure
         where failure.problem == "busy"
       {}
-      if (try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)) != nil {
-        status.say("\(videoID) is already published: this encode will replace it")
-      }
-      var upload: UUID?
-      if sourceKey == nil {
-        let transfer = try await SourceUpload(path, videoID: videoID, client: client, world: world, status: status)
-        try await sendSubtitles(world: world, status: status)
-        upload = try await transfer.run()
-      }
+      let published = try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
+      if published != nil { status.say("\(videoID) is already published: this encode will replace it") }
+      let upload = try await sendFiles(replacing: published, world: world, status: status)
       let (job, quickJob) = try await start(upload, world: world)
       status.say("job \(job); it continues if you exit; stop it with marquee job cancel")
       do {
@@ -96,6 +114,25 @@ struct EncodeCommand {
       let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
       for line in ContentText.ladder(title) + ContentText.addresses(title) { status.say(line) }
       return CommandResult(.object(["job_id": .string(job), "video_id": .string(videoID), "encoding": title]), "")
+    }
+  }
+
+  /// - Returns: the upload's ID, if there is one.
+  private func sendFiles(replacing published: JSON?, world: World, status: StatusLine) async throws -> UUID? {
+    switch source {
+    case .bucket: return nil
+    case .sharedFolder where Files.exists(path):
+      try await sendSubtitles(world: world, status: status)
+      return nil
+    case .sharedFolder:
+      status.say("this machine does not have \(path), so subtitle files beside it are not looked for")
+      return nil
+    case .upload:
+      // The upload of the published encode may be about to be deleted, so this one gets another ID.
+      let purpose = "\(videoID) \(published?["job_id"]?.string ?? "")"
+      let transfer = try await SourceUpload(path, for: purpose, client: client, world: world, status: status)
+      try await sendSubtitles(world: world, status: status)
+      return try await transfer.run()
     }
   }
 
@@ -120,7 +157,8 @@ struct EncodeCommand {
     body.videoID = videoID
     body.title = title
     body.uploadID = upload
-    body.sourceKey = sourceKey
+    if source == .bucket { body.sourceKey = path }
+    if source == .sharedFolder { body.sourcePath = path }
     let request = FetchRequest(
       .post, client.url("/api/v1/encodes"),
       headers: client.headers(world, type: "application/json") + [

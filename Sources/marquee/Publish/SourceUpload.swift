@@ -24,15 +24,16 @@ struct SourceUpload {
   private var start = 0
 
   /// Asks the node where the upload continues.
+  /// - Parameter purpose: tells uploads of one file apart.
   /// - Throws: if the node cannot take the file.
-  init(_ path: String, videoID: String, client: APIClient, world: World, status: StatusLine) async throws {
+  init(_ path: String, for purpose: String, client: APIClient, world: World, status: StatusLine) async throws {
     self.path = path
     self.client = client
     self.world = world
     self.status = status
     version = try Files.version(path)
     let ends = try Files.piece(path, at: 0, maxBytes: Self.sampleBytes) + Files.tail(path, maxBytes: Self.sampleBytes)
-    let digest = SHA256.digest(Array("\(videoID) \(version)".utf8) + ends)
+    let digest = SHA256.digest(Array("\(purpose) \(version)".utf8) + ends)
     id = UUID(bytes: Array(digest.prefix(16))) ?? world.entropy.uuid()
     let question = request(.get, "bytes?size_bytes=\(version.sizeBytes)")
     let answer = try await client.sendRetrying(question, "the upload", world: world, except: "disk-full")

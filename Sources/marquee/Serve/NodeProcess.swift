@@ -141,7 +141,7 @@ enum NodeProcess {
       countryProblem: { CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds) },
       mailer: try mailer(settings[EmailSettings.self], loop: loop, world: world),
       bucket: try bucket(settings[MediaSettings.self], world, log: log),
-      keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log),
+      sharedFiles: MountedFiles(loop: loop), keyServer: try keyServer(settings[DRMSettings.self], loop: loop, log: log),
       backupStores: try backupStores(settings[BackupSettings.self], loop: loop, world: world, log: log),
       nodeFetch: CurlFetch(
         loop: loop, threads: isRelaying ? 16 : 4, tls: internodeTLS, keepsConnections: isRelaying, names: world.wire))

@@ -1,7 +1,5 @@
 // The folders that systemd's PrivateTmp= gives a service, and deletes when the service stops.
 
-import Glibc
-
 struct PrivateFolders: Sendable {
   private struct Mount {
     var point: Substring
@@ -28,10 +26,7 @@ struct PrivateFolders: Sendable {
   }
 
   private static func resolved(_ path: String) -> String {
-    if let real = unsafe realpath(path, nil) {
-      defer { unsafe free(real) }
-      return unsafe String(cString: real)
-    }
+    if let real = Files.resolved(path) { return real }
     guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else { return path }
     return resolved(String(path[..<slash])) + path[slash...]
   }

@@ -218,6 +218,13 @@ enum Files {
     return rest.isEmpty || rest == "." ? here : here + "/" + rest
   }
 
+  /// The absolute path without symbolic links; nil, with `errno` set, if there is none.
+  static func resolved(_ path: String) -> String? {
+    guard let real = unsafe realpath(path, nil) else { return nil }
+    defer { unsafe free(real) }
+    return unsafe String(cString: real)
+  }
+
   static func folder(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])

@@ -46,9 +46,11 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case migrated
     /// One run of a tool reached `encoding.cpu_seconds`. Rows have it from feature level 4.
     case cpuLimit = "cpu_limit"
+    /// A source that is read in place is not the one that the job began with. Rows have it from feature level 4.
+    case sourceChanged = "source_changed"
 
     /// Whether every other try would meet the same.
-    public var isFinal: Bool { rulesOutSource || self == .cpuLimit }
+    public var isFinal: Bool { rulesOutSource || self == .cpuLimit || self == .sourceChanged }
 
     /// Whether another job with the same source would fail too, whatever the nodes' settings.
     public var rulesOutSource: Bool {
@@ -56,7 +58,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .unreadable, .noVideo, .unsupported, .outdated, .clipGone, .migrated: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
-        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit:
+        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit, .sourceChanged:
         false
       }
     }
@@ -81,6 +83,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .storeFailed: "a database query failed"
       case .migrated: ""
       case .cpuLimit: "the encoder reached its CPU limit"
+      case .sourceChanged: "the source changed during the job"
       case .workerDied: "the worker node stopped responding"
       }
     }
@@ -93,6 +96,10 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
   public init(_ code: Code, _ details: String = "") {
     self.code = code
     self.details = details
+  }
+
+  public static func sourceChanged(_ name: String) -> MediaFailure {
+    MediaFailure(.sourceChanged, "encode \(name) again once it is complete")
   }
 
   public var description: String { [code.words, details].filter { !$0.isEmpty }.joined(separator: ": ") }

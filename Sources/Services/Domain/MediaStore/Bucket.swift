@@ -1,5 +1,5 @@
-// The media bucket: published files are under media/, and sources that may be encoded under sources/. A large file is
-// uploaded in parts, which show only once they are joined.
+// The media bucket: published files are under media/, and sources may be elsewhere in it. A large file is uploaded in
+// parts, which show only once they are joined.
 
 import Base
 import Crypto
@@ -9,22 +9,46 @@ import World
 
 /// Loop-bound.
 public struct Bucket {
-  public static let sourcesPrefix = "sources/"
+  public struct ObjectStatus: Equatable {
+    public let sizeBytes: Int64
+    public let entityTag: String?
+  }
+
+  public static let mediaPrefix = "media/"
   /// One is in memory at a time; S3 takes 10,000.
   private static let partBytes = 32 << 20
 
   private let world: World
   private let client: S3Client
+  private let url: String
 
   /// - Parameters:
   ///   - url: `https://HOST/BUCKET` or `https://BUCKET.HOST`.
   ///   - keys: called for each request, because temporary credentials change.
   public init(world: World, url: String, region: String, keys: @escaping () -> AWSKeys) {
     self.world = world
+    self.url = url
     client = S3Client(world: world, url: url, region: region, names: .media, maxAttempts: 4, keys: keys)
   }
 
-  static func key(_ file: PublishedFile) -> String { "media/\(file.name)" }
+  static func key(_ file: PublishedFile) -> String { mediaPrefix + file.name }
+
+  /// Whether `s3://NAME/` means this bucket.
+  public func isNamed(_ name: some StringProtocol) -> Bool {
+    let parts = url.split(separator: "/").dropFirst()
+    guard let host = parts.first, let last = parts.last else { return false }
+    return parts.count > 1 ? last == name : host.hasPrefix("\(name).")
+  }
+
+  /// Nil if there is no such object. It asks for one byte, since the answer to HEAD would not name an error's cause.
+  public func status(of key: String) async throws(MediaFailure) -> ObjectStatus? {
+    let answer = try await ask(
+      .get, key, headers: [FetchHeader("Range", "bytes=0-0")], passing: { $0.isMissingKey || $0.status == 416 })
+    if answer.status == 404 { return nil }
+    if answer.status == 416 { return ObjectStatus(sizeBytes: 0, entityTag: nil) }
+    let total = answer.header("Content-Range")?.split(separator: "/").last.flatMap { Int64($0) }
+    return ObjectStatus(sizeBytes: total ?? answer.bodyBytes, entityTag: answer.header("ETag"))
+  }
 
   /// Without the permission s3:ListBucket, a missing object has the status 403. If the cause is another, the upload
   /// that follows reports it.
@@ -36,10 +60,16 @@ public struct Bucket {
     try await ask(.delete, Self.key(file), passing: \.isMissingKey)
   }
 
-  /// - Throws: `clipGone` where there is no such object, `unsupported` where it is larger, `bucketFailed`.
-  public func get(_ key: String, to absolutePath: String, maxBytes: Int64) async throws(MediaFailure) {
-    let sink = FetchSink.file(absolutePath: absolutePath)
-    let answer = try await ask(.get, key, sink: sink, maxBytes: maxBytes, passing: \.isMissingKey)
+  /// - Parameter entityTag: the object's, if no other version will do.
+  /// - Throws: `clipGone` where there is no such object, `sourceChanged`, `unsupported` where it is larger,
+  ///   `bucketFailed`.
+  public func get(
+    _ key: String, entityTag: String? = nil, to absolutePath: String, maxBytes: Int64
+  ) async throws(MediaFailure) {
+    let answer = try await ask(
+      .get, key, headers: entityTag.map { [FetchHeader("If-Match", $0)] } ?? [],
+      sink: .file(absolutePath: absolutePath), maxBytes: maxBytes, passing: { $0.isMissingKey || $0.status == 412 })
+    if answer.status == 412 { throw MediaFailure.sourceChanged(key) }
     guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no object \(key)") }
   }
 
@@ -82,12 +112,14 @@ public struct Bucket {
 
   @discardableResult
   private func ask(
-    _ method: FetchMethod, _ key: String, _ query: String = "", body: FetchBody = .none, sha256: String? = nil,
+    _ method: FetchMethod, _ key: String, _ query: String = "", headers: [FetchHeader] = [], body: FetchBody = .none,
+    sha256: String? = nil,
     sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16, passing isExpected: (S3Error) -> Bool = { _ in false }
   ) async throws(MediaFailure) -> FetchResponse {
     do {
       return try await client.ask(
-        method, key, query, body: body, sha256: sha256, sink: sink, maxBytes: maxBytes, passing: isExpected)
+        method, key, query, headers: headers, body: body, sha256: sha256, sink: sink, maxBytes: maxBytes,
+        passing: isExpected)
     } catch {
       throw MediaFailure(sink != .bytes && error.isTooLarge ? .unsupported : .bucketFailed, error.description)
     }

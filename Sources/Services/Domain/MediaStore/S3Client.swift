@@ -58,12 +58,13 @@ public struct S3Client {
   ///   - isExpected: whether an error response is returned instead of thrown.
   @discardableResult
   public func ask(
-    _ method: FetchMethod, _ key: String, _ query: String = "", body: FetchBody = .none, sha256: String? = nil,
+    _ method: FetchMethod, _ key: String, _ query: String = "", headers: [FetchHeader] = [], body: FetchBody = .none,
+    sha256: String? = nil,
     md5: [UInt8]? = nil, sink: FetchSink = .bytes, maxBytes: Int64 = 1 << 16,
     passing isExpected: (S3Error) -> Bool = { _ in false }
   ) async throws(Failure) -> FetchResponse {
     let path = key.split(separator: "/").map { String($0).percentEncoded }.joined(separator: "/")
-    var headers = [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))]
+    var headers = headers + [FetchHeader("x-amz-content-sha256", sha256 ?? Hex.encode(SHA256.digest([])))]
     if let md5 { headers.append(FetchHeader("Content-MD5", Base64URL.padded(md5))) }
     let request = FetchRequest(
       method, url + path + (query.isEmpty ? "" : "?" + query),

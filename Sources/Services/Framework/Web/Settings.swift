@@ -40,6 +40,7 @@ public struct SettingKey<Root> {
     case text(WritableKeyPath<Root, String>)
     /// A path, which is made absolute when the configuration is read.
     case file(WritableKeyPath<Root, String>)
+    case list(WritableKeyPath<Root, [String]>, example: String)
     case integer(WritableKeyPath<Root, Int>, ClosedRange<Int>)
     /// MiB in the file, bytes in the value.
     case mebibytes(WritableKeyPath<Root, Int>, ClosedRange<Int>)
@@ -65,6 +66,7 @@ public struct SettingKey<Root> {
       case .choice(let path, let names): .choice(root.appending(path: path), names)
       case .text(let path): .text(root.appending(path: path))
       case .file(let path): .file(root.appending(path: path))
+      case .list(let path, let example): .list(root.appending(path: path), example: example)
       case .integer(let path, let range): .integer(root.appending(path: path), range)
       case .mebibytes(let path, let range): .mebibytes(root.appending(path: path), range)
       }

@@ -108,11 +108,11 @@ struct AssignCore: Core {
 
   private mutating func next(_ task: TaskRecord, of job: JobRecord, _ draw: () -> UUID) -> [AssignDirective] {
     // Its node was lost and removed.
-    guard job.sourceKey != nil || members.contains(job.uploadNode) else {
+    guard job.source != nil || members.contains(job.uploadNode) else {
       return [.fail(task.id, MediaFailure(.clipGone))]
     }
     // No attempt is wasted on a clip that nobody can fetch.
-    guard job.sourceKey != nil || live.contains(job.uploadNode) else {
+    guard job.source != nil || live.contains(job.uploadNode) else {
       let isKnown = task.state == .queued && task.failure?.code == .clipAway
       return isKnown ? [] : [.release(task.id, MediaFailure(.clipAway))]
     }

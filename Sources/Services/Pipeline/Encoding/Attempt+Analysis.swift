@@ -60,7 +60,7 @@ extension Attempt {
   }
 
   private func probe(_ input: String) async throws -> SourceInfo {
-    let sizeBytes = try await world.disk.status(clipPath)?.sizeBytes ?? 0
+    let sizeBytes = try await clipBytes()
     func answer(_ command: ProcessCommand) async throws -> String {
       var text = ""
       try await run(command, input, for: .analysis, blaming: .unreadable) {

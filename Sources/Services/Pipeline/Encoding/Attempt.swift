@@ -59,6 +59,7 @@ final class Attempt {
   private var pieces: Set<PublishedFile> = []
   private let threads: ThreadBudget
   private let heartbeat: (Attempt) async -> Void
+  private var sharedSource: SourceFolders.Found?
   private var child: (any ChildProcess)?
   private var isCancelled = false
   private var lacksRoom = false
@@ -265,7 +266,8 @@ final class Attempt {
 
   private static let clipName = "clip"
 
-  private var isClipHere: Bool { job.sourceKey == nil && job.uploadNode == context.localHostID }
+  /// Whether it can be read without a copy.
+  private var isClipHere: Bool { job.source.map { $0.path != nil } ?? (job.uploadNode == context.localHostID) }
 
   /// Where it was uploaded, or its copy.
   var clipPath: String {
@@ -280,6 +282,7 @@ final class Attempt {
   /// Fetches it if need be.
   /// - Returns: its absolute path.
   func clip() async throws -> String {
+    if let found = try await findSharedSource() { return found.file.path }
     if !isClipHere, try await world.disk.status(clipPath) == nil {
       let copy = "\(directory)/\(Self.clipName)"
       try await fetchInput {
@@ -290,6 +293,24 @@ final class Attempt {
     }
     guard try await world.disk.status(clipPath)?.isDirectory == false else { throw MediaFailure(.clipGone) }
     return try absolute(clipPath)
+  }
+
+  func clipBytes() async throws -> Int64 {
+    if let sharedSource { return sharedSource.file.sizeBytes }
+    return try await world.disk.status(clipPath)?.sizeBytes ?? 0
+  }
+
+  /// Nil unless the source is in a shared folder.
+  /// - Throws: if it is gone or has changed. Only this node may lack the mount, so another attempt is worth it.
+  @discardableResult
+  private func findSharedSource() async throws(MediaFailure) -> SourceFolders.Found? {
+    guard let path = job.source?.path else { return nil }
+    do { sharedSource = try await context.sourceFolders.find(path) } catch {
+      let node = context.directory.liveAddress(ofNode: context.localHostID) ?? context.localHostID
+      throw MediaFailure(.fetchFailed, "on \(node), \(path) \(error.reason)")
+    }
+    guard sharedSource?.file.version == job.source?.version else { throw .sourceChanged(path) }
+    return sharedSource
   }
 
   func absolute(_ path: String) throws(DiskFailure) -> String { try world.disk.absolutePath(path) }
@@ -315,6 +336,10 @@ final class Attempt {
     await threads.take()
     defer { threads.giveBack() }
     try goOn()
+    var command = command
+    let shared = sharedSource.flatMap { $0.file.path == input ? $0 : nil }
+    // The kernel would follow a link that has replaced the file since it was resolved, and allow its target.
+    if let shared { command.sandbox?.reading.replace([input], with: [shared.folder]) }
     var (errors, seconds) = (ToolErrors(input: input), 0.0)
     let result: Result<ProcessStatus, ProcessFailure> = await suspend { resume in
       do throws(ProcessFailure) {
@@ -332,6 +357,8 @@ final class Attempt {
     cost.seconds[part, default: 0] += seconds
     try goOn()
     let status = try result.mapError { MediaFailure(.toolMissing, "\($0)") }.get()
+    // What a tool made of a file that changed meanwhile is worthless, and so is its error.
+    if shared != nil { try await findSharedSource() }
     let cpu = CPUUse(seconds: seconds, of: command, context.tools)
     if let failure = errors.failure(status, blaming: code, cpu: cpu) { throw failure }
     return (errors.cause, seconds)

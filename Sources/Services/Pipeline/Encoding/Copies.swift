@@ -53,11 +53,11 @@ final class Copies {
   /// Copies a job's clip from the bucket, or from the node that has it.
   func fetchClip(of job: JobRecord, to absolutePath: String) async throws(MediaFailure) {
     let room = max(1, min(maxUploadBytes, (try? await world.disk.space())?.spareBytes ?? .max))
-    if let key = job.sourceKey {
+    if let key = job.source?.key {
       guard let bucket = files.bucket else {
         throw MediaFailure(.bucketFailed, "this node has no bucket (set media.s3_url)")
       }
-      do { return try await bucket.get(key, to: absolutePath, maxBytes: room) } catch {
+      do { return try await bucket.get(key, entityTag: job.source?.version, to: absolutePath, maxBytes: room) } catch {
         throw error.code == .unsupported && room < maxUploadBytes ? .noRoom : error
       }
     }

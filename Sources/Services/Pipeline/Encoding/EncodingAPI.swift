@@ -20,6 +20,8 @@ public struct EncodeJob: APIListItem {
   public var recipe = RecipeSettings.blank
   public var quickJobID: String?
   var chunks: Int?
+  var sourceKey: String?
+  var sourcePath: String?
   var worker: String?
   public var reason: String?
   public var quality: APIVerbatim<QualityReport>?
@@ -37,6 +39,8 @@ public struct EncodeJob: APIListItem {
     field("created_at_ms", &createdAtMilliseconds)
     field("attempt", &attempt, "The attempt number; 0 until a worker is assigned.")
     field("upload_id", &uploadID, format: "uuid")
+    field("source_key", &sourceKey, "The source's key, if it is in the bucket.")
+    field("source_path", &sourcePath, "The source's path, if it is in a shared folder.")
     field("priority", &priority)
     field("recipe", &recipe)
     field("quick_job_id", &quickJobID, "With quick_first: the quick encode's job.", format: "uuid")
@@ -56,6 +60,7 @@ public struct EncodeRequest: APIObject, Sendable {
   public var videoID = ""
   public var uploadID: UUID?
   public var sourceKey: String?
+  public var sourcePath: String?
   public var title: String?
   public var priority: Int?
   public var recipe = RecipeSettings.blank
@@ -66,8 +71,13 @@ public struct EncodeRequest: APIObject, Sendable {
       if let problem = VideoID.problem(with: id) { throw $0.refused(problem) }
       return id
     }
-    field("upload_id", &uploadID, "Required unless source_key is set.")
-    field("source_key", &sourceKey, "The source's key in the bucket: sources/NAME.") { try $0.text(maxBytes: 1024) }
+    field("upload_id", &uploadID, "Required unless source_key or source_path is set.")
+    field("source_key", &sourceKey, "An object in the bucket, as sources/NAME or s3://BUCKET/sources/NAME.") {
+      try $0.text(maxBytes: 1024)
+    }
+    field("source_path", &sourcePath, "The absolute path of a file below one of encoding.source_folders.") {
+      try $0.text(maxBytes: 1024)
+    }
     field("title", &title, "The title's name, used if the catalogue has none.") {
       try $0.text(maxBytes: VideoID.maxTitleBytes)
     }

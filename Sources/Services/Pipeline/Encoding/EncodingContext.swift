@@ -17,6 +17,7 @@ final class EncodingContext {
   let paths: EncodingPaths
   let store: JobStore
   let files: FileStore
+  let sourceFolders: SourceFolders
   let copies: Copies
   let pieces: Pieces
   let subtitles: SubtitleFiles
@@ -27,7 +28,8 @@ final class EncodingContext {
 
   init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
-    options: EncodingOptions, keyServer: KeyServer?, logger: Logger, takeStill: @escaping EncodingService.TakeStill
+    sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
+    takeStill: @escaping EncodingService.TakeStill
   ) {
     self.world = world
     self.localHostID = localHostID
@@ -38,6 +40,7 @@ final class EncodingContext {
     self.logger = logger
     tools = options.tools
     paths = options.paths
+    sourceFolders = SourceFolders(options.sourceFolders, on: sharedFiles, diskRoot: world.disk.root)
     keys = TitleKeys(session: StrongSession(session: session), entropy: world.entropy)
     store = JobStore(session: session, clock: world.clock)
     store.fewNodes = {

@@ -18,6 +18,9 @@ public struct EncodingOptions: Sendable {
   public var maxUploadBytes: Int64
   /// Clips that wait on a node for one who uploads.
   public var maxUploadsBytes: Int64
+  /// Where sources may be read in place: absolute paths, and prefixes of keys in the bucket.
+  var sourceFolders: [String] = []
+  var sourcePrefixes = MediaSettings().sourcePrefixes
   /// How often all published files are read, to find damage.
   public var scrubInterval = Duration.seconds(86_400)
 
@@ -44,6 +47,8 @@ extension EncodingOptions {
     recipe = Recipe(.object(["profile": .string(encoding.profile), "preset": .string(encoding.preset)]))
     recipe.chunkSeconds = encoding.chunkSeconds
     recipe.loudnessLUFS = encoding.loudnessLUFS
+    sourceFolders = encoding.sourceFolders
+    sourcePrefixes = settings[MediaSettings.self].sourcePrefixes
     scrubInterval = .seconds(settings[MediaSettings.self].scrubSeconds)
   }
 }

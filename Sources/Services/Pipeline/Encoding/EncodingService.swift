@@ -40,11 +40,13 @@ public final class EncodingService: Service {
 
   public init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
-    options: EncodingOptions, keyServer: KeyServer?, logger: Logger, takeStill: @escaping TakeStill
+    sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,
+    takeStill: @escaping TakeStill
   ) {
     self.options = options
     context = EncodingContext(
-      session: session, world: world, directory: directory, localHostID: localHostID, files: files, options: options,
+      session: session, world: world, directory: directory, localHostID: localHostID, files: files,
+      sharedFiles: sharedFiles, options: options,
       keyServer: keyServer, logger: logger, takeStill: takeStill)
     let store = context.store
     uploads = UploadSweeper(context)
@@ -119,7 +121,10 @@ public final class EncodingService: Service {
   // MARK: Declarations
 
   public var routes: [Route] {
-    JobRoutes(context: context, manager: manager, uploads: uploads).routes + [interimReports.route] + inbox.routes
+    let sources = SourceResolver(context: context, prefixes: options.sourcePrefixes, maxBytes: options.maxUploadBytes)
+    return JobRoutes(store: context.store, manager: manager, sources: sources, uploads: uploads).routes + [
+      interimReports.route
+    ] + inbox.routes
       + context.subtitles.routes
   }
 

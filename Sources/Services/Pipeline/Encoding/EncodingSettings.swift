@@ -22,6 +22,8 @@ public struct EncodingSettings: SettingsGroup {
   public var preset = Recipe().preset.rawValue
   public var chunkSeconds = Recipe().chunkSeconds
   public var loudnessLUFS = Recipe().loudnessLUFS
+  /// Absolute paths, the same on every node.
+  var sourceFolders: [String] = []
   /// One source file.
   public var uploadBytes = 2 << 40
   /// One uploader's source files that wait on this node.
@@ -30,6 +32,12 @@ public struct EncodingSettings: SettingsGroup {
   public init() {}
 
   public static var section: SettingsSection? { SettingsSection("encoding", "Video encoding on this node.") }
+
+  public func check(on machine: Machine) throws {
+    for folder in sourceFolders where !SourceFolders.isPlain(SourceFolders.trimmed(folder)) {
+      throw SettingFailure("encoding.source_folders takes absolute paths such as /mnt/masters, not \(folder)")
+    }
+  }
 
   public static var keys: [SettingKey<Self>] {
     [
@@ -70,6 +78,11 @@ public struct EncodingSettings: SettingsGroup {
         section: "encoding", name: "loudness_lufs",
         kind: .integer(\.loudnessLUFS, Recipe.loudnessRange),
         comment: "The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow."),
+      SettingKey(
+        section: "encoding", name: "source_folders", kind: .list(\.sourceFolders, example: "/mnt/masters"),
+        comment:
+          "Folders that every node has mounted at these absolute paths. Editors can encode any file below them without"
+          + " uploading it."),
       SettingKey(
         section: "limits", name: "upload_mib", kind: .mebibytes(\.uploadBytes, 1...1 << 24),
         comment: "The largest source file."),

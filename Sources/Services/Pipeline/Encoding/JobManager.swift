@@ -25,16 +25,18 @@ final class JobManager {
     defaultRecipe = recipe
   }
 
-  /// Makes a job of a clip that was uploaded to any node, or is stored in the bucket.
+  /// Makes a job of a source that was uploaded to any node, or stays where it is.
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
   func createJob(
-    _ id: UUID, videoID: String, title: String?, uploadID: UUID, sourceKey: String? = nil, recipe: Recipe? = nil,
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, recipe: Recipe? = nil,
     priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
-    let uploadNode = sourceKey == nil ? await context.copies.holder(ofUpload: uploadID) : context.localHostID
+    let uploadNode = source == nil ? await context.copies.holder(ofUpload: uploadID) : context.localHostID
     guard let uploadNode else { throw .noUpload }
-    if context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) { throw .leaving }
+    if source == nil, context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) {
+      throw .leaving
+    }
     var recipe = recipe ?? defaultRecipe
     if recipe.isQuickFirst, context.directory.featureLevel < .three {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: context.directory.featureLevel))
@@ -49,7 +51,7 @@ final class JobManager {
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      sourceKey: sourceKey, recipe: recipe, priority: priority)
+      source: source, recipe: recipe, priority: priority)
     do throws(QueryFailure) {
       try await store.insert(job)
       if let quick = job.quickJob { try await store.insert(quick) }

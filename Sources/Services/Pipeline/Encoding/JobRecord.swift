@@ -124,8 +124,8 @@ public struct JobRecord: Hashable, Sendable {
   var createdAt: Int64
   /// In the order of their numbers, at least one.
   var tasks: [TaskRecord]
-  /// Where the clip stands in the bucket; then no node has it, and `uploadID` is the job's own.
-  var sourceKey: String?
+  /// Nil for an upload. Otherwise no node has the source, and `uploadID` is the job's own ID.
+  var source: StoredSource?
   var recipe = Recipe()
   /// The higher job's tasks are given out first.
   var priority = 0
@@ -141,7 +141,7 @@ public struct JobRecord: Hashable, Sendable {
     let quickID = UUID(high: TimeUUIDs.first(atMilliseconds: createdAt - 1).high, low: id.low ^ id.high >> 32)
     return JobRecord(
       id: quickID, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode, createdAt: createdAt - 1,
-      tasks: [TaskRecord(id: TaskID(job: quickID, number: 0))], sourceKey: sourceKey, recipe: recipe.quick,
+      tasks: [TaskRecord(id: TaskID(job: quickID, number: 0))], source: source, recipe: recipe.quick,
       priority: Self.priorities.upperBound)
   }
 
@@ -225,6 +225,8 @@ public struct JobRecord: Hashable, Sendable {
       priority: priority,
       recipe: RecipeSettings(response: recipe.json), quickJobID: quickJob?.id.description,
       chunks: chunks > 0 ? chunks : nil, worker: task.attempt?.worker, reason: reason)
+    job.sourceKey = source?.key
+    job.sourcePath = source?.path
     job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }
     addPace(to: &job)
     return job

@@ -2,13 +2,13 @@
 
 import Base
 import Media
-import MediaStore
 import Web
 import World
 
 struct JobRoutes {
-  let context: EncodingContext
+  let store: JobStore
   let manager: JobManager
+  let sources: SourceResolver
   let uploads: UploadSweeper
 
   var routes: [Route] { jobRoutes + [steeringRoute, overrulingRoute] }
@@ -48,35 +48,21 @@ struct JobRoutes {
     }
   }
 
-  /// Editors get at nothing in the bucket but clips.
-  private func sourceKey(_ body: RequestValue) throws(Problem) -> String? {
-    guard let value = body.optional("source_key") else { return nil }
-    let key = try value.text(maxBytes: 1024)
-    guard context.files.bucket != nil else {
-      throw value.refused("This node has no bucket. Set media.s3_url, or upload the source.")
-    }
-    guard body.optional("upload_id") == nil else { throw value.refused("Give either source_key or upload_id.") }
-    guard key.hasPrefix(Bucket.sourcesPrefix), (try? DiskPath.checked(key)) != nil else {
-      throw value.refused("Use a key under \(Bucket.sourcesPrefix) without the bucket's name, as in sources/film.mkv.")
-    }
-    return key
-  }
-
   private var jobRoutes: [Route] {
     [
       Route(
         .post, "/api/v1/encodes", access: .content, operation: "createEncode",
-        summary: "Creates an encode job for a source that was uploaded or is stored in the bucket.",
+        summary: "Creates an encode job for a source that was uploaded, or is in the bucket or in a shared folder.",
         body: .request(EncodeRequest.self),
         answers: [
           (202, "The new job."), (400, "The request is malformed. The upload is removed."),
-          (404, "No live node has this upload."), (409, "quick_first needs feature level 3."),
-          (503, "The schema is not loaded, too few nodes are up, or no node has fit tools."),
+          (404, "No live node has this upload."), (409, "quick_first needs feature level 3, and source_path level 4."),
+          (503, "The schema is not loaded, too few nodes are up, no node has fit tools, or the bucket failed."),
         ],
         result: .response(EncodeJob.self)
       ) { request in
-        let key = try sourceKey(request.json)
-        let upload = key == nil ? try request.json["upload_id"].uuid() : request.ids.time
+        let source = try await sources.source(in: request.json)
+        let upload = source == nil ? try request.json["upload_id"].uuid() : request.ids.time
         let job = try await uploads.removingRefused(upload) {
           var wanted = EncodeRequest.blank
           // The target limits floor_vmaf even if the request names none.
@@ -84,9 +70,9 @@ struct JobRoutes {
           try wanted.read(request.json)
           var recipe = manager.defaultRecipe
           // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
-          recipe.protection = try await context.store.protection(of: wanted.videoID)
+          recipe.protection = try await store.protection(of: wanted.videoID)
           return try await manager.createJob(
-            request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, sourceKey: key,
+            request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, source: source,
             recipe: wanted.recipe.applied(to: recipe), priority: wanted.priority ?? 0)
         }
         var response = WebResponse(job.shown, status: 202)

@@ -18,7 +18,7 @@ extension JobStore {
       created_at TIMESTAMP STATIC, task INT, state TEXT, outcome TEXT, progress_percent INT, attempt INT, attempt_id
       UUID, worker TEXT, heard_at TIMESTAMP, failure TEXT, failure_details TEXT, quality TEXT, source_key TEXT STATIC,
       recipe TEXT STATIC, priority INT STATIC, paused BOOLEAN STATIC, given_up TEXT STATIC, result TEXT, chunks INT,
-      frames INT, began_at TIMESTAMP, PRIMARY KEY ((job_id), task))
+      frames INT, began_at TIMESTAMP, source_path TEXT STATIC, source_version TEXT STATIC, PRIMARY KEY ((job_id), task))
       """,
       isFormat1: { $0.contains("attempt_id") && !$0.contains("task") }),
     ServiceTable(

@@ -79,15 +79,18 @@ final class JobStore {
 
   /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
+    // Below feature level 4, which a version needs, the table may lack these columns.
+    let newer: [CQLValue] = job.source?.version.map { [.text(job.source?.path), .text($0)] } ?? []
+    let columns = newer.isEmpty ? "" : ", source_path, source_version"
     for task in job.tasks {
       try await insert(
         "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
-          + " source_key, recipe, priority) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+          + " source_key, recipe, priority\(columns)) VALUES (?\(String(repeating: ", ?", count: 10 + newer.count)))",
         [
           .uuid(job.id), .text(job.videoID), .text(job.title), .uuid(job.uploadID), .text(job.uploadNode),
-          .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.sourceKey),
+          .timestamp(job.createdAt), .int(task.id.number), .text(task.state.rawValue), .text(job.source?.key),
           .text(job.recipe.json.text), .int(job.priority),
-        ], at: job.createdAt)
+        ] + newer, at: job.createdAt)
     }
     for shard in [Self.shard(of: job.id)] + (job.priority > 0 ? [Self.urgentShard] : []) {
       try await insert(Self.listJob, [.int(shard), .uuid(job.id)], at: job.createdAt)
@@ -437,10 +440,24 @@ extension JobRecord {
     self.init(
       id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
-      createdAt: try row.required("created_at"), tasks: tasks, sourceKey: try row.optional("source_key"),
+      createdAt: try row.required("created_at"), tasks: tasks, source: try StoredSource(row),
       recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
       priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
       givenUp: try row.optional("given_up"))
+  }
+}
+
+extension StoredSource {
+  /// nil for an upload. The table of an earlier release has no path and no version.
+  fileprivate init?(_ row: ResultRow) throws(QueryFailure) {
+    let version: String? = try? row.optional("source_version")
+    if let key: String = try row.optional("source_key") {
+      self.init(location: .bucket(key), version: version)
+    } else if let path: String = try? row.optional("source_path") {
+      self.init(location: .folder(path), version: version)
+    } else {
+      return nil
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 // The `media` section of the configuration.
 
+import MediaStore
 import Web
 
 public struct MediaSettings: SettingsGroup {
@@ -9,10 +10,20 @@ public struct MediaSettings: SettingsGroup {
   public var bucketURL = ""
   public var region = "us-east-1"
   public var credentialsFile = ""
+  var sourcePrefixes = ["sources/"]
 
   public init() {}
 
   public static var section: SettingsSection? { SettingsSection("media", "Storage of published media.") }
+
+  public func check(on machine: Machine) throws {
+    for prefix in sourcePrefixes
+    where !prefix.hasSuffix("/") || prefix.hasPrefix("/") || prefix.hasPrefix(Bucket.mediaPrefix) {
+      throw SettingFailure(
+        "media.s3_source_prefixes takes prefixes such as sources/ or studio/deliveries/, outside"
+          + " \(Bucket.mediaPrefix); not \(prefix)")
+    }
+  }
 
   public static var keys: [SettingKey<Self>] {
     [
@@ -32,6 +43,9 @@ public struct MediaSettings: SettingsGroup {
         comment:
           "A file with the line ACCESS_KEY:SECRET_KEY, or an AWS credentials file, which may have a session token."
           + " Reloaded on change."),
+      SettingKey(
+        section: "media", name: "s3_source_prefixes", kind: .list(\.sourcePrefixes, example: "sources/"),
+        comment: "Editors can encode any object of the bucket whose key starts with one of these."),
     ]
   }
 }

@@ -53,7 +53,7 @@ final class UploadSweeper {
   /// Removes the clip of a job that is over, unless another has the same; in doubt it stays for its day.
   func remove(usedBy job: JobRecord) async {
     // The full encode that follows a quick one removes the source.
-    guard job.sourceKey == nil, !job.recipe.isQuick, let open = try? await store.allOpenJobs(isExact: false),
+    guard job.source == nil, !job.recipe.isQuick, let open = try? await store.allOpenJobs(isExact: false),
       !open.contains(where: { $0.uploadID == job.uploadID && $0.id != job.id })
     else { return }
     await context.copies.removeUpload(job.uploadID, at: job.uploadNode)

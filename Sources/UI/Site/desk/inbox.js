@@ -89,7 +89,9 @@ const dismiss = job => ask("DELETE", path`/api/v1/encode-inbox/${job.job_id}`)
 /** @param {Json} job */
 async function retry(job) {
   const recipe = Object.fromEntries(RECIPE_FIELDS.map(name => [name, job.recipe[name]]))
-  const request = {...recipe, video_id: job.video_id, title: job.title, upload_id: job.upload_id}
+  const {source_key, source_path, upload_id} = job
+  const source = source_key || source_path ? {source_key, source_path} : {upload_id}
+  const request = {...recipe, ...source, video_id: job.video_id, title: job.title}
   if (job.state !== "failed") throw new Refusal(409, "Only a failed encode can be retried.")
   await ask("POST", "/api/v1/encodes", request, {headers: {"Idempotency-Key": `retry-${job.job_id}`}}).catch(error => {
     throw error.status === 404 ? new Refusal(404, "No live node has its source. Upload it again.") : error

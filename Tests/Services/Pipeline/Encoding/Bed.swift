@@ -119,6 +119,22 @@ final class BedSeams: Disk, Processes, Fetch {
   }
 }
 
+/// The folder /masters, which is a link to /nfs.
+final class BedSharedFiles: SharedFiles {
+  var files = ["/masters": SharedFile(path: "/nfs", sizeBytes: 0, version: nil)]
+  var inspected: [String] = []
+
+  func put(_ path: String, at resolved: String, bytes: Int64 = 1, version: String? = "1") {
+    files[path] = SharedFile(path: resolved, sizeBytes: bytes, version: version)
+  }
+
+  func inspect(_ path: String) async throws(SharedFileFailure) -> SharedFile {
+    inspected.append(path)
+    guard let file = files[path] else { throw SharedFileFailure("cannot be read") }
+    return file
+  }
+}
+
 extension TestBed {
   /// A store with the keyspace `marquee`, as operators make it.
   static func marquee(clock: TestClock) -> TestBed {
@@ -147,6 +163,7 @@ final class Members: EncodingDirectory {
 /// A node of a cluster of three: `a`, `b` and `c`. One that is not driven any more is dead.
 final class Bed {
   let seams = BedSeams()
+  let shared = BedSharedFiles()
   let clock: TestClock
   let timers: TestTimers
   let executor = LoopExecutor(isCurrent: { true }, wake: {})
@@ -180,10 +197,12 @@ final class Bed {
     let others = OtherNodes(world: world, directory: members, localHostID: host, bearerTokens: nil)
     var tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe", maxEncodeCPUSeconds: cpuSeconds)
     tools.check.encoderProblem = toolProblem
+    var options = EncodingOptions(tools: tools)
+    options.sourceFolders = ["/masters/", "/bed/work"]
     service = EncodingService(
       session: session, world: world, directory: members, localHostID: host,
       files: FileStore(world: world, directory: "media", others: others),
-      options: EncodingOptions(tools: tools), keyServer: nil, logger: .silent, takeStill: { _, _ in })
+      sharedFiles: shared, options: options, keyServer: nil, logger: .silent, takeStill: { _, _ in })
     jobRunner = JobRunner(world: world, session: AvailableSession(session: session, clock: world.clock)) { _ in true }
   }
 
