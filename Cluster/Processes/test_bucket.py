@@ -1,4 +1,5 @@
 """Real S3 servers behind a node: versitygw over a wire that cuts uploads in the middle, and MinIO."""
+
 import hashlib
 import json
 import os
@@ -19,6 +20,7 @@ from peer_software import PEERS
 from command_line import private_file
 from test_bad_clips import encode, load_schema
 from test_media_store import expect_whole, folder, is_whole, short_clip, tracks
+from titles import Title
 
 SERVER = ("127.0.0.1", 7070)
 
@@ -51,9 +53,21 @@ def s3(root):
         with socket.socket() as probe:
             return probe.connect_ex(SERVER) == 0
 
-    words = [PEERS / "s3" / "versitygw", "--port", "%s:%d" % SERVER, "--access", "test", "--secret", "testsecret", "posix", root]
-    with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server, \
-            socketserver.ThreadingTCPServer(("127.0.0.1", 0), Wire) as wire:
+    words = [
+        PEERS / "s3" / "versitygw",
+        "--port",
+        "%s:%d" % SERVER,
+        "--access",
+        "test",
+        "--secret",
+        "testsecret",
+        "posix",
+        root,
+    ]
+    with (
+        subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server,
+        socketserver.ThreadingTCPServer(("127.0.0.1", 0), Wire) as wire,
+    ):
         threading.Thread(target=wire.serve_forever, daemon=True).start()
         try:
             wait_until(listens, 60, "the S3 server listens")
@@ -88,7 +102,9 @@ def test_a_bucket_has_whole_files_or_none(directory):
 
     with s3(bucket.parent) as wire:
         url = f"http://127.0.0.1:{wire.server_address[1]}/films"
-        with harness.running_cluster(directory, 1, f"media: {{s3_url: '{url}', s3_credentials_file: {credentials}, scrub_s: 1}}\n") as cluster:
+        with harness.running_cluster(
+            directory, 1, f"media: {{s3_url: '{url}', s3_credentials_file: {credentials}, scrub_s: 1}}\n"
+        ) as cluster:
             load_schema()
             wire.doomed = b"PUT /films/media/"
             status, said = encode(cluster, "s3:sources/a film (1).mp4", "film")
@@ -151,11 +167,33 @@ def test_minio_with_temporary_credentials(directory):
         credentials.write_text(temporary_credentials())
         assert ask_minio("films/sources/a%20film.mp4", "--upload-file", short_clip(directory)) is not None
         load_schema()
-        status, said = encode(cluster, "s3:sources/a film.mp4", "film")
+        status, said = encode(cluster, "s3://films/sources/a film.mp4", "film")
         assert status == 0, said
+        assert "is not the bucket" in encode(cluster, "s3://others/sources/a film.mp4", "other")[1]
+        assert "s3_source_prefixes" in encode(cluster, "s3://films/media/a", "other")[1]
         assert "the bucket has no object" in encode(cluster, "s3:sources/none", "other")[1]
         media = folder(cluster, 1) / "media"
         media.rename(directory / "lost")
         expect_whole(tracks(cluster, "film"))
         name = add_large_title(media)
         assert is_whole(name, wait_until(lambda: ask_minio(f"films/media/{name}"), 120, "the scrub uploads it"))
+
+
+def test_an_object_that_is_replaced_during_its_job_is_not_encoded(directory):
+    credentials = private_file(directory / "credentials", "test:testsecret\n")
+    url = f"http://127.0.0.1:{SERVER[1]}/films"
+    media = f"media: {{s3_url: '{url}', s3_credentials_file: {credentials}, s3_source_prefixes: [studio/]}}\n"
+    with (
+        minio(directory / "minio"),
+        harness.running_cluster(directory, 1, media + "encoding: {workers: 0}\n") as cluster,
+    ):
+        load_schema()
+        assert ask_minio("films/studio/a.mp4", "--upload-file", short_clip(directory)) is not None
+        title = Title.of_job(cluster, "film", None)
+        title.id = title.ask("POST", "encodes", {"video_id": "film", "source_key": "studio/a.mp4"})["job_id"]
+        assert ask_minio("films/studio/a.mp4", "--upload-file", credentials) is not None
+        cluster.stop(1)
+        configuration = next(cluster.directory.glob("node-1/*.yaml"))
+        configuration.write_text(configuration.read_text().replace("workers: 0", "workers: 1"))
+        cluster.start(1)
+        title.is_refused("the source changed during the job")

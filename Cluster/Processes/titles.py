@@ -36,6 +36,13 @@ class Title:
         self.ask("PUT", f"uploads/{upload}", clip.read_bytes())
         self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), "preset": "veryfast", **recipe})["job_id"]
 
+    @classmethod
+    def of_job(cls, cluster, name, job_id):
+        """For a job that was created in another way."""
+        title = cls.__new__(cls)
+        title.cluster, title.name, title.id, title.token = cluster, name, job_id, cluster.token(USER, "content")
+        return title
+
     def ask(self, method, path, body=None):
         code, _, answer = request(method, f"{API}/{path}", body, token=self.token)
         self.expect(code < 300, f"{method} {path} answered {code}: {answer[:300]}")
