@@ -142,10 +142,10 @@ def test_only_unchanged_files_below_the_folder_are_encoded(directory):
 def test_the_cpu_limit_is_named_after_one_attempt(directory):
     masters, configuration = shared_folder(directory, "cpu_seconds: 1")
     ffmpeg("-f", "lavfi", "-i", "testsrc2=s=1920x1080:r=25:d=1", "-preset", "ultrafast", directory / "part.mp4")
-    ffmpeg("-stream_loop", 99, "-i", directory / "part.mp4", "-c", "copy", masters / "long.mp4")
+    ffmpeg("-stream_loop", 99, "-i", directory / "part.mp4", "-c", "copy", masters / "long.ts")
     with harness.running_cluster(directory, 1, configuration) as cluster:
         load_schema()
-        start_in_place(cluster, masters / "long.mp4").is_refused("more than encoding.cpu_seconds (1)")
+        start_in_place(cluster, masters / "long.ts").is_refused("more than encoding.cpu_seconds (1)")
 
 
 def test_chunks_of_a_telecined_source_are_sought(directory):

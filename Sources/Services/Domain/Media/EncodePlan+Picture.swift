@@ -11,20 +11,21 @@ import World
 extension EncodePlan {
   public static let thumbnailsFile = "thumbnails.raw"
 
-  /// The run that writes `thumbnailsFile` of all frames into `directory`, and prints what `EncodeProgress` and
+  /// The run that writes `thumbnailsFile` of some frames into `directory`, and prints what `EncodeProgress` and
   /// `ActivePicture` read.
   /// - Parameters:
   ///   - input: the clip's absolute path.
   ///   - directory: the attempt's own, absolute.
   ///   - thumbnail: the filters that make one of a frame.
   public func analysisCommand(
-    _ tools: MediaTools, input: String, directory: String, thumbnail: String
+    _ tools: MediaTools, input: String, directory: String, frames: Range<Int>, thumbnail: String
   ) -> ProcessCommand {
+    let seek = frames.lowerBound > 0 ? timeline.seek(to: frames.lowerBound) : nil
     let graph =
-      sourceFilters(from: nil) + ",\(standardFilters(0..<expectedFrames, from: nil)),"
+      sourceFilters(from: seek) + ",\(standardFilters(frames, from: seek)),"
       + "\(ActivePicture.filters(rate: timeline.rate)),\(thumbnail)[t]"
     let arguments =
-      tools.quietFFmpeg + ["-progress", "pipe:1"] + pictureInput(tools, input, from: nil) + ["-filter_complex", graph]
+      tools.quietFFmpeg + ["-progress", "pipe:1"] + pictureInput(tools, input, from: seek) + ["-filter_complex", graph]
       + Self.raw("t", Self.thumbnailsFile)
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
   }
@@ -139,6 +140,9 @@ public struct ActivePicture: Sendable {
     let parts = line.trimmingPrefix("lavfi.cropdetect.").split(separator: "=")
     if parts.count == 2, ["w", "h"].contains(parts[0]) { sides[parts[0]] = Int(parts[1]) }
   }
+
+  /// Grows to hold what another run has seen.
+  public mutating func merge(_ other: ActivePicture) { sides.merge(other.sides, uniquingKeysWith: max) }
 
   /// Nil where all is black.
   public var size: PixelSize? {

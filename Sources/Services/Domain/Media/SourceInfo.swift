@@ -56,6 +56,8 @@ public struct SourceInfo: Hashable, Sendable {
   let answer: String
   /// A transport or program stream: it begins anywhere, and knows no length.
   let isBroadcast: Bool
+  /// ffprobe's first name for the format, such as `mov` for QuickTime and MP4.
+  let container: String
   /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
   let lateFrames: Int
   let sizeBytes: Int64
@@ -89,6 +91,7 @@ extension SourceInfo {
     video.colour.take(sideData: [picture, document["frames"]?[0]].flatMap { $0?["side_data_list"]?.array ?? [] })
     remarks = video.colour.remarks
     isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
+    container = String(format["format_name"]?.string?.prefix { $0 != "," } ?? "")
     lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
     sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
     durationMicroseconds = isBroadcast ? nil : Self.claimedLength(of: picture, in: format)

@@ -23,23 +23,34 @@ public struct Survey: Sendable {
   private(set) var repeatedFields = 0
   /// The first thing that the decoder complained of.
   public var complaint: String?
+  private let isWindow: Bool
+  /// Only a window keeps them.
+  private var frameDurations: [Int64] = []
 
-  public init(_ source: SourceInfo) {
+  /// - Parameter isWindow: whether it is to be appended to another.
+  public init(_ source: SourceInfo, isWindow: Bool = false) {
     self.source = source
+    self.isWindow = isWindow
     tracks = [TrackTimes(isPicture: true)] + source.audio.map { _ in TrackTimes(isPicture: false) }
   }
 
   /// Whether the track of this place in `source.audio` has given any sound.
   public func hasHeard(_ number: Int) -> Bool { !tracks[number + 1].runs.isEmpty }
 
-  public func command(_ tools: MediaTools, input: String) -> ProcessCommand {
+  /// The run that lists the audio, and the video unless its frames are known already; nil if nothing is left.
+  public func command(_ tools: MediaTools, input: String) -> ProcessCommand? {
+    let outputs = (frameTimes.isEmpty ? picture : []) + source.audio.indices.flatMap(sound)
+    return outputs.isEmpty ? nil : command(tools, input, outputs)
+  }
+
+  private var picture: [String] {
     let mayBeFilm = source.video.claimedRates.contains(FrameRate.television)
     let fields = mayBeFilm ? "scale=160:ih:flags=area,idet,metadata=print:key=\(Self.repeatedKey):file=-:direct=1," : ""
-    let picture = [
+    let track = [
       "-map", "0:\(source.video.index)", "-vf", fields + "crop=2:2", "-fps_mode", "passthrough", "-enc_time_base",
       "1/1000000",
     ]
-    return command(tools, input, listed(picture, as: 0) + source.audio.indices.flatMap(sound))
+    return listed(track, as: 0)
   }
 
   /// The same for the first frame of one sound track: it finds out which of them has spoilt the whole.
@@ -47,10 +58,12 @@ public struct Survey: Sendable {
     command(tools, input, ["-frames:a", "1"] + sound(number))
   }
 
-  private func command(_ tools: MediaTools, _ input: String, _ outputs: [String]) -> ProcessCommand {
+  private func command(_ tools: MediaTools, _ input: String, _ outputs: [String], from time: Int64? = nil)
+    -> ProcessCommand
+  {
     let budget = source.budgetSeconds(frames: source.video.packetCount)
     return tools.command(
-      tools.quietFFmpeg + source.inputs(tools.input(input)) + outputs, clip: input, directory: nil,
+      tools.quietFFmpeg + source.inputs(tools.input(input), from: time) + outputs, clip: input, directory: nil,
       cpuSeconds: budget)
   }
 
@@ -76,12 +89,53 @@ public struct Survey: Sendable {
     if number > 0 {
       let microseconds = { (samples: Int64) in samples * 1000 / Int64(AudioPlan.sampleRate / 1000) }
       tracks[number].add(at: microseconds(time), lasting: microseconds(duration), units: duration)
-    } else if frameTimes.count < Self.maxFrames {
-      frameTimes.append(time)
-      lastFrameMicroseconds = duration
-      tracks[0].add(at: time, lasting: min(duration, TrackTimes.maxStepMicroseconds), units: 1)
+    } else {
+      addFrame(at: time, lasting: duration)
     }
   }
+
+  private mutating func addFrame(at time: Int64, lasting duration: Int64) {
+    guard frameTimes.count < Self.maxFrames else { return }
+    frameTimes.append(time)
+    if isWindow { frameDurations.append(duration) }
+    lastFrameMicroseconds = duration
+    tracks[0].add(at: time, lasting: min(duration, TrackTimes.maxStepMicroseconds), units: 1)
+  }
+
+  // MARK: In windows
+
+  /// A window repeats so many frames of the one before, to show that its seek was right.
+  public static let overlapFrames = 6
+
+  public var frameCount: Int { frameTimes.count }
+  /// An estimate of what `frameCount` will be.
+  public var packetCount: Int { source.video.packetCount }
+
+  /// The run that lists the last known frames again, and so many more.
+  public func command(_ tools: MediaTools, input: String, addingFrames count: Int) -> ProcessCommand {
+    let known = frameTimes.suffix(Self.overlapFrames)
+    // A little before the frame: a container rounds its times.
+    return command(
+      tools, input, ["-frames:v", "\(known.count + count)"] + picture, from: known.first.map { $0 - 1000 })
+  }
+
+  /// Adds the new frames of that run.
+  /// - Returns: false unless it continues the known frames, and in order. This survey is then of no use.
+  public mutating func append(window: Survey) -> Bool {
+    let known = frameTimes.suffix(Self.overlapFrames)
+    let times = window.frameTimes
+    guard times.starts(with: known), zip(times, times.dropFirst()).allSatisfy(<) else { return false }
+    for (time, duration) in zip(times, window.frameDurations).dropFirst(known.count) {
+      addFrame(at: time, lasting: duration)
+    }
+    repeatedFields += window.repeatedFields * (times.count - known.count) / max(1, times.count)
+    complaint = complaint ?? window.complaint
+    return true
+  }
+
+  /// Whether windows have left no part of the video out. QuickTime indexes every frame, and an edit list may hide some.
+  /// In other formats a seek may land in the wrong part.
+  public var isComplete: Bool { frameCount > 0 && (source.container == "mov" || frameCount == packetCount) }
 }
 
 /// So that other nodes come to the same plan without decoding the clip.
@@ -141,6 +195,17 @@ extension SourceInfo {
 
   /// What `-map` calls a sound of `inputs`.
   func specifier(of sound: AudioSource) -> String { "\(isReadApart(sound) ? 1 : 0):\(sound.index)" }
+
+  /// How many frames a slow machine decodes within the CPU limit of one run. Nil if one run will do, or must.
+  public func windowFrames(_ tools: MediaTools) -> Int? {
+    let frames = max(
+      Self.minWindowFrames, tools.maxEncodeCPUSeconds * 1_000_000 / (video.storedSize.width * video.storedSize.height))
+    return Self.indexedContainers.contains(container) && video.packetCount > frames ? frames : nil
+  }
+
+  private static let indexedContainers = ["mov", "mxf", "matroska"]
+  /// Fewer would cost less than starting ffmpeg and seeking.
+  private static let minWindowFrames = 48
 
   /// CPU seconds within which a slow machine has decoded the clip, and encoded so many frames of it.
   func budgetSeconds(frames: Int) -> Int {

@@ -55,6 +55,14 @@ extension Attempt {
       audios: zip(sounds, plan.audio).map { PublishedAudio(name: $0.file.name, plan: $1, track: $0.track) })
   }
 
+  private func inspect(_ plan: EncodePlan) async throws {
+    var inspection = Inspection(plan)
+    for (command, input) in inspection.commands(context.tools, directory: try absolute(directory)) {
+      try await run(command, input, for: .packaging) { inspection.take(line: $0) }
+    }
+    remarks += inspection.remarks()
+  }
+
   // MARK: Tracks
 
   private func join(_ takes: [Take], of findings: Findings, as name: String) async throws -> Written {

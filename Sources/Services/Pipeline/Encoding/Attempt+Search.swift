@@ -85,7 +85,7 @@ extension Attempt {
       do { try await decode(from: seek, thumbnail: ShotDetector.filters) } catch let failure as MediaFailure
         where failure.code == .badOutput
       { return false }
-      let seen = try await read(Thumbnails())
+      let seen = try await SourceAnalyser.read(Thumbnails(), in: self)
       return stretch.allSatisfy { shot in
         let (first, count) = (
           analysis.shots[shot].frames.lowerBound - frames.lowerBound, analysis.shots[shot].frames.count

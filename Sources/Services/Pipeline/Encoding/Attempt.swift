@@ -166,7 +166,7 @@ final class Attempt {
   }
 
   private func begin() async throws -> Outcome {
-    var analysis = try await analyse()
+    var analysis = try await SourceAnalyser.analyse(in: self)
     guard analysis.chunks.count == 1 else {
       (isPart, analysis.cost) = (true, cost)
       // The next task here need not fetch it again.

@@ -183,7 +183,8 @@ func clip(rate: Rational = Rational(24), frames: Int = 100, channels: [Int] = [2
 
   @Test func theCommandIsAnArgumentListWithLimits() throws {
     let plan = try EncodePlan(clip())
-    let command = plan.analysisCommand(tools, input: "/data/up load;rm", directory: "/data/work/1", thumbnail: "null")
+    let command = plan.analysisCommand(
+      tools, input: "/data/up load;rm", directory: "/data/work/1", frames: 0..<plan.expectedFrames, thumbnail: "null")
     let arguments = command.arguments
     #expect(arguments[0] == "/opt/ffmpeg")
     #expect(arguments.contains("-nostdin"))
