@@ -227,10 +227,10 @@ limits:
   hints_mib: 256
   # How many seconds media URLs stay valid after a stream's last renewal.
   media_pass_s: 600
-  # The largest uploaded source file.
-  upload_mib: 16384
+  # The largest source file.
+  upload_mib: 2097152
   # The total size of one uploader's source files that are waiting on this node.
-  uploads_mib: 131072
+  uploads_mib: 2097152
   # How many seconds pass before a player asks again which of its edge caches to use.
   steering_ttl_s: 10
 
@@ -333,7 +333,7 @@ encoding:
   workers: 1
   # How many cores all workers may use together; 0 means one per worker.
   threads: 0
-  # The CPU time limit of one ffmpeg run. An encode that exceeds it fails.
+  # The CPU time limit of one ffmpeg run. A job whose run exceeds it fails at once, and says so.
   cpu_seconds: 14400
   # The default profile of jobs created on this node: per_shot_optimal, per_title or fixed_ladder.
   profile: per_shot_optimal
@@ -344,6 +344,9 @@ encoding:
   chunk_s: 20
   # The loudness (EBU R 128) that audio is normalized to, as far as its peaks allow.
   loudness_lufs: -23
+  # Folders that every node has mounted at these absolute paths. Editors can encode any file below them
+  # without uploading it.
+  source_folders: []
 
 # Storage of published media.
 media:
@@ -357,6 +360,8 @@ media:
   # A file with the line ACCESS_KEY:SECRET_KEY, or an AWS credentials file, which may have a session
   # token. Reloaded on change.
   s3_credentials_file: ""
+  # Editors can encode any object of the bucket whose key starts with one of these.
+  s3_source_prefixes: [sources/]
 
 # Widevine, PlayReady and FairPlay instead of ClearKey. Must be the same on every node.
 drm:
