@@ -150,13 +150,18 @@ def test_the_cpu_limit_is_named_after_one_attempt(directory):
 
 def test_chunks_of_a_telecined_source_are_sought(directory):
     masters, configuration = shared_folder(directory, "chunk_s: 4, workers: 4")
-    film = "testsrc2=s=128x96:r=24000/1001:d=12.012,scroll=h=0.02"
+    film = "testsrc2=s=128x96:r=24000/1001:d=12.012,hue=s=0,format=yuv422p10,scroll=h=0.02"
     ffmpeg(
         "-f", "lavfi", "-i", f"{film},telecine,setfield=tff", "-c:v", "prores", "-flags", "+ildct", masters / "a.mov"
     )
     with harness.running_cluster(directory, 1, configuration) as cluster:
         load_schema()
-        title = start_in_place(cluster, masters / "a.mov").has_remarks("pulldown").plays(288, FILM).is_like(film, 28)
+        title = (
+            start_in_place(cluster, masters / "a.mov")
+            .has_remarks("pulldown")
+            .plays(288, FILM)
+            .is_like(f"{film},format=yuv420p", 30)
+        )
         assert title.job()["chunks"] == 3 and "wrong frames" not in cluster.log_tail(1, 1000)
 
 
