@@ -177,3 +177,17 @@ def test_nodes_and_edges_compress_playlists(directory):
             status, headers, packed = request("GET", url, headers={"Accept-Encoding": "gzip"})
             assert (status, headers["Content-Encoding"]) == (200, "gzip")
             assert gzip.decompress(packed) == plain and len(packed) < len(plain) / 4 and b"#EXTINF" in plain
+
+
+def test_config_check_refuses_folders_and_prefixes_that_expose_too_much(directory):
+    file = directory / "marquee.yaml"
+    start = "cluster_name: a\ndata_directory: data\nlisten: {address: 127.0.0.1}\n"
+    for line, key in {
+        "encoding: {source_folders: [/]}": "encoding.source_folders",
+        "encoding: {source_folders: [masters]}": "encoding.source_folders",
+        "media: {s3_source_prefixes: [media/]}": "media.s3_source_prefixes",
+        "media: {s3_source_prefixes: [m]}": "media.s3_source_prefixes",
+    }.items():
+        file.write_text(start + line)
+        done = subprocess.run([MARQUEE, "config", "check", file], capture_output=True, text=True)
+        assert done.returncode != 0 and f"{key} takes" in done.stdout + done.stderr, done
