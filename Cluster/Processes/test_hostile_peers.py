@@ -62,7 +62,8 @@ def hello(number, lane):
     """- Parameter number: of the address that it claims to have, on loopback."""
     host = uuid.uuid5(steady_inserts.NAMESPACE, f"stranger {number}").bytes
     claimed = prefixed(address(number).encode())
-    return struct.pack(">IBB", 0x4D514E31, 3, 4) + prefixed(b"marquee") + host + bytes(4) + claimed + struct.pack(">HB", 7000, lane)
+    # It offers every later protocol version too, so that a cluster at any feature level lets it in.
+    return struct.pack(">IBB", 0x4D514E31, 3, 255) + prefixed(b"marquee") + host + bytes(4) + claimed + struct.pack(">HB", 7000, lane)
 
 
 def row(number):
