@@ -186,7 +186,7 @@ let modules: [Module] = [
       "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Query", "Report", "Shots", "Subtitles", "Titles",
       "Web", "World",
     ], tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Services/Pipeline/Shots"),
+  Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback", imports: ["Base", "Media", "Query", "Titles", "Web", "World"],
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),

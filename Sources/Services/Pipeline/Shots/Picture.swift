@@ -69,6 +69,8 @@ struct Measures: Sendable {
   /// In a flash, or the first frame after one.
   var isFlash = false
 
+  init() {}
+
   init(_ thumbnail: [UInt8], after previous: [UInt8]) {
     let (width, height) = (2 * Picture.width, 2 * Picture.height)
     let (rows, columns) = (6..<height - 6, 9..<width - 9)

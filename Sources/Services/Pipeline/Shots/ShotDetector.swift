@@ -29,9 +29,13 @@ public struct ShotDetector: Sendable {
     }
   }
 
-  public consuming func finish() -> ShotList {
-    ShotList(transitions: timeline.transitions(), measures: timeline.measures)
-  }
+  public consuming func finish() -> ShotList { evidence.shotList(framesPerSecond: timeline.framesPerSecond) }
+
+  /// What it has measured so far.
+  public var evidence: ShotEvidence { ShotEvidence(measures: timeline.measures, dissolves: timeline.dissolves) }
+
+  /// A detector that starts so many frames early measures the rest as one that has seen the whole film.
+  public var warmUpFrames: Int { windowFrames }
 
   private func picture(_ frame: Int) -> Picture { window[frame % windowFrames] }
 

@@ -18,7 +18,7 @@ struct Timeline: Sendable {
   var measures: [Measures] = []
   /// All that might be one; many overlap.
   var dissolves: [Dissolve] = []
-  private let framesPerSecond: Double
+  let framesPerSecond: Double
 
   init(framesPerSecond: Double) { self.framesPerSecond = framesPerSecond > 0 ? min(framesPerSecond, 240) : 24 }
 

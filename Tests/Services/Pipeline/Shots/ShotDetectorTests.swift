@@ -1,3 +1,4 @@
+import Base
 import Testing
 
 @testable import Shots
@@ -55,6 +56,26 @@ private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(fr
   @Test func cutsAndJumpCutsAreFoundAtTheirFrames() {
     #expect(detect(held(one), held(two, 5), held(scene(2, tile: 8))).transitions == cuts(12, 17))
     #expect(detect(held(one), held(scene(1, left: 9))).transitions == cuts(12))
+  }
+
+  /// The second part starts within a flash, a dissolve, a fade, and at a cut.
+  @Test(arguments: [61, 62, 63, 80, 90, 96, 114, 120, 137]) func partsGiveWhatOnePassGives(border: Int) throws {
+    let (white, black) = (blank(235), blank(16))
+    let parts = [
+      held(one, 60), [white, white], held(one), blends(one, two, 23), held(two), blends(two, black, 5), held(black, 6),
+      blends(black, one, 5), held(one), held(two),
+    ]
+    let film = parts.flatMap { $0 }
+    func evidence(_ frames: ArraySlice<Thumbnail>) throws -> ShotEvidence {
+      var detector = ShotDetector(framesPerSecond: 24)
+      detector.take(frames.flatMap { $0 })
+      return try detector.evidence.encoded.withReader { try ShotEvidence(from: &$0) }
+    }
+    let overlap = ShotDetector(framesPerSecond: 24).warmUpFrames
+    var joined = try evidence(film[..<border])
+    joined.append(try evidence(film[(border - overlap)...]), overlap: overlap)
+    #expect(try joined.encoded == evidence(film[...]).encoded)
+    #expect(joined.shotList(framesPerSecond: 24).transitions.map(\.kind) == [.dissolve, .fade, .cut])
   }
 
   @Test func blackBarsHideNoCut() {
