@@ -259,10 +259,12 @@ public final class DeliveryService: Service {
       },
       Route(
         .get, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "fetchUpload",
-        summary: "Returns an uploaded source to the node that encodes it.",
-        answers: [(200, "The source file."), (404, "No such upload on this node.")], result: .binary
+        summary: "Returns an uploaded source, or one range of it, to a node that encodes it.",
+        answers: [(200, "The source file."), (206, "The range."), (404, "No such upload on this node.")],
+        result: .binary
       ) { request in
-        WebResponse(whole: try await self.disk.open(self.uploads.path(Self.uploadID(request)), .read))
+        let file = try await self.disk.open(self.uploads.path(Self.uploadID(request)), .read)
+        return WebResponse(file, range: request.head.value(of: "range"))
       },
       Route(
         .delete, MediaPath.upload("{upload_id:uuid}").text, access: .node, operation: "removeUpload",

@@ -41,4 +41,15 @@ extension WebResponse {
     head.add("Content-Type", "application/octet-stream")
     head.add("Cache-Control", "no-store")
   }
+
+  /// The whole file, unless the header `Range` asks for exactly one part of it.
+  init(_ file: any DiskFile, range header: String?) {
+    self.init(whole: file)
+    guard case .ranges(let ranges) = RangeRequest(header, sizeBytes: file.sizeBytes), ranges.count == 1 else { return }
+    let range = ranges[0]
+    var head = head
+    head.status = 206
+    head.add("Content-Range", "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.sizeBytes)")
+    self.init(head: head, parts: [.file(file, offset: range.lowerBound, count: Int64(range.count))])
+  }
 }
