@@ -27,6 +27,8 @@ NOT_RUN_HERE.add("backup abandon")
 NOT_RUN_HERE.add("index verify")
 # It needs an app's code; test_staff_totp.py reads its JSON.
 NOT_RUN_HERE.add("staff confirm")
+# It needs a job that has failed halfway; test_long_titles.py reads its JSON.
+NOT_RUN_HERE.add("job retry")
 
 
 def field_names(value):

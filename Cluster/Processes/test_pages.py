@@ -39,7 +39,7 @@ internal job-over leaving media-type member-stays method no-account no-filter no
 offset outdated overtaken precondition quota range request schema scope staff subject subtitle-tracks upload-there windows
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder totp-code totp-pause totp-required totp-unstarted
 edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
-bucket backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
+bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
 index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot""".split())
 
 

@@ -11,13 +11,18 @@ import World
 final class ScriptedTools: Processes {
   static let tools = MediaTools(ffmpegPath: "/tools/ffmpeg", ffprobePath: "/tools/ffprobe", maxEncodeTime: .seconds(40))
 
-  /// Two and a half seconds with sound. At a second a chunk, that is five stages on whatever nodes.
-  static let clip = [UInt8](
-    """
-    {"streams":[{"index":0,"codec_name":"h264","codec_type":"video","width":320,"height":180,"pix_fmt":"yuv420p",
-    "r_frame_rate":"24/1","avg_frame_rate":"24/1","time_base":"1/24"},{"index":1,"codec_name":"aac",
-    "codec_type":"audio","channels":2,"sample_rate":"44100"}],"format":{"format_name":"mov"},"frames":60}
-    """.utf8)
+  /// With sound. At a second a chunk, the short one has five stages on whatever nodes, and the long one has all.
+  static let clips = [clip(frames: 60), clip(frames: 60), clip(frames: 144)]
+
+  private static func clip(frames: Int) -> [UInt8] {
+    [UInt8](
+      """
+      {"streams":[{"index":0,"codec_name":"h264","codec_type":"video","width":320,"height":180,"pix_fmt":"yuv420p",
+      "r_frame_rate":"24/1","avg_frame_rate":"24/1","time_base":"1/24","nb_read_packets":\(frames)},{"index":1,
+      "codec_name":"aac","codec_type":"audio","channels":2,"sample_rate":"44100"}],
+      "format":{"format_name":"mov","duration":"\(Double(frames) / 24)"},"frames":\(frames)}
+      """.utf8)
+  }
 
   private unowned let process: SimulatedWorld
   private var lastID: Int32 = 0
@@ -72,7 +77,7 @@ final class ScriptedTools: Processes {
     } else if words.contains("aac") {
       act.files = [("\(folder)/a0.mp4", FragmentedFile.sound(channels: 2, frames: frames * 2000 / 1024 + 3))]
     } else {
-      act.output = words.contains("framecrc") ? Self.surveyed(frames) : [clip.text]
+      act.output = words.contains("framecrc") ? Self.surveyed(frames, by: command) : [clip.text]
     }
     return act
   }
@@ -93,10 +98,14 @@ final class ScriptedTools: Processes {
     return text.firstRange(of: name).flatMap { Int(text[$0.upperBound...].prefix(while: \.isNumber)) } ?? 0
   }
 
-  /// Each picture, and the sound in one piece.
-  private static func surveyed(_ frames: Int) -> [String] {
-    (0..<frames).map { "0, \(Survey.pictureMark), \($0 * 1_000_000 / 24), 41667" }
-      + ["0, \(Survey.pictureMark - 1), 0, \(frames * 2000)"]
+  /// Each picture that the command asks for, and the sound in one piece.
+  private static func surveyed(_ frames: Int, by command: ProcessCommand) -> [String] {
+    let end = number(behind: "trim=end=", in: command)
+    let wanted = number(behind: "-ss ", in: command)..<(end > 0 ? end : .max)
+    let times =
+      command.arguments.contains("-vf") ? (0..<frames).map { $0 * 1_000_000 / 24 }.filter(wanted.contains) : []
+    let sound = command.arguments.contains("-af") ? ["0, \(Survey.pictureMark - 1), 0, \(frames * 2000)"] : []
+    return times.map { "0, \(Survey.pictureMark), \($0), 41667" } + sound
   }
 
   /// Sprite sheets, a still, or its variants; nil where the command writes none of them.

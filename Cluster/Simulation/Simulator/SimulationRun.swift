@@ -71,7 +71,7 @@ public final class SimulationRun {
     options.partitions = swarm.partitions
     options.requestTimeout = .seconds(swarm.requestTimeoutSeconds)
     options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
-    options.clip = ScriptedTools.clip
+    options.clips = ScriptedTools.clips
     options.everyNodeHoldsAll =
       swarm.joins + swarm.moves + swarm.respreads == 0 && swarm.nodes == swarm.placement.total
     runner = WorkloadRunner(world: client.world, options: options, seed: cluster.simulation.random.next())

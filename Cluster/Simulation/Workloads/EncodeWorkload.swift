@@ -40,8 +40,9 @@ final class EncodeWorkload: Workload {
     let video = "clip-\(uploads)"
     let node = client.anyNode
     let upload = runner.world.entropy.uuid()
+    let clip = runner.options.clips[runner.random.below(runner.options.clips.count)]
     let sent = await client.ask(
-      .put, "/api/v1/uploads/\(upload)", bytes: runner.options.clip, as: Self.editor.name, scopes: Self.editor.scopes,
+      .put, "/api/v1/uploads/\(upload)", bytes: clip, as: Self.editor.name, scopes: Self.editor.scopes,
       node: node)
     guard let sent, sent.isSuccess else { return }
     let body = JSON.object(["video_id": .string(video), "upload_id": .string("\(upload)"), "title": .string(video)])

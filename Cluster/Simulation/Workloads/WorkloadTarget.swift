@@ -78,7 +78,7 @@ public struct WorkloadOptions: Sendable {
   /// Mints the tokens that services ask for.
   public var bearerTokens: BearerTokens?
   /// What editors upload.
-  public var clip: [UInt8] = []
+  public var clips: [[UInt8]] = [[]]
   /// Whether a torn batch is a broken promise.
   var batchesAreAtomic = true
 

@@ -68,7 +68,7 @@ extension Command {
     options.requestTimeout = .seconds(6)
     options.verifyAttempts = 10
     options.bearerTokens = try arguments.text("--secret-file").map { try BearerTokens(secretFile: $0) }
-    if let clip = arguments.text("--clip") { options.clip = try Files.read(clip, maxBytes: maxClipBytes) }
+    if let clip = arguments.text("--clip") { options.clips = [try Files.read(clip, maxBytes: maxClipBytes)] }
     if let list = arguments.text("--workloads") { options.workloads = list.split(separator: ",").map(String.init) }
     return options
   }

@@ -35,7 +35,10 @@ extension Command {
       .remote(["job", "priority"], "Sets an encode job's priority, from 0 to 9.", positions: ["JOB", "N"]) {
         let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
         return try change($0, .put, "steering", SteeringRequest(priority: priority).json)
-      }
+      },
+      .remote(["job", "retry"], "Continues a failed encode job from its finished tasks.", positions: ["JOB"]) {
+        try change($0, .post, "retry", nil)
+      },
     ]
   }
 
@@ -49,12 +52,17 @@ extension Command {
           OptionRule(
             name: "--quick-first", help: "Publish one fast rendition at once, then replace it with the full ladder."),
           OptionRule(name: "--in-place", help: "INPUT is in a folder that the nodes share; do not upload it."),
+          OptionRule(name: "--dry-run", help: "Show INPUT's tracks and the estimated cost, and encode nothing."),
           priority,
         ] + recipeOptions,
         notes:
           "INPUT is a file, or an object in the cluster's bucket: s3://BUCKET/KEY or s3:KEY. The same command resumes"
           + " an interrupted upload."
-      ) { try EncodeCommand($0).run() },
+      ) { arguments in
+        guard arguments.has("--dry-run") else { return try EncodeCommand(arguments).run() }
+        let recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
+        return try EncodeDryRun(input: arguments.words[0], recipe: recipe).result
+      },
       .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
         let client = try APIClient(arguments)
         let page = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0) }
@@ -93,7 +101,7 @@ extension Command {
   }
 
   /// Sends something to a part of a job, and shows the job.
-  private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON) throws
+  private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON?) throws
     -> CommandResult
   {
     guard let id = UUID(arguments.words[0]) else {
@@ -103,7 +111,7 @@ extension Command {
     let job = try RealLoop.run { world in
       let request = FetchRequest(
         method, client.url("/api/v1/encodes/\(id)/\(part)"),
-        headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8))
+        headers: client.headers(world, type: "application/json"), body: .bytes(body?.utf8 ?? []))
       return try await client.send(request, "the job", world: world)
     }
     return CommandResult(job, ContentText.jobs([EncodeJob(response: job)]))
@@ -125,11 +133,21 @@ enum ContentText {
     return words.filter { !$0.isEmpty }.joined(separator: ", ")
   }
 
-  /// `1200 of 14315 frames, 21.5 a second, 10:09 left`, as far as that is known.
+  /// `first pass 12 of 40, 21.5 frames a second, 10:09 left`, as far as that is known.
   static func pace(_ job: EncodeJob) -> String {
-    guard !isOver(job), let frames = job.frames, let done = job.framesDone else { return "" }
-    guard let rate = job.framesPerSecond, let left = job.secondsLeft else { return "\(done) of \(frames) frames" }
-    return "\(done) of \(frames) frames, \(rate) a second, \(minutes(left)) left"
+    guard !isOver(job) else { return "" }
+    var parts: [String] = []
+    if let stage = job.stage, let count = job.stageTasks, let done = job.stageTasksDone {
+      parts.append(stage.replacing("_", with: " ") + (count > 1 ? " \(done) of \(count)" : ""))
+    } else if let frames = job.frames, let done = job.framesDone {
+      parts.append("\(done) of \(frames) frames")
+    }
+    if let rate = job.framesPerSecond, let left = job.secondsLeft {
+      parts += [
+        "\(rate) frames a second", "\(left < 3600 ? minutes(left) : clockText(microseconds: left * 1_000_000)) left",
+      ]
+    }
+    return parts.joined(separator: ", ")
   }
 
   static func minutes(_ seconds: Int64) -> String { "\(seconds / 60):\("\(100 + seconds % 60)".dropFirst())" }
@@ -158,7 +176,11 @@ enum ContentText {
   /// A job's remarks, each behind its verdict, and who has overruled them.
   static func remarks(_ job: EncodeJob) -> [String] {
     guard let quality = job.quality?.value else { return [] }
-    let lines = quality.findings.map { "\($0.verdict)  \($0.text)" }
+    let lines = quality.findings.map { finding in
+      // In a short clip the place is soon found.
+      let place = finding.atMilliseconds.flatMap { $0 >= 60_000 ? " (at \(clockText(microseconds: $0 * 1000)))" : nil }
+      return "\(finding.verdict)  \(finding.text)\(place ?? "")"
+    }
     guard let overruling = quality.overruling else { return lines }
     return lines + ["overruled by \(overruling.editor): \(overruling.reason)"]
   }

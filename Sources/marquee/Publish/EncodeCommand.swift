@@ -60,7 +60,7 @@ struct EncodeCommand {
   }
 
   /// They are checked here too: the node would refuse them only after the upload.
-  private static func wishes(_ arguments: Arguments) throws -> EncodeRequest {
+  static func wishes(_ arguments: Arguments) throws -> EncodeRequest {
     func choices(_ name: String, _ known: [String], isList: Bool = false) throws -> [String]? {
       guard let text = arguments.text(name) else { return nil }
       let words = isList ? text.split(separator: ",").map(String.init) : [text]
@@ -205,8 +205,9 @@ struct EncodeCommand {
       throw CommandFailure("the node's response has no job state", status: APIClient.finalStatus)
     }
     if state == "failed" {
+      let retry = "\n  Finished work is kept for a day. Once the cause is fixed, run marquee job retry \(job.id)"
       throw CommandFailure(
-        "\(path) was not encoded: \(job.reason ?? "no reason was given")",
+        "\(path) was not encoded: \(job.reason ?? "no reason was given")" + (job.isRetryable == true ? retry : ""),
         status: APIClient.finalStatus)
     }
     if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }

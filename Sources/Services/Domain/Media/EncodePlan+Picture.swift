@@ -6,6 +6,7 @@
 //
 // argv only; nothing in it comes from a request but numbers that the plan has bounded.
 
+import Base
 import World
 
 extension EncodePlan {
@@ -37,19 +38,57 @@ extension EncodePlan {
   public func framesCommand(
     _ tools: MediaTools, input: String, directory: String, frames: Range<Int>, seek: Timeline.Seek?, thumbnail: String?
   ) -> ProcessCommand {
-    let high = ladders.first { $0.hdr != nil }
-    var graph = sourceFilters(from: seek)
-    var outputs = Self.raw("s", Self.framesFile(Coding()))
-    if let high {
-      let converting = ["scale=out_color_matrix=bt2020nc:out_range=tv", "format=\(high.pixelFormat)"]
-      let filters = converting + gridFilters(frames, from: seek)
-      graph += ",split[high][low];[high]\(filters.joined(separator: ","))[h];[low]null"
-      outputs += Self.raw("h", Self.framesFile(high))
-    }
-    graph += ",\(standardFilters(frames, from: seek))" + (thumbnail.map { ",split[s][same];[same]\($0)[t]" } ?? "[s]")
+    var graph = framesGraph(frames, from: seek)
+    var outputs = framesCodings.flatMap { Self.raw(Self.label($0), Self.framesFile($0)) }
+    graph += thumbnail.map { ",split[s][same];[same]\($0)[t]" } ?? "[s]"
     if thumbnail != nil { outputs += Self.raw("t", Self.thumbnailsFile) }
     let arguments = tools.quietFFmpeg + pictureInput(tools, input, from: seek) + ["-filter_complex", graph] + outputs
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
+  }
+
+  /// The run that writes all frames, compressed without loss, as a `partFile` for each part and `framesCodings`.
+  /// - Parameter starts: the first frame of each part but the first; at least one.
+  public func splitCommand(_ tools: MediaTools, input: String, directory: String, starts: [Int]) -> ProcessCommand {
+    let outputs = framesCodings.flatMap { coding in
+      [
+        "-map", "[\(Self.label(coding))]", "-fps_mode", "passthrough", "-threads", "1", "-c:v", "ffv1", "-g", "1",
+        "-fflags", "+bitexact", "-f", "segment", "-segment_format", "nut", "-segment_frames",
+        starts.map(String.init).joined(separator: ","), Self.partFile("%d", coding),
+      ]
+    }
+    let graph = ["-filter_complex", framesGraph(0..<expectedFrames, from: nil) + "[s]"]
+    return tools.command(
+      tools.quietFFmpeg + pictureInput(tools, input, from: nil) + graph + outputs, clip: input, directory: directory,
+      cpuSeconds: 2 * budgetSeconds)
+  }
+
+  public static func partFile(_ number: String, _ coding: Coding) -> String { "\(label(coding))\(number).nut" }
+
+  /// The run that writes what `framesCommand` would for one coding, from such a file.
+  /// - Parameter frames: counted from the part's start.
+  public func framesCommand(_ tools: MediaTools, part: String, directory: String, frames: Range<Int>, coding: Coding)
+    -> ProcessCommand
+  {
+    let graph = "[0:v]trim=start_frame=\(frames.lowerBound):end_frame=\(frames.upperBound)[s]"
+    let arguments =
+      tools.quietFFmpeg + tools.input(part) + ["-filter_complex", graph] + Self.raw("s", Self.framesFile(coding))
+    return tools.command(arguments, clip: part, directory: directory, cpuSeconds: budgetSeconds)
+  }
+
+  /// One for each file of frames: standard range, and high range if there is a ladder of it.
+  public var framesCodings: [Coding] { [Coding()] + ladders.filter { $0.hdr != nil }.prefix(1) }
+
+  private static func label(_ coding: Coding) -> String { coding.hdr == nil ? "s" : "h" }
+
+  /// High range ends in `[h]`. Standard range comes last, and has no label yet.
+  private func framesGraph(_ frames: Range<Int>, from seek: Timeline.Seek?) -> String {
+    var graph = sourceFilters(from: seek)
+    if let high = ladders.first(where: { $0.hdr != nil }) {
+      let converting = ["scale=out_color_matrix=bt2020nc:out_range=tv", "format=\(high.pixelFormat)"]
+      let filters = converting + gridFilters(frames, from: seek)
+      graph += ",split[high][low];[high]\(filters.joined(separator: ","))[h];[low]null"
+    }
+    return graph + ",\(standardFilters(frames, from: seek))"
   }
 
   static func framesFile(_ coding: Coding) -> String { coding.hdr == nil ? "standard.raw" : "high.raw" }
@@ -61,6 +100,9 @@ extension EncodePlan {
 
   /// What `framesCommand` writes for each frame.
   public var scratchBytes: Int { frameBytes(Coding()) + ladders.filter { $0.hdr != nil }.map(frameBytes).reduce(0, +) }
+
+  /// How many bytes of frames are decoded at once. Each run costs a seek, which is free only in an intra-only codec.
+  public var maxStretchBytes: Int64 { source.video.isIntraOnly ? 256 << 20 : 2 << 30 }
 
   private static func raw(_ label: String, _ file: String) -> [String] {
     ["-map", "[\(label)]", "-fps_mode", "passthrough", "-threads", "1", "-f", "rawvideo", file]
@@ -149,6 +191,17 @@ public struct ActivePicture: Sendable {
     let sound = 1...SourceInfo.maxSidePixels
     guard let width = sides["w"], let height = sides["h"], sound ~= width, sound ~= height else { return nil }
     return PixelSize(width, height)
+  }
+}
+
+extension ActivePicture: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    writer.count(size?.width ?? 0)
+    writer.count(size?.height ?? 0)
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    sides = try ["w": reader.number(), "h": reader.number()]
   }
 }
 

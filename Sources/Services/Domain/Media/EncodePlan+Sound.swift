@@ -13,20 +13,19 @@ extension EncodePlan {
   public func loudnessCommand(_ tools: MediaTools, input: String, track: Int) -> ProcessCommand {
     let arguments =
       tools.quietFFmpeg + source.inputs(tools.input(input))
-      + soundGraph(audio[track], track, decoder: 0, last: Loudness.filters) + [
+      + soundGraph(audio[track], track, last: Loudness.filters) + [
         "-map", "[a\(track)]", "-f", "null", "-",
       ]
     return tools.command(arguments, clip: input, directory: nil, cpuSeconds: budgetSeconds)
   }
 
-  /// The run that writes `audioFile` of each track into `directory`.
-  /// - Parameter gains: by track, decibels.
-  public func soundCommand(_ tools: MediaTools, input: String, directory: String, gains: [Double]) -> ProcessCommand {
+  /// The run that writes a track's `audioFile` into `directory`.
+  public func soundCommand(
+    _ tools: MediaTools, input: String, directory: String, track: Int, gainDecibels: Double
+  ) -> ProcessCommand {
     var arguments = tools.quietFFmpeg + source.inputs(tools.input(input))
-    for (number, index) in audio.indices.filter({ !audio[$0].isCopied }).enumerated() {
-      arguments += soundGraph(audio[index], index, decoder: number, last: "volume=\(gains[index])dB")
-    }
-    for (index, track) in audio.enumerated() { arguments += output(track, index) }
+    if !audio[track].isCopied { arguments += soundGraph(audio[track], track, last: "volume=\(gainDecibels)dB") }
+    arguments += output(audio[track], track)
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
   }
 
@@ -38,27 +37,28 @@ extension EncodePlan {
       directory: directory, cpuSeconds: budgetSeconds)
   }
 
+  /// The silence before a track. The encoder's priming is one frame more.
+  var leadSamples: Int64 { max(0, audioSamples(frames: reorderedFrames) - Int64(AudioPlan.frameSamples)) }
+
   /// To `[aINDEX]`, with silence in its gaps and up to the picture's end.
   /// - Parameter last: the filters that it ends with.
-  private func soundGraph(_ track: AudioPlan, _ index: Int, decoder: Int, last: String) -> [String] {
+  func soundGraph(_ track: AudioPlan, _ index: Int, last: String) -> [String] {
     let times = timeline.tracks[1 + (source.audio.firstIndex(of: track.source) ?? 0)]
-    // The encoder's priming is one frame of it.
-    let lead = max(0, audioSamples(frames: reorderedFrames) - Int64(AudioPlan.frameSamples))
     let slack = decimalSeconds(microseconds: TrackTimes.soundSlackMicroseconds)
     let filters = [
       "asetpts=" + times.expression(origin: timeline.origin),
-      "aresample=async=1:min_hard_comp=\(slack):first_pts=\(-lead)", "apad",
+      "aresample=async=1:min_hard_comp=\(slack):first_pts=\(-leadSamples)", "apad",
       "atrim=end_pts=\(audioSamples(frames: expectedFrames))", last,
     ]
     let layout = "aresample=\(AudioPlan.sampleRate):ochl=\(track.format.rawValue):osf=flt:rematrix_maxval=1"
     return [
       "-map", source.specifier(of: track.source), "-af", layout, "-c:a", "pcm_f32le", "-bsf", "setts=ts=N", "-f",
       "null", "-",
-      "-dec", "\(decoder):0", "-filter_complex", "[dec:\(decoder)]\(filters.joined(separator: ","))[a\(index)]",
+      "-dec", "0:0", "-filter_complex", "[dec:0]\(filters.joined(separator: ","))[a\(index)]",
     ]
   }
 
-  private func output(_ track: AudioPlan, _ index: Int) -> [String] {
+  func output(_ track: AudioPlan, _ index: Int) -> [String] {
     // What an edit list hides before the start is not copied.
     let fromStart = #"noise=amount=0:drop=lt(pts*tb\,-0.02),setts=ts=TS-STARTPTS"#
     let coding =

@@ -64,15 +64,15 @@ public struct EncodePlan: Sendable {
     timescale = rate.numerator * scale
     frameTicks = rate.denominator * scale
     for (sound, times) in zip(source.audio, timeline.tracks.dropFirst()) { add(sound, times) }
-    let preferred =
-      audio.firstIndex(where: \.source.isDefault) ?? audio.firstIndex { [.main, .original].contains($0.source.kind) }
-    if !audio.isEmpty { audio[preferred ?? 0].isDefault = true }
+    if let preferred = audio.firstIndex(where: { $0.source == source.defaultAudio }) {
+      audio[preferred].isDefault = true
+    }
   }
 
   /// Every player has stereo AAC; the others stand beside it.
   private mutating func add(_ sound: AudioSource, _ times: TrackTimes) {
     audio.append(AudioPlan(source: sound, format: .stereo))
-    guard sound.channels > 2 else { return }
+    guard sound.channels > 2, !(recipe.isQuick && recipe.isParallel) else { return }
     audio.append(AudioPlan(source: sound, format: .surround))
     guard sound.codec == "eac3" else { return }
     let fits = abs(times.start - timeline.origin) <= 20_000 && times.end - times.start >= timeline.length - 100_000
@@ -138,7 +138,6 @@ public struct EncodePlan: Sendable {
       + (ticks * Int64(AudioPlan.sampleRate) % timescale == 0 ? 0 : 1)
   }
 
-  /// Names of the tracks' files in an attempt's directory.
-  public func videoFile(_ rendition: Int) -> String { "v\(rendition).mp4" }
+  /// The file that `soundCommand` writes.
   public func audioFile(_ track: Int) -> String { "a\(track).mp4" }
 }

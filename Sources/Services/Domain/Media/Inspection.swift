@@ -21,18 +21,18 @@ public struct Inspection: Sendable {
 
   public init(_ plan: EncodePlan) { self.plan = plan }
 
-  /// The runs whose lines `take` reads, and the file that each looks at.
-  /// - Parameter directory: the encoder's, absolute.
-  public func commands(_ tools: MediaTools, directory: String) -> [(command: ProcessCommand, input: String)] {
+  /// The numbers of the tracks that it looks at.
+  public var rendition: Int { plan.rungs.count + plan.twins(plan.ladders[0]) - 1 }
+  public var audioTrack: Int? { plan.audio.firstIndex(where: \.isDefault) }
+
+  /// The run whose lines `take` reads.
+  /// - Parameter input: the absolute path of one of these tracks.
+  public func command(_ tools: MediaTools, input: String, isAudio: Bool) -> ProcessCommand {
     let pictures = "blackdetect=d=0:pix_th=0.04:pic_th=0.999,freezedetect=d=2,metadata=print:file=-"
     let sounds = "ebur128=metadata=1,silencedetect=d=2,ametadata=print:file=-"
-    var looks = [(file: plan.videoFile(plan.rungs.count + plan.twins(plan.ladders[0]) - 1), filters: pictures)]
-    if let track = plan.audio.firstIndex(where: \.isDefault) { looks.append((plan.audioFile(track), sounds)) }
-    return looks.map { look in
-      let input = "\(directory)/\(look.file)"
-      let arguments = tools.quietFFmpeg + tools.input(input) + ["-filter", look.filters, "-f", "null", "-"]
-      return (tools.command(arguments, clip: input, directory: nil, cpuSeconds: plan.budgetSeconds), input)
-    }
+    let arguments =
+      tools.quietFFmpeg + tools.input(input) + ["-filter", isAudio ? sounds : pictures, "-f", "null", "-"]
+    return tools.command(arguments, clip: input, directory: nil, cpuSeconds: plan.budgetSeconds)
   }
 
   /// Takes a line such as `lavfi.black_start=1.5`.

@@ -154,15 +154,18 @@ extension TrackFile {
   /// The sound's file: fragments cut where the picture's segments start, and ended where the picture ends.
   /// - Parameters:
   ///   - starts: the picture's segments' starts, and its end, in ticks of `timescale`.
+  ///   - spans: for a track that was encoded in spans, each one's file and its frames. The first is this file.
   /// - Throws: `badOutput` where the sound does not reach a cut.
-  public func packedAudio(_ track: AudioPlan, starts: [Int64], timescale: Int64) throws(MediaFailure) -> PackedTrack {
+  public func packedAudio(
+    _ track: AudioPlan, starts: [Int64], timescale: Int64, spans: [(file: TrackFile, frames: Range<Int>)] = []
+  ) throws(MediaFailure) -> PackedTrack {
     guard case .audio(let channels, let rate) = header.kind, rate == AudioPlan.sampleRate,
       track.isCopied || channels == track.channels,
       Int64(header.timescale) == Int64(AudioPlan.sampleRate)
     else {
       throw MediaFailure(.badOutput, "expected \(track.channels)-channel audio at \(AudioPlan.sampleRate) Hz")
     }
-    let samples = flattened()
+    let samples = spans.isEmpty ? flattened() : try joinedFrames(of: spans)
     let longest = Int64(AudioPlan.frameSamples) * (track.isCopied ? 2 : 1)
     guard samples.allSatisfy({ $0.duration > 0 && $0.duration <= longest }) else {
       throw MediaFailure(.badOutput, "an audio frame has an invalid duration")
@@ -172,7 +175,7 @@ extension TrackFile {
     for (number, bounds) in zip(cuts, cuts.dropFirst()).enumerated() where bounds.0 < bounds.1 {
       let run = samples[bounds.0..<bounds.1]
       let data = Self.merged(run)
-      let bytes = data.reduce(0) { $0 + $1.count }
+      let bytes = data.reduce(0) { $0 + $1.range.count }
       guard bytes < Self.maxSegmentBytes else {
         throw MediaFailure(.badOutput, "a segment is too large (\(bytes) bytes)")
       }
@@ -182,7 +185,9 @@ extension TrackFile {
       let start = max(0, run[run.startIndex].time - header.skippedTicks)
       let end = run[run.endIndex - 1].time + run[run.endIndex - 1].duration - header.skippedTicks
       segments.append(
-        Cut(media: [.bytes(head)] + data.map { .source($0) }, startTicks: start, durationTicks: end - start))
+        Cut(
+          media: [.bytes(head)] + data.map { .source($0.range, file: $0.file) }, startTicks: start,
+          durationTicks: end - start))
     }
     guard !segments.isEmpty, segments.allSatisfy({ $0.durationTicks > 0 }) else {
       throw MediaFailure(.badOutput, "the audio track is empty")
@@ -196,6 +201,22 @@ extension TrackFile {
     var duration: Int64
     var offset: Int64
     var size: UInt32
+    var file = 0
+  }
+
+  private func joinedFrames(of spans: [(file: TrackFile, frames: Range<Int>)]) throws(MediaFailure) -> [Frame] {
+    var frames: [Frame] = []
+    for (number, span) in spans.enumerated() {
+      guard span.file.header == header, span.frames.upperBound <= span.file.sampleCount else {
+        throw MediaFailure(.badOutput, "audio span \(number) is too short, or has other codec parameters")
+      }
+      for var frame in span.file.flattened()[span.frames] {
+        frame.time = frames.last.map { $0.time + $0.duration } ?? frame.time
+        frame.file = number
+        frames.append(frame)
+      }
+    }
+    return frames
   }
 
   private func flattened() -> [Frame] {
@@ -229,14 +250,14 @@ extension TrackFile {
     return cuts
   }
 
-  /// Ranges of the file that hold the frames, neighbours as one.
-  private static func merged(_ frames: ArraySlice<Frame>) -> [FileRange] {
-    var ranges: [FileRange] = []
+  /// Ranges of the files that hold the frames, neighbours as one.
+  private static func merged(_ frames: ArraySlice<Frame>) -> [(range: FileRange, file: Int)] {
+    var ranges: [(range: FileRange, file: Int)] = []
     for frame in frames {
-      if let last = ranges.last, last.end == frame.offset {
-        ranges[ranges.count - 1].count += Int64(frame.size)
+      if let last = ranges.last, last.file == frame.file, last.range.end == frame.offset {
+        ranges[ranges.count - 1].range.count += Int64(frame.size)
       } else {
-        ranges.append(FileRange(offset: frame.offset, count: Int64(frame.size)))
+        ranges.append((FileRange(offset: frame.offset, count: Int64(frame.size)), frame.file))
       }
     }
     return ranges

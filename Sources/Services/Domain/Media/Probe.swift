@@ -107,10 +107,13 @@ public enum Probe {
     + "white_point_y"
 
   /// Its streams and how many packets each has, as JSON.
-  public static func streams(_ tools: MediaTools, input: String, sizeBytes: Int64) -> ProcessCommand {
+  /// - Parameter countsPackets: that reads the whole source.
+  public static func streams(_ tools: MediaTools, input: String, sizeBytes: Int64, countsPackets: Bool = true)
+    -> ProcessCommand
+  {
     tools.command(
-      [tools.ffprobePath, "-v", "error", "-count_packets", "-show_entries", entries, "-of", "json"]
-        + tools.input(input),
+      [tools.ffprobePath, "-v", "error"] + (countsPackets ? ["-count_packets"] : [])
+        + ["-show_entries", entries, "-of", "json"] + tools.input(input),
       clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: sizeBytes))
   }
 

@@ -1,5 +1,7 @@
 // What is published has its content's name, so that no two files of one name differ, on whatever node.
 
+import Base
+
 /// A file below the media directory.
 public struct PublishedFile: Hashable, Sendable {
   /// Subtitles end in this, and the index of thumbnails in `vtt`.
@@ -54,5 +56,14 @@ public struct PublishedFile: Hashable, Sendable {
   public static func named(in text: String) -> [PublishedFile] {
     text.split { !$0.isLetter && !$0.isNumber && $0 != "." }.compactMap { PublishedFile(name: $0) }
       .filter { $0.type != keyType }
+  }
+}
+
+extension PublishedFile: ByteCodable {
+  public func encode(to writer: inout ByteWriter) { writer.lengthPrefixed(name) }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    guard let file = PublishedFile(name: try reader.lengthPrefixedString()) else { throw .badValue("a file's name") }
+    self = file
   }
 }

@@ -44,12 +44,14 @@ public struct Recipe: Hashable, Sendable {
   public var scoresOnTwoScreens = false
   /// Whether a source above 720p has an alternate rendition within 720p. Jobs of feature level 2 lack it.
   public var has720pAlternate = false
+  /// Whether a long title's analysis and tracks are tasks of their own. Jobs below feature level 4 lack it.
+  public var isParallel = false
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
   public init() {}
 
-  /// The fastest encode that makes the title playable, with the same audio and protection.
+  /// The fastest encode that makes the title playable, with the same protection.
   public var quick: Recipe {
     var quick = self
     quick.profile = .fixed
@@ -76,6 +78,7 @@ public struct Recipe: Hashable, Sendable {
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
       "two_screens": scoresOnTwoScreens ? true : nil, "alternate_720p": has720pAlternate ? true : nil,
+      "parallel": isParallel ? true : nil,
     ])
   }
 
@@ -98,5 +101,6 @@ public struct Recipe: Hashable, Sendable {
     isQuick = json["quick"]?.bool ?? false
     scoresOnTwoScreens = json["two_screens"]?.bool ?? false
     has720pAlternate = json["alternate_720p"]?.bool ?? false
+    isParallel = json["parallel"]?.bool ?? false
   }
 }

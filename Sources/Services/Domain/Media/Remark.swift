@@ -1,5 +1,7 @@
 // What an editor should know of an encode: what was not carried over, what was mended, what looks wrong.
 
+import Base
+
 /// What follows from a remark. The raw values are kept in rows and shown by the API.
 public enum Verdict: String, CaseIterable, Sendable {
   case pass
@@ -37,6 +39,28 @@ public struct Remark: Hashable, Sendable {
     self.text = text
     atMicroseconds = microseconds
   }
+}
+
+extension Remark: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    for field in [code.rawValue, verdict.rawValue, text] { writer.lengthPrefixed(field) }
+    writer.signedVarint(atMicroseconds ?? -1)
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    guard let code = Code(rawValue: try reader.lengthPrefixedString()),
+      let verdict = Verdict(rawValue: try reader.lengthPrefixedString())
+    else { throw .badValue("a finding") }
+    let text = try reader.lengthPrefixedString()
+    let time = try reader.signedVarint()
+    self.init(code, verdict, text, at: time < 0 ? nil : time)
+  }
+}
+
+/// `1:20:03`.
+public func clockText(microseconds: Int64) -> String {
+  let seconds = max(0, microseconds) / 1_000_000
+  return "\(seconds / 3600)" + [seconds / 60 % 60, seconds % 60].map { $0 < 10 ? ":0\($0)" : ":\($0)" }.joined()
 }
 
 /// `4.0 s`, without a sign.

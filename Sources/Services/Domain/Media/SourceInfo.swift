@@ -31,7 +31,10 @@ public struct VideoSource: Hashable, Sendable {
   var colour: Colour
   /// The lowest rate that could hold all timestamps, and the average, as far as ffprobe knows them.
   var claimedRates: [Rational]
-  var packetCount: Int
+  public internal(set) var packetCount: Int
+
+  /// Whether every frame is a key frame, as in the codecs of masters. A seek then costs nothing.
+  var isIntraOnly: Bool { ["prores", "dnxhd", "jpeg2000", "cfhd", "v210", "rawvideo"].contains(codec) }
 
   /// The picture as it is looked at: square pixels (wide ones widen it), turned upright.
   public var displaySize: PixelSize {
@@ -60,9 +63,15 @@ public struct SourceInfo: Hashable, Sendable {
   let container: String
   /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
   let lateFrames: Int
-  let sizeBytes: Int64
+  /// Whether all that describes its packets is at the file's start or end. MXF and fragmented MP4 spread it.
+  public let isReadableInParts: Bool
+  public let sizeBytes: Int64
+  /// The container's time of its first packet, which ffmpeg counts from.
+  let startMicroseconds: Int64
   /// The container's word for it; the frames decide.
-  let durationMicroseconds: Int64?
+  public let durationMicroseconds: Int64?
+  /// The same, or ffprobe's guess for a broadcast.
+  let statedMicroseconds: Int64?
   public private(set) var video: VideoSource
   public private(set) var audio: [AudioSource] = []
   public private(set) var subtitles: [SubtitleSource] = []
@@ -93,8 +102,12 @@ extension SourceInfo {
     isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
     container = String(format["format_name"]?.string?.prefix { $0 != "," } ?? "")
     lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
+    let listsEveryFrame = VideoSource.int(picture["nb_frames"]) == video.packetCount
+    isReadableInParts = container == "matroska" || container == "mov" && listsEveryFrame
+    startMicroseconds = Self.microseconds(format["start_time"]) ?? 0
     sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
-    durationMicroseconds = isBroadcast ? nil : Self.claimedLength(of: picture, in: format)
+    statedMicroseconds = Self.claimedLength(of: picture, in: format)
+    durationMicroseconds = isBroadcast ? nil : statedMicroseconds
     chapters = (document["chapters"]?.array ?? []).prefix(Chapter.maxCount).compactMap(Chapter.init)
     let programmes = (document["programs"]?.array ?? []).map { ($0["streams"]?.array ?? []).map { $0["index"] } }
     let own = programmes.count > 1 ? programmes.first { $0.contains(picture["index"]) } : nil
@@ -113,6 +126,24 @@ extension SourceInfo {
       return self
     }
     return try SourceInfo(ffprobe: known.adding([JSON.Member("frames", .array([first]))]).text)
+  }
+
+  /// The track that a player starts with if it knows no better.
+  var defaultAudio: AudioSource? {
+    audio.first(where: \.isDefault) ?? audio.first { [.main, .original].contains($0.kind) } ?? audio.first
+  }
+
+  /// The same source as if it had no other audio.
+  public func keepingDefaultAudio() throws(MediaFailure) -> SourceInfo {
+    guard let kept = defaultAudio, let known = try? JSON(parsing: answer) else { return self }
+    let streams = known["streams"]?.array?.filter {
+      $0["codec_type"] != "audio" || VideoSource.int($0["index"]) == kept.index
+    }
+    let reduced = JSON.present([
+      "streams": streams.map(JSON.array), "format": known["format"], "programs": known["programs"],
+      "chapters": known["chapters"], "frames": known["frames"],
+    ])
+    return try SourceInfo(ffprobe: reduced.text)
   }
 
   /// Goes on without a sound track that the encoder cannot read.
@@ -186,6 +217,22 @@ extension SourceInfo {
   static func microseconds(_ value: JSON?) -> Int64? {
     guard let text = value?.string, let seconds = Double(text), seconds.isFinite, abs(seconds) < 1e9 else { return nil }
     return Int64(exactly: (seconds * 1e6).rounded())
+  }
+}
+
+extension SourceInfo: ByteCodable {
+  public func encode(to writer: inout ByteWriter) {
+    writer.lengthPrefixed(answer)
+    writer.list(muteSounds) { $0.count($1) }
+  }
+
+  public init(from reader: inout ByteReader) throws(DecodeError) {
+    let answer = try reader.lengthPrefixedString()
+    guard let source = try? SourceInfo(ffprobe: answer) else { throw .badValue("ffprobe's answer") }
+    self = source
+    for index in try reader.list({ reader throws(DecodeError) in try reader.number() }) {
+      if let sound = audio.first(where: { $0.index == index }) { leaveOut(sound) }
+    }
   }
 }
 

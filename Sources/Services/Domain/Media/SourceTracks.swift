@@ -11,9 +11,9 @@ public struct AudioSource: Hashable, Sendable {
     case description
   }
 
-  let index: Int
-  let codec: String
-  let channels: Int
+  public let index: Int
+  public let codec: String
+  public let channels: Int
   let sampleRate: Int
   /// BCP 47; `und` where the clip does not say.
   public let language: String
@@ -47,7 +47,7 @@ public struct AudioSource: Hashable, Sendable {
 public struct SubtitleSource: Hashable, Sendable {
   private static let codecs = ["subrip", "ass", "ssa", "webvtt", "mov_text", "text"]
 
-  let index: Int
+  public let index: Int
   public let track: SubtitleTrack
   /// Into which `EncodePlan.subtitlesCommand` writes them.
   public var file: String { "s\(index).txt" }

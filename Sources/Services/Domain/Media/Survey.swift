@@ -13,7 +13,7 @@ public struct Survey: Sendable {
   public static let pictureMark: Int64 = -1_000_000_000_000
   private static let repeatedKey = "lavfi.idet.repeated.current_frame"
 
-  let source: SourceInfo
+  public let source: SourceInfo
   /// The picture, then `source.audio`.
   private(set) var tracks: [TrackTimes]
   /// The picture's, microseconds.
@@ -23,31 +23,32 @@ public struct Survey: Sendable {
   private(set) var repeatedFields = 0
   /// The first thing that the decoder complained of.
   public var complaint: String?
-  private let isWindow: Bool
-  /// Only a window keeps them.
-  private var frameDurations: [Int64] = []
 
-  /// - Parameter isWindow: whether it is to be appended to another.
-  public init(_ source: SourceInfo, isWindow: Bool = false) {
+  /// How far the listing has come, in microseconds from its first frame.
+  public var listedMicroseconds: Int64 { (frameTimes.last ?? 0) - (frameTimes.first ?? 0) }
+
+  public init(_ source: SourceInfo) {
     self.source = source
-    self.isWindow = isWindow
     tracks = [TrackTimes(isPicture: true)] + source.audio.map { _ in TrackTimes(isPicture: false) }
   }
 
   /// Whether the track of this place in `source.audio` has given any sound.
   public func hasHeard(_ number: Int) -> Bool { !tracks[number + 1].runs.isEmpty }
 
-  /// The run that lists the audio, and the video unless its frames are known already; nil if nothing is left.
-  public func command(_ tools: MediaTools, input: String) -> ProcessCommand? {
-    let outputs = (frameTimes.isEmpty ? picture : []) + source.audio.indices.flatMap(sound)
+  /// The run that lists the audio, and the video too if asked. Nil if there is nothing to list.
+  public func command(_ tools: MediaTools, input: String, withVideo: Bool) -> ProcessCommand? {
+    let outputs = (withVideo ? picture() : []) + source.audio.indices.flatMap(sound)
     return outputs.isEmpty ? nil : command(tools, input, outputs)
   }
 
-  private var picture: [String] {
+  /// - Parameter end: the time at which the listing stops, in microseconds.
+  func picture(until end: Int64? = nil) -> [String] {
+    let trim = end.map { "trim=end=\($0)us," } ?? ""
     let mayBeFilm = source.video.claimedRates.contains(FrameRate.television)
     let fields = mayBeFilm ? "scale=160:ih:flags=area,idet,metadata=print:key=\(Self.repeatedKey):file=-:direct=1," : ""
     let track = [
-      "-map", "0:\(source.video.index)", "-vf", fields + "crop=2:2", "-fps_mode", "passthrough", "-enc_time_base",
+      "-map", "0:\(source.video.index)", "-vf", trim + fields + "crop=2:2", "-fps_mode", "passthrough",
+      "-enc_time_base",
       "1/1000000",
     ]
     return listed(track, as: 0)
@@ -58,7 +59,7 @@ public struct Survey: Sendable {
     command(tools, input, ["-frames:a", "1"] + sound(number))
   }
 
-  private func command(_ tools: MediaTools, _ input: String, _ outputs: [String], from time: Int64? = nil)
+  func command(_ tools: MediaTools, _ input: String, _ outputs: [String], from time: Int64? = nil)
     -> ProcessCommand
   {
     let budget = source.budgetSeconds(frames: source.video.packetCount)
@@ -77,15 +78,20 @@ public struct Survey: Sendable {
     return track + ["-bsf", "setts=pts=PTS:dts=\(mark)", "-flush_packets", "1", "-f", "framecrc", "pipe:1"]
   }
 
-  /// Takes `0, MARK, TIME, DURATION, ...`, a picture's in microseconds and a sound's in samples; other lines are
-  /// ignored.
-  public mutating func take(line: String) {
-    if line.hasPrefix(Self.repeatedKey), !line.hasSuffix("neither") { repeatedFields += 1 }
+  static func reportsRepeatedField(_ line: String) -> Bool { line.hasPrefix(repeatedKey) && !line.hasSuffix("neither") }
+
+  /// Reads `0, MARK, TIME, DURATION, ...`. Track 0 is the video, in microseconds; audio is in samples.
+  static func frame(in line: String) -> (track: Int, time: Int64, duration: Int64)? {
     let words = line.utf8.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") }
     let numbers = words.prefix(4).compactMap { Int64(Substring($0)) }.filter { $0.magnitude < 1 << 48 }
-    guard numbers.count == 4, case let number = Int(Self.pictureMark - numbers[1]), tracks.indices.contains(number)
-    else { return }
-    let (time, duration) = (numbers[2], min(max(0, numbers[3]), 1 << 32))
+    guard numbers.count == 4 else { return nil }
+    return (Int(pictureMark - numbers[1]), numbers[2], min(max(0, numbers[3]), 1 << 32))
+  }
+
+  /// Takes a line that a `command` prints.
+  public mutating func take(line: String) {
+    if Self.reportsRepeatedField(line) { repeatedFields += 1 }
+    guard let (number, time, duration) = Self.frame(in: line), tracks.indices.contains(number) else { return }
     if number > 0 {
       let microseconds = { (samples: Int64) in samples * 1000 / Int64(AudioPlan.sampleRate / 1000) }
       tracks[number].add(at: microseconds(time), lasting: microseconds(duration), units: duration)
@@ -97,52 +103,38 @@ public struct Survey: Sendable {
   private mutating func addFrame(at time: Int64, lasting duration: Int64) {
     guard frameTimes.count < Self.maxFrames else { return }
     frameTimes.append(time)
-    if isWindow { frameDurations.append(duration) }
     lastFrameMicroseconds = duration
     tracks[0].add(at: time, lasting: min(duration, TrackTimes.maxStepMicroseconds), units: 1)
   }
 
-  // MARK: In windows
-
-  /// A window repeats so many frames of the one before, to show that its seek was right.
-  public static let overlapFrames = 6
-
-  public var frameCount: Int { frameTimes.count }
-  /// An estimate of what `frameCount` will be.
-  public var packetCount: Int { source.video.packetCount }
-
-  /// The run that lists the last known frames again, and so many more.
-  public func command(_ tools: MediaTools, input: String, addingFrames count: Int) -> ProcessCommand {
-    let known = frameTimes.suffix(Self.overlapFrames)
-    // A little before the frame: a container rounds its times.
-    return command(
-      tools, input, ["-frames:v", "\(known.count + count)"] + picture, from: known.first.map { $0 - 1000 })
-  }
-
-  /// Adds the new frames of that run.
-  /// - Returns: false unless it continues the known frames, and in order. This survey is then of no use.
-  public mutating func append(window: Survey) -> Bool {
-    let known = frameTimes.suffix(Self.overlapFrames)
-    let times = window.frameTimes
-    guard times.starts(with: known), zip(times, times.dropFirst()).allSatisfy(<) else { return false }
-    for (time, duration) in zip(times, window.frameDurations).dropFirst(known.count) {
-      addFrame(at: time, lasting: duration)
+  /// What decoding would find if the source were as its container says. Nil if that tells no length or rate.
+  public init?(expectedOf source: SourceInfo) {
+    guard let length = source.statedMicroseconds, length > 0, let rate = source.video.claimedRates.last, rate.double > 0
+    else { return nil }
+    self.init(source)
+    let step = 1e6 / rate.double
+    for frame in 0..<Int(min(Double(Self.maxFrames), max(1, (Double(length) / step).rounded()))) {
+      addFrame(at: Int64((Double(frame) * step).rounded()), lasting: Int64(step))
     }
-    repeatedFields += window.repeatedFields * (times.count - known.count) / max(1, times.count)
-    complaint = complaint ?? window.complaint
-    return true
+    for number in tracks.indices.dropFirst() {
+      tracks[number].add(at: 0, lasting: length, units: length / 1000 * Int64(AudioPlan.sampleRate / 1000))
+    }
   }
 
-  /// Whether windows have left no part of the video out. QuickTime indexes every frame, and an edit list may hide some.
-  /// In other formats a seek may land in the wrong part.
-  public var isComplete: Bool { frameCount > 0 && (source.container == "mov" || frameCount == packetCount) }
+  /// Takes frames that were listed apart from the audio.
+  /// - Precondition: it has none yet.
+  public mutating func add(_ frames: FrameList) {
+    precondition(frameTimes.isEmpty, "the video was surveyed twice")
+    for (time, duration) in zip(frames.times, frames.durations) { addFrame(at: time, lasting: duration) }
+    repeatedFields = frames.repeatedFields
+    complaint = frames.complaint ?? complaint
+  }
 }
 
 /// So that other nodes come to the same plan without decoding the clip.
 extension Survey: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
-    writer.lengthPrefixed(source.answer)
-    writer.list(source.muteSounds) { $0.count($1) }
+    source.encode(to: &writer)
     for track in tracks { track.encode(to: &writer) }
     for (time, before) in zip(frameTimes, [0] + frameTimes) { writer.signedVarint(time - before) }
     writer.count(Int(lastFrameMicroseconds))
@@ -151,12 +143,7 @@ extension Survey: ByteCodable {
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
-    let answer = try reader.lengthPrefixedString()
-    guard var source = try? SourceInfo(ffprobe: answer) else { throw .badValue("ffprobe's answer") }
-    for index in try reader.list({ reader throws(DecodeError) in try reader.number() }) {
-      if let sound = source.audio.first(where: { $0.index == index }) { source.leaveOut(sound) }
-    }
-    self.init(source)
+    self.init(try SourceInfo(from: &reader))
     for index in tracks.indices { tracks[index] = try TrackTimes(from: &reader, isPicture: index == 0) }
     for _ in 0..<tracks[0].units {
       let time = try (frameTimes.last ?? 0) &+ reader.signedVarint()
@@ -195,17 +182,6 @@ extension SourceInfo {
 
   /// What `-map` calls a sound of `inputs`.
   func specifier(of sound: AudioSource) -> String { "\(isReadApart(sound) ? 1 : 0):\(sound.index)" }
-
-  /// How many frames a slow machine decodes within the CPU limit of one run. Nil if one run will do, or must.
-  public func windowFrames(_ tools: MediaTools) -> Int? {
-    let frames = max(
-      Self.minWindowFrames, tools.maxEncodeCPUSeconds * 1_000_000 / (video.storedSize.width * video.storedSize.height))
-    return Self.indexedContainers.contains(container) && video.packetCount > frames ? frames : nil
-  }
-
-  private static let indexedContainers = ["mov", "mxf", "matroska"]
-  /// Fewer would cost less than starting ffmpeg and seeking.
-  private static let minWindowFrames = 48
 
   /// CPU seconds within which a slow machine has decoded the clip, and encoded so many frames of it.
   func budgetSeconds(frames: Int) -> Int {

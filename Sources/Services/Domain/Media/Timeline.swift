@@ -132,7 +132,14 @@ public struct Timeline: Sendable {
     return Seek(frame: later - 2, time: frameTimes[later - 2] - 1000, firstFrame: firstFrame, cycleStart: cycleStart)
   }
 
-  func microseconds(ofFrame frame: Int) -> Int64 {
+  /// The part of the source that is decoded for some frames of the title.
+  public func sourceSpan(of frames: Range<Int>) -> SourceSpan {
+    let end = origin + microseconds(ofFrame: frames.upperBound)
+    let after = tracks[0].mending(frameTimes).firstIndex { $0 > end }
+    return SourceSpan(from: seek(to: frames.lowerBound)?.time, to: after.map { frameTimes[$0] })
+  }
+
+  public func microseconds(ofFrame frame: Int) -> Int64 {
     scaled(Int64(frame) * rate.denominator, by: 1_000_000, over: rate.numerator)
   }
 

@@ -47,7 +47,7 @@ public struct ToolErrors: Sendable {
       }
       return MediaFailure(
         .cpuLimit,
-        "one run needs more than encoding.cpu_seconds (\(cpu.capSeconds)). Raise it on every node, and encode again")
+        "one run needs more than encoding.cpu_seconds (\(cpu.capSeconds)). Raise it on every node, and try again")
     }
     if let shortage { return MediaFailure(.encoderFailed, shortage) }
     switch status {

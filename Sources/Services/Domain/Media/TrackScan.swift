@@ -13,6 +13,9 @@ public struct FileRange: Hashable, Sendable {
     self.count = count
   }
 
+  /// As the HTTP header `Range` has it.
+  public var headerValue: String { "bytes=\(offset)-\(end - 1)" }
+
   public var end: Int64 { offset + count }
 }
 

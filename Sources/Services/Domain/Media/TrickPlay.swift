@@ -22,7 +22,7 @@ public struct TrickPlay: Sendable {
   /// The frames that each thumbnail stands for.
   let spans: [Range<Int>]
   /// The frame that each thumbnail shows.
-  public internal(set) var frames: [Int]
+  public var frames: [Int]
 
   public init(_ title: PublishedTitle) {
     rung =

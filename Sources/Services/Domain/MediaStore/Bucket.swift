@@ -73,6 +73,16 @@ public struct Bucket {
     guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no object \(key)") }
   }
 
+  /// A part of an object, with the same failures.
+  public func get(_ key: String, entityTag: String?, range: FileRange) async throws(MediaFailure) -> [UInt8] {
+    let headers = [FetchHeader("Range", range.headerValue)] + (entityTag.map { [FetchHeader("If-Match", $0)] } ?? [])
+    let answer = try await ask(
+      .get, key, headers: headers, maxBytes: range.count + 1 << 16, passing: { $0.isMissingKey || $0.status == 412 })
+    if answer.status == 412 { throw MediaFailure.sourceChanged(key) }
+    guard answer.isSuccess else { throw MediaFailure(.clipGone, "the bucket has no object \(key)") }
+    return answer.body
+  }
+
   /// - Parameter path: below the disk's root.
   /// - Throws: `bucketFailed`, `DiskFailure`.
   public func put(_ file: PublishedFile, from path: String) async throws {

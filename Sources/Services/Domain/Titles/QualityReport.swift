@@ -9,7 +9,7 @@ public struct QualityReport: APIObject, Sendable {
     var code: String
     public var verdict: String
     public var text: String
-    var atMilliseconds: Int64?
+    public var atMilliseconds: Int64?
 
     public init(_ remark: Remark) {
       self.init(code: remark.code.rawValue, verdict: remark.verdict.rawValue, text: remark.text)

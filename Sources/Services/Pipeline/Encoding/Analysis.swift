@@ -1,4 +1,4 @@
-// What a job's first task finds out, and all the others go by: the clip's frames, its shots, and who takes which.
+// What a job's analysis finds out, and all the others go by: the clip's frames, its shots, and who takes which.
 
 import Base
 import Media
@@ -12,10 +12,31 @@ struct Analysis: Sendable {
   let plan: EncodePlan
   /// At least one.
   let shots: [Shot]
-  /// By shot, of its thumbnails: whoever decodes it again knows by this that it has the same frames.
+  /// By shot, of its thumbnails: whoever decodes it again knows by this that it has the same frames. All are 0 if the
+  /// video was not decoded for the analysis.
   let digests: [UInt64]
   let activePicture: PixelSize?
   var cost = Cost()
+  /// Whether the analysis had no seek to show that the source can be sought. It is not stored.
+  var wasOneRun = false
+  /// By rendition: its ladder, and its rung as the search counts.
+  let numbers: [(ladder: Int, rung: Int)]
+
+  init(survey: Survey, plan: EncodePlan, shots: [Shot], digests: [UInt64], activePicture: PixelSize?) {
+    self.survey = survey
+    self.plan = plan
+    self.shots = shots
+    self.digests = digests
+    self.activePicture = activePicture
+    numbers = plan.renditions.map { rendition in
+      let rung = plan.rungs.firstIndex(of: rendition.twinOf ?? rendition.rung) ?? 0
+      return (
+        plan.ladders.firstIndex(of: rendition.coding) ?? 0, rendition.twinOf == nil ? rung : plan.rungs.count + rung - 1
+      )
+    }
+  }
+
+  var hasDigests: Bool { digests.contains { $0 != 0 } }
 
   func seconds(_ shot: Int) -> Double { Double(shots[shot].frames.count) / plan.timeline.rate.double }
   func startSeconds(of shot: Int) -> Double { Double(shots[shot].frames.lowerBound) / plan.timeline.rate.double }
@@ -68,9 +89,8 @@ extension Analysis {
   }
 
   init(from reader: inout ByteReader, _ recipe: Recipe) throws(DecodeError) {
-    survey = try Survey(from: &reader)
+    let survey = try Survey(from: &reader)
     guard let plan = try? EncodePlan(survey, recipe) else { throw .badValue("survey") }
-    self.plan = plan
     var (shots, digests, end): ([Shot], [UInt64], Int) = ([], [], 0)
     for _ in 0..<(try reader.count(max: reader.remaining)) {
       let frames = try end..<end + max(1, reader.count(max: plan.expectedFrames))
@@ -81,33 +101,8 @@ extension Analysis {
       end = frames.upperBound
     }
     guard end == plan.expectedFrames else { throw .badValue("shots") }
-    (self.shots, self.digests) = (shots, digests)
     let size = PixelSize(try reader.number(), try reader.number())
-    activePicture = size.width > 0 ? size : nil
+    self.init(survey: survey, plan: plan, shots: shots, digests: digests, activePicture: size.width > 0 ? size : nil)
     cost = try Cost(from: &reader)
-  }
-}
-
-/// What a title's thumbnails show, taken piece by piece.
-struct Thumbnails: Sendable {
-  var detector: ShotDetector?
-  /// By frame.
-  private(set) var digests: [UInt64] = []
-
-  init(detector: ShotDetector? = nil) { self.detector = detector }
-
-  /// - Parameter bytes: of whole thumbnails.
-  mutating func take(_ bytes: [UInt8]) {
-    detector?.take(bytes)
-    for start in stride(from: 0, to: bytes.count, by: ShotDetector.frameBytes) {
-      digests.append(Self.mixed(bytes[start...].prefix(ShotDetector.frameBytes)))
-    }
-  }
-
-  func digest(of frames: Range<Int>) -> UInt64 { Self.mixed(digests[frames.clamped(to: digests.indices)]) }
-
-  /// FNV-1a: it is to notice an accident, not an enemy.
-  private static func mixed(_ values: ArraySlice<some BinaryInteger>) -> UInt64 {
-    values.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64(truncatingIfNeeded: $1)) &* 0x100_0000_01B3 }
   }
 }

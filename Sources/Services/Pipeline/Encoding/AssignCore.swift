@@ -39,6 +39,8 @@ struct AssignCore: Core {
   static let maxSilenceMilliseconds: Int64 = 20_000
   /// Milliseconds that a task rests after a failed attempt, times the attempts so far.
   static let restMilliseconds: Int64 = 5000
+  /// Copying less takes no longer than waiting for a busy worker.
+  static let largeSourceBytes: Int64 = 64 << 20
 
   private var workers: [WorkerRecord]
   private let live: Set<String>
@@ -139,8 +141,16 @@ struct AssignCore: Core {
     func rank(_ worker: WorkerRecord) -> (Int, Int, Int, String) {
       (worker.running, worker.id == task.attempt?.worker ? 1 : 0, worker.id == job.uploadNode ? 0 : 1, worker.id)
     }
-    return workers.indices.filter { workers[$0].running < workers[$0].slots }
+    let home = Self.home(of: task, in: job).flatMap { home in workers.firstIndex { $0.id == home && $0.slots > 0 } }
+    return (home.map { [$0] } ?? Array(workers.indices)).filter { workers[$0].running < workers[$0].slots }
       .min { rank(workers[$0]) < rank(workers[$1]) }
+  }
+
+  /// The worker that a task's first attempt waits for, because any other would have to copy a large source whole.
+  private static func home(of task: TaskRecord, in job: JobRecord) -> String? {
+    guard job.source?.path == nil, (job.sourceBytes ?? 0) >= largeSourceBytes, task.attempt == nil else { return nil }
+    if task.id.number == 0 { return job.source == nil ? job.uploadNode : nil }
+    return task.stage.kind.readsWholeSource ? job.tasks[0].attempt?.worker : nil
   }
 
   func checkInvariants() throws(BrokenInvariant) {

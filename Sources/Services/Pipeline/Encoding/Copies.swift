@@ -54,9 +54,7 @@ final class Copies {
   func fetchClip(of job: JobRecord, to absolutePath: String) async throws(MediaFailure) {
     let room = max(1, min(maxUploadBytes, (try? await world.disk.space())?.spareBytes ?? .max))
     if let key = job.source?.key {
-      guard let bucket = files.bucket else {
-        throw MediaFailure(.bucketFailed, "this node has no bucket (set media.s3_url)")
-      }
+      let bucket = try bucket()
       do { return try await bucket.get(key, entityTag: job.source?.version, to: absolutePath, maxBytes: room) } catch {
         throw error.code == .unsupported && room < maxUploadBytes ? .noRoom : error
       }
@@ -70,14 +68,41 @@ final class Copies {
       throw error == .tooLarge(maxBodyBytes: room) && room < maxUploadBytes
         ? .noRoom : MediaFailure(.fetchFailed, "\(error)")
     }
+    try Self.check(response)
+  }
+
+  /// A part of a job's source, from the same place.
+  func fetch(_ range: FileRange, ofSourceOf job: JobRecord) async throws(MediaFailure) -> [UInt8] {
+    if let key = job.source?.key { return try await bucket().get(key, entityTag: job.source?.version, range: range) }
+    guard let address = directory.liveAddress(ofNode: job.uploadNode) else { throw MediaFailure(.clipAway) }
+    let response: FetchResponse
+    do {
+      response = try await files.others.ask(
+        .get, .upload("\(job.uploadID)"), at: address, headers: [FetchHeader("Range", range.headerValue)],
+        maxBytes: max(range.count, 1 << 16))
+    } catch { throw MediaFailure(.fetchFailed, "\(error)") }
+    try Self.check(response)
+    return response.body
+  }
+
+  private func bucket() throws(MediaFailure) -> Bucket {
+    guard let bucket = files.bucket else {
+      throw MediaFailure(.bucketFailed, "this node has no bucket (set media.s3_url)")
+    }
+    return bucket
+  }
+
+  private static func check(_ response: FetchResponse) throws(MediaFailure) {
     if response.status == 404 { throw MediaFailure(.clipGone) }
     guard response.isSuccess else { throw MediaFailure(.fetchFailed, "HTTP status \(response.status)") }
   }
 
-  /// The host ID of a live node that has a completed upload.
-  func holder(ofUpload upload: UUID) async -> String? {
-    if (try? await world.disk.status("\(paths.uploads)/\(upload)"))?.isDirectory == false { return localHostID }
-    return await files.others.holder(of: .upload("\(upload)"))?.node.hostID
+  /// A live node that has a completed upload.
+  func holder(ofUpload upload: UUID) async -> (hostID: String, sizeBytes: Int64)? {
+    if let status = try? await world.disk.status("\(paths.uploads)/\(upload)"), !status.isDirectory {
+      return (localHostID, status.sizeBytes)
+    }
+    return await files.others.holder(of: .upload("\(upload)")).map { ($0.node.hostID, $0.sizeBytes) }
   }
 
   /// Forgets an upload that is used up, wherever it is. What cannot be reached stays until its node sweeps.

@@ -29,6 +29,10 @@ public struct EncodeJob: APIListItem {
   public var framesDone: Int?
   public var framesPerSecond: Double?
   public var secondsLeft: Int64?
+  public var stage: String?
+  public var stageTasks: Int?
+  public var stageTasksDone: Int?
+  public var isRetryable: Bool?
 
   public mutating func list(_ field: inout APIFields) {
     field("job_id", &id, format: "uuid")
@@ -52,6 +56,10 @@ public struct EncodeJob: APIListItem {
     field("frames_done", &framesDone)
     field("frames_per_second", &framesPerSecond, "Average speed across all nodes since the job started.")
     field("seconds_left", &secondsLeft)
+    field("stage", &stage, "The kind of tasks that are running.", kind: .oneOf(Stage.Kind.allCases.map(\.rawValue)))
+    field("stage_tasks", &stageTasks, "How many tasks that stage has.")
+    field("stage_tasks_done", &stageTasksDone)
+    field("retryable", &isRetryable, "The job has failed, and can continue from its finished tasks for a day.")
   }
 }
 

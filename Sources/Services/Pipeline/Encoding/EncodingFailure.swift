@@ -17,6 +17,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case noJob
   /// The job has come to this end.
   case over(String)
+  /// With the job's state.
+  case notRetryable(String)
   /// The job is not held.
   case notHeld
   /// A later job has published its title.
@@ -45,6 +47,12 @@ extension EncodingFailure: ProblemConvertible {
     case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
     case .noJob: Problem(404, "no-job", "No such job")
     case .over(let state): Problem(409, "job-over", "The job has already ended", "Its state is \(state).")
+    case .notRetryable(let state):
+      Problem(
+        409, "not-retryable", "The job cannot be retried",
+        state == TaskState.failed.shownName
+          ? "It has no finished work, its source is at fault, or it failed over a day ago. Start a new encode."
+          : "Its state is \(state). Only a failed job can be retried.")
     case .notHeld: Problem(409, "not-held", "The job is not held", "Only a job that QC has held can be overruled.")
     case .outdated:
       Problem(409, "outdated", "A newer encode of this title is published", "To replace it, encode this source again.")

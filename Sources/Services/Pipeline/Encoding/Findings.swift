@@ -12,6 +12,8 @@ struct Cost: Equatable, Sendable {
 
   var seconds: [Part: Double] = [:]
 
+  var total: Double { Part.allCases.reduce(0) { $0 + seconds[$1, default: 0] } }
+
   static func += (sum: inout Cost, more: Cost) { sum.seconds.merge(more.seconds, uniquingKeysWith: +) }
 }
 
@@ -22,7 +24,7 @@ struct Place: Hashable, Sendable {
 }
 
 /// An encode of a shot.
-struct Take: Equatable, Sendable {
+struct Take: Hashable, Sendable {
   /// Whose size it has; a rung above may be the one that publishes it.
   var place: Place
   /// The rendition that has asked for it.
@@ -47,6 +49,8 @@ struct Findings: Equatable, Sendable {
   /// Empty until all shots are probed.
   var planned: [Place: Point] = [:]
   var cost = Cost()
+
+  var withoutTakes: Findings { Findings(planned: planned, cost: cost) }
 
   mutating func add(_ take: Take) { takes[take.place, default: []].append(take) }
 
@@ -85,16 +89,6 @@ extension Analysis {
     numbers.indices.contains(place.rendition) ? numbers[place.rendition] : (0, -1)
   }
   func isTwin(_ place: Place) -> Bool { ladderAndRung(place).1 >= plan.rungs.count }
-
-  /// By rendition.
-  private var numbers: [(ladder: Int, rung: Int)] {
-    plan.renditions.map { rendition in
-      let rung = plan.rungs.firstIndex(of: rendition.twinOf ?? rendition.rung) ?? 0
-      return (
-        plan.ladders.firstIndex(of: rendition.coding) ?? 0, rendition.twinOf == nil ? rung : plan.rungs.count + rung - 1
-      )
-    }
-  }
 
   func subject(_ shot: Int, ladder: Int, _ findings: Findings) -> LadderSearch.Subject {
     LadderSearch.Subject(
@@ -137,9 +131,9 @@ extension Analysis {
 
   /// The takes that are published, by rendition and shot.
   /// - Parameter findings: they cover all.
-  func chosen(_ findings: Findings) -> [[Take]] {
-    plan.renditions.indices.map { rendition in
-      shots.indices.compactMap { shot in
+  func chosen(_ findings: Findings, of shots: Range<Int>) -> [[Take]] {
+    numbers.indices.map { rendition in
+      shots.compactMap { shot in
         let place = Place(shot: shot, rendition: rendition)
         guard let planned = findings.planned[place] else { return findings.takes[place]?.first }
         let (ladder, rung) = ladderAndRung(place)
@@ -169,7 +163,7 @@ extension Findings: ByteCodable {
     func ordered<Value>(_ all: [Place: Value]) -> [(key: Place, value: Value)] {
       all.sorted { ($0.key.shot, $0.key.rendition) < ($1.key.shot, $1.key.rendition) }
     }
-    writer.list(packs) { $0.lengthPrefixed($1.name) }
+    writer.list(packs) { $1.encode(to: &$0) }
     writer.list(ordered(takes).flatMap(\.value)) { writer, take in
       write(take.place, take.point, to: &writer)
       for value in [take.scores.harmonic, take.scores.firstPercentile, take.cpuSeconds, take.scoringSeconds] {
@@ -191,10 +185,7 @@ extension Findings: ByteCodable {
         Point(factor: reader.real(0...100), kbps: reader.real(1e-9...1e12), vmaf: reader.real(-1e6...100), size: size)
       )
     }
-    packs = try reader.list { reader throws(DecodeError) in
-      guard let file = PublishedFile(name: try reader.lengthPrefixedString()) else { throw .badValue("a pack's name") }
-      return file
-    }
+    packs = try reader.list { reader throws(DecodeError) in try PublishedFile(from: &reader) }
     for _ in 0..<(try reader.count(max: reader.remaining)) {
       let (place, point) = try read(&reader)
       let scores = try Scores(mean: point.vmaf, harmonic: reader.real(-1...101), firstPercentile: reader.real(0...100))

@@ -84,13 +84,13 @@ final class InterimReports {
     defer { requests -= 1 }
     guard let job = try await store.job(id) else { throw EncodingFailure.noJob }
     guard !job.isOver, job.chunks > 0 else { return InterimReport() }
-    let analysis = try await result(of: .analysis, in: job) { [recipe = job.recipe] reader throws(DecodeError) in
+    let analysis = try await result(of: Stage(.analysis), in: job) { [recipe = job.recipe] reader throws(DecodeError) in
       try Analysis(from: &reader, recipe)
     }
     guard let analysis else { return InterimReport() }
-    let isPlanned = job.tasks[job.number(of: .plan)].state == .done
+    let isPlanned = job.task(for: Stage(.plan))?.state == .done
     var all = Findings()
-    for stage in (0..<job.chunks).map(Stage.probes) + (isPlanned ? [.plan] : []) {
+    for stage in isPlanned ? [Stage(.plan)] : (0..<job.chunks).map({ Stage(.firstPass, $0) }) {
       all +=
         try await result(of: stage, in: job) { reader throws(DecodeError) in try Findings(from: &reader) }
         ?? Findings()
@@ -102,11 +102,12 @@ final class InterimReports {
   private func result<Value: Sendable>(
     of stage: Stage, in job: JobRecord, _ decode: @escaping @Sendable (inout ByteReader) throws(DecodeError) -> Value
   ) async throws -> Value? {
-    guard let piece = job.tasks[job.number(of: stage)].result else { return nil }
+    guard let task = job.task(for: stage), let piece = task.result else { return nil }
     let scratch = "\(work)/\(world.entropy.uuid())"
     defer { world.disk.remove(scratch) { _ in } }
     try await world.disk.makeDirectories(work)
-    do { try await pieces.fetch(piece, of: job.id, through: scratch) } catch is MediaFailure {
+    do { try await pieces.fetch(piece, of: job.id, from: task.attempt?.worker, through: scratch) } catch is MediaFailure
+    {
       throw Problem.busy("No node that has this job's results can be reached.")
     }
     let path = "\(pieces.directory(of: job.id))/\(piece.name)"

@@ -29,11 +29,11 @@ final class JobManager {
   /// - Parameter title: the title's name in the catalog; nil leaves the catalog alone.
   /// - Throws: `noUpload` without the clip; `leaving`; `level`; `noEncoder`; `store`.
   func createJob(
-    _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, recipe: Recipe? = nil,
-    priority: Int = 0
+    _ id: UUID, videoID: String, title: String?, uploadID: UUID, source: StoredSource? = nil, sourceBytes: Int64 = 0,
+    recipe: Recipe? = nil, priority: Int = 0
   ) async throws(EncodingFailure) -> JobRecord {
-    let uploadNode = source == nil ? await context.copies.holder(ofUpload: uploadID) : context.localHostID
-    guard let uploadNode else { throw .noUpload }
+    let holder = source == nil ? await context.copies.holder(ofUpload: uploadID) : (context.localHostID, sourceBytes)
+    guard let (uploadNode, sizeBytes) = holder else { throw .noUpload }
     if source == nil, context.directory.members().contains(where: { $0.hostID == uploadNode && $0.isLeaving }) {
       throw .leaving
     }
@@ -43,6 +43,7 @@ final class JobManager {
     }
     recipe.scoresOnTwoScreens = context.directory.featureLevel >= .three
     recipe.has720pAlternate = context.directory.featureLevel >= .three
+    recipe.isParallel = context.directory.featureLevel >= .four
     try await checkEncoders(for: recipe)
     do throws(QueryFailure) {
       // A title with a ladder is playable already.
@@ -51,7 +52,7 @@ final class JobManager {
     let job = JobRecord(
       id: id, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode,
       createdAt: TimeUUIDs.milliseconds(of: id) ?? 0, tasks: [TaskRecord(id: TaskID(job: id, number: 0))],
-      source: source, recipe: recipe, priority: priority)
+      source: source, sourceBytes: recipe.isParallel ? sizeBytes : nil, recipe: recipe, priority: priority)
     do throws(QueryFailure) {
       try await store.insert(job)
       if let quick = job.quickJob { try await store.insert(quick) }
@@ -118,6 +119,18 @@ final class JobManager {
     } else if let state {
       try await store.steer(id, isPaused: state == .paused)
     }
+    return try await self.job(id)
+  }
+
+  /// Continues a failed job from its finished tasks.
+  /// - Throws: `noJob`, `notRetryable`, `outdated`, and what the store does.
+  func retry(_ id: UUID) async throws -> JobRecord {
+    let job = try await job(id)
+    guard job.isRetryable, store.nowMilliseconds < job.retryDeadline else {
+      throw EncodingFailure.notRetryable(job.state.shownName)
+    }
+    guard try await !store.isOutdated(job) else { throw EncodingFailure.outdated }
+    try await store.retry(job)
     return try await self.job(id)
   }
 

@@ -2,7 +2,7 @@
 // rows say what is left to do.
 //
 // A job is a clip and its tasks; a task is what one worker does at a time; an attempt is one worker's try at a
-// task. A job begins with one task, which says how many chunks there are, and with that which other tasks.
+// task. `Stage` says which tasks there are.
 
 import Base
 import Media
@@ -45,27 +45,6 @@ enum TaskState: String, Hashable, Sendable, CaseIterable {
   var isTaken: Bool { self != .queued && !isFinal }
 }
 
-/// What a task is for. Those of one kind are worked on side by side, when all of the kinds before are done.
-enum Stage: Hashable, Sendable {
-  case analysis
-  /// With its chunk's number.
-  case probes(Int)
-  case plan
-  case finals(Int)
-  case assembly
-
-  /// About how far a job is when its tasks of this kind begin and end. No two kinds have the same.
-  var percents: ClosedRange<Int> {
-    switch self {
-    case .analysis: 0...6
-    case .probes: 6...76
-    case .plan: 76...77
-    case .finals: 77...95
-    case .assembly: 95...100
-    }
-  }
-}
-
 /// Names a task.
 struct TaskID: Hashable, Sendable, CustomStringConvertible {
   var job: UUID
@@ -89,6 +68,7 @@ struct AttemptRecord: Hashable, Sendable {
 
 struct TaskRecord: Hashable, Sendable {
   var id: TaskID
+  var stage = Stage(.analysis)
   var state = TaskState.queued
   /// The last one; nil if no worker was named yet.
   var attempt: AttemptRecord?
@@ -100,9 +80,12 @@ struct TaskRecord: Hashable, Sendable {
   var quality: String?
   /// The piece that it has made for later tasks.
   var result: PublishedFile?
-  /// The first task has the title's frames, and when its last attempt began, in milliseconds since the Unix epoch.
+  /// The title's, in the tasks of the analysis that know them.
   var frames: Int?
+  /// Its last attempt's start, in milliseconds since the Unix epoch. Below feature level 4 only the first task has it.
   var beganAt: Int64?
+  /// What the tools of its last attempt have used. Jobs below feature level 4 lack it.
+  var cpuMilliseconds: Int64?
 
   /// `failure` for people.
   var reason: String? {
@@ -126,6 +109,8 @@ public struct JobRecord: Hashable, Sendable {
   var tasks: [TaskRecord]
   /// Nil for an upload. Otherwise no node has the source, and `uploadID` is the job's own ID.
   var source: StoredSource?
+  /// Jobs below feature level 4 lack it.
+  var sourceBytes: Int64?
   var recipe = Recipe()
   /// The higher job's tasks are given out first.
   var priority = 0
@@ -141,33 +126,21 @@ public struct JobRecord: Hashable, Sendable {
     let quickID = UUID(high: TimeUUIDs.first(atMilliseconds: createdAt - 1).high, low: id.low ^ id.high >> 32)
     return JobRecord(
       id: quickID, videoID: videoID, title: title, uploadID: uploadID, uploadNode: uploadNode, createdAt: createdAt - 1,
-      tasks: [TaskRecord(id: TaskID(job: quickID, number: 0))], source: source, recipe: recipe.quick,
+      tasks: [TaskRecord(id: TaskID(job: quickID, number: 0))], source: source, sourceBytes: sourceBytes,
+      recipe: recipe.quick,
       priority: Self.priorities.upperBound)
   }
 
-  /// 0: the first task is the only one, or the only one so far.
-  var chunks: Int { max(0, tasks.count - 3) / 2 }
-  static func tasks(ofChunks chunks: Int) -> Int { chunks == 0 ? 1 : 2 * chunks + 3 }
+  /// 0 until the analysis is done, and if the first task is the only one.
+  var chunks: Int { count(of: .firstPass) }
 
-  func stage(of number: Int) -> Stage {
-    if number == 0 { return .analysis }
-    if number <= chunks { return .probes(number - 1) }
-    if number == chunks + 1 { return .plan }
-    return number < tasks.count - 1 ? .finals(number - chunks - 2) : .assembly
-  }
+  func count(of kind: Stage.Kind) -> Int { tasks.count { $0.stage.kind == kind } }
 
-  func number(of stage: Stage) -> Int {
-    switch stage {
-    case .analysis: 0
-    case .probes(let chunk): 1 + chunk
-    case .plan: chunks + 1
-    case .finals(let chunk): chunks + 2 + chunk
-    case .assembly: tasks.count - 1
-    }
-  }
+  /// Nil where that step has no task of its own.
+  func task(for stage: Stage) -> TaskRecord? { tasks.first { $0.stage == stage } }
 
-  /// What it is doing while its shots are probed: the fixed ladder's probes are its encodes.
-  var probing: TaskState { recipe.profile == .fixed ? .encoding : .searching }
+  /// Whether its audio, renditions and thumbnails are tasks of their own.
+  var hasTrackTasks: Bool { count(of: .packaging) > 0 }
 
   /// It publishes.
   var lastTask: TaskRecord { tasks[tasks.count - 1] }
@@ -175,11 +148,21 @@ public struct JobRecord: Hashable, Sendable {
   /// Whether nothing is left to do.
   var isOver: Bool { state.isFinal }
 
-  /// Those that are not done, of the first kind that has any.
+  /// Whether it has finished tasks, and its failure may be cured: by repairing a node, a setting or a mount.
+  var isRetryable: Bool {
+    guard recipe.isParallel, tasks.count > 1, state == .failed else { return false }
+    return foremost.failure.map { !$0.code.rulesOutSource && $0.code != .sourceChanged } ?? true
+  }
+
+  /// Until when its finished tasks' results are kept after a failure, in milliseconds since the Unix epoch.
+  var retryDeadline: Int64 { (tasks.compactMap(\.attempt?.heardAt).max() ?? createdAt) + 86_400_000 }
+
+  /// Those that are not done, and wait for no other.
   var dueTasks: [TaskRecord] {
     let open = tasks.filter { $0.state != .done }
-    guard let first = open.first.map({ stage(of: $0.id.number).percents }) else { return [] }
-    return Array(open.prefix { stage(of: $0.id.number).percents == first })
+    let openKinds = Set(open.map(\.stage.kind))
+    let dueKinds = openKinds.filter { $0.needs.isDisjoint(with: openKinds) }
+    return open.filter { dueKinds.contains($0.stage.kind) }
   }
 
   /// The task that says how far the job is.
@@ -187,7 +170,9 @@ public struct JobRecord: Hashable, Sendable {
     if lastTask.state == .done || lastTask.state == .held { return lastTask }
     let failed = tasks.first { $0.state == .failed } ?? tasks.first { givenUp == .failed && $0.failure != nil }
     let due = dueTasks
-    return failed ?? due.first(where: \.state.isTaken) ?? due.first ?? lastTask
+    let video = due.filter { !$0.stage.kind.isSideWork }
+    let shown = video.isEmpty ? due : video
+    return failed ?? shown.first(where: \.state.isTaken) ?? shown.first ?? lastTask
   }
 
   /// How far it is. What was published all the same counts more than that somebody has given it up.
@@ -197,23 +182,13 @@ public struct JobRecord: Hashable, Sendable {
     if let givenUp { return givenUp }
     if task.state == .failed { return .failed }
     if isPaused { return .paused }
-    guard chunks > 0, task.state == .queued || task.state == .assigned else { return task.state }
     // Between two tasks it is not back in the queue.
-    let percents = stage(of: task.id.number).percents
-    return percents == Stage.assembly.percents
-      ? .packaging : percents == Stage.finals(0).percents ? .encoding : probing
+    let isBetweenTasks = tasks.count > 1 && (task.state == .queued || task.state == .assigned)
+    return isBetweenTasks ? task.stage.kind.state(recipe) : task.state
   }
 
   /// 0 to 100.
-  var progress: Double {
-    guard chunks > 0, lastTask.state != .done else { return Double(lastTask.progressPercent) }
-    return tasks.reduce(0) { sum, task in
-      let stage = stage(of: task.id.number)
-      let alike = [.analysis, .plan, .assembly].contains(stage) ? 1 : chunks
-      let done = task.state == .done ? 100 : task.progressPercent
-      return sum + Double((stage.percents.count - 1) * done) / Double(100 * alike)
-    }
-  }
+  var progress: Double { JobProgress(self).percent }
 
   /// As the API shows it.
   var shown: EncodeJob {
@@ -228,20 +203,14 @@ public struct JobRecord: Hashable, Sendable {
     job.sourceKey = source?.key
     job.sourcePath = source?.path
     job.quality = try? task.quality.map { APIVerbatim(try JSON(parsing: $0)) }
-    addPace(to: &job)
+    job.isRetryable = isRetryable ? true : nil
+    if tasks.count > 1, !isOver {
+      let alike = tasks.filter { $0.stage.kind == task.stage.kind }
+      job.stage = task.stage.kind.rawValue
+      job.stageTasks = alike.count
+      job.stageTasksDone = alike.count { $0.state == .done }
+    }
+    JobProgress(self).addPace(to: &job)
     return job
-  }
-
-  /// As if each frame went through all stages before the next began; by the clocks of those who work on it.
-  private func addPace(to job: inout EncodeJob) {
-    guard let frames = tasks[0].frames else { return }
-    let done = Double(frames) * progress / 100
-    let heardAt = tasks.compactMap(\.attempt?.heardAt).max() ?? 0
-    let seconds = (Double(heardAt) - Double(tasks[0].beganAt ?? heardAt)) / 1000
-    let rate = done >= 1 && seconds >= 1 && !isOver && !isPaused ? done / seconds : nil
-    job.frames = frames
-    job.framesDone = Int(done)
-    job.framesPerSecond = rate.map { ($0 * 10).rounded() / 10 }
-    job.secondsLeft = rate.map { Int64(min((Double(frames) - done) / $0, 1e9)) }
   }
 }

@@ -11,7 +11,18 @@ struct JobRoutes {
   let sources: SourceResolver
   let uploads: UploadSweeper
 
-  var routes: [Route] { jobRoutes + [steeringRoute, overrulingRoute] }
+  var routes: [Route] { jobRoutes + [steeringRoute, retryRoute, overrulingRoute] }
+
+  private var retryRoute: Route {
+    Route(
+      .post, "/api/v1/encodes/{job_id:uuid}/retry", access: .content, operation: "retryEncode",
+      summary: "Continues a job that failed within the last day. Its finished tasks are not repeated.",
+      answers: [
+        (200, "The job."), (400, "job_id is not a UUID."), (404, "No such job."),
+        (409, "The job cannot be retried, or a newer encode is published."), (503, "Too few nodes are up."),
+      ], result: .response(EncodeJob.self)
+    ) { WebResponse(try await manager.retry($0.parameter("job_id").uuid()).shown) }
+  }
 
   private var steeringRoute: Route {
     Route(
@@ -61,8 +72,8 @@ struct JobRoutes {
         ],
         result: .response(EncodeJob.self)
       ) { request in
-        let source = try await sources.source(in: request.json)
-        let upload = source == nil ? try request.json["upload_id"].uuid() : request.ids.time
+        let found = try await sources.source(in: request.json)
+        let upload = found == nil ? try request.json["upload_id"].uuid() : request.ids.time
         let job = try await uploads.removingRefused(upload) {
           var wanted = EncodeRequest.blank
           // The target limits floor_vmaf even if the request names none.
@@ -72,8 +83,9 @@ struct JobRoutes {
           // A title that is encoded anew, as for its subtitles, is not to become clear by oversight.
           recipe.protection = try await store.protection(of: wanted.videoID)
           return try await manager.createJob(
-            request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, source: source,
-            recipe: wanted.recipe.applied(to: recipe), priority: wanted.priority ?? 0)
+            request.ids.time, videoID: wanted.videoID, title: wanted.title, uploadID: upload, source: found?.source,
+            sourceBytes: found?.sizeBytes ?? 0, recipe: wanted.recipe.applied(to: recipe),
+            priority: wanted.priority ?? 0)
         }
         var response = WebResponse(job.shown, status: 202)
         response.head.add("Location", "/api/v1/encodes/\(job.id)")

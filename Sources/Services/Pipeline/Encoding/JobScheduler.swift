@@ -69,7 +69,10 @@ final class JobScheduler {
       context.logger.info("encode task is waiting", ["task": task.description, "reason": "\(failure)"])
       try await store.release(task, failure)
     case .fail(let task, let failure): try await fail(task, failure)
-    case .close(let job): try await store.close(job)
+    case .close(let id):
+      try await store.close(id)
+      // An editor may have retried it since this round read it.
+      if let job = try await store.job(id), !job.isOver { try await store.reopen(job) }
     }
   }
 

@@ -11,14 +11,15 @@ extension JobStore {
       A job is a partition, with a row for each task and its last attempt. state and failure hold codes. outcome
       (done, held or failed) is separate from state, so that a late heartbeat cannot undo it; failed is written at
       timestamp 1 and held at 2, so that done wins. quality is the QC verdict and findings, as JSON. result names the
-      piece that a task made. The first task's chunks says which other tasks there are.
+      piece that a task made. A task's next_tasks, or the first task's chunks, says which tasks follow.
       """,
       """
       (job_id UUID, video_id TEXT STATIC, title TEXT STATIC, upload_id UUID STATIC, upload_node TEXT STATIC,
       created_at TIMESTAMP STATIC, task INT, state TEXT, outcome TEXT, progress_percent INT, attempt INT, attempt_id
       UUID, worker TEXT, heard_at TIMESTAMP, failure TEXT, failure_details TEXT, quality TEXT, source_key TEXT STATIC,
       recipe TEXT STATIC, priority INT STATIC, paused BOOLEAN STATIC, given_up TEXT STATIC, result TEXT, chunks INT,
-      frames INT, began_at TIMESTAMP, source_path TEXT STATIC, source_version TEXT STATIC, PRIMARY KEY ((job_id), task))
+      frames INT, began_at TIMESTAMP, source_path TEXT STATIC, source_version TEXT STATIC, source_bytes BIGINT STATIC,
+      next_tasks TEXT, cpu_ms BIGINT, PRIMARY KEY ((job_id), task))
       """,
       isFormat1: { $0.contains("attempt_id") && !$0.contains("task") }),
     ServiceTable(

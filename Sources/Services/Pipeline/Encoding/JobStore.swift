@@ -79,9 +79,13 @@ final class JobStore {
 
   /// Writes a new job, lists it as open, and only then for clients: one that they find will be worked on.
   func insert(_ job: JobRecord) async throws(QueryFailure) {
-    // Below feature level 4, which a version needs, the table may lack these columns.
-    let newer: [CQLValue] = job.source?.version.map { [.text(job.source?.path), .text($0)] } ?? []
-    let columns = newer.isEmpty ? "" : ", source_path, source_version"
+    // Below feature level 4 these are null, and the table may lack their columns.
+    let optional: [(column: String, value: CQLValue?)] = [
+      ("source_path", job.source?.path.map { .text($0) }), ("source_version", job.source?.version.map { .text($0) }),
+      ("source_bytes", job.sourceBytes.map { .bigint($0) }),
+    ]
+    let newer = optional.compactMap(\.value)
+    let columns = optional.filter { $0.value != nil }.map { ", \($0.column)" }.joined()
     for task in job.tasks {
       try await insert(
         "INSERT INTO marquee.encode_jobs (job_id, video_id, title, upload_id, upload_node, created_at, task, state,"
@@ -92,7 +96,7 @@ final class JobStore {
           .text(job.recipe.json.text), .int(job.priority),
         ] + newer, at: job.createdAt)
     }
-    for shard in [Self.shard(of: job.id)] + (job.priority > 0 ? [Self.urgentShard] : []) {
+    for shard in job.shards {
       try await insert(Self.listJob, [.int(shard), .uuid(job.id)], at: job.createdAt)
     }
     try await insert(
@@ -232,7 +236,7 @@ final class JobStore {
   }
 
   /// Says how far an attempt is, and that it lives.
-  /// - Parameter pace: of the first task: the title's frames, and when it began.
+  /// - Parameter pace: of the analysis: the title's frames, and when the attempt began.
   func progress(
     _ task: TaskID, state: TaskState, percent: Int, pace: (frames: Int, beganAt: Int64)? = nil
   ) async throws(QueryFailure) {
@@ -243,16 +247,24 @@ final class JobStore {
 
   /// A task has made its piece. The attempt's number is the fence of its lease, and the write's timestamp: what a
   /// worker writes whose task was given to another does not replace that one's, however late it comes.
-  /// - Parameter spared: tasks of the same job that have nothing to do.
-  func finish(
-    _ task: TaskID, attempt: Int, with piece: PublishedFile, chunks: Int?, sparing spared: [Int]
-  ) async throws(QueryFailure) {
-    let (done, fence) = (CQLValue.text(TaskState.done.rawValue), Int64(Self.doneRank + attempt))
-    let text = "UPDATE marquee.encode_jobs SET outcome = ?, result = ?, chunks = ? WHERE job_id = ? AND task = ?"
-    let nothing = spared.map { SimpleStatement(text, [done, .text(""), .int(0), .uuid(task.job), .int($0)]) }
-    _ = try await session.execute(nothing, timestampMicroseconds: Int64(Self.doneRank))
-    let own = SimpleStatement(text, [done, .text(piece.name), .int(chunks ?? 0), .uuid(task.job), .int(task.number)])
-    _ = try await session.execute([own], timestampMicroseconds: fence)
+  func finish(_ task: TaskID, attempt: Int, with result: TaskResult) async throws(QueryFailure) {
+    func done(_ number: Int, piece: String, chunks: Int = 0, next: NextTasks? = nil) -> SimpleStatement {
+      let values: [CQLValue] = [.text(TaskState.done.rawValue), .text(piece), .int(chunks)]
+      return SimpleStatement(
+        "UPDATE marquee.encode_jobs SET outcome = ?, result = ?, chunks = ?\(next == nil ? "" : ", next_tasks = ?")"
+          + " WHERE job_id = ? AND task = ?",
+        values + (next.map { [.text($0.text)] } ?? []) + [.uuid(task.job), .int(number)])
+    }
+    _ = try await session.execute(
+      result.spared.map { done($0, piece: "") }, timestampMicroseconds: Int64(Self.doneRank))
+    let own = done(task.number, piece: result.piece.name, chunks: result.chunks, next: result.next)
+    _ = try await session.execute([own], timestampMicroseconds: Int64(Self.doneRank + attempt))
+  }
+
+  /// Needs feature level 4.
+  /// - Parameter beganAt: in milliseconds since the Unix epoch.
+  func record(cpuSeconds: Double, beganAt: Int64, of task: TaskID) async throws(QueryFailure) {
+    try await update(task, "cpu_ms = ?, began_at = ?", [.bigint(Int64(cpuSeconds * 1000)), .timestamp(beganAt)])
   }
 
   /// Above those of `failed` and `held`.
@@ -269,9 +281,30 @@ final class JobStore {
   /// gone just because another has published. So this outcome is older than any other, whenever it is written.
   func fail(_ task: TaskID, _ failure: MediaFailure) async throws(QueryFailure) {
     try await update(
-      task, "failure = ?, failure_details = ?", [.text(failure.code.rawValue), .text(failure.details)])
+      task, "state = ?, failure = ?, failure_details = ?",
+      [.text(TaskState.failed.rawValue), .text(failure.code.rawValue), .text(failure.details)])
     try await end(task, as: .failed, rank: 1)
     try await giveUp(task.job, as: .failed)
+  }
+
+  /// Gives a failed job's unfinished tasks their attempts back. A task that fails again has only its state to say so,
+  /// because its outcome stays deleted at that rank.
+  func retry(_ job: JobRecord) async throws(QueryFailure) {
+    for task in job.tasks where task.state != .done && (task.attempt != nil || task.failure != nil) {
+      try await update(
+        task.id, "state = ?, progress_percent = 0, attempt_id = null, failure = null, failure_details = null",
+        [.text(TaskState.queued.rawValue)])
+      let outcome = SimpleStatement(
+        "DELETE outcome FROM marquee.encode_jobs WHERE job_id = ? AND task = ?", [.uuid(job.id), .int(task.id.number)])
+      _ = try await session.execute([outcome], timestampMicroseconds: 1)
+    }
+    try await set("given_up", of: job.id, to: .text(nil))
+    try await reopen(job)
+  }
+
+  /// Lists a job as open again.
+  func reopen(_ job: JobRecord) async throws(QueryFailure) {
+    for shard in job.shards { _ = try await session.execute(Self.listJob, [.int(shard), .uuid(job.id)]) }
   }
 
   /// Keeps an encode for an editor. Older than "done", as "failed" is: no second attempt undoes an overruling.
@@ -424,68 +457,6 @@ final class JobStore {
 }
 
 extension JobRecord {
-  /// - Parameter rows: of its partition, all.
-  fileprivate init(_ id: UUID, _ rows: Rows) throws(QueryFailure) {
-    guard let row = rows.first else { throw .invalid("no job \(id)") }
-    // A task has a row once something is said of it.
-    let chunks: Int = try row.optional("chunks") ?? 0
-    var tasks = (0..<Self.tasks(ofChunks: min(max(0, chunks), 10_000))).map {
-      TaskRecord(id: TaskID(job: id, number: $0))
-    }
-    for row in rows {
-      guard let number: Int = try row.optional("task"), tasks.indices.contains(number) else { continue }
-      tasks[number] = try TaskRecord(row, id: tasks[number].id)
-    }
-    let recipe: String? = try row.optional("recipe")
-    self.init(
-      id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
-      uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
-      createdAt: try row.required("created_at"), tasks: tasks, source: try StoredSource(row),
-      recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
-      priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
-      givenUp: try row.optional("given_up"))
-  }
-}
-
-extension StoredSource {
-  /// nil for an upload. The table of an earlier release has no path and no version.
-  fileprivate init?(_ row: ResultRow) throws(QueryFailure) {
-    let version: String? = try? row.optional("source_version")
-    if let key: String = try row.optional("source_key") {
-      self.init(location: .bucket(key), version: version)
-    } else if let path: String = try? row.optional("source_path") {
-      self.init(location: .folder(path), version: version)
-    } else {
-      return nil
-    }
-  }
-}
-
-extension TaskRecord {
-  fileprivate init(_ row: ResultRow, id: TaskID) throws(QueryFailure) {
-    let (state, result): (TaskState?, String?) = (try row.optional("state"), try row.optional("result"))
-    self.init(
-      id: id, state: try row.optional("outcome") ?? state ?? .queued, attempt: try AttemptRecord(row),
-      progressPercent: min(max(0, try row.optional("progress_percent") ?? 0), 100), failure: try MediaFailure(row),
-      quality: try row.optional("quality"), result: PublishedFile(name: result ?? ""),
-      frames: try row.optional("frames"), beganAt: try row.optional("began_at"))
-  }
-}
-
-extension AttemptRecord {
-  /// nil where no worker was named yet.
-  fileprivate init?(_ row: ResultRow) throws(QueryFailure) {
-    guard let id: UUID = try row.optional("attempt_id") else { return nil }
-    self.init(
-      id: id, number: try row.required("attempt"), worker: try row.required("worker"),
-      heardAt: try row.required("heard_at"))
-  }
-}
-
-extension MediaFailure {
-  /// nil where nothing went wrong.
-  fileprivate init?(_ row: ResultRow) throws(QueryFailure) {
-    guard let code: Code = try row.optional("failure") else { return nil }
-    self.init(code, try row.optional("failure_details") ?? "")
-  }
+  /// Where it is listed while it is open.
+  fileprivate var shards: [Int] { [JobStore.shard(of: id)] + (priority > 0 ? [JobStore.urgentShard] : []) }
 }

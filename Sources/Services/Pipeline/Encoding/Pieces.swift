@@ -1,6 +1,6 @@
 // What the tasks of a job make for one another: files under their contents' names, in a directory of the job's on the
 // node that made them and on one more, so that a worker's death costs only what it had in hand. Who needs one asks
-// around. Each node removes a job's directory when the job is over.
+// around. Each node removes a job's directory when the job is over and cannot be retried.
 
 import Base
 import Crypto
@@ -34,12 +34,15 @@ final class Pieces {
   }
 
   /// Sees that a piece is here and whole.
-  /// - Parameter scratch: a path where it may stand until that is known.
-  func fetch(_ file: PublishedFile, of job: UUID, through scratch: String) async throws {
+  /// - Parameters:
+  ///   - maker: the host ID of the node to ask first.
+  ///   - scratch: a path where it may stand until that is known.
+  func fetch(_ file: PublishedFile, of job: UUID, from maker: String?, through scratch: String) async throws {
     let path = "\(directory(of: job))/\(file.name)"
     if try await isWhole(file, at: path) { return }
     let room = max(1, try await world.disk.space().spareBytes)
-    for node in others.live() {
+    let nodes = others.live()
+    for node in nodes.filter({ $0.hostID == maker }) + nodes.filter({ $0.hostID != maker }) {
       try await world.disk.remove(scratch)
       _ = try? await others.ask(
         .get, .piece("\(job)", file.name), at: node.httpAddress,
@@ -60,11 +63,36 @@ final class Pieces {
     // The first encode creates it.
     guard try await world.disk.status(root) != nil else { return }
     for id in try await world.disk.list(root).compactMap({ UUID($0) }) {
+      if let job = try await store.job(id) {
+        try await sweep(job)
+        continue
+      }
       let changed = try await world.disk.status(directory(of: id))?.modifiedMicroseconds ?? 0
-      let isOver = try await store.job(id)?.isOver ?? (changed < world.clock.wallMicroseconds - Self.orphanMicroseconds)
-      if isOver { try await world.disk.remove(directory(of: id)) }
+      if changed < world.clock.wallMicroseconds - Self.orphanMicroseconds {
+        try await world.disk.remove(directory(of: id))
+      }
     }
   }
+
+  private func sweep(_ job: JobRecord) async throws {
+    let directory = directory(of: job.id)
+    if job.isOver {
+      // The source's copy is the largest file, and can be fetched again.
+      let isKept = job.isRetryable && store.nowMilliseconds < job.retryDeadline
+      return try await world.disk.remove(isKept ? "\(directory)/\(SourceAccess.copyName)" : directory)
+    }
+    let readers = job.tasks.filter { $0.state == .done && [.secondPass, .audioSpans].contains($0.stage.kind) }
+    guard job.hasTrackTasks, !readers.isEmpty else { return }
+    let spent = Set(readers.map { Self.temporaryType(until: $0.stage) })
+    for file in try await world.disk.list(directory).compactMap({ PublishedFile(name: $0) })
+    where spent.contains(file.type) {
+      try await world.disk.remove("\(directory)/\(file.name)")
+    }
+  }
+
+  /// The ending of a long title's pieces that are deleted once a task is done. A chunk's second pass is the last to
+  /// read its trial encodes and its part of a split source, and an audio span's task the only one to read its samples.
+  static func temporaryType(until stage: Stage) -> String { (stage.kind == .audioSpans ? "a" : "t") + "\(stage.index)" }
 }
 
 /// A file that is written once from front to back, and named by what it then holds. Loop-bound.

@@ -51,7 +51,7 @@ public struct RecipeSettings: APIObject, Sendable {
     field("quick", &isQuick, "This job makes the one fast rendition of quick_first.", presence: .responseOnly)
   }
 
-  func applied(to defaults: Recipe) throws(Problem) -> Recipe {
+  public func applied(to defaults: Recipe) throws(Problem) -> Recipe {
     var recipe = defaults
     recipe.profile = profile ?? defaults.profile
     recipe.preset = preset ?? defaults.preset

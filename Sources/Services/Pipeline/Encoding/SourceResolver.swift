@@ -8,6 +8,8 @@ import Web
 import World
 
 struct SourceResolver {
+  typealias Found = (source: StoredSource, sizeBytes: Int64)
+
   private static let urlScheme = "s3://"
 
   let context: EncodingContext
@@ -15,7 +17,7 @@ struct SourceResolver {
   let maxBytes: Int64
 
   /// Nil if the request names neither.
-  func source(in request: RequestValue) async throws -> StoredSource? {
+  func source(in request: RequestValue) async throws -> Found? {
     let given = ["source_key", "source_path", "upload_id"].compactMap(request.optional)
     if given.count > 1 { throw given[0].refused("Give only one of upload_id, source_key and source_path.") }
     if let value = request.optional("source_key") { return try await object(value) }
@@ -23,7 +25,7 @@ struct SourceResolver {
     return nil
   }
 
-  private func object(_ value: RequestValue) async throws -> StoredSource {
+  private func object(_ value: RequestValue) async throws -> Found {
     var key = try value.text(maxBytes: 1024)
     guard let bucket = context.files.bucket else {
       throw value.refused("This node has no bucket. Set media.s3_url, or upload the source.")
@@ -45,10 +47,10 @@ struct SourceResolver {
     guard let status else { throw value.refused("Check the key: the bucket has no object \(key).") }
     try check(size: status.sizeBytes, of: value)
     let version = context.directory.featureLevel >= .four ? status.entityTag : nil
-    return StoredSource(location: .bucket(key), version: version)
+    return (StoredSource(location: .bucket(key), version: version), status.sizeBytes)
   }
 
-  private func file(_ value: RequestValue) async throws -> StoredSource {
+  private func file(_ value: RequestValue) async throws -> Found {
     let path = try value.text(maxBytes: 1024)
     let level = context.directory.featureLevel
     guard level >= .four else { throw EncodingFailure.level(FeatureLevel.four.refusal(of: "source_path", at: level)) }
@@ -57,7 +59,7 @@ struct SourceResolver {
       throw value.refused("\(path) \(error.reason).")
     }
     try check(size: file.sizeBytes, of: value)
-    return StoredSource(location: .folder(path), version: file.version)
+    return (StoredSource(location: .folder(path), version: file.version), file.sizeBytes)
   }
 
   private func check(size: Int64, of value: RequestValue) throws(Problem) {

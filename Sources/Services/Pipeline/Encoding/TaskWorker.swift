@@ -131,11 +131,13 @@ final class TaskWorker {
   ) async throws(QueryFailure) {
     let job = attempt.job
     let task = attempt.assignment.task
+    if job.recipe.isParallel, case .success(.some) = result {
+      try await store.record(cpuSeconds: attempt.cost.total, beganAt: attempt.beganAt, of: task)
+    }
     switch result {
     case .success(nil): break
-    case .success(.piece(let piece, let chunks, let spared)):
-      let number = job.tasks[task.number].attempt?.number ?? 0
-      try await store.finish(task, attempt: number, with: piece, chunks: chunks, sparing: spared)
+    case .success(.result(let result)):
+      try await store.finish(task, attempt: job.tasks[task.number].attempt?.number ?? 0, with: result)
     case .success(.title(let publication)) where publication.isHeld:
       try await store.hold(publication, task)
       logger.warning("encode held by QC", ["job": job.id.description, "video": job.videoID])

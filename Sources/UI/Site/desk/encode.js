@@ -70,6 +70,8 @@ function drawJob(job, route, onChange) {
   const overruled = job.quality?.overruled
   const facts = [
     `Started ${moment(job.created_at_ms)}`,
+    job.stage && capitalized(job.stage.replaceAll("_", " "))
+      + (job.stage_tasks > 1 ? `: ${number(job.stage_tasks_done)} of ${number(job.stage_tasks)} tasks` : ""),
     !isOver(job) && job.frames && `${number(job.frames_done)} of ${number(job.frames)} frames`,
     job.seconds_left !== undefined && `about ${seconds(job.seconds_left)} left`,
   ]
@@ -85,6 +87,7 @@ function drawJob(job, route, onChange) {
           : button("Pause", "", () => steer({state: "paused"})),
         job.priority < 9 && button("Encode it first", "", () => steer({priority: 9})), button("Cancel", "", cancel),
       ],
+      job.retryable && button("Continue the encode", "", () => ask("POST", `${route}/retry`).then(onChange)),
       job.state === "held" && button("Publish anyway", "", publish),
       ["held", "failed"].includes(job.state)
         && h("a.button.small", {href: path`/desk/upload?id=${job.video_id}`}, "Upload another source")),

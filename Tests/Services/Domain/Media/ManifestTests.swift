@@ -1,3 +1,4 @@
+import Base
 import TestWorld
 import Testing
 
@@ -19,6 +20,31 @@ import Testing
       audios.append(PublishedAudio(name: "audio\(index).mp4", plan: sound, track: track))
     }
     return PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
+  }
+
+  @Test func audioSpansAreJoinedAtTheirKeptFrames() throws {
+    let track = try EncodePlan(clip(frames: 60, channels: [2])).audio[0]
+    let file = try FragmentedFile.scan(FragmentedFile.sound(channels: 2, frames: 130))
+    func packed(_ frames: [Range<Int>]) throws -> PackedTrack {
+      try file.packedAudio(track, starts: [0, 48_000, 60_000], timescale: 24_000, spans: frames.map { (file, $0) })
+    }
+    let joined = try packed([0..<70, 16..<76])
+    #expect(try joined.segments.map(\.startTicks) == packed([]).segments.map(\.startTicks))
+    #expect(joined.pieces.compactMap { if case .source(_, let number) = $0 { number } else { nil } }.contains(1))
+    #expect(throws: MediaFailure.self) { try packed([0..<70, 100..<160]) }
+  }
+
+  @Test func aTrackIsDescribedAlikeOnAnotherNode() throws {
+    let made = try title(channels: [6])
+    var sent = made
+    func copy(_ track: PackedTrack) throws -> PackedTrack {
+      try track.encoded.withReader { try PackedTrack(from: &$0) }
+    }
+    for number in sent.videos.indices { sent.videos[number].track = try copy(made.videos[number].track) }
+    for number in sent.audios.indices { sent.audios[number].track = try copy(made.audios[number].track) }
+    #expect(sent.dashManifest == made.dashManifest && sent.videos[0].track.sizeBytes == made.videos[0].track.sizeBytes)
+    #expect(sent.audios[1].track.header == made.audios[1].track.header)
+    #expect(sent.videos[1].track.segments == made.videos[1].track.segments)
   }
 
   @Test(arguments: [(720, [0, 1, 3, 5]), (480, [2, 4, 5]), (360, [4, 5])])

@@ -58,7 +58,7 @@ import Testing
       guard let plan = try? EncodePlan(survey) else { continue }
       let (tools, seek) = (MediaTools(ffmpegPath: "", ffprobePath: ""), plan.timeline.seek(to: plan.expectedFrames - 1))
       _ = plan.framesCommand(tools, input: "", directory: "", frames: 0..<1, seek: seek, thumbnail: "")
-      _ = plan.soundCommand(tools, input: "", directory: "", gains: [0])
+      _ = plan.soundCommand(tools, input: "", directory: "", track: 0, gainDecibels: 0)
       #expect(plan.expectedFrames <= 12 * 3600 * 120)
     }
   }

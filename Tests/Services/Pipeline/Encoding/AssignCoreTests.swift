@@ -27,8 +27,10 @@ private func job(_ number: UInt64, upload: String = "u", _ tasks: TaskRecord...)
 /// A job of two chunks, with so many tasks done.
 private func chunked(done: Int) -> JobRecord {
   var job = job(1)
-  job.tasks = (0..<JobRecord.tasks(ofChunks: 2)).map {
-    $0 < done ? record(task(1, $0), .done, attempt: 1) : record(task(1, $0))
+  job.tasks = ([Stage(.analysis)] + NextTasks(chunks: 2).stages).enumerated().map { number, stage in
+    var task = number < done ? record(task(1, number), .done, attempt: 1) : record(task(1, number))
+    task.stage = stage
+    return task
   }
   return job
 }

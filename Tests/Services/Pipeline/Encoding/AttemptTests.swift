@@ -108,7 +108,7 @@ let surveyAnswer = (0..<3).map { "0, \(Survey.pictureMark), \($0 * 40_000), 4000
       guard clock.now >= restarted else { return .failure(.unreachable("refused")) }
       return .success(FetchResponse(status: 200, headers: [], body: [], bodyBytes: 1))
     }
-    #expect(try bed.run { try await attempt.clip() } == "/bed/\(attempt.clipPath)")
+    #expect(try bed.run { try await attempt.source.whole() } == "/bed/\(attempt.source.path)")
   }
 
   @Test func aCancelledAttemptStopsWaitingForItsSource() throws {

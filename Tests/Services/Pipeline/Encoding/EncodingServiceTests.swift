@@ -207,8 +207,8 @@ import World
       let piece = PublishedFile(sha256: String(repeating: "\(attempt)", count: 64), type: "result")
       try bed.run {
         try await store.finish(
-          TaskID(job: id, number: number), attempt: attempt, with: piece, chunks: number == 0 ? 2 : nil,
-          sparing: sparing)
+          TaskID(job: id, number: number), attempt: attempt,
+          with: TaskResult(piece: piece, chunks: number == 0 ? 2 : 0, spared: sparing))
       }
       return try bed.run { try await bed.service.manager.job(id) }
     }

@@ -1,0 +1,141 @@
+// Makes a title's tracks: a rendition by joining its chosen takes, an audio track from the source.
+
+import Base
+import Media
+import World
+
+/// The search's end: all takes, and those that are published.
+struct ChosenEncodes {
+  let findings: Findings
+  /// By rendition and shot.
+  let takes: [[Take]]
+
+  init(_ findings: Findings, _ analysis: Analysis, in attempt: Attempt) async throws {
+    guard analysis.isCovered(by: findings) else { throw MediaFailure(.badOutput, "a shot was not encoded") }
+    self.findings = findings
+    takes = try await attempt.beside { analysis.chosen(findings, of: analysis.shots.indices) }
+  }
+}
+
+/// A track's file, and what manifests say of it.
+struct WrittenTrack: Sendable {
+  let track: PackedTrack
+  let file: PublishedFile
+  var remarks: [Remark] = []
+}
+
+extension WrittenTrack: ByteCodable {
+  func encode(to writer: inout ByteWriter) {
+    track.encode(to: &writer)
+    file.encode(to: &writer)
+    QCFindings(remarks: remarks).encode(to: &writer)
+  }
+
+  init(from reader: inout ByteReader) throws(DecodeError) {
+    track = try PackedTrack(from: &reader)
+    file = try PublishedFile(from: &reader)
+    remarks = try QCFindings(from: &reader).remarks
+  }
+}
+
+/// Loop-bound.
+struct TrackPackager {
+  let attempt: Attempt
+  let analysis: Analysis
+  /// Is called only to join a rendition.
+  let encodes: () async throws -> ChosenEncodes
+  var plan: EncodePlan { analysis.plan }
+  private var disk: any Disk { attempt.world.disk }
+
+  func title(_ videos: [WrittenTrack], _ audios: [WrittenTrack]) -> PublishedTitle {
+    PublishedTitle(
+      rate: plan.timeline.rate,
+      videos: zip(videos, plan.renditions).map { PublishedVideo(name: $0.file.name, $1, track: $0.track) },
+      audios: zip(audios, plan.audio).map { PublishedAudio(name: $0.file.name, plan: $1, track: $0.track) })
+  }
+
+  func videos() async throws -> [WrittenTrack] {
+    var videos: [WrittenTrack] = []
+    for rendition in analysis.numbers.indices { videos.append(try await video(rendition)) }
+    return videos
+  }
+
+  func video(_ rendition: Int) async throws -> WrittenTrack {
+    try await attempt.results.value(of: Stage(.packaging, rendition)) {
+      let chosen = try await encodes()
+      let takes = chosen.takes[rendition]
+      var paths: [String] = []
+      var shots: [TrackFile] = []
+      for take in takes {
+        paths.append(try await attempt.results.path(of: chosen.findings.packs[take.pack]))
+        let pack = try await disk.open(paths[shots.count], .read)
+        defer { pack.close() }
+        shots.append(try await pack.scanTrack(in: take.range))
+      }
+      return try await write(try TrackFile.joined(shots)) { (paths[$0], takes[$0].range.offset) }
+    }
+  }
+
+  func audio(_ number: Int) async throws -> WrittenTrack {
+    try await attempt.results.value(of: Stage(.audio, number)) {
+      let encoder = AudioEncoder(attempt: attempt, analysis: analysis)
+      let starts = (analysis.shots.map(\.frames.lowerBound) + [plan.expectedFrames]).map(plan.durationTicks)
+      guard let divided = encoder.dividedTracks.firstIndex(of: number), attempt.job.count(of: .audioSpans) > 0 else {
+        let findings = try await encoder.encodeWhole(number)
+        var written = try await repack(plan.audioFile(number)) {
+          try $0.packedAudio(plan.audio[number], starts: starts, timescale: plan.timescale)
+        }
+        written.remarks = findings.remarks
+        return written
+      }
+      var paths: [String] = []
+      var spans: [(file: TrackFile, frames: Range<Int>)] = []
+      for span in 0..<encoder.spans.count {
+        let stage = Stage(.audioSpans, divided * encoder.spans.count + span)
+        paths.append(try await attempt.results.path(of: try await encoder.encodedSpan(stage.index), by: stage))
+        let file = try await disk.open(paths[span], .read)
+        defer { file.close() }
+        let scanned = try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes))
+        spans.append((scanned, encoder.spans.keptFrames(ofSpan: span, in: scanned)))
+      }
+      let track = try spans[0].file.packedAudio(
+        plan.audio[number], starts: starts, timescale: plan.timescale, spans: spans)
+      var written = try await write(track) { (paths[$0], 0) }
+      written.remarks = try await encoder.measuredTrack(divided).findings.remarks
+      return written
+    }
+  }
+
+  /// Makes a track of a tool's file in the attempt's directory, and removes that.
+  func repack(_ name: String, _ pack: (TrackFile) throws -> PackedTrack) async throws -> WrittenTrack {
+    let path = "\(attempt.directory)/\(name)"
+    let file = try await disk.open(path, .read)
+    defer { file.close() }
+    let track = try pack(try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes)))
+    let written = try await write(track) { _ in (path, 0) }
+    try await disk.remove(path)
+    return written
+  }
+
+  /// - Parameter source: where each of the files begins that its pieces are ranges of.
+  private func write(_ track: PackedTrack, source: (Int) -> (path: String, offset: Int64)) async throws -> WrittenTrack
+  {
+    let writer = try await NamedWriter("\(attempt.directory)/track", on: disk)
+    var open: (any DiskFile)?
+    defer { open?.close() }
+    for piece in track.pieces {
+      try attempt.goOn()
+      switch piece {
+      case .bytes(let bytes): try await writer.append(bytes)
+      case .source(let range, let number):
+        let (path, offset) = source(number)
+        let file = if let open, open.path == path { open } else { try await disk.open(path, .read) }
+        open = file
+        try await writer.append(FileRange(offset: offset + range.offset, count: range.count), of: file)
+      }
+    }
+    let file = try await writer.finish(type: "mp4")
+    try await attempt.results.add("track", as: file)
+    return WrittenTrack(track: track, file: file)
+  }
+}

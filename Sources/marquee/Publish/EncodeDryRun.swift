@@ -1,0 +1,99 @@
+// `marquee encode --dry-run`: how a source is understood, and what its encode would cost. It reads only the container's
+// header, with this machine's ffprobe, and needs no cluster.
+
+import Base
+import Encoding
+import Media
+import Titles
+import World
+
+struct EncodeDryRun {
+  private let plan: EncodePlan
+  private let estimate: EncodeEstimate
+
+  init(input: String, recipe: Recipe) throws {
+    guard !input.hasPrefix("s3:") else {
+      throw UsageFailure(message: "--dry-run reads a file on this machine. Mount or download \(input) first")
+    }
+    let path = Files.absolute(input)
+    let sizeBytes = try Files.size(path)
+    guard sizeBytes > 0 else { throw CommandFailure("\(path) is empty") }
+    do {
+      guard let survey = Survey(expectedOf: try Self.probe(path, sizeBytes: sizeBytes)) else {
+        throw CommandFailure("\(path) does not state its length or frame rate, so only an encode can tell its cost")
+      }
+      plan = try EncodePlan(survey, recipe)
+    } catch let failure as MediaFailure {
+      throw CommandFailure("\(path) cannot be encoded: \(failure)")
+    }
+    estimate = EncodeEstimate(plan)
+  }
+
+  private static func probe(_ path: String, sizeBytes: Int64) throws -> SourceInfo {
+    let tools = MediaTools(ffmpegPath: "", ffprobePath: ToolLocator.path("", "ffprobe"))
+    guard Files.exists(tools.ffprobePath) else {
+      throw CommandFailure("--dry-run needs ffprobe on this machine. Run marquee tools install")
+    }
+    let command = Media.Probe.streams(tools, input: path, sizeBytes: sizeBytes, countsPackets: false)
+    let outcome = try RealLoop.run { try await $0.processes.run(command, maxOutputBytes: 1 << 20) }
+    var errors = ToolErrors(input: path)
+    for line in outcome.error.split(separator: "\n") { errors.take(line: String(line)) }
+    if let failure = errors.failure(outcome.status, blaming: .unreadable) { throw failure }
+    return try SourceInfo(ffprobe: outcome.output)
+  }
+
+  private var length: Int64 { plan.timeline.microseconds(ofFrame: plan.expectedFrames) }
+
+  var result: CommandResult {
+    let json = JSON.object([
+      "duration_ms": .integer(length / 1000), "frames": .integer(Int64(plan.expectedFrames)),
+      "tracks": .array(
+        tracks.map {
+          .object([
+            "kind": .string($0.kind), "stream": .integer(Int64($0.stream)), "source": .string($0.source),
+            "output": .string($0.output),
+          ])
+        }),
+      "remarks": .array(plan.remarks.map { QualityReport.Finding($0).json }),
+      "cpu_seconds": .integer(Int64(estimate.cpuSeconds.rounded(.up))), "output_bytes": .integer(estimate.outputBytes),
+      "scratch_bytes": .integer(estimate.scratchBytes), "worker_scratch_bytes": .integer(estimate.workerScratchBytes),
+    ])
+    let heading =
+      "\(clockText(microseconds: length)), \(plan.expectedFrames) frames, \(byteSizeText(plan.source.sizeBytes))"
+    let table = TextTable.lines(tracks.map { [$0.kind, "stream \($0.stream)", $0.source, "-> \($0.output)"] })
+    let remarks = plan.remarks.map { "\($0.verdict.rawValue)  \($0.text)" }
+    return CommandResult(json, lines: [heading] + table + remarks + [""] + costs)
+  }
+
+  private var tracks: [(kind: String, stream: Int, source: String, output: String)] {
+    let video = plan.source.video
+    let rate = (plan.timeline.rate.double * 1000).rounded() / 1000
+    let picture = "\(video.codec), \(video.displaySize), \(rate) fps" + (video.isInterlaced ? ", interlaced" : "")
+    let sizes = plan.rungs.map(\.label).joined(separator: " ")
+    let ladders = plan.ladders.map { $0.codec.rawValue + ($0.hdr.map { " \($0.rawValue)" } ?? "") }
+    let audio = plan.source.audio.map { source in
+      let facts = [source.codec, TextTable.counted(source.channels, "channel"), source.language, source.kind.rawValue]
+      let formats = plan.audio.filter { $0.source == source }.map {
+        $0.format.rawValue + ($0.isDefault ? " (default)" : "")
+      }
+      return ("audio", source.index, facts.joined(separator: ", "), formats.joined(separator: ", "))
+    }
+    return [("video", video.index, picture, "\(sizes) in \(ladders.joined(separator: ", "))")] + audio
+      + plan.source.subtitles.map {
+        ("subtitles", $0.index, "\($0.track.language), \($0.track.kind.rawValue)", "WebVTT")
+      }
+  }
+
+  private var costs: [String] {
+    let hours = estimate.cpuSeconds / 3600
+    let cpu =
+      hours >= 1 ? "\((hours * 10).rounded() / 10) hours" : TextTable.counted(Int((hours * 60).rounded(.up)), "minute")
+    let perWorker = byteSizeText(estimate.workerScratchBytes)
+    let scratch = "about \(byteSizeText(estimate.scratchBytes)) on all nodes, and \(perWorker) for each worker"
+    return ["Estimates for \(plan.recipe.profile.rawValue) at the preset \(plan.recipe.preset.rawValue):"]
+      + TextTable.lines([
+        ["CPU", "about \(cpu) of one 2 GHz core"], ["scratch", scratch],
+        ["output", "up to about \(byteSizeText(estimate.outputBytes)) for each replica"],
+      ]) + ["Nothing was uploaded. Pulldown, damage and subtitle files are found only by the encode."]
+  }
+}
