@@ -30,11 +30,11 @@ def beeps(seconds):
 class Title:
     """One clip's job; its methods wait for the job's end, and fail where the title is not as they say."""
 
-    def __init__(self, cluster, clip, name=None, **recipe):
+    def __init__(self, cluster, clip, name=None, node=1, **recipe):
         self.cluster, self.name, upload = cluster, name or clip.name, uuid.uuid4()
         self.token = cluster.token(USER, "content")
-        self.ask("PUT", f"uploads/{upload}", clip.read_bytes())
-        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), "preset": "veryfast", **recipe})["job_id"]
+        self.ask("PUT", f"uploads/{upload}", clip.read_bytes(), node)
+        self.id = self.ask("POST", "encodes", {"video_id": self.name, "upload_id": str(upload), "preset": "veryfast", **recipe}, node)["job_id"]
 
     @classmethod
     def of_job(cls, cluster, name, job_id):
@@ -43,8 +43,8 @@ class Title:
         title.cluster, title.name, title.id, title.token = cluster, name, job_id, cluster.token(USER, "content")
         return title
 
-    def ask(self, method, path, body=None):
-        code, _, answer = request(method, f"{API}/{path}", body, token=self.token)
+    def ask(self, method, path, body=None, node=1):
+        code, _, answer = request(method, f"{API.replace(address(1), address(node))}/{path}", body, token=self.token)
         self.expect(code < 300, f"{method} {path} answered {code}: {answer[:300]}")
         return json.loads(answer)
 
