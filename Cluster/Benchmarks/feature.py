@@ -38,7 +38,7 @@ MASTER_SECONDS = 7200
 MASTER_TASKS = {"frame_times": 64, "shot_detection": 64, "first_pass": 360, "second_pass": 360}
 MASTER_AUDIO_TRACKS = 8
 MASTER_AUDIO_SPANS = 16
-# These tasks work mostly within the node, so their wall time stands in for their CPU time.
+# These tasks work mostly within the node, so their wall time is taken as their CPU time.
 NODE_WORK = {"timeline", "analysis", "plan", "packaging", "assembly"}
 
 

@@ -1,5 +1,5 @@
 // The video's packets as the container has them, read without decoding. They tell which bytes a span needs, and they
-// stand in for the decoded frames' times in a quick encode.
+// replace the decoded frames' times in a quick encode.
 
 import Base
 import World

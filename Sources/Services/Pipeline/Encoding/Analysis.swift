@@ -12,7 +12,7 @@ struct Analysis: Sendable {
   let plan: EncodePlan
   /// At least one.
   let shots: [Shot]
-  /// By shot, of its thumbnails: whoever decodes it again knows by this that it has the same frames. All are 0 if the
+  /// By shot, of its thumbnails: a later decode checks by this that it has the same frames. All are 0 if the
   /// video was not decoded for the analysis.
   let digests: [UInt64]
   let activePicture: PixelSize?

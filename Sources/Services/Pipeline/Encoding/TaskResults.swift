@@ -59,7 +59,7 @@ final class TaskResults {
     _ stage: Stage, _ decode: @escaping @Sendable (inout ByteReader) throws(DecodeError) -> Value
   ) async throws -> Value? {
     guard let task = job.task(for: stage), task.id != attempt.assignment.task else { return nil }
-    // Its end has reached whoever named this worker, and not the replica that was asked here.
+    // Its end has reached the scheduler, but not the replica that was asked here.
     guard task.state == .done else { throw MediaFailure(.pieceAway, "task \(task.id.number) is not marked as done") }
     guard let piece = task.result else { return nil }
     let bytes = try await disk.contents(of: try await path(of: piece, by: stage), maxBytes: Pieces.maxReadBytes) ?? []

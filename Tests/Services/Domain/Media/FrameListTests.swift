@@ -45,14 +45,16 @@ private func listing(_ frames: some Sequence<Int>) -> FrameList {
   @Test func windowsAndSpansGiveWhatOneRunGives() throws {
     let source = try master()
     let frames = Array(0..<120) + Array(150..<230)
-    var (first, all) = (listing(frames[..<100]), FrameList())
+    var first = listing(frames[..<100])
+    var all = FrameList()
     let words = first.command(tools, input: "/a", of: source, in: .whole, addingFrames: 100).arguments.joined(
       separator: " ")
     #expect(words.contains("-ss 3759000us") && words.contains("-frames:v 106"))
     let second = try listing(frames[147...]).encoded.withReader { try FrameList(from: &$0) }
     let steps = [first.append(window: listing(frames[94..<150])), all.append(span: first), all.append(span: second)]
     #expect(steps == [true, true, true] && all.isComplete(for: source))
-    var (joined, whole) = (Survey(source), Survey(source))
+    var joined = Survey(source)
+    var whole = Survey(source)
     joined.add(all)
     for line in lines(frames) { whole.take(line: line) }
     #expect(joined.encoded == whole.encoded)

@@ -60,7 +60,8 @@ private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(fr
 
   /// The second part starts within a flash, a dissolve, a fade, and at a cut.
   @Test(arguments: [61, 62, 63, 80, 90, 96, 114, 120, 137]) func partsGiveWhatOnePassGives(border: Int) throws {
-    let (white, black) = (blank(235), blank(16))
+    let white = blank(235)
+    let black = blank(16)
     let parts = [
       held(one, 60), [white, white], held(one), blends(one, two, 23), held(two), blends(two, black, 5), held(black, 6),
       blends(black, one, 5), held(one), held(two),
