@@ -8,17 +8,31 @@ import World
 
 /// What the second pass has seen in a span.
 struct SpanMeasurements: Sendable {
-  var evidence: ShotEvidence
+  let evidence: ShotEvidence
   /// By frame.
-  var digests: [UInt64]
-  var activePicture: ActivePicture
+  let digests: [UInt64]
+  let activePicture: ActivePicture
   /// How many frames at its start belong to the span before.
   let overlap: Int
+}
 
-  /// - Returns: false unless the next span has decoded those frames alike.
+/// The spans so far, joined.
+private struct TitleMeasurements: Sendable {
+  private(set) var shots: ShotListBuilder
+  /// By frame.
+  private(set) var digests: [UInt64] = []
+  private(set) var activePicture = ActivePicture()
+
+  init(_ plan: EncodePlan) {
+    shots = ShotListBuilder(framesPerSecond: plan.timeline.rate.double, expectedFrames: plan.expectedFrames)
+    digests.reserveCapacity(plan.expectedFrames)
+  }
+
+  /// - Returns: false unless the next span has decoded the frames of its overlap alike.
+  @discardableResult
   mutating func append(_ next: SpanMeasurements) -> Bool {
     guard next.digests.prefix(next.overlap) == digests.suffix(next.overlap) else { return false }
-    evidence.append(next.evidence, overlap: next.overlap)
+    shots.append(next.evidence, overlap: next.overlap)
     digests += next.digests.dropFirst(next.overlap)
     activePicture.merge(next.activePicture)
     return true
@@ -77,10 +91,7 @@ struct ShotAnalyser {
     }
     let joined = try await measureInWindows(plan)
     let seen = if let joined { joined } else { try await measureInOneRun(plan) }
-    let shots = try await attempt.beside {
-      seen.evidence.shotList(framesPerSecond: plan.timeline.rate.double)
-        .shots(minFrames: plan.shotFrames.lowerBound, maxFrames: plan.shotFrames.upperBound)
-    }
+    let shots = seen.shots.finish().shots(minFrames: plan.shotFrames.lowerBound, maxFrames: plan.shotFrames.upperBound)
     var analysis = Analysis(
       survey: survey, plan: plan, shots: shots, digests: shots.map { Thumbnails.digest(seen.digests[$0.frames]) },
       activePicture: seen.activePicture.size)
@@ -93,21 +104,25 @@ struct ShotAnalyser {
   }
 
   /// Nil if the source is short, or cannot be sought.
-  private func measureInWindows(_ plan: EncodePlan) async throws -> SpanMeasurements? {
+  private func measureInWindows(_ plan: EncodePlan) async throws -> TitleMeasurements? {
     guard spanCount > 1 || plan.source.needsWindows(tools) else { return nil }
-    var seen = try await measurements(inSpan: 0).value
-    for number in 1..<spanCount where seen != nil {
-      if try await measurements(inSpan: number).value.flatMap({ seen?.append($0) }) != true { seen = nil }
-    }
+    var seen = TitleMeasurements(plan)
+    var joined = 0
+    while joined < spanCount, let next = try await measurements(inSpan: joined).value, seen.append(next) { joined += 1 }
     attempt.position = nil
-    if let seen, seen.digests.count == plan.expectedFrames { return seen }
+    if joined == spanCount, seen.digests.count == plan.expectedFrames { return seen }
     attempt.noteAnalysisInOneRun()
     return nil
   }
 
-  private func measureInOneRun(_ plan: EncodePlan) async throws -> SpanMeasurements {
+  private func measureInOneRun(_ plan: EncodePlan) async throws -> TitleMeasurements {
     let input = try await attempt.source.whole()
-    return try await measure(0..<plan.expectedFrames, overlap: 0, plan, input, windowFrames: plan.expectedFrames)
+    let all = try await measure(0..<plan.expectedFrames, overlap: 0, plan, input, windowFrames: plan.expectedFrames)
+    return try await attempt.beside {
+      var seen = TitleMeasurements(plan)
+      seen.append(all)
+      return seen
+    }
   }
 
   func measurements(inSpan number: Int) async throws -> Attempted<SpanMeasurements> {

@@ -34,7 +34,8 @@ final class TaskResults {
     if let value = known[stage] as? Value { return value }
     let value: Value
     if let stored = try await stored(stage, decode) { value = stored } else { value = try await make() }
-    known[stage] = value
+    // A span's result is read once, and a film's would fill the memory.
+    if stage.kind != .frameTimes, stage.kind != .shotDetection { known[stage] = value }
     return value
   }
 

@@ -29,7 +29,11 @@ public struct ShotDetector: Sendable {
     }
   }
 
-  public consuming func finish() -> ShotList { evidence.shotList(framesPerSecond: timeline.framesPerSecond) }
+  public consuming func finish() -> ShotList {
+    var builder = ShotListBuilder(framesPerSecond: timeline.framesPerSecond)
+    builder.append(evidence, overlap: 0)
+    return builder.finish()
+  }
 
   /// What it has measured so far.
   public var evidence: ShotEvidence { ShotEvidence(measures: timeline.measures, dissolves: timeline.dissolves) }

@@ -9,22 +9,19 @@ public struct ShotEvidence: Sendable {
 
   /// Adds the next part.
   /// - Parameter overlap: how many of the known frames the part repeats at its start.
-  public mutating func append(_ next: ShotEvidence, overlap: Int) {
+  mutating func append(_ next: ShotEvidence, overlap: Int) {
     let overlap = min(overlap, measures.count, next.measures.count)
     let offset = measures.count - overlap
     // A flash is recognised at its end, which may be in the next part.
     for frame in 0..<overlap where next.measures[frame].isFlash { measures[offset + frame].isFlash = true }
     measures += next.measures.dropFirst(overlap)
-    dissolves += next.dissolves.filter { $0.frames.upperBound >= overlap }.map {
-      Timeline.Dissolve(frames: $0.frames.lowerBound + offset...$0.frames.upperBound + offset, doubt: $0.doubt)
-    }
+    dissolves += next.dissolves.filter { $0.frames.upperBound >= overlap }.map { $0.moved(by: offset) }
   }
 
-  public func shotList(framesPerSecond: Double) -> ShotList {
-    var timeline = Timeline(framesPerSecond: framesPerSecond)
-    timeline.measures = measures
-    timeline.dissolves = dissolves
-    return ShotList(transitions: timeline.transitions(), measures: measures)
+  /// The remaining frames count from 0 again.
+  mutating func removeFirst(_ frames: Int) {
+    measures.removeFirst(frames)
+    dissolves = dissolves.filter { $0.frames.lowerBound >= frames }.map { $0.moved(by: -frames) }
   }
 }
 

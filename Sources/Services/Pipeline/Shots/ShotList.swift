@@ -26,15 +26,21 @@ public struct Shot: Equatable, Sendable {
 }
 
 public struct ShotList: Sendable {
+  /// What `Shot` averages, for one frame.
+  struct Complexity {
+    let spatial: Float
+    let temporal: Float
+  }
+
   public let frameCount: Int
   /// In order, each at a frame of its own within `1..<frameCount`.
   public let transitions: [Transition]
-  private let measures: [Measures]
+  private let complexities: [Complexity]
 
-  init(transitions: [Transition], measures: [Measures]) {
-    frameCount = measures.count
+  init(transitions: [Transition], complexities: [Complexity]) {
+    frameCount = complexities.count
     self.transitions = transitions
-    self.measures = measures
+    self.complexities = complexities
   }
 
   /// They cover `0..<frameCount` without gaps. A shot shorter than `minFrames` is joined to the next, the last to the
@@ -55,9 +61,9 @@ public struct ShotList: Sendable {
   }
 
   private func shot(_ frames: Range<Int>, continues: Bool) -> Shot {
-    let spatial = measures[frames].reduce(0) { $0 + Double($1.spatial) } / Double(frames.count)
+    let spatial = complexities[frames].reduce(0) { $0 + Double($1.spatial) } / Double(frames.count)
     let temporal =
-      measures[frames].dropFirst().reduce(0) { $0 + Double($1.temporal) } / Double(max(1, frames.count - 1))
+      complexities[frames].dropFirst().reduce(0) { $0 + Double($1.temporal) } / Double(max(1, frames.count - 1))
     return Shot(frames: frames, spatial: spatial, temporal: temporal, continues: continues)
   }
 }

@@ -6,6 +6,10 @@ struct Timeline: Sendable {
     var frames: ClosedRange<Int>
     /// How badly it fits; of two that overlap, the better stays.
     var doubt: Float
+
+    func moved(by offset: Int) -> Dissolve {
+      Dissolve(frames: frames.lowerBound + offset...frames.upperBound + offset, doubt: doubt)
+    }
   }
 
   /// Below it a frame shows nothing.

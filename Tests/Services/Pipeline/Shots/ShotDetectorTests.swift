@@ -76,7 +76,34 @@ private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(fr
     var joined = try evidence(film[..<border])
     joined.append(try evidence(film[(border - overlap)...]), overlap: overlap)
     #expect(try joined.encoded == evidence(film[...]).encoded)
-    #expect(joined.shotList(framesPerSecond: 24).transitions.map(\.kind) == [.dissolve, .fade, .cut])
+    var builder = ShotListBuilder(framesPerSecond: 24)
+    builder.append(joined, overlap: 0)
+    let found = builder.finish().transitions
+    #expect(found.map(\.kind) == [.dissolve, .fade, .cut])
+  }
+
+  @Test func blocksGiveWhatTheWholeFilmGives() {
+    let black = blank(16)
+    var detector = ShotDetector(framesPerSecond: 24)
+    let parts = [held(one), blends(one, two, 23), held(two), blends(two, black, 5), blends(black, one, 5), held(one)]
+    detector.take((parts + [held(two)]).flatMap { $0 }.flatMap { $0 })
+    let scene = detector.evidence
+    // Each frame of the scene meets the first border in one of these films.
+    for lead in stride(from: 1, to: scene.measures.count, by: 3) {
+      var film = ShotEvidence(measures: Array(repeating: scene.measures[0], count: ShotListBuilder.blockFrames - lead))
+      var builder = ShotListBuilder(framesPerSecond: 24)
+      builder.append(film, overlap: 0)
+      for _ in 0..<(lead == 1 ? 200 : 1) {
+        film.append(scene, overlap: 0)
+        builder.append(scene, overlap: 0)
+      }
+      var whole = Timeline(framesPerSecond: 24)
+      whole.measures = film.measures
+      whole.dissolves = film.dissolves
+      let list = builder.finish()
+      #expect(list.transitions == whole.transitions() && list.transitions.count >= 3)
+      #expect(list.frameCount == film.measures.count)
+    }
   }
 
   @Test func blackBarsHideNoCut() {
@@ -185,8 +212,8 @@ private func cuts(_ frames: Int...) -> [Transition] { frames.map { Transition(fr
   }
 
   @Test func shortShotsAreJoinedAndLongOnesDivided() {
-    let measures = Array(repeating: Measures(one, after: one), count: 100)
-    let list = ShotList(transitions: cuts(3, 20, 24, 95), measures: measures)
+    let complexities = Array(repeating: ShotList.Complexity(spatial: 1, temporal: 0), count: 100)
+    let list = ShotList(transitions: cuts(3, 20, 24, 95), complexities: complexities)
     let shots = list.shots(minFrames: 10, maxFrames: 30)
     #expect(shots.map(\.frames) == [0..<20, 20..<46, 46..<73, 73..<100])
     #expect(shots.map(\.continues) == [false, false, true, true])
