@@ -28,7 +28,10 @@ public struct FrameList: Sendable {
   public var count: Int { times.count }
   public var lastTime: Int64? { times.last }
 
-  public init() {}
+  public init(expectedFrames: Int = 0) {
+    times.reserveCapacity(min(expectedFrames, Survey.maxFrames))
+    durations.reserveCapacity(min(expectedFrames, Survey.maxFrames))
+  }
 
   mutating func add(at time: Int64, lasting duration: Int64) {
     guard times.count < Survey.maxFrames else { return }

@@ -103,6 +103,10 @@ public struct Survey: Sendable {
   private mutating func addFrame(at time: Int64, lasting duration: Int64) {
     guard frameTimes.count < Self.maxFrames else { return }
     frameTimes.append(time)
+    countFrame(at: time, lasting: duration)
+  }
+
+  private mutating func countFrame(at time: Int64, lasting duration: Int64) {
     lastFrameMicroseconds = duration
     tracks[0].add(at: time, lasting: min(duration, TrackTimes.maxStepMicroseconds), units: 1)
   }
@@ -125,7 +129,8 @@ public struct Survey: Sendable {
   /// - Precondition: it has none yet.
   public mutating func add(_ frames: FrameList) {
     precondition(frameTimes.isEmpty, "the video was surveyed twice")
-    for (time, duration) in zip(frames.times, frames.durations) { addFrame(at: time, lasting: duration) }
+    frameTimes = frames.times
+    for (time, duration) in zip(frames.times, frames.durations) { countFrame(at: time, lasting: duration) }
     repeatedFields = frames.repeatedFields
     complaint = frames.complaint ?? complaint
   }
@@ -136,7 +141,7 @@ extension Survey: ByteCodable {
   public func encode(to writer: inout ByteWriter) {
     source.encode(to: &writer)
     for track in tracks { track.encode(to: &writer) }
-    for (time, before) in zip(frameTimes, [0] + frameTimes) { writer.signedVarint(time - before) }
+    for frame in frameTimes.indices { writer.signedVarint(frameTimes[frame] - (frame > 0 ? frameTimes[frame - 1] : 0)) }
     writer.count(Int(lastFrameMicroseconds))
     writer.count(repeatedFields)
     writer.list(complaint.map { [$0] } ?? []) { $0.lengthPrefixed($1) }
@@ -145,6 +150,7 @@ extension Survey: ByteCodable {
   public init(from reader: inout ByteReader) throws(DecodeError) {
     self.init(try SourceInfo(from: &reader))
     for index in tracks.indices { tracks[index] = try TrackTimes(from: &reader, isPicture: index == 0) }
+    frameTimes.reserveCapacity(min(Int(clamping: tracks[0].units), reader.remaining))
     for _ in 0..<tracks[0].units {
       let time = try (frameTimes.last ?? 0) &+ reader.signedVarint()
       guard time.magnitude < 1 << 48 else { throw .badValue("a frame's time") }

@@ -48,7 +48,8 @@ public struct Timeline: Sendable {
     try mend()
     let late = min(tracks[0].start, Int64(survey.source.lateFrames) * survey.lastFrameMicroseconds)
     if late > 0 { tracks[0].move(from: 0, by: -late) }
-    let times = tracks[0].mending(survey.frameTimes).sorted()
+    var times = tracks[0].mending(survey.frameTimes)
+    if zip(times, times.dropFirst()).contains(where: >) { times.sort() }
     // A title ends with a whole frame, and sound should not wait long for that.
     rate = FrameRate.of(
       times, claimed: survey.source.video.claimedRates, lowest: tracks.count > 1 ? FrameRate.lowestMoving : 0.1)

@@ -65,14 +65,15 @@ struct TrackPackager {
       let chosen = try await encodes()
       let takes = chosen.takes[rendition]
       var paths: [String] = []
-      var shots: [TrackFile] = []
+      var packer = VideoPacker()
       for take in takes {
-        paths.append(try await attempt.results.path(of: chosen.findings.packs[take.pack]))
-        let pack = try await disk.open(paths[shots.count], .read)
+        let path = try await attempt.results.path(of: chosen.findings.packs[take.pack])
+        paths.append(path)
+        let pack = try await disk.open(path, .read)
         defer { pack.close() }
-        shots.append(try await pack.scanTrack(in: take.range))
+        try packer.add(try await pack.scanTrack(in: take.range))
       }
-      return try await write(try TrackFile.joined(shots)) { (paths[$0], takes[$0].range.offset) }
+      return try await write(try packer.finish()) { (paths[$0], takes[$0].range.offset) }
     }
   }
 
@@ -80,27 +81,26 @@ struct TrackPackager {
     try await attempt.results.value(of: Stage(.audio, number)) {
       let encoder = AudioEncoder(attempt: attempt, analysis: analysis)
       let starts = (analysis.shots.map(\.frames.lowerBound) + [plan.expectedFrames]).map(plan.durationTicks)
+      var packer = AudioPacker(plan.audio[number], starts: starts, timescale: plan.timescale)
       guard let divided = encoder.dividedTracks.firstIndex(of: number), attempt.job.count(of: .audioSpans) > 0 else {
         let findings = try await encoder.encodeWhole(number)
         var written = try await repack(plan.audioFile(number)) {
-          try $0.packedAudio(plan.audio[number], starts: starts, timescale: plan.timescale)
+          try packer.add($0)
+          return try packer.finish()
         }
         written.remarks = findings.remarks
         return written
       }
       var paths: [String] = []
-      var spans: [(file: TrackFile, frames: Range<Int>)] = []
       for span in 0..<encoder.spans.count {
         let stage = Stage(.audioSpans, divided * encoder.spans.count + span)
         paths.append(try await attempt.results.path(of: try await encoder.encodedSpan(stage.index), by: stage))
         let file = try await disk.open(paths[span], .read)
         defer { file.close() }
         let scanned = try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes))
-        spans.append((scanned, encoder.spans.keptFrames(ofSpan: span, in: scanned)))
+        try packer.add(scanned, frames: encoder.spans.keptFrames(ofSpan: span, in: scanned))
       }
-      let track = try spans[0].file.packedAudio(
-        plan.audio[number], starts: starts, timescale: plan.timescale, spans: spans)
-      var written = try await write(track) { (paths[$0], 0) }
+      var written = try await write(try packer.finish()) { (paths[$0], 0) }
       written.remarks = try await encoder.measuredTrack(divided).findings.remarks
       return written
     }
