@@ -14,6 +14,13 @@ public struct Filmstrip: Sendable {
 }
 
 extension Report {
+  /// A chart with more steps would be a solid band.
+  private static let maxSteps = 240
+  private static let weakestShots = 10
+
+  /// How many shots one step of a chart averages.
+  private var shotsPerStep: Int { (shots.count - 1) / Self.maxSteps + 1 }
+
   public var html: String {
     let name = (title ?? videoID).escapedForMarkup
     let ladders = rungs.indices.filter { $0 == 0 || !rungs[$0].isComparable(to: rungs[$0 - 1]) }
@@ -85,10 +92,12 @@ extension Report {
     var text = "<h2>Bitrate ladder: \(name)</h2>"
     if worstShot(ladder[0]) != nil { text += "<p>Scored at \(screen.size) with the model \(screen.model).</p>" }
     text += table(ladder)
-    text += "<h3>Bitrate, shot by shot</h3><p>\(fixed).</p>\(bitrateChart(ladder))"
+    let averaged = shotsPerStep > 1 ? "Each step is the mean of \(shotsPerStep) shots. " : ""
+    text += "<h3>Bitrate, shot by shot</h3><p>\(averaged)\(fixed).</p>\(bitrateChart(ladder))"
     guard worstShot(ladder[0]) != nil else { return text }
     return text
       + "<h3>Quality, shot by shot</h3><p>\(fixed), estimated from each shot's curve.</p>\(qualityChart(ladder))"
+      + (shotsPerStep > 1 ? weakest(in: ladder[0]) : "")
       + "<h3>Convex hull</h3><p>Each rendition's quality against bitrate, estimated from trial encodes. Dots show the"
       + " published renditions, as measured.</p>\(hullChart(ladder))"
   }
@@ -113,9 +122,22 @@ extension Report {
   }
 
   private func steps(_ value: (_ shot: Int) -> Double) -> [Chart.Spot] {
-    shots.enumerated().flatMap { number, shot in
-      [shot.frames.lowerBound, shot.frames.upperBound].map { (Double($0) / rate, value(number)) }
+    stride(from: 0, to: shots.count, by: shotsPerStep).flatMap { first in
+      let group = first..<min(first + shotsPerStep, shots.count)
+      let frames = shots[first].frames.lowerBound..<shots[group.upperBound - 1].frames.upperBound
+      let mean = group.reduce(0) { $0 + value($1) * Double(shots[$1].frames.count) } / Double(frames.count)
+      return [frames.lowerBound, frames.upperBound].map { (Double($0) / rate, mean) }
     }
+  }
+
+  /// The shots that a chart's means would hide.
+  private func weakest(in rung: Rung) -> String {
+    let scores = rung.encodes.map { $0.quality?.scores.mean ?? 0 }
+    let rows = shots.indices.sorted { scores[$0] < scores[$1] }.prefix(Self.weakestShots).map {
+      "<tr><th>\(clock(Double(shots[$0].frames.lowerBound) / rate))<td>\(decimal(scores[$0]))"
+        + "<td>\(whole(kbps(rung, shot: $0)))"
+    }
+    return "<h3>Lowest quality in \(rung.name)</h3><table><tr><th>shot<th>VMAF<th>kbit/s\(rows.joined())</table>"
   }
 
   private func overTime(_ lines: [[Chart.Spot]], fixed: [Chart.Spot], _ title: String, from least: Double?) -> Chart {
@@ -172,11 +194,12 @@ extension Report {
         + "<b>\(clock(Double(shots[shot].frames.lowerBound) / rate))</b> \(whole(kbps(rungs[0], shot: shot))) kbit/s"
         + "<br>\(vmaf)</figcaption></figure>"
     }
+    let all = "<div class=strip>\(figures.joined())</div>"
     return "<style>figure div{aspect-ratio:\(play.size.width)/\(play.size.height);"
       + "background-size:\(play.columns * 100)% \(play.rows * 100)%}\(styles.joined())</style>"
       + "<h2>Shots</h2><p>\(whole(Double(shots.count))) in total, with the figures of the top rendition."
       + " Long shots are split and short ones merged.</p>"
-      + "<div class=strip>\(figures.joined())</div>"
+      + (shotsPerStep > 1 ? "<details><summary>Show \(figures.count) of them</summary>\(all)</details>" : all)
   }
 
   private var costSection: String {

@@ -31,6 +31,16 @@ import Testing
       json["variants"]?[0]?["shots"]?[0]?["bitrate"] == .number(2000) && json["cpu_seconds"]?["finals"] == .number(2))
   }
 
+  @Test func aFilmsChartsAverageShotsAndItsWeakestAreListed() {
+    var film = report()
+    let encodes = film.rungs[0].encodes
+    film.shots = (0..<2000).map { Report.Shot(frames: 75 * $0..<75 * ($0 + 1), spatial: 1, temporal: 1) }
+    film.rungs[0].encodes = (0..<2000).map { encodes[$0 == 1600 ? 0 : 1] }
+    let page = film.html
+    #expect(page.contains("the mean of 9 shots") && page.contains("<th>kbit/s<tr><th>1:20:00<td>88.0"))
+    #expect(page.utf8.count < 40_000 && !report().html.contains("Lowest quality"))
+  }
+
   /// With a second rendition. The fixed ladder gives the two 3,000 and 1,050 kbit/s, for these scores.
   private func report(fixedLadderScores scores: [Double]) -> Report {
     var report = report()
