@@ -15,6 +15,8 @@ final class Pieces {
   static let maxReadBytes = 64 << 20
   /// For so long the directory stays of a job that cannot be found.
   private static let orphanMicroseconds: Int64 = 86_400_000_000
+  /// Earlier failed jobs keep their pieces only while a fifth of the disk is free.
+  private static let freeShareToKeep: Int64 = 5
 
   private let world: World
   private let others: OtherNodes
@@ -62,15 +64,23 @@ final class Pieces {
   func sweep() async throws {
     // The first encode creates it.
     guard try await world.disk.status(root) != nil else { return }
+    var failed: [(id: UUID, deadline: Int64)] = []
     for id in try await world.disk.list(root).compactMap({ UUID($0) }) {
       if let job = try await store.job(id) {
         try await sweep(job)
+        if job.isRetryable { failed.append((id, job.retryDeadline)) }
         continue
       }
       let changed = try await world.disk.status(directory(of: id))?.modifiedMicroseconds ?? 0
       if changed < world.clock.wallMicroseconds - Self.orphanMicroseconds {
         try await world.disk.remove(directory(of: id))
       }
+    }
+    // The last failure may be the full disk itself, so that job keeps its pieces for the retry.
+    for job in failed.sorted(by: { $0.deadline < $1.deadline }).dropLast() {
+      let space = try await world.disk.space()
+      guard space.freeBytes < space.totalBytes / Self.freeShareToKeep else { break }
+      try await world.disk.remove(directory(of: job.id))
     }
   }
 

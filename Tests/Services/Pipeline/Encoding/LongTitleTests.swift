@@ -12,11 +12,12 @@ private final class LongJob {
     (.qc, 1), (.assembly, 1),
   ])
 
-  let bed = Bed()
+  let bed: Bed
   let id: UUID
   var store: JobStore { bed.service.context.store }
 
-  init(level: FeatureLevel = .four) throws {
+  init(level: FeatureLevel = .four, on bed: Bed = Bed()) throws {
+    self.bed = bed
     let upload = UUID(high: 9, low: 9)
     bed.seams.files = ["uploads/\(upload)"]
     bed.members.featureLevel = level
@@ -118,6 +119,39 @@ private final class LongJob {
     try job.bed.run { try await job.bed.service.context.pieces.sweep() }
     #expect(job.bed.seams.removed.last == directory)
     #expect(throws: EncodingFailure.notRetryable("failed")) { try job.retry() }
+  }
+
+  @Test func onAFullDiskOnlyTheLastFailedJobKeepsItsPieces() throws {
+    let bed = Bed()
+    let directories = try (0..<3).map { _ in
+      let job = try LongJob(on: bed)
+      try job.analyse()
+      try job.fail(.audio, .diskFailed)
+      bed.clock.advance(.seconds(60))
+      return "pieces/\(job.id)"
+    }
+    bed.seams.files = Set(["pieces"] + directories)
+    try bed.run { try await bed.service.context.pieces.sweep() }
+    #expect(bed.seams.files.isSuperset(of: directories))
+    bed.seams.freeBytes = 1 << 30
+    try bed.run { try await bed.service.context.pieces.sweep() }
+    #expect(bed.seams.files == ["pieces", directories[2]])
+  }
+
+  @Test func trialEncodesStayUntilTheirChunksSecondPassIsDone() throws {
+    let job = try LongJob()
+    try job.analyse()
+    try job.finish(.firstPass)
+    try job.finish(.plan)
+    let first = try #require(try job.read().task(for: Stage(.secondPass, 0)))
+    let digest = String(repeating: "1", count: 64)
+    let result = TaskResult(piece: PublishedFile(sha256: digest, type: "result"))
+    try job.bed.run { try await job.store.finish(first.id, attempt: 1, with: result) }
+    let trials = ["t0", "t1"].map { "pieces/\(job.id)/\(digest).\($0)" }
+    job.bed.seams.files = ["pieces", "pieces/\(job.id)"]
+    job.bed.seams.files.formUnion(trials)
+    try job.bed.run { try await job.bed.service.context.pieces.sweep() }
+    #expect(job.bed.seams.removed == [trials[0]])
   }
 
   @Test func whatReadsALargeSourceWholeWaitsForTheNodeThatHasIt() throws {
