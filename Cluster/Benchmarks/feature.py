@@ -18,7 +18,7 @@ import time
 import uuid
 from collections import defaultdict
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -103,7 +103,8 @@ def by_kind(job: str) -> dict[str, list[float]]:
 class Run:
     job: str
     cpu_seconds: float = 0
-    peak_bytes: int = 0
+    # By stage, the most anonymous memory that a node had, in bytes.
+    peaks: dict[str, int] = field(default_factory=dict)
 
 
 def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
@@ -113,7 +114,8 @@ def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
     forecasts: list[tuple[float, float]] = []
 
     def look(job: dict[str, Any]) -> None:
-        run.peak_bytes = max(run.peak_bytes, *map(cluster.anonymous_bytes, nodes))
+        stage = job.get("stage", "source")
+        run.peaks[stage] = max(run.peaks.get(stage, 0), *map(cluster.anonymous_bytes, nodes))
         if 3 in nodes and job["progress_percent"] >= 50:
             run.cpu_seconds += cluster.cpu_seconds([nodes.pop()], with_tools=True)
             cluster.kill(3)
@@ -124,9 +126,8 @@ def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
     expect(3 not in nodes, "the job ended before a node was killed")
     run.cpu_seconds += cluster.cpu_seconds(nodes, with_tools=True)
     ended = time.monotonic()
-    print(
-        f"{source.stem}: {ended - began:.0f} s, {run.cpu_seconds:.0f} CPU s, a node's peak {run.peak_bytes >> 20} MiB"
-    )
+    print(f"{source.stem}: {ended - began:.0f} s, {run.cpu_seconds:.0f} CPU s")
+    print("  a node's peak, MiB: " + ", ".join(f"{stage} {peak / 2**20:.1f}" for stage, peak in run.peaks.items()))
     print(
         "  seconds left at each quarter, shown and true:",
         *(f"{left}/{ended - at:.0f}" for at, left in forecasts),
@@ -208,7 +209,7 @@ def film_bars(directory: Path, shots: int) -> list[Bar]:
         return [
             Bar("audio offset at the end, ms", audio_offset_ms(title, shots * sources.SHOT_FRAMES), 20),
             Bar("CPU for ten times the length", run.cpu_seconds / tenth.cpu_seconds, 11),
-            Bar("a node's memory for that", run.peak_bytes / tenth.peak_bytes, 1.5),
+            Bar("a node's memory for that", max(run.peaks.values()) / max(tenth.peaks.values()), 1.5),
             Bar("longest chain of tasks, % of all CPU", 100 * chain / run.cpu_seconds, 15),
             *start_bars(cluster, directory, source, shots * sources.SHOT_FRAMES // 24),
         ]
