@@ -177,6 +177,20 @@ def test_workers_fetch_only_their_part_of_an_upload(directory):
 
 
 @pytest.mark.slow
+def test_workers_fetch_only_their_part_of_mxf_and_fragmented_mp4(directory):
+    # Padded to 100 MB.
+    video = ["-c:v", "mpeg2video", "-g", 12, "-bf", 2, "-b:v", "24M", "-minrate", "24M", "-maxrate", "24M"]
+    sources = {"large.mxf": [], "large.mp4": ["-movflags", "frag_keyframe+empty_moov+delay_moov"]}
+    with harness.running_cluster(directory, 3, "encoding: {chunk_s: 3, workers: 2}\n") as cluster:
+        load_schema()
+        for name, words in sources.items():
+            ffmpeg(*flashes(36), *beeps(36), *video, "-bufsize", "2M", "-ar", 48000, *words, directory / name)
+            title = Title(cluster, directory / name, name, profile="fixed_ladder")
+            assert not nodes_with_a_whole_copy(cluster, title), name
+            title.plays(900, 25, flashes=35)
+
+
+@pytest.mark.slow
 @pytest.mark.peers
 def test_one_worker_copies_an_object_and_the_others_fetch_parts(directory):
     credentials = private_file(directory / "credentials", "test:testsecret\n")

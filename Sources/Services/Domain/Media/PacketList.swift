@@ -55,7 +55,7 @@ public struct PacketList: Sendable {
 
   /// Nil unless a span can be decoded from a part of the file.
   public var index: SourceIndex? {
-    guard isRegular, source.isReadableInParts, !keyFrames.isEmpty else { return nil }
+    guard isRegular, source.isIndexed, !keyFrames.isEmpty else { return nil }
     return SourceIndex(keyFrames, of: source)
   }
 }

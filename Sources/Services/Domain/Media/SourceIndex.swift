@@ -16,8 +16,8 @@ public struct SourceIndex: Sendable {
   private static let lookaheadMicroseconds: Int64 = 1_500_000
   /// ffmpeg probes the first 5 MB of packets.
   private static let probedBytes: Int64 = 8 << 20
-  /// A seek in Matroska lands at the start of a cluster, which has up to 5 MB.
-  private static let clusterBytes: Int64 = 6 << 20
+  /// A seek lands before the packet: at the start of a cluster of up to 5 MB, or of a content package.
+  private static let slackByContainer: [String: Int64] = ["matroska": 6 << 20, "mxf": 1 << 20]
 
   /// Key frames, in the order of both time and offset. At least one.
   private let entries: [Entry]
@@ -26,7 +26,7 @@ public struct SourceIndex: Sendable {
 
   init(_ entries: [Entry], of source: SourceInfo) {
     self.entries = entries
-    slackBytes = source.container == "matroska" ? Self.clusterBytes : 0
+    slackBytes = Self.slackByContainer[source.container] ?? 0
     sizeBytes = source.sizeBytes
   }
 
@@ -39,12 +39,26 @@ public struct SourceIndex: Sendable {
       (0, probed), ((first?.offset ?? 0) - slackBytes, after?.offset ?? sizeBytes),
       (entries[entries.count - 1].offset, sizeBytes),
     ]
-    var ranges: [FileRange] = []
-    for (start, end) in wanted {
-      let offset = max(start, ranges.last?.end ?? 0)
-      if offset < min(end, sizeBytes) { ranges.append(FileRange(offset: offset, count: min(end, sizeBytes) - offset)) }
-    }
+    let ranges = FileRange.merging(wanted.map { FileRange(offset: $0, count: $1 - $0) }, within: sizeBytes)
     return ranges.reduce(0) { $0 + $1.count } <= sizeBytes / 2 ? ranges : nil
+  }
+}
+
+extension FileRange {
+  /// The same bytes of a file, in order and apart.
+  static func merging(_ wanted: [FileRange], within sizeBytes: Int64) -> [FileRange] {
+    var ranges: [FileRange] = []
+    for range in wanted.sorted(by: { $0.offset < $1.offset }) {
+      let start = max(range.offset, ranges.last?.end ?? 0)
+      let count = min(range.end, sizeBytes) - start
+      guard count > 0 else { continue }
+      if ranges.last?.end == start {
+        ranges[ranges.count - 1].count += count
+      } else {
+        ranges.append(FileRange(offset: start, count: count))
+      }
+    }
+    return ranges
   }
 }
 

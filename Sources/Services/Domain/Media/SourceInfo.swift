@@ -63,8 +63,8 @@ public struct SourceInfo: Hashable, Sendable {
   let container: String
   /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
   let lateFrames: Int
-  /// Whether all that describes its packets is at the file's start or end. MXF and fragmented MP4 spread it.
-  public let isReadableInParts: Bool
+  /// Whether what describes its packets may be anywhere in the file, as in MXF and fragmented MP4.
+  public let hasScatteredStructure: Bool
   public let sizeBytes: Int64
   /// The container's time of its first packet, which ffmpeg counts from.
   let startMicroseconds: Int64
@@ -103,7 +103,7 @@ extension SourceInfo {
     container = String(format["format_name"]?.string?.prefix { $0 != "," } ?? "")
     lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
     let listsEveryFrame = VideoSource.int(picture["nb_frames"]) == video.packetCount
-    isReadableInParts = container == "matroska" || container == "mov" && listsEveryFrame
+    hasScatteredStructure = container == "mxf" || container == "mov" && !listsEveryFrame
     startMicroseconds = Self.microseconds(format["start_time"]) ?? 0
     sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
     statedMicroseconds = Self.claimedLength(of: picture, in: format)

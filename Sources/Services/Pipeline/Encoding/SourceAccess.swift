@@ -73,11 +73,11 @@ final class SourceAccess {
   func reading<Value>(
     _ span: SourceSpan, isVerified: Bool = false, _ body: (String) async throws -> Value
   ) async throws -> Value {
-    guard !isHere, try await disk.status(path) == nil,
-      let ranges = try await attempt.results.source()?.index?.ranges(for: span)
+    guard !isHere, try await disk.status(path) == nil, let description = try await attempt.results.source(),
+      let ranges = description.index?.ranges(for: span)
     else { return try await body(try await whole()) }
     let part = "\(attempt.directory)/part"
-    try await fetch(ranges, to: part)
+    try await fetch(ranges, and: description.structure, to: part)
     let complaints = attempt.complaints
     var value: Value?
     do { value = try await body(try attempt.absolute(part)) } catch let failure as MediaFailure
@@ -89,10 +89,11 @@ final class SourceAccess {
     return try await body(try await whole())
   }
 
-  private func fetch(_ ranges: [FileRange], to path: String) async throws {
+  private func fetch(_ ranges: [FileRange], and structure: StructureCopy?, to path: String) async throws {
     guard try await disk.space().spareBytes > ranges.reduce(0, { $0 + $1.count }) else { throw MediaFailure.noRoom }
     let file = try await disk.open(path, .create)
     defer { file.close() }
+    try await structure?.write(into: file, attempt)
     for range in ranges {
       for offset in stride(from: range.offset, to: range.end, by: Int(Self.blockBytes)) {
         let block = FileRange(offset: offset, count: min(Self.blockBytes, range.end - offset))

@@ -10,7 +10,9 @@ import World
 /// What the container says.
 struct SourceDescription: Sendable {
   let info: SourceInfo
+  /// Nil unless workers can copy a part of the source.
   var index: SourceIndex?
+  var structure: StructureCopy?
   /// A quick encode takes the packets' times for the frames', and skips both passes over the video.
   var packetTimes: FrameList?
 }
@@ -19,12 +21,14 @@ extension SourceDescription: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     info.encode(to: &writer)
     Attempted(index).encode(to: &writer)
+    Attempted(structure).encode(to: &writer)
     Attempted(packetTimes).encode(to: &writer)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     info = try SourceInfo(from: &reader)
     index = try Attempted<SourceIndex>(from: &reader).value
+    structure = try Attempted<StructureCopy>(from: &reader).value
     packetTimes = try Attempted<FrameList>(from: &reader).value
   }
 }
@@ -55,9 +59,13 @@ struct SourceSurveyor {
       job.recipe.isQuick && info.isIndexed && (info.durationMicroseconds ?? 0) >= Self.minUnanalysedMicroseconds
     guard job.recipe.isParallel, spans > 1 || isQuick else { return nil }
     attempt.frames = info.video.packetCount
-    if isQuick || job.source?.path == nil && info.isReadableInParts {
+    let isCopied = job.source?.path == nil
+    if isQuick || isCopied {
       let packets = try await packets(of: info)
-      description.index = packets?.index
+      if isCopied, let index = packets?.index {
+        if info.hasScatteredStructure { description.structure = try await StructureCopy(of: info, attempt) }
+        if !info.hasScatteredStructure || description.structure != nil { description.index = index }
+      }
       if isQuick { description.packetTimes = packets?.frames }
     }
     let audio = min(1, info.audio.count)
@@ -185,7 +193,7 @@ struct SourceSurveyor {
     let count = spans(of: info).count
     guard count > 0 else { return nil }
     attempt.context.logger.info("analysing the source in windows", attempt.names)
-    var frames = FrameList()
+    var frames = FrameList(expectedFrames: info.video.packetCount)
     var joined = 0
     while joined < count, let next = try await frameTimes(inSpan: joined).value, frames.append(span: next) {
       joined += 1

@@ -48,7 +48,7 @@ struct TaskRunner {
       try await attempt.source.keepCopy()
       // Records the pace, from which the job's time left is counted.
       try await attempt.step(.probing, 0...0)
-      return try await handOn(description, next: next)
+      return try await handOn(description, with: description.structure.map { [$0.file] } ?? [], next: next)
     }
     let analysis = try await analyser.analysis()
     guard analysis.chunks.count == 1 else {
