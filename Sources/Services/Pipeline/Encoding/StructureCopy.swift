@@ -23,7 +23,7 @@ struct StructureCopy: Sendable {
     let writer = try await NamedWriter("\(attempt.directory)/structure", on: disk)
     for range in found { try await writer.append(range, of: source) }
     ranges = found
-    file = try await writer.finish(type: "structure")
+    file = try await writer.finish(type: "index")
     try await attempt.results.add("structure", as: file)
   }
 
