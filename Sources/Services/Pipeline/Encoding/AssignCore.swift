@@ -141,8 +141,12 @@ struct AssignCore: Core {
     func rank(_ worker: WorkerRecord) -> (Int, Int, Int, String) {
       (worker.running, worker.id == task.attempt?.worker ? 1 : 0, worker.id == job.uploadNode ? 0 : 1, worker.id)
     }
-    let home = Self.home(of: task, in: job).flatMap { home in workers.firstIndex { $0.id == home && $0.slots > 0 } }
-    return (home.map { [$0] } ?? Array(workers.indices)).filter { workers[$0].running < workers[$0].slots }
+    let able = workers.indices.filter { workers[$0].slots > 0 }
+    let home = Self.home(of: task, in: job)
+    // A worker that fails at once is always free, and would use up the task's attempts while the others are busy.
+    let unfit = task.failure?.code.mayBeTheNodes == true ? task.attempt?.worker : nil
+    let preferred = able.filter { home == nil ? workers[$0].id != unfit : workers[$0].id == home }
+    return (preferred.isEmpty ? able : preferred).filter { workers[$0].running < workers[$0].slots }
       .min { rank(workers[$0]) < rank(workers[$1]) }
   }
 
@@ -156,4 +160,9 @@ struct AssignCore: Core {
   func checkInvariants() throws(BrokenInvariant) {
     for worker in workers { try mustHold(worker.running <= worker.slots, "more tasks than slots: \(worker)") }
   }
+}
+
+extension MediaFailure.Code {
+  /// Whether a disk, a mount or a tool of the worker's own may be the cause.
+  var mayBeTheNodes: Bool { [.diskFailed, .fetchFailed, .toolMissing, .encoderFailed].contains(self) }
 }

@@ -123,8 +123,10 @@ final class Attempt {
   }
 
   private func located(_ failure: MediaFailure) -> MediaFailure {
-    guard let position, position >= 1_000_000 else { return failure }
-    let place = "at \(clockText(microseconds: position)) in the title"
+    var places = failure.code == .diskFailed ? ["on \(context.localName)"] : []
+    if let position, position >= 1_000_000 { places.append("at \(clockText(microseconds: position)) in the title") }
+    guard !places.isEmpty else { return failure }
+    let place = places.joined(separator: ", ")
     return MediaFailure(failure.code, failure.details.isEmpty ? place : "\(failure.details) (\(place))")
   }
 

@@ -26,6 +26,9 @@ final class EncodingContext {
   let takeStill: EncodingService.TakeStill
   let logger: Logger
 
+  /// This node, as messages name it.
+  var localName: String { directory.liveAddress(ofNode: localHostID) ?? localHostID }
+
   init(
     session: Session, world: World, directory: any EncodingDirectory, localHostID: String, files: FileStore,
     sharedFiles: (any SharedFiles)?, options: EncodingOptions, keyServer: KeyServer?, logger: Logger,

@@ -130,8 +130,7 @@ final class SourceAccess {
   private func findShared() async throws(MediaFailure) -> SourceFolders.Found? {
     guard let path = job.source?.path else { return nil }
     do { shared = try await context.sourceFolders.find(path) } catch {
-      let node = context.directory.liveAddress(ofNode: context.localHostID) ?? context.localHostID
-      throw MediaFailure(.fetchFailed, "on \(node), \(path) \(error.reason)")
+      throw MediaFailure(.fetchFailed, "on \(context.localName), \(path) \(error.reason)")
     }
     guard shared?.file.version == job.source?.version else { throw .sourceChanged(path) }
     return shared

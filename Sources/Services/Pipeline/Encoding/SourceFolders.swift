@@ -61,7 +61,7 @@ struct SourceFolders {
     (path + "/").utf8.starts(with: (trimmed(folder) + "/").utf8)
   }
 
-  /// It looks at no path outside the folders, so its errors tell nothing about other files.
+  /// It looks outside the folders only where a link within them leads.
   func find(_ path: String) async throws(SharedFileFailure) -> Found {
     guard let files, !folders.isEmpty else {
       throw SharedFileFailure("is not in a shared folder: encoding.source_folders is not set")

@@ -105,6 +105,13 @@ private func assign(_ task: TaskID, _ worker: String, attempt: Int = 1, id numbe
     #expect(round([waiting], workers(("a", 0))).last == .fail(task(1), away))
   }
 
+  @Test func aTaskThatFoundAFullDiskWaitsForAnotherWorker() {
+    let failed = job(1, record(task(1), attempt: 1, silence: now, failure: MediaFailure(.diskFailed)))
+    #expect(round([failed], workers(("a", 0), ("b", 2))).isEmpty)
+    #expect(round([failed], workers(("a", 0), ("b", 1))).last == assign(task(1), "b", attempt: 2))
+    #expect(round([failed], workers(("a", 0))) == [assign(task(1), "a", attempt: 2)])
+  }
+
   @Test func aLivingAttemptIsLeftAlone() {
     let silence = AssignCore.maxSilenceMilliseconds - 1
     #expect(round([job(1, record(task(1), .encoding, attempt: 1, silence: silence))], workers(("b", 0))).isEmpty)
