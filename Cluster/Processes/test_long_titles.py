@@ -286,6 +286,34 @@ def test_damage_is_reported_with_its_time(directory):
         assert "(at 0:01:39)" in said and kinds(title)["frame_times"] == 2, said
 
 
+@pytest.mark.slow
+def test_holes_in_mxf_and_fragmented_mp4_are_found(directory):
+    def zeroed(source, name, start, count):
+        data = bytearray(source.read_bytes())
+        data[start : start + count] = bytes(count)
+        (directory / name).write_bytes(data)
+        return directory / name
+
+    mxf, fragmented = directory / "whole.mxf", directory / "whole.mp4"
+    footage = ["-f", "lavfi", "-i", "testsrc2=s=64x36:r=25:d=14", *beeps(14), "-ar", 48000]
+    ffmpeg(*footage, "-c:v", "mpeg2video", "-g", 1, mxf)
+    ffmpeg(*footage, "-g", 25, "-movflags", "frag_keyframe+empty_moov", fragmented)
+    size = mxf.stat().st_size
+    tenth_fragment = [match.start() for match in re.finditer(b"moof", fragmented.read_bytes())][9]
+    cases = [
+        (zeroed(mxf, "small.mxf", size * 8 // 10, size // 20), "published", r"\d+ of 350 frames were lost"),
+        (zeroed(mxf, "large.mxf", size * 6 // 10, size * 3 // 20), "held", r"\d+ of 350 frames were lost"),
+        (zeroed(fragmented, "cut.mp4", tenth_fragment - 4, 64), "held", r"its last 3\d% cannot be read"),
+    ]
+    with harness.running_cluster(directory, 1, "encoding: {workers: 3}\n") as cluster:
+        load_schema()
+        for source, state, words in cases:
+            quality = Title(cluster, source, source.name, profile="fixed_ladder").ended(state)["quality"]
+            assert re.search(words, json.dumps(quality)), quality
+        for source in (mxf, fragmented):
+            assert Title(cluster, source, source.name, profile="fixed_ladder").encoding()["quality"]["remarks"] == []
+
+
 def test_a_dry_run_shows_the_tracks_and_the_cost_without_a_cluster(directory):
     def dry_run(source, *words):
         command = [MARQUEE, "encode", source, "--video-id", "film", "--dry-run", *words]

@@ -18,7 +18,8 @@ final class ScriptedTools: Processes {
     [UInt8](
       """
       {"streams":[{"index":0,"codec_name":"h264","codec_type":"video","width":320,"height":180,"pix_fmt":"yuv420p",
-      "r_frame_rate":"24/1","avg_frame_rate":"24/1","time_base":"1/24","nb_read_packets":\(frames)},{"index":1,
+      "r_frame_rate":"24/1","avg_frame_rate":"24/1","time_base":"1/24","nb_read_packets":\(frames),
+      "nb_frames":\(frames)},{"index":1,
       "codec_name":"aac","codec_type":"audio","channels":2,"sample_rate":"44100"}],
       "format":{"format_name":"mov","duration":"\(Double(frames) / 24)"},"frames":\(frames)}
       """.utf8)

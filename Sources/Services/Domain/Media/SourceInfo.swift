@@ -63,8 +63,8 @@ public struct SourceInfo: Hashable, Sendable {
   let container: String
   /// By how many frames the picture is stamped late: AVI knows only when a frame is decoded.
   let lateFrames: Int
-  /// Whether what describes its packets may be anywhere in the file, as in MXF and fragmented MP4.
-  public let hasScatteredStructure: Bool
+  /// An MP4 with more packets than its header lists.
+  let isFragmented: Bool
   public let sizeBytes: Int64
   /// The container's time of its first packet, which ffmpeg counts from.
   let startMicroseconds: Int64
@@ -102,13 +102,16 @@ extension SourceInfo {
     isBroadcast = format["format_name"]?.string?.hasPrefix("mpeg") ?? false
     container = String(format["format_name"]?.string?.prefix { $0 != "," } ?? "")
     lateFrames = format["format_name"] == "avi" ? min(16, VideoSource.int(picture["has_b_frames"]) ?? 0) : 0
-    let listsEveryFrame = VideoSource.int(picture["nb_frames"]) == video.packetCount
-    hasScatteredStructure = container == "mxf" || container == "mov" && !listsEveryFrame
+    isFragmented = container == "mov" && (VideoSource.int(picture["nb_frames"]) ?? 0) < video.packetCount
     startMicroseconds = Self.microseconds(format["start_time"]) ?? 0
     sizeBytes = Int64(VideoSource.int(format["size"]) ?? 0)
     statedMicroseconds = Self.claimedLength(of: picture, in: format)
     durationMicroseconds = isBroadcast ? nil : statedMicroseconds
     chapters = (document["chapters"]?.array ?? []).prefix(Chapter.maxCount).compactMap(Chapter.init)
+    if let unread = document["unread_bytes"]?.integer, sizeBytes > 0 {
+      let text = "the source is damaged: its last \(min(unread, sizeBytes) * 100 / sizeBytes)% cannot be read"
+      remarks.append(Remark(.cutShort, unread > sizeBytes / 10 ? .hold : .look, text, at: statedMicroseconds))
+    }
     let programmes = (document["programs"]?.array ?? []).map { ($0["streams"]?.array ?? []).map { $0["index"] } }
     let own = programmes.count > 1 ? programmes.first { $0.contains(picture["index"]) } : nil
     for stream in streams where stream["index"] != picture["index"] && !Self.isCover(stream) {
@@ -128,6 +131,15 @@ extension SourceInfo {
     return try SourceInfo(ffprobe: known.adding([JSON.Member("frames", .array([first]))]).text)
   }
 
+  /// The same with a finding, if its packets end long before the file does.
+  public func adding(_ coverage: PacketCoverage) throws(MediaFailure) -> SourceInfo {
+    guard coverage.unreadBytes > 0, let known = try? JSON(parsing: answer) else { return self }
+    return try SourceInfo(ffprobe: known.adding([JSON.Member("unread_bytes", .integer(coverage.unreadBytes))]).text)
+  }
+
+  /// Whether what describes its packets may be anywhere in the file.
+  public var hasScatteredStructure: Bool { container == "mxf" || isFragmented }
+
   /// The track that a player starts with if it knows no better.
   var defaultAudio: AudioSource? {
     audio.first(where: \.isDefault) ?? audio.first { [.main, .original].contains($0.kind) } ?? audio.first
@@ -141,7 +153,7 @@ extension SourceInfo {
     }
     let reduced = JSON.present([
       "streams": streams.map(JSON.array), "format": known["format"], "programs": known["programs"],
-      "chapters": known["chapters"], "frames": known["frames"],
+      "chapters": known["chapters"], "frames": known["frames"], "unread_bytes": known["unread_bytes"],
     ])
     return try SourceInfo(ffprobe: reduced.text)
   }

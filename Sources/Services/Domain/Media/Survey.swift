@@ -25,7 +25,7 @@ public struct Survey: Sendable {
   public var complaint: String?
 
   /// How far the listing has come, in microseconds from its first frame.
-  public var listedMicroseconds: Int64 { (frameTimes.last ?? 0) - (frameTimes.first ?? 0) }
+  public var listedMicroseconds: Int64 { tracks.filter { !$0.runs.isEmpty }.map { $0.end - $0.start }.max() ?? 0 }
 
   public init(_ source: SourceInfo) {
     self.source = source

@@ -70,7 +70,7 @@ public struct Timeline: Sendable {
       remarks.append(Remark(.converted, .pass, "frames were dropped to reduce the frame rate to \(rate) fps"))
     }
     remarks +=
-      Self.losses(survey, gaps: survey.source.isBroadcast ? gaps(in: times) : 0)
+      Self.losses(survey, gaps: missingFrames(in: times, of: survey))
       + drifts(from: picture, survey.source.audio)
     for index in remarks.indices { remarks[index].atMicroseconds = position(of: remarks[index].code, in: times) }
   }
@@ -217,8 +217,16 @@ public struct Timeline: Sendable {
 
   // MARK: Remarks
 
-  /// How many frames are missing between these, and before them. A broadcast leaves none out by itself.
-  private func gaps(in times: [Int64]) -> Int {
+  /// Only a broadcast and MXF leave no frames out by themselves.
+  private func missingFrames(in times: [Int64], of survey: Survey) -> Int {
+    let source = survey.source
+    if source.container == "mxf", let stated = source.durationMicroseconds, !isTelecined, !isThinned {
+      // The frames after a hole may move up and leave no gap. A file that ends early has a finding of its own.
+      guard stated - (survey.tracks.map(\.end).max() ?? 0) < Self.noticeable else { return 0 }
+      let missing = Int(Double(min(stated, Self.maxLength)) * rate.double / 1e6) - times.count
+      return missing > 3 ? missing : 0
+    }
+    guard source.isBroadcast else { return 0 }
     let first = times[0] - origin > Self.noticeable ? origin : times[0]
     let steps = zip(times, [first] + times).map { Int((Double($0 - $1) * rate.double / 1e6).rounded()) }
     return steps.filter { $0 > 3 }.reduce(0) { $0 + $1 - 1 }

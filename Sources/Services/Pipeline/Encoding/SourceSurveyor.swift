@@ -87,6 +87,11 @@ struct SourceSurveyor {
     if let command = Probe.mastering(tools, input: input, of: source) {
       source = try source.adding(mastering: await answer(command))
     }
+    if var coverage = PacketCoverage(source) {
+      let command = coverage.command(tools, input: input)
+      try await attempt.run(command, input, for: .analysis, blaming: .unreadable) { coverage.take(line: $0) }
+      source = try source.adding(coverage)
+    }
     return job.recipe.isQuick ? try source.keepingDefaultAudio() : source
   }
 
