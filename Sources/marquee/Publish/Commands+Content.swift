@@ -133,19 +133,17 @@ enum ContentText {
     return words.filter { !$0.isEmpty }.joined(separator: ", ")
   }
 
-  /// `first pass 12 of 40, 21.5 frames a second, 10:09 left`, as far as that is known.
+  /// `first pass, 12 of 40 tasks, 21.5 frames a second, 0:10:09 left`, as far as that is known.
   static func pace(_ job: EncodeJob) -> String {
     guard !isOver(job) else { return "" }
     var parts: [String] = []
     if let stage = job.stage, let count = job.stageTasks, let done = job.stageTasksDone {
-      parts.append(stage.replacing("_", with: " ") + (count > 1 ? " \(done) of \(count)" : ""))
-    } else if let frames = job.frames, let done = job.framesDone {
+      parts.append(stage.replacing("_", with: " ") + (count > 1 ? ", \(done) of \(count) tasks" : ""))
+    } else if let frames = job.frames, let done = job.framesDone, !["packaging", "copying"].contains(job.state) {
       parts.append("\(done) of \(frames) frames")
     }
     if let rate = job.framesPerSecond, let left = job.secondsLeft {
-      parts += [
-        "\(rate) frames a second", "\(left < 3600 ? minutes(left) : clockText(microseconds: left * 1_000_000)) left",
-      ]
+      parts += ["\(rate) frames a second", "\(clockText(microseconds: left * 1_000_000)) left"]
     }
     return parts.joined(separator: ", ")
   }

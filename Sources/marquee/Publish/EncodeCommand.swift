@@ -94,10 +94,7 @@ struct EncodeCommand {
     try RealLoop.run { world in
       let status = StatusLine()
       defer { status.finish() }
-      // Whether the node takes jobs at all is better known before a long upload.
-      do { _ = try await client.get("/api/v1/encodes", "encoding", world: world) } catch let failure as CommandFailure
-        where failure.problem == "busy"
-      {}
+      try await warnOfOtherJob(world: world, status: status)
       let published = try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
       if published != nil { status.say("\(videoID) is already published: this encode will replace it") }
       let upload = try await sendFiles(replacing: published, world: world, status: status)
@@ -115,6 +112,17 @@ struct EncodeCommand {
       for line in ContentText.ladder(title) + ContentText.addresses(title) { status.say(line) }
       return CommandResult(.object(["job_id": .string(job), "video_id": .string(videoID), "encoding": title]), "")
     }
+  }
+
+  /// It also shows, before a long upload, whether the node takes jobs at all.
+  private func warnOfOtherJob(world: World, status: StatusLine) async throws {
+    do {
+      let listed = try await client.get("/api/v1/encodes", "encoding", world: world)[EncodeJob.listName]?.array ?? []
+      let jobs = listed.map { EncodeJob(response: $0) }
+      guard let other = jobs.first(where: { $0.videoID == videoID && !ContentText.isOver($0) }) else { return }
+      status.say("\(videoID) is being encoded already, and this starts a second job. To stop the first, run")
+      status.say("  marquee job cancel \(other.id)")
+    } catch let failure as CommandFailure where failure.problem == "busy" {}
   }
 
   /// - Returns: the upload's ID, if there is one.
@@ -184,11 +192,17 @@ struct EncodeCommand {
 
   private func wait(for job: String, world: World, status: StatusLine) async throws {
     var unanswered = 0
+    var lastReason: String?
     while true {
       do {
         let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
         unanswered = 0
-        if try report(EncodeJob(response: answer), status: status) { return }
+        let found = EncodeJob(response: answer)
+        if try report(found, status: status) { return }
+        if let reason = found.reason, reason != lastReason {
+          status.say("a task will be tried again: \(reason)")
+          lastReason = reason
+        }
       } catch let failure as CommandFailure {
         // The job lives in the store, not in this connection: a node that restarts is asked again.
         unanswered += 1

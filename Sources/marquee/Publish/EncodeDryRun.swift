@@ -89,7 +89,7 @@ struct EncodeDryRun {
     let cpu =
       hours >= 1 ? "\((hours * 10).rounded() / 10) hours" : TextTable.counted(Int((hours * 60).rounded(.up)), "minute")
     let perWorker = byteSizeText(estimate.workerScratchBytes)
-    let scratch = "about \(byteSizeText(estimate.scratchBytes)) on all nodes, and \(perWorker) for each worker"
+    let scratch = "about \(byteSizeText(estimate.scratchBytes)) in all and \(perWorker) per worker, besides an upload"
     return ["Estimates for \(plan.recipe.profile.rawValue) at the preset \(plan.recipe.preset.rawValue):"]
       + TextTable.lines([
         ["CPU", "about \(cpu) of one 2 GHz core"], ["scratch", scratch],

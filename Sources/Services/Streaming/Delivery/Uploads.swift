@@ -178,7 +178,8 @@ final class Uploads {
       throw Problem(
         413, "quota", "Upload quota exceeded on this node",
         "This one needs \(byteSizeText(bytes)) more, and your pending uploads use \(byteSizeText(all)) of"
-          + " \(byteSizeText(maxBytesOfOne)) (limits.uploads_mib). Encode them, or upload to another node.")
+          + " \(byteSizeText(maxBytesOfOne)) (limits.uploads_mib). Encode them, or upload to another node."
+          + " An abandoned upload is deleted after a day.")
     }
     guard isSure else { return }
     ownedBytes[owner] = all + bytes
