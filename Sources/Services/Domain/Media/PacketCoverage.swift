@@ -4,12 +4,10 @@
 import World
 
 public struct PacketCoverage: Sendable {
-  /// The index at the file's end has an entry for each fragment of each track.
-  private static let indexBytesPerPacket: Int64 = 32
   private static let trailerBytes: Int64 = 4096
 
   private let source: SourceInfo
-  private var packets: Int64 = 0
+  private var payloadBytes: Int64 = 0
   private var end: Int64 = 0
 
   /// Nil unless the source is fragmented.
@@ -29,13 +27,15 @@ public struct PacketCoverage: Sendable {
   public mutating func take(line: String) {
     let numbers = line.split(separator: ",").compactMap { Int64($0) }.filter { (0...source.sizeBytes).contains($0) }
     guard numbers.count == 2 else { return }
-    packets += 1
+    payloadBytes = min(source.sizeBytes, payloadBytes + numbers[0])
     end = max(end, numbers[0] + numbers[1])
   }
 
   /// The bytes after the last packet, or 0 if an index and metadata may explain them.
   public var unreadBytes: Int64 {
     let rest = source.sizeBytes - end
-    return rest > Self.trailerBytes + packets * Self.indexBytesPerPacket + source.sizeBytes / 100 ? rest : 0
+    // The index at the end has an entry for each fragment, which is less than a third of that fragment's header.
+    let indexBytes = max(0, end - payloadBytes) / 3
+    return rest > Self.trailerBytes + indexBytes + source.sizeBytes / 100 ? rest : 0
   }
 }
