@@ -139,6 +139,17 @@ final class JobStore {
     return all.flatMap { try? JobRecord(id, $0) }
   }
 
+  /// Whether its task's own row shows that an attempt is still wanted. If not, only the whole job can tell.
+  func confirms(_ assignment: Assignment) async throws(QueryFailure) -> Bool {
+    let rows = try await session.execute(
+      "SELECT attempt_id, outcome, given_up FROM marquee.encode_jobs WHERE job_id = ? AND task = ?",
+      [.uuid(assignment.task.job), .int(assignment.task.number)])
+    guard let row = rows.first else { return false }
+    let attempt: UUID? = try row.optional("attempt_id")
+    let ends: [String?] = [try row.optional("outcome"), try row.optional("given_up")]
+    return attempt == assignment.attemptID && ends == [nil, nil]
+  }
+
   private static let selectJob = "SELECT * FROM marquee.encode_jobs WHERE job_id = ?"
 
   /// A page of a shard's open jobs, the oldest first: their ids are time UUIDs.

@@ -98,8 +98,12 @@ final class TaskWorker {
     guard attempts[assignment.attemptID] != nil else { return }
     await attempt.mindDisk()
     do throws(QueryFailure) {
-      let job = try await store.job(assignment.task.job)
-      let directives = core.job(job, of: assignment)
+      // A film's job has a thousand rows.
+      var directives: [WorkerDirective] = []
+      if try await !store.confirms(assignment) {
+        let job = try await store.job(assignment.task.job)
+        directives = core.job(job, of: assignment)
+      }
       for directive in directives { try await carryOut(directive) }
       guard directives.isEmpty, attempts[assignment.attemptID] != nil else { return }
       try await store.progress(
