@@ -15,6 +15,8 @@ import {onThisNode, Preview} from "./preview.js"
 /** @typedef {import("../staff/api.js").Json} Json */
 
 const WORST_SHOTS = 5
+/** With more, the lines between the shots would hide them. */
+const MAX_OUTLINED_SHOTS = 100
 /** @type {Record<string, [string, import("../staff/parts.js").Tone]>} */
 const VERDICTS = {pass: ["Note", "plain"], look: ["Review", "warn"], hold: ["Holds it", "bad"]}
 
@@ -152,7 +154,7 @@ function shotChart(shots, isFinal) {
   const box = shot =>
     `M${100 * shot.from_ms / end} 100V${100 - 100 * shot.bitrate / top}H${100 * shot.to_ms / end}V100z`
   const picture = drawing(100, {d: "M0 0h100M0 50h100M0 100h100", class: "grid-line"},
-    {d: encoded.map(box).join(""), class: "shots"})
+    {d: encoded.map(box).join(""), class: shots.length > MAX_OUTLINED_SHOTS ? "shots dense" : "shots"})
   picture.setAttribute("preserveAspectRatio", "none")
   const count = isFinal ? counted(shots.length, "shot") : `${encoded.length} of ${counted(shots.length, "shot")} so far`
   return [hint(`The top rendition’s kbit/s: ${count}.`),
