@@ -177,7 +177,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/Home", imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Web", "World"],
     tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
-  Module("Sources/Services/Pipeline/Subtitles", imports: ["Text"]),
+  Module("Sources/Services/Pipeline/Subtitles", imports: ["Text", "XML"]),
   Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Report", imports: ["Base", "Crypto", "Media"], system: ["Glibc"]),
   Module(

@@ -246,7 +246,7 @@ TARGETS = {
         },
     },
     "subtitles": {
-        "about": "an uploaded SubRip, ASS or WebVTT file",
+        "about": "an uploaded subtitle or caption file",
         "decoders": [
             "Sources/Services/Pipeline/Subtitles/ASSReader.swift",
             "Sources/Services/Pipeline/Subtitles/CueListReader.swift",

@@ -13,6 +13,8 @@ public struct XMLElement: Equatable, Sendable {
   /// What stands in it, outside its children.
   public var text = ""
   public var children: [XMLElement] = []
+  /// How many UTF-8 bytes of its parent's `text` come before it.
+  public var textOffset = 0
 
   /// The root element; what follows it is passed over, and so is what stands more than 16 deep.
   /// - Parameter bytes: the caller has bounded them.
@@ -66,6 +68,7 @@ private final class Reader {
     guard depth <= Self.maxDepth else { return }
     var element = XMLElement(name: String(name.split(separator: ":").last ?? ""))
     for at in stride(from: 1, to: attributes.count, by: 2) { element.attributes[attributes[at - 1]] = attributes[at] }
+    element.textOffset = open.last?.text.utf8.count ?? 0
     open.append(element)
   }
 

@@ -89,7 +89,7 @@ final class SubtitleFiles {
       },
       Route(
         .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",
-        summary: "Uploads a SubRip, ASS or WebVTT file as a subtitle track, such as en, en.forced or pt-BR.sdh.",
+        summary: "Uploads a subtitle or caption file as a track, such as en, en.forced or pt-BR.sdh.",
         body: .binary,
         query: [
           RouteField(

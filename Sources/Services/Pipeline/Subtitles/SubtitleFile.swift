@@ -1,4 +1,4 @@
-// Reads a SubRip, WebVTT or ASS file as people have them, and writes WebVTT that every player reads the same way.
+// Reads a subtitle file as people have them, and writes WebVTT that every player reads the same way.
 
 import Text
 
@@ -21,7 +21,15 @@ struct Cue {
   var text = ""
 }
 
+struct CueList {
+  var cues: [Cue]
+  /// Whether the times come from non-drop-frame timecode at a fractional rate.
+  var hasSlowTimecode = false
+}
+
 public struct SubtitleFile: Sendable {
+  /// Tells `AlignedSubtitles` how to count the source's start timecode.
+  static let slowTimecodeNote = "NOTE non-drop-frame timecode"
   private static let maxRepairedMilliseconds = 5000
 
   public let webVTT: String
@@ -33,25 +41,39 @@ public struct SubtitleFile: Sendable {
   ///   - language: a BCP 47 tag, which helps to guess a legacy encoding.
   ///   - encoding: the file's encoding, if the user names it.
   public init(_ bytes: [UInt8], language: String, encoding: String? = nil) throws(SubtitleFailure) {
+    let isBinary = STLReader.recognises(bytes)
+    let decoded = isBinary ? nil : try Self.decode(bytes, language: language, encoding: encoding)
+    var list = if let decoded { try Self.cues(in: decoded.text) } else { try STLReader.cues(bytes) }
+    list.cues = list.cues.filter { !$0.text.isEmpty }.sorted { $0.start < $1.start }
+    guard !list.cues.isEmpty else {
+      throw SubtitleFailure("the file has no cues; it must be SubRip, WebVTT, ASS, TTML, SCC or EBU STL")
+    }
+    webVTT = Self.write(list)
+    guessedEncoding = decoded?.isGuessed == true ? decoded?.encoding : nil
+  }
+
+  private static func decode(_ bytes: [UInt8], language: String, encoding: String?) throws(SubtitleFailure)
+    -> DecodedText
+  {
     // Tools put a UTF-8 mark before text that is not all UTF-8, and pad files with zero bytes.
     var bytes = Array(bytes.trimmingPrefix(Line.byteOrderMark))
     if let end = bytes.firstIndex(of: 0), bytes[end...].allSatisfy({ $0 == 0 }) { bytes.removeSubrange(end...) }
-    let decoded: DecodedText
-    do { decoded = try DecodedText(bytes, encoding: encoding, language: language) } catch {
+    do { return try DecodedText(bytes, encoding: encoding, language: language) } catch {
       throw SubtitleFailure(error.description)
     }
-    let lines = Line.split(decoded.text)
-    let isASS = lines.contains { $0.isSection("[events]") } && lines.contains { $0.value(of: "dialogue") != nil }
-    let cues = try (isASS ? ASSReader.cues(lines) : CueListReader.cues(lines)).filter { !$0.text.isEmpty }
-    guard !cues.isEmpty else {
-      throw SubtitleFailure("the file has no cues; it must be SubRip (.srt), WebVTT (.vtt) or ASS (.ass, .ssa)")
-    }
-    webVTT = Self.write(cues.sorted { $0.start < $1.start })
-    guessedEncoding = decoded.isGuessed ? decoded.encoding : nil
   }
 
-  private static func write(_ cues: [Cue]) -> String {
-    var text = "WEBVTT\n"
+  private static func cues(in text: String) throws(SubtitleFailure) -> CueList {
+    let lines = Line.split(text)
+    if SCCReader.recognises(lines) { return try SCCReader.cues(lines) }
+    if TTMLReader.recognises(lines) { return try TTMLReader.cues(text) }
+    let isASS = lines.contains { $0.isSection("[events]") } && lines.contains { $0.value(of: "dialogue") != nil }
+    return CueList(cues: try isASS ? ASSReader.cues(lines) : CueListReader.cues(lines))
+  }
+
+  private static func write(_ list: CueList) -> String {
+    let cues = list.cues
+    var text = "WEBVTT\n" + (list.hasSlowTimecode ? "\n\(slowTimecodeNote)\n" : "")
     for (index, cue) in cues.enumerated() {
       var end = cue.end
       // Players never show a cue that does not end after its start.

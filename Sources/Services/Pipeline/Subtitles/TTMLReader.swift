@@ -1,0 +1,134 @@
+// Reads TTML and its profiles: IMSC, iTT, DFXP and EBU-TT. Each paragraph is a cue.
+
+import XML
+
+struct TTMLReader {
+  /// What an element has from its ancestors and itself.
+  private struct Scope {
+    /// Milliseconds.
+    var begin = 0
+    var end: Int?
+    var style: [String: String] = [:]
+    var isAtTop = false
+  }
+
+  private static let inherited = ["fontStyle", "fontWeight", "textDecoration", "space"]
+  /// A style may refer to others, so deep.
+  private static let maxStyleDepth = 4
+  private static let rubyTags: [String: CueText.Tag] = ["container": .ruby, "text": .rubyText]
+
+  private let clock: TTMLClock
+  /// Styles and regions, by their IDs.
+  private var styles: [String: [String: String]] = [:]
+  private var cues: [Cue] = []
+
+  static func recognises(_ lines: [Line]) -> Bool {
+    lines.first { !$0.isBlank }?.bytes.first == UInt8(ascii: "<")
+      && lines.contains { line in ["/ttml", "/ttaf1"].contains { line.bytes.text.contains($0) } }
+  }
+
+  static func cues(_ text: String) throws(SubtitleFailure) -> CueList {
+    // The text is UTF-8 by now, whatever its declaration says.
+    var bytes = Bytes(text.utf8).trimmed
+    if bytes.skip("<?xml") { bytes = bytes.drop { $0 != UInt8(ascii: ">") }.dropFirst() }
+    let root: XMLElement
+    do { root = try XMLElement.root(of: Array(bytes)) } catch {
+      throw SubtitleFailure("the file is not valid XML: \(error)")
+    }
+    var reader = TTMLReader(clock: try TTMLClock(root.plainAttributes))
+    for _ in 0..<maxStyleDepth {
+      for element in root.all("head/styling/style") + root.all("head/layout/region") {
+        let own = element.all("style").reduce(reader.style(of: element)) { $0.merging(reader.style(of: $1)) { $1 } }
+        reader.styles[element.plainAttributes["id"] ?? ""] = own
+      }
+    }
+    let scope = try reader.scope(of: root, in: Scope())
+    for body in root.all("body") { try reader.read(body, in: scope) }
+    return CueList(cues: reader.cues, hasSlowTimecode: reader.clock.hasSlowTimecode)
+  }
+
+  /// Only what is used, so that a style's size is bounded.
+  private func style(of element: XMLElement) -> [String: String] {
+    let own = element.plainAttributes
+    let named = (own["style"] ?? "").split(separator: " ").compactMap { styles[String($0)] }
+    let used = own.filter { (Self.inherited + ["ruby", "origin", "displayAlign"]).contains($0.key) }
+    return (named + [used]).reduce([:]) { $0.merging($1) { $1 } }
+  }
+
+  private func scope(of element: XMLElement, in parent: Scope) throws(SubtitleFailure) -> Scope {
+    let own = element.plainAttributes
+    guard own["timeContainer"] != "seq" else {
+      throw SubtitleFailure("it has a sequential time container; export it with a begin and an end for each subtitle")
+    }
+    var scope = parent
+    let base = clock.isRelative ? parent.begin : 0
+    if let begin = own["begin"] { scope.begin = base + (try clock.milliseconds(begin)) }
+    if let end = own["end"] { scope.end = min(parent.end ?? .max, base + (try clock.milliseconds(end))) }
+    if let length = own["dur"] { scope.end = min(scope.end ?? .max, scope.begin + (try clock.milliseconds(length))) }
+    scope.style = parent.style.filter { Self.inherited.contains($0.key) }
+    if let region = own["region"].flatMap({ styles[$0] }) {
+      scope.style.merge(region) { first, _ in first }
+      let top = region["origin"]?.split(separator: " ").last.flatMap { $0.hasSuffix("%") ? Double($0.dropLast()) : nil }
+      scope.isAtTop = (top ?? 100) < 40 && (region["displayAlign"] ?? "before") == "before"
+    }
+    scope.style.merge(style(of: element)) { $1 }
+    return scope
+  }
+
+  private mutating func read(_ element: XMLElement, in parent: Scope) throws(SubtitleFailure) {
+    let scope = try scope(of: element, in: parent)
+    // Some profiles time a paragraph's spans instead.
+    let timedSpans = element.all("span").filter { $0.attributes["begin"] != nil }
+    let isTimedWithin = element.attributes["begin"] == nil && !timedSpans.isEmpty
+    guard element.name == "p" || element.name == "span", !isTimedWithin else {
+      guard Bytes(element.text.utf8).trimmed.isEmpty else {
+        throw SubtitleFailure("the text after subtitle \(cues.count) has no times of its own")
+      }
+      for child in element.children where ["div", "p", "span"].contains(child.name) { try read(child, in: scope) }
+      return
+    }
+    var text = CueText()
+    var isAfterSpace = true
+    try write(element, scope, to: &text, &isAfterSpace)
+    let written = text.finish()
+    guard scope.end != nil || element.attributes["begin"] != nil || written.isEmpty else {
+      throw SubtitleFailure("subtitle \(cues.count + 1) has no times")
+    }
+    let settings = scope.isAtTop ? " line:0" : ""
+    cues.append(Cue(start: scope.begin, end: scope.end ?? scope.begin, settings: settings, text: written))
+  }
+
+  private func write(_ element: XMLElement, _ scope: Scope, to text: inout CueText, _ isAfterSpace: inout Bool)
+    throws(SubtitleFailure)
+  {
+    guard scope.style["ruby"] != "delimiter" else { return }
+    let ruby = Self.rubyTags[scope.style["ruby"] ?? ""]
+    if let ruby { text.set(ruby, isOn: true) }
+    let bytes = Array(element.text.utf8)
+    var offset = 0
+    for child in element.children + [nil] {
+      text.set(.italic, isOn: ["italic", "oblique"].contains(scope.style["fontStyle"]))
+      text.set(.bold, isOn: scope.style["fontWeight"] == "bold")
+      text.set(.underline, isOn: scope.style["textDecoration"] == "underline")
+      let end = child?.textOffset ?? bytes.count
+      for byte in bytes[offset..<end] {
+        if byte == 0x0A, scope.style["space"] == "preserve" { text.breakLine() }
+        if !byte.isSpace || !isAfterSpace { text.append(byte.isSpace ? 0x20 : byte) }
+        isAfterSpace = byte.isSpace
+      }
+      offset = end
+      if child?.name == "br" { text.breakLine() }
+      if let child, child.name == "span" {
+        try write(child, try self.scope(of: child, in: scope), to: &text, &isAfterSpace)
+      }
+    }
+    if let ruby { text.set(ruby, isOn: false) }
+  }
+}
+
+extension XMLElement {
+  /// Documents choose their own prefixes.
+  fileprivate var plainAttributes: [String: String] {
+    Dictionary(attributes.map { (String($0.key.split(separator: ":").last ?? ""), $0.value) }, uniquingKeysWith: min)
+  }
+}
