@@ -43,8 +43,10 @@ extension LibraryFile {
   private static let otherVideoEndings = wordSet("rm rmvb wtv amv bivx fli nsv nuv pva rec svq3 ty viv vp3 001")
   private static let discEndings = wordSet("iso img nrg bin ifo vob")
   private static let linkEndings = wordSet("strm asx disc")
-  private static let subtitleEndings = wordSet("srt vtt ass ssa")
-  private static let otherSubtitleEndings = wordSet("sub sup smi sami mks ttml dfxp")
+  private static let subtitleEndings = wordSet("srt vtt ass ssa ttml dfxp itt scc stl")
+  private static let otherSubtitleEndings = wordSet("sub sup smi sami mks mcc cap pac")
+  private static let audioEndings = wordSet(
+    "wav bwf w64 aif aiff caf flac ac3 ec3 eac3 dts thd mka m4a aac mp3 ogg opus")
   private static let extraEndings = wordSet(
     "trailer sample scene clip interview behindthescenes deleted deletedscene featurette short extra other")
   /// What file servers, operating systems and Jellyfin keep among the videos.
@@ -56,6 +58,7 @@ extension LibraryFile {
 
   var isVideo: Bool { kind == .regular && Self.videoEndings.contains(ending) }
   var isSubtitles: Bool { kind == .regular && Self.subtitleEndings.contains(ending) }
+  var isAudio: Bool { kind == .regular && Self.audioEndings.contains(ending) }
   var isDiscFolder: Bool { kind == .folder && ["bdmv", "video_ts", "hvdvd_ts"].contains(name.lowercased()) }
 
   var isHidden: Bool {
