@@ -85,8 +85,8 @@ def longest_chain(time_of: dict[str, float]) -> float:
     )
     video = total("split", "first_pass", "plan", "second_pass", "packaging")
     tracks = max(
-        video + total("thumbnails"),
-        max(video, total("loudness", "audio_spans", "audio")) + total("qc"),
+        video + max(total("thumbnails"), total("qc")),
+        total("loudness", "audio_spans", "audio"),
         total("subtitles"),
     )
     return analysis + tracks + total("assembly")

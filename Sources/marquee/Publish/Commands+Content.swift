@@ -17,6 +17,8 @@ extension Command {
     OptionRule(name: "--target-vmaf", value: "N", help: "Mean VMAF of the top rendition, 30 to 97 (default: 93)."),
     OptionRule(name: "--floor-vmaf", value: "N", help: "Lowest VMAF of any shot in it (default: the target minus 5)."),
     OptionRule(
+      name: "--audio-map", value: "MAP", help: "The channels of each audio programme, such as 'en=1-6 de=7,8'."),
+    OptionRule(
       name: "--protection", value: "SCHEME",
       help: "Encryption: cenc, cbcs or none (default: unchanged; none for a new title)."),
   ]
@@ -60,7 +62,8 @@ extension Command {
           + " an interrupted upload."
       ) { arguments in
         guard arguments.has("--dry-run") else { return try EncodeCommand(arguments).run() }
-        let recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
+        var recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
+        recipe.isParallel = true
         return try EncodeDryRun(input: arguments.words[0], recipe: recipe).result
       },
       .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in

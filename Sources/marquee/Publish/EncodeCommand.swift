@@ -86,6 +86,11 @@ struct EncodeCommand {
     request.recipe.targetVMAF = target
     request.recipe.floorVMAF = try number("--floor-vmaf", in: Recipe.vmafRange.lowerBound...target)
     request.recipe.isQuickFirst = arguments.has("--quick-first") ? true : nil
+    do throws(AudioMap.Invalid) {
+      if let text = arguments.text("--audio-map") { request.recipe.audioMap = try AudioMap(text).text }
+    } catch {
+      throw UsageFailure(message: "--audio-map: \(error)")
+    }
     request.priority = try number("--priority", in: JobRecord.priorities)
     return request
   }

@@ -8,6 +8,15 @@ import Titles
 import World
 
 struct EncodeDryRun {
+  private struct Track {
+    let kind: String
+    let stream: Int
+    /// Its stream, or its channels.
+    var origin: String?
+    let source: String
+    let output: String
+  }
+
   private let plan: EncodePlan
   private let estimate: EncodeEstimate
 
@@ -60,27 +69,33 @@ struct EncodeDryRun {
     ])
     let heading =
       "\(clockText(microseconds: length)), \(plan.expectedFrames) frames, \(byteSizeText(plan.source.sizeBytes))"
-    let table = TextTable.lines(tracks.map { [$0.kind, "stream \($0.stream)", $0.source, "-> \($0.output)"] })
+    let table = TextTable.lines(
+      tracks.map { [$0.kind, $0.origin ?? "stream \($0.stream)", $0.source, "-> \($0.output)"] })
     let remarks = plan.remarks.map { "\($0.verdict.rawValue)  \($0.text)" }
     return CommandResult(json, lines: [heading] + table + remarks + [""] + costs)
   }
 
-  private var tracks: [(kind: String, stream: Int, source: String, output: String)] {
+  private var tracks: [Track] {
     let video = plan.source.video
     let rate = (plan.timeline.rate.double * 1000).rounded() / 1000
     let picture = "\(video.codec), \(video.displaySize), \(rate) fps" + (video.isInterlaced ? ", interlaced" : "")
     let sizes = plan.rungs.map(\.label).joined(separator: " ")
     let ladders = plan.ladders.map { $0.codec.rawValue + ($0.hdr.map { " \($0.rawValue)" } ?? "") }
-    let audio = plan.source.audio.map { source in
+    let audio = plan.audio.filter { $0.format == .stereo }.map(\.source).map { source in
       let facts = [source.codec, TextTable.counted(source.channels, "channel"), source.language, source.kind.rawValue]
       let formats = plan.audio.filter { $0.source == source }.map {
         $0.format.rawValue + ($0.isDefault ? " (default)" : "")
       }
-      return ("audio", source.index, facts.joined(separator: ", "), formats.joined(separator: ", "))
+      return Track(
+        kind: "audio", stream: source.index, origin: source.origin, source: facts.joined(separator: ", "),
+        output: formats.joined(separator: ", "))
     }
-    return [("video", video.index, picture, "\(sizes) in \(ladders.joined(separator: ", "))")] + audio
+    let output = "\(sizes) in \(ladders.joined(separator: ", "))"
+    return [Track(kind: "video", stream: video.index, source: picture, output: output)] + audio
       + plan.source.subtitles.map {
-        ("subtitles", $0.index, "\($0.track.language), \($0.track.kind.rawValue)", "WebVTT")
+        Track(
+          kind: "subtitles", stream: $0.index, source: "\($0.track.language), \($0.track.kind.rawValue)",
+          output: "WebVTT")
       }
   }
 
@@ -94,6 +109,6 @@ struct EncodeDryRun {
       + TextTable.lines([
         ["CPU", "about \(cpu) of one 2 GHz core"], ["scratch", scratch],
         ["output", "up to about \(byteSizeText(estimate.outputBytes)) for each replica"],
-      ]) + ["Nothing was uploaded. Pulldown, damage and subtitle files are found only by the encode."]
+      ]) + ["Nothing was uploaded. Only the encode looks for pulldown, damage, captions and subtitle files."]
   }
 }

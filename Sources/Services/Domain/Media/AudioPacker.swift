@@ -31,7 +31,7 @@ public struct AudioPacker: Sendable {
   public mutating func add(_ file: TrackFile, frames kept: Range<Int>? = nil) throws(MediaFailure) {
     let header = file.header
     guard case .audio(let channels, let rate) = header.kind, rate == AudioPlan.sampleRate,
-      track.isCopied || channels == track.channels, Int64(header.timescale) == Int64(AudioPlan.sampleRate)
+      !track.isAAC || channels == track.channels, Int64(header.timescale) == Int64(AudioPlan.sampleRate)
     else {
       throw MediaFailure(.badOutput, "expected \(track.channels)-channel audio at \(AudioPlan.sampleRate) Hz")
     }
@@ -63,7 +63,7 @@ public struct AudioPacker: Sendable {
 
   private mutating func add(_ sample: Sample, at offset: Int64, _ header: TrackHeader) throws(MediaFailure) {
     let duration = Int64(sample.durationTicks)
-    guard duration > 0, duration <= Int64(AudioPlan.frameSamples) * (track.isCopied ? 2 : 1) else {
+    guard duration > 0, duration <= Int64(AudioPlan.frameSamples) * (track.isAAC ? 1 : 2) else {
       throw MediaFailure(.badOutput, "an audio frame has an invalid duration")
     }
     let start = time - header.skippedTicks

@@ -14,7 +14,7 @@ public struct AudioSpans: Sendable {
   private static let leadFrames = 16
   private static let tailFrames = 4
 
-  /// For each track that is not copied. 1 if the title is too short for spans.
+  /// For each AAC track. 1 if the title is too short for spans.
   public let count: Int
   private let plan: EncodePlan
   private let spanFrames: Int

@@ -68,8 +68,10 @@ extension PublishedTitle {
       encryption?.dashDescriptors.joined(separator: "\n"), source.label.map { "      <Label>\($0)</Label>" },
       #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
     ].compactMap(\.self)
-    let atmos =
-      #"        <SupplementalProperty schemeIdUri="tag:dolby.com,2018:dash:EC3_ExtensionType:2018" value="JOC"/>"#
+    // Streamed Atmos has 16 objects, as the HLS playlist says too.
+    let atmos = [("Type", "JOC"), ("ComplexityIndex", "16")].map {
+      #"        <SupplementalProperty schemeIdUri="tag:dolby.com,2018:dash:EC3_Extension\#($0):2018" value="\#($1)"/>"#
+    }
     var lines =
       head + [
         #"      <Representation id="a\#(id - 1)" bandwidth="\#(audio.track.peakBitrate)" "#
@@ -77,7 +79,7 @@ extension PublishedTitle {
         #"        <AudioChannelConfiguration schemeIdUri="urn:mpeg:dash:23003:3:audio_channel_configuration:2011" "#
           + #"value="\#(audio.plan.channels)"/>"#,
       ]
-    if audio.plan.format == .atmos { lines.append(atmos) }
+    if audio.plan.format == .atmos { lines += atmos }
     return lines + base(audio.name, audio.track) + ["      </Representation>", "    </AdaptationSet>"]
   }
 

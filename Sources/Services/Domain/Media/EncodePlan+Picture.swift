@@ -84,7 +84,10 @@ extension EncodePlan {
   private func framesGraph(_ frames: Range<Int>, from seek: Timeline.Seek?) -> String {
     var graph = sourceFilters(from: seek)
     if let high = ladders.first(where: { $0.hdr != nil }) {
-      let converting = ["scale=out_color_matrix=bt2020nc:out_range=tv", "format=\(high.pixelFormat)"]
+      let hasOtherPrimaries = recipe.usesLevel4Plan && source.video.colour.primaries != "bt2020"
+      let toBT2020 =
+        hasOtherPrimaries ? "zscale=p=bt2020:m=bt2020nc:r=tv" : "scale=out_color_matrix=bt2020nc:out_range=tv"
+      let converting = [toBT2020, "format=\(high.pixelFormat)"]
       let filters = converting + gridFilters(frames, from: seek)
       graph += ",split[high][low];[high]\(filters.joined(separator: ","))[h];[low]null"
     }

@@ -20,7 +20,7 @@ public struct AudioPlan: Hashable, Sendable {
   public enum Format: String, Sendable {
     case stereo
     case surround = "5.1"
-    /// Dolby Digital Plus as the clip has it, without and with Atmos.
+    /// Dolby Digital Plus, without and with Atmos.
     case eac3, atmos
   }
 
@@ -28,10 +28,15 @@ public struct AudioPlan: Hashable, Sendable {
   public var format: Format
   /// Whether a player that knows no better begins with it.
   public var isDefault = false
-
   /// Whether it is the clip's own bytes.
-  public var isCopied: Bool { format == .eac3 || format == .atmos }
-  public var channels: Int { isCopied ? source.channels : format == .surround ? 6 : 2 }
+  public var isCopied = false
+
+  public var isAAC: Bool { format == .stereo || format == .surround }
+
+  public var channels: Int {
+    if isCopied { return source.channels }
+    return format == .stereo ? 2 : 6
+  }
 }
 
 /// What the encoder is asked for.
@@ -53,7 +58,8 @@ public struct EncodePlan: Sendable {
   public init(_ survey: Survey, _ recipe: Recipe = Recipe()) throws(MediaFailure) {
     source = survey.source
     timeline = try Timeline(survey)
-    remarks = source.remarks + timeline.remarks
+    let layout = try AudioLayout(source, recipe)
+    remarks = source.remarks + layout.remarks + timeline.remarks
     let rate = timeline.rate
     self.recipe = recipe
     let high = source.video.colour.highRange.map { [Coding(codec: .hevc, hdr: $0)] }
@@ -63,27 +69,34 @@ public struct EncodePlan: Sendable {
     let scale: Int64 = rate.numerator >= 10_000 ? 1 : rate.numerator >= 1000 ? 10 : 1000
     timescale = rate.numerator * scale
     frameTicks = rate.denominator * scale
-    for (sound, times) in zip(source.audio, timeline.tracks.dropFirst()) { add(sound, times) }
-    if let preferred = audio.firstIndex(where: { $0.source == source.defaultAudio }) {
-      audio[preferred].isDefault = true
+    let preferred = layout.programmes.preferred
+    for programme in layout.programmes where programme == preferred || !(recipe.isQuick && recipe.isParallel) {
+      add(programme)
     }
+    if let track = audio.firstIndex(where: { $0.source == preferred }) { audio[track].isDefault = true }
+  }
+
+  func times(ofStream index: Int) -> TrackTimes {
+    timeline.tracks[1 + (source.audio.firstIndex { $0.index == index } ?? 0)]
   }
 
   /// Every player has stereo AAC; the others stand beside it.
-  private mutating func add(_ sound: AudioSource, _ times: TrackTimes) {
+  private mutating func add(_ sound: AudioSource) {
     audio.append(AudioPlan(source: sound, format: .stereo))
     guard sound.channels > 2, !(recipe.isQuick && recipe.isParallel) else { return }
     audio.append(AudioPlan(source: sound, format: .surround))
-    guard sound.codec == "eac3" else { return }
+    let times = times(ofStream: sound.index)
     let fits = abs(times.start - timeline.origin) <= 20_000 && times.end - times.start >= timeline.length - 100_000
-    if fits, times.runs.count == 1, sound.sampleRate == AudioPlan.sampleRate {
-      audio.append(AudioPlan(source: sound, format: sound.isAtmos ? .atmos : .eac3))
-    } else {
+    if sound.codec == "eac3", sound.mix.isEmpty {
+      if fits, times.runs.count == 1, sound.sampleRate == AudioPlan.sampleRate {
+        return audio.append(AudioPlan(source: sound, format: sound.isAtmos ? .atmos : .eac3, isCopied: true))
+      }
       let text =
-        "audio stream \(sound.index) (eac3) is published only as AAC:"
+        "audio stream \(sound.index) (eac3) is re-encoded\(sound.isAtmos ? ", without Atmos" : ""):"
         + " passthrough requires continuous 48 kHz audio that spans the video"
       remarks.append(Remark(.leftOut, .look, text))
     }
+    if recipe.usesLevel4Plan { audio.append(AudioPlan(source: sound, format: .eac3)) }
   }
 
   /// Frames the encoder will write a rung.

@@ -52,17 +52,22 @@ extension PublishedTitle {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// A player drops a variant if it lacks any of its codecs, so Dolby tracks need a group of their own. All groups must
-  /// have the same members (RFC 8216, 4.3.4.1.1): in that group, audio without a Dolby track stays AAC.
+  /// A group has one codec and one channel count, as far as the title allows: a player picks the variant whose group it
+  /// can play best. All groups must have the same members (RFC 8216, 4.3.4.1.1), so a stereo programme is in each.
   private var audioGroups: [AudioGroup] {
-    let aac = audios.indices.filter { !audios[$0].plan.isCopied }
-    let plain = aac.map { AudioGroup.Member(listed: $0, played: $0) }
-    let dolby = aac.map { index in
-      let copy = audios.firstIndex { $0.plan.isCopied && $0.plan.source == audios[index].plan.source }
-      return AudioGroup.Member(listed: index, played: copy ?? index)
+    let programmes = audios.indices.filter { audios[$0].plan.format == .stereo }
+    func group(_ id: String, _ formats: [AudioPlan.Format]) -> AudioGroup {
+      let members = programmes.map { stereo in
+        let better = audios.firstIndex {
+          formats.contains($0.plan.format) && $0.plan.source == audios[stereo].plan.source
+        }
+        return AudioGroup.Member(listed: stereo, played: better ?? stereo)
+      }
+      return AudioGroup(id: id, members: members)
     }
-    let groups = [AudioGroup(id: "audio", members: plain)]
-    return dolby == plain ? groups : groups + [AudioGroup(id: "dolby", members: dolby)]
+    let stereo = group("audio", [])
+    return [stereo]
+      + [group("surround", [.surround]), group("dolby", [.eac3, .atmos])].filter { $0.members != stereo.members }
   }
 
   private func variant(_ video: PublishedVideo, audios: [PackedTrack], peakBitrate: Int64) -> String {
@@ -83,7 +88,7 @@ extension PublishedTitle {
   private func rendition(_ member: AudioGroup.Member, in group: String, playlist: String) -> String {
     let plan = audios[member.listed].plan
     let played = audios[member.played].plan
-    let namesakes = audios[..<member.listed].count { $0.plan.name == plan.name }
+    let namesakes = audios[..<member.listed].count { $0.plan.format == .stereo && $0.plan.name == plan.name }
     let name = plan.name + (namesakes > 0 ? " #\(namesakes + 1)" : "")
     let isChosen = plan.isDefault || plan.source.kind != .commentary
     let traits = plan.source.kind == .description ? #"CHARACTERISTICS="public.accessibility.describes-video","# : ""
@@ -103,7 +108,6 @@ extension PublishedTitle {
 extension AudioPlan {
   /// In a player's menu.
   fileprivate var name: String {
-    let name = source.label ?? source.language + (source.kind == .main ? "" : " \(source.kind.rawValue)")
-    return format == .stereo ? name : "\(name) (\(format.rawValue))"
+    source.label ?? source.language + (source.kind == .main ? "" : " \(source.kind.rawValue)")
   }
 }

@@ -33,7 +33,7 @@ public struct Loudness: Sendable {
     let wanted = Double(target) - integrated
     let gain = (min(wanted, Self.ceiling - 20 * log10(truePeak), Self.maxGain) * 10).rounded(.down) / 10
     let text =
-      "audio stream \(track.source.index) (\(track.format.rawValue)) is at \(Int((integrated + gain).rounded())) LUFS,"
+      "audio \(track.source.origin) (\(track.format.rawValue)) is at \(Int((integrated + gain).rounded())) LUFS,"
       + " not \(target): "
       + (gain == Self.maxGain ? "the source is too quiet" : "more gain would exceed the peak limit")
     return (gain, wanted - gain > 1 ? Remark(.loudness, .pass, text) : nil)

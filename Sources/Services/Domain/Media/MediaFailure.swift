@@ -48,9 +48,11 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case cpuLimit = "cpu_limit"
     /// A source that is read in place is not the one that the job began with. Rows have it from feature level 4.
     case sourceChanged = "source_changed"
+    /// The recipe's audio map names a channel that the source lacks. Rows have it from feature level 4.
+    case audioMap = "audio_map"
 
     /// Whether every other try would meet the same.
-    public var isFinal: Bool { rulesOutSource || self == .cpuLimit || self == .sourceChanged }
+    public var isFinal: Bool { rulesOutSource || [.cpuLimit, .sourceChanged, .audioMap].contains(self) }
 
     /// Whether another job with the same source would fail too, whatever the nodes' settings.
     public var rulesOutSource: Bool {
@@ -58,7 +60,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .unreadable, .noVideo, .unsupported, .outdated, .clipGone, .migrated: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
-        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit, .sourceChanged:
+        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit, .sourceChanged, .audioMap:
         false
       }
     }
@@ -84,6 +86,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .migrated: ""
       case .cpuLimit: "the encoder reached its CPU limit"
       case .sourceChanged: "the source changed during the job"
+      case .audioMap: "the audio map does not fit the source"
       case .workerDied: "the worker node stopped responding"
       }
     }

@@ -97,11 +97,12 @@ public struct MediaTools: Hashable, Sendable {
 /// The first question asked of a clip.
 public enum Probe {
   private static let entries =
-    "format=format_name,start_time,duration,size:program_stream=index:chapter=start_time,end_time:chapter_tags=title:"
+    "format=format_name,start_time,duration,size:format_tags=timecode:program_stream=index:"
+    + "chapter=start_time,end_time:chapter_tags=title:"
     + "stream=index,codec_type,codec_name,profile,width,height,sample_aspect_ratio,pix_fmt,field_order,color_space,"
     + "color_primaries,color_transfer,color_range,r_frame_rate,avg_frame_rate,duration,nb_read_packets,channels,"
-    + "sample_rate,has_b_frames,nb_frames,time_base:stream_tags=language,title,name,DURATION:stream_disposition:"
-    + "stream_side_data=rotation,dv_profile,dv_bl_signal_compatibility_id," + light
+    + "channel_layout,sample_rate,has_b_frames,nb_frames,time_base:stream_tags=language,title,name,timecode,DURATION:"
+    + "stream_disposition:stream_side_data=side_data_type,rotation,dv_profile,dv_bl_signal_compatibility_id," + light
   private static let light =
     "max_content,max_average,max_luminance,min_luminance,red_x,red_y,green_x,green_y,blue_x,blue_y,white_point_x,"
     + "white_point_y"
@@ -117,13 +118,18 @@ public enum Probe {
       clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: sizeBytes))
   }
 
-  /// What the first frames say of the display that they were mastered on, where the container may not; nil unless the
-  /// picture is HDR10.
-  public static func mastering(_ tools: MediaTools, input: String, of source: SourceInfo) -> ProcessCommand? {
-    guard source.video.colour.highRange == .hdr10 else { return nil }
+  /// The side data of the first frames, which the container does not list: the mastering display, dynamic HDR metadata
+  /// and captions. Nil if there is none to look for.
+  public static func firstFrames(_ tools: MediaTools, input: String, of source: SourceInfo, for recipe: Recipe)
+    -> ProcessCommand?
+  {
+    // Reading captions decodes the whole video once more, which a quick encode cannot afford.
+    let mayHaveCaptions = ["h264", "hevc", "mpeg2video"].contains(source.video.codec) && !recipe.isQuick
+    guard source.video.colour.highRange == .hdr10 || recipe.usesLevel4Plan && mayHaveCaptions else { return nil }
     let words = ["-select_streams", "\(source.video.index)", "-read_intervals", "%+#8", "-of", "json"]
     return tools.command(
-      [tools.ffprobePath, "-v", "error", "-show_entries", "frame_side_data=" + light] + words + tools.input(input),
+      [tools.ffprobePath, "-v", "error", "-show_entries", "frame_side_data=side_data_type," + light] + words
+        + tools.input(input),
       clip: input, directory: nil, cpuSeconds: budgetSeconds(bytes: 0))
   }
 

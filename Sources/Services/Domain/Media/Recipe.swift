@@ -46,10 +46,16 @@ public struct Recipe: Hashable, Sendable {
   public var has720pAlternate = false
   /// Whether a long title's analysis and tracks are tasks of their own. Jobs below feature level 4 lack it.
   public var isParallel = false
+  /// Nil leaves the audio's layout to its labels.
+  public var audioMap: AudioMap?
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
   public init() {}
+
+  /// Below feature level 4, a job's tasks may run on the previous release, so all must plan as that does: without audio
+  /// layouts, E-AC-3, captions within the video, converted primaries or lowest codec levels.
+  public var usesLevel4Plan: Bool { isParallel }
 
   /// The fastest encode that makes the title playable, with the same protection.
   public var quick: Recipe {
@@ -78,7 +84,7 @@ public struct Recipe: Hashable, Sendable {
       "chunk_seconds": .integer(Int64(chunkSeconds)), "loudness_lufs": .integer(Int64(loudnessLUFS)),
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
       "two_screens": scoresOnTwoScreens ? true : nil, "alternate_720p": has720pAlternate ? true : nil,
-      "parallel": isParallel ? true : nil,
+      "parallel": isParallel ? true : nil, "audio_map": audioMap.map { .string($0.text) },
     ])
   }
 
@@ -102,5 +108,6 @@ public struct Recipe: Hashable, Sendable {
     scoresOnTwoScreens = json["two_screens"]?.bool ?? false
     has720pAlternate = json["alternate_720p"]?.bool ?? false
     isParallel = json["parallel"]?.bool ?? false
+    audioMap = json["audio_map"]?.string.flatMap { try? AudioMap($0) }
   }
 }

@@ -76,9 +76,13 @@ public struct SourceInfo: Hashable, Sendable {
   public private(set) var audio: [AudioSource] = []
   public private(set) var subtitles: [SubtitleSource] = []
   public let chapters: [Chapter]
+  /// The first frame's timecode, read as a clock; 0 without one.
+  public let startTimecodeMilliseconds: Int
   private(set) var remarks: [Remark]
   /// The streams' numbers of those that `leaveOut` was given.
   private(set) var muteSounds: [Int] = []
+  /// Of all audio streams so far.
+  private var channelCount = 0
 }
 
 extension SourceInfo {
@@ -108,6 +112,7 @@ extension SourceInfo {
     statedMicroseconds = Self.claimedLength(of: picture, in: format)
     durationMicroseconds = isBroadcast ? nil : statedMicroseconds
     chapters = (document["chapters"]?.array ?? []).prefix(Chapter.maxCount).compactMap(Chapter.init)
+    startTimecodeMilliseconds = Self.timecode(among: [picture, format] + streams, rate: video.claimedRates.first)
     if let unread = document["unread_bytes"]?.integer, sizeBytes > 0 {
       let text = "the source is damaged: its last \(min(unread, sizeBytes) * 100 / sizeBytes)% cannot be read"
       remarks.append(Remark(.cutShort, unread > sizeBytes / 10 ? .hold : .look, text, at: statedMicroseconds))
@@ -121,14 +126,30 @@ extension SourceInfo {
         take(stream)
       }
     }
+    let sideData = SideData(of: [picture] + (document["frames"]?.array ?? []))
+    remarks += sideData.remarks
+    if sideData.hasCaptions { addCaptions() }
   }
 
-  /// The same with ffprobe's answer to `Probe.mastering`.
-  public func adding(mastering text: String) throws(MediaFailure) -> SourceInfo {
-    guard let first = (try? JSON(parsing: text))?["frames"]?[0], let known = try? JSON(parsing: answer) else {
+  /// They state no language, and are in that of the dialogue.
+  private mutating func addCaptions() {
+    guard let captions = SubtitleSource(captionsIn: video.index, language: audio.preferred?.language ?? "und") else {
+      return
+    }
+    if subtitles.contains(where: { $0.track == captions.track }) {
+      let text = "the closed captions within the video were left out: a stream provides \(captions.track.name)"
+      remarks.append(Remark(.leftOut, .pass, text))
+    } else {
+      subtitles.append(captions)
+    }
+  }
+
+  /// The same with ffprobe's answer to `Probe.firstFrames`.
+  public func adding(firstFrames text: String) throws(MediaFailure) -> SourceInfo {
+    guard let frames = (try? JSON(parsing: text))?["frames"]?.array, let known = try? JSON(parsing: answer) else {
       return self
     }
-    return try SourceInfo(ffprobe: known.adding([JSON.Member("frames", .array([first]))]).text)
+    return try SourceInfo(ffprobe: known.adding([JSON.Member("frames", .array(frames))]).text)
   }
 
   /// The same with a finding, if its packets end long before the file does.
@@ -140,14 +161,11 @@ extension SourceInfo {
   /// Whether what describes its packets may be anywhere in the file.
   public var hasScatteredStructure: Bool { container == "mxf" || isFragmented }
 
-  /// The track that a player starts with if it knows no better.
-  var defaultAudio: AudioSource? {
-    audio.first(where: \.isDefault) ?? audio.first { [.main, .original].contains($0.kind) } ?? audio.first
-  }
-
-  /// The same source as if it had no other audio.
-  public func keepingDefaultAudio() throws(MediaFailure) -> SourceInfo {
-    guard let kept = defaultAudio, let known = try? JSON(parsing: answer) else { return self }
+  /// The same source as if it had no other audio. It stays as it is if the layout depends on the other streams.
+  public func keepingDefaultAudio(of layout: AudioLayout) throws(MediaFailure) -> SourceInfo {
+    guard let kept = layout.programmes.preferred, kept.mix.isEmpty, layout.remarks.isEmpty,
+      let known = try? JSON(parsing: answer)
+    else { return self }
     let streams = known["streams"]?.array?.filter {
       $0["codec_type"] != "audio" || VideoSource.int($0["index"]) == kept.index
     }
@@ -180,7 +198,9 @@ extension SourceInfo {
       leaveOut(stream, .hold, "it may be another part of the recording; encode each part separately")
     case "video": leaveOut(stream, .pass, "stream \(video.index) is the main video")
     case "audio":
-      guard let sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "it cannot be decoded") }
+      defer { channelCount += VideoSource.int(stream["channels"]) ?? 0 }
+      guard var sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "it cannot be decoded") }
+      sound.firstChannel = channelCount + 1
       if audio.count < Self.maxTracks { audio.append(sound) } else { leaveOut(stream, .look, tooMany) }
     case "subtitle":
       guard let text = SubtitleSource(ffprobe: stream) else {
@@ -190,6 +210,9 @@ extension SourceInfo {
         return leaveOut(stream, .look, "an earlier stream already provides the track \(text.track.name)")
       }
       if subtitles.count < Self.maxTracks { subtitles.append(text) } else { leaveOut(stream, .look, tooMany) }
+    case "data" where stream["codec_name"] == "smpte_436m_anc":
+      leaveOut(stream, .look, "it may have closed captions; upload them as an SCC file")
+    // The others have the timecode, the chapters, or a camera's notes.
     default: break
     }
   }
@@ -223,6 +246,14 @@ extension SourceInfo {
     let seconds = parts.reduce(0.0) { $0 * 60 + $1 }
     let ends = [seconds > 0 ? microseconds(.string("\(seconds)")) : nil, microseconds(format["duration"])]
     return ends.compactMap(\.self).min().map { $0 - (microseconds(format["start_time"]) ?? 0) }
+  }
+
+  private static func timecode(among holders: [JSON], rate: Rational?) -> Int {
+    let text = holders.lazy.compactMap { ($0["tags"]?["timecode"] ?? $0["tags"]?["TIMECODE"])?.string }.first ?? ""
+    let fields = text.split { ":;.".contains($0) }.compactMap { UInt8($0).map(Int.init) }
+    guard fields.count == 4 else { return 0 }
+    let fraction = min(1, Double(fields[3]) / max(1, rate?.double ?? 25))
+    return ((fields[0] * 60 + fields[1]) * 60 + fields[2]) * 1000 + Int(fraction * 1000)
   }
 
   /// ffprobe writes seconds as decimals in strings; nil for `N/A` and the absurd.

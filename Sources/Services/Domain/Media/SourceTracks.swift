@@ -2,7 +2,7 @@
 
 import Base
 
-/// One of the clip's sound tracks.
+/// One of the source's audio streams, or a programme that `AudioLayout` has made of their channels.
 public struct AudioSource: Hashable, Sendable {
   /// The raw values are shown by the API.
   public enum Kind: String, Sendable {
@@ -11,16 +11,23 @@ public struct AudioSource: Hashable, Sendable {
     case description
   }
 
+  /// For a programme, that of its first stream.
   public let index: Int
   public let codec: String
-  public let channels: Int
+  public internal(set) var channels: Int
   let sampleRate: Int
   /// BCP 47; `und` where the clip does not say.
-  public let language: String
-  public let kind: Kind
-  public let label: String?
-  let isDefault: Bool
+  public internal(set) var language: String
+  public internal(set) var kind: Kind
+  public internal(set) var label: String?
+  var isDefault: Bool
   let isAtmos: Bool
+  /// ffprobe's, such as `5.1` or `1 channels (FL)`.
+  let layout: String
+  /// The number of its first channel, counting those of all streams from 1.
+  var firstChannel = 1
+  /// Empty for a stream that is used as it is.
+  var mix: [AudioChannel] = []
 
   /// Nil for a track without channels, which no decoder makes sound of.
   init?(ffprobe stream: JSON) {
@@ -31,6 +38,7 @@ public struct AudioSource: Hashable, Sendable {
     (self.index, self.codec, self.channels, sampleRate) = (index, codec, channels, rate)
     language = Language.tag(stream["tags"]?["language"]?.string)
     label = stream.label
+    layout = stream["channel_layout"]?.string ?? "unknown"
     isDefault = stream.has(disposition: "default")
     isAtmos = stream["profile"]?.string?.contains("Atmos") ?? false
     if stream.has(disposition: "comment", orName: "commentary") {
@@ -43,12 +51,19 @@ public struct AudioSource: Hashable, Sendable {
   }
 }
 
+extension [AudioSource] {
+  /// The one that a player starts with if it knows no better.
+  var preferred: AudioSource? { first(where: \.isDefault) ?? first { [.main, .original].contains($0.kind) } ?? first }
+}
+
 /// Subtitles within the clip.
 public struct SubtitleSource: Hashable, Sendable {
-  private static let codecs = ["subrip", "ass", "ssa", "webvtt", "mov_text", "text"]
+  private static let codecs = ["subrip", "ass", "ssa", "webvtt", "mov_text", "text", "eia_608"]
 
   public let index: Int
   public let track: SubtitleTrack
+  /// Whether they are CEA-608 captions within the video's frames.
+  public private(set) var isInVideo = false
   /// Into which `EncodePlan.subtitlesCommand` writes them.
   public var file: String { "s\(index).txt" }
   /// The format that they are copied in. Nil for those that are converted to SubRip.
@@ -56,9 +71,18 @@ public struct SubtitleSource: Hashable, Sendable {
   /// ffmpeg's WebVTT encoder does not escape text, so `SubtitleFile` does that conversion.
   var outputOptions: [String] { ["-c:s", ownFormat == nil ? "srt" : "copy", "-f", ownFormat ?? "srt"] }
 
+  init?(captionsIn video: Int, language: String) {
+    guard let track = SubtitleTrack(language: language, kind: .sdh) ?? SubtitleTrack(language: "und", kind: .sdh)
+    else { return nil }
+    index = video
+    self.track = track
+    isInVideo = true
+    ownFormat = nil
+  }
+
   /// Nil where they are no text.
   init?(ffprobe stream: JSON) {
-    let isSDH = stream.has(disposition: "hearing_impaired", orName: "sdh")
+    let isSDH = stream.has(disposition: "hearing_impaired", orName: "sdh") || stream["codec_name"] == "eia_608"
     let kind: SubtitleTrack.Kind = stream.has(disposition: "forced", orName: "forced") ? .forced : isSDH ? .sdh : .full
     guard let index = VideoSource.int(stream["index"]), Self.codecs.contains(stream["codec_name"]?.string ?? ""),
       let track = SubtitleTrack(language: stream["tags"]?["language"]?.string ?? "", kind: kind)

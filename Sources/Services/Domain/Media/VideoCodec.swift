@@ -64,6 +64,8 @@ extension EncodePlan {
       let parameters =
         "keyint=infinite:scenecut=0:stitchable=1:threads=1:cpu-independent=1" + reordering
         + (isMixed ? ":repeat-headers=1" : "")
+        // `slow` has five reference frames, which need a higher level than the size and the rate do.
+        + (recipe.usesLevel4Plan && recipe.preset == .slow ? ":ref=4" : "")
       // Its SEI says how it was called, in 700 bytes a shot.
       return ["-c:v", "libx264", "-profile:v", "high", "-tag:v", isMixed ? "avc3" : "avc1", "-x264-params", parameters]
         + ["-bsf:v", "filter_units=remove_types=6"] + capped
@@ -71,6 +73,8 @@ extension EncodePlan {
       let parameters =
         "keyint=-1:scenecut=0:open-gop=0:info=0:pools=none:frame-threads=1:log-level=error" + reordering
         + (rendition.coding.hdr == .hdr10 ? source.video.colour.masteringOptions : "")
+        // Televisions decode only the Main tier.
+        + (recipe.usesLevel4Plan ? ":high-tier=0" : "")
       return ["-c:v", "libx265", "-tag:v", "hvc1", "-x265-params", parameters] + capped
     case .av1:
       let presets: [Recipe.Preset: Int] = [.veryfast: 11, .faster: 10, .medium: 8, .slow: 6]

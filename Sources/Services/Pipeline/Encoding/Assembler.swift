@@ -6,6 +6,7 @@ import KeyServer
 import Media
 import MediaStore
 import Report
+import Subtitles
 import Titles
 import Web
 import World
@@ -39,7 +40,7 @@ final class Assembler {
     var audios: [WrittenTrack] = []
     for number in plan.audio.indices { audios.append(try await packager.audio(number)) }
     attempt.advance(to: job.hasTrackTasks ? 10 : 60)
-    remarks += try await audios.flatMap(\.remarks) + OutputAnalyser(packager).inspection().remarks
+    remarks += try await audios.flatMap(\.remarks) + OutputAnalyser(packager).videoInspection().remarks
     let images = try await OutputAnalyser(packager).images()
     let thumbnails = try await publishThumbnails(images, of: packager.title(videos, []))
     let encryption = try await encryption(plan.recipe)
@@ -106,8 +107,7 @@ final class Assembler {
       guard let text = try await attempt.retrying({ try await context.subtitles.webVTT(track, of: job.videoID) }) else {
         continue
       }
-      published.append(
-        PublishedSubtitles(name: try await publish(text, PublishedFile.subtitlesType).name, track: track))
+      published.append(try await publish(text, as: track, timecode: plan.source.startTimecodeMilliseconds))
     }
     let replaced = Set(published.map(\.track))
     guard plan.source.subtitles.contains(where: { !replaced.contains($0.track) }) else { return published }
@@ -121,6 +121,23 @@ final class Assembler {
       published.append(PublishedSubtitles(name: try await publish(bytes, file.type).name, track: source.track))
     }
     return published
+  }
+
+  /// - Parameter timecode: the source's start, in milliseconds.
+  private func publish(_ text: String, as track: SubtitleTrack, timecode: Int) async throws -> PublishedSubtitles {
+    let length = Int(plan.timeline.microseconds(ofFrame: plan.expectedFrames) / 1000)
+    let aligned = try await attempt.beside { AlignedSubtitles(text, timecode: timecode, length: length) }
+    let name = "subtitles \(track.name)"
+    if aligned.shift > 0 || aligned.isGuessed {
+      let start = clockText(microseconds: Int64(aligned.shift) * 1000)
+      let text = "\(name) were taken to count from \(start)" + (aligned.isGuessed ? "; check their timing" : "")
+      remarks.append(Remark(.converted, aligned.isGuessed ? .look : .pass, text))
+    }
+    if aligned.cuesOutside > 0 {
+      let text = "\(name) have \(aligned.cuesOutside) of \(aligned.cueCount) cues outside the title"
+      remarks.append(Remark(.drift, .look, text))
+    }
+    return PublishedSubtitles(name: try await publish(aligned.webVTT, PublishedFile.subtitlesType).name, track: track)
   }
 
   // MARK: Images

@@ -35,7 +35,7 @@ struct AudioEncoder {
   private var tools: MediaTools { attempt.context.tools }
 
   /// The numbers of the tracks that a long title encodes in spans.
-  var dividedTracks: [Int] { spans.count > 1 ? plan.audio.indices.filter { !plan.audio[$0].isCopied } : [] }
+  var dividedTracks: [Int] { spans.count > 1 ? plan.audio.indices.filter { plan.audio[$0].isAAC } : [] }
 
   /// Writes the track's `EncodePlan.audioFile`.
   func encodeWhole(_ track: Int) async throws -> QCFindings {

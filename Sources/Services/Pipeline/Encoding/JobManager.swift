@@ -41,6 +41,9 @@ final class JobManager {
     if recipe.isQuickFirst, context.directory.featureLevel < .three {
       throw .level(FeatureLevel.three.refusal(of: "quick_first", at: context.directory.featureLevel))
     }
+    if recipe.audioMap != nil, context.directory.featureLevel < .four {
+      throw .level(FeatureLevel.four.refusal(of: "audio_map", at: context.directory.featureLevel))
+    }
     recipe.scoresOnTwoScreens = context.directory.featureLevel >= .three
     recipe.has720pAlternate = context.directory.featureLevel >= .three
     recipe.isParallel = context.directory.featureLevel >= .four

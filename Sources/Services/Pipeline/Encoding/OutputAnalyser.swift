@@ -48,20 +48,24 @@ struct OutputAnalyser {
 
   init(_ packager: TrackPackager) { self.packager = packager }
 
-  func inspection() async throws -> QCFindings {
+  func videoInspection() async throws -> QCFindings {
     try await attempt.results.value(of: Stage(.qc)) {
-      var inspection = Inspection(packager.plan)
-      var inputs = [(path: try await path(ofRendition: inspection.rendition), isAudio: false)]
-      if let number = inspection.audioTrack {
-        let path = try await attempt.results.path(of: try await packager.audio(number).file, by: Stage(.audio, number))
-        inputs.append((try attempt.absolute(path), true))
-      }
-      for (input, isAudio) in inputs {
-        let command = inspection.command(tools, input: input, isAudio: isAudio)
-        try await attempt.run(command, input, for: .packaging) { inspection.take(line: $0) }
-      }
-      return QCFindings(remarks: inspection.remarks())
+      let video = Inspection(packager.plan)
+      return QCFindings(remarks: try await run(video, on: try await path(ofRendition: video.rendition)))
     }
+  }
+
+  /// E-AC-3 has the same audio as the AAC beside it.
+  func inspect(_ file: PublishedFile, ofAudioTrack number: Int) async throws -> [Remark] {
+    guard packager.plan.audio[number].isAAC else { return [] }
+    let path = try attempt.absolute(try await attempt.results.path(of: file))
+    return try await run(Inspection(packager.plan, audioTrack: number), on: path)
+  }
+
+  private func run(_ inspection: Inspection, on input: String) async throws -> [Remark] {
+    var inspection = inspection
+    try await attempt.run(inspection.command(tools, input: input), input, for: .packaging) { inspection.take(line: $0) }
+    return inspection.remarks()
   }
 
   /// A title plays without them, so hours of encoding are not given up where a tool fails on them.

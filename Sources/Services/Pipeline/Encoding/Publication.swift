@@ -109,7 +109,7 @@ extension Publication {
       title.audios.map { audio in
         JSON.present([
           "language": .string(audio.plan.source.language), "format": .string(audio.plan.format.rawValue),
-          "codec": .string(audio.plan.isCopied ? "eac3" : "aac"), "kind": .string(audio.plan.source.kind.rawValue),
+          "codec": .string(audio.plan.isAAC ? "aac" : "eac3"), "kind": .string(audio.plan.source.kind.rawValue),
           "label": audio.plan.source.label.map(JSON.string), "is_default": audio.plan.isDefault ? true : nil,
           "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
         ])

@@ -22,6 +22,7 @@ public struct RecipeSettings: APIObject, Sendable {
   var loudnessLUFS = 0
   public var isQuickFirst: Bool?
   public var isQuick: Bool?
+  public var audioMap: String?
 
   public mutating func list(_ field: inout APIFields) {
     field("profile", &profile)
@@ -44,6 +45,15 @@ public struct RecipeSettings: APIObject, Sendable {
       "Encryption scheme. Default: the scheme of the title's published encode, otherwise none.",
       kind: .oneOf(Recipe.protections)
     ) { try $0.oneOf(Recipe.protections) }
+    field(
+      "audio_map", &audioMap,
+      "Which of the source's audio channels form which programme, such as en=1-6 de=7,8. Default: by their labels."
+    ) { value in
+      let text = try value.text(maxBytes: AudioMap.maxBytes)
+      do throws(AudioMap.Invalid) { return try AudioMap(text).text } catch {
+        throw value.refused("In the audio map, \(error).")
+      }
+    }
     field("drm_systems", &drmSystems, presence: .responseOnly)
     field("chunk_seconds", &chunkSeconds, presence: .responseOnly)
     field("loudness_lufs", &loudnessLUFS, presence: .responseOnly)
@@ -59,6 +69,7 @@ public struct RecipeSettings: APIObject, Sendable {
     recipe.targetVMAF = targetVMAF ?? defaults.targetVMAF
     recipe.floorVMAF = floorVMAF ?? max(Recipe.vmafRange.lowerBound, recipe.targetVMAF - 5)
     recipe.isQuickFirst = isQuickFirst ?? false
+    recipe.audioMap = audioMap.flatMap { try? AudioMap($0) }
     if let protection { recipe.protection = Recipe.Protection(rawValue: protection) }
     if recipe.protection != nil, !recipe.drmSystems.isEmpty, recipe.licensers.isEmpty {
       throw .badRequest("FairPlay is the only DRM system configured, and it requires cbcs.", pointer: "/protection")

@@ -84,15 +84,17 @@ struct SourceSurveyor {
       return text
     }
     var source = try SourceInfo(ffprobe: await answer(Probe.streams(tools, input: input, sizeBytes: sizeBytes)))
-    if let command = Probe.mastering(tools, input: input, of: source) {
-      source = try source.adding(mastering: await answer(command))
+    if let command = Probe.firstFrames(tools, input: input, of: source, for: job.recipe) {
+      source = try source.adding(firstFrames: await answer(command))
     }
     if var coverage = PacketCoverage(source) {
       let command = coverage.command(tools, input: input)
       try await attempt.run(command, input, for: .analysis, blaming: .unreadable) { coverage.take(line: $0) }
       source = try source.adding(coverage)
     }
-    return job.recipe.isQuick ? try source.keepingDefaultAudio() : source
+    // A wrong audio map fails the job here, before any long work.
+    let layout = try AudioLayout(source, job.recipe)
+    return job.recipe.isQuick ? try source.keepingDefaultAudio(of: layout) : source
   }
 
   /// Nil if the container is damaged.

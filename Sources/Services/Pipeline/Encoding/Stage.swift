@@ -27,7 +27,7 @@ struct Stage: Hashable, Sendable {
     case loudness
     /// For each span of each such track.
     case audioSpans = "audio_spans"
-    /// For each track: joins its spans, or does all.
+    /// For each track: joins its spans, or does all; then checks it.
     case audio
     case subtitles
     /// Only for a source that cannot be sought: a lossless copy of each chunk.
@@ -40,6 +40,7 @@ struct Stage: Hashable, Sendable {
     /// For each rendition.
     case packaging
     case thumbnails
+    /// Of the video.
     case qc
     /// Encrypts, writes the manifests, and publishes.
     case assembly
@@ -56,8 +57,7 @@ struct Stage: Hashable, Sendable {
       case .plan: [.firstPass]
       case .secondPass: [.firstPass, .plan]
       case .packaging: [.firstPass, .plan, .secondPass]
-      case .thumbnails: [.firstPass, .plan, .secondPass, .packaging]
-      case .qc: [.firstPass, .plan, .secondPass, .packaging, .loudness, .audioSpans, .audio]
+      case .thumbnails, .qc: [.firstPass, .plan, .secondPass, .packaging]
       case .assembly: Set(Self.allCases).subtracting([.assembly])
       }
     }

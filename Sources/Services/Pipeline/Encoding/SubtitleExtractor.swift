@@ -69,6 +69,10 @@ struct SubtitleExtractor {
         let file = try await attempt.results.add([UInt8](text.webVTT.utf8), type: PublishedFile.subtitlesType)
         return EmbeddedSubtitles.Track(file: Attempted(file), findings: QCFindings())
       case .success: break
+      case .failure where source.isInVideo:
+        // Broadcast encoders write the field even when there is nothing to say.
+        let remark = Remark(.leftOut, .pass, "the closed captions within the video have no CEA-608 text")
+        return EmbeddedSubtitles.Track(file: Attempted(nil), findings: QCFindings(remarks: [remark]))
       case .failure(let failure): reason = failure.description
       }
     }

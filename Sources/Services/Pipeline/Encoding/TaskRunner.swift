@@ -110,7 +110,7 @@ struct TaskRunner {
       let subtitles = try await SubtitleExtractor(attempt: attempt, plan: analysis.plan).subtitles()
       return try await handOn(subtitles, with: subtitles.tracks.compactMap(\.file.value))
     case .thumbnails: return try await handOn(try await OutputAnalyser(packager).images())
-    default: return try await handOn(try await OutputAnalyser(packager).inspection())
+    default: return try await handOn(try await OutputAnalyser(packager).videoInspection())
     }
   }
 

@@ -79,31 +79,37 @@ struct TrackPackager {
 
   func audio(_ number: Int) async throws -> WrittenTrack {
     try await attempt.results.value(of: Stage(.audio, number)) {
-      let encoder = AudioEncoder(attempt: attempt, analysis: analysis)
-      let starts = (analysis.shots.map(\.frames.lowerBound) + [plan.expectedFrames]).map(plan.durationTicks)
-      var packer = AudioPacker(plan.audio[number], starts: starts, timescale: plan.timescale)
-      guard let divided = encoder.dividedTracks.firstIndex(of: number), attempt.job.count(of: .audioSpans) > 0 else {
-        let findings = try await encoder.encodeWhole(number)
-        var written = try await repack(plan.audioFile(number)) {
-          try packer.add($0)
-          return try packer.finish()
-        }
-        written.remarks = findings.remarks
-        return written
-      }
-      var paths: [String] = []
-      for span in 0..<encoder.spans.count {
-        let stage = Stage(.audioSpans, divided * encoder.spans.count + span)
-        paths.append(try await attempt.results.path(of: try await encoder.encodedSpan(stage.index), by: stage))
-        let file = try await disk.open(paths[span], .read)
-        defer { file.close() }
-        let scanned = try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes))
-        try packer.add(scanned, frames: encoder.spans.keptFrames(ofSpan: span, in: scanned))
-      }
-      var written = try await write(try packer.finish()) { (paths[$0], 0) }
-      written.remarks = try await encoder.measuredTrack(divided).findings.remarks
+      var written = try await writeAudio(number)
+      written.remarks += try await OutputAnalyser(self).inspect(written.file, ofAudioTrack: number)
       return written
     }
+  }
+
+  private func writeAudio(_ number: Int) async throws -> WrittenTrack {
+    let encoder = AudioEncoder(attempt: attempt, analysis: analysis)
+    let starts = (analysis.shots.map(\.frames.lowerBound) + [plan.expectedFrames]).map(plan.durationTicks)
+    var packer = AudioPacker(plan.audio[number], starts: starts, timescale: plan.timescale)
+    guard let divided = encoder.dividedTracks.firstIndex(of: number), attempt.job.count(of: .audioSpans) > 0 else {
+      let findings = try await encoder.encodeWhole(number)
+      var written = try await repack(plan.audioFile(number)) {
+        try packer.add($0)
+        return try packer.finish()
+      }
+      written.remarks = findings.remarks
+      return written
+    }
+    var paths: [String] = []
+    for span in 0..<encoder.spans.count {
+      let stage = Stage(.audioSpans, divided * encoder.spans.count + span)
+      paths.append(try await attempt.results.path(of: try await encoder.encodedSpan(stage.index), by: stage))
+      let file = try await disk.open(paths[span], .read)
+      defer { file.close() }
+      let scanned = try await file.scanTrack(in: FileRange(offset: 0, count: file.sizeBytes))
+      try packer.add(scanned, frames: encoder.spans.keptFrames(ofSpan: span, in: scanned))
+    }
+    var written = try await write(try packer.finish()) { (paths[$0], 0) }
+    written.remarks = try await encoder.measuredTrack(divided).findings.remarks
+    return written
   }
 
   /// Makes a track of a tool's file in the attempt's directory, and removes that.

@@ -16,7 +16,7 @@ import {
 
 const ENDING_DAYS = 30
 /** Those of a job's recipe that a request may set. */
-const RECIPE_FIELDS = ["profile", "preset", "codecs", "target_vmaf", "floor_vmaf", "protection"]
+const RECIPE_FIELDS = ["profile", "preset", "codecs", "target_vmaf", "floor_vmaf", "protection", "audio_map"]
 const FINAL_STATES = ["published", "failed", "held", "cancelled"]
 
 /** The rows of a table that are ticked, and actions on all of them. */

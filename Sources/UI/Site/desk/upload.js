@@ -65,6 +65,8 @@ function orderForm(transfer, videoID) {
     h(".pair", !videoID && field("Name", "name", {value: earlier?.name ?? name}),
       field("ID", "id", {...ID_RULE, value: videoID || (earlier?.videoID ?? slug), readonly: !!videoID})),
     select("Encoder effort", "preset", PRESETS, earlier?.recipe.preset ?? ""),
+    field("Audio map, if the channels have no labels", "audio_map",
+      {value: earlier?.recipe.audio_map ?? "", placeholder: "en=1-6 de=7,8", required: false}),
     h(".stack", checkbox("Make a fast rendition first", "quick_first", earlier?.recipe.quick_first),
       checkbox(videoID ? "Encrypt it, if it is not already" : "Encrypt it", "protection", !!earlier?.recipe.protection),
       !videoID && checkbox("If a title has this ID, give it this video", "replaces")),
@@ -72,7 +74,7 @@ function orderForm(transfer, videoID) {
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
     recipe: {
       preset: values.preset || undefined, quick_first: values.quick_first ? true : undefined,
-      protection: values.protection ? "cenc" : undefined,
+      protection: values.protection ? "cenc" : undefined, audio_map: values.audio_map?.trim() || undefined,
     },
   }), {describe})
 }
