@@ -68,7 +68,7 @@ CASES = {
     "timelapse.mp4": lambda t: t.plays(5, 0.5).has_remarks(),
     "slowmo.mov": lambda t: t.plays(180, 60, 2),
     "one.mp4": lambda t: t.plays(1, 25),
-    "surround.mkv": lambda t: t.has("audio_tracks", "format", ["stereo", "5.1", "stereo", "stereo"]),
+    "surround.mkv": lambda t: t.has("audio_tracks", "format", ["stereo", "5.1", "eac3", "stereo", "stereo"]),
     "inter.ts": lambda t: t.plays(100, 25).has_size(512, 288).is_progressive(),
     "mbaff.mp4": lambda t: t.plays(100, 25).is_progressive(),
     **each("audio_only.m4a audio_cover.m4a", lambda t: t.is_refused("no video stream")),

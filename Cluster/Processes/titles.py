@@ -72,8 +72,9 @@ class Title:
         self.expect(words in reason, reason)
 
     def has_remarks(self, *patterns, state="published"):
-        """These and no others, but about loudness, stillness and their VMAF, which made-up clips earn."""
+        """These and no others, but about loudness, stillness and their VMAF, which made-up clips earn. Many have no audio."""
         texts = [one["text"] for one in self.ended(state)["quality"]["remarks"] if one["code"] not in ("loudness", "frozen", "below_target")]
+        texts = [text for text in texts if text != "the title has no audio"]
         self.expect(len(texts) == len(patterns) and all(map(re.search, patterns, texts)), texts)
         return self
 

@@ -193,13 +193,19 @@ import Testing
 
       #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en",LANGUAGE="en",DEFAULT=YES,AUTOSELECT=YES,CHANNELS="2",\
       URI="a0.m3u8"
-      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="audio",NAME="en (5.1)",LANGUAGE="en",DEFAULT=NO,AUTOSELECT=YES,CHANNELS="6",\
+      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="surround",NAME="en",LANGUAGE="en",DEFAULT=YES,AUTOSELECT=YES,CHANNELS="6",\
       URI="a1.m3u8"
       #EXT-X-STREAM-INF:BANDWIDTH=106678,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
       RESOLUTION=1280x720,FRAME-RATE=24.000,AUDIO="audio",CLOSED-CAPTIONS=NONE
       v0.m3u8
       #EXT-X-STREAM-INF:BANDWIDTH=106678,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
       RESOLUTION=640x360,FRAME-RATE=24.000,AUDIO="audio",CLOSED-CAPTIONS=NONE
+      v1.m3u8
+      #EXT-X-STREAM-INF:BANDWIDTH=106678,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
+      RESOLUTION=1280x720,FRAME-RATE=24.000,AUDIO="surround",CLOSED-CAPTIONS=NONE
+      v0.m3u8
+      #EXT-X-STREAM-INF:BANDWIDTH=106678,AVERAGE-BANDWIDTH=106678,CODECS="avc1.64001f,mp4a.40.2",\
+      RESOLUTION=640x360,FRAME-RATE=24.000,AUDIO="surround",CLOSED-CAPTIONS=NONE
       v1.m3u8
 
       """
@@ -224,7 +230,7 @@ import Testing
     #expect(members(of: "dolby").map { $0.dropLast(2) } == members(of: "audio").map { $0.dropLast(2) })
     #expect(
       members(of: "dolby").map { $0.suffix(2).joined(separator: ",") }
-        == [#"CHANNELS="6",URI="ec3""#, #"CHANNELS="6",URI="ec3""#, #"CHANNELS="2",URI="other""#])
+        == [#"CHANNELS="6",URI="ec3""#, #"CHANNELS="2",URI="other""#])
     #expect(lines.count { $0.contains(#"AUDIO="dolby""#) && $0.contains(#",ec-3,mp4a.40.2""#) } == 2)
     #expect(lines.count { $0.contains(#"AUDIO="audio""#) && !$0.contains("ec-3") } == 2)
   }

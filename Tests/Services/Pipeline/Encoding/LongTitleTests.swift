@@ -74,8 +74,8 @@ private final class LongJob {
     #expect(shown.stage == "first_pass" && shown.stageTasks == 2 && shown.state == "searching")
     let steps: [(ends: Stage.Kind, due: Set<Stage.Kind>)] = [
       (.subtitles, [.audio, .firstPass]), (.firstPass, [.audio, .plan]), (.plan, [.audio, .secondPass]),
-      (.secondPass, [.audio, .packaging]), (.packaging, [.audio, .thumbnails]), (.thumbnails, [.audio]),
-      (.audio, [.qc]), (.qc, [.assembly]),
+      (.secondPass, [.audio, .packaging]), (.packaging, [.audio, .thumbnails, .qc]),
+      (.thumbnails, [.audio, .qc]), (.qc, [.audio]), (.audio, [.assembly]),
     ]
     var percents = [try job.read().progress]
     for step in steps {
