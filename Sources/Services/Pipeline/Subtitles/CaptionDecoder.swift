@@ -85,6 +85,7 @@ struct CaptionDecoder {
     guard mode != .text else { return }
     let next = Self.addressedRows[Int(first & 7)] + (second & 0x20 != 0 && first != 0x10 ? 1 : 0)
     if case .rollUp = mode { moveShownRows(by: next - row) }
+    if mode == .paintOn { show(shown) }
     row = next
     column = second & 0x10 != 0 ? Int(second & 0x0E) * 2 : 0
     isItalic = second & 0x1E == 0x0E
@@ -137,9 +138,7 @@ struct CaptionDecoder {
 
   private mutating func write(_ character: Character) {
     guard mode != .text else { return }
-    if mode == .paintOn, column == 0, shown.rows[row]?[0] != nil { show(shown) }
     if mode != .popOn { shownSince = shownSince ?? now }
-    // Decoders write on in the last column.
     let place = min(column, CaptionScreen.columnCount - 1)
     target.rows[row, default: [:]][place] = CaptionScreen.Cell(character: character, isItalic: isItalic)
     column = place + 1

@@ -1,4 +1,4 @@
-// One of a CEA-608 decoder's two memories: 15 rows of 32 characters.
+// One of a CEA-608 decoder's two memories: rows of characters.
 
 struct CaptionScreen {
   struct Cell {
@@ -7,7 +7,8 @@ struct CaptionScreen {
   }
 
   static let rowCount = 15
-  static let columnCount = 32
+  /// The standard has 32, but files have longer rows, and their text is kept.
+  static let columnCount = 80
 
   /// By row and column; what is missing is blank.
   var rows: [Int: [Int: Cell]] = [:]

@@ -2,8 +2,6 @@
 // ffmpeg's reader ignores both that pace and the drop-frame flag, which puts captions up to seconds early.
 
 enum SCCReader {
-  private static let maxTextBytes = 2 << 20
-
   static func recognises(_ lines: [Line]) -> Bool {
     var first = lines.first { !$0.isBlank }?.bytes ?? []
     return first.skip("scenarist_scc")
@@ -29,7 +27,9 @@ enum SCCReader {
         guard decoder.take(pair, at: timecode.milliseconds(ofFrame: frame)) else {
           throw SubtitleFailure(line, "has captions for channel CC2; export each channel as a file of its own")
         }
-        guard decoder.textBytes <= maxTextBytes else { throw SubtitleFailure(line, "takes the text over 2 MiB") }
+        guard decoder.textBytes <= CueList.maxTextBytes else {
+          throw SubtitleFailure(line, "takes the text over 2 MiB")
+        }
         frame += 1
       }
     }

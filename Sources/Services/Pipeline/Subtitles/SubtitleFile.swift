@@ -22,6 +22,9 @@ struct Cue {
 }
 
 struct CueList {
+  /// For formats in which a few bytes can repeat much text.
+  static let maxTextBytes = 2 << 20
+
   var cues: [Cue]
   /// Whether the times come from non-drop-frame timecode at a fractional rate.
   var hasSlowTimecode = false

@@ -1,4 +1,4 @@
-// Reads TTML and its profiles: IMSC, iTT, DFXP and EBU-TT. Each paragraph is a cue.
+// Reads TTML and its profiles: IMSC, iTT, DFXP and EBU-TT. A paragraph is one cue, or one for each change of its spans.
 
 import XML
 
@@ -10,17 +10,23 @@ struct TTMLReader {
     var end: Int?
     var style: [String: String] = [:]
     var isAtTop = false
+    var isTimed = false
+
+    var isHidden: Bool { style["display"] == "none" }
   }
 
   private static let inherited = ["fontStyle", "fontWeight", "textDecoration", "space"]
   /// A style may refer to others, so deep.
   private static let maxStyleDepth = 4
+  /// Of one paragraph's spans. Each change writes the paragraph again.
+  private static let maxChanges = 200
   private static let rubyTags: [String: CueText.Tag] = ["container": .ruby, "text": .rubyText]
 
   private let clock: TTMLClock
   /// Styles and regions, by their IDs.
   private var styles: [String: [String: String]] = [:]
   private var cues: [Cue] = []
+  private var textBytes = 0
 
   static func recognises(_ lines: [Line]) -> Bool {
     lines.first { !$0.isBlank }?.bytes.first == UInt8(ascii: "<")
@@ -51,7 +57,7 @@ struct TTMLReader {
   private func style(of element: XMLElement) -> [String: String] {
     let own = element.plainAttributes
     let named = (own["style"] ?? "").split(separator: " ").compactMap { styles[String($0)] }
-    let used = own.filter { (Self.inherited + ["ruby", "origin", "displayAlign"]).contains($0.key) }
+    let used = own.filter { (Self.inherited + ["ruby", "origin", "display", "displayAlign"]).contains($0.key) }
     return (named + [used]).reduce([:]) { $0.merging($1) { $1 } }
   }
 
@@ -60,7 +66,11 @@ struct TTMLReader {
     guard own["timeContainer"] != "seq" else {
       throw SubtitleFailure("it has a sequential time container; export it with a begin and an end for each subtitle")
     }
+    guard !element.all("set").contains(where: { $0.plainAttributes["display"] != nil }) else {
+      throw SubtitleFailure("it shows text by animation; export it with a begin and an end for each subtitle")
+    }
     var scope = parent
+    scope.isTimed = parent.isTimed || ["begin", "end", "dur"].contains { own[$0] != nil }
     let base = clock.isRelative ? parent.begin : 0
     if let begin = own["begin"] { scope.begin = base + (try clock.milliseconds(begin)) }
     if let end = own["end"] { scope.end = min(parent.end ?? .max, base + (try clock.milliseconds(end))) }
@@ -77,30 +87,44 @@ struct TTMLReader {
 
   private mutating func read(_ element: XMLElement, in parent: Scope) throws(SubtitleFailure) {
     let scope = try scope(of: element, in: parent)
-    // Some profiles time a paragraph's spans instead.
-    let timedSpans = element.all("span").filter { $0.attributes["begin"] != nil }
-    let isTimedWithin = element.attributes["begin"] == nil && !timedSpans.isEmpty
-    guard element.name == "p" || element.name == "span", !isTimedWithin else {
-      guard Bytes(element.text.utf8).trimmed.isEmpty else {
-        throw SubtitleFailure("the text after subtitle \(cues.count) has no times of its own")
-      }
-      for child in element.children where ["div", "p", "span"].contains(child.name) { try read(child, in: scope) }
+    guard !scope.isHidden else { return }
+    guard element.name == "p" else {
+      for child in element.children where child.name == "div" || child.name == "p" { try read(child, in: scope) }
       return
     }
-    var text = CueText()
-    var isAfterSpace = true
-    try write(element, scope, to: &text, &isAfterSpace)
-    let written = text.finish()
-    guard scope.end != nil || element.attributes["begin"] != nil || written.isEmpty else {
-      throw SubtitleFailure("subtitle \(cues.count + 1) has no times")
+    let changes = try times(within: element, scope).filter { $0 >= scope.begin && $0 < scope.end ?? .max }
+    let starts = changes.union([scope.begin]).sorted()
+    for (number, start) in starts.enumerated() {
+      var text = CueText()
+      var isAfterSpace = true
+      try write(element, scope, at: start, to: &text, &isAfterSpace)
+      let written = text.finish()
+      guard scope.isTimed || starts.count > 1 || written.isEmpty else {
+        throw SubtitleFailure("subtitle \(cues.count + 1) has no times")
+      }
+      let end = number + 1 < starts.count ? starts[number + 1] : scope.end ?? start
+      cues.append(Cue(start: start, end: end, settings: scope.isAtTop ? " line:0" : "", text: written))
+      textBytes += written.utf8.count
+      guard textBytes <= CueList.maxTextBytes, starts.count <= Self.maxChanges else {
+        throw SubtitleFailure("its text changes too often, or is over 2 MiB")
+      }
     }
-    let settings = scope.isAtTop ? " line:0" : ""
-    cues.append(Cue(start: scope.begin, end: scope.end ?? scope.begin, settings: settings, text: written))
   }
 
-  private func write(_ element: XMLElement, _ scope: Scope, to text: inout CueText, _ isAfterSpace: inout Bool)
-    throws(SubtitleFailure)
-  {
+  /// When spans appear and disappear.
+  private func times(within element: XMLElement, _ scope: Scope) throws(SubtitleFailure) -> Set<Int> {
+    var found: Set<Int> = []
+    for span in element.all("span") {
+      let own = try self.scope(of: span, in: scope)
+      found.formUnion(try times(within: span, own).union([own.begin, own.end ?? own.begin]))
+    }
+    return found
+  }
+
+  private func write(
+    _ element: XMLElement, _ scope: Scope, at time: Int, to text: inout CueText, _ isAfterSpace: inout Bool
+  ) throws(SubtitleFailure) {
+    guard !scope.isHidden, scope.begin <= time, time < scope.end ?? .max else { return }
     guard scope.style["ruby"] != "delimiter" else { return }
     let ruby = Self.rubyTags[scope.style["ruby"] ?? ""]
     if let ruby { text.set(ruby, isOn: true) }
@@ -119,7 +143,7 @@ struct TTMLReader {
       offset = end
       if child?.name == "br" { text.breakLine() }
       if let child, child.name == "span" {
-        try write(child, try self.scope(of: child, in: scope), to: &text, &isAfterSpace)
+        try write(child, try self.scope(of: child, in: scope), at: time, to: &text, &isAfterSpace)
       }
     }
     if let ruby { text.set(ruby, isOn: false) }

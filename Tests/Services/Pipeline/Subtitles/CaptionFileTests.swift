@@ -39,6 +39,13 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
     #expect(try cues(lines).map { $0.drop { $0 != "\n" } } == ["\nA", "\nA\nB", "\nB\nC"])
   }
 
+  @Test func paintedRowsReplaceOneAnotherAndALongRowIsWhole() throws {
+    let long = String(repeating: " c1c2", count: 20)
+    let found = try cues(file("00:00:01:00\t9429 94f2" + long, "00:00:03:00\t9429 94f2 4380", "00:00:04:00\t942c"))
+    let row = String(repeating: "AB", count: 20)
+    #expect(found.map { String($0.drop { $0 != "\n" }.dropFirst()) } == [row, "C" + row.dropFirst()])
+  }
+
   @Test func whatWouldBeMisreadIsRefused() {
     #expect(refusal(file("00:00:01:00\t9420 c8e")).hasPrefix("line 3 has \"c8e\""))
     #expect(refusal(file("00:00:01:31\t9420")).hasPrefix("line 3 does not start with a timecode"))
@@ -109,6 +116,12 @@ private func refusal(_ bytes: some Sequence<UInt8>) -> String {
       "00:11.000 --> 00:12.000 line:0\nOne <i>two &amp;</i> three four\nfive", "00:13.000 --> 00:14.000\nsix",
     ]
     #expect(try cues(file(body, head: head)) == expected)
+  }
+
+  @Test func aSpanShowsOnlyInItsOwnTime() throws {
+    let body = #"<p begin="1s" end="4s">a <span begin="1s" dur="1s">b</span><span tts:display="none">c</span></p>"#
+    let expected = ["00:01.000 --> 00:02.000\na", "00:02.000 --> 00:03.000\na b", "00:03.000 --> 00:04.000\na"]
+    #expect(try cues(file(body)) == expected)
   }
 
   @Test func whatWouldBeMisreadIsRefused() {
