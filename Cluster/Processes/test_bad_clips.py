@@ -100,6 +100,8 @@ def test_clips_of_every_shape_become_titles(directory):
             expect(job and page and ("searching: " in said or video_id != "silent"), f"{video_id}: {said}")
             for url in (page[1], f"http://{address(1)}:8080{page[2]}"):
                 expect(request("GET", url)[0] == 200, f"{url} cannot be opened")
+            if video_id in ("silent", "odd-size"):
+                jobs.insert(0, "  look  the title has no audio")
             jobs.insert(0, f"{job[1]}  published  {video_id}")
             code, _, body = manifest(cluster, video_id)
             expect(code == 200, f"the manifest of {video_id} answered {code}: {body[:300]}")

@@ -151,7 +151,7 @@ def test_a_jellyfin_library_moves_in(directory):
         cluster.marquee("title", "edit", film, "--title", "Edited", *options)
         said = cluster.marquee(*words[1:], check=False)
         expect("images uploaded: 0" in said and "queued: 0, already queued: 2" in said, f"a third run says {said}")
-        wait_until(lambda: cluster.marquee("jobs", *options).split()[1::3] == ["published"] * 2, 120, "two jobs are published")
+        wait_until(lambda: [job["state"] for job in json.loads(cluster.marquee("jobs", "--json", *options))["jobs"]] == ["published"] * 2, 120, "two jobs are published")
 
         def shown(video_id):
             return json.loads(cluster.marquee("title", "show", video_id, *options))
