@@ -32,7 +32,7 @@ public struct PacketCoverage: Sendable {
   }
 
   /// The bytes after the last packet, or 0 if an index and metadata may explain them.
-  public var unreadBytes: Int64 {
+  var unreadBytes: Int64 {
     let rest = source.sizeBytes - end
     // The index at the end has an entry for each fragment, which is less than a third of that fragment's header.
     let indexBytes = max(0, end - payloadBytes) / 3

@@ -55,7 +55,7 @@ public struct Recipe: Hashable, Sendable {
 
   /// Below feature level 4, a job's tasks may run on the previous release, so all must plan as that does: without audio
   /// layouts, E-AC-3, captions within the video, converted primaries or lowest codec levels.
-  public var usesLevel4Plan: Bool { isParallel }
+  var usesLevel4Plan: Bool { isParallel }
 
   /// The fastest encode that makes the title playable, with the same protection.
   public var quick: Recipe {

@@ -81,7 +81,7 @@ public struct SourceInfo: Hashable, Sendable {
   private(set) var remarks: [Remark]
   /// The streams' numbers of those that `leaveOut` was given.
   private(set) var muteSounds: [Int] = []
-  /// Of all audio streams so far.
+  /// The channels of all audio streams so far.
   private var channelCount = 0
 }
 

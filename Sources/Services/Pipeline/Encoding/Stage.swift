@@ -40,7 +40,7 @@ struct Stage: Hashable, Sendable {
     /// For each rendition.
     case packaging
     case thumbnails
-    /// Of the video.
+    /// Checks the video.
     case qc
     /// Encrypts, writes the manifests, and publishes.
     case assembly

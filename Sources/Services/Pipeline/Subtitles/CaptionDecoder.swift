@@ -17,7 +17,7 @@ struct CaptionDecoder {
   private static let addressedRows = [10, 0, 2, 11, 13, 4, 6, 8]
 
   private var cues: [Cue] = []
-  /// Of all cues. Two bytes can show a whole screen again.
+  /// The size of all cues. Two bytes can show a whole screen again.
   private(set) var textBytes = 0
   private var shown = CaptionScreen()
   private var hidden = CaptionScreen()

@@ -18,7 +18,7 @@ struct TTMLReader {
   private static let inherited = ["fontStyle", "fontWeight", "textDecoration", "space"]
   /// A style may refer to others, so deep.
   private static let maxStyleDepth = 4
-  /// Of one paragraph's spans. Each change writes the paragraph again.
+  /// How often one paragraph may change. Each change writes it again.
   private static let maxChanges = 200
   private static let rubyTags: [String: CueText.Tag] = ["container": .ruby, "text": .rubyText]
 
