@@ -1,5 +1,5 @@
-// Turns channel CC1 of CEA-608 into cues. A pop-on caption is one cue. Roll-up and paint-on captions appear letter by
-// letter; each becomes a cue that shows the finished lines from their first letter on.
+// Turns channel CC1 of CEA-608 into cues. A pop-on caption is one cue. Roll-up and paint-on captions appear one
+// character at a time; each becomes a cue that shows the finished lines from their first character on.
 
 struct CaptionDecoder {
   private enum Mode: Equatable {
@@ -73,7 +73,7 @@ struct CaptionDecoder {
       isItalic = second >= 0x2E
     case (0x11, 0x30...): write(Self.special[Int(second) - 0x30])
     case (0x12...0x13, 0x20...):
-      // It replaces a plain letter that was sent for older decoders.
+      // It replaces a plain character that was sent for older decoders.
       column = max(0, column - 1)
       write(Self.extended[Int(first - 0x12) * 32 + Int(second) - 0x20])
     case (0x17, 0x21...0x23): column = min(column + Int(second) - 0x20, CaptionScreen.columnCount - 1)

@@ -54,9 +54,9 @@ struct STLReader {
     var text = CueText()
     var rest = bytes
     while !rest.isEmpty {
-      let letters = rest.take { $0 & 0x7F > 0x20 || $0 == 0xA0 }
+      let word = rest.take { $0 & 0x7F > 0x20 || $0 == 0xA0 }
       // The EBU's table has the dollar sign where ISO 6937 has none.
-      let run = letters.map { $0 == 0xA4 && encoding == Self.encodings[0] ? 0x24 : $0 }
+      let run = word.map { $0 == 0xA4 && encoding == Self.encodings[0] ? 0x24 : $0 }
       guard let decoded = run.isEmpty ? "" : try? DecodedText(run, encoding: encoding).text else {
         throw SubtitleFailure("subtitle \(number) is not valid \(encoding), which the STL header names")
       }
