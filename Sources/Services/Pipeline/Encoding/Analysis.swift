@@ -5,7 +5,7 @@ import Media
 import Shots
 
 struct Analysis: Sendable {
-  /// A job's rows are read whole, each second.
+  /// Each adds two rows to its job.
   private static let maxChunks = 400
 
   let survey: Survey

@@ -186,7 +186,7 @@ final class Assembler {
       [job, analysis, cost, remarks, takes = encodes.takes, findings = encodes.findings] in
       var report = analysis.report(takes, findings, of: job, cost: cost, remarks: remarks)
       report.filmstrip = filmstrip
-      return (report, report.json.text, report.html)
+      return (report, report.jsonText, report.html)
     }
     return try await (report, [publish(json, "json"), publish(page, "html")])
   }

@@ -40,7 +40,7 @@ struct ChunkEncoder {
 
   /// - Returns: the takes that it has added.
   func secondPass(_ shots: Range<Int>, by planned: Findings) async throws -> Findings {
-    guard analysis.isCovered(by: planned) else { throw MediaFailure(.badOutput, "a shot was not planned") }
+    guard analysis.isCovered(by: planned, in: shots) else { throw MediaFailure(.badOutput, "a shot was not planned") }
     return try await encode(
       analysis.unsettled(shots, planned), after: planned, packType: Self.packType, next: analysis.nextTake)
   }

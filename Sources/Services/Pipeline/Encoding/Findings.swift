@@ -43,14 +43,14 @@ struct Take: Hashable, Sendable {
 }
 
 struct Findings: Equatable, Sendable {
+  static let allShots = 0..<Int.max
+
   /// Pieces that hold encoders' files, one behind the other.
   var packs: [PublishedFile] = []
   private(set) var takes: [Place: [Take]] = [:]
   /// Empty until all shots are probed.
   var planned: [Place: Point] = [:]
   var cost = Cost()
-
-  var withoutTakes: Findings { Findings(planned: planned, cost: cost) }
 
   mutating func add(_ take: Take) { takes[take.place, default: []].append(take) }
 
@@ -98,8 +98,9 @@ extension Analysis {
   }
 
   /// Whether each shot has a take of each size, and all sizes are the ladder's.
-  func isCovered(by findings: Findings) -> Bool {
-    shots.indices.allSatisfy { places(of: $0).allSatisfy { isTwin($0) || findings.takes[$0] != nil } }
+  /// - Parameter wanted: nil for the whole title.
+  func isCovered(by findings: Findings, in wanted: Range<Int>? = nil) -> Bool {
+    (wanted ?? shots.indices).allSatisfy { places(of: $0).allSatisfy { isTwin($0) || findings.takes[$0] != nil } }
       && findings.takes.allSatisfy { place, takes in takes.allSatisfy { $0.point.size == ladderAndRung(place).1 } }
       && findings.planned.values.allSatisfy { plan.rungs.indices.contains($0.size) }
   }
@@ -177,7 +178,10 @@ extension Findings: ByteCodable {
     cost.encode(to: &writer)
   }
 
-  init(from reader: inout ByteReader) throws(DecodeError) {
+  init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, takesOf: Self.allShots) }
+
+  /// - Parameter shots: the takes of other shots are skipped.
+  init(from reader: inout ByteReader, takesOf shots: Range<Int>) throws(DecodeError) {
     func read(_ reader: inout ByteReader) throws(DecodeError) -> (Place, Point) {
       let (place, size) = try (Place(shot: reader.number(), rendition: reader.number()), reader.number())
       return try (
@@ -192,6 +196,7 @@ extension Findings: ByteCodable {
       let seconds = try (encoding: reader.real(0...1e12), scoring: reader.real(0...1e12))
       let (madeFor, bytes, pack) = try (reader.number(), reader.number(), reader.count(max: packs.count - 1))
       let range = try FileRange(offset: Int64(reader.number()), count: Int64(reader.number()))
+      guard shots.contains(place.shot) else { continue }
       add(
         Take(
           place: place, madeFor: madeFor, point: point, scores: scores, bytes: Int64(bytes),

@@ -6,23 +6,25 @@ import Query
 import Web
 
 extension JobRecord {
-  /// - Parameter rows: of its partition, all.
-  init(_ id: UUID, _ rows: Rows) throws(QueryFailure) {
+  /// - Parameters:
+  ///   - rows: a page of its partition.
+  ///   - earlier: the tasks that earlier pages have given.
+  init(_ id: UUID, _ rows: Rows, after earlier: [TaskRecord]? = nil) throws(QueryFailure) {
     guard let row = rows.first else { throw .invalid("no job \(id)") }
     let recipe: String? = try row.optional("recipe")
     self.init(
       id: id, videoID: try row.required("video_id"), title: try row.optional("title"),
       uploadID: try row.required("upload_id"), uploadNode: try row.required("upload_node"),
-      createdAt: try row.required("created_at"), tasks: try Self.tasks(of: id, in: rows), source: try StoredSource(row),
-      sourceBytes: try? row.optional("source_bytes"),
+      createdAt: try row.required("created_at"), tasks: earlier ?? [TaskRecord(id: TaskID(job: id, number: 0))],
+      source: try StoredSource(row), sourceBytes: try? row.optional("source_bytes"),
       recipe: Recipe((try? JSON(parsing: recipe ?? "")) ?? .null),
       priority: try row.optional("priority") ?? 0, isPaused: try row.optional("paused") ?? false,
       givenUp: try row.optional("given_up"))
+    try addTasks(in: rows)
   }
 
   /// A task has a row once something is said of it.
-  private static func tasks(of id: UUID, in rows: Rows) throws(QueryFailure) -> [TaskRecord] {
-    var tasks = [TaskRecord(id: TaskID(job: id, number: 0))]
+  mutating func addTasks(in rows: Rows) throws(QueryFailure) {
     for row in rows {
       guard let number: Int = try row.optional("task"), tasks.indices.contains(number) else { continue }
       var stage = tasks[number].stage
@@ -38,7 +40,6 @@ extension JobRecord {
       }
       tasks[number] = try TaskRecord(row, id: tasks[number].id, stage: stage)
     }
-    return tasks
   }
 }
 

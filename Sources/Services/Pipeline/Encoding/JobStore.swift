@@ -50,6 +50,7 @@ final class JobStore {
   private let session: AvailableSession
   private let exactSession: Session
   private let clock: any Clock
+  private let reader: JobReader
   /// How many nodes there are, where they are fewer than the keyspace's replicas: ALL never answers there.
   var fewNodes: () -> Int? = { nil }
 
@@ -57,6 +58,7 @@ final class JobStore {
     self.session = AvailableSession(session: session, clock: clock)
     exactSession = session
     self.clock = clock
+    reader = JobReader(clock: clock)
   }
 
   /// Since the Unix epoch.
@@ -127,16 +129,23 @@ final class JobStore {
       for row in rows { ids.append(try row.required("job_id")) }
     }
     guard !ids.isEmpty else { return [] }
-    let jobs = try await session.execute(ids.map { SimpleStatement(Self.selectJob, [.uuid($0)]) })
-    return zip(ids, jobs).compactMap { id, rows in try? JobRecord(id, rows) }
+    var jobs: [JobRecord] = []
+    for (id, rows) in zip(ids, try await session.execute(ids.map { JobReader.page(of: $0) })) {
+      if let job = try await reader.job(id, firstPage: rows, execute: readAvailable) { jobs.append(job) }
+    }
+    return jobs
+  }
+
+  private func readAvailable(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows {
+    try await session.execute(statement.text, statement.values)
   }
 
   /// A job; nil if there is none, or only a part of it has reached the replicas that answered.
   func job(_ id: UUID) async throws(QueryFailure) -> JobRecord? {
-    let rows = try await session.execute(Self.selectJob, [.uuid(id)])
-    if let job = try? JobRecord(id, rows) { return job }
-    let all = try? await exactSession.execute(Self.selectJob, [.uuid(id)], consistency: .all)
-    return all.flatMap { try? JobRecord(id, $0) }
+    if let job = try await reader.job(id, execute: readAvailable) { return job }
+    return try? await reader.job(id) { statement throws(QueryFailure) in
+      try await exactSession.execute(statement.text, statement.values, consistency: .all)
+    }
   }
 
   /// Whether its task's own row shows that an attempt is still wanted. If not, only the whole job can tell.
@@ -149,8 +158,6 @@ final class JobStore {
     let ends: [String?] = [try row.optional("outcome"), try row.optional("given_up")]
     return attempt == assignment.attemptID && ends == [nil, nil]
   }
-
-  private static let selectJob = "SELECT * FROM marquee.encode_jobs WHERE job_id = ?"
 
   /// A page of a shard's open jobs, the oldest first: their ids are time UUIDs.
   /// - Parameters:

@@ -77,7 +77,7 @@ struct TaskRunner {
       findings = try await encoder.plan(try await attempt.results.findings(of: .firstPass))
       if !job.hasTrackTasks { spared = try await settledTasks(findings, analysis) }
     } else {
-      let planned = try await attempt.results.findings(of: .plan)
+      let planned = try await attempt.results.findings(of: .plan, takesOf: analysis.chunks[chunk])
       findings = try await encoder.secondPass(analysis.chunks[chunk], by: planned)
       if job.hasTrackTasks { findings = try await encoder.keepChosen(ofChunk: chunk, among: planned, findings) }
     }
@@ -115,9 +115,8 @@ struct TaskRunner {
   }
 
   private func encodes(_ analysis: Analysis) async throws -> ChosenEncodes {
-    var findings = try await attempt.results.findings(of: .plan)
-    // These second passes have all takes of their chunks, and the plan's packs are gone.
-    if job.hasTrackTasks { findings = findings.withoutTakes }
+    // A long title's second passes have all takes of their chunks, and the plan's packs are gone.
+    var findings = try await attempt.results.findings(of: .plan, takesOf: job.hasTrackTasks ? 0..<0 : Findings.allShots)
     findings += try await attempt.results.findings(of: .secondPass)
     return try await ChosenEncodes(findings, analysis, in: attempt)
   }

@@ -125,9 +125,10 @@ public struct Report: Sendable {
     return .object(["mean": rounded(mean), "harmonic": rounded(1 / inverse - 1), "worst_shot": rounded(worst)])
   }
 
-  public var json: JSON {
+  /// JSON. It is written shot by shot, because a film's tree would take ten times the memory of its text.
+  public var jsonText: String {
     let spent = cost.map { JSON.Member($0.part, rounded($0.seconds)) }
-    return .present([
+    let head = JSON.present([
       "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(rungs[0].screen.model),
       "frames": .integer(Int64(frames)), "frame_rate": .number(rate),
       "active_picture": activePicture.map { .string("\($0)") },
@@ -135,42 +136,67 @@ public struct Report: Sendable {
         .object(["vmaf": rounded($0.vmaf), "bitrate": rounded($0.kbps), "fixed_ladder_bitrate": rounded($0.fixedKbps)])
       },
       "cpu_seconds": JSON.object(["all": rounded(cpuSeconds), "finals": rounded(finalSeconds)]).adding(spent),
-      "shots": .array(
-        shots.map {
-          .object([
-            "first_frame": .integer(Int64($0.frames.lowerBound)), "frames": .integer(Int64($0.frames.count)),
-            "spatial": rounded($0.spatial), "temporal": rounded($0.temporal),
-          ])
-        }), "variants": .array(rungs.indices.map(json)),
+    ])
+    var text = String(head.text.dropLast())
+    text.appendMember("shots", count: shots.count) { text, number in
+      let shot = shots[number]
+      text +=
+        JSON.object([
+          "first_frame": .integer(Int64(shot.frames.lowerBound)), "frames": .integer(Int64(shot.frames.count)),
+          "spatial": rounded(shot.spatial), "temporal": rounded(shot.temporal),
+        ]).text
+    }
+    text.appendMember("variants", count: rungs.count) { text, number in
+      text += json(ofRung: number).text.dropLast()
+      text.appendMember("shots", count: shots.count) { $0 += json(ofShot: $1, in: rungs[number]).text }
+      text += "}"
+    }
+    text += "}"
+    return text
+  }
+
+  private func json(ofShot shot: Int, in rung: Rung) -> JSON {
+    let encode = rung.encodes[shot]
+    return .present([
+      "bitrate": rounded(kbps(rung, shot: shot)), "bytes": .integer(encode.bytes), "size": .string("\(encode.size)"),
+      "cpu_seconds": rounded(encode.cpuSeconds), "probes": .integer(Int64(encode.probes.count)),
+      "search_cpu_seconds": rounded(encode.probes.reduce(0, +)),
+      "crf": encode.quality.map { .number($0.factor) },
+      "vmaf": encode.quality.map {
+        .object([
+          "mean": rounded($0.scores.mean), "harmonic": rounded($0.scores.harmonic),
+          "first_percentile": rounded($0.scores.firstPercentile), "planned": rounded($0.planned),
+        ])
+      },
     ])
   }
 
+  /// Without its shots.
   private func json(ofRung number: Int) -> JSON {
-    let (rung, rendition) = (rungs[number], rungs[number].rendition)
-    let encodes = rung.encodes.enumerated().map { shot, encode in
-      JSON.present([
-        "bitrate": rounded(kbps(rung, shot: shot)), "bytes": .integer(encode.bytes), "size": .string("\(encode.size)"),
-        "cpu_seconds": rounded(encode.cpuSeconds), "probes": .integer(Int64(encode.probes.count)),
-        "search_cpu_seconds": rounded(encode.probes.reduce(0, +)),
-        "crf": encode.quality.map { .number($0.factor) },
-        "vmaf": encode.quality.map {
-          .object([
-            "mean": rounded($0.scores.mean), "harmonic": rounded($0.scores.harmonic),
-            "first_percentile": rounded($0.scores.firstPercentile), "planned": rounded($0.planned),
-          ])
-        },
-      ])
-    }
+    let rung = rungs[number]
+    let rendition = rung.rendition
     return .present([
       "resolution": .string(rendition.rung.label), "codec": .string(rendition.coding.codec.rawValue),
       "hdr": rendition.coding.hdr.map { .string($0.rawValue) }, "bitrate": rounded(kbps(rung)),
       "in_place_of": rendition.twinOf.map { .string($0.label) },
       "max_bitrate": .integer(Int64(rendition.rung.maxBitrateKbps)), "vmaf": vmaf(ofRung: number),
-      "vmaf_model": .string(rung.screen.model), "vmaf_size": .string("\(rung.screen.size)"), "shots": .array(encodes),
+      "vmaf_model": .string(rung.screen.model), "vmaf_size": .string("\(rung.screen.size)"),
     ])
   }
 
   private func rounded(_ value: Double) -> JSON { .number((value * 100).rounded() / 100) }
+}
+
+extension String {
+  /// Adds an array to the text of a JSON object that has members and is not closed yet.
+  fileprivate mutating func appendMember(_ key: String, count: Int, item: (inout String, Int) -> Void) {
+    self += ",\"\(key)\":["
+    for number in 0..<count {
+      if number > 0 { self += "," }
+      item(&self, number)
+    }
+    self += "]"
+  }
 }
 
 /// `12,345`.

@@ -23,9 +23,9 @@ import Testing
     return report
   }
 
-  @Test func figuresGoByFrames() {
+  @Test func figuresGoByFrames() throws {
     #expect(report().summary == "2 shots; 720p has 800 kbit/s at VMAF 94.0")
-    let json = report().json
+    let json = try JSON(parsing: report().jsonText)
     #expect(json["variants"]?[0]?["vmaf"]?.text == #"{"mean":94.0,"harmonic":93.87,"worst_shot":88.0}"#)
     #expect(
       json["variants"]?[0]?["shots"]?[0]?["bitrate"] == .number(2000) && json["cpu_seconds"]?["finals"] == .number(2))
@@ -52,13 +52,14 @@ import Testing
     return report
   }
 
-  @Test func theSavingIsAnEstimateAtEqualQuality() {
+  @Test func theSavingIsAnEstimateAtEqualQuality() throws {
     // VMAF 94 lies halfway between them on the logarithmic scale, so at the geometric mean of the bitrates.
     let report = report(fixedLadderScores: [97.5, 87])
     #expect(
       report.summary == "an estimated 55% less than the fixed ladder at equal quality (VMAF 94); 2 shots;"
         + " 720p has 800 kbit/s at VMAF 94.0")
-    #expect(report.json["estimated_saving"]?.text == #"{"vmaf":94.0,"bitrate":800.0,"fixed_ladder_bitrate":1774.82}"#)
+    let json = try JSON(parsing: report.jsonText)
+    #expect(json["estimated_saving"]?.text == #"{"vmaf":94.0,"bitrate":800.0,"fixed_ladder_bitrate":1774.82}"#)
     #expect(report.html.contains("<div class=tiles><p><b>about 55% less</b>") && !report.html.contains("73%"))
   }
 
