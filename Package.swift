@@ -184,7 +184,7 @@ let modules: [Module] = [
     "Sources/Services/Pipeline/Encoding",
     imports: [
       "Base", "Crypto", "Hull", "KeyServer", "Media", "MediaStore", "Query", "Report", "Shots", "Subtitles", "Titles",
-      "Web", "World",
+      "Web", "World", "XML",
     ], tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(

@@ -47,8 +47,8 @@ CREATE TABLE IF NOT EXISTS playback_decisions (user_id UUID, playback_session_id
 
 -- A title's published encode, written once its files are on their holders (host IDs). dash_path, hls_path and
 -- trick_play_path (the index of the thumbnails) are below /media/ on each holder. variants, audio_tracks and
--- subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, and the names of the report's
--- files.
+-- subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, the names of the report's files,
+-- and the source's start timecode.
 CREATE TABLE IF NOT EXISTS encodes (video_id TEXT PRIMARY KEY, job_id UUID, attempt_id UUID, encoding_profile TEXT,
   dash_path TEXT, hls_path TEXT, variants TEXT, audio_tracks TEXT, subtitle_tracks TEXT, segment_duration_ms INT,
   duration_ms BIGINT, holders SET<TEXT>, published_at TIMESTAMP, trick_play_path TEXT, chapters TEXT, quality TEXT,
@@ -91,6 +91,15 @@ CREATE TABLE IF NOT EXISTS dismissed_encodes (job_id UUID PRIMARY KEY, editor TE
 
 -- Subtitles that were uploaded for a title (track is en, en.forced or en.sdh). Each encode of it publishes them.
 CREATE TABLE IF NOT EXISTS subtitles (video_id TEXT, track TEXT, webvtt TEXT, PRIMARY KEY ((video_id), track));
+
+-- The audio and subtitle tracks that wait to be changed in a published title, all in queue 0. content_at is the
+-- timestamp of the track's row in dubs or subtitles, or 0 for a removal.
+CREATE TABLE IF NOT EXISTS track_changes (queue INT, video_id TEXT, type TEXT, track TEXT, content_at BIGINT, problem
+  TEXT, PRIMARY KEY ((queue), video_id, type, track)) WITH default_time_to_live = 604800 AND gc_grace_seconds = 10800;
+
+-- Audio that was added to a published title: its files and their segments. A later encode keeps it if it fits. An empty
+-- dub records that the track was removed, for the jobs that were under way then.
+CREATE TABLE IF NOT EXISTS dubs (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track));
 
 -- A core table, whose layout is fixed. Films and series.
 CREATE TABLE IF NOT EXISTS videos (video_id TEXT PRIMARY KEY, title TEXT, type TEXT, release_year INT,

@@ -73,32 +73,3 @@ struct FolderSubtitles {
     return tracks
   }
 }
-
-extension Library {
-  /// The subtitles of one video, and what there is to say about the files that are named after it.
-  public static func subtitles(ofVideo stem: String, in folder: String, on disk: any LibraryDisk)
-    -> (tracks: [LibrarySubtitles], messages: [LibraryMessage])
-  {
-    let reader = LibraryReader(disk, kind: nil)
-    let subtitles = FolderSubtitles(LibraryFolder(folder, parent: nil, reader: reader))
-    let problemCount = reader.problems.count
-    let noteCount = reader.notes.count
-    let tracks = subtitles.tracks(ofVideo: stem)
-    for file in (try? disk.files(in: folder)) ?? [] where file.isNamed(after: stem) {
-      if let why = file.whyUnusedBesideVideo { reader.note(file.path, why) }
-    }
-    return (tracks, Array(reader.problems.dropFirst(problemCount) + reader.notes.dropFirst(noteCount)))
-  }
-}
-
-extension LibraryFile {
-  fileprivate func isNamed(after video: String) -> Bool {
-    [".", "_", "-", " "].contains { name.lowercased().hasPrefix(video.lowercased() + $0) }
-  }
-
-  fileprivate var whyUnusedBesideVideo: String? {
-    if isAudio { return "not used: audio beside the video is not read; add it to the video file as a track" }
-    if ending == "xml" { return "not used: if it has TTML or IMSC subtitles, rename it to .ttml" }
-    return refusal.map { "not used: \($0)" }
-  }
-}

@@ -58,6 +58,10 @@ extension LibraryFile {
 
   var isVideo: Bool { kind == .regular && Self.videoEndings.contains(ending) }
   var isSubtitles: Bool { kind == .regular && Self.subtitleEndings.contains(ending) }
+  /// Whether it is meant as subtitles, also in a format that cannot be read.
+  public var isMeantAsSubtitles: Bool {
+    isSubtitles || Self.otherSubtitleEndings.contains(ending) || ["xml", "txt"].contains(ending)
+  }
   var isAudio: Bool { kind == .regular && Self.audioEndings.contains(ending) }
   var isDiscFolder: Bool { kind == .folder && ["bdmv", "video_ts", "hvdvd_ts"].contains(name.lowercased()) }
 
@@ -83,7 +87,7 @@ extension LibraryFile {
   }
 
   /// Why it cannot be imported, and what to do.
-  var refusal: String? {
+  public var refusal: String? {
     switch kind {
     case .link: return "symbolic links are not followed: put the file itself here"
     case .unreadable: return "cannot read its metadata: check that its name is valid UTF-8"

@@ -18,6 +18,7 @@ extension Command {
     OptionRule(name: "--floor-vmaf", value: "N", help: "Lowest VMAF of any shot in it (default: the target minus 5)."),
     OptionRule(
       name: "--audio-map", value: "MAP", help: "The channels of each audio programme, such as 'en=1-6 de=7,8'."),
+    OptionRule(name: "--burn-subtitles", value: "STREAM", help: "Burn this stream of bitmap subtitles into the video."),
     OptionRule(
       name: "--protection", value: "SCHEME",
       help: "Encryption: cenc, cbcs or none (default: unchanged; none for a new title)."),
@@ -38,6 +39,7 @@ extension Command {
         let priority = try $0.integer(word: 1, called: "N", in: JobRecord.priorities)
         return try change($0, .put, "steering", SteeringRequest(priority: priority).json)
       },
+      .remote(["job", "wait"], "Shows an encode job's progress until it has ended.", positions: ["JOB"], waitForJob),
       .remote(["job", "retry"], "Continues a failed encode job from its finished tasks.", positions: ["JOB"]) {
         try change($0, .post, "retry", nil)
       },
@@ -58,14 +60,17 @@ extension Command {
           priority,
         ] + recipeOptions,
         notes:
-          "INPUT is a file, or an object in the cluster's bucket: s3://BUCKET/KEY or s3:KEY. The same command resumes"
-          + " an interrupted upload."
+          "INPUT is a file, an object in the cluster's bucket (s3://BUCKET/KEY or s3:KEY) or, with --in-place, an IMF"
+          + " package. The same command resumes an interrupted upload."
       ) { arguments in
         guard arguments.has("--dry-run") else { return try EncodeCommand(arguments).run() }
         var recipe = try EncodeCommand.wishes(arguments).recipe.applied(to: Recipe())
         recipe.isParallel = true
         return try EncodeDryRun(input: arguments.words[0], recipe: recipe).result
       },
+      .remote(
+        ["upload", "discard"], "Deletes what has arrived of your interrupted upload.", positions: ["UPLOAD"],
+        discardUpload),
       .remote(["jobs"], "Lists recent encode jobs with their QC findings and errors.") { arguments in
         let client = try APIClient(arguments)
         let page = try RealLoop.run { try await client.get("/api/v1/encodes", "the jobs", world: $0) }
@@ -83,7 +88,7 @@ extension Command {
         let titles = try RealLoop.run { try await client.titles(world: $0) }
         return CommandResult(.object(["titles": .array(titles)]), ContentText.titles(titles))
       },
-    ] + jobCommands + [shotsCommand, abrCommand]
+    ] + jobCommands + trackCommands + [shotsCommand, abrCommand]
   }
 
   private static func report(_ arguments: Arguments) throws -> CommandResult {
@@ -103,13 +108,43 @@ extension Command {
     }
   }
 
+  private static func jobID(_ arguments: Arguments) throws -> UUID {
+    guard let id = UUID(arguments.words[0]) else {
+      throw UsageFailure(message: "JOB must be an ID from `marquee jobs`")
+    }
+    return id
+  }
+
+  private static func waitForJob(_ arguments: Arguments) throws -> CommandResult {
+    let id = try jobID(arguments)
+    let client = try APIClient(arguments)
+    let job = try RealLoop.run { world in
+      let watch = EncodeWatch(client: client, world: world, status: StatusLine())
+      defer { watch.status.finish() }
+      try await watch.wait(for: "\(id)", encoding: "the source")
+      return try await client.get("/api/v1/encodes/\(id)", "the job", world: world)
+    }
+    return CommandResult(job, lines: ["published as \(EncodeJob(response: job).videoID)"])
+  }
+
+  private static func discardUpload(_ arguments: Arguments) throws -> CommandResult {
+    guard let id = UUID(arguments.words[0]) else {
+      throw UsageFailure(message: "UPLOAD must be the ID that marquee encode has printed")
+    }
+    let client = try APIClient(arguments)
+    _ = try RealLoop.run { world in
+      let url = client.url("\(MediaPath.upload("\(id)").text)/bytes")
+      return try await client.send(
+        FetchRequest(.delete, url, headers: client.headers(world)), "the upload", world: world)
+    }
+    return CommandResult(.object(["upload_id": .string("\(id)")]), lines: ["nothing is left of upload \(id)"])
+  }
+
   /// Sends something to a part of a job, and shows the job.
   private static func change(_ arguments: Arguments, _ method: FetchMethod, _ part: String, _ body: JSON?) throws
     -> CommandResult
   {
-    guard let id = UUID(arguments.words[0]) else {
-      throw UsageFailure(message: "JOB must be an ID from `marquee jobs`")
-    }
+    let id = try jobID(arguments)
     let client = try APIClient(arguments)
     let job = try RealLoop.run { world in
       let request = FetchRequest(
@@ -130,7 +165,8 @@ enum ContentText {
   private static func details(_ job: EncodeJob) -> String {
     let profile = job.recipe.profile ?? .perShot
     let words = [
-      job.recipe.isQuick == true ? "quick rendition" : "", profile == .perShot ? "" : profile.rawValue,
+      job.recipe.dub.map { "dub \($0)" } ?? "", job.recipe.isQuick == true ? "quick rendition" : "",
+      profile == .perShot ? "" : profile.rawValue,
       job.recipe.protection ?? "", job.priority > 0 ? "priority \(job.priority)" : "", pace(job),
     ]
     return words.filter { !$0.isEmpty }.joined(separator: ", ")
@@ -184,6 +220,14 @@ enum ContentText {
     }
     guard let overruling = quality.overruling else { return lines }
     return lines + ["overruled by \(overruling.editor): \(overruling.reason)"]
+  }
+
+  /// The findings about earlier dubs that a title's encode does not have. No job has them.
+  static func leftOutDubs(_ title: TitleEncoding) -> [String] {
+    let findings = title.quality?.value.findings ?? []
+    return findings.filter { $0.text.hasPrefix("dub ") && $0.text.contains(": left out") }.map {
+      "\($0.verdict)  \($0.text)"
+    }
   }
 
   static func jobs(_ jobs: [EncodeJob]) -> String {

@@ -1,62 +1,35 @@
-// `marquee encode`: sends a source to a node, creates the job, and shows its progress until it has ended.
+// `marquee encode`: sends a source and the files beside it to a node, creates the jobs, and waits for them.
 
 import Base
 import Encoding
 import Media
 import MediaLibrary
+import Titles
 import Web
 import World
 
 /// One run of `marquee encode`.
 struct EncodeCommand {
-  private static let pollInterval = Duration.milliseconds(500)
-
-  private enum Source {
-    case upload
-    case bucket
-    case sharedFolder
-  }
-
-  private let source: Source
-  /// A file's absolute path, or an object's key or URL.
-  private let path: String
+  private let source: JobSource
   /// Its name without the ending.
   private let stem: String
-  private let videoID: String
-  private let title: String
-  /// What the job's request has besides.
   private let wishes: EncodeRequest
   private let client: APIClient
+  private var videoID: String { wishes.videoID }
 
   init(_ arguments: Arguments) throws {
-    let input = arguments.words[0]
-    if input.hasPrefix("s3:") {
-      source = .bucket
-      path = input.hasPrefix("s3://") ? input : String(input.dropFirst(3))
-    } else if arguments.has("--in-place") {
-      source = .sharedFolder
-      path = Self.withoutDots(Files.absolute(input))
-    } else {
-      source = .upload
-      path = Files.absolute(input)
-    }
-    videoID = arguments.text("--video-id") ?? ""
+    source = JobSource(arguments.words[0], isInPlace: arguments.has("--in-place"))
+    let videoID = arguments.text("--video-id") ?? ""
     if let problem = VideoID.problem(with: videoID) { throw UsageFailure(message: "--video-id \(videoID): \(problem)") }
-    stem = LibraryFile(String(path.split(separator: "/").last ?? ""), in: Files.folder(of: path)).stem
-    title = arguments.text("--title") ?? stem
+    stem = LibraryFile(source.fileName, in: Files.folder(of: source.path)).stem
+    let title = arguments.text("--title") ?? stem
     if let problem = VideoID.problem(withTitle: title) { throw UsageFailure(message: "--title: \(problem)") }
-    wishes = try Self.wishes(arguments)
+    var wishes = try Self.wishes(arguments)
+    wishes.videoID = videoID
+    wishes.title = title
+    self.wishes = wishes
     client = try APIClient(arguments)
-    guard try source != .upload || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
-  }
-
-  /// The path is for the nodes, and need not exist on this machine.
-  private static func withoutDots(_ path: String) -> String {
-    var names: [Substring] = []
-    for name in path.split(separator: "/") where name != "." {
-      if name == ".." { _ = names.popLast() } else { names.append(name) }
-    }
-    return "/" + names.joined(separator: "/")
+    try source.check()
   }
 
   /// They are checked here too: the node would refuse them only after the upload.
@@ -91,153 +64,96 @@ struct EncodeCommand {
     } catch {
       throw UsageFailure(message: "--audio-map: \(error)")
     }
+    request.recipe.burntInStream = try number("--burn-subtitles", in: Recipe.streamRange)
     request.priority = try number("--priority", in: JobRecord.priorities)
     return request
   }
 
   func run() throws -> CommandResult {
     try RealLoop.run { world in
-      let status = StatusLine()
+      let watch = EncodeWatch(client: client, world: world, status: StatusLine())
+      let status = watch.status
       defer { status.finish() }
-      try await warnOfOtherJob(world: world, status: status)
-      let published = try? await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
+      let tracks = TitleTracks(videoID: videoID, watch: watch)
+      try await warnOfOtherJob(watch)
+      let published = try? await tracks.encoding()
       if published != nil { status.say("\(videoID) is already published: this encode will replace it") }
-      let upload = try await sendFiles(replacing: published, world: world, status: status)
-      let (job, quickJob) = try await start(upload, world: world)
-      status.say("job \(job); it continues if you exit; stop it with marquee job cancel")
-      do {
-        if let quickJob { try await waitUntilPlayable(quickJob, world: world, status: status) }
-        try await wait(for: job, world: world, status: status)
-      } catch let failure as CommandFailure {
-        let goesOn = "\n  job \(job) continues; follow it with marquee jobs --node ANOTHER"
-        throw CommandFailure(failure.message + (failure.status == APIClient.finalStatus ? "" : goesOn))
+      // The upload of the published encode may be about to be deleted, so this one gets another ID.
+      let upload = try await source.upload(for: "\(videoID) \(published?["job_id"]?.string ?? "")", watch)
+      let beside = filesBeside(status)
+      for file in beside?.subtitles ?? [] {
+        try await tracks.send(subtitles: file.path, as: file.track, isForNextEncode: true)
       }
+      let job = try await source.createJob(wishes, after: upload, watch)
+      status.say("job \(job.id); it continues if you exit; stop it with marquee job cancel")
+      var dubs: [(job: String, path: String)] = []
+      for dub in beside?.dubs ?? [] {
+        let file = JobSource(dub.path, isInPlace: source.location == .sharedFolder)
+        dubs.append((try await tracks.start(dub: file, as: dub.track, priority: wishes.priority), dub.path))
+      }
+      try await wait(for: job, tracks)
       status.say("published as \(videoID)")
-      let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
-      for line in ContentText.ladder(title) + ContentText.addresses(title) { status.say(line) }
-      return CommandResult(.object(["job_id": .string(job), "video_id": .string(videoID), "encoding": title]), "")
+      var failures: [String] = []
+      for dub in dubs {
+        status.say("waiting for \(dub.path)")
+        do { try await watch.wait(for: dub.job, encoding: dub.path) } catch let failure as CommandFailure {
+          failures.append(failure.message)
+        }
+      }
+      if published != nil || !dubs.isEmpty { try await tracks.waitUntilPublished() }
+      let title = try await tracks.encoding()
+      let lines = ContentText.leftOutDubs(TitleEncoding(response: title)) + ContentText.ladder(title)
+      for line in lines + ContentText.addresses(title) { status.say(line) }
+      guard failures.isEmpty else {
+        throw CommandFailure(
+          (["\(videoID) is published without some of its audio"] + failures).joined(separator: "\n  "))
+      }
+      return CommandResult(.object(["job_id": .string(job.id), "video_id": .string(videoID), "encoding": title]), "")
     }
   }
 
   /// It also shows, before a long upload, whether the node takes jobs at all.
-  private func warnOfOtherJob(world: World, status: StatusLine) async throws {
+  private func warnOfOtherJob(_ watch: EncodeWatch) async throws {
     do {
-      let listed = try await client.get("/api/v1/encodes", "encoding", world: world)[EncodeJob.listName]?.array ?? []
-      let jobs = listed.map { EncodeJob(response: $0) }
-      guard let other = jobs.first(where: { $0.videoID == videoID && !ContentText.isOver($0) }) else { return }
-      status.say("\(videoID) is being encoded already, and this starts a second job. To stop the first, run")
-      status.say("  marquee job cancel \(other.id)")
+      let listed = try await client.get("/api/v1/encodes", "encoding", world: watch.world)[EncodeJob.listName]?.array
+      let open = (listed ?? []).map { EncodeJob(response: $0) }.filter { !ContentText.isOver($0) }
+      guard let other = open.first(where: { $0.videoID == videoID && $0.recipe.dub == nil }) else { return }
+      watch.status.say("\(videoID) is being encoded already, and this starts a second job. To stop the first, run")
+      watch.status.say("  marquee job cancel \(other.id)")
     } catch let failure as CommandFailure where failure.problem == "busy" {}
   }
 
-  /// - Returns: the upload's ID, if there is one.
-  private func sendFiles(replacing published: JSON?, world: World, status: StatusLine) async throws -> UUID? {
-    switch source {
-    case .bucket: return nil
-    case .sharedFolder where Files.exists(path):
-      try await sendSubtitles(world: world, status: status)
+  /// Such as `film.en.srt` and `film.de.wav`. Nil where this machine cannot look.
+  private func filesBeside(_ status: StatusLine) -> FilesBesideVideo? {
+    guard source.location != .bucket else { return nil }
+    guard Files.exists(source.path) else {
+      status.say("this machine does not have \(source.path), so subtitle files beside it are not looked for")
       return nil
-    case .sharedFolder:
-      status.say("this machine does not have \(path), so subtitle files beside it are not looked for")
-      return nil
-    case .upload:
-      // The upload of the published encode may be about to be deleted, so this one gets another ID.
-      let purpose = "\(videoID) \(published?["job_id"]?.string ?? "")"
-      let transfer = try await SourceUpload(path, for: purpose, client: client, world: world, status: status)
-      try await sendSubtitles(world: world, status: status)
-      return try await transfer.run()
     }
-  }
-
-  /// Those that lie beside the clip, such as `film.en.srt`.
-  private func sendSubtitles(world: World, status: StatusLine) async throws {
-    let found = Library.subtitles(ofVideo: stem, in: Files.folder(of: path), on: LocalDisk())
+    let found = FilesBesideVideo(stem, in: Files.folder(of: source.path), on: LocalDisk())
     for message in found.messages { status.say("\(message.path): \(message.why)") }
-    for file in found.tracks {
-      let track = file.track
-      let note = try track.encodingNote(ofFile: file.path)
-      let request = FetchRequest(
-        .put, client.url("/api/v1/videos/\(videoID)/subtitles/\(track.name)"),
-        headers: client.headers(world, type: "application/octet-stream"), body: .file(absolutePath: file.path))
-      _ = try await client.sendRetrying(request, file.path, world: world)
-      status.say("subtitles \(track.name) from \(file.path)" + (note.map { ": \($0)" } ?? ""))
-    }
+    return found
   }
 
-  /// Makes the job; returns its id, and that of its quick encode.
-  private func start(_ upload: UUID?, world: World) async throws -> (job: String, quickJob: String?) {
-    var body = wishes
-    body.videoID = videoID
-    body.title = title
-    body.uploadID = upload
-    if source == .bucket { body.sourceKey = path }
-    if source == .sharedFolder { body.sourcePath = path }
-    let request = FetchRequest(
-      .post, client.url("/api/v1/encodes"),
-      headers: client.headers(world, type: "application/json") + [
-        FetchHeader("Idempotency-Key", "\(world.entropy.uuid())")
-      ],
-      body: .bytes(body.requestJSON.utf8))
-    let job = EncodeJob(response: try await client.sendRetrying(request, "the job", world: world))
-    guard !job.id.isEmpty else { throw CommandFailure("the node's response has no job_id") }
-    return (job.id, job.quickJobID)
+  private func wait(for job: EncodeJob, _ tracks: TitleTracks) async throws {
+    do {
+      if let quickJob = job.quickJobID { try await waitUntilPlayable(quickJob, tracks) }
+      try await tracks.watch.wait(for: job.id, encoding: source.path)
+    } catch let failure as CommandFailure {
+      let goesOn = "\n  job \(job.id) continues; follow it with marquee job wait \(job.id) --node ANOTHER"
+      throw CommandFailure(failure.message + (failure.status == APIClient.finalStatus ? "" : goesOn))
+    }
   }
 
   /// A quick encode that fails or is held back does not end the command: the full encode has its own verdict.
-  private func waitUntilPlayable(_ quickJob: String, world: World, status: StatusLine) async throws {
+  private func waitUntilPlayable(_ quickJob: String, _ tracks: TitleTracks) async throws {
+    let status = tracks.watch.status
     do {
-      try await wait(for: quickJob, world: world, status: status)
+      try await tracks.watch.wait(for: quickJob, encoding: source.path)
     } catch let failure as CommandFailure where failure.status == APIClient.finalStatus {
       return status.say("the quick rendition was not published; waiting for the full encode")
     }
     status.say("\(videoID) is playable in one rendition; the full ladder follows")
-    let title = try await client.get("/api/v1/videos/\(videoID)/encoding", "the title", world: world)
-    ContentText.addresses(title).forEach(status.say)
-  }
-
-  private func wait(for job: String, world: World, status: StatusLine) async throws {
-    var unanswered = 0
-    var lastReason: String?
-    while true {
-      do {
-        let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
-        unanswered = 0
-        let found = EncodeJob(response: answer)
-        if try report(found, status: status) { return }
-        if let reason = found.reason, reason != lastReason {
-          status.say("a task will be tried again: \(reason)")
-          lastReason = reason
-        }
-      } catch let failure as CommandFailure {
-        // The job lives in the store, not in this connection: a node that restarts is asked again.
-        unanswered += 1
-        if unanswered > 20 || failure.status == APIClient.finalStatus { throw failure }
-      }
-      try await world.spawner.sleep(Self.pollInterval)
-    }
-  }
-
-  /// Shows a state; true when the title is published.
-  private func report(_ job: EncodeJob, status: StatusLine) throws -> Bool {
-    let state = job.state
-    guard !state.isEmpty else {
-      throw CommandFailure("the node's response has no job state", status: APIClient.finalStatus)
-    }
-    if state == "failed" {
-      let retry = "\n  Finished work is kept for a day. Once the cause is fixed, run marquee job retry \(job.id)"
-      throw CommandFailure(
-        "\(path) was not encoded: \(job.reason ?? "no reason was given")" + (job.isRetryable == true ? retry : ""),
-        status: APIClient.finalStatus)
-    }
-    if state == "cancelled" { throw CommandFailure("the job was cancelled", status: APIClient.finalStatus) }
-    if ContentText.isOver(job) { ContentText.remarks(job).forEach(status.say) }
-    if state == "held" {
-      throw CommandFailure(
-        "\(path) was encoded, but QC put it on hold. Upload a better source, or publish this one with\n"
-          + "  marquee overrule \(job.id) --reason TEXT", status: APIClient.finalStatus)
-    }
-    if state == "published" { return true }
-    status.show(state, percent: job.progressPercent, details: ContentText.pace(job))
-    return false
+    ContentText.addresses(try await tracks.encoding()).forEach(status.say)
   }
 }

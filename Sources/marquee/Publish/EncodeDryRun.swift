@@ -1,5 +1,5 @@
 // `marquee encode --dry-run`: how a source is understood, and what its encode would cost. It reads only the container's
-// header, with this machine's ffprobe, and needs no cluster.
+// header and the first frames, with this machine's ffprobe, and needs no cluster.
 
 import Base
 import Encoding
@@ -25,30 +25,45 @@ struct EncodeDryRun {
       throw UsageFailure(message: "--dry-run reads a file on this machine. Mount or download \(input) first")
     }
     let path = Files.absolute(input)
-    let sizeBytes = try Files.size(path)
-    guard sizeBytes > 0 else { throw CommandFailure("\(path) is empty") }
+    guard try Files.isFolder(path) || Files.size(path) > 0 else { throw CommandFailure("\(path) is empty") }
     do {
-      guard let survey = Survey(expectedOf: try Self.probe(path, sizeBytes: sizeBytes)) else {
+      guard let survey = Survey(expectedOf: try Self.probe(path, recipe)) else {
         throw CommandFailure("\(path) does not state its length or frame rate, so only an encode can tell its cost")
       }
       plan = try EncodePlan(survey, recipe)
     } catch let failure as MediaFailure {
       throw CommandFailure("\(path) cannot be encoded: \(failure)")
+    } catch let failure as SharedFileFailure {
+      throw CommandFailure("\(path) \(failure.reason)")
     }
     estimate = EncodeEstimate(plan)
   }
 
-  private static func probe(_ path: String, sizeBytes: Int64) throws -> SourceInfo {
+  private static func probe(_ path: String, _ recipe: Recipe) throws -> SourceInfo {
     let tools = MediaTools(ffmpegPath: "", ffprobePath: ToolLocator.path("", "ffprobe"))
     guard Files.exists(tools.ffprobePath) else {
       throw CommandFailure("--dry-run needs ffprobe on this machine. Run marquee tools install")
     }
-    let command = Media.Probe.streams(tools, input: path, sizeBytes: sizeBytes, countsPackets: false)
-    let outcome = try RealLoop.run { try await $0.processes.run(command, maxOutputBytes: 1 << 20) }
-    var errors = ToolErrors(input: path)
-    for line in outcome.error.split(separator: "\n") { errors.take(line: String(line)) }
-    if let failure = errors.failure(outcome.status, blaming: .unreadable) { throw failure }
-    return try SourceInfo(ffprobe: outcome.output)
+    return try RealLoop.run { world in
+      func answer(to command: ProcessCommand, about input: String) async throws -> String {
+        let outcome = try await world.processes.run(command, maxOutputBytes: 1 << 20)
+        var errors = ToolErrors(input: input)
+        for line in outcome.error.split(separator: "\n") { errors.take(line: String(line)) }
+        if let failure = errors.failure(outcome.status, blaming: .unreadable) { throw failure }
+        return outcome.output
+      }
+      func streams(of input: String, sizeBytes: Int64) async throws -> String {
+        try await answer(
+          to: Media.Probe.streams(tools, input: input, sizeBytes: sizeBytes, countsPackets: false), about: input)
+      }
+      let file = try LocalFiles().inspect(path)
+      if IMFPackage.isPackage(file) {
+        return try await IMFPackage(at: file, on: LocalFiles()).sourceInfo(probe: streams)
+      }
+      let source = try SourceInfo(ffprobe: await streams(of: path, sizeBytes: Files.size(path)))
+      guard let command = Media.Probe.firstFrames(tools, input: path, of: source, for: recipe) else { return source }
+      return try source.adding(firstFrames: await answer(to: command, about: path))
+    }
   }
 
   private var length: Int64 { plan.timeline.microseconds(ofFrame: plan.expectedFrames) }
@@ -79,8 +94,8 @@ struct EncodeDryRun {
     let video = plan.source.video
     let rate = (plan.timeline.rate.double * 1000).rounded() / 1000
     let picture = "\(video.codec), \(video.displaySize), \(rate) fps" + (video.isInterlaced ? ", interlaced" : "")
-    let sizes = plan.rungs.map(\.label).joined(separator: " ")
-    let ladders = plan.ladders.map { $0.codec.rawValue + ($0.hdr.map { " \($0.rawValue)" } ?? "") }
+    let sizes = plan.rungs.map { $0.label + ($0.rateFactor > 1 ? " (field rate)" : "") }.joined(separator: " ")
+    let ladders = plan.ladders.map { $0.codec.rawValue + (plan.hdrFormat(of: $0).map { " \($0.rawValue)" } ?? "") }
     let audio = plan.audio.filter { $0.format == .stereo }.map(\.source).map { source in
       let facts = [source.codec, TextTable.counted(source.channels, "channel"), source.language, source.kind.rawValue]
       let formats = plan.audio.filter { $0.source == source }.map {
@@ -109,6 +124,6 @@ struct EncodeDryRun {
       + TextTable.lines([
         ["CPU", "about \(cpu) of one 2 GHz core"], ["scratch", scratch],
         ["output", "up to about \(byteSizeText(estimate.outputBytes)) for each replica"],
-      ]) + ["Nothing was uploaded. Only the encode looks for pulldown, damage, captions and subtitle files."]
+      ]) + ["Nothing was uploaded. Only the encode looks for pulldown, damage and the files beside it."]
   }
 }

@@ -141,7 +141,8 @@ final class LibraryImport {
       let file = subtitles.path
       try await reporting(file) {
         if let note = try track.encodingNote(ofFile: file) { status.say("\(file): \(note)") }
-        try await send(.put, "/api/v1/videos/\(id)/subtitles/\(track.name)", "the subtitles", body: body(file))
+        let route = "/api/v1/videos/\(id)/subtitles/\(track.name)?publish=next_encode"
+        try await send(.put, route, "the subtitles", body: body(file))
       }
     }
     try await self.upload(video.path, of: id, as: upload)

@@ -12,6 +12,8 @@ struct SourceUpload {
   private static let partBytes = 8 << 20
   /// With its size and modification time, so much of each end tells a file from another.
   private static let sampleBytes = 64 << 10
+  /// From this size, what is left of an interrupted upload matters for the quota.
+  private static let largeBytes: Int64 = 1 << 30
   /// A node may first have to fetch or hash all that it has of the upload.
   private static let patience = Duration.seconds(900)
 
@@ -45,6 +47,9 @@ struct SourceUpload {
     let size = Int(version.sizeBytes)
     let sizeText = byteSizeText(version.sizeBytes)
     if start > 0 { status.say("resuming the upload: \(byteSizeText(Int64(start))) of \(sizeText) have arrived") }
+    if version.sizeBytes >= Self.largeBytes {
+      status.say("upload \(id); if you give it up, run marquee upload discard")
+    }
     var hash = SHA256()
     var offset = 0
     while offset < size {

@@ -22,6 +22,20 @@ public struct AudioLayout: Sendable {
     } else {
       programmes = streams
     }
+    if let name = recipe.dub { keepOne(as: name) }
+  }
+
+  /// A dub is the programme that is named like it, or else the one with the most channels.
+  private mutating func keepOne(as name: AudioTrackName) {
+    let named = programmes.filter { $0.trackName == name }
+    guard var kept = (named.isEmpty ? programmes : named).max(by: { $0.channels < $1.channels }) else { return }
+    for other in programmes where other != kept {
+      remarks.append(Remark(.leftOut, .look, "a dub has one programme, so it leaves out audio \(other.origin)"))
+    }
+    kept.language = name.language
+    kept.kind = name.kind
+    kept.label = nil
+    programmes = [kept]
   }
 
   private mutating func follow(_ map: AudioMap) throws(MediaFailure) {
@@ -32,8 +46,8 @@ public struct AudioLayout: Sendable {
         throw MediaFailure(.audioMap, "it names channel \(number), but \(all.count) channels can be decoded")
       }
       var programme = programme(channels.inUsualOrder)
-      programme.language = wanted.language
-      programme.kind = wanted.kind
+      programme.language = wanted.name.language
+      programme.kind = wanted.name.kind
       programme.isDefault = programmes.isEmpty
       programmes.append(programme)
     }

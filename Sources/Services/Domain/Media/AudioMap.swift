@@ -7,8 +7,7 @@ public struct AudioMap: Hashable, Sendable {
   }
 
   struct Programme: Hashable, Sendable {
-    let language: String
-    let kind: AudioSource.Kind
+    let name: AudioTrackName
     /// In the order of `AudioChannel.usualOrders`.
     let channels: [Int]
   }
@@ -28,16 +27,14 @@ public struct AudioMap: Hashable, Sendable {
     self.text = entries.joined(separator: " ")
     programmes = try entries.enumerated().map { number, entry throws(Invalid) in
       let sides = entry.split(separator: "=", omittingEmptySubsequences: false)
-      let name = sides[0].split(separator: ".", maxSplits: 1).map(String.init)
-      guard sides.count == 2, let language = SubtitleTrack(language: name.first ?? "", kind: .full)?.language,
-        let kind = name.count == 2 ? AudioSource.Kind(rawValue: name[1]) : .main, let channels = Self.list(sides[1])
+      guard sides.count == 2, let name = AudioTrackName(name: String(sides[0])), let channels = Self.list(sides[1])
       else {
         throw Invalid(description: "programme \(number + 1) is not like en=1-6, de=7,8 or en.commentary=9")
       }
       guard AudioChannel.usualOrders[channels.count] != nil else {
         throw Invalid(description: "programme \(number + 1) has \(channels.count) channels; it must have 1, 2, 6 or 8")
       }
-      return Programme(language: language, kind: kind, channels: channels)
+      return Programme(name: name, channels: channels)
     }
   }
 

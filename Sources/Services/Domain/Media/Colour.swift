@@ -18,6 +18,8 @@ struct Colour: Hashable, Sendable {
   var isFullRange = false
   var hasAlpha = false
   var isDolbyVision = false
+  /// Dolby Vision with one layer, which is HDR10.
+  var isProfile81 = false
   /// Plain video: what each frame says of itself is believed, as a recording may change from SD to HD.
   var isBelieved = false
   /// Whether `scale` would not come upon the matrix by itself: where none is named it takes BT.601.
@@ -85,6 +87,7 @@ extension Colour {
     isFullRange = isRGB || format.hasPrefix("yuvj") || stream["color_range"]?.string == "pc"
     hasAlpha = ["yuva", "gbrap", "rgba", "bgra", "argb", "abgr"].contains(where: format.hasPrefix)
     isDolbyVision = dolby != nil
+    isProfile81 = dolby?["dv_profile"]?.integer == 8 && layer == 1
     let said = stream["color_space"]?.string ?? "unknown"
     isBelieved = [matrix, "unknown"].contains(said) && primaries == "bt709" && !isWide && !isRGB && !hasAlpha
     isMatrixGuessed = said != matrix && matrix == "bt709"

@@ -6,9 +6,11 @@ extension PublishedTitle {
   public var dashManifest: String {
     let duration = "PT\(decimalSeconds(microseconds: presentationMicroseconds))S"
     let buffer = "PT\(decimalSeconds(microseconds: segmentMicroseconds))S"
+    let hasDolbyVision = videos.contains { $0.track.header.dolbyVision != nil }
     var lines = [
       #"<?xml version="1.0" encoding="UTF-8"?>"#,
       #"<MPD xmlns="urn:mpeg:dash:schema:mpd:2011" xmlns:cenc="urn:mpeg:cenc:2013" "#
+        + (hasDolbyVision ? #"xmlns:scte214="urn:scte:dash:scte214-extensions" "# : "")
         + #"profiles="urn:mpeg:dash:profile:isoff-on-demand:2011" "#
         + #"type="static" mediaPresentationDuration="\#(duration)" minBufferTime="\#(buffer)">"#,
       #"  <Period id="0" start="PT0S" duration="\#(duration)">"#,
@@ -31,12 +33,14 @@ extension PublishedTitle {
     let largest = videos[ladder[0]].rung.size
     let aspect =
       Rational(Int64(largest.width), Int64(largest.height)).map { "\($0.numerator):\($0.denominator)" } ?? "1:1"
+    let highestRate = rate(of: videos[ladder[0]])
+    let hasOneRate = ladder.allSatisfy { rate(of: videos[$0]) == highestRate }
     var lines = [
       #"    <AdaptationSet id="\#(id)" contentType="video" mimeType="video/mp4" subsegmentAlignment="true" "#
         + #"subsegmentStartsWithSAP="1" startWithSAP="1" maxWidth="\#(largest.width)" maxHeight="\#(largest.height)" "#
-        + #"frameRate="\#(rate)" par="\#(aspect)">"#
+        + #"\#(hasOneRate ? "frameRate" : "maxFrameRate")="\#(highestRate)" par="\#(aspect)">"#
     ]
-    lines += encryption?.dashDescriptors ?? []
+    lines += keySignals.dashDescriptors
     // A player that cannot show them leaves the set alone (ITU-T H.273 has the numbers).
     if let hdr = videos[ladder[0]].coding.hdr {
       let colours = [
@@ -46,10 +50,13 @@ extension PublishedTitle {
     }
     for index in ladder {
       let (video, size) = (videos[index], videos[index].rung.size)
+      let dolbyVision = video.track.header.dolbyVision.map {
+        #" scte214:supplementalCodecs="\#($0)" scte214:supplementalProfiles="db1p""#
+      }
       lines.append(
         #"      <Representation id="v\#(index)" bandwidth="\#(video.track.peakBitrate)" "#
           + #"codecs="\#(video.track.header.codec)" width="\#(size.width)" height="\#(size.height)" "#
-          + #"frameRate="\#(rate)" sar="1:1">"#)
+          + #"frameRate="\#(rate(of: video))" sar="1:1"\#(dolbyVision ?? "")>"#)
       if video.twinOf != nil { lines.append("        <!-- \(ManifestCut.twinMark) -->") }
       lines += base(video.name, video.track)
       lines.append("      </Representation>")
@@ -65,7 +72,8 @@ extension PublishedTitle {
       #"    <AdaptationSet id="\#(id)" contentType="audio" mimeType="audio/mp4" lang="\#(source.language)" "#
         + #"subsegmentAlignment="true" subsegmentStartsWithSAP="1" startWithSAP="1" "#
         + #"selectionPriority="\#(audio.plan.isDefault ? 2 : 1)">"#,
-      encryption?.dashDescriptors.joined(separator: "\n"), source.label.map { "      <Label>\($0)</Label>" },
+      keySignals.dashDescriptors.isEmpty ? nil : keySignals.dashDescriptors.joined(separator: "\n"),
+      source.label.map { "      <Label>\($0)</Label>" },
       #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
     ].compactMap(\.self)
     // Streamed Atmos has 16 objects, as the HLS playlist says too.
@@ -84,15 +92,9 @@ extension PublishedTitle {
   }
 
   private func textSet(_ text: PublishedSubtitles, id: Int) -> [String] {
-    let role =
-      switch text.track.kind {
-      case .full: "subtitle"
-      case .forced: "forced-subtitle"
-      case .sdh: "caption"
-      }
-    return [
+    [
       #"    <AdaptationSet id="\#(id)" contentType="text" mimeType="text/vtt" lang="\#(text.track.language)">"#,
-      #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(role)"/>"#,
+      #"      <Role schemeIdUri="urn:mpeg:dash:role:2011" value="\#(text.track.kind.dashRole)"/>"#,
       #"      <Representation id="t\#(id)" bandwidth="256">"#, "        <BaseURL>\(text.name)</BaseURL>",
       "      </Representation>", "    </AdaptationSet>",
     ]
@@ -106,5 +108,15 @@ extension PublishedTitle {
       #"          <Initialization range="\#(track.initialisation.offset)-\#(track.initialisation.end - 1)"/>"#,
       "        </SegmentBase>",
     ]
+  }
+}
+
+extension SubtitleTrack.Kind {
+  var dashRole: String {
+    switch self {
+    case .full: "subtitle"
+    case .forced: "forced-subtitle"
+    case .sdh: "caption"
+    }
   }
 }

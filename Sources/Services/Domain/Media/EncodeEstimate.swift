@@ -31,8 +31,8 @@ public struct EncodeEstimate: Sendable {
       + Double(plan.source.sizeBytes) * Self.decodingPerByte
     let encoding = plan.renditions.reduce(0) { sum, rendition in
       let scoring = isScored ? Self.pixels(plan.screen(for: rendition.rung).size) * Self.scoringPerPixel : 0
-      return sum + Self.pixels(rendition.rung.size) * Self.encodingPerPixel(rendition.coding, plan.recipe.preset)
-        + scoring
+      let encoding = Self.pixels(rendition.rung.size) * Self.encodingPerPixel(rendition.coding, plan.recipe.preset)
+      return sum + (encoding + scoring) * Double(rendition.rung.rateFactor)
     }
     let channels = Double(plan.audio.reduce(0) { $0 + $1.channels })
     // The analysis decodes twice, and each pass once.

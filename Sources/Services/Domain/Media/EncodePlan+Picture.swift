@@ -6,7 +6,6 @@
 //
 // argv only; nothing in it comes from a request but numbers that the plan has bounded.
 
-import Base
 import World
 
 extension EncodePlan {
@@ -23,7 +22,7 @@ extension EncodePlan {
   ) -> ProcessCommand {
     let seek = frames.lowerBound > 0 ? timeline.seek(to: frames.lowerBound) : nil
     let graph =
-      sourceFilters(from: seek) + ",\(standardFilters(frames, from: seek)),"
+      sourceFilters(from: seek) + ",\(standardFilters(frames, from: seek)),\(firstFields)"
       + "\(ActivePicture.filters(rate: timeline.rate)),\(thumbnail)[t]"
     let arguments =
       tools.quietFFmpeg + ["-progress", "pipe:1"] + pictureInput(tools, input, from: seek) + ["-filter_complex", graph]
@@ -31,45 +30,49 @@ extension EncodePlan {
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
   }
 
-  /// The run that writes some frames, as large as the top rung and not compressed, into `directory`.
+  /// The run that writes some frames, as large as the top rung and not compressed, into `directory`; and their
+  /// `DolbyVisionFrames.file`, if the plan keeps that.
   /// - Parameters:
   ///   - seek: where to begin in the clip; nil: at its start.
   ///   - thumbnail: where given, `thumbnailsFile` is written too, to be compared with the analysis.
   public func framesCommand(
     _ tools: MediaTools, input: String, directory: String, frames: Range<Int>, seek: Timeline.Seek?, thumbnail: String?
   ) -> ProcessCommand {
-    var graph = framesGraph(frames, from: seek)
+    let graph = framesGraph(frames, from: seek, thumbnail: thumbnail)
     var outputs = framesCodings.flatMap { Self.raw(Self.label($0), Self.framesFile($0)) }
-    graph += thumbnail.map { ",split[s][same];[same]\($0)[t]" } ?? "[s]"
+    if keepsDolbyVision { outputs += carrierOutput + ["-f", "hevc", DolbyVisionFrames.file] }
     if thumbnail != nil { outputs += Self.raw("t", Self.thumbnailsFile) }
     let arguments = tools.quietFFmpeg + pictureInput(tools, input, from: seek) + ["-filter_complex", graph] + outputs
     return tools.command(arguments, clip: input, directory: directory, cpuSeconds: budgetSeconds)
   }
 
-  /// The run that writes all frames, compressed without loss, as a `partFile` for each part and `framesCodings`.
+  /// The run that writes all frames, compressed without loss, as the `partFiles` of each part.
   /// - Parameter starts: the first frame of each part but the first; at least one.
   public func splitCommand(_ tools: MediaTools, input: String, directory: String, starts: [Int]) -> ProcessCommand {
-    let outputs = framesCodings.flatMap { coding in
-      [
-        "-map", "[\(Self.label(coding))]", "-fps_mode", "passthrough", "-threads", "1", "-c:v", "ffv1", "-g", "1",
-        "-fflags", "+bitexact", "-f", "segment", "-segment_format", "nut", "-segment_frames",
-        starts.map(String.init).joined(separator: ","), Self.partFile("%d", coding),
-      ]
+    var codings = framesCodings.map { coding in
+      ["-map", "[\(Self.label(coding))]", "-fps_mode", "passthrough", "-threads", "1", "-c:v", "ffv1", "-g", "1"]
+        + ["-fflags", "+bitexact", "-segment_format", "nut"]
     }
-    let graph = ["-filter_complex", framesGraph(0..<expectedFrames, from: nil) + "[s]"]
+    if keepsDolbyVision { codings.append(carrierOutput + ["-segment_format", "hevc"]) }
+    let cuts = ["-f", "segment", "-segment_frames", starts.map { "\($0 * rateFactor)" }.joined(separator: ",")]
+    let outputs = zip(codings, partFiles("%d")).flatMap { $0 + cuts + [$1] }
+    let graph = ["-filter_complex", framesGraph(0..<expectedFrames, from: nil, thumbnail: nil)]
     return tools.command(
       tools.quietFFmpeg + pictureInput(tools, input, from: nil) + graph + outputs, clip: input, directory: directory,
       cpuSeconds: 2 * budgetSeconds)
   }
 
-  public static func partFile(_ number: String, _ coding: Coding) -> String { "\(label(coding))\(number).nut" }
+  /// One for each of `framesCodings`, and last that of the Dolby Vision metadata, if it is kept.
+  public func partFiles(_ number: String) -> [String] {
+    framesCodings.map { "\(Self.label($0))\(number).nut" } + (keepsDolbyVision ? ["r\(number).hevc"] : [])
+  }
 
   /// The run that writes what `framesCommand` would for one coding, from such a file.
   /// - Parameter frames: counted from the part's start.
   public func framesCommand(_ tools: MediaTools, part: String, directory: String, frames: Range<Int>, coding: Coding)
     -> ProcessCommand
   {
-    let graph = "[0:v]trim=start_frame=\(frames.lowerBound):end_frame=\(frames.upperBound)[s]"
+    let graph = "[0:v]\(trimming(frames))[s]"
     let arguments =
       tools.quietFFmpeg + tools.input(part) + ["-filter_complex", graph] + Self.raw("s", Self.framesFile(coding))
     return tools.command(arguments, clip: part, directory: directory, cpuSeconds: budgetSeconds)
@@ -80,25 +83,55 @@ extension EncodePlan {
 
   private static func label(_ coding: Coding) -> String { coding.hdr == nil ? "s" : "h" }
 
-  /// High range ends in `[h]`. Standard range comes last, and has no label yet.
-  private func framesGraph(_ frames: Range<Int>, from seek: Timeline.Seek?) -> String {
+  /// It ends in `[s]` for standard range, `[h]` for high range, `[r]` for Dolby Vision and `[t]` for thumbnails.
+  private func framesGraph(_ frames: Range<Int>, from seek: Timeline.Seek?, thumbnail: String?) -> String {
     var graph = sourceFilters(from: seek)
     if let high = ladders.first(where: { $0.hdr != nil }) {
       let hasOtherPrimaries = recipe.usesLevel4Plan && source.video.colour.primaries != "bt2020"
       let toBT2020 =
         hasOtherPrimaries ? "zscale=p=bt2020:m=bt2020nc:r=tv" : "scale=out_color_matrix=bt2020nc:out_range=tv"
-      let converting = [toBT2020, "format=\(high.pixelFormat)"]
-      let filters = converting + gridFilters(frames, from: seek)
-      graph += ",split[high][low];[high]\(filters.joined(separator: ","))[h];[low]null"
+      let filters = [toBT2020, "format=\(high.pixelFormat)"] + gridFilters(frames, from: seek)
+      graph += ",split[high][low];[high]\(filters.joined(separator: ","))\(burnIn(high))"
+      graph += keepsDolbyVision ? ",split[h][rpu];[rpu]scale=64:64:flags=neighbor[r];[low]null" : "[h];[low]null"
     }
-    return graph + ",\(standardFilters(frames, from: seek))"
+    graph += ",\(standardFilters(frames, from: seek))"
+    if let thumbnail { graph += ",split[kept][same];[same]\(firstFields)\(thumbnail)[t];[kept]null" }
+    return graph + burnIn(Coding()) + "[s]"
+  }
+
+  /// Continues a chain of frames with the subtitles laid over them. In HDR, their white is diffuse white
+  /// (ITU-R BT.2408), not the brightest that the display has.
+  private func burnIn(_ coding: Coding) -> String {
+    guard let stream = recipe.burntInStream else { return "" }
+    let label = Self.label(coding)
+    var filters = "settb=1/1000000,setpts=PTS-(\(timeline.origin)),scale=\(rungs[0].size.width):\(rungs[0].size.height)"
+    if let hdr = coding.hdr {
+      let white = hdr == .hlg ? 0.75 : 0.58
+      filters += ",colorchannelmixer=rr=\(white):gg=\(white):bb=\(white)"
+    }
+    return "[\(label)base];[0:\(stream)]\(filters)[\(label)text];[\(label)base][\(label)text]"
+      + "overlay=eof_action=pass:format=\(coding.hdr == nil ? "yuv420" : "yuv420p10")"
+  }
+
+  /// The options for `DolbyVisionFrames`. x265 writes RPUs only with a capped rate and a mastering display.
+  private var carrierOutput: [String] {
+    let parameters = "keyint=1:info=0:pools=none:frame-threads=1:log-level=error" + source.video.colour.masteringOptions
+    return ["-map", "[r]", "-fps_mode", "passthrough", "-c:v", "libx265", "-preset", "ultrafast", "-dolbyvision", "1"]
+      + ["-crf", "51", "-maxrate", "100k", "-bufsize", "100k", "-x265-params", parameters]
+  }
+
+  /// Filters from the field rate to the title's, with a comma after them.
+  var firstFields: String { rateFactor > 1 ? "framestep=\(rateFactor)," : "" }
+
+  private func trimming(_ frames: Range<Int>) -> String {
+    "trim=start_frame=\(frames.lowerBound * rateFactor):end_frame=\(frames.upperBound * rateFactor)"
   }
 
   static func framesFile(_ coding: Coding) -> String { coding.hdr == nil ? "standard.raw" : "high.raw" }
 
-  /// What one frame takes in that file.
+  /// What one frame of the title takes in that file.
   func frameBytes(_ coding: Coding) -> Int {
-    rungs[0].size.width * rungs[0].size.height * 3 / (coding.hdr == nil ? 2 : 1)
+    rateFactor * rungs[0].size.width * rungs[0].size.height * 3 / (coding.hdr == nil ? 2 : 1)
   }
 
   /// What `framesCommand` writes for each frame.
@@ -137,8 +170,9 @@ extension EncodePlan {
     let start = decimal(timeline.microseconds(ofFrame: first) * 10 + 1, unit: 10_000_000)
     return [
       "scale=\(rungs[0].size.width):\(rungs[0].size.height):flags=bicubic", "setsar=1",
-      "fps=\(timeline.rate):round=\(rounding):start_time=\(start):eof_action=pass", "tpad=stop=-1:stop_mode=clone",
-      "trim=start_frame=\(frames.lowerBound - first):end_frame=\(frames.upperBound - first)",
+      "fps=\(timeline.rate.times(rateFactor)):round=\(rounding):start_time=\(start):eof_action=pass",
+      "tpad=stop=-1:stop_mode=clone",
+      trimming(frames.lowerBound - first..<frames.upperBound - first),
     ]
   }
 
@@ -158,84 +192,13 @@ extension EncodePlan {
 
   /// A broadcast may change to fields at any frame.
   private func fieldFilters(from seek: Timeline.Seek?) -> [String] {
-    let flagged = "bwdif=mode=send_frame:deint=interlaced"
+    let all = "bwdif=mode=\(rateFactor > 1 ? "send_field" : "send_frame")"
+    let flagged = all + ":deint=interlaced"
     // `decimate` tells its end too early, which would cost the last frame.
     let film = ["fieldmatch", flagged, "decimate", "tpad=stop=5:stop_mode=clone"]
     let alignment = seek?.cycleStart.map { ["trim=start_pts=\($0)"] } ?? []
     if timeline.isTelecined { return ["fps=\(FrameRate.television)"] + alignment + film }
-    return source.isBroadcast ? [flagged] : source.video.isInterlaced ? ["bwdif=mode=send_frame"] : []
-  }
-}
-
-/// The part of the frame between black bars, over the whole title. It is told, and not cut out: a film may change its
-/// shape for one scene, and black costs next to nothing.
-public struct ActivePicture: Sendable {
-  private var sides: [Substring: Int] = [:]
-
-  public init() {}
-
-  /// They look at a frame each second.
-  static func filters(rate: Rational) -> String {
-    "split[all][some];[some]framestep=\(max(1, Int(rate.double))),cropdetect=round=2:skip=0,"
-      + "metadata=print:file=-:direct=1,nullsink;[all]null"
-  }
-
-  /// Takes a line such as `lavfi.cropdetect.w=1280`.
-  public mutating func take(line: String) {
-    let parts = line.trimmingPrefix("lavfi.cropdetect.").split(separator: "=")
-    if parts.count == 2, ["w", "h"].contains(parts[0]) { sides[parts[0]] = Int(parts[1]) }
-  }
-
-  /// Grows to hold what another run has seen.
-  public mutating func merge(_ other: ActivePicture) { sides.merge(other.sides, uniquingKeysWith: max) }
-
-  /// Nil where all is black.
-  public var size: PixelSize? {
-    let sound = 1...SourceInfo.maxSidePixels
-    guard let width = sides["w"], let height = sides["h"], sound ~= width, sound ~= height else { return nil }
-    return PixelSize(width, height)
-  }
-}
-
-extension ActivePicture: ByteCodable {
-  public func encode(to writer: inout ByteWriter) {
-    writer.count(size?.width ?? 0)
-    writer.count(size?.height ?? 0)
-  }
-
-  public init(from reader: inout ByteReader) throws(DecodeError) {
-    sides = try ["w": reader.number(), "h": reader.number()]
-  }
-}
-
-/// How far a run is, from its `-progress` lines.
-public struct EncodeProgress: Hashable, Sendable {
-  public private(set) var frames = 0
-  /// Whether ffmpeg said that it is done.
-  public private(set) var isEnded = false
-
-  public init() {}
-
-  /// Takes one `key=value` line; says whether it changed anything.
-  public mutating func take(line: String) -> Bool {
-    let parts = line.split(separator: "=", maxSplits: 1)
-    guard parts.count == 2 else { return false }
-    let value = parts[1].drop { $0 == " " }
-    if parts[0] == "frame", let count = Int(value), count > frames {
-      frames = count
-      return true
-    }
-    if parts[0] == "progress", value == "end", !isEnded {
-      isEnded = true
-      return true
-    }
-    return false
-  }
-
-  /// 0 to 100, of the frames planned; never 100 before the end.
-  public func percent(of expectedFrames: Int) -> Int {
-    if isEnded { return 100 }
-    guard expectedFrames > 0 else { return 0 }
-    return min(99, frames * 100 / expectedFrames)
+    if source.isBroadcast { return [flagged] }
+    return source.video.isInterlaced ? [all] : []
   }
 }

@@ -53,22 +53,32 @@ public struct EncodePlan: Sendable {
   /// Ticks a second and ticks a frame of every video track: whole, so that no frame's time is rounded.
   public var timescale: Int64
   public var frameTicks: Int64
+  /// Whether the HDR ladder has the source's Dolby Vision metadata.
+  public let keepsDolbyVision: Bool
 
-  /// - Throws: what `Timeline` does.
+  /// - Throws: what `Timeline`, `AudioLayout` and `SourceInfo.checkBurnIn` do.
   public init(_ survey: Survey, _ recipe: Recipe = Recipe()) throws(MediaFailure) {
     source = survey.source
-    timeline = try Timeline(survey)
+    timeline = try Timeline(survey, recipe)
     let layout = try AudioLayout(source, recipe)
-    remarks = source.remarks + layout.remarks + timeline.remarks
+    try source.checkBurnIn(recipe)
     let rate = timeline.rate
+    let isFullEncode = recipe.usesLevel4Plan && !recipe.isQuick
+    let keepsFields =
+      isFullEncode && source.video.isInterlaced && !timeline.isTelecined && !timeline.isThinned && rate.double <= 30
+    let hasDamagedRPU = survey.complaint?.contains("RPU") == true
+    keepsDolbyVision = isFullEncode && source.hasDolbyVision81 && !keepsFields && !hasDamagedRPU
+    remarks =
+      source.remarks(keepingDolbyVision: keepsDolbyVision, burningIn: recipe.burntInStream) + layout.remarks
+      + timeline.remarks
     self.recipe = recipe
     let high = source.video.colour.highRange.map { [Coding(codec: .hevc, hdr: $0)] }
     ladders = recipe.codecs.map { Coding(codec: $0) } + (recipe.isQuick ? [] : high ?? [])
-    rungs = Ladder.rungs(for: source.video.displaySize, rate: rate)
+    rungs = Ladder.rungs(for: source.video.displaySize, rate: rate, keepsFields: keepsFields)
     if recipe.isQuick { rungs = [rungs.first { Ladder.box(of: $0.size) <= Ladder.quickBox } ?? rungs[rungs.count - 1]] }
     let scale: Int64 = rate.numerator >= 10_000 ? 1 : rate.numerator >= 1000 ? 10 : 1000
-    timescale = rate.numerator * scale
-    frameTicks = rate.denominator * scale
+    timescale = rate.numerator * scale * Int64(rungs[0].rateFactor)
+    frameTicks = rate.denominator * scale * Int64(rungs[0].rateFactor)
     let preferred = layout.programmes.preferred
     for programme in layout.programmes where programme == preferred || !(recipe.isQuick && recipe.isParallel) {
       add(programme)
@@ -99,7 +109,10 @@ public struct EncodePlan: Sendable {
     if recipe.usesLevel4Plan { audio.append(AudioPlan(source: sound, format: .eac3)) }
   }
 
-  /// Frames the encoder will write a rung.
+  /// Uncompressed frames for each frame of the title.
+  var rateFactor: Int { rungs[0].rateFactor }
+
+  /// The title's frames.
   public var expectedFrames: Int { timeline.frameCount }
 
   /// Ladder by ladder, the largest first; a twin stands right before the rung whose bits it has.

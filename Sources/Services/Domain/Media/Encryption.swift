@@ -61,8 +61,10 @@ public struct Encryption: Sendable {
       cpuSeconds: Probe.budgetSeconds(bytes: track.sizeBytes))
   }
 
+  public var signals: KeySignals { KeySignals(dashDescriptors: dashDescriptors, hlsTags: hlsTags) }
+
   /// dash.js asks a licence server only where DASH-IF's descriptor of ClearKey stands alone.
-  var dashDescriptors: [String] {
+  private var dashDescriptors: [String] {
     let common =
       #"      <ContentProtection schemeIdUri="urn:mpeg:dash:mp4protection:2011" value="\#(scheme.rawValue)" "#
       + #"cenc:default_KID="\#(Self.keyUUID(name))"/>"#
@@ -75,7 +77,7 @@ public struct Encryption: Sendable {
     return [common] + (key.signals.isEmpty ? [clear] : licensed)
   }
 
-  var hlsTags: [String] {
+  private var hlsTags: [String] {
     guard key.signals.isEmpty else { return key.signals.compactMap(\.hlsTag) }
     let tag = "#EXT-X-KEY:METHOD=\(scheme == .cenc ? "SAMPLE-AES-CTR" : "SAMPLE-AES")"
     let id = Base64URL.padded(Self.keyID(name))

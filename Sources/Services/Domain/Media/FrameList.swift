@@ -119,7 +119,7 @@ extension SourceInfo {
   private static let spanBytes: Int64 = 256 << 20
 
   /// Whether its format has an index to seek by.
-  public var isIndexed: Bool { ["mov", "mxf", "matroska"].contains(container) }
+  public var isIndexed: Bool { ["mov", "mxf", "matroska", "imf"].contains(container) }
 
   /// How many frames a slow machine decodes within the CPU limit of one run.
   public func windowFrames(_ tools: MediaTools) -> Int {

@@ -6,7 +6,7 @@ enum FrameRate {
   /// Below this a clip is a row of stills.
   static let lowestMoving = 10.0
   /// The rates that a clip without one is brought to.
-  private static let standard: [Rational] = [
+  static let standard: [Rational] = [
     (24000, 1001), (24, 1), (25, 1), (30000, 1001), (30, 1), (50, 1), (60000, 1001), (60, 1),
   ].compactMap { Rational($0.0, $0.1) }
   static let film = standard[0]

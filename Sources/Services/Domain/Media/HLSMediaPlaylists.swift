@@ -34,7 +34,7 @@ extension PublishedTitle {
       "#EXTM3U", "#EXT-X-VERSION:7", "#EXT-X-TARGETDURATION:\(targetSeconds)", "#EXT-X-MEDIA-SEQUENCE:0",
       "#EXT-X-PLAYLIST-TYPE:VOD", isOfKeyFrames ? "#EXT-X-I-FRAMES-ONLY" : "#EXT-X-INDEPENDENT-SEGMENTS",
     ]
-    lines += encryption?.hlsTags ?? []
+    lines += keySignals.hlsTags
     lines.append(
       #"#EXT-X-MAP:URI="\#(name)",BYTERANGE="\#(track.initialisation.count)@\#(track.initialisation.offset)""#)
     for entry in track.playlistEntries(isOfKeyFrames: isOfKeyFrames) {

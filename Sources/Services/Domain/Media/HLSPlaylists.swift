@@ -13,6 +13,7 @@ private struct AudioGroup {
 }
 
 extension PublishedTitle {
+  static let stereoGroup = "audio"
   private static let subtitlesGroup = "subtitles"
 
   /// The multivariant playlist.
@@ -65,7 +66,7 @@ extension PublishedTitle {
       }
       return AudioGroup(id: id, members: members)
     }
-    let stereo = group("audio", [])
+    let stereo = group(Self.stereoGroup, [])
     return [stereo]
       + [group("surround", [.surround]), group("dolby", [.eac3, .atmos])].filter { $0.members != stereo.members }
   }
@@ -73,6 +74,7 @@ extension PublishedTitle {
   private func variant(_ video: PublishedVideo, audios: [PackedTrack], peakBitrate: Int64) -> String {
     let average = video.track.averageBitrate + (audios.map(\.averageBitrate).max() ?? 0)
     let codecs = ([video.track.header.codec] + Set(audios.map(\.header.codec)).sorted()).joined(separator: ",")
+    let rate = rate(of: video)
     let milliRate = scaled(rate.numerator, by: 1000, over: rate.denominator)
     return "#EXT-X-STREAM-INF:BANDWIDTH=\(max(peakBitrate, average)),AVERAGE-BANDWIDTH=\(average),"
       + "CODECS=\"\(codecs)\",RESOLUTION=\(video.rung.size),FRAME-RATE=\(decimal(milliRate, unit: 1000))"
@@ -81,6 +83,7 @@ extension PublishedTitle {
 
   /// If any variant is HDR, all must state their range (Apple's HLS authoring specification, 9.16).
   private func range(of video: PublishedVideo) -> String {
+    if let codec = video.track.header.dolbyVision { return #",VIDEO-RANGE=PQ,SUPPLEMENTAL-CODECS="\#(codec)/db1p""# }
     if let hdr = video.coding.hdr { return ",VIDEO-RANGE=\(hdr == .hlg ? "HLG" : "PQ")" }
     return videos.contains { $0.coding.hdr != nil } ? ",VIDEO-RANGE=SDR" : ""
   }

@@ -69,7 +69,7 @@ public struct Inspection: Sendable {
     let length = plan.timeline.length
     // A mix leaves its centre silent for whole scenes.
     let least = audio?.format == .surround ? length * 9 / 10 : min(Self.longPause, length / 2)
-    var remarks = plan.audio.isEmpty ? [Remark(.silent, .look, "the title has no audio")] : []
+    var remarks = plan.audio.isEmpty ? [Remark.noAudio] : []
     for finding in Self.findings {
       end(finding.code, at: length)
       guard let found = longest[finding.code], found.count >= least else { continue }

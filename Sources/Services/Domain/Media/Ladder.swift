@@ -11,6 +11,8 @@ public struct Rung: Hashable, Sendable {
   public var maxBitrateKbps: Int
   /// What the fixed ladder gives it, kilobits a second.
   public var fixedKbps: Int
+  /// Its frames for each frame of the title: 2 where it keeps an interlaced source's field rate.
+  public var rateFactor = 1
 }
 
 public enum Ladder {
@@ -26,13 +28,17 @@ public enum Ladder {
   private static let topRates = (2160, 18_000, 16_000)
 
   /// The rungs for a picture, largest first, at least one.
-  public static func rungs(for source: PixelSize, rate: Rational) -> [Rung] {
+  /// - Parameter keepsFields: whether the top rung and those from 720p have a frame for each field.
+  public static func rungs(for source: PixelSize, rate: Rational, keepsFields: Bool = false) -> [Rung] {
     let top = box(of: source)
     var rungs: [Rung] = []
-    if top <= boxes[0] { rungs.append(rung(even(source, 1, 1), box: top, rate)) }
+    func add(_ size: PixelSize, box: Int) {
+      rungs.append(rung(size, box: box, rate, rateFactor: keepsFields && (rungs.isEmpty || box >= 720) ? 2 : 1))
+    }
+    if top <= boxes[0] { add(even(source, 1, 1), box: top) }
     // A box that is nearly the source's own would only double the top rung.
     for box in boxes where top > boxes[0] ? box <= top : box * 10 < top * 9 {
-      rungs.append(rung(fit(source, into: box), box: box, rate))
+      add(fit(source, into: box), box: box)
     }
     return rungs
   }
@@ -61,15 +67,14 @@ public enum Ladder {
     return PixelSize(side(size.width), side(size.height))
   }
 
-  private static func rung(_ size: PixelSize, box: Int, _ rate: Rational) -> Rung {
+  private static func rung(_ size: PixelSize, box: Int, _ rate: Rational, rateFactor: Int) -> Rung {
     let (lines, cap, fixed) = rates.first { box <= $0.0 } ?? topRates
     // A picture that does not fill its box has less, though not in proportion.
     let share = min(1, Double(size.width * size.height * 9) / Double(lines * lines * 16) + 0.01)
     let filled = max(32, Int(Double(fixed) * (share * share.squareRoot()).squareRoot()))
-    let halves = rate.double > 33 ? 3 : 2
+    let halves = rate.times(rateFactor).double > 33 ? 3 : 2
     return Rung(
       size: size, label: box == 2160 ? "4k" : "\(box)p", maxBitrateKbps: cap * halves / 2,
-      fixedKbps: filled * halves / 2
-    )
+      fixedKbps: filled * halves / 2, rateFactor: rateFactor)
   }
 }

@@ -1,69 +1,117 @@
-// Published manifests name every rung of a title. Who may not watch the largest is given the same files cut: pictures
-// that the plan does not include are left out, and so is a rung whose twin it includes. The rest stands as
-// HLSPlaylists.swift and DASHManifest.swift wrote it.
+// Published manifests name every track of a title. A playback gets the same text without what its plan does not include
+// or its device cannot play, and without a rendition whose alternate it gets. The rest stays as HLSPlaylists.swift and
+// DASHManifest.swift wrote it.
 
-public enum ManifestCut {
-  /// A comment that stands with a twin.
+public struct ManifestCut {
+  /// A comment that marks an alternate rendition.
   static let twinMark = "in place of the next"
+
+  private let maxLines: Int
+  private let device: DeviceCapabilities
 
   /// - Parameters:
   ///   - text: an MPD or a multivariant playlist; a media playlist has nothing to leave out.
   ///   - maxLines: of the largest picture that it is to name, as rungs are called (720 for `720p`).
-  public static func cut(_ text: String, maxLines: Int) -> String {
-    let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    let kept = text.hasPrefix("#EXTM3U") ? playlist(lines, maxLines) : mpd(lines, maxLines)
-    return kept.joined(separator: "\n")
+  public static func cut(_ text: String, maxLines: Int?, for device: DeviceCapabilities = DeviceCapabilities())
+    -> String
+  {
+    guard maxLines != nil || device != DeviceCapabilities() else { return text }
+    let cut = ManifestCut(maxLines: maxLines ?? .max, device: device)
+    var lines = ManifestLine.all(in: text)
+    lines = text.hasPrefix("#EXTM3U") ? cut.playlist(lines) : cut.mpd(lines)
+    guard device.hdrFormats?.contains(.dolbyVision) == false else { return lines.text }
+    for index in lines.indices {
+      for name in ["SUPPLEMENTAL-CODECS", "scte214:supplementalCodecs", "scte214:supplementalProfiles"] {
+        lines[index].remove(name)
+      }
+    }
+    return lines.text
   }
 
-  /// A variant is a line that says what it is, its playlist, and a twin's mark.
-  private static func playlist(_ lines: [String], _ maxLines: Int) -> [String] {
-    var (isLeftOut, isReplaced) = (false, false)
-    return lines.filter { line in
-      if line == "# \(twinMark)" {
+  private func allows(_ size: PixelSize) -> Bool { Ladder.box(of: size) <= maxLines }
+
+  // MARK: HLS
+
+  /// A variant is a line that says what it is, its playlist, and an alternate's mark.
+  private func playlist(_ lines: [ManifestLine]) -> [ManifestLine] {
+    func isAudio(_ line: ManifestLine) -> Bool { line.starts(with: "#EXT-X-MEDIA:TYPE=AUDIO") }
+    let tooWide = lines.filter { isAudio($0) && !device.playsAudio(codec: "", isSurround: $0["CHANNELS"] != "2") }
+    // In titles before format 4, the first group has 5.1 beside stereo.
+    let closedGroups = Set(tooWide.compactMap { $0["GROUP-ID"] }).subtracting([PublishedTitle.stereoGroup[...]])
+    var isLeftOut = false
+    var isReplaced = false
+    let kept = lines.filter { line in
+      if line.text == "# \(Self.twinMark)" {
         isReplaced = !isLeftOut
         return false
       }
-      guard line.hasPrefix("#EXT-X-STREAM-INF:"), let width = number(behind: "RESOLUTION=", in: line),
-        let height = number(behind: "RESOLUTION=\(width)x", in: line)
-      else { return !isLeftOut || line.isEmpty || line.hasPrefix("#") }
-      (isLeftOut, isReplaced) = (isReplaced || Ladder.box(of: PixelSize(width, height)) > maxLines, false)
+      if line.starts(with: "#EXT-X-I-FRAME-STREAM-INF:") { return plays(variant: line) }
+      guard line.starts(with: "#EXT-X-STREAM-INF:") else {
+        return !isLeftOut || line.text.isEmpty || line.starts(with: "#")
+      }
+      let sides = line["RESOLUTION"]?.split(separator: "x").compactMap { UInt16($0).map(Int.init) } ?? []
+      let isAllowed = sides.count != 2 || allows(PixelSize(sides[0], sides[1]))
+      isLeftOut = isReplaced || !isAllowed || !plays(variant: line) || closedGroups.contains(line["AUDIO"] ?? "")
+      isReplaced = false
       return !isLeftOut
+    }
+    let groups = Set(kept.compactMap { $0["AUDIO"] })
+    return kept.filter { line in
+      !isAudio(line) || groups.contains(line["GROUP-ID"] ?? "") && !tooWide.contains { $0.text == line.text }
     }
   }
 
-  private static func mpd(_ lines: [String], _ maxLines: Int) -> [String] {
-    var kept: [String] = []
-    var largest: PixelSize?
-    var (isLeftOut, isReplaced) = (false, false)
-    for line in lines {
-      if line.contains("<!-- \(twinMark) -->") {
-        isReplaced = !isLeftOut
-        continue
-      }
-      if line.contains("<Representation "), let width = number(behind: " width=\"", in: line),
-        let height = number(behind: " height=\"", in: line)
-      {
-        let size = PixelSize(width, height)
-        (isLeftOut, isReplaced) = (isReplaced || Ladder.box(of: size) > maxLines, false)
-        if !isLeftOut, largest == nil { largest = size }
-      }
-      if !isLeftOut { kept.append(line) }
-      if line.contains("</Representation>") { isLeftOut = false }
-    }
-    // A set of pictures says how large they are at most; the largest stands first.
-    guard let largest else { return kept }
-    for set in kept.indices where kept[set].contains(" maxWidth=\"") {
-      for (name, value) in [(" maxWidth=\"", largest.width), (" maxHeight=\"", largest.height)] {
-        guard let before = number(behind: name, in: kept[set]) else { continue }
-        kept[set] = kept[set].replacing("\(name)\(before)\"", with: "\(name)\(value)\"")
-      }
+  private func plays(variant line: ManifestLine) -> Bool {
+    let codecs = line["CODECS"]?.split(separator: ",") ?? []
+    let range: Coding.HighRange? = ["PQ": .hdr10, "HLG": .hlg][line["VIDEO-RANGE"] ?? ""]
+    let hdr = DeviceCapabilities.HDRFormat(range, hasDolbyVision: line["SUPPLEMENTAL-CODECS"] != nil)
+    return device.playsVideo(codec: codecs.first ?? "", hdr: hdr)
+      && codecs.dropFirst().allSatisfy { device.playsAudio(codec: $0, isSurround: false) }
+  }
+
+  // MARK: DASH
+
+  private func mpd(_ lines: [ManifestLine]) -> [ManifestLine] {
+    var kept = lines
+    for set in lines.elements("AdaptationSet").reversed() {
+      kept.replaceSubrange(set, with: adaptationSet(Array(lines[set])))
     }
     return kept
   }
 
-  /// Up to six digits: no picture has more.
-  private static func number(behind name: String, in line: String) -> Int? {
-    guard let range = line.firstRange(of: name) else { return nil }
-    return Int(line[range.upperBound...].prefix(6).prefix { $0.isASCII && $0.isNumber })
+  /// Empty if none of its representations is left.
+  private func adaptationSet(_ lines: [ManifestLine]) -> [ManifestLine] {
+    var leftOut: [Range<Int>] = []
+    var largest: PixelSize?
+    var isReplaced = false
+    let range = lines.highRange
+    for place in lines.elements("Representation") {
+      let own = Array(lines[place])
+      let codec = own[0]["codecs"] ?? ""
+      if let width = own[0].number("width"), let height = own[0].number("height") {
+        let hdr = DeviceCapabilities.HDRFormat(range, hasDolbyVision: own[0]["scte214:supplementalCodecs"] != nil)
+        let isKept = !isReplaced && allows(PixelSize(width, height)) && device.playsVideo(codec: codec, hdr: hdr)
+        isReplaced = isKept && own.contains(where: \.isTwinMark)
+        if isKept { largest = largest ?? PixelSize(width, height) } else { leftOut.append(place) }
+      } else if let channels = own.first("<AudioChannelConfiguration ")?.number("value"),
+        !device.playsAudio(codec: codec, isSurround: channels > 2)
+      {
+        leftOut.append(place)
+      }
+    }
+    var kept = lines
+    for place in leftOut.reversed() { kept.removeSubrange(place) }
+    kept.removeAll(where: \.isTwinMark)
+    guard kept.first("<Representation ") != nil else { return [] }
+    if let largest {
+      kept[0].set("maxWidth", to: largest.width)
+      kept[0].set("maxHeight", to: largest.height)
+    }
+    return kept
   }
+}
+
+extension ManifestLine {
+  /// In an MPD.
+  var isTwinMark: Bool { starts(with: "<!-- \(ManifestCut.twinMark) -->") }
 }

@@ -29,6 +29,12 @@ public struct PublishedAudio: Sendable {
   }
 }
 
+/// The lines with which manifests tell how a title is encrypted.
+public struct KeySignals: Sendable {
+  var dashDescriptors: [String] = []
+  var hlsTags: [String] = []
+}
+
 /// A title's tracks; at least one video.
 public struct PublishedTitle: Sendable {
   public var rate: Rational
@@ -36,8 +42,8 @@ public struct PublishedTitle: Sendable {
   public var videos: [PublishedVideo]
   public var audios: [PublishedAudio]
   public var subtitles: [PublishedSubtitles] = []
-  /// Nil where it is clear.
-  public var encryption: Encryption?
+  /// Empty where it is clear.
+  public var keySignals = KeySignals()
 
   /// - Precondition: there is a video.
   public init(rate: Rational, videos: [PublishedVideo], audios: [PublishedAudio]) {
@@ -54,8 +60,32 @@ public struct PublishedTitle: Sendable {
     }
   }
 
-  /// The smallest of each ladder: its key frames are what a player shows while it winds.
-  public var keyFrameVideos: [PublishedVideo] { ladders.compactMap(\.last).map { videos[$0] } }
+  func rate(of video: PublishedVideo) -> Rational { rate.times(video.rung.rateFactor) }
+
+  /// The smallest of each ladder: its key frames are what a player shows while it winds. Titles of format 1 have no
+  /// list of them.
+  public var keyFrameVideos: [PublishedVideo] {
+    ladders.compactMap(\.last).map { videos[$0] }.filter { $0.track.segments.contains { $0.keyFrameBytes > 0 } }
+  }
+
+  /// Adds a programme, or replaces those of its name. Without tracks, it removes them.
+  public mutating func setAudio(_ name: AudioTrackName, to tracks: [PublishedAudio]) {
+    let place = audios.firstIndex { $0.plan.source.trackName == name } ?? audios.count
+    audios.removeAll { $0.plan.source.trackName == name }
+    audios.insert(contentsOf: tracks, at: place)
+    // A commentary is the default only while there is nothing else.
+    let main = audios.indices.filter { [.main, .original].contains(audios[$0].plan.source.kind) }
+    guard !main.contains(where: { audios[$0].plan.isDefault }) else { return }
+    let chosen = main.first { $0 == place && !tracks.isEmpty } ?? main.first ?? 0
+    for index in audios.indices { audios[index].plan.isDefault = index == chosen }
+  }
+
+  /// Adds or replaces a track. Without a file, it removes it.
+  public mutating func setSubtitles(_ track: SubtitleTrack, to file: String?) {
+    let place = subtitles.firstIndex { $0.track == track } ?? subtitles.count
+    subtitles.removeAll { $0.track == track }
+    if let file { subtitles.insert(PublishedSubtitles(name: file, track: track), at: place) }
+  }
 
   /// The picture's length.
   public var durationMicroseconds: Int64 {

@@ -50,9 +50,13 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case sourceChanged = "source_changed"
     /// The recipe's audio map names a channel that the source lacks. Rows have it from feature level 4.
     case audioMap = "audio_map"
+    /// The recipe names a stream to burn in that has no bitmap subtitles. Rows have it from feature level 4.
+    case burnIn = "burn_in"
+    /// A dub does not fit its title. Rows have it from feature level 4.
+    case dub
 
     /// Whether every other try would meet the same.
-    public var isFinal: Bool { rulesOutSource || [.cpuLimit, .sourceChanged, .audioMap].contains(self) }
+    public var isFinal: Bool { rulesOutSource || [.cpuLimit, .sourceChanged, .audioMap, .burnIn, .dub].contains(self) }
 
     /// Whether another job with the same source would fail too, whatever the nodes' settings.
     public var rulesOutSource: Bool {
@@ -60,7 +64,7 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .unreadable, .noVideo, .unsupported, .outdated, .clipGone, .migrated: true
       case .clipAway, .pieceAway, .fetchFailed, .toolMissing, .encoderFailed, .badOutput, .diskFailed, .copyFailed,
         .workerDied,
-        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit, .sourceChanged, .audioMap:
+        .bucketFailed, .keyServerFailed, .storeFailed, .cpuLimit, .sourceChanged, .audioMap, .burnIn, .dub:
         false
       }
     }
@@ -83,10 +87,11 @@ public struct MediaFailure: Error, Hashable, Sendable, CustomStringConvertible {
       case .bucketFailed: "an S3 request failed"
       case .keyServerFailed: "the key server request failed"
       case .storeFailed: "a database query failed"
-      case .migrated: ""
+      case .migrated, .dub: ""
       case .cpuLimit: "the encoder reached its CPU limit"
       case .sourceChanged: "the source changed during the job"
       case .audioMap: "the audio map does not fit the source"
+      case .burnIn: "the subtitles cannot be burnt in"
       case .workerDied: "the worker node stopped responding"
       }
     }

@@ -89,13 +89,15 @@ extension TrackFile {
       throw MediaFailure(.badOutput, "expected \(rung.size) video with a timescale of \(plan.timescale)")
     }
     let contents = fragments[0].contents
+    let frames = frames * rung.rateFactor
+    let frameTicks = plan.frameTicks / Int64(rung.rateFactor)
     guard fragments.count == 1, sampleCount == frames, contents.startsWithSync, contents.syncCount == 1,
       contents.dataBytes < Self.maxSegmentBytes
     else {
       throw MediaFailure(
         .badOutput, "expected one closed GOP of \(frames) frames, found \(sampleCount) in \(fragments.count) fragments")
     }
-    guard contents.samples.allSatisfy({ $0.durationTicks == plan.frameTicks && $0.compositionTicks >= 0 }),
+    guard contents.samples.allSatisfy({ $0.durationTicks == frameTicks && $0.compositionTicks >= 0 }),
       contents.samples[0].compositionTicks == header.skippedTicks
     else { throw MediaFailure(.badOutput, "the frames have the wrong timestamps") }
     let head = FragmentWriter.head(

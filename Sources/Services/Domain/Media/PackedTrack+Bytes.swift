@@ -1,4 +1,5 @@
 // A written track as one task describes it to another: all that manifests need, with the whole file as its one piece.
+// Dubs are stored in this form, so a change needs a new `Dub.version`.
 
 import Base
 
@@ -43,6 +44,7 @@ extension TrackHeader: ByteCodable {
     for number in numbers { writer.count(number) }
     writer.lengthPrefixed(codec)
     writer.signedVarint(skippedTicks)
+    writer.list(dolbyVision.map { [$0] } ?? []) { $0.lengthPrefixed($1) }
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
@@ -56,5 +58,6 @@ extension TrackHeader: ByteCodable {
       : .audio(channels: reader.number(), sampleRate: reader.number())
     codec = try reader.lengthPrefixedString()
     skippedTicks = try reader.signedVarint()
+    dolbyVision = try reader.list { reader throws(DecodeError) in try reader.lengthPrefixedString() }.first
   }
 }

@@ -20,9 +20,10 @@ public struct Pathway: Equatable, Sendable {
     self.origin = origin
   }
 
-  /// What follows a URL's path to name these edges; empty if there are none.
-  public static func query(naming edges: [Pathway]) -> String {
-    edges.isEmpty ? "" : "?\(parameter)=" + edges.map(\.id).joined(separator: ",")
+  /// What follows a URL's path to name these edges, and other parameters; empty if there are none.
+  public static func query(naming edges: [Pathway], and others: [String] = []) -> String {
+    let items = (edges.isEmpty ? [] : ["\(parameter)=" + edges.map(\.id).joined(separator: ",")]) + others
+    return items.isEmpty ? "" : "?" + items.joined(separator: "&")
   }
 }
 

@@ -24,6 +24,8 @@ public struct MediaTools: Hashable, Sendable {
   public var areConfined: Bool
   /// What the node found when it started.
   public var check = ToolCheck()
+  /// The demuxers that may read an input.
+  private var allowedFormats = formats
 
   public init(
     ffmpegPath: String, ffprobePath: String, maxEncodeCPUSeconds: Int = 86_400,
@@ -47,6 +49,16 @@ public struct MediaTools: Hashable, Sendable {
     "mov,mp4,m4a,3gp,3g2,mj2,matroska,webm,"
     + "mpegts,mpeg,mpegvideo,avi,flv,ogg,mxf,asf,ivf,yuv4mpegpipe,nut,h264,hevc,dv"
 
+  public var allowingAudioFiles: MediaTools { allowing("wav,w64,aiff,caf,flac,ac3,eac3,dts,truehd,aac,mp3") }
+  /// That demuxer opens other files, so the package must have been checked.
+  public var allowingIMF: MediaTools { allowing("imf") }
+
+  private func allowing(_ formats: String) -> MediaTools {
+    var tools = self
+    tools.allowedFormats += "," + formats
+    return tools
+  }
+
   private static let systemPaths = [
     "/usr", "/bin", "/lib", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/urandom", "/sys/devices/system/cpu",
   ]
@@ -62,8 +74,8 @@ public struct MediaTools: Hashable, Sendable {
   }
 
   /// What every input gets: local files only, of those formats.
-  func input(_ absolutePath: String, formats: String = formats) -> [String] {
-    ["-protocol_whitelist", "file", "-format_whitelist", formats, "-i", "file:" + absolutePath]
+  func input(_ absolutePath: String, formats: String? = nil) -> [String] {
+    ["-protocol_whitelist", "file", "-format_whitelist", formats ?? allowedFormats, "-i", "file:" + absolutePath]
   }
 
   /// - Parameters:
@@ -101,7 +113,8 @@ public enum Probe {
     + "chapter=start_time,end_time:chapter_tags=title:"
     + "stream=index,codec_type,codec_name,profile,width,height,sample_aspect_ratio,pix_fmt,field_order,color_space,"
     + "color_primaries,color_transfer,color_range,r_frame_rate,avg_frame_rate,duration,nb_read_packets,channels,"
-    + "channel_layout,sample_rate,has_b_frames,nb_frames,time_base:stream_tags=language,title,name,timecode,DURATION:"
+    + "channel_layout,sample_rate,has_b_frames,nb_frames,time_base,start_time:"
+    + "stream_tags=language,title,name,timecode,DURATION:"
     + "stream_disposition:stream_side_data=side_data_type,rotation,dv_profile,dv_bl_signal_compatibility_id," + light
   private static let light =
     "max_content,max_average,max_luminance,min_luminance,red_x,red_y,green_x,green_y,blue_x,blue_y,white_point_x,"
@@ -123,6 +136,7 @@ public enum Probe {
   public static func firstFrames(_ tools: MediaTools, input: String, of source: SourceInfo, for recipe: Recipe)
     -> ProcessCommand?
   {
+    guard !source.isPackage else { return nil }
     // Reading captions decodes the whole video once more, which a quick encode cannot afford.
     let mayHaveCaptions = ["h264", "hevc", "mpeg2video"].contains(source.video.codec) && !recipe.isQuick
     guard source.video.colour.highRange == .hdr10 || recipe.usesLevel4Plan && mayHaveCaptions else { return nil }

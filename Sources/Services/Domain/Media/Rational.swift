@@ -33,6 +33,8 @@ public struct Rational: Hashable, Sendable, CustomStringConvertible {
   public var description: String { denominator == 1 ? "\(numerator)" : "\(numerator)/\(denominator)" }
   public var double: Double { Double(numerator) / Double(denominator) }
 
+  func times(_ factor: Int) -> Rational { Rational(numerator &* Int64(factor), denominator) ?? self }
+
   private static func greatestCommonDivisor(_ a: Int64, _ b: Int64) -> Int64 {
     var (a, b) = (a, b)
     while b != 0 { (a, b) = (b, a % b) }

@@ -21,6 +21,7 @@ public struct Recipe: Hashable, Sendable {
   /// What an editor may say of it.
   public static let protections = Protection.allCases.map(\.rawValue) + ["none"]
   public static let vmafRange = 30...97
+  public static let streamRange = 0...9999
   public static let chunkRange = 1...3600
   public static let loudnessRange = -40 ... -10
 
@@ -48,13 +49,17 @@ public struct Recipe: Hashable, Sendable {
   public var isParallel = false
   /// Nil leaves the audio's layout to its labels.
   public var audioMap: AudioMap?
+  /// The source's stream of bitmap subtitles that becomes part of the video.
+  public var burntInStream: Int?
+  /// If set, the source is only this audio track of a title that is published already.
+  public var dub: AudioTrackName?
   /// Whether only one small rendition is made.
   public private(set) var isQuick = false
 
   public init() {}
 
   /// Below feature level 4, a job's tasks may run on the previous release, so all must plan as that does: without audio
-  /// layouts, E-AC-3, captions within the video, converted primaries or lowest codec levels.
+  /// layouts, E-AC-3, captions within the video, converted primaries, lowest codec levels, fields or Dolby Vision.
   var usesLevel4Plan: Bool { isParallel }
 
   /// The fastest encode that makes the title playable, with the same protection.
@@ -85,6 +90,7 @@ public struct Recipe: Hashable, Sendable {
       "quick_first": isQuickFirst ? true : nil, "quick": isQuick ? true : nil,
       "two_screens": scoresOnTwoScreens ? true : nil, "alternate_720p": has720pAlternate ? true : nil,
       "parallel": isParallel ? true : nil, "audio_map": audioMap.map { .string($0.text) },
+      "burn_subtitles": burntInStream.map { .integer(Int64($0)) }, "dub": dub.map { .string($0.name) },
     ])
   }
 
@@ -109,5 +115,7 @@ public struct Recipe: Hashable, Sendable {
     has720pAlternate = json["alternate_720p"]?.bool ?? false
     isParallel = json["parallel"]?.bool ?? false
     audioMap = json["audio_map"]?.string.flatMap { try? AudioMap($0) }
+    burntInStream = json["burn_subtitles"]?.integer.map(Int.init)
+    dub = json["dub"]?.string.flatMap(AudioTrackName.init(name:))
   }
 }

@@ -26,6 +26,8 @@ public struct Remark: Hashable, Sendable {
     case converted, mended, damaged, drift, black, frozen, silent, loudness
   }
 
+  public static let noAudio = Remark(.silent, .look, "the title has no audio")
+
   public var code: Code
   public var verdict: Verdict
   /// For people.

@@ -6,6 +6,8 @@ import World
 public struct ShotCommands: Sendable {
   public static let encodeFile = "shot.mp4"
   public static let scoresFile = "scores.csv"
+  /// The shot's `DolbyVisionFrames.stream`, which an encode with Dolby Vision reads.
+  public static let dolbyVisionFile = "shot.hevc"
   /// VMAF's coarsest scale needs so many pixels each way.
   private static let minScoredPixels = 64
 
@@ -26,9 +28,21 @@ public struct ShotCommands: Sendable {
   /// - Parameter factor: nil: the fixed ladder's bitrate.
   public func encode(factor: Double?) -> ProcessCommand {
     let size = rendition.rung.size
-    let filters = "\(rendition.coding.tags),scale=\(size.width):\(size.height):flags=lanczos+accurate_rnd,setsar=1"
+    let scale = "scale=\(size.width):\(size.height)"
+    let filters = "\(thinning)\(rendition.coding.tags),\(scale):flags=lanczos+accurate_rnd,setsar=1"
+    var filtering = ["-vf", filters]
+    if plan.hasDolbyVision(rendition.coding) {
+      // An opaque overlay has the pixels of its second input, and the side data of its first.
+      let rate = plan.timeline.rate
+      let graph =
+        "[0:v]\(filters)[pixels];[1:v]settb=\(rate.denominator)/\(rate.numerator),setpts=N,"
+        + "\(scale):flags=neighbor,setsar=1[rpus];[rpus][pixels]overlay=format=yuv420p10"
+      filtering =
+        ["-threads", "1", "-r", "\(rate)", "-f", "hevc"]
+        + tools.input("\(directory)/\(Self.dolbyVisionFile)", formats: "hevc") + ["-filter_complex", graph]
+    }
     return command(
-      reference + ["-frames:v", "\(frames.count)", "-vf", filters] + plan.encoderOptions(rendition, factor: factor) + [
+      reference + filtering + ["-frames:v", "\(ownFrames)"] + plan.encoderOptions(rendition, factor: factor) + [
         "-flags:v", "+bitexact", "-fflags", "+bitexact", "-video_track_timescale", "\(plan.timescale)", "-use_editlist",
         "1", "-write_btrt", "0", "-movflags", "+default_base_moof+frag_keyframe+delay_moov+skip_trailer", "-f", "mp4",
         Self.encodeFile,
@@ -41,9 +55,10 @@ public struct ShotCommands: Sendable {
     let width = max(screen.size.width, Self.minScoredPixels)
     let height = max(screen.size.height, Self.minScoredPixels)
     let fitted = "\(rendition.coding.tags),scale=\(width):\(height):flags=bicubic,setsar=1"
-    let sample = FrameSample(frames: frames.count, preset: plan.recipe.preset)
+    let sample = FrameSample(frames: ownFrames, preset: plan.recipe.preset)
     let graph =
-      "[0:v]\(sample.encodeFilters(fitting: fitted))[made];[1:v]\(sample.referenceFilters(fitting: fitted))[meant];"
+      "[0:v]\(sample.encodeFilters(fitting: fitted))[made];"
+      + "[1:v]\(thinning)\(sample.referenceFilters(fitting: fitted))[meant];"
       + "[made][meant]libvmaf=model=version=\(screen.model):n_subsample=\(sample.stride)"
       + ":log_fmt=csv:log_path=\(Self.scoresFile)"
     return command(
@@ -51,11 +66,17 @@ public struct ShotCommands: Sendable {
         + ["-filter_complex", graph, "-f", "null", "-"])
   }
 
+  /// How many frames the rendition has for the shot.
+  public var ownFrames: Int { frames.count * rendition.rung.rateFactor }
+
+  private var thinning: String { rendition.rung.rateFactor < plan.rateFactor ? plan.firstFields : "" }
+
   private var reference: [String] {
     let coding = rendition.coding
     return [
       "-f", "rawvideo", "-pixel_format", coding.pixelFormat, "-video_size", "\(plan.rungs[0].size)", "-framerate",
-      "\(plan.timeline.rate)", "-skip_initial_bytes", "\(frames.lowerBound * plan.frameBytes(coding))",
+      "\(plan.timeline.rate.times(plan.rateFactor))", "-skip_initial_bytes",
+      "\(frames.lowerBound * plan.frameBytes(coding))",
     ] + tools.input("\(directory)/\(EncodePlan.framesFile(coding))", formats: "rawvideo")
   }
 
@@ -63,7 +84,7 @@ public struct ShotCommands: Sendable {
     let pixels = plan.rungs[0].size.width * plan.rungs[0].size.height
     return tools.command(
       tools.quietFFmpeg + arguments, clip: directory, directory: directory,
-      cpuSeconds: 60 + frames.count * pixels / 200_000)
+      cpuSeconds: 60 + ownFrames * pixels / 200_000)
   }
 }
 

@@ -83,6 +83,10 @@ public struct SourceInfo: Hashable, Sendable {
   private(set) var muteSounds: [Int] = []
   /// The channels of all audio streams so far.
   private var channelCount = 0
+  /// Whether it has all that an encode of Dolby Vision 8.1 needs.
+  private(set) var hasDolbyVision81 = false
+  /// By stream, the finding that says that it was left out.
+  private var bitmapSubtitles: [Int: Remark] = [:]
 }
 
 extension SourceInfo {
@@ -129,6 +133,37 @@ extension SourceInfo {
     let sideData = SideData(of: [picture] + (document["frames"]?.array ?? []))
     remarks += sideData.remarks
     if sideData.hasCaptions { addCaptions() }
+    let colour = video.colour
+    let loss = Remark(.leftOut, .look, SideData.dolbyVisionLoss)
+    if colour.isDolbyVision, !remarks.contains(loss) { remarks.append(loss) }
+    let startsWithRPU = SideData(of: Array(document["frames"]?.array?.prefix(1) ?? [])).hasRPUs
+    hasDolbyVision81 =
+      colour.isProfile81 && startsWithRPU && colour.highRange == .hdr10 && colour.primaries == "bt2020"
+      && colour.masteringOptions.contains("master-display")
+  }
+
+  /// Its findings, without those about what the encode keeps after all.
+  func remarks(keepingDolbyVision: Bool, burningIn stream: Int?) -> [Remark] {
+    var remarks = remarks
+    if keepingDolbyVision {
+      remarks.removeAll { $0.text == SideData.dolbyVisionLoss || video.colour.remarks.contains($0) }
+      let text = "the video is Dolby Vision 8.1; its HDR10 layer was tone-mapped for the SDR renditions"
+      remarks.append(Remark(.converted, .pass, text))
+    }
+    if let stream {
+      remarks.removeAll { $0 == bitmapSubtitles[stream] }
+      remarks.append(Remark(.converted, .pass, "subtitle stream \(stream) was burnt in"))
+    }
+    return remarks
+  }
+
+  /// - Throws: `burnIn` if the recipe names a stream that has no bitmap subtitles.
+  public func checkBurnIn(_ recipe: Recipe) throws(MediaFailure) {
+    guard let stream = recipe.burntInStream, bitmapSubtitles[stream] == nil else { return }
+    let others = bitmapSubtitles.keys.sorted().map(String.init).joined(separator: ", ")
+    throw MediaFailure(
+      .burnIn,
+      "stream \(stream) has no bitmap subtitles; " + (others.isEmpty ? "the source has none" : "choose from \(others)"))
   }
 
   /// They state no language, and are in that of the dialogue.
@@ -157,6 +192,9 @@ extension SourceInfo {
     guard coverage.unreadBytes > 0, let known = try? JSON(parsing: answer) else { return self }
     return try SourceInfo(ffprobe: known.adding([JSON.Member("unread_bytes", .integer(coverage.unreadBytes))]).text)
   }
+
+  /// An IMF package, which only ffmpeg can read as a whole.
+  public var isPackage: Bool { container == "imf" }
 
   /// Whether what describes its packets may be anywhere in the file.
   public var hasScatteredStructure: Bool { container == "mxf" || isFragmented }
@@ -202,6 +240,12 @@ extension SourceInfo {
       guard var sound = AudioSource(ffprobe: stream) else { return leaveOut(stream, .look, "it cannot be decoded") }
       sound.firstChannel = channelCount + 1
       if audio.count < Self.maxTracks { audio.append(sound) } else { leaveOut(stream, .look, tooMany) }
+    case "subtitle" where SubtitleSource.bitmapCodecs.contains(stream["codec_name"]?.string ?? ""):
+      let index = VideoSource.int(stream["index"]) ?? 0
+      let kind = stream.has(disposition: "forced", orName: "forced") ? "forced subtitles" : "subtitles"
+      let burning = ", or burn these \(kind) in (--burn-subtitles \(index))"
+      leaveOut(stream, .look, "it is not a supported text format; upload a SubRip file instead" + burning)
+      bitmapSubtitles[index] = remarks.last
     case "subtitle":
       guard let text = SubtitleSource(ffprobe: stream) else {
         return leaveOut(stream, .look, "it is not a supported text format; upload a SubRip file instead")
@@ -212,6 +256,8 @@ extension SourceInfo {
       if subtitles.count < Self.maxTracks { subtitles.append(text) } else { leaveOut(stream, .look, tooMany) }
     case "data" where stream["codec_name"] == "smpte_436m_anc":
       leaveOut(stream, .look, "it may have closed captions; upload them as an SCC file")
+    case "data" where container == "imf":
+      leaveOut(stream, .look, "only a package's video and PCM audio are read; add it as a track from a file")
     // The others have the timecode, the chapters, or a camera's notes.
     default: break
     }

@@ -51,6 +51,22 @@ public struct AudioSource: Hashable, Sendable {
   }
 }
 
+extension AudioSource {
+  /// A programme of a published title.
+  init(published name: AudioTrackName, number: Int, channels: Int, label: String?) {
+    index = number
+    codec = ""
+    self.channels = channels
+    sampleRate = AudioPlan.sampleRate
+    language = name.language
+    kind = name.kind
+    self.label = label
+    isDefault = false
+    isAtmos = false
+    layout = "unknown"
+  }
+}
+
 extension [AudioSource] {
   /// The one that a player starts with if it knows no better.
   var preferred: AudioSource? { first(where: \.isDefault) ?? first { [.main, .original].contains($0.kind) } ?? first }
@@ -59,6 +75,7 @@ extension [AudioSource] {
 /// Subtitles within the clip.
 public struct SubtitleSource: Hashable, Sendable {
   private static let codecs = ["subrip", "ass", "ssa", "webvtt", "mov_text", "text", "eia_608"]
+  static let bitmapCodecs = ["hdmv_pgs_subtitle", "dvd_subtitle", "dvb_subtitle", "xsub"]
 
   public let index: Int
   public let track: SubtitleTrack

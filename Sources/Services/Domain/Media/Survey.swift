@@ -116,12 +116,17 @@ public struct Survey: Sendable {
     guard let length = source.statedMicroseconds, length > 0, let rate = source.video.claimedRates.last, rate.double > 0
     else { return nil }
     self.init(source)
-    let step = 1e6 / rate.double
-    for frame in 0..<Int(min(Double(Self.maxFrames), max(1, (Double(length) / step).rounded()))) {
-      addFrame(at: Int64((Double(frame) * step).rounded()), lasting: Int64(step))
-    }
+    addEvenFrames(from: 0, lasting: length, at: rate)
     for number in tracks.indices.dropFirst() {
       tracks[number].add(at: 0, lasting: length, units: length / 1000 * Int64(AudioPlan.sampleRate / 1000))
+    }
+  }
+
+  /// Takes frames that were not decoded. Times are in microseconds.
+  mutating func addEvenFrames(from start: Int64, lasting length: Int64, at rate: Rational) {
+    let step = 1e6 / rate.double
+    for frame in 0..<Int(min(Double(Self.maxFrames), max(1, (Double(length) / step).rounded()))) {
+      addFrame(at: start + Int64((Double(frame) * step).rounded()), lasting: Int64(step))
     }
   }
 

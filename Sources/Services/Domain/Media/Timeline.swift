@@ -34,16 +34,17 @@ public struct Timeline: Sendable {
   private let longestPause: Int64
   /// The picture's, as the clip has them.
   private let frameTimes: [Int64]
-  /// How far before a frame decoding begins. A broadcast has no index: a key frame may be seconds away.
+  /// How far before a frame decoding begins. A broadcast has no index: a key frame may be seconds away. So may the
+  /// start of a subtitle that is burnt in.
   private let runUp: Int64
 
   /// - Throws: `unreadable` without a frame or where times cannot be mended, `unsupported` where it is too long.
-  public init(_ survey: Survey) throws(MediaFailure) {
+  public init(_ survey: Survey, _ recipe: Recipe = Recipe()) throws(MediaFailure) {
     guard !survey.frameTimes.isEmpty else {
       throw MediaFailure(.unreadable, survey.complaint ?? "none of its frames can be decoded")
     }
     (tracks, frameTimes) = (survey.tracks, survey.frameTimes)
-    runUp = survey.source.isBroadcast ? 10_000_000 : 250_000
+    runUp = survey.source.isBroadcast || recipe.burntInStream != nil ? 10_000_000 : 250_000
     longestPause = tracks.count > 1 || survey.source.isBroadcast ? Self.maxVoid : Self.maxSilentVoid
     try mend()
     let late = min(tracks[0].start, Int64(survey.source.lateFrames) * survey.lastFrameMicroseconds)
@@ -64,7 +65,7 @@ public struct Timeline: Sendable {
     let isBelieved = (min(shortest / 2 + 1, longestPause)...longestPause).contains(survey.lastFrameMicroseconds)
     let last = isBelieved ? survey.lastFrameMicroseconds : Int64(1e6 / rate.double)
     let picture = times[0]..<times[times.count - 1] + last
-    try place(picture, isBroadcast: survey.source.isBroadcast)
+    try place(picture, isBroadcast: survey.source.isBroadcast, endsWithVideo: recipe.dub != nil)
     isThinned = times.count > frameCount * 3 / 2
     if isThinned {
       remarks.append(Remark(.converted, .pass, "frames were dropped to reduce the frame rate to \(rate) fps"))
@@ -89,13 +90,13 @@ public struct Timeline: Sendable {
     return time.map { max(0, $0 - origin) }
   }
 
-  private mutating func place(_ picture: Range<Int64>, isBroadcast: Bool) throws(MediaFailure) {
+  private mutating func place(_ picture: Range<Int64>, isBroadcast: Bool, endsWithVideo: Bool) throws(MediaFailure) {
     origin = tracks.map(\.start).min() ?? 0
     // Subtitles and chapters count from 0.
     if !isBroadcast, (0...Self.maxVoid).contains(origin) { origin = 0 }
     if picture.lowerBound - origin <= Self.maxLead { origin = picture.lowerBound }
     let soundEnd = tracks.dropFirst().map(\.end).max() ?? picture.upperBound
-    let end = soundEnd - picture.upperBound > Self.maxTail ? soundEnd : picture.upperBound
+    let end = soundEnd - picture.upperBound > Self.maxTail && !endsWithVideo ? soundEnd : picture.upperBound
     guard end - origin <= Self.maxLength else {
       throw MediaFailure(.unsupported, "it is \(secondsText(end - origin)) long; the limit is 12 hours")
     }

@@ -24,6 +24,8 @@ public struct TrackHeader: Hashable, Sendable {
   public var skippedTicks: Int64
   /// What a fragment takes where it says nothing (trex).
   var defaults: SampleDefaults
+  /// The codec string of its Dolby Vision metadata, such as `dvh1.08.06`. Other devices play it as `codec`.
+  public var dolbyVision: String?
 
   /// Reads the contents of a `moov`.
   /// - Throws: `badOutput`.
@@ -74,8 +76,10 @@ public struct TrackHeader: Hashable, Sendable {
       return SampleDefaults(duration: try reader.uint32(), size: try reader.uint32(), flags: try reader.uint32())
     }
     let skipped = try withBox(moov, [trak, BoxType("edts"), BoxType("elst")], editedTicks) ?? 0
-    return TrackHeader(
+    var header = TrackHeader(
       trackID: trackID, timescale: timescale, kind: kind, codec: codec, skippedTicks: skipped, defaults: defaults)
+    if codec.hasPrefix("hvc1") { header.dolbyVision = try need(moov, path, dolbyVisionName) }
+    return header
   }
 
   init(
@@ -131,6 +135,19 @@ public struct TrackHeader: Hashable, Sendable {
     if let codec = try withBox(boxes, [BoxType("hvcC")], hevcName) { return (.video(size), codec) }
     if let codec = try withBox(boxes, [BoxType("av1C")], av1Name) { return (.video(size), codec) }
     throw .badValue("decoder configuration")
+  }
+
+  /// Dolby Vision Streams Within the ISO Base Media File Format, 2.2: seven bits of profile, then six of level.
+  private static func dolbyVisionName(_ stsd: RawSpan) throws(DecodeError) -> String? {
+    var entry = ByteReader(stsd)
+    // The description's head, the entry's box header, and its fields.
+    try entry.skip(8 + 8 + 78)
+    return try withBox(entry.rest(), [BoxType("dvvC")]) { span throws(DecodeError) in
+      var reader = ByteReader(span)
+      try reader.skip(2)
+      let word = try reader.uint16()
+      return "dvh1." + [word >> 9, word >> 3 & 0x3F].map { String(100 + $0).dropFirst() }.joined(separator: ".")
+    }
   }
 
   private static func avcProfile(_ span: RawSpan) throws(DecodeError) -> String {

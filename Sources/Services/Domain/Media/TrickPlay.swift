@@ -39,8 +39,9 @@ public struct TrickPlay: Sendable {
       scaled(track.segments[$0].startTicks, by: 1_000_000, over: track.timescale)
     }
     endMicroseconds = title.durationMicroseconds
-    rate = title.rate
-    frames = startMicroseconds.map { Int((Double($0) / 1e6 * title.rate.double).rounded()) }
+    let rate = title.rate(of: title.videos[rung])
+    self.rate = rate
+    frames = startMicroseconds.map { Int((Double($0) / 1e6 * rate.double).rounded()) }
     spans = zip(frames, frames.dropFirst() + [track.frameCount]).map { $0..<max($0 + 1, $1) }
   }
 

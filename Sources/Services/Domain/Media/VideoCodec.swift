@@ -39,9 +39,16 @@ public struct Coding: Hashable, Sendable {
 
 extension EncodePlan {
   /// Whether a rung's shots may differ in size; each then brings its parameter sets along (`avc3`). Apple's devices
-  /// take HEVC only without, and AV1 wants another sample entry for another size.
+  /// take HEVC only without, and AV1 wants another sample entry for another size. Sizes with different frame rates
+  /// do not mix either.
   public func mixesSizes(_ coding: Coding) -> Bool {
-    coding.codec == .h264 && recipe.profile == .perShot && rungs.count > 1
+    coding.codec == .h264 && recipe.profile == .perShot && rungs.count > 1 && rateFactor == 1
+  }
+
+  public func hasDolbyVision(_ coding: Coding) -> Bool { keepsDolbyVision && coding.hdr != nil }
+
+  public func hdrFormat(of coding: Coding) -> DeviceCapabilities.HDRFormat? {
+    DeviceCapabilities.HDRFormat(coding.hdr, hasDolbyVision: keepsDolbyVision)
   }
 
   /// - Parameter factor: nil: the fixed ladder's bitrate.
@@ -58,6 +65,8 @@ extension EncodePlan {
     let buffer = Int(Double(most) * max(factor == nil ? 1 : 2, 4 / timeline.rate.double))
     let capped = ["-preset", recipe.preset.rawValue, "-maxrate", "\(most)k", "-bufsize", "\(buffer)k"] + rate
     let reordering = reorderedFrames == 0 ? ":bframes=0" : ""
+    // Reordering delays a rendition by two of its own frames. All must have the delay that the audio has.
+    let delay = rendition.rung.rateFactor > 1 && reorderedFrames > 0 ? ["setts=pts=PTS:dts=DTS-2*DURATION"] : []
     switch codec {
     case .h264:
       let isMixed = mixesSizes(rendition.coding)
@@ -68,14 +77,17 @@ extension EncodePlan {
         + (recipe.usesLevel4Plan && recipe.preset == .slow ? ":ref=4" : "")
       // Its SEI says how it was called, in 700 bytes a shot.
       return ["-c:v", "libx264", "-profile:v", "high", "-tag:v", isMixed ? "avc3" : "avc1", "-x264-params", parameters]
-        + ["-bsf:v", "filter_units=remove_types=6"] + capped
+        + ["-bsf:v", (["filter_units=remove_types=6"] + delay).joined(separator: ",")] + capped
     case .hevc:
       let parameters =
         "keyint=-1:scenecut=0:open-gop=0:info=0:pools=none:frame-threads=1:log-level=error" + reordering
         + (rendition.coding.hdr == .hdr10 ? source.video.colour.masteringOptions : "")
         // Televisions decode only the Main tier.
         + (recipe.usesLevel4Plan ? ":high-tier=0" : "")
-      return ["-c:v", "libx265", "-tag:v", "hvc1", "-x265-params", parameters] + capped
+      // The muxer writes Dolby's configuration box only with `unofficial`.
+      let dolby = hasDolbyVision(rendition.coding) ? ["-dolbyvision", "1", "-strict", "unofficial"] : []
+      return ["-c:v", "libx265", "-tag:v", "hvc1", "-x265-params", parameters] + capped + dolby
+        + delay.flatMap { ["-bsf:v", $0] }
     case .av1:
       let presets: [Recipe.Preset: Int] = [.veryfast: 11, .faster: 10, .medium: 8, .slow: 6]
       return ["-c:v", "libsvtav1", "-preset", "\(presets[recipe.preset] ?? 8)", "-g", "2000"]

@@ -19,6 +19,8 @@ public struct EncodeRow {
   public var holders: [String] { get throws(QueryFailure) { try row.required("holders") } }
   /// When `holders` was written.
   public var heldAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("held_at") } }
+  /// When the manifests' names were written.
+  public var writtenAtMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("written_at") } }
   /// `variants` before it is parsed.
   public var variantsText: String? { get throws(QueryFailure) { try row.optional("variants") } }
   public var variants: [JSON] { get throws(QueryFailure) { try json("variants")?.array ?? [] } }
@@ -66,6 +68,10 @@ public enum EncodeTable {
       job_id, encoding_profile, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, chapters, quality, \
       report, holders
       """
+    case tracks = """
+      job_id, dash_path, hls_path, variants, audio_tracks, subtitle_tracks, quality, report, holders, \
+      WRITETIME(dash_path) AS written_at
+      """
     case files = "video_id, dash_path, hls_path, trick_play_path, holders, MAXWRITETIME(holders) AS held_at, report"
     /// For the table of an older release.
     case filesWithoutReport =
@@ -77,8 +83,8 @@ public enum EncodeTable {
     """
     A title's published encode, written once its files are on their holders (host IDs). dash_path, hls_path and
     trick_play_path (the index of the thumbnails) are below /media/ on each holder. variants, audio_tracks and
-    subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, and the names of the report's
-    files.
+    subtitle_tracks are JSON arrays, as the API shows them. report is JSON: a summary, the names of the report's
+    files, and the source's start timecode.
     """,
     """
     (video_id TEXT PRIMARY KEY, job_id UUID, attempt_id UUID, encoding_profile TEXT, dash_path TEXT, hls_path TEXT,
@@ -114,6 +120,16 @@ public enum EncodeTable {
         .texts(set: encode.holders), .timestamp(atMilliseconds), .text(encode.trickPlayPath),
         .text(encode.chapters.text), .text(encode.quality.text), .text(encode.report.text),
       ])
+  }
+
+  /// Changes what depends on a title's audio and subtitles.
+  public static func set(
+    manifests: ManifestURLs, variants: JSON, audioTracks: JSON, subtitleTracks: JSON, quality: JSON, of videoID: String
+  ) -> SimpleStatement {
+    let texts = [manifests.dash, manifests.hls] + [variants, audioTracks, subtitleTracks, quality].map(\.text)
+    return SimpleStatement(
+      "UPDATE marquee.encodes SET dash_path = ?, hls_path = ?, variants = ?, audio_tracks = ?, subtitle_tracks = ?,"
+        + " quality = ? WHERE video_id = ?", (texts + [videoID]).map { .text($0) })
   }
 
   public static func set(holders: [String], of videoID: String) -> SimpleStatement {

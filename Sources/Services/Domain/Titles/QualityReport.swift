@@ -65,6 +65,17 @@ public struct QualityReport: APIObject, Sendable {
     self.findings = findings
   }
 
+  public init(_ remarks: [Remark]) {
+    self.init(verdict: Verdict(remarks).rawValue, findings: remarks.map(Finding.init))
+  }
+
+  /// Changes some findings, and the verdict with them.
+  public mutating func replaceFindings(startingWith prefix: String, with remarks: [Remark]) {
+    findings = findings.filter { !$0.text.hasPrefix(prefix) } + remarks.map(Finding.init)
+    let gravest = Verdict.allCases.last { verdict in findings.contains { $0.verdict == verdict.rawValue } }
+    verdict = (gravest ?? .pass).rawValue
+  }
+
   public mutating func list(_ field: inout APIFields) {
     field("verdict", &verdict, Self.verdictNote, kind: Self.verdicts)
     field("remarks", &findings)

@@ -20,6 +20,7 @@ public struct VideoRendition: APIObject {
   public var bitrate: Int64 = 0
   public var resolution = ""
   public var codec = ""
+  public var codecString: String?
   public var hdr: String?
   public var manifestURL = ""
   public var segmentMilliseconds: Int64 = 0
@@ -35,7 +36,8 @@ public struct VideoRendition: APIObject {
     field("bitrate", &bitrate, "In kbit/s.")
     field("resolution", &resolution)
     field("codec", &codec)
-    field("hdr", &hdr)
+    field("codec_string", &codecString, "As RFC 6381 has it, with the level. Absent for older encodes.")
+    field("hdr", &hdr, "hdr10, hlg, or dolby_vision, which other devices play as hdr10.")
     field("manifest_url", &manifestURL, "The rendition's HLS playlist.", format: "uri")
     field("segment_duration_ms", &segmentMilliseconds)
     field("width", &width)

@@ -75,10 +75,17 @@ struct AssignCore: Core {
       }
       // The quick encode gets the CPU first, and the two do not publish at the same moment.
       if let quick = job.quickJob, running.contains(quick.id) { continue }
+      if job.recipe.dub != nil, jobs.contains(where: { Self.isAwaited($0, byDub: job) }) { continue }
       for task in job.dueTasks where !job.isPaused && isFree(task) { directives += next(task, of: job, draw) }
     }
     assertInvariants()
     return directives
+  }
+
+  /// A dub is for the newest encode of its title, and replaces an earlier dub of its name.
+  private static func isAwaited(_ other: JobRecord, byDub job: JobRecord) -> Bool {
+    other.videoID == job.videoID && other.createdAt < job.createdAt && !other.isOver
+      && [nil, job.recipe.dub].contains(other.recipe.dub)
   }
 
   /// What a worker was given since it last said how much it has is seen in the tasks.

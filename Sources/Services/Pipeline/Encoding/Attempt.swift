@@ -38,6 +38,7 @@ struct TaskResult {
 enum Outcome {
   case result(TaskResult)
   case title(Publication)
+  case dub(Dub)
 }
 
 /// An attempt under way. Loop-bound.
@@ -75,6 +76,12 @@ final class Attempt {
   var world: World { context.world }
   var stage: Stage { job.tasks[assignment.task.number].stage }
   var directory: String { "\(context.paths.work)/\(assignment.attemptID)" }
+
+  /// The tools for reading its source, once that has been found.
+  var tools: MediaTools {
+    if source.package != nil { return context.tools.allowingIMF }
+    return job.recipe.dub == nil ? context.tools : context.tools.allowingAudioFiles
+  }
 
   /// As logs name it.
   var names: KeyValuePairs<String, String> {

@@ -32,7 +32,7 @@ struct AudioEncoder {
   let analysis: Analysis
   var spans: AudioSpans { AudioSpans(plan) }
   private var plan: EncodePlan { analysis.plan }
-  private var tools: MediaTools { attempt.context.tools }
+  private var tools: MediaTools { attempt.tools }
 
   /// The numbers of the tracks that a long title encodes in spans.
   var dividedTracks: [Int] { spans.count > 1 ? plan.audio.indices.filter { plan.audio[$0].isAAC } : [] }

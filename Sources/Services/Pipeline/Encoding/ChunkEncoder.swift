@@ -89,12 +89,14 @@ struct ChunkEncoder {
     var done = 0
     for stretch in analysis.stretches(of: shots, maxBytes: Int(maxBytes)) {
       move(to: stretch.lowerBound)
-      try await ShotDecoder(attempt: attempt, analysis: analysis).decode(stretch)
+      let decoder = ShotDecoder(attempt: attempt, analysis: analysis)
+      try await decoder.decode(stretch)
+      let rpus = try await decoder.dolbyVision(of: stretch)
       for shot in stretch {
         move(to: shot)
         for place in analysis.places(of: shot) {
           while let (sized, factor) = try await next(place, all) {
-            var take = try await take(sized, at: factor, from: stretch, into: pack)
+            var take = try await take(sized, at: factor, from: stretch, rpus, into: pack)
             take.madeFor = place.rendition
             all.add(take)
             own.add(take)
@@ -114,15 +116,20 @@ struct ChunkEncoder {
     attempt.position = analysis.plan.timeline.microseconds(ofFrame: analysis.shots[shot].frames.lowerBound)
   }
 
-  private func take(_ place: Place, at factor: Double, from stretch: Range<Int>, into pack: NamedWriter) async throws
-    -> Take
-  {
+  private func take(
+    _ place: Place, at factor: Double, from stretch: Range<Int>, _ rpus: DolbyVisionFrames?, into pack: NamedWriter
+  ) async throws -> Take {
     let plan = analysis.plan
     let rendition = analysis.plan.renditions[place.rendition]
     let frames = analysis.shots[place.shot].frames
     let first = frames.lowerBound - analysis.frames(of: stretch).lowerBound
     let path = try attempt.absolute(attempt.directory)
-    let commands = ShotCommands(plan, tools, directory: path, rendition, frames: first..<first + frames.count)
+    let inStretch = first..<first + frames.count
+    let commands = ShotCommands(plan, tools, directory: path, rendition, frames: inStretch)
+    if let rpus, plan.hasDolbyVision(rendition.coding) {
+      let stream = rpus.stream(of: inStretch, from: plan.source.video.storedSize, to: rendition.rung.size)
+      try await disk.replace("\(attempt.directory)/\(ShotCommands.dolbyVisionFile)", with: stream)
+    }
     let isScored = plan.recipe.profile != .fixed
     let cpuSeconds = try await attempt.run(
       commands.encode(factor: isScored ? factor : nil), path, for: .encoding, blaming: .unsupported
@@ -136,7 +143,7 @@ struct ChunkEncoder {
     if isScored {
       scoringSeconds = try await attempt.run(commands.score(), path, for: .scoring).cpuSeconds
       let text = try await attempt.contents(of: ShotCommands.scoresFile, maxBytes: 1 << 20)
-      scores = try Scores(csv: String(decoding: text ?? [], as: UTF8.self), frames: frames.count)
+      scores = try Scores(csv: String(decoding: text ?? [], as: UTF8.self), frames: commands.ownFrames)
     }
     let range = FileRange(offset: pack.sizeBytes, count: whole.count)
     try await pack.append(whole, of: file)

@@ -122,7 +122,24 @@ final class Copies {
     try await spread(files.map(published), onto: directory.replicationFactor)
   }
 
-  /// The same for any files, and so many nodes, this one among them.
+  /// Puts more files of a title onto its holders. It insists on one holder and on two nodes; a holder that is down
+  /// fetches them when it needs them.
+  func spread(_ added: [PublishedFile], to holders: [String]) async throws(MediaFailure) {
+    var reached = [localHostID]
+    var failure = MediaFailure(.copyFailed, "no node that stores the title is up")
+    for node in files.others.live() where holders.contains(node.hostID) {
+      do throws(MediaFailure) {
+        for copy in added.map(published) { try await put(copy.file, to: copy.to, at: node.httpAddress) }
+        reached.append(node.hostID)
+      } catch { failure = error }
+    }
+    guard reached.contains(where: holders.contains) else { throw failure }
+    if reached.count < min(2, directory.replicationFactor, directory.members().count) {
+      _ = try await add(added, besides: reached)
+    }
+  }
+
+  /// Puts any files onto so many nodes, this one among them.
   @discardableResult
   func spread(_ files: [Copy], onto count: Int) async throws(MediaFailure) -> [String] {
     var (holders, rounds) = ([localHostID], 0)

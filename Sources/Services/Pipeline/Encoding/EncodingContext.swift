@@ -21,6 +21,7 @@ final class EncodingContext {
   let copies: Copies
   let pieces: Pieces
   let subtitles: SubtitleFiles
+  let trackChanges: TrackChanges
   let keys: TitleKeys
   let keyServer: KeyServer?
   let takeStill: EncodingService.TakeStill
@@ -50,10 +51,22 @@ final class EncodingContext {
       let count = directory.members().count
       return count < directory.replicationFactor && !directory.isStoreExternal ? count : nil
     }
-    subtitles = SubtitleFiles(session: AvailableSession(session: session, clock: world.clock), workers: world.workers)
+    trackChanges = TrackChanges(session: session, clock: world.clock, directory: directory)
+    subtitles = SubtitleFiles(
+      session: AvailableSession(session: session, clock: world.clock), workers: world.workers, changes: trackChanges)
+    store.afterPublishing = { [trackChanges, subtitles] title throws(QueryFailure) in
+      guard trackChanges.isEnabled else { return }
+      try await trackChanges.queueAudio(of: title)
+      try await subtitles.queueLateTracks(of: title)
+    }
     copies = Copies(
       world: world, directory: directory, files: files, localHostID: localHostID, paths: options.paths,
       maxUploadBytes: options.maxUploadBytes)
     pieces = Pieces(world: world, others: files.others, copies: copies, store: store, root: options.paths.pieces)
+  }
+
+  /// - Throws: `level` unless the cluster has reached it.
+  func require(_ level: FeatureLevel, for feature: String) throws(EncodingFailure) {
+    guard directory.featureLevel >= level else { throw .level(level.refusal(of: feature, at: directory.featureLevel)) }
   }
 }

@@ -13,6 +13,8 @@ public enum EncodingFailure: Error, Equatable, Sendable {
   case noEncoder(String?)
   /// Nodes of the previous release may be about; with what the client is told.
   case level(String)
+  /// A dub's title has no encode.
+  case notPublished
   /// There is no such job.
   case noJob
   /// The job has come to this end.
@@ -45,6 +47,8 @@ extension EncodingFailure: ProblemConvertible {
         503, "no-encoder", "No node can encode",
         "\(problem ?? "The encoding nodes have unfit tools; marquee doctor names them"). \(ToolCheck.remedy).")
     case .level(let refusal): Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
+    case .notPublished:
+      Problem(404, "no-title", "No such title", "Encode the title before adding a dub to it.", pointer: "/video_id")
     case .noJob: Problem(404, "no-job", "No such job")
     case .over(let state): Problem(409, "job-over", "The job has already ended", "Its state is \(state).")
     case .notRetryable(let state):

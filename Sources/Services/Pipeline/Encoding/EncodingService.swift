@@ -34,6 +34,7 @@ public final class EncodingService: Service {
   private let inbox: EncodeInbox
   private let interimReports: InterimReports
   private let holdings: Holdings
+  private let trackUpdater: TrackUpdater
   private let options: EncodingOptions
   private var task: SpawnedTask?
   private var world: World { context.world }
@@ -58,6 +59,7 @@ public final class EncodingService: Service {
     holdings = Holdings(
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: context.copies,
       files: files, store: store, logger: logger)
+    trackUpdater = TrackUpdater(context)
     upkeep = Upkeep(world: world, files: files, store: store, localHostID: localHostID, logger: logger)
   }
 
@@ -101,6 +103,7 @@ public final class EncodingService: Service {
   public var jobs: [BackgroundJob] {
     upkeep.backgroundJobs(scrubbingEvery: options.scrubInterval) + [
       BackgroundJob("replicate_media", every: Self.roundPause) { _ in try await self.holdings.keep() },
+      BackgroundJob("publish_tracks", every: Self.roundPause) { _ in try await self.trackUpdater.round() },
       BackgroundJob("sweep_encode_pieces", every: Self.failurePause) { _ in try await self.context.pieces.sweep() },
     ]
   }
@@ -125,7 +128,7 @@ public final class EncodingService: Service {
     return JobRoutes(store: context.store, manager: manager, sources: sources, uploads: uploads).routes + [
       interimReports.route
     ] + inbox.routes
-      + context.subtitles.routes
+      + context.subtitles.routes + TrackRoutes(context: context).routes
   }
 
   public var gauges: [ServiceGauge] {
@@ -153,7 +156,8 @@ public final class EncodingService: Service {
   }
 
   public static var tables: [ServiceTable] {
-    [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TitleKeys.tables
+    [EncodeTable.table] + JobStore.tables + [EncodeInbox.table] + SubtitleFiles.tables + TrackChanges.tables
+      + TitleKeys.tables
   }
 
   public var findings: [ServiceFinding] {

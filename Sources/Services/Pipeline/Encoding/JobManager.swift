@@ -38,12 +38,10 @@ final class JobManager {
       throw .leaving
     }
     var recipe = recipe ?? defaultRecipe
-    if recipe.isQuickFirst, context.directory.featureLevel < .three {
-      throw .level(FeatureLevel.three.refusal(of: "quick_first", at: context.directory.featureLevel))
-    }
-    if recipe.audioMap != nil, context.directory.featureLevel < .four {
-      throw .level(FeatureLevel.four.refusal(of: "audio_map", at: context.directory.featureLevel))
-    }
+    if recipe.isQuickFirst { try context.require(.three, for: "quick_first") }
+    if recipe.audioMap != nil { try context.require(.four, for: "audio_map") }
+    if recipe.burntInStream != nil { try context.require(.four, for: "burn_subtitles") }
+    if recipe.dub != nil { try await checkDub(of: videoID) }
     recipe.scoresOnTwoScreens = context.directory.featureLevel >= .three
     recipe.has720pAlternate = context.directory.featureLevel >= .three
     recipe.isParallel = context.directory.featureLevel >= .four
@@ -62,6 +60,17 @@ final class JobManager {
     } catch { throw .store(error) }
     context.logger.info("encode job created", ["job": job.id.description])
     return job
+  }
+
+  /// A dub may wait for an encode that is under way.
+  private func checkDub(of videoID: String) async throws(EncodingFailure) {
+    try context.require(.four, for: "dub")
+    do throws(QueryFailure) {
+      let open = try await store.allOpenJobs(isExact: false)
+      if open?.contains(where: { $0.videoID == videoID && $0.recipe.dub == nil }) != false { return }
+      if try await store.published(videoID) != nil { return }
+    } catch { throw .store(error) }
+    throw .notPublished
   }
 
   /// Refuses where the nodes that are meant to encode all have unfit tools. Without any such node, a job waits for one.

@@ -26,18 +26,13 @@ final class JobReader {
 
   init(clock: any Clock) { self.clock = clock }
 
-  static func page(of job: UUID, from task: Int = 0) -> SimpleStatement {
-    SimpleStatement(
-      "SELECT * FROM marquee.encode_jobs WHERE job_id = ? AND task >= ? LIMIT \(pageRows)", [.uuid(job), .int(task)])
-  }
-
   /// Nil if there is no such job, or only a part of it has reached the replicas that answered.
-  /// - Parameter firstPage: the result of `page(of:)`, if the caller has it.
+  /// - Parameter firstPage: the result of `JobStore.page(of:)`, if the caller has it.
   func job(_ id: UUID, firstPage: Rows? = nil, execute: Execute) async throws(QueryFailure) -> JobRecord? {
     remembered = remembered.filter { clock.now - $0.value.readWholeAt < Self.maxAge }
     if let known = remembered[id] {
       let front = known.tasks.map { $0.id.number < known.lastFinished ? $0 : TaskRecord(id: $0.id, stage: $0.stage) }
-      let rows = try await execute(Self.page(of: id, from: known.lastFinished))
+      let rows = try await execute(JobStore.page(of: id, from: known.lastFinished))
       // Its last finished task is not done on a replica that lags, or after a restore.
       if let job = try await complete(try? JobRecord(id, rows, after: front), rows, execute),
         job.tasks[known.lastFinished].state == .done
@@ -48,7 +43,7 @@ final class JobReader {
       remembered[id] = nil
     }
     let rows: Rows
-    if let firstPage { rows = firstPage } else { rows = try await execute(Self.page(of: id)) }
+    if let firstPage { rows = firstPage } else { rows = try await execute(JobStore.page(of: id)) }
     guard let job = try await complete(try? JobRecord(id, rows), rows, execute) else { return nil }
     remember(job, readWholeAt: clock.now)
     return job
@@ -59,7 +54,7 @@ final class JobReader {
     guard var job else { return nil }
     var rows = rows
     while rows.count == Self.pageRows, let last: Int = try rows.last?.optional("task") {
-      rows = try await execute(Self.page(of: job.id, from: last + 1))
+      rows = try await execute(JobStore.page(of: job.id, from: last + 1))
       guard (try? job.addTasks(in: rows)) != nil else { return nil }
     }
     return job

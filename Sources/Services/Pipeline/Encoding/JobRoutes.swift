@@ -67,7 +67,8 @@ struct JobRoutes {
         body: .request(EncodeRequest.self),
         answers: [
           (202, "The new job."), (400, "The request is malformed. The upload is removed."),
-          (404, "No live node has this upload."), (409, "quick_first needs feature level 3, and source_path level 4."),
+          (404, "No live node has this upload, or a dub's title has no encode."),
+          (409, "A field needs a higher feature level."),
           (503, "The schema is not loaded, too few nodes are up, no node has fit tools, or the bucket failed."),
         ],
         result: .response(EncodeJob.self)

@@ -53,6 +53,8 @@ final class JobStore {
   private let reader: JobReader
   /// How many nodes there are, where they are fewer than the keyspace's replicas: ALL never answers there.
   var fewNodes: () -> Int? = { nil }
+  /// Runs between publishing a title and ending its task, so a node that dies there leaves it to the next attempt.
+  var afterPublishing: (Publication) async throws(QueryFailure) -> Void = { _ in }
 
   init(session: Session, clock: any Clock) {
     self.session = AvailableSession(session: session, clock: clock)
@@ -130,10 +132,17 @@ final class JobStore {
     }
     guard !ids.isEmpty else { return [] }
     var jobs: [JobRecord] = []
-    for (id, rows) in zip(ids, try await session.execute(ids.map { JobReader.page(of: $0) })) {
+    for (id, rows) in zip(ids, try await session.execute(ids.map { Self.page(of: $0) })) {
       if let job = try await reader.job(id, firstPage: rows, execute: readAvailable) { jobs.append(job) }
     }
     return jobs
+  }
+
+  /// Some of a job's rows, for `JobReader`.
+  static func page(of job: UUID, from task: Int = 0) -> SimpleStatement {
+    SimpleStatement(
+      "SELECT * FROM marquee.encode_jobs WHERE job_id = ? AND task >= ? LIMIT \(JobReader.pageRows)",
+      [.uuid(job), .int(task)])
   }
 
   private func readAvailable(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows {
@@ -468,9 +477,15 @@ final class JobStore {
   func publish(_ title: Publication, _ task: TaskID) async throws(QueryFailure) {
     if let name = title.title { try await enter(title, as: name) }
     try await session.write(EncodeTable.insert(title, atMilliseconds: nowMilliseconds))
+    try await afterPublishing(title)
+    try await complete(task, quality: title.quality)
+  }
+
+  /// Ends a job's last task.
+  func complete(_ task: TaskID, quality: JSON) async throws(QueryFailure) {
     try await update(
       task, "outcome = ?, quality = ?, progress_percent = 100, failure = null, failure_details = null",
-      [.text(TaskState.done.rawValue), .text(title.quality.text)])
+      [.text(TaskState.done.rawValue), .text(quality.text)])
   }
 }
 

@@ -18,6 +18,8 @@ final class Pieces {
   /// Earlier failed jobs keep their pieces only while a fifth of the disk is free.
   private static let freeShareToKeep: Int64 = 5
 
+  /// By job, its survey or its analysis. Each of a film's thousand tasks needs one, and it has the time of every frame.
+  var lastDecoded = BoundedCache<UUID, (piece: PublishedFile, value: Any)>(capacity: 4)
   private let world: World
   private let others: OtherNodes
   private let copies: Copies
@@ -87,6 +89,7 @@ final class Pieces {
   private func sweep(_ job: JobRecord) async throws {
     let directory = directory(of: job.id)
     if job.isOver {
+      lastDecoded.remove(job.id)
       // The source's copy is the largest file, and can be fetched again.
       let isKept = job.isRetryable && store.nowMilliseconds < job.retryDeadline
       return try await world.disk.remove(isKept ? "\(directory)/\(SourceAccess.copyName)" : directory)

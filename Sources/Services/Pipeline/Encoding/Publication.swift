@@ -27,7 +27,7 @@ struct Publication: Sendable {
   /// `verdict`, `remarks`, and `overruled` once it is.
   var quality = JSON.object([])
   var profile = Recipe.Profile.fixed.rawValue
-  /// `page` and `shots`, which are files, and `summary`.
+  /// `page` and `shots`, which are files, `summary`, the source's `timecode_ms`, and `uploaded_subtitles`.
   var report = JSON.object([])
 
   /// The `profile` of a quick encode.
@@ -38,6 +38,12 @@ struct Publication: Sendable {
 
   static func roots(_ names: [String?], report: JSON?) -> [PublishedFile] {
     (names + [report?["page"]?.string, report?["shots"]?.string]).compactMap { PublishedFile(name: $0 ?? "") }
+  }
+
+  /// Those of its subtitles that did not come from its source.
+  var uploadedSubtitles: [SubtitleTrack] {
+    get { report["uploaded_subtitles"]?.array?.compactMap { SubtitleTrack(name: $0.string ?? "") } ?? [] }
+    set { report = report.adding([JSON.Member("uploaded_subtitles", .array(newValue.map { .string($0.name) }))]) }
   }
 
   var isHeld: Bool { quality["verdict"]?.string == Verdict.hold.rawValue }
@@ -76,16 +82,17 @@ extension Publication {
 }
 
 extension Publication {
-  /// - Parameters:
-  ///   - manifests: the pictures' playlists first; last the MPD and the multivariant playlist.
-  ///   - documents: the report as JSON and as a page.
+  /// - Parameter documents: the report as JSON and as a page.
   mutating func describe(
-    _ title: PublishedTitle, _ recipe: Recipe, manifests: [PublishedFile], report: Report, documents: [PublishedFile]
+    _ title: PublishedTitle, _ plan: EncodePlan, manifests: WrittenManifests, report: Report, documents: [PublishedFile]
   ) {
-    (dashPath, hlsPath) = (manifests[manifests.count - 2].name, manifests[manifests.count - 1].name)
+    let recipe = plan.recipe
+    dashPath = manifests.dash.name
+    hlsPath = manifests.hls.name
     profile = recipe.isQuick ? Self.quickProfile : recipe.profile.rawValue
     self.report = .object([
       "shots": .string(documents[0].name), "page": .string(documents[1].name), "summary": .string(report.summary),
+      "timecode_ms": .integer(Int64(plan.source.startTimecodeMilliseconds)),
     ])
     variants = .array(
       title.videos.enumerated().map { number, video in
@@ -93,8 +100,9 @@ extension Publication {
         rendition.bitrate = (video.track.averageBitrate + 500) / 1000
         rendition.resolution = video.rung.label
         rendition.codec = video.coding.codec.rawValue
-        rendition.hdr = video.coding.hdr?.rawValue
-        rendition.manifestURL = MediaPath.published(manifests[number].name).text
+        rendition.codecString = video.track.header.codec
+        rendition.hdr = plan.hdrFormat(of: video.coding)?.rawValue
+        rendition.manifestURL = MediaPath.published(manifests.videoPlaylists[number].name).text
         rendition.segmentMilliseconds = segmentMilliseconds
         rendition.width = video.rung.size.width
         rendition.height = video.rung.size.height
@@ -105,8 +113,16 @@ extension Publication {
         rendition.drmSystems = recipe.licensers.isEmpty ? nil : recipe.licensers.map(\.rawValue)
         return rendition.json
       })
-    audioTracks = .array(
-      title.audios.map { audio in
+    audioTracks = title.audioTracksJSON
+    subtitleTracks = title.subtitleTracksJSON
+  }
+}
+
+/// The tracks as the API shows them.
+extension PublishedTitle {
+  var audioTracksJSON: JSON {
+    .array(
+      audios.map { audio in
         JSON.present([
           "language": .string(audio.plan.source.language), "format": .string(audio.plan.format.rawValue),
           "codec": .string(audio.plan.isAAC ? "aac" : "eac3"), "kind": .string(audio.plan.source.kind.rawValue),
@@ -114,8 +130,11 @@ extension Publication {
           "bitrate": .integer((audio.track.averageBitrate + 999) / 1000),
         ])
       })
-    subtitleTracks = .array(
-      title.subtitles.map(\.track).map {
+  }
+
+  var subtitleTracksJSON: JSON {
+    .array(
+      subtitles.map(\.track).map {
         .object(["language": .string($0.language), "format": "webvtt", "kind": .string($0.kind.rawValue)])
       })
   }

@@ -23,6 +23,8 @@ public struct RecipeSettings: APIObject, Sendable {
   public var isQuickFirst: Bool?
   public var isQuick: Bool?
   public var audioMap: String?
+  public var burntInStream: Int?
+  public var dub: String?
 
   public mutating func list(_ field: inout APIFields) {
     field("profile", &profile)
@@ -54,6 +56,18 @@ public struct RecipeSettings: APIObject, Sendable {
         throw value.refused("In the audio map, \(error).")
       }
     }
+    field("burn_subtitles", &burntInStream, "The number of a stream of bitmap subtitles to burn into the video.") {
+      try $0.int(in: Recipe.streamRange)
+    }
+    field(
+      "dub", &dub,
+      "Makes the source an audio track of the published title, such as de. Of the rest, only audio_map applies."
+    ) { value in
+      guard let track = AudioTrackName(name: try value.text()) else {
+        throw value.refused("Use \(AudioTrackName.rule).")
+      }
+      return track.name
+    }
     field("drm_systems", &drmSystems, presence: .responseOnly)
     field("chunk_seconds", &chunkSeconds, presence: .responseOnly)
     field("loudness_lufs", &loudnessLUFS, presence: .responseOnly)
@@ -68,7 +82,9 @@ public struct RecipeSettings: APIObject, Sendable {
     recipe.codecs = codecs ?? defaults.codecs
     recipe.targetVMAF = targetVMAF ?? defaults.targetVMAF
     recipe.floorVMAF = floorVMAF ?? max(Recipe.vmafRange.lowerBound, recipe.targetVMAF - 5)
-    recipe.isQuickFirst = isQuickFirst ?? false
+    recipe.dub = dub.flatMap(AudioTrackName.init(name:))
+    recipe.isQuickFirst = dub == nil && isQuickFirst == true
+    recipe.burntInStream = dub == nil ? burntInStream : nil
     recipe.audioMap = audioMap.flatMap { try? AudioMap($0) }
     if let protection { recipe.protection = Recipe.Protection(rawValue: protection) }
     if recipe.protection != nil, !recipe.drmSystems.isEmpty, recipe.licensers.isEmpty {

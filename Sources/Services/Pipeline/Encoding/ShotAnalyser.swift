@@ -59,7 +59,7 @@ extension SpanMeasurements: ByteCodable {
 struct ShotAnalyser {
   let attempt: Attempt
   private var job: JobRecord { attempt.job }
-  private var tools: MediaTools { attempt.context.tools }
+  private var tools: MediaTools { attempt.tools }
   private var surveyor: SourceSurveyor { SourceSurveyor(attempt: attempt) }
   private var spanCount: Int { max(1, job.count(of: .shotDetection)) }
 

@@ -8,7 +8,7 @@ import Media
 import Shots
 import World
 
-/// A track's lossless parts. Those of the video are, for each chunk, a file for each of `EncodePlan.framesCodings`.
+/// A track's lossless parts. Those of the video are, for each chunk, its `EncodePlan.partFiles`.
 struct SourceParts: Sendable {
   var files: [PublishedFile] = []
 }
@@ -29,7 +29,7 @@ struct ShotDecoder {
   let attempt: Attempt
   let analysis: Analysis
   private var plan: EncodePlan { analysis.plan }
-  private var tools: MediaTools { attempt.context.tools }
+  private var tools: MediaTools { attempt.tools }
 
   /// From near the shots if that gives the frames which the analysis has seen; else from the source's start; and where
   /// a copy of the source gives others even so, from a new copy. The source has decoded before: it is not to blame.
@@ -74,6 +74,22 @@ struct ShotDecoder {
     }
   }
 
+  /// The metadata of the shots that were decoded last. Nil unless the plan keeps Dolby Vision.
+  func dolbyVision(of shots: Range<Int>) async throws -> DolbyVisionFrames? {
+    guard plan.keepsDolbyVision else { return nil }
+    var path = "\(attempt.directory)/\(DolbyVisionFrames.file)"
+    var frames = 0..<analysis.frames(of: shots).count
+    if attempt.job.count(of: .split) > 0 {
+      let part = try await part(with: shots)
+      path = try await attempt.results.path(of: part.files[part.files.count - 1], by: Stage(.split))
+      frames = part.frames
+    }
+    guard let stream = try await attempt.world.disk.contents(of: path, maxBytes: DolbyVisionFrames.maxBytes) else {
+      throw MediaFailure(.encoderFailed, "a chunk has too much Dolby Vision metadata; lower encoding.chunk_s")
+    }
+    return try await attempt.beside { [frames] in Result { try DolbyVisionFrames(stream, keeping: frames) } }.get()
+  }
+
   // MARK: A source that cannot be sought
 
   func canSeek() async throws -> Bool {
@@ -98,7 +114,7 @@ struct ShotDecoder {
       try await attempt.run(command, input, for: .decoding)
       var parts = SourceParts()
       for chunk in chunks.indices {
-        for name in plan.framesCodings.map({ EncodePlan.partFile("\(chunk)", $0) }) {
+        for name in plan.partFiles("\(chunk)") {
           parts.files.append(
             try await attempt.results.add(name, type: Pieces.temporaryType(until: Stage(.secondPass, chunk))))
         }
@@ -107,20 +123,25 @@ struct ShotDecoder {
     }
   }
 
-  private func decodeFromParts(_ shots: Range<Int>) async throws {
+  /// The files of the chunk that has these shots, and the shots' frames in them.
+  private func part(with shots: Range<Int>) async throws -> (files: [PublishedFile], frames: Range<Int>) {
     let chunks = analysis.chunks
-    let codings = plan.framesCodings
+    let perChunk = plan.partFiles("").count
     let files = try await parts().files
     guard let chunk = chunks.firstIndex(where: { $0.contains(shots.lowerBound) }),
-      files.count == chunks.count * codings.count
+      files.count == chunks.count * perChunk
     else { throw MediaFailure(.badOutput, "the source's parts do not match its chunks") }
     let frames = analysis.frames(of: shots)
     let start = analysis.frames(of: chunks[chunk]).lowerBound
-    for (coding, file) in zip(codings, files[(chunk * codings.count)...]) {
+    return (Array(files[(chunk * perChunk)...].prefix(perChunk)), frames.lowerBound - start..<frames.upperBound - start)
+  }
+
+  private func decodeFromParts(_ shots: Range<Int>) async throws {
+    let (files, frames) = try await part(with: shots)
+    for (coding, file) in zip(plan.framesCodings, files) {
       let part = try attempt.absolute(try await attempt.results.path(of: file, by: Stage(.split)))
       let command = plan.framesCommand(
-        tools, part: part, directory: try attempt.absolute(attempt.directory),
-        frames: frames.lowerBound - start..<frames.upperBound - start, coding: coding)
+        tools, part: part, directory: try attempt.absolute(attempt.directory), frames: frames, coding: coding)
       try await attempt.run(command, part, for: .decoding)
     }
   }

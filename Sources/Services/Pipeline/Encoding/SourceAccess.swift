@@ -25,6 +25,9 @@ final class SourceAccess {
   /// Whether it is read from a copy that stays here from task to task, and may have rotted since.
   var hasKeptCopy: Bool { attempt.assignment.task.number > 0 && !isHere }
 
+  /// Nil unless the source is one, and has been found.
+  var package: IMFPackage? { shared?.package }
+
   private var ownCopy: String { "\(attempt.directory)/\(Self.copyName)" }
 
   /// Where it was uploaded, or its whole copy.
@@ -114,7 +117,7 @@ final class SourceAccess {
   /// The kernel would follow a link that has replaced the file since it was resolved, and allow its target. So the
   /// sandbox gets the folder instead.
   func admitting(_ input: String, to command: ProcessCommand) -> ProcessCommand {
-    guard let shared, shared.file.path == input else { return command }
+    guard let shared, input.utf8.starts(with: "\(shared.folder)/".utf8) else { return command }
     var command = command
     command.sandbox?.reading.replace([input], with: [shared.folder])
     return command

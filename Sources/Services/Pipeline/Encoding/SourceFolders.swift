@@ -19,7 +19,7 @@ public struct SharedFile: Sendable {
 
 /// Why a path cannot be encoded, as words that follow it.
 public struct SharedFileFailure: Error, Sendable {
-  let reason: String
+  public let reason: String
 
   public init(_ reason: String) { self.reason = reason }
 }
@@ -28,13 +28,15 @@ public struct SharedFileFailure: Error, Sendable {
 public protocol SharedFiles {
   /// - Throws: if there is nothing at this absolute path, or the node may not read it.
   func inspect(_ path: String) async throws(SharedFileFailure) -> SharedFile
+  func read(_ path: String, maxBytes: Int) async throws(SharedFileFailure) -> [UInt8]
 }
 
 struct SourceFolders {
   struct Found {
     let file: SharedFile
-    /// The configured folder that has it, resolved.
+    /// What a tool may read for it, resolved: the configured folder that has it, or the package's.
     let folder: String
+    var package: IMFPackage?
   }
 
   private let folders: [String]
@@ -75,8 +77,9 @@ struct SourceFolders {
       if Self.contains(folder, root) || Self.contains(root, folder) {
         throw SharedFileFailure("is in \(configured), which overlaps the node's own directory: use a separate folder")
       }
-      guard file.version != nil else { throw SharedFileFailure("is not a regular file") }
-      return Found(file: file, folder: folder)
+      guard IMFPackage.isPackage(file) else { return Found(file: file, folder: folder) }
+      let package = try await IMFPackage(at: file, on: files)
+      return Found(file: package.file, folder: package.folder, package: package)
     }
     throw SharedFileFailure("is a symbolic link whose target \(outside.reason)")
   }

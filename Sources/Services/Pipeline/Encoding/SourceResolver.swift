@@ -52,8 +52,7 @@ struct SourceResolver {
 
   private func file(_ value: RequestValue) async throws -> Found {
     let path = try value.text(maxBytes: 1024)
-    let level = context.directory.featureLevel
-    guard level >= .four else { throw EncodingFailure.level(FeatureLevel.four.refusal(of: "source_path", at: level)) }
+    try context.require(.four, for: "source_path")
     let file: SharedFile
     do { file = try await context.sourceFolders.find(path).file } catch {
       throw value.refused("\(path) \(error.reason).")

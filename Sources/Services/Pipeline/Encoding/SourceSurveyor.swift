@@ -44,7 +44,7 @@ struct SourceSurveyor {
 
   let attempt: Attempt
   private var job: JobRecord { attempt.job }
-  private var tools: MediaTools { attempt.context.tools }
+  private var tools: MediaTools { attempt.tools }
 
   func description() async throws -> SourceDescription {
     try await attempt.results.value(of: Stage(.source)) { SourceDescription(info: try await probe()) }
@@ -56,7 +56,8 @@ struct SourceSurveyor {
     let info = description.info
     let spans = info.spans(chunkSeconds: job.recipe.chunkSeconds).count
     let isQuick =
-      job.recipe.isQuick && info.isIndexed && (info.durationMicroseconds ?? 0) >= Self.minUnanalysedMicroseconds
+      job.recipe.isQuick && info.isIndexed && !info.isPackage
+      && (info.durationMicroseconds ?? 0) >= Self.minUnanalysedMicroseconds
     guard job.recipe.isParallel, spans > 1 || isQuick else { return nil }
     attempt.frames = info.video.packetCount
     let isCopied = job.source?.path == nil
@@ -73,26 +74,40 @@ struct SourceSurveyor {
     return spans > 1 ? (description, NextTasks([(.audioTimes, audio), (.frameTimes, spans), (.timeline, 1)])) : nil
   }
 
+  /// What ffprobe prints.
+  private func answer(to command: ProcessCommand, about input: String) async throws -> String {
+    var text = ""
+    try await attempt.run(command, input, for: .analysis, blaming: .unreadable) {
+      if text.utf8.count + $0.utf8.count < Self.maxProbeBytes { text += $0 + "\n" }
+    }
+    return text
+  }
+
+  /// ffprobe's answer to `Probe.streams`.
+  func streams(of input: String, sizeBytes: Int64, countsPackets: Bool) async throws -> String {
+    try await answer(
+      to: Probe.streams(tools, input: input, sizeBytes: sizeBytes, countsPackets: countsPackets), about: input)
+  }
+
   private func probe() async throws -> SourceInfo {
     let input = try await attempt.source.whole()
-    let sizeBytes = try await attempt.source.sizeBytes()
-    func answer(_ command: ProcessCommand) async throws -> String {
-      var text = ""
-      try await attempt.run(command, input, for: .analysis, blaming: .unreadable) {
-        if text.utf8.count + $0.utf8.count < Self.maxProbeBytes { text += $0 + "\n" }
-      }
-      return text
+    var source: SourceInfo
+    if let package = attempt.source.package {
+      source = try await package.sourceInfo { try await streams(of: $0, sizeBytes: $1, countsPackets: false) }
+    } else {
+      let sizeBytes = try await attempt.source.sizeBytes()
+      source = try SourceInfo(ffprobe: await streams(of: input, sizeBytes: sizeBytes, countsPackets: true))
     }
-    var source = try SourceInfo(ffprobe: await answer(Probe.streams(tools, input: input, sizeBytes: sizeBytes)))
     if let command = Probe.firstFrames(tools, input: input, of: source, for: job.recipe) {
-      source = try source.adding(firstFrames: await answer(command))
+      source = try source.adding(firstFrames: await answer(to: command, about: input))
     }
     if var coverage = PacketCoverage(source) {
       let command = coverage.command(tools, input: input)
       try await attempt.run(command, input, for: .analysis, blaming: .unreadable) { coverage.take(line: $0) }
       source = try source.adding(coverage)
     }
-    // A wrong audio map fails the job here, before any long work.
+    // A wrong audio map or subtitle stream fails the job here, before any long work.
+    try source.checkBurnIn(job.recipe)
     let layout = try AudioLayout(source, job.recipe)
     return job.recipe.isQuick ? try source.keepingDefaultAudio(of: layout) : source
   }
@@ -134,7 +149,7 @@ struct SourceSurveyor {
   }
 
   /// Decodes the source in one run; once more without the audio tracks that give nothing, if there are any.
-  private func listTracks(_ source: SourceInfo, withVideo: Bool) async throws -> Survey {
+  func listTracks(_ source: SourceInfo, withVideo: Bool) async throws -> Survey {
     let input = try await attempt.source.whole()
     var survey = Survey(source)
     var failure = MediaFailure(.unreadable, "its audio cannot be decoded")

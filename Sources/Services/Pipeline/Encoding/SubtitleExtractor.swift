@@ -46,7 +46,7 @@ struct SubtitleExtractor {
     try await attempt.results.value(of: Stage(.subtitles)) {
       let input = try await attempt.source.whole()
       let command = plan.subtitlesCommand(
-        attempt.context.tools, input: input, directory: try attempt.absolute(attempt.directory))
+        attempt.tools, input: input, directory: try attempt.absolute(attempt.directory))
       var found = EmbeddedSubtitles()
       do {
         if let complaint = try await attempt.run(command, input, for: .packaging, blaming: .unreadable).complaint {

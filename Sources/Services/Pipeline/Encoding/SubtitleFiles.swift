@@ -1,5 +1,5 @@
 // Subtitles that come beside a clip. They become WebVTT as they come in, so that a bad file is refused at once and
-// costs no encode; they stay in the store, and every encode of the title publishes them.
+// costs no encode; they stay in the store. A published title gets them at once, and every later encode has them.
 
 import Media
 import Query
@@ -13,14 +13,18 @@ final class SubtitleFiles {
   private static let maxUploads = 4
   private static let maxTracks = 64
   private static let path = "/api/v1/videos/{video_id}/subtitles/{track}"
+  private static let nextEncode = "next_encode"
+  private static let publishTimes = ["now", nextEncode]
   private static let row = "marquee.subtitles WHERE video_id = ? AND track = ?"
 
   private let session: AvailableSession
   private let workers: any Workers
+  private let changes: TrackChanges
   private var uploads = 0
 
-  init(session: AvailableSession, workers: any Workers) {
+  init(session: AvailableSession, workers: any Workers, changes: TrackChanges) {
     self.session = session
+    self.changes = changes
     self.workers = workers
   }
 
@@ -31,9 +35,27 @@ final class SubtitleFiles {
       .compactMap(\.self)
   }
 
-  func webVTT(_ track: SubtitleTrack, of id: String) async throws(QueryFailure) -> String? {
-    try await session.execute("SELECT webvtt FROM \(Self.row)", [.text(id), .text(track.name)]).first?
-      .optional("webvtt")
+  func file(_ track: SubtitleTrack, of id: String) async throws(QueryFailure) -> (webVTT: String, writtenAt: Int64)? {
+    let rows = try await session.execute(
+      "SELECT webvtt, WRITETIME(webvtt) AS written_at FROM \(Self.row)", [.text(id), .text(track.name)])
+    guard let row = rows.first, let text: String = try row.optional("webvtt") else { return nil }
+    return (text, try row.required("written_at"))
+  }
+
+  /// Queues the changes that an encode's assembly may have missed. A held encode is published days later.
+  func queueLateTracks(of title: Publication) async throws(QueryFailure) {
+    let began = title.jobID.jobBeganMicroseconds
+    let rows = try await session.execute(
+      "SELECT track, WRITETIME(webvtt) AS written_at FROM marquee.subtitles WHERE video_id = ? LIMIT \(Self.maxTracks)",
+      [.text(title.videoID)])
+    var removed = title.uploadedSubtitles
+    for row in rows {
+      guard let track = SubtitleTrack(name: try row.required("track")) else { continue }
+      removed.removeAll { $0 == track }
+      let writtenAt: Int64 = try row.optional("written_at") ?? 0
+      if writtenAt > began { try await changes.queue(.subtitles(track), of: title.videoID, contentAt: writtenAt) }
+    }
+    for track in removed { try await changes.queue(.subtitles(track), of: title.videoID, contentAt: nil) }
   }
 
   /// Converts a file on a worker thread.
@@ -48,6 +70,7 @@ final class SubtitleFiles {
   private func put(_ request: WebRequest) async throws -> WebResponse {
     let (id, track) = try Self.named(by: request)
     let encoding = try request.query.optional("encoding")?.text(maxBytes: 40)
+    let isDeferred = try request.query.optional("publish")?.oneOf(Self.publishTimes) == Self.nextEncode
     let busy = Problem.busy("Other subtitles are being converted.")
     guard uploads < Self.maxUploads else { throw busy }
     uploads += 1
@@ -63,9 +86,14 @@ final class SubtitleFiles {
     guard file.webVTT.utf8.count <= SubtitleTrack.maxBytes else {
       throw Self.unreadable("as WebVTT, the file is larger than the limit of 2 MiB")
     }
-    _ = try await session.execute(
+    let insert = SimpleStatement(
       "INSERT INTO marquee.subtitles (video_id, track, webvtt) VALUES (?, ?, ?)",
       [.text(id), .text(track.name), .text(file.webVTT)])
+    if isDeferred {
+      _ = try await session.execute([insert])
+    } else {
+      try await changes.write(insert, isRemoval: false, .subtitles(track), of: id)
+    }
     var response = WebResponse(204)
     if let guess = file.guessedEncoding { response.head.add("Guessed-Encoding", guess) }
     return response
@@ -94,10 +122,13 @@ final class SubtitleFiles {
         query: [
           RouteField(
             "encoding", .string, isRequired: false,
-            "The file's character encoding, such as windows-1251. Default: detected.")
+            "The file's character encoding, such as windows-1251. Default: detected."),
+          RouteField(
+            "publish", .oneOf(Self.publishTimes), isRequired: false,
+            "next_encode leaves the published title as it is, for subtitles of a new cut. Default: now."),
         ],
         answers: [
-          (204, "Stored for the title's next encode. A Guessed-Encoding header names an encoding that was guessed."),
+          (204, "Stored, and queued for publication. A Guessed-Encoding header names an encoding that was guessed."),
           (400, "The video ID or the track name is invalid."),
           (409, "The title has too many subtitle tracks."), (413, "The file is larger than 2 MiB."),
           (422, "The file cannot be read as subtitles."),
@@ -107,20 +138,20 @@ final class SubtitleFiles {
       Route(
         .delete, Self.path, access: .content, operation: "removeSubtitles", summary: "Removes a subtitle track.",
         answers: [
-          (204, "Removed. The title's next encode omits the track."),
+          (204, "Removed, and queued for removal from the published title."),
           (400, "The video ID or the track name is invalid."),
         ]
       ) { request in
         let (id, track) = try Self.named(by: request)
-        _ = try await self.session.execute("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
+        let deletion = SimpleStatement("DELETE FROM \(Self.row)", [.text(id), .text(track.name)])
+        try await self.changes.write(deletion, isRemoval: true, .subtitles(track), of: id)
         return WebResponse(204)
       },
     ]
   }
 
   private static func named(by request: WebRequest) throws(Problem) -> (id: String, track: SubtitleTrack) {
-    let id = request.parameters["video_id"] ?? ""
-    if let problem = VideoID.problem(with: id) { throw .badRequest(problem) }
+    let id = try TrackRoutes.videoID(in: request)
     guard let track = SubtitleTrack(name: request.parameters["track"] ?? "") else {
       throw .badRequest("A track name is a language tag, optionally with .forced or .sdh: en, en.forced, pt-BR.sdh.")
     }

@@ -65,10 +65,13 @@ final class TaskResults {
     // Its end has reached the scheduler, but not the replica that was asked here.
     guard task.state == .done else { throw MediaFailure(.pieceAway, "task \(task.id.number) is not marked as done") }
     guard let piece = task.result else { return nil }
+    let pieces = attempt.context.pieces
+    if let last = pieces.lastDecoded.get(job.id), last.piece == piece, let value = last.value as? Value { return value }
     let bytes = try await disk.contents(of: try await path(of: piece, by: stage), maxBytes: Pieces.maxReadBytes) ?? []
     guard let value = try await attempt.beside({ try? bytes.withReader(decode) }) else {
       throw MediaFailure(.badOutput, "the result of task \(task.id.number) cannot be read")
     }
+    if stage.kind == .timeline || stage.kind == .analysis { pieces.lastDecoded.set(job.id, (piece, value)) }
     return value
   }
 

@@ -4,6 +4,7 @@
 import Base
 import Media
 import Query
+import Titles
 import World
 
 /// Loop-bound.
@@ -152,6 +153,11 @@ final class TaskWorker {
       if try await store.isOutdated(job) { return try await scheduler.fail(task, MediaFailure(.outdated)) }
       try await store.publish(publication, task)
       logger.info("title published", ["job": job.id.description, "video": publication.dashPath])
+      await uploads.remove(usedBy: job)
+    case .success(.dub(let dub)):
+      guard let name = job.recipe.dub, try await store.job(job.id)?.state != .cancelled else { return }
+      try await context.trackChanges.put(dub, as: name, of: job.videoID, byJob: job.id)
+      try await store.complete(task, quality: QualityReport(dub.remarks).json)
       await uploads.remove(usedBy: job)
     case .failure(let failure):
       logger.warning("encode attempt failed", ["task": task.description, "reason": "\(failure)"])

@@ -85,11 +85,12 @@ public final class MediaFiles {
     _ file: PublishedFile, _ grant: MediaAddresses.Grant, _ head: RequestHead, _ steering: SteeredManifest?
   ) async throws -> WebResponse {
     var text = try await source.text(file)
-    if let maxLines = grant.maxLines { text = ManifestCut.cut(text, maxLines: maxLines) }
+    let device = DeviceCapabilities { head.target.parameter($0) }
+    text = ManifestCut.cut(text, maxLines: grant.maxLines, for: device)
     let hasBrowserKeys = head.target.parameters.contains { "\($0.name)=\($0.value)" == Encryption.browserKeysQuery }
     if hasBrowserKeys { text = Encryption.forBrowserKeys(text) }
     text = addresses.addressed(text, for: grant.playback)
-    var name = "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)"
+    var name = "\(grant.file) \(grant.playback) \(grant.maxLines ?? 0) \(hasBrowserKeys)" + device.queryItems.joined()
     if let steering {
       text = steering.applied(to: text)
       name = text

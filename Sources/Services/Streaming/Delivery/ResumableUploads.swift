@@ -190,14 +190,19 @@ final class ResumableUploads {
       try await uploads.rename(upload.partID, to: upload.id)
       completed.set(upload.id, (try await world.disk.status(uploads.path(upload.id)), hash))
     }
-    try await uploads.remove(upload.partID)
-    for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
+    try await removePart(of: upload)
     guard expected.matches(found) else {
       throw Problem(
         422, "digest", "The checksum does not match",
         "The \(found.sizeBytes) bytes received have the SHA-256 \(found.sha256). Upload again from offset 0.")
     }
     return found
+  }
+
+  private func removePart(of upload: Upload) async throws {
+    hashes.remove(upload.partID)
+    try await uploads.remove(upload.partID)
+    for node in others.live() { _ = try? await others.ask(.delete, .upload("\(upload.partID)"), at: node.httpAddress) }
   }
 
   var routes: [Route] {
@@ -238,6 +243,15 @@ final class ResumableUploads {
         }
         let bytes = try await writing(upload) { try await append(request, to: upload, $0) }
         return WebResponse(UploadOffset(offset: bytes))
+      },
+      Route(
+        .delete, path + "/bytes", access: .content, operation: "discardUpload",
+        summary: "Discards an upload that is not complete, which frees its quota.",
+        answers: [(204, "No live node has its bytes any more."), (400, "upload_id is not a UUID.")]
+      ) { [self] request in
+        let upload = try Upload(request, secrets)
+        try await writing(upload) { _ in try await removePart(of: upload) }
+        return WebResponse(204)
       },
       Route(
         .put, path + "/checksum", access: .content, operation: "endUpload",

@@ -16,6 +16,8 @@ enum PlaybackFailure: Error, Equatable, Sendable {
   case notForProfile
   /// The device has none of these, for which the title is encrypted.
   case noCommonDRM([String])
+  /// The device has ruled out every rendition.
+  case noPlayableVideo
   /// The title is published, and no node that holds it is up.
   case noLiveHolder
 }

@@ -1,6 +1,7 @@
 // What clients send. Whom it is for, the frame has read and looked up before (`WebRequest.profile`).
 
 import Base
+import Media
 import Web
 
 /// `POST /api/v1/playback/manifest`.
@@ -12,6 +13,7 @@ struct ManifestRequest: Equatable, Sendable {
     var esn: String?
     /// Such as `widevine_l1`, `clearkey`.
     var drmCapabilities: [String]
+    var capabilities = DeviceCapabilities()
   }
 
   var videoID: String
@@ -27,12 +29,13 @@ struct ManifestRequest: Equatable, Sendable {
   init(_ json: RequestValue) throws(Problem) {
     videoID = try json["video_id"].identifier()
     episodeID = try json.optional("episode_id")?.identifier()
-    let device = try json["device"].object(of: ["type", "esn", "drm_capabilities"])
+    let device = try json["device"].object(
+      of: ["type", "esn", "drm_capabilities"] + DeviceCapabilities.fields.map(\.name))
     self.device = Device(
       type: try device["type"].text(), esn: try device.optional("esn")?.text(),
       drmCapabilities: try (device.optional("drm_capabilities")?.items() ?? []).map { item throws(Problem) in
         try item.text()
-      })
+      }, capabilities: try DeviceCapabilities(device))
   }
 }
 

@@ -1,6 +1,7 @@
 // The playback service over HTTP.
 
 import Base
+import Media
 import Titles
 import Web
 
@@ -24,6 +25,10 @@ extension PlaybackFailure: ProblemConvertible {
         403, "drm", "The device has no supported DRM system",
         "The title needs one of: \(systems.joined(separator: ", ")).",
         pointer: "/device/drm_capabilities")
+    case .noPlayableVideo:
+      Problem(
+        403, "device", "The device cannot play this title",
+        "No rendition fits the codecs, levels and HDR formats that the device has stated.", pointer: "/device")
     case .noLiveHolder:
       Problem(
         503, "no-holder", "The title is temporarily unavailable", "All nodes that store its media are down.",
@@ -113,11 +118,12 @@ extension ManifestRequest {
     RouteField("episode_id", .string, isRequired: false, "For a series. Default: the profile's current episode."),
     RouteField(
       "device",
-      .object([
-        RouteField("type", .string, "Such as smart_tv, phone or web."),
-        RouteField("esn", .string, isRequired: false, "The device's serial number."),
-        RouteField("drm_capabilities", .array(of: .string), isRequired: false, "Such as widevine_l1."),
-      ])),
+      .object(
+        [
+          RouteField("type", .string, "Such as smart_tv, phone or web."),
+          RouteField("esn", .string, isRequired: false, "The device's serial number."),
+          RouteField("drm_capabilities", .array(of: .string), isRequired: false, "Such as widevine_l1."),
+        ] + DeviceCapabilities.fields)),
   ]
 }
 

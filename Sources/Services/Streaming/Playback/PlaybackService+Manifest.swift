@@ -88,7 +88,7 @@ extension PlaybackService {
   }
 
   /// - Parameter seconds: how long its URLs last; nil for as long as usual.
-  /// - Throws: where no live node has the files, or the device has no DRM system for them.
+  /// - Throws: where no live node has the files, or the device has no DRM system or no decoder for them.
   func manifest(
     of grant: PlaybackGrant, _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient,
     lasting seconds: Int64? = nil
@@ -102,17 +102,22 @@ extension PlaybackService {
     let origin = try liveOrigin(holders, reached)
     let variants = try variants(of: encode)
     let drm = try DRM(variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
+    let device = request.device.capabilities
+    let video = Self.videoTracks(variants, grant.plan, device)
+    if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
     let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
-      let query = file == grant.dashPath || file == grant.hlsPath ? Pathway.query(naming: edges) : ""
-      // The published manifests name all renditions; delivery cuts them to the plan.
+      let isManifest = file == grant.dashPath || file == grant.hlsPath
+      let query = isManifest ? Pathway.query(naming: edges, and: device.queryItems) : ""
+      // The published manifests name all tracks; delivery cuts them to the plan and the device.
       let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.maxLines, playback: sessionID)
       let isCached = reached.isBalanced && !file.hasSuffix(".\(PublishedFile.keyType)")
       return (isCached ? reached.mediaOrigin : origin) + addresses.path(grant, pass: pass).text + query
     }
     return Manifest(
       videoID: request.videoID, sessionID: sessionID, dashURL: url(grant.dashPath), hlsURL: url(grant.hlsPath),
-      feature: grant.feature, video: Self.videoTracks(variants, grant.plan), audio: Self.tracks(try encode.audioTracks),
+      feature: grant.feature, video: video,
+      audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
       subtitles: Self.tracks(try encode.subtitleTracks), trickPlayURL: try encode.trickPlayPath.map(url),
       chapters: try encode.chapters?.array ?? [], drm: drm?.json(hls: grant.hlsPath, url: url),
       otherOrigins: origins(of: holders, reached).filter { $0 != origin }, edges: edges)

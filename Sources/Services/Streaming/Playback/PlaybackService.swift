@@ -85,17 +85,18 @@ public final class PlaybackService {
     holders.sorted().filter { $0 != localHostID }.compactMap(directory.liveAddress).map(reached.origin)
   }
 
-  /// The published variants that the plan includes, the best first; without those whose twin it includes.
-  static func videoTracks(_ items: [JSON], _ plan: Plan) -> [Manifest.VideoTrack] {
+  /// The published variants that the plan includes and the device plays, the best first; without those whose twin is
+  /// among them.
+  static func videoTracks(_ items: [JSON], _ plan: Plan, _ device: DeviceCapabilities) -> [Manifest.VideoTrack] {
     var isReplaced = false
     let tracks = items.compactMap { item -> Manifest.VideoTrack? in
       let isBehindTwin = isReplaced
       isReplaced = false
       guard let bitrate = item["bitrate"]?.integer, let resolution = item["resolution"]?.string,
-        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin
+        let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin, device.plays(variant: item)
       else { return nil }
       isReplaced = item["in_place_of"] != nil
-      return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: item["hdr"]?.string)
+      return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
     }
     return tracks.sorted { $0.bitrate > $1.bitrate }
   }

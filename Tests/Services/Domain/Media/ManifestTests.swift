@@ -4,24 +4,24 @@ import Testing
 
 @testable import Media
 
-@Suite struct ManifestTests {
-  /// Two seconds and a half at 24 frames a second, two rungs, one sound.
-  private func title(channels: [Int] = [2]) throws -> PublishedTitle {
-    let plan = try EncodePlan(clip(frames: 60, channels: channels))
-    var videos: [PublishedVideo] = []
-    for (index, rendition) in [plan.renditions[0], plan.renditions[2]].enumerated() {
-      let shots = try [48, 12].map { try FragmentedFile.scan(FragmentedFile.video(plan, rendition.rung, frames: $0)) }
-      videos.append(PublishedVideo(name: "video\(index).mp4", rendition, track: try TrackFile.joined(shots)))
-    }
-    var audios: [PublishedAudio] = []
-    for (index, sound) in plan.audio.enumerated() {
-      let file = try FragmentedFile.scan(FragmentedFile.sound(channels: sound.channels, frames: 130))
-      let track = try file.packedAudio(sound, starts: [0, 48_000, 60_000], timescale: 24_000)
-      audios.append(PublishedAudio(name: "audio\(index).mp4", plan: sound, track: track))
-    }
-    return PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
+/// Two seconds and a half at 24 frames a second, two rungs, one sound.
+func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
+  let plan = try EncodePlan(clip(frames: 60, channels: channels))
+  var videos: [PublishedVideo] = []
+  for (index, rendition) in [plan.renditions[0], plan.renditions[2]].enumerated() {
+    let shots = try [48, 12].map { try FragmentedFile.scan(FragmentedFile.video(plan, rendition.rung, frames: $0)) }
+    videos.append(PublishedVideo(name: "video\(index).mp4", rendition, track: try TrackFile.joined(shots)))
   }
+  var audios: [PublishedAudio] = []
+  for (index, sound) in plan.audio.enumerated() {
+    let file = try FragmentedFile.scan(FragmentedFile.sound(channels: sound.channels, frames: 130))
+    let track = try file.packedAudio(sound, starts: [0, 48_000, 60_000], timescale: 24_000)
+    audios.append(PublishedAudio(name: "audio\(index).mp4", plan: sound, track: track))
+  }
+  return PublishedTitle(rate: plan.timeline.rate, videos: videos, audios: audios)
+}
 
+@Suite struct ManifestTests {
   @Test func audioSpansAreJoinedAtTheirKeptFrames() throws {
     let track = try EncodePlan(clip(frames: 60, channels: [2])).audio[0]
     let file = try FragmentedFile.scan(FragmentedFile.sound(channels: 2, frames: 130))
@@ -35,7 +35,7 @@ import Testing
   }
 
   @Test func aTrackIsDescribedAlikeOnAnotherNode() throws {
-    let made = try title(channels: [6])
+    let made = try publishedTitle(channels: [6])
     var sent = made
     func copy(_ track: PackedTrack) throws -> PackedTrack {
       try track.encoded.withReader { try PackedTrack(from: &$0) }
@@ -65,7 +65,7 @@ import Testing
   }
 
   @Test func subtitlesStandInBothManifests() throws {
-    var title = try title(channels: [])
+    var title = try publishedTitle(channels: [])
     title.subtitles = try ["ger.forced", "pt-BR.sdh"].map {
       PublishedSubtitles(name: "text.webvtt", track: try #require(SubtitleTrack(name: $0)))
     }
@@ -80,7 +80,7 @@ import Testing
 
   /// Thumbnails for a title with so many segments of two seconds.
   private func trickPlay(segments: Int64) throws -> TrickPlay {
-    var title = try title()
+    var title = try publishedTitle()
     title.videos.removeLast()
     title.videos[0].track.segments = (0..<segments).map {
       Segment(range: FileRange(offset: 0, count: 1), typeBytes: 0, startTicks: $0 * 48_000, durationTicks: 48_000)
@@ -130,7 +130,7 @@ import Testing
   }
 
   @Test func lengths() throws {
-    let title = try title()
+    let title = try publishedTitle()
     #expect(title.durationMicroseconds == 2_500_000)
     #expect(title.segmentMicroseconds == 2_000_000)
     #expect(decimalSeconds(microseconds: 2_002_000) == "2.002000")
@@ -139,7 +139,7 @@ import Testing
   }
 
   @Test func theMPD() throws {
-    let title = try title()
+    let title = try publishedTitle()
     let expected = """
       <?xml version="1.0" encoding="UTF-8"?>
       <MPD xmlns="urn:mpeg:dash:schema:mpd:2011" xmlns:cenc="urn:mpeg:cenc:2013" \
@@ -183,7 +183,7 @@ import Testing
   }
 
   @Test func theMultivariantPlaylist() throws {
-    let title = try title(channels: [6])
+    let title = try publishedTitle(channels: [6])
     let text = title.multivariantPlaylist(
       videoPlaylists: ["v0.m3u8", "v1.m3u8"], audioPlaylists: ["a0.m3u8", "a1.m3u8"])
     let expected = """
@@ -210,14 +210,14 @@ import Testing
 
       """
     #expect(text == expected)
-    let silent = try self.title(channels: [])
+    let silent = try publishedTitle(channels: [])
     let alone = silent.multivariantPlaylist(videoPlaylists: ["v0.m3u8", "v1.m3u8"], audioPlaylists: [])
     #expect(!alone.contains("AUDIO") && alone.contains("CODECS=\"avc1.64001f\""))
     #expect(!silent.dashManifest.contains("audio"))
   }
 
   @Test func theDolbyGroupHasEveryMemberOfTheAACGroup() throws {
-    var title = try title(channels: [6, 2])
+    var title = try publishedTitle(channels: [6, 2])
     var dolby = title.audios[1]
     dolby.plan.format = .eac3
     dolby.track.header.codec = "ec-3"
@@ -237,7 +237,7 @@ import Testing
 
   /// The title with one video track, whose segments have these lengths and bitrates.
   private func title(segments: [(seconds: Int64, kbps: Int64)], channels: [Int] = []) throws -> PublishedTitle {
-    var title = try title(channels: channels)
+    var title = try publishedTitle(channels: channels)
     title.videos.removeLast()
     title.videos[0].track.segments = segments.map { seconds, kbps in
       Segment(
@@ -265,7 +265,7 @@ import Testing
 
   /// What is left is what would have been written without the rungs that are not.
   @Test func manifestsAreCutToAPlan() throws {
-    let title = try title()
+    let title = try publishedTitle()
     let smaller = PublishedTitle(rate: title.rate, videos: [title.videos[1]], audios: title.audios)
     func playlist(_ title: PublishedTitle, _ names: [String]) -> String {
       title.multivariantPlaylist(videoPlaylists: names, audioPlaylists: ["a0.m3u8"])
@@ -284,7 +284,7 @@ import Testing
   }
 
   @Test func eachLadderIsASetOfItsOwn() throws {
-    var title = try title()
+    var title = try publishedTitle()
     title.videos += title.videos
     for index in [2, 3] { title.videos[index].coding = Coding(codec: .hevc, hdr: .hdr10) }
     let mpd = ManifestCut.cut(title.dashManifest, maxLines: 480)
@@ -302,8 +302,8 @@ import Testing
   }
 
   @Test func aKeyHasAnAddressAndIsNoFile() throws {
-    var title = try title()
-    title.encryption = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16)))
+    var title = try publishedTitle()
+    title.keySignals = Encryption(.cbcs, videoID: "film", key: ContentKey(Array(repeating: 7, count: 16))).signals
     let playlist = title.mediaPlaylist(of: title.videos[0])
     #expect(
       playlist.contains(Encryption.keyName(of: "film", isLicensed: false).name)
@@ -314,7 +314,7 @@ import Testing
   }
 
   @Test func theMediaPlaylist() throws {
-    let title = try title()
+    let title = try publishedTitle()
     let text = title.mediaPlaylist(of: title.videos[0])
     let ranges = title.videos[0].track.segments.map { "\($0.fragment.count)@\($0.fragment.offset)" }
     let expected = """

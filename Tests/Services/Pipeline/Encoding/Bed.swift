@@ -133,6 +133,10 @@ final class BedSharedFiles: SharedFiles {
     guard let file = files[path] else { throw SharedFileFailure("cannot be read") }
     return file
   }
+
+  func read(_ path: String, maxBytes: Int) async throws(SharedFileFailure) -> [UInt8] {
+    throw SharedFileFailure("cannot be read")
+  }
 }
 
 extension TestBed {

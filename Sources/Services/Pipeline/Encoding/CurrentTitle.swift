@@ -1,0 +1,39 @@
+// A title as it is published now, whichever release has encoded it.
+
+import Base
+import Media
+import MediaStore
+import Query
+import Titles
+import World
+
+/// Loop-bound.
+struct CurrentTitle {
+  let row: EncodeRow
+  let title: PublishedTitle
+  let protection: Recipe.Protection?
+  let drmSystems: [DRMSystem]
+
+  /// Nil if it is not published.
+  init?(_ videoID: String, _ context: EncodingContext) async throws {
+    guard let row = try await context.trackChanges.encode(of: videoID),
+      let dash = PublishedFile(name: try row.dashPath ?? ""), let hls = PublishedFile(name: try row.hlsPath ?? "")
+    else { return nil }
+    self.row = row
+    let mpd = try await context.files.text(dash)
+    var playlists: [String] = []
+    for file in Set(PublishedFile.named(in: try await context.files.text(hls))).sorted(by: { $0.name < $1.name }) {
+      playlists.append(try await context.files.text(file))
+    }
+    let audioTracks = try row.audioTracks
+    title = try await context.world.workers.run { [playlists] in
+      Result { try StoredManifests(mpd: mpd, mediaPlaylists: playlists).title(audioTracks: audioTracks) }
+    }.get()
+    let top = try row.variants.first
+    protection = top?["protection"]?.string.flatMap(Recipe.Protection.init)
+    drmSystems = top?["drm_systems"]?.array?.compactMap { $0.string.flatMap(DRMSystem.init) } ?? []
+  }
+
+  /// The same for titles whose tracks are encrypted alike.
+  var encryptionName: String { ([protection?.rawValue ?? "none"] + drmSystems.map(\.rawValue)).joined(separator: " ") }
+}

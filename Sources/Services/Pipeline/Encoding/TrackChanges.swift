@@ -1,0 +1,183 @@
+// Changes to the audio and subtitles of published titles. A change is acknowledged once it is in this queue, and
+// `TrackUpdater` publishes it. The content is in the tables `subtitles` and `dubs`, from which a later encode of the
+// title gets it too.
+
+import Base
+import Media
+import Query
+import Titles
+import Web
+import World
+
+struct TrackChange {
+  let videoID: String
+  let track: TitleTrack
+  /// The timestamp of the row with its content, which may reach a replica later than the change. Nil for a removal.
+  let contentAt: Int64?
+  /// Its own row's timestamp.
+  let queuedAt: Int64
+  /// Why it has not been published yet.
+  let problem: String?
+}
+
+/// Loop-bound.
+final class TrackChanges {
+  static let maxDubs = 32
+  private static let row = "queue = 0 AND video_id = ? AND type = ? AND track = ?"
+  private static let insertDub = "INSERT INTO marquee.dubs (video_id, track, dub) VALUES (?, ?, ?)"
+  /// Longer than an encode may be held.
+  private static let removalSeconds = 45 * 86_400
+
+  private let session: AvailableSession
+  private let exactSession: Session
+  private let directory: any EncodingDirectory
+
+  init(session: Session, clock: any Clock, directory: any EncodingDirectory) {
+    self.session = AvailableSession(session: session, clock: clock)
+    exactSession = session
+    self.directory = directory
+  }
+
+  /// Below that level, the node that would publish a change may not know how.
+  var isEnabled: Bool { directory.featureLevel >= .four }
+
+  // MARK: The queue
+
+  /// Writes a track's content, or deletes it, and queues the change.
+  func write(_ content: SimpleStatement, isRemoval: Bool, _ track: TitleTrack, of videoID: String)
+    async throws(QueryFailure)
+  {
+    let now = session.nextTimestamp()
+    _ = try await session.execute(content, timestampMicroseconds: now)
+    if isEnabled { try await queue(track, of: videoID, contentAt: isRemoval ? nil : now) }
+  }
+
+  func queue(_ track: TitleTrack, of videoID: String, contentAt: Int64?) async throws(QueryFailure) {
+    _ = try await session.execute(
+      "UPDATE marquee.track_changes SET content_at = ? WHERE \(Self.row)",
+      [.bigint(contentAt ?? 0), .text(videoID), .text(track.type), .text(track.name)])
+  }
+
+  /// Queues the dubs for an encode that was just published, and the removals since its job began.
+  func queueAudio(of title: Publication) async throws(QueryFailure) {
+    let rows = try await session.execute(
+      "SELECT track, dub, WRITETIME(dub) AS written_at FROM marquee.dubs WHERE video_id = ?", [.text(title.videoID)])
+    for row in rows {
+      let writtenAt: Int64 = try row.required("written_at")
+      let isRemoval = try (row.required("dub") as Blob).bytes.isEmpty
+      guard let name = AudioTrackName(name: try row.required("track")),
+        !isRemoval || writtenAt > title.jobID.jobBeganMicroseconds
+      else { continue }
+      try await queue(.audio(name), of: title.videoID, contentAt: writtenAt)
+    }
+  }
+
+  /// The first title after this one that has changes.
+  func title(after last: String) async throws(QueryFailure) -> String? {
+    try await session.execute(
+      "SELECT video_id FROM marquee.track_changes WHERE queue = 0 AND video_id > ? LIMIT 1", [.text(last)]
+    ).first?.required("video_id")
+  }
+
+  func pending(of videoID: String) async throws(QueryFailure) -> [TrackChange] {
+    let rows = try await session.execute(
+      "SELECT type, track, content_at, problem, WRITETIME(content_at) AS queued_at FROM marquee.track_changes"
+        + " WHERE queue = 0 AND video_id = ? LIMIT 500", [.text(videoID)])
+    var changes: [TrackChange] = []
+    for row in rows {
+      guard let track = TitleTrack(type: try row.required("type"), name: try row.required("track")),
+        let contentAt: Int64 = try row.optional("content_at")
+      else { continue }
+      changes.append(
+        TrackChange(
+          videoID: videoID, track: track, contentAt: contentAt > 0 ? contentAt : nil,
+          queuedAt: try row.required("queued_at"), problem: try row.optional("problem")))
+    }
+    return changes
+  }
+
+  /// A change of the same track that was queued meanwhile stays.
+  func finish(_ change: TrackChange) async throws(QueryFailure) {
+    try await write("DELETE FROM marquee.track_changes", [], to: change)
+  }
+
+  func note(_ problem: String, of change: TrackChange) async throws(QueryFailure) {
+    try await write("UPDATE marquee.track_changes SET problem = ?", [.text(problem)], to: change)
+  }
+
+  private func write(_ text: String, _ values: [CQLValue], to change: TrackChange) async throws(QueryFailure) {
+    let key: [CQLValue] = [.text(change.videoID), .text(change.track.type), .text(change.track.name)]
+    _ = try await session.execute(
+      SimpleStatement("\(text) WHERE \(Self.row)", values + key), timestampMicroseconds: change.queuedAt)
+  }
+
+  // MARK: Dubs
+
+  /// It is dated at its job's start, so it does not undo a removal that came during the job.
+  func put(_ dub: Dub, as name: AudioTrackName, of videoID: String, byJob jobID: UUID) async throws(QueryFailure) {
+    let content = SimpleStatement(Self.insertDub, [.text(videoID), .text(name.name), .blob(dub.encoded)])
+    _ = try await session.execute(content, timestampMicroseconds: jobID.jobBeganMicroseconds)
+    try await queue(.audio(name), of: videoID, contentAt: jobID.jobBeganMicroseconds)
+  }
+
+  func removeAudio(_ name: AudioTrackName, of videoID: String) async throws(QueryFailure) {
+    let removal = SimpleStatement(
+      "\(Self.insertDub) USING TTL \(Self.removalSeconds)", [.text(videoID), .text(name.name), .blob([])])
+    try await write(removal, isRemoval: true, .audio(name), of: videoID)
+  }
+
+  /// Its `dub` is nil if the track was removed.
+  func audio(_ name: AudioTrackName, of videoID: String) async throws -> (dub: Dub?, writtenAt: Int64)? {
+    let rows = try await session.execute(
+      "SELECT dub, WRITETIME(dub) AS written_at FROM marquee.dubs WHERE video_id = ? AND track = ?",
+      [.text(videoID), .text(name.name)])
+    guard let row = rows.first else { return nil }
+    let bytes = try (row.required("dub") as Blob).bytes
+    return (bytes.isEmpty ? nil : try bytes.withReader { try Dub(from: &$0) }, try row.required("written_at"))
+  }
+
+  // MARK: The title's row
+
+  /// A change that was made to an older row would be lost, so this needs a quorum.
+  func encode(of videoID: String) async throws(QueryFailure) -> EncodeRow? {
+    let read = EncodeTable.read(.tracks, of: videoID)
+    let isAlone = directory.members().count == 1 && !directory.isStoreExternal
+    return try read.decode(
+      await exactSession.execute(read.statement.text, read.statement.values, consistency: isAlone ? .one : .localQuorum)
+    )
+  }
+
+  /// Writes just after the row that was read, so that an encode that was published meanwhile wins. If two nodes update
+  /// one row, the one that has seen more changes wins.
+  func update(_ row: EncodeRow, with statement: SimpleStatement, changeCount: Int) async throws(QueryFailure) {
+    let timestamp = (try row.writtenAtMicroseconds ?? 0) + Int64(changeCount)
+    _ = try await session.execute(statement, timestampMicroseconds: timestamp)
+  }
+
+  static let tables = [
+    ServiceTable(
+      "marquee.track_changes",
+      """
+      The audio and subtitle tracks that wait to be changed in a published title, all in queue 0. content_at is the
+      timestamp of the track's row in dubs or subtitles, or 0 for a removal.
+      """,
+      """
+      (queue INT, video_id TEXT, type TEXT, track TEXT, content_at BIGINT, problem TEXT, PRIMARY KEY ((queue),
+      video_id, type, track)) WITH default_time_to_live = 604800 AND gc_grace_seconds = 10800
+      """),
+    ServiceTable(
+      "marquee.dubs",
+      """
+      Audio that was added to a published title: its files and their segments. A later encode keeps it if it fits. An
+      empty dub records that the track was removed, for the jobs that were under way then.
+      """,
+      """
+      (video_id TEXT, track TEXT, dub BLOB, PRIMARY KEY ((video_id), track))
+      """),
+  ]
+}
+
+extension UUID {
+  /// A job's ID has the time of its creation.
+  var jobBeganMicroseconds: Int64 { (TimeUUIDs.milliseconds(of: self) ?? 0) * 1000 }
+}

@@ -1,0 +1,77 @@
+// The queue of track changes, when other writes overtake them.
+
+import Base
+import Media
+import Testing
+import Titles
+
+@testable import Encoding
+
+@Suite struct TrackChangesTests {
+  private let bed = Bed()
+  private let german = AudioTrackName(language: "de", kind: .main)
+  private var changes: TrackChanges { bed.service.context.trackChanges }
+
+  private func addDub(byJob job: UUID? = nil) throws {
+    let dub = Dub(tracks: [], remarks: [], durationMicroseconds: 1, encryptionName: "none")
+    try bed.run { try await changes.put(dub, as: german, of: "film", byJob: job ?? bed.newID) }
+  }
+
+  private func pending() throws -> [TrackChange] { try bed.run { try await changes.pending(of: "film") } }
+
+  private func publish(_ dashPath: String, job: UUID? = nil, uploaded: [SubtitleTrack] = []) throws {
+    bed.clock.advance(.seconds(1))
+    var title = Publication(
+      videoID: "film", title: nil, jobID: job ?? bed.newID, attemptID: bed.newID, dashPath: dashPath, hlsPath: "a.m3u8",
+      segmentMilliseconds: 2000, durationMilliseconds: 9000)
+    title.uploadedSubtitles = uploaded
+    try bed.run { try await bed.service.context.store.publish(title, TaskID(job: title.jobID, number: 0)) }
+  }
+
+  @Test func aChangeThatIsQueuedDuringAnUpdateStays() throws {
+    try addDub()
+    let first = try #require(try pending().first)
+    try bed.run { try await changes.removeAudio(german, of: "film") }
+    bed.clock.advance(.seconds(1))
+    try bed.run { try await changes.finish(first) }
+    #expect(try pending().map(\.contentAt) == [nil])
+  }
+
+  @Test func anEncodeThatIsPublishedDuringAnUpdateWinsAndGetsTheDubs() throws {
+    try publish("first.mpd")
+    try addDub()
+    let change = try #require(try pending().first)
+    let row = try #require(try bed.run { try await changes.encode(of: "film") })
+    try publish("second.mpd")
+    bed.clock.advance(.seconds(1))
+    let update = EncodeTable.set(
+      manifests: ManifestURLs(dash: "dubbed.mpd", hls: "b.m3u8"), variants: .null, audioTracks: .null,
+      subtitleTracks: .null, quality: .null, of: "film")
+    try bed.run { try await changes.update(row, with: update, changeCount: 1) }
+    try bed.run { try await changes.finish(change) }
+    #expect(bed.store.rows("SELECT dash_path FROM marquee.encodes") == ["second.mpd"])
+    #expect(try pending().map(\.contentAt) == [change.contentAt])
+  }
+
+  @Test func jobsThatWereUnderWayDoNotUndoARemoval() throws {
+    let job = bed.newID
+    bed.clock.advance(.seconds(1))
+    try bed.run { try await changes.removeAudio(german, of: "film") }
+    try addDub(byJob: job)
+    #expect(try #require(try bed.run { try await changes.audio(german, of: "film") }).dub == nil)
+    for change in try pending() { try bed.run { try await changes.finish(change) } }
+    try publish("later.mpd")
+    #expect(try pending().isEmpty)
+    let french = try #require(SubtitleTrack(name: "fr"))
+    try publish("held.mpd", job: job, uploaded: [french])
+    #expect(try pending().map(\.track) == [.audio(german), .subtitles(french)])
+  }
+
+  @Test func nothingIsQueuedBelowFeatureLevel4() throws {
+    try addDub()
+    for change in try pending() { try bed.run { try await changes.finish(change) } }
+    bed.members.featureLevel = .three
+    try publish("first.mpd")
+    #expect(try pending().isEmpty)
+  }
+}
