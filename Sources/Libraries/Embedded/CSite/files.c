@@ -89,6 +89,9 @@ static const csite_file files[] = {
   {"desk/titles.js", (const unsigned char[]){
 #embed "../../../UI/Site/desk/titles.js"
   , 0}},
+  {"desk/tracks.js", (const unsigned char[]){
+#embed "../../../UI/Site/desk/tracks.js"
+  , 0}},
   {"desk/transfer.js", (const unsigned char[]){
 #embed "../../../UI/Site/desk/transfer.js"
   , 0}},

@@ -99,7 +99,7 @@ function drawJob(job, route, onChange) {
 /** In the form of an interim report. @param {Json} job @param {string} route @returns {Promise<Json>} */
 async function finalReport(job, route) {
   const remarks = job.quality?.remarks ?? []
-  if (!["held", "published"].includes(job.state)) return {remarks, shots: []}
+  if (job.recipe.dub || !["held", "published"].includes(job.state)) return {remarks, shots: []}
   const source = job.state === "held" ? `${route}/held` : path`/api/v1/videos/${job.video_id}/encoding`
   const encoding = await ask("GET", source).catch(unlessMissing)
   if (encoding?.job_id !== job.job_id || !encoding?.report) return {remarks, shots: [], isGone: true}

@@ -1,14 +1,14 @@
 // @ts-check
-// A title's video, subtitles and artwork.
+// A title's video and artwork.
 import {fill, h} from "../frame/dom.js"
-import {field, select} from "../frame/forms.js"
-import {notice} from "../frame/notice.js"
+import {select} from "../frame/forms.js"
 import {ask, exchange, unlessMissing} from "../staff/api.js"
 import {Feed, patch} from "../staff/live.js"
 import {hint} from "../staff/parts.js"
 import {isOver} from "./inbox.js"
-import {button, capitalized, fileButton, jobLink, livePanel, moment, path, prompt, query, section} from "./parts.js"
+import {button, capitalized, fileButton, jobLink, moment, path, section} from "./parts.js"
 import {Preview} from "./preview.js"
+import {Tracks} from "./tracks.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
@@ -16,7 +16,7 @@ const MAX_JOBS = 3
 const UPLOAD_SECONDS = 120
 const POSTER_SHAPE = 2 / 3
 
-/** The video of a film, or of one episode of a series, with its jobs and subtitles. */
+/** The video of a film, or of one episode of a series, with its jobs and its tracks. */
 export class Video {
   #chooser = h("div")
   #facts = h(".stack")
@@ -33,9 +33,7 @@ export class Video {
     this.id = episodeID || titleID
     this.preview = new Preview(signal)
     this.element = section("Video", this.#chooser, this.preview.element, this.#facts)
-    const tracks = subtitles(() => this.id, signal)
-    this.subtitles = tracks.element
-    this.refreshSubtitles = tracks.refresh
+    this.tracks = new Tracks(() => this.id, () => this.#jobs.refresh(), signal)
     this.#jobs.run(signal, () => this.#update(signal))
   }
 
@@ -47,7 +45,7 @@ export class Video {
     const choose = (id = "") => {
       this.id = id
       this.#jobs.refresh()
-      this.refreshSubtitles()
+      this.tracks.refresh()
     }
     if (!options.some(([id]) => id === this.id)) choose(options[0]?.[0] ?? this.titleID)
     this.#chooser.hidden = !options.length
@@ -59,12 +57,13 @@ export class Video {
     const id = this.id
     /** @type {Json[]} */
     const jobs = this.#jobs.value?.jobs.filter((/** @type {Json} */ job) => job.video_id === id) ?? []
-    const wanted = JSON.stringify([id, jobs.filter(isOver).map(job => [job.job_id, job.state])])
+    const wanted = JSON.stringify([id, jobs.filter(isOver).map(job => [job.job_id, job.state]), this.tracks.changeCount])
     if (wanted !== this.#readFor) {
       try {
         const encoding = await ask("GET", path`/api/v1/videos/${id}/encoding`).catch(unlessMissing)
         if (id !== this.id || signal.aborted) return
         if (encoding?.job_id !== this.#encoding?.job_id || !encoding?.job_id) this.preview.show(encoding)
+        this.tracks.show(encoding)
         this.#encoding = encoding
         this.#readFor = wanted
         this.#failure = ""
@@ -74,41 +73,19 @@ export class Video {
     }
     const published = this.#encoding
     patch(this.#facts, h(".stack", h("p.alert", this.#failure), !published && hint("It has no published encode."),
-      h("ul.jobs", jobs.slice(0, MAX_JOBS).map(job => h("li", jobLink(job, `Encode of ${moment(job.created_at_ms)}`),
-        `: ${job.state === "published" && job.job_id !== published?.job_id ? "replaced" : job.state}`,
-        !isOver(job) && `, ${job.progress_percent}%`))),
+      h("ul.jobs", jobs.slice(0, MAX_JOBS).map(job => jobLine(job, published))),
       h(".actions",
         h("a.button.small", {href: path`/desk/upload?id=${id}`}, published ? "Replace the video" : "Upload a video"),
         published?.job_id && h("a.button.small", {href: path`/desk/encode?job=${published.job_id}`}, "Report"))))
   }
 }
 
-/** @param {() => string} videoID @param {AbortSignal} signal */
-function subtitles(videoID, signal) {
-  const route = () => path`/api/v1/videos/${videoID()}/subtitles`
-  /** @param {File[]} files */
-  function add([file]) {
-    const guess = file.name.match(/\.([a-z]{2,3}(-\w+)?(\.forced|\.sdh)?)\.\w+$/)?.[1]
-    prompt("Add subtitles", [
-      field("Track, such as en, en.forced or pt-BR.sdh", "track", {value: guess}),
-      field("Encoding", "encoding", {required: false, placeholder: "Detected"}),
-    ], "Add the track", async ({track, encoding}) => {
-      const url = `${route()}/${encodeURIComponent(track.trim())}?${query({encoding})}`
-      const guessed = (await exchange("PUT", url, file, {seconds: UPLOAD_SECONDS})).headers.get("Guessed-Encoding")
-      notice(guessed ? `Added. The file is not UTF-8, and was read as ${guessed}.` : "Added.")
-      panel.refresh()
-    })
-  }
-  /** @param {string} track */
-  const remove = track => prompt(`Remove the track ${track}`, h("p", "The next encode will not have it."),
-    "Remove the track", () => ask("DELETE", `${route()}/${track}`).then(panel.refresh), {isDanger: true})
-  const panel = livePanel("Subtitles", route, 30, ({tracks}) => [
-    h("ul.lines", tracks.map((/** @type {string} */ track) =>
-      h("li", h("span.text", track), button("Remove", `track ${track}`, () => remove(track))))),
-    hint("A change takes effect with the next encode. Subtitles inside the source are kept as well."),
-  ], signal)
-  panel.element.append(h(".actions", fileButton("Add subtitles", {accept: ".srt,.vtt,.ass,.ssa"}, add)))
-  return panel
+/** @param {Json} job @param {Json | undefined} published */
+function jobLine(job, published) {
+  const {dub} = job.recipe
+  const isReplaced = job.state === "published" && !dub && job.job_id !== published?.job_id
+  return h("li", jobLink(job, `${dub ? `Dub ${dub}` : "Encode"} of ${moment(job.created_at_ms)}`),
+    `: ${isReplaced ? "replaced" : job.state}`, !isOver(job) && `, ${job.progress_percent}%`)
 }
 
 /** @param {string} id @param {Video} video @param {AbortSignal} signal */

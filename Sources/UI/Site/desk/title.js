@@ -105,7 +105,7 @@ class Editor {
     const video = this.#video = new Video(id, parameter("episode"), signal)
     this.#refreshes = [checks.refresh, history.refresh]
     fill(this.#side, checks.element, video.element, licences(id, checks.refresh, signal), artwork(id, video, signal))
-    fill(this.#belowForm, video.subtitles, history.element)
+    fill(this.#belowForm, video.tracks.element, history.element)
   }
 
   #drawPublication() {

@@ -67,6 +67,8 @@ function orderForm(transfer, videoID) {
     select("Encoder effort", "preset", PRESETS, earlier?.recipe.preset ?? ""),
     field("Audio map, if the channels have no labels", "audio_map",
       {value: earlier?.recipe.audio_map ?? "", placeholder: "en=1-6 de=7,8", required: false}),
+    field("Stream of bitmap subtitles to burn in", "burn_subtitles",
+      {value: earlier?.recipe.burn_subtitles ?? "", type: "number", min: 0, placeholder: "None", required: false}),
     h(".stack", checkbox("Make a fast rendition first", "quick_first", earlier?.recipe.quick_first),
       checkbox(videoID ? "Encrypt it, if it is not already" : "Encrypt it", "protection", !!earlier?.recipe.protection),
       !videoID && checkbox("If a title has this ID, give it this video", "replaces")),
@@ -75,6 +77,7 @@ function orderForm(transfer, videoID) {
     recipe: {
       preset: values.preset || undefined, quick_first: values.quick_first ? true : undefined,
       protection: values.protection ? "cenc" : undefined, audio_map: values.audio_map?.trim() || undefined,
+      burn_subtitles: values.burn_subtitles ? Number(values.burn_subtitles) : undefined,
     },
   }), {describe})
 }

@@ -61,7 +61,7 @@ const WORDS = [
   ["list-full marks-full", () => t("There’s no room for more. Remove a few titles first."), list],
   ["downloads downloads-returned no-download", () => t("This can’t be downloaded right now."), home],
   ["drm", () => t("This browser can’t get a licence for this title. Try another browser, or try again.")],
-  ["format", () => t("This browser can’t play this title. Try a newer one."), home],
+  ["format device", () => t("This browser can’t play this title. Try a newer one."), home],
   ["decode", () => t("The picture broke up. We can pick up where you were.")],
 ]
 const BY_KIND = new Map(WORDS.flatMap(([kinds, ...words]) => kinds.split(" ").map(kind => [kind, words])))

@@ -15,8 +15,10 @@ export async function readTracks(text, url) {
     .filter(ladder => ladder.length && (!ladder[0].isHDR || matchMedia("(dynamic-range: high)").matches))
   if (!ladders.length) throw new Problem("format")
   const protections = [...sets[0].querySelectorAll("ContentProtection")]
+  // A programme's E-AC-3 follows its 5.1 in AAC. The menu has one entry for both.
+  const sounds = of("audio").flat().filter(plays).filter((one, at, all) => one.channels <= 2 || !all[at + 1]?.type.includes("ec-3"))
   return {
-    rungs: await thriftiest(ladders), sounds: of("audio").flat().filter(plays), subtitles: of("text").flat(),
+    rungs: await thriftiest(ladders), sounds, subtitles: of("text").flat(),
     protection: {
       keyID: protections[0]?.getAttribute("cenc:default_KID"),
       boxes: protections.map(one => atob(one.textContent)).join(""),
