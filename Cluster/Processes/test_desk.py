@@ -156,7 +156,12 @@ def takes_artwork_and_subtitles(desk, directory, token):
     desk.find("image", "The logo")
     desk.attach("Add subtitles", cues)
     desk.click("button", "Add the track")
-    desk.find("button", "Remove track de")
+    desk.find("button", "Remove subtitles de")
+    length = next(one["duration_ms"] for one in api("GET", "videos", token)["titles"] if one["video_id"] == "bunny")
+    ffmpeg("-f", "lavfi", "-i", f"sine=d={length / 1000}", directory / "bunny.de.wav")
+    desk.attach("Add a dub", directory / "bunny.de.wav")
+    desk.click("button", "Add the track")
+    wait_until(lambda: desk.all("button", "Remove audio de"), 120, "the dub is published")
     assert api("GET", "catalog/bunny", token)["markers"] == [{"kind": "intro", "from_ms": 0, "to_ms": 2500}]
 
 
