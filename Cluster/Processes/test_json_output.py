@@ -165,7 +165,14 @@ def content(user, directory):
     encode = user.check("encode --video-id film --profile fixed_ladder --preset veryfast", clip)
     assert encode["encoding"]["manifests"]["hls"].startswith("https://")
     assert [job["job_id"] for job in user.check("jobs")["jobs"]] == [encode["job_id"]]
+    assert user.check("job wait", encode["job_id"])["state"] == "published"
+    user.check("upload discard", encode["job_id"])
     assert [title["video_id"] for title in user.check("titles")["titles"]] == ["film"]
+    (directory / "cues.srt").write_text("00:00:00,000 --> 00:00:01,000\nHallo\n")
+    assert (
+        user.check("track add film de cues.srt")["subtitle_tracks"] == user.check("track list film")["subtitle_tracks"]
+    )
+    assert not user.check("track remove film subtitles de")["subtitle_tracks"]
     user.check("report film --output report.html")
     assert "<html" in (directory / "report.html").read_text()
 

@@ -1,19 +1,21 @@
 """How masters reach the workers: uploads that resume or are refused early, and folders that the nodes share."""
 
 import gzip
+import json
 import os
 import re
 import socket
 import socketserver
 import subprocess
 import threading
+import uuid
 from contextlib import contextmanager, suppress
 from urllib.parse import urljoin
 
 import fleet
 import harness
 from cluster import MARQUEE, address, request, wait_until
-from test_bad_clips import encode, load_schema
+from test_bad_clips import USER, encode, load_schema
 from test_media_store import folder, short_clip
 from titles import FILM, Title, beeps, ffmpeg, flashes
 
@@ -69,6 +71,20 @@ def test_the_same_command_resumes_an_upload(directory):
         said = cluster.marquee(*encode_words(cluster, source))
         arrived = re.search(r"resuming the upload: ([\d.]+) MiB of 40.0 MiB", said)
         assert arrived and 16 <= float(arrived[1]) <= 20 and "published as film" in said, said
+
+
+def test_an_incomplete_upload_is_discarded_on_every_node(directory):
+    upload = uuid.uuid4()
+    with harness.running_cluster(directory, 2) as cluster:
+        load_schema()
+
+        def send(method, node, user, query="", body=None):
+            url = f"http://{address(node)}:8080/api/v1/uploads/{upload}/bytes{query}"
+            return request(method, url, body, token=cluster.token(user, "content"))
+
+        send("PUT", 1, USER, "?offset=0", b"12345")
+        assert send("DELETE", 2, uuid.uuid4())[0] == 204 and json.loads(send("GET", 1, USER)[2])["offset"] == 5
+        assert send("DELETE", 2, USER)[0] == 204 and json.loads(send("GET", 1, USER)[2])["offset"] == 0
 
 
 def test_a_source_that_does_not_fit_is_refused_before_its_first_byte(directory):
