@@ -4,6 +4,7 @@ film     two hours of small frames on three nodes, one of them lost halfway; the
 master   costs per frame of 1080p ProRes, and the time that they imply for a real master
 scratch  disk space for an upload of 4 GB
 quick    the quick rendition beside one plain transcode
+tracks   subtitles for a published title of 30 minutes, beside its encode
 """
 
 import argparse
@@ -31,7 +32,7 @@ from cluster import MARQUEE, Cluster, expect, wait_until
 from encode_tasks import Task, task_records
 from encodes import ask, ffmpeg, published, running
 
-PARTS = ["film", "master", "scratch", "quick"]
+PARTS = ["film", "master", "scratch", "quick", "tracks"]
 CORES = 64
 # The real master: two hours, with eight 5.1 tracks in 64 spans and 360 chunks.
 MASTER_SECONDS = 7200
@@ -105,6 +106,13 @@ class Run:
     cpu_seconds: float = 0
     # By stage, the most anonymous memory that a node had, in bytes.
     peaks: dict[str, int] = field(default_factory=dict)
+    # The same with the pages of the binary and its libraries.
+    resident_peak: int = 0
+
+
+def resident_peak(cluster: Cluster, node: int) -> int:
+    status = Path(f"/proc/{cluster.pid(node)}/status").read_text()
+    return 1024 * int(re.findall(r"VmHWM:\s*(\d+)", status)[0])
 
 
 def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
@@ -125,14 +133,18 @@ def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
     follow(cluster, run.job, look, 3)
     expect(3 not in nodes, "the job ended before a node was killed")
     run.cpu_seconds += cluster.cpu_seconds(nodes, with_tools=True)
+    run.resident_peak = max(resident_peak(cluster, node) for node in nodes)
     ended = time.monotonic()
     print(f"{source.stem}: {ended - began:.0f} s, {run.cpu_seconds:.0f} CPU s")
-    print("  a node's peak, MiB: " + ", ".join(f"{stage} {peak / 2**20:.1f}" for stage, peak in run.peaks.items()))
+    print(f"  a node's resident peak: {run.resident_peak / 2**20:.1f} MiB")
+    print("  its anonymous peak, MiB: " + ", ".join(f"{stage} {peak / 2**20:.1f}" for stage, peak in run.peaks.items()))
     print(
         "  seconds left at each quarter, shown and true:",
         *(f"{left}/{ended - at:.0f}" for at, left in forecasts),
         flush=True,
     )
+    times = (f"{kind} {sum(found):.1f}/{max(found):.0f}" for kind, found in by_kind(run.job).items())
+    print(f"  seconds of all tasks of a kind, and of the longest: {', '.join(times)}", flush=True)
     return run
 
 
@@ -201,15 +213,11 @@ def film_bars(directory: Path, shots: int) -> list[Bar]:
         tracks = (len(title["audio_tracks"]), len(title["subtitle_tracks"]))
         expect(tracks == (2, 20) and len(figures["shots"]) >= shots * 0.99, (tracks, len(figures["shots"])))
         times = by_kind(run.job)
-        print(f"  {len(figures['shots'])} shots; seconds of all tasks of a kind, and of the longest:")
-        print(
-            "  " + ", ".join(f"{kind} {sum(found):.0f}/{max(found):.0f}" for kind, found in times.items()), flush=True
-        )
         chain = longest_chain({kind: max(found) for kind, found in times.items()})
         return [
             Bar("audio offset at the end, ms", audio_offset_ms(title, shots * sources.SHOT_FRAMES), 20),
             Bar("CPU for ten times the length", run.cpu_seconds / tenth.cpu_seconds, 11),
-            Bar("a node's memory for that", max(run.peaks.values()) / max(tenth.peaks.values()), 1.5),
+            Bar("a node's anonymous memory for that", max(run.peaks.values()) / max(tenth.peaks.values()), 1.5),
             Bar("longest chain of tasks, % of all CPU", 100 * chain / run.cpu_seconds, 15),
             *start_bars(cluster, directory, source, shots * sources.SHOT_FRAMES // 24),
         ]
@@ -303,6 +311,21 @@ def quick_bars(directory: Path) -> list[Bar]:
     return bars
 
 
+def tracks_bars(directory: Path) -> list[Bar]:
+    """With the cheapest encode there is, and the node's idle work included."""
+    source = sources.film(masters(directory) / "episode.mkv", shots=500)
+    late = source.with_suffix(".cues").rename(directory / "late.srt")
+    with running(directory, 1, shared(directory, "workers: 2")) as cluster:
+        began = cluster.cpu_seconds(with_tools=True)
+        published(cluster, begin(cluster, source, profile="fixed_ladder", preset="veryfast"))
+        encoded = cluster.cpu_seconds(with_tools=True)
+        cluster.marquee("track", "add", source.stem, "el", late, "--secret-file", cluster.directory / "token-secret")
+        added = cluster.cpu_seconds(with_tools=True) - encoded
+        expect(len(ask(cluster, "GET", f"videos/{source.stem}/encoding")["subtitle_tracks"]) == 21, "no new track")
+    print(f"tracks: {added:.2f} CPU s for subtitles, against {encoded - began:.0f} for the encode", flush=True)
+    return [Bar("late subtitles, % of the encode's CPU", 100 * added / (encoded - began), 1)]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
@@ -314,6 +337,7 @@ def main() -> int:
             report_master(directory)
         bars = quick_bars(directory) if "quick" in arguments.only else []
         bars += scratch_bars(directory) if "scratch" in arguments.only else []
+        bars += tracks_bars(directory) if "tracks" in arguments.only else []
         return bars + (film_bars(directory, arguments.shots) if "film" in arguments.only else [])
 
     return run_benchmark(measure)
