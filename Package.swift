@@ -256,8 +256,8 @@ let modules: [Module] = [
   Module(
     "Sources/marquee",
     imports: [
-      "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CYAML", "Canary", "Catalog",
-      "CatalogFiles",
+      "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CJemalloc", "CYAML", "Canary",
+      "Catalog", "CatalogFiles",
       "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Fleet", "Frames", "KeyServer",
       "Ledger", "Licensing", "Loop", "Media", "MediaLibrary", "MediaStore", "Migration", "Node", "Placement",
       "Platform", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles",
@@ -321,6 +321,7 @@ let libraries: [Target] = [
   .target(
     name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
+  .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(
     name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB", cxxSettings: [.unsafeFlags(["-std=c++17"])],
@@ -356,9 +357,7 @@ for module in modules where isWanted(module.name) {
   if module.isExecutable {
     targets.append(
       .executableTarget(
-        name: module.name, dependencies: dependencies, path: module.folder, swiftSettings: settings(of: module),
-        // Fewer microseconds and bytes than the C library's allocator (Cluster/docs/design.md, "Dependencies").
-        linkerSettings: module.name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
+        name: module.name, dependencies: dependencies, path: module.folder, swiftSettings: settings(of: module)))
   } else {
     targets.append(
       .target(

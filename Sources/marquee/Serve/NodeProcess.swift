@@ -4,6 +4,7 @@ import Access
 import Accounts
 import Backup
 import Base
+import CJemalloc
 import Data
 import Encoding
 import Glibc
@@ -27,6 +28,7 @@ enum NodeProcess {
   static func run(_ configuration: Configuration, options: String, reread: @escaping () throws -> Configuration)
     -> Int32
   {
+    releaseFreedMemoryInBackground()
     let tools = checkedTools(configuration.services[EncodingSettings.self])
     let loop = Loop()
     defer { loop.shutDown() }
@@ -42,6 +44,12 @@ enum NodeProcess {
       log.error("cannot start", ["why": "\(error)"])
       return 1
     }
+  }
+
+  /// By default jemalloc returns a thread's freed pages only while that thread allocates, so an idle worker keeps them.
+  private static func releaseFreedMemoryInBackground() {
+    var isOn = true
+    _ = unsafe mallctl("background_thread", nil, nil, &isOn, MemoryLayout<Bool>.size)
   }
 
   private static func serve(
