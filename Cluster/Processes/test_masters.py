@@ -140,11 +140,17 @@ def with_captions(directory):
 @pytest.mark.slow
 def test_captions_are_published_from_the_video_and_from_files(directory):
     masters, configuration = shared_folder(directory)
-    audio = [*beeps(2), "-metadata:s:a", "language=eng", "-c:v", "copy"]
+    audio = [*beeps(2), "-metadata:s:a", "language=eng", "-c:v"]
     with harness.running_cluster(directory, 1, configuration) as cluster:
         load_schema()
-        for name in ("it's, [a]; b:c\\d é.mp4", "broadcast.ts"):
-            ffmpeg(*with_captions(directory), *audio, f"file:{masters / name}")
+        codecs = {
+            "it's, [a]; b:c\\d é.mp4": ["copy"],
+            "broadcast.ts": ["copy"],
+            "mpeg2.ts": ["mpeg2video", "-bf", 2],
+            "hevc.mp4": ["libx265", "-a53cc", 1, "-x265-params", "log-level=0"],
+        }
+        for name, codec in codecs.items():
+            ffmpeg(*with_captions(directory), *audio, *codec, f"file:{masters / name}")
             ((start, text),) = cues(start_in_place(cluster, masters / name), "en")
             assert text == "HI" and abs(float(start[3:]) - 1) < 0.07, (name, start)
         ffmpeg(*PICTURE, "-c:v", "prores", "-timecode", "10:00:00:00", directory / "film.mov")

@@ -235,6 +235,19 @@ func publishedTitle(channels: [Int] = [2]) throws -> PublishedTitle {
     #expect(lines.count { $0.contains(#"AUDIO="audio""#) && !$0.contains("ec-3") } == 2)
   }
 
+  @Test func bothManifestsSignalAtmos() throws {
+    var title = try publishedTitle(channels: [6])
+    var atmos = title.audios[1]
+    atmos.plan.format = .atmos
+    atmos.track.header.codec = "ec-3"
+    title.audios.append(atmos)
+    let playlist = title.multivariantPlaylist(videoPlaylists: ["v0", "v1"], audioPlaylists: ["a0", "a1", "a2"])
+    #expect(playlist.contains(#"CHANNELS="16/JOC",URI="a2""#))
+    for property in [#"Type:2018" value="JOC""#, #"ComplexityIndex:2018" value="16""#] {
+      #expect(title.dashManifest.ranges(of: "tag:dolby.com,2018:dash:EC3_Extension\(property)").count == 1)
+    }
+  }
+
   /// The title with one video track, whose segments have these lengths and bitrates.
   private func title(segments: [(seconds: Int64, kbps: Int64)], channels: [Int] = []) throws -> PublishedTitle {
     var title = try publishedTitle(channels: channels)
