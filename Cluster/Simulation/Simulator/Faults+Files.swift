@@ -70,7 +70,7 @@ extension Faults {
     host.hasOperator = true
     guard host.isDamaged else { return }
     cluster.simulation.schedule(after: 1_000_000_000) { [self] in
-      let isWell = host.node?.store.hasGaps == false && !host.isPaused && !host.hasDiskTrouble
+      let isWell = host.node?.store.quarantine.hasGaps == false && !host.isPaused && !host.hasDiskTrouble
       watchDamage(host, wellFor: isWell ? seconds + 1 : 0)
     }
   }

@@ -151,7 +151,7 @@ public final class SimulatedCluster {
       var words = "\(host.address) (\(snapshot.localHostID)) knows \(snapshot.members.count), epoch"
       words += " \(snapshot.epoch), log of \(node.metadataService.voters.sorted()),"
       words += " \(node.hints.count()) hints, \(node.batchlog.count) batches"
-      if node.store.hasGaps { words += ", gaps" }
+      if node.store.quarantine.hasGaps { words += ", gaps" }
       if !node.repairs.missedWrites.behind.isEmpty { words += ", behind: \(node.repairs.missedWrites.behind.sorted())" }
       if node.metadataService.recovery.standing == .lost { words += ", no vote" }
       if let transition = snapshot.topology.transition {
@@ -166,7 +166,7 @@ public final class SimulatedCluster {
     hosts.allSatisfy { host in
       guard let node = host.node else { return false }
       let isMoving = node.metadata.snapshot.topology.transition != nil
-      guard !node.store.hasGaps, node.metadataService.recovery.standing != .lost else { return false }
+      guard !node.store.quarantine.hasGaps, node.metadataService.recovery.standing != .lost else { return false }
       guard node.repairs.missedWrites.behind.isEmpty else { return false }
       return node.hints.count() == 0 && node.batchlog.count == 0 && node.coordinator.inFlight == 0 && !isMoving
     }

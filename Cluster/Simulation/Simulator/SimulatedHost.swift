@@ -86,7 +86,7 @@ public final class SimulatedHost {
   private func boot(_ process: SimulatedWorld, maySalvage: Bool = true) {
     let home = StoreHome.simulated(disk, directory: "/data")
     let store = Store(home: home, options: cluster.storeOptions, timers: process.world.timers, wake: {})
-    store.onFatal = { [unowned self] _ in
+    let storageFailed = { [unowned self] (_: StorageFailure) in
       // As `marquee serve` does: what is on disk is unknown, so the process ends.
       let life = starts
       cluster.simulation.schedule(after: 0) { [self] in
@@ -107,12 +107,13 @@ public final class SimulatedHost {
       Platform.Outside(simulated: process.world, tools: ScriptedTools.tools, backupStores: stores))
     do {
       let node = try Node(
-        configuration: configuration, world: process.world, store: store, log: cluster.log, tables: modules.tables)
+        configuration: configuration, world: process.world, store: store, log: cluster.log, tables: modules.tables,
+        onStorageFailure: storageFailed)
       let services = try NodeServices(node: node, modules: modules)
-      node.onRefused = { [unowned self] in cluster.problems.append("\(address) is refused: \($0)") }
-      node.onRemoved = { [unowned self] in onLeft() }
       try services.start()
-      try node.start()
+      try node.start(
+        with: services, onRemoved: { [unowned self] in onLeft() },
+        onRefused: { [unowned self] in cluster.problems.append("\(address) is refused: \($0)") })
       self.node = node
       self.services = services
     } catch {

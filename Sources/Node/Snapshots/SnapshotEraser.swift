@@ -60,13 +60,13 @@ final class SnapshotEraser {
   func noteErasure(of partition: Partition, in table: Table) throws(StorageFailure) {
     guard let tombstone = partition.tombstone else { return }
     if !snapshots.all.isEmpty { try record(tombstone, of: table) }
-    for incarnation in dropped { store.erase(partition.key, incarnation: incarnation) }
+    for incarnation in dropped { store.eraser.erase(partition.key, incarnation: incarnation) }
     let neighbors = schema.keyspaces[table.keyspace]?.tables.values.sorted { $0.name < $1.name } ?? []
     for copy in neighbors where copy.id != table.id && snapshots.personal.original(of: copy)?.name == table.name {
       let mutation = Mutation(table: copy.id, incarnation: copy.incarnation, partition: tombstone)
       guard (try? mutation.check(copy)) != nil else { continue }
       try store.apply(mutation)
-      store.erase(partition.key, incarnation: copy.incarnation)
+      store.eraser.erase(partition.key, incarnation: copy.incarnation)
     }
   }
 

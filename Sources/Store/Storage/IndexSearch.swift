@@ -35,7 +35,7 @@ public final class IndexSearch {
   /// - Throws: `indexNotBuilt`, `corrupt`, `io`, `closed`.
   public func step() throws(StorageFailure) -> IndexMatches? {
     do throws(StorageFailure) {
-      let index = try store.builtIndex(lookup.index, incarnation: lookup.incarnation)
+      let index = try store.indexes.builtIndex(lookup.index, incarnation: lookup.incarnation)
       switch lookup.terms {
       case .between(let first, let last) where first == last: return try read(term: first, of: index)
       case .between(let first, let last):
@@ -89,7 +89,7 @@ public final class IndexSearch {
       let middle = matches.entries[matches.entries.count / 2]
       let start = prefix + (lookup.isReversed ? last : first).key
       let sample = IndexEntry(key: term + middle.key, value: middle.value)
-      try store.sweepIfStale(sample, of: index, in: KeySpan(start: start, end: end))
+      try store.indexes.sweeper.sweepIfStale(sample, of: index, in: KeySpan(start: start, end: end))
     }
     return matches
   }

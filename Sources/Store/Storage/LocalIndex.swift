@@ -1,4 +1,4 @@
-// What the store keeps in memory about its indexes and materialized views.
+// What the store keeps in memory about one index or materialized view.
 //
 //   marker   3, incarnation (4), index ID (4), 0      how far the build has come: the next data key, or empty when done
 //   entry    3, incarnation (4), index ID (4), 1, key (`IndexKey`)
@@ -44,27 +44,5 @@ final class LocalIndex {
   /// Tokens are hashes, so the first bytes of one tell how far the build has come.
   var buildPercent: Int? {
     buildPosition.map { $0.dropFirst(5).prefix(2).reduce(0) { $0 << 8 | Int($1) } * 100 / 65_536 }
-  }
-}
-
-struct LocalIndexes {
-  var all: [LocalIndex] = []
-  var byIncarnation: [UInt32: [LocalIndex]] = [:]
-  /// False while the build positions and `orphans` may differ from the disk.
-  var isLoaded = false
-  /// The entries of indexes that were dropped.
-  var orphans: [Removal] = []
-  /// Parts of indexes in which lookups have met stale entries.
-  var staleSpans: [(index: LocalIndex, span: KeySpan)] = []
-  /// When the last sample was taken, in maintenance ticks, and how many there have been.
-  var sampledTick = 0
-  var samples = 0
-  /// Index work gets every second step at most.
-  var hadLastStep = false
-  /// Keys that sweeps have deleted since LevelDB was last asked to rewrite, and where they were.
-  var unrewritten: (keys: Int, span: KeySpan)?
-
-  var hasWork: Bool {
-    !isLoaded || !orphans.isEmpty || !staleSpans.isEmpty || all.contains { $0.buildPosition != nil || $0.isWasteful }
   }
 }

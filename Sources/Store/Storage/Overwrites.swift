@@ -38,34 +38,3 @@ struct OverwriteBuckets {
     !buckets.isEmpty && buckets[index(stem)].ticket == ticket
   }
 }
-
-extension Store {
-  /// Sets of columns for each table.
-  private static let maxSharedSequences = 8
-
-  /// The sequence number for a row's entry.
-  /// - Parameter stem: its key without one.
-  func sequence(for row: [UInt8], stem: [UInt8], in table: TableState) -> UInt64 {
-    guard let write = EntryCodec.uniformWrite(row) else { return takeSequence() }
-    let shared = table.sharedSequences.first { $0.columns == write.columns }?.sequence
-    guard shared != nil || table.sharedSequences.count < Self.maxSharedSequences,
-      overwrites.advance(stem, to: write.timestampMicroseconds, ticket: pendingTicket)
-    else { return takeSequence() }
-    if let shared { return shared }
-    let sequence = takeSequence()
-    table.sharedSequences.append((write.columns, sequence))
-    return sequence
-  }
-
-  /// Separates a table's entries by age.
-  /// - Returns: a sequence number above those of all its entries so far. Every later one has at least this number.
-  public func beginSequences(of incarnation: UInt32) -> UInt64 {
-    tables[incarnation]?.sharedSequences = []
-    return sequences.next
-  }
-
-  /// Whether a later write may replace what is stored under this number, without looking at it.
-  func isShared(_ invertedSequence: UInt64, in incarnation: UInt32) -> Bool {
-    state(of: incarnation).sharedSequences.contains { $0.sequence == StorageKey.maxSequence - invertedSequence }
-  }
-}

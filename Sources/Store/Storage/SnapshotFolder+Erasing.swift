@@ -1,4 +1,4 @@
-// Takes personal data out of a snapshot's files. As in the store (Store+Erasing.swift), the keys are deleted, and then
+// Takes personal data out of a snapshot's files. As in the store (`Eraser`), the keys are deleted, and then
 // LevelDB rewrites the files that held them. It never changes an SSTable, so the store and other snapshots are safe.
 
 import Base
@@ -42,7 +42,7 @@ extension SnapshotFolder {
 
   /// The key prefixes of their partitions.
   private static func unfinishedErasures(in database: Database) throws(StorageFailure) -> [[UInt8]] {
-    let start = [StorageKey.localNamespace] + Store.erasurePrefix
+    let start = [StorageKey.localNamespace] + Eraser.recordPrefix
     var prefixes: [[UInt8]] = []
     var iterator = try database.iterator(fillCache: false)
     try iterator.seek(start)

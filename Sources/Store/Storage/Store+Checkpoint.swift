@@ -27,6 +27,6 @@ extension Store {
 
   /// The ranges of a table whose stored rows may be incomplete or outdated.
   public func unreliableRanges(incarnation: UInt32) -> [TokenRange] {
-    gaps.tokens(incarnation: incarnation) + (tables[incarnation]?.distrusted.map(\.range) ?? [])
+    quarantine.gaps.tokens(incarnation: incarnation) + (tables[incarnation]?.distrusted.map(\.range) ?? [])
   }
 }

@@ -73,24 +73,4 @@ extension Store {
   func resumeAllReads() {
     for ticket in postponed.keys.sorted() { postponed.removeValue(forKey: ticket)?() }
   }
-
-  /// Whether a step of background work that starts at `key` would find its blocks in memory. If not, they are loaded
-  /// for a later step.
-  func isStepInMemory(from key: [UInt8]) -> Bool {
-    guard !maintenance.isLoading else { return false }
-    let attempt = maintenance.attempt
-    let touched: Void? = inMemory(attempt) {
-      database.touch(from: key, keys: options.maintenanceKeys, bytes: options.maintenanceBytes)
-    }
-    guard touched == nil else {
-      maintenance.attempt = .firstOfScan
-      return true
-    }
-    maintenance.isLoading = true
-    retry(after: attempt) { [unowned self] next in
-      maintenance.attempt = next
-      maintenance.isLoading = false
-    }
-    return false
-  }
 }

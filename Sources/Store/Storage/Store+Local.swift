@@ -52,7 +52,7 @@ extension Store {
     try putLocal(key, value)
     // The compaction that follows opening may have met a damaged table. LevelDB takes no write until that is repaired.
     commit()
-    if needsQuarantine { quarantine() }
+    if quarantine.isDue { quarantine.isolateDamage() }
     try persist()
   }
 
@@ -98,5 +98,34 @@ extension Store {
     }
     try iterator.check()
     return records
+  }
+
+  // MARK: Files beside the database
+
+  /// Keeps a small file beside the database, which damage of that does not take away. Blocks until it is on disk.
+  /// - Throws: `diskFull`, `io`.
+  public func keepBeside(_ name: String, _ bytes: [UInt8]) throws(StorageFailure) {
+    try database.writeFile(name, bytes)
+  }
+
+  /// The same without blocking. The old file stays whole until the new one is on disk.
+  public func keepBesideLater(_ name: String, _ bytes: [UInt8]) {
+    guard !isClosed else { return }
+    database.writeFileLater(name, bytes)
+    requestSync()
+  }
+
+  /// Nil where there is none that can be read.
+  public func keptBeside(_ name: String) -> [UInt8]? { try? database.readFile(name) }
+
+  /// The same where a damaged file must not pass for a missing one.
+  /// - Throws: `corrupt`, `io`.
+  public func readBeside(_ name: String) throws(StorageFailure) -> [UInt8]? { try database.readFile(name) }
+
+  /// Marks the directory, before anything of this level is written to it. It waits for the disk.
+  /// - Throws: `diskFull`, `io`.
+  public func markFormat(of level: FeatureLevel) throws(StorageFailure) {
+    guard level > .initial, (database.format ?? 0) < Int(level.number) else { return }
+    try database.writeFile(Database.formatName, Array("\(level)\n".utf8))
   }
 }

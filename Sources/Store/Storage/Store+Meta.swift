@@ -32,6 +32,9 @@ enum MetaName {
 }
 
 extension Store {
+  /// Sets of columns for each table.
+  private static let maxSharedSequences = 8
+
   func loadMeta() throws(StorageFailure) {
     sequences = SequenceBlocks()
     heads = HeadMarks()
@@ -58,8 +61,7 @@ extension Store {
   }
 
   /// Writes them anew, where some may be lost or older ones back.
-  func mendMeta() throws(StorageFailure) {
-    guard gaps.hasKeys(prefix: [StorageKey.metaNamespace]) else { return }
+  func rewriteMeta() throws(StorageFailure) {
     // No log has seen 2^32 numbers given.
     sequences.next = max(sequences.next, database.newestLog << 32)
     sequences.ceiling = sequences.next
@@ -72,13 +74,15 @@ extension Store {
       next = found == .max ? nil : found + 1
     }
     heads = HeadMarks()
-    for incarnation in marked.sorted() { markHead(incarnation) }
+    for incarnation in marked.sorted() { heads.mark(incarnation, in: database) }
   }
 
   private static func number(_ bytes: [UInt8], bytes count: Int) throws(StorageFailure) -> UInt64 {
     guard bytes.count == count else { throw .corrupt("invalid storage metadata record of \(bytes.count) bytes") }
     return bytes.reduce(0) { $0 << 8 | UInt64($1) }
   }
+
+  // MARK: Sequence numbers
 
   func takeSequence() -> UInt64 {
     if sequences.next >= sequences.ceiling {
@@ -91,8 +95,80 @@ extension Store {
     return sequences.next - 1
   }
 
-  /// Notes that an incarnation has something in front of its rows.
-  func markHead(_ incarnation: UInt32) { heads.mark(incarnation, in: database) }
+  /// The sequence number for a row's entry (Overwrites.swift).
+  /// - Parameter stem: its key without one.
+  func sequence(for row: [UInt8], stem: [UInt8], in table: TableState) -> UInt64 {
+    guard let write = EntryCodec.uniformWrite(row) else { return takeSequence() }
+    let shared = table.sharedSequences.first { $0.columns == write.columns }?.sequence
+    guard shared != nil || table.sharedSequences.count < Self.maxSharedSequences,
+      overwrites.advance(stem, to: write.timestampMicroseconds, ticket: pendingTicket)
+    else { return takeSequence() }
+    if let shared { return shared }
+    let sequence = takeSequence()
+    table.sharedSequences.append((write.columns, sequence))
+    return sequence
+  }
+
+  /// Separates a table's entries by age.
+  /// - Returns: a sequence number above those of all its entries so far. Every later one has at least this number.
+  public func beginSequences(of incarnation: UInt32) -> UInt64 {
+    tables[incarnation]?.sharedSequences = []
+    return sequences.next
+  }
+
+  /// Whether a later write may replace what is stored under this number, without looking at it.
+  func isShared(_ invertedSequence: UInt64, in incarnation: UInt32) -> Bool {
+    state(of: incarnation).sharedSequences.contains { $0.sequence == StorageKey.maxSequence - invertedSequence }
+  }
+
+  // MARK: Dropped tables
+
+  /// Gives up an incarnation (DROP, TRUNCATE): its entries are deleted in the background, also after a restart.
+  /// - Throws: `overloaded`, `diskFull`, `closed`.
+  public func drop(incarnation: UInt32) throws(StorageFailure) {
+    try admit()
+    guard dropped.insert(incarnation).inserted else { return }
+    hasPending = true
+    database.put(MetaName.key(MetaName.drop, incarnation), [])
+    database.delete([StorageKey.localNamespace] + Self.marksKey(incarnation))
+    forgetState(of: incarnation)
+    cache.removeAll()
+    maintenance.wake()
+  }
+
+  /// Gives up every incarnation that no table has: a node that died between writing a schema down and giving up what it
+  /// no longer names would keep those rows for ever. One seek for each incarnation that is there.
+  /// - Parameters:
+  ///   - epoch: of a schema that is on disk; incarnations above it are not its business.
+  ///   - current: of all its tables.
+  /// - Throws: `corrupt`, `io`, and as `drop`.
+  public func dropUnknown(upTo epoch: UInt32, except current: Set<UInt32>) throws(StorageFailure) {
+    var next: UInt32 = 0
+    while let found = try firstIncarnation(from: next), found <= epoch {
+      if !current.contains(found) { try drop(incarnation: found) }
+      if found == .max { return }
+      next = found + 1
+    }
+  }
+
+  func firstIncarnation(from incarnation: UInt32) throws(StorageFailure) -> UInt32? {
+    var start: [UInt8] = []
+    StorageKey.appendIncarnation(incarnation, to: &start)
+    var iterator = try database.iterator(fillCache: false)
+    try iterator.seek(start)
+    try iterator.check()
+    guard iterator.isValid, iterator.keyByte(0) == StorageKey.dataNamespace else { return nil }
+    guard iterator.keyCount >= start.count else { throw .corrupt("invalid data key of \(iterator.keyCount) bytes") }
+    return (1..<start.count).reduce(0) { $0 << 8 | UInt32(iterator.keyByte($1)) }
+  }
+
+  /// The pending batch deletes its last entries.
+  func finishDrop(of incarnation: UInt32) {
+    database.delete(MetaName.key(MetaName.drop, incarnation))
+    database.delete(MetaName.key(MetaName.head, incarnation))
+    dropped.remove(incarnation)
+    forgetState(of: incarnation)
+  }
 }
 
 /// Incarnations that have partition deletions, range deletions or static rows. In all others a read need not look in

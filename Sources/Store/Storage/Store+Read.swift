@@ -73,8 +73,8 @@ extension Store {
       noteFailure(error)
       throw error
     }
-    if database.skippingWork - skipped > Self.maxSkippingWork, !isPaused(command.incarnation) {
-      rewrite(KeySpan(prefix: prefix))
+    if database.skippingWork - skipped > Self.maxSkippingWork, !compactor.isPaused(command.incarnation) {
+      rewriter.rewrite(KeySpan(prefix: prefix))
     }
     noteDeadData(run)
     let response = finish(&run)
@@ -134,7 +134,7 @@ extension Store {
   func noteFailure(_ failure: StorageFailure) {
     guard case .corrupt = failure else { return }
     counters.corruptions += 1
-    onCorruption?(failure)
+    onCorruption(failure)
   }
 
   private func noteDeadData(_ run: borrowing ReadRun) {
@@ -145,17 +145,19 @@ extension Store {
     let dead = run.dead
     let incarnation = run.table.incarnation
     run.table.tombstonesRead += UInt64(dead.count)
-    if dead.overdue >= options.urgentDeadEntries, let tokens = dead.overdueTokens { onOverdue(incarnation, tokens) }
+    if dead.overdue >= options.urgentDeadEntries, let tokens = dead.overdueTokens {
+      compactor.onOverdue(incarnation, tokens)
+    }
     if dead.removable >= options.urgentDeadEntries, let first = dead.first, let last = dead.last {
       let span = KeySpan(incarnation: incarnation, first).joined(KeySpan(incarnation: incarnation, last))
-      enqueue(Sweep(span), isUrgent: true)
+      compactor.enqueue(span, isUrgent: true)
     }
   }
 
   private func finish(_ run: inout ReadRun) -> ReadResponse {
     counters.versionsMerged += UInt64(run.versionsMerged)
     readWork.bytes += run.responseBytes + run.partitions.reduce(0) { $0 + $1.entries.count } * Self.entryWorkBytes
-    for fold in run.folds { carryOut(fold) }
+    for fold in run.folds { merger.carryOut(fold) }
     return ReadResponse(
       partitions: run.partitions, hasMore: run.hasMore, statedEnd: run.hasMore ? run.statedEnd : nil)
   }

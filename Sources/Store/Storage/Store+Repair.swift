@@ -1,4 +1,4 @@
-// The store's part in repair: it keeps the marks, refuses what is older than they allow, and hides and discards entries
+// The store's part in repair: it keeps the marks, refuses what is older than they allow, and hides the entries
 // that it can no longer trust.
 
 import Base
@@ -25,7 +25,7 @@ extension Store {
   public func marks(of incarnation: UInt32) -> RepairMarks { tables[incarnation]?.marks ?? RepairMarks() }
 
   /// Whether damage may have taken marks away.
-  public var areMarksDamaged: Bool { gaps.hasRecords(prefix: Self.marksPrefix) }
+  public var areMarksDamaged: Bool { quarantine.gaps.hasRecords(prefix: Self.marksPrefix) }
 
   /// The change takes effect at once, and goes to disk with the next batch, before anything that follows from it.
   /// - Throws: `overloaded`, `closed`, or why nothing can be written; the marks are unchanged then.
@@ -38,12 +38,6 @@ extension Store {
     state.marks = marks
     unwrittenMarks.waiting.insert(incarnation)
     noteLimits(of: marks)
-  }
-
-  /// Compacts a range whose purge limit has just risen above some of its tombstones.
-  public func purge(incarnation: UInt32, _ range: TokenRange) {
-    cache.removeAll()
-    enqueue(Sweep(KeySpan(incarnation: incarnation, range)), isUrgent: range.first == range.last)
   }
 
   /// Whether a write may hold rows whose tombstones have been purged, or is about to.
@@ -79,7 +73,7 @@ extension Store {
     }
     newestLimitSeconds = writesFrom
     cache.removeAll()
-    restartSweeps()
+    maintenance.restart()
     return true
   }
 
@@ -114,7 +108,7 @@ extension Store {
     guard !ranges.isEmpty else { return }
     for range in ranges { state(of: range.incarnation).distrusted.append(range) }
     cache.removeAll()
-    restartSweeps()
+    maintenance.restart()
   }
 
   /// Shows what is left of them again, and stops discarding them.
@@ -123,16 +117,8 @@ extension Store {
     for range in ranges {
       guard let state = tables[range.incarnation], let index = state.distrusted.firstIndex(of: range) else { continue }
       state.distrusted.remove(at: index)
-      if !state.distrusted.contains(range) { maintenance.discards.removeAll { $0.reason == .distrusted(range) } }
+      if !state.distrusted.contains(range) { remover.stopDiscarding(range) }
     }
     cache.removeAll()
   }
-
-  /// Deletes distrusted entries in the background; `isDiscarding` tells when that is done.
-  public func discard(_ ranges: [DistrustedRange]) {
-    maintenance.discards += ranges.map { Removal(KeySpan(incarnation: $0.incarnation, $0.range), .distrusted($0)) }
-    wakeMaintenance()
-  }
-
-  public var isDiscarding: Bool { !maintenance.discards.isEmpty }
 }

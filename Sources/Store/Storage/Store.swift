@@ -13,68 +13,6 @@ import Base
 import Data
 import World
 
-/// When a write counts as stored.
-public enum Durability: Hashable, Sendable {
-  /// Once the log has it; it is synced at most this much later. A killed process loses nothing.
-  case periodic(Duration)
-  /// Once it is synced.
-  case group
-}
-
-public struct StoreOptions: Sendable {
-  public var database = DatabaseOptions()
-  public var durability = Durability.periodic(.milliseconds(100))
-  /// What may wait for the next commit, bytes; over it writes are refused. More than the largest mutation, or what
-  /// comes behind one would be.
-  public var maxPendingBytes = 32 << 20
-  /// A read that meets as many versions of a row replaces them by their merge.
-  public var foldAtVersions = 8
-  /// Writes that share one and arrive out of order are not overwritten in place. Each takes 16 bytes.
-  public var overwriteBuckets = 32_768
-  /// A partition with so many range deletions gets an index of them.
-  public var indexAtRangeDeletions = 64
-  /// One read's answer ends behind the row with which what was read for it comes to so many bytes (`Entry.costBytes`).
-  public var maxResponseBytes = ReadResponse.portionBytes
-  /// It also ends among rows that a deletion hides, once it has passed over so many bytes of them.
-  public var maxHiddenBytes = 4 << 20
-  /// Shorter rows are answered with all their columns, whichever are wanted: leaving some out would save nothing.
-  public var minShortenedBytes = 1024
-  /// Merged answers kept in memory, bytes; 0 for none.
-  public var readCacheBytes = 8 << 20
-  /// Between attempts to open the database again after a failed write.
-  var reopenInterval = Duration.seconds(1)
-  /// Free space from which it is worth opening a database again that found its disk full, bytes.
-  public var reopenFreeBytes: UInt64 = 32 << 20
-  /// How long a sync takes on a simulated disk.
-  var simulatedSyncDelay = Duration.milliseconds(1)
-  var simulatedLoadDelay = Duration.microseconds(200)
-  /// With so many reads waiting for the disk, further ones that need it are refused.
-  var maxPostponedReads = 4096
-  /// What the background work looks at in one step, and its pause while there is nothing to do but sampling.
-  public var maintenanceKeys = 1000
-  var maintenanceBytes = 512 << 10
-  var maintenanceInterval = Duration.milliseconds(500)
-  /// LevelDB is asked to rewrite about so many bytes at a time.
-  var rewriteBytes = 16 << 20
-  /// A read that meets so many dead entries has them compacted, or asks for the repair that allows it.
-  public var urgentDeadEntries = 200
-  /// A sample asks for a repair only if it has so many bytes of tombstones that are older than the table's grace.
-  public var minOverdueBytes = 8 << 10
-  /// The scrubber's pauses: for each 2 MiB of a table, and after all tables.
-  public var scrubInterval = Duration.milliseconds(400)
-  public var scrubPause = Duration.seconds(15)
-  /// Between attempts to mend a damaged table.
-  var quarantineInterval = Duration.seconds(5)
-
-  public init() {}
-}
-
-/// Where a store's files are.
-public enum StoreHome {
-  case directory(String)
-  case simulated(SimulatedDisk, directory: String)
-}
-
 /// Whether writes are taken now.
 public enum WriteAdmission: Equatable, Sendable {
   case open
@@ -83,47 +21,69 @@ public enum WriteAdmission: Equatable, Sendable {
   case failed(StorageFailure)
 }
 
+/// What an open store needs from its node.
+public struct StoreOwner {
+  /// Whose rows an incarnation has. Compaction sets aside what does not fit the table.
+  let table: (_ incarnation: UInt32) -> Table?
+  /// Whether the node keeps writes for other nodes. An erasure does not end meanwhile.
+  let keepsForOthers: () -> Bool
+  /// Rows or records were quarantined while the store was open.
+  let onGaps: () -> Void
+  /// A sync failed, or the store needs an operator: the node has to stop.
+  let onFatal: (StorageFailure) -> Void
+
+  public init(
+    table: @escaping (UInt32) -> Table?, keepsForOthers: @escaping () -> Bool, onGaps: @escaping () -> Void,
+    onFatal: @escaping (StorageFailure) -> Void
+  ) {
+    self.table = table
+    self.keepsForOthers = keepsForOthers
+    self.onGaps = onGaps
+    self.onFatal = onFatal
+  }
+
+  /// For a store without a node.
+  public static var nobody: StoreOwner {
+    StoreOwner(table: { _ in nil }, keepsForOthers: { false }, onGaps: {}, onFatal: { _ in })
+  }
+}
+
 /// A node's storage. Loop-bound.
 public final class Store {
   let database: Database
   let options: StoreOptions
   let timers: any Timers
 
+  public private(set) lazy var maintenance = Maintenance(self)
+  public private(set) lazy var compactor = Compactor(self)
+  public private(set) lazy var remover = Remover(self)
+  public private(set) lazy var rewriter = Rewriter(self)
+  public private(set) lazy var eraser = Eraser(self)
+  public private(set) lazy var indexes = LocalIndexes(self)
+  public private(set) lazy var quarantine = Quarantine(self)
+  private(set) lazy var tableSampler = TableSampler(self)
+  private(set) lazy var writeSampler = WriteSampler(self)
+  private(set) lazy var merger = VersionMerger(self)
+  private(set) var owner = StoreOwner.nobody
+
   /// Called once for each ticket that `apply` and the like gave out: nil when what it stands for is stored (as the
   /// durability has it), else why it is not. Never called within `apply`.
   public var onSettled: ((_ ticket: UInt64, _ failure: StorageFailure?) -> Void)?
-  /// A sync failed, or the store needs an operator: the node has to stop.
-  public var onFatal: ((StorageFailure) -> Void)?
-  /// Looks up whose rows an incarnation has. Compaction sets aside what is none of these.
-  public var table: (_ incarnation: UInt32) -> Table? = { _ in nil }
   /// Damage was met by a read, which failed, or by the background work.
-  public var onCorruption: ((StorageFailure) -> Void)?
-  /// The store goes on without a part of a file.
-  public var onDamage: (FileDamage) -> Void = { _ in }
-  /// There are new `gaps`, while the store is open.
-  public var onGaps: () -> Void = {}
-  /// A range has many tombstones that are older than their table's grace, and wait only for a repair.
-  public var onOverdue: (_ incarnation: UInt32, TokenRange) -> Void = { _, _ in }
-  /// The disk has become too full for compaction, which resumes by itself when there is space.
-  public var onCompactionStopped: (StorageFailure) -> Void = { _ in }
+  public var onCorruption: (StorageFailure) -> Void = { _ in }
   /// Set once a second. While it is nil, expired cells keep their values.
   public var purgeClock: PurgeClock?
-  public internal(set) var gaps = Gaps() {
-    didSet { hasGaps = !gaps.isEmpty }
-  }
-  /// The same for who asks with each read.
-  public private(set) var hasGaps = false
 
   /// The ticket of what is pending.
-  var pendingTicket: UInt64 = 1
+  private(set) var pendingTicket: UInt64 = 1
   var hasPending = false
   /// Why nothing can be written, until the database was opened again.
-  var broken: StorageFailure?
-  var isClosed = true
+  private(set) var broken: StorageFailure?
+  private(set) var isClosed = true
   /// Committed, not yet synced, somebody waits: the write's number and what to call.
-  var unsynced: [(write: UInt64, done: (StorageFailure?) -> Void)] = []
+  private var unsynced: [(write: UInt64, done: (StorageFailure?) -> Void)] = []
   /// Wait for the pending batch and then for its sync.
-  var unsyncedPending: [(StorageFailure?) -> Void] = []
+  private var unsyncedPending: [(StorageFailure?) -> Void] = []
   /// Wait for the pending batch as its ticket does.
   private var pendingStored: [(StorageFailure?) -> Void] = []
   /// Called before a batch is written: puts in what was gathered for it (`gather`).
@@ -131,40 +91,21 @@ public final class Store {
   private var syncTimer: TimerToken?
   private var reopenTimer: TimerToken?
   private var retryTimer: TimerToken?
-  var scrubTimer: TimerToken?
-  var quarantinePause: TimerToken?
   private var reportedFatal = false
 
   var sequences = SequenceBlocks()
   var overwrites: OverwriteBuckets
   var heads = HeadMarks()
   var dropped: Set<UInt32> = []
-  /// Whether there may be something to erase.
-  var isErasing = false
-  /// Whether this node keeps what other nodes have missed.
-  public var keepsForOthers: () -> Bool = { false }
-  var maintenance = MaintenanceState()
-  var writeSampling = WriteSampling()
-  /// Not part of `writeSampling`, whose every access is checked for exclusivity.
-  var bytesUntilWriteSample = WriteSampling.intervalBytes
   var tables: [UInt32: TableState] = [:]
   /// The one that was looked up last.
   var lastState: TableState?
   /// The log that `TableState.unflushedBytes` counts.
   private var countedLog: UInt64 = 0
-  var indexes = LocalIndexes()
-  /// `setIndexes` has been called. Until then the index entries on disk are left alone.
-  var knowsIndexes = false
-  /// Not part of `indexes`, whose every access is checked for exclusivity.
-  var hasIndexes = false
   var unwrittenMarks = UnwrittenMarks()
   /// No mark refuses a write of this date or later.
   var newestLimitSeconds: Int64 = 0
   let rangeIndexes: RangeDeletionIndexes
-  /// Rows folded since the last commit: their versions are still seen by reads.
-  var foldedKeys: Set<[UInt8]> = []
-  /// What folding put into the pending batch, which is no reason to refuse writes.
-  var foldedBytes = 0
   var cache: ReadCache
   /// Reads that wait for the disk, by ticket.
   var postponed: [UInt64: () -> Void] = [:]
@@ -189,21 +130,26 @@ public final class Store {
   // MARK: Life
 
   /// - Throws: `locked` while another node runs on it, `newerFormat`, `needsSalvage`, `corrupt`, `io`, `diskFull`.
-  public func open() throws(StorageFailure) {
+  public func open(for owner: StoreOwner) throws(StorageFailure) {
     precondition(isClosed, "a store is opened once")
+    self.owner = owner
     try database.checkFormat()
-    try openDatabase()
+    try quarantine.openDatabase()
     do throws(StorageFailure) {
-      try load()
-      isErasing = try hasErasures()
+      try quarantine.load { () throws(StorageFailure) in
+        try loadMeta()
+        try loadMarks()
+      }
+      try eraser.load()
       countedLog = database.newestLog
     } catch {
       try? database.close()
       throw error
     }
     isClosed = false
-    startMaintenance()
-    scrub(after: options.scrubInterval)
+    maintenance.start()
+    eraser.start()
+    quarantine.start()
   }
 
   /// Commits what is pending, syncs, and gives the directory back.
@@ -237,13 +183,10 @@ public final class Store {
   }
 
   private func stopTimers() {
-    for timer in [syncTimer, reopenTimer, retryTimer, scrubTimer, quarantinePause] {
-      if let timer { timers.cancel(timer) }
-    }
-    syncTimer = nil
-    reopenTimer = nil
-    retryTimer = nil
-    stopMaintenance()
+    for timer in [syncTimer.take(), reopenTimer.take(), retryTimer.take()].compactMap(\.self) { timers.cancel(timer) }
+    quarantine.stop()
+    maintenance.stop()
+    eraser.stop()
   }
 
   // MARK: Writing
@@ -263,7 +206,7 @@ public final class Store {
     if isBatchFull { throw .overloaded }
   }
 
-  private var isBatchFull: Bool { database.pendingBytes - foldedBytes >= options.maxPendingBytes }
+  private var isBatchFull: Bool { database.pendingBytes - merger.pendingBytes >= options.maxPendingBytes }
 
   /// Puts a mutation into the pending batch. Reads see it after the tick's commit.
   /// - Returns: the ticket that `onSettled` will name.
@@ -286,31 +229,45 @@ public final class Store {
     let prefixBytes = key.count
     cache.willWrite(partition, incarnation: incarnation)
     let state = state(of: incarnation)
+    let sampler = writeSampler
     var bytes = 0
     for entry in partition.entries {
       key.append(entry.kind.rawValue)
       key.append(contentsOf: entry.clustering)
       bytes += key.count + entry.value.count
-      if bytes >= bytesUntilWriteSample, entry.kind == .row {
-        sampleWrite(Array(key[...]))
-        bytesUntilWriteSample += bytes
+      if bytes >= sampler.bytesUntilSample, entry.kind == .row {
+        sampler.sample(Array(key[...]))
+        sampler.bytesUntilSample += bytes
       }
       let sequence = entry.kind == .row ? sequence(for: entry.value, stem: key, in: state) : takeSequence()
       StorageKey.appendSequence(sequence, to: &key)
       if entry.kind != .row {
-        markHead(incarnation)
+        heads.mark(incarnation, in: database)
         if entry.kind != .staticRow { noteDeletion(entry, key: key, prefixBytes: prefixBytes) }
       }
       database.put(key, entry.value)
       key.removeLast(key.count - prefixBytes)
     }
-    if hasIndexes { addIndexEntries(of: partition, incarnation: incarnation) }
-    bytesUntilWriteSample -= bytes
+    indexes.addEntries(of: partition, incarnation: incarnation)
+    sampler.bytesUntilSample -= bytes
     state.unflushedBytes += bytes
     state.writes += 1
     counters.mutations += 1
     keyBuffer = key
     return pendingTicket
+  }
+
+  /// Notes a partition or range deletion that has gone into the pending batch under `key`.
+  private func noteDeletion(_ entry: Entry, key: [UInt8], prefixBytes: Int) {
+    guard entry.kind == .rangeDeletion else {
+      return writeSampler.noteDeletion(of: KeySpan(prefix: Array(key[..<prefixBytes])))
+    }
+    let prefix = Array(key[..<prefixBytes])
+    // One that cannot be decoded fails the read that loads it.
+    guard let range = try? entry.rangeDeletion() else { return rangeIndexes.forget(prefix) }
+    rangeIndexes.willAdd(StoredRangeDeletion(key: Array(key[...]), range: range), to: prefix)
+    let rows = prefix + [EntryKind.row.rawValue]
+    writeSampler.noteDeletion(of: KeySpan(start: rows + range.start, end: rows + range.end))
   }
 
   /// Says that the next batch will get something from a `willCommit`.
@@ -333,8 +290,8 @@ public final class Store {
     guard !isClosed else { return false }
     let hasResumed = resumeLoadedReads()
     database.releaseSharedIterator()
-    let isDamaged = needsQuarantine
-    if isDamaged { quarantine() }
+    let isDamaged = quarantine.isDue
+    if isDamaged { quarantine.isolateDamage() }
     let settled = settleSynced()
     return commit() || settled || isDamaged || hasResumed
   }
@@ -362,7 +319,7 @@ public final class Store {
       if database.pendingOperations > 0 { try database.write() }
     } catch {
       // A compaction has met a damaged table, and LevelDB has not touched the batch: it waits until that is mended.
-      if case .corrupt = error, !mayWait, needsQuarantine {
+      if case .corrupt = error, !mayWait, quarantine.isDue {
         retryLater()
         return false
       }
@@ -370,16 +327,15 @@ public final class Store {
       return true
     }
     counters.commits += 1
-    maintenance.finishedDrops = []
-    maintenance.hasPendingChanges = false
+    remover.batchEnded(isWritten: true)
+    maintenance.batchEnded()
     if !unwrittenMarks.writing.isEmpty { unwrittenMarks.writing = [] }
     noteMemtableSwitch()
     rangeIndexes.didCommit()
     sequences.committed()
     heads.committed()
     cache.didCommit()
-    foldedKeys.removeAll(keepingCapacity: true)
-    foldedBytes = 0
+    merger.batchEnded()
     settleCommitted()
     return true
   }
@@ -401,7 +357,7 @@ public final class Store {
     for done in waiting { unsynced.append((write, done)) }
     let stored = pendingStored
     pendingStored = []
-    switch durability {
+    switch options.durability {
     case .group:
       if wasAsked {
         unsynced.append((write, { [unowned self] failure in onSettled?(ticket, failure) }))
@@ -414,8 +370,6 @@ public final class Store {
       for done in stored { done(nil) }
     }
   }
-
-  private var durability: Durability { options.durability }
 
   /// LevelDB has no room: the background thread wakes the loop when it has, the timer is for the case that it
   /// had before it was asked.
@@ -431,19 +385,17 @@ public final class Store {
     counters.failedCommits += 1
     sometimes("commit failed")
     database.clearBatch()
-    dropped.formUnion(maintenance.finishedDrops)
-    maintenance.finishedDrops = []
-    maintenance.hasPendingChanges = false
+    remover.batchEnded(isWritten: false)
+    maintenance.batchEnded()
     unwrittenMarks.waiting.formUnion(unwrittenMarks.writing)
     rangeIndexes.didCommit()
-    restartSweeps()
+    maintenance.restart()
     sequences.failed()
     // Their reservation may have been in this batch.
     for state in tables.values { state.sharedSequences = [] }
     heads.failed()
     cache.didFail()
-    foldedKeys.removeAll(keepingCapacity: true)
-    foldedBytes = 0
+    merger.batchEnded()
     let ticket = pendingTicket
     let wasAsked = hasPending
     pendingTicket += 1
@@ -483,13 +435,13 @@ public final class Store {
     }
     do throws(StorageFailure) {
       try database.close()
-      try openDatabase()
+      try quarantine.openDatabase()
       self.broken = nil
       counters.reopens += 1
       sometimes("store opened again")
       // Whether the batch that failed is there is known only now.
       cache.removeAll()
-      restartSweeps()
+      maintenance.restart()
       settleSynced()
     } catch {
       self.broken = error
@@ -565,6 +517,6 @@ public final class Store {
     failUnsynced(failure)
     if reportedFatal { return }
     reportedFatal = true
-    onFatal?(failure)
+    owner.onFatal(failure)
   }
 }

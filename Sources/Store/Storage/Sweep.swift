@@ -99,7 +99,7 @@ final class Sweep {
   func step(in store: Store) throws(StorageFailure) -> SweepTally {
     let state = store.state(of: span.incarnation)
     tally = SweepTally()
-    table = store.table(span.incarnation)
+    table = store.owner.table(span.incarnation)
     state.graceSeconds = table.map { Int64($0.options.gcGraceSeconds) }
     expiredBefore = store.purgeClock?.expiredBeforeForCompaction ?? 0
     overdueBefore = store.purgeClock?.overdueBefore(state) ?? 0
@@ -151,7 +151,9 @@ final class Sweep {
     let (key, prefixBytes) = try StorageKey.decodePartition(iterator.key)
     let prefix = iterator.key(from: 0, to: prefixBytes)
     // Merging would make distrusted entries look new.
-    guard !store.lacks(incarnation: span.incarnation, key.token), state.firstTrustedSequence(at: key.token) == 0 else {
+    guard !store.quarantine.lacks(incarnation: span.incarnation, key.token),
+      state.firstTrustedSequence(at: key.token) == 0
+    else {
       tally.scannedKeys += 1
       job?.hasSkipped = true
       return try iterator.seek(KeySpan(prefix: prefix).end)
@@ -171,7 +173,7 @@ final class Sweep {
     tally.purgedTombstones += purging.count
     tally.removedKeys += purging.count
     tally.removedBytes += purging.reduce(0) { $0 + $1.count }
-    store.willRemoveRangeDeletions(in: finished.prefix)
+    store.merger.willRemoveRangeDeletions(in: finished.prefix)
     sometimes("deletion purged")
   }
 
@@ -218,7 +220,7 @@ final class Sweep {
       tally.scannedKeys += 1
       tally.scannedBytes += keyBytes + entry.value.count
       if let table, (try? entry.check(table)) == nil {
-        store.setAside(iterator.key, entry.value, prefix: prefix)
+        setAside(iterator.key, entry.value, prefix: prefix, in: store)
       } else {
         try versions.append(iterator.invertedSequence, entry.value)
       }
@@ -227,6 +229,16 @@ final class Sweep {
     // LevelDB passes over a damaged block, which may have held a version.
     try iterator.check()
     return (versions, isComplete)
+  }
+
+  /// Takes out a version that cannot be read: an older release took it from another node, or memory was damaged. Other
+  /// replicas may have the row as it was, and repair brings it back.
+  private func setAside(_ key: [UInt8], _ value: [UInt8], prefix: [UInt8], in store: Store) {
+    store.cache.willChange(prefix: prefix)
+    store.database.put([StorageKey.localNamespace] + Array("damaged/".utf8) + key, value)
+    store.database.delete(key)
+    store.counters.damagedRows += 1
+    store.onCorruption(.corrupt("an unreadable row of \(value.count) bytes was set aside"))
   }
 
   // MARK: Deletions
@@ -259,7 +271,7 @@ final class Sweep {
     if mayUncover || purgeable == 0 && ranges.count <= stored.count / 2 {
       tally.removedKeys += stored.count
       tally.removedBytes += stored.dropFirst(ranges.count).reduce(0) { $0 + $1.key.count }
-      stored = store.replaceRangeDeletions(stored.map(\.key), by: ranges, in: partition.prefix)
+      stored = store.merger.replaceRangeDeletions(stored.map(\.key), by: ranges, in: partition.prefix)
     }
     for each in stored { note(each.range.deletion, key: each.key) }
   }
@@ -304,7 +316,7 @@ final class Sweep {
   }
 
   private func replace(_ versions: Versions, by value: [UInt8]?, in store: Store) {
-    store.replace(versions, by: value)
+    store.merger.replace(versions, by: value)
     let removedKeys = versions.count - (value == nil ? 0 : 1)
     tally.removedKeys += removedKeys
     tally.removedBytes += max(0, removedKeys * Self.keyBytes(versions) + versions.byteCount - (value?.count ?? 0))
@@ -312,17 +324,5 @@ final class Sweep {
 
   private static func keyBytes(_ versions: Versions) -> Int {
     versions.prefix.count + 1 + versions.clustering.count + StorageKey.sequenceBytes
-  }
-}
-
-extension Store {
-  /// Takes out a version that cannot be read: an older release took it from another node, or memory was damaged. Other
-  /// replicas may have the row as it was, and repair brings it back.
-  fileprivate func setAside(_ key: [UInt8], _ value: [UInt8], prefix: [UInt8]) {
-    cache.willChange(prefix: prefix)
-    database.put([StorageKey.localNamespace] + Array("damaged/".utf8) + key, value)
-    database.delete(key)
-    counters.damagedRows += 1
-    onCorruption?(.corrupt("an unreadable row of \(value.count) bytes was set aside"))
   }
 }

@@ -101,9 +101,14 @@ extension Store {
     return state
   }
 
+  func forgetState(of incarnation: UInt32) {
+    tables[incarnation] = nil
+    lastState = nil
+  }
+
   private func makeState(_ incarnation: UInt32) -> TableState {
     let state = TableState(incarnation)
-    state.graceSeconds = table(incarnation).map { Int64($0.options.gcGraceSeconds) }
+    state.graceSeconds = owner.table(incarnation).map { Int64($0.options.gcGraceSeconds) }
     tables[incarnation] = state
     return state
   }

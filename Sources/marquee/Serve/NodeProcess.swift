@@ -71,7 +71,7 @@ enum NodeProcess {
       home: .directory(configuration.dataDirectory), options: configuration.storeOptions, timers: loop,
       wake: loop.waker)
     var status: Int32 = 0
-    store.onFatal = { failure in
+    let storageFailed = { (failure: StorageFailure) in
       // What is on disk is unknown: going on could acknowledge what is lost.
       log.error("storage failed; stopping the node", ["why": "\(failure)"])
       status = 1
@@ -80,34 +80,33 @@ enum NodeProcess {
     let modules = Platform.modules(try outside(configuration, tools, countries, loop: loop, world, log: log))
     let node = try Node(
       configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
-      authenticator: authenticator)
+      authenticator: authenticator, onStorageFailure: storageFailed)
     authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
     let services = try NodeServices(node: node, modules: modules, process: { process.figures }, secretLine: secretLine)
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
     let stop = stopOnSignals(node, services, loop: loop, log: log)
-    do {
-      try storeChecks.checkAgainstLastStart(of: node)
-      try services.start()
-      try node.start()
-    } catch {
-      try store.close()
-      throw error
-    }
     let refuse = { (failure: NodeStartFailure) in
       if status == 0 { log.error("cannot start", ["why": "\(failure)"]) }
       status = 1
       loop.stop()
     }
-    node.onRefused = refuse
     var hasLeft = false
-    node.onRemoved = {
+    let removed = {
       // Several may tell it so.
       guard !hasLeft else { return }
       hasLeft = true
       guard node.isServing || node.isRetiring else { return refuse(.hasLeft) }
       log.info("this node has left the cluster")
       stop()
+    }
+    do {
+      try storeChecks.checkAgainstLastStart(of: node)
+      try services.start()
+      try node.start(with: services, onRemoved: removed, onRefused: refuse)
+    } catch {
+      try store.close()
+      throw error
     }
     if configuration.isSecured || configuration.externalStore.isEnabled {
       warnOfSharedAuthority(configuration, log: log)

@@ -91,11 +91,11 @@ import Testing
   @Test func aTableIsDroppedWhereThereIsNoSpaceToCompact() throws {
     let machine = try Machine()
     var stops = 0
-    machine.store.onCompactionStopped = { _ in stops += 1 }
+    machine.store.maintenance.onStopped = { _ in stops += 1 }
     try machine.store.write(mutation(key, [row(1)]))
     machine.disk.setCapacity(bytes: machine.disk.usedBytes + 16 << 20)
     try machine.store.drop(incarnation: someIncarnation)
-    for _ in 0..<10 { machine.store.maintain() }
+    for _ in 0..<10 { machine.store.maintenance.step() }
     #expect(try machine.store.firstIncarnation(from: 0) == nil)
     #expect(stops == 1)
   }
@@ -107,9 +107,9 @@ import Testing
     try machine.store.write(mutation(key, (0..<200).map { row($0) }, incarnation: 2), mutation(key, [row(1)]))
     try machine.store.drop(incarnation: 2)
     try machine.store.apply(mutation(key, [.partitionDeletion(deletion(at: 2))]))
-    machine.store.erase(key, incarnation: someIncarnation)
+    machine.store.eraser.erase(key, incarnation: someIncarnation)
     machine.store.endTick()
-    for _ in 0..<20 { machine.store.maintain() }
+    for _ in 0..<20 { machine.store.maintenance.step() }
     #expect(machine.store.counters.erasures == 1 && machine.store.dropped == [2])
   }
 

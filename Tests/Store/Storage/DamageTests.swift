@@ -47,7 +47,7 @@ import Testing
       let command = readPartition(Self.key(number))
       let answer = try? machine.store.read(command)
       machine.store.endTick()
-      guard let answer, !machine.store.lacks(command) else {
+      guard let answer, !machine.store.quarantine.lacks(command) else {
         refused += 1
         continue
       }
@@ -142,7 +142,7 @@ import Testing
     machine.disk.flip(log.path, offset: synced + 9, mask: 1)
     #expect(refusal(machine)?.hasSuffix("at byte \(synced)") == true)
     try salvage(machine)
-    #expect(machine.store.gaps.hasAllRows && !machine.store.gaps.hasRecords)
+    #expect(machine.store.quarantine.gaps.hasAllRows && !machine.store.quarantine.gaps.hasRecords)
     #expect(try machine.store.getLocal([1]) == [2])
   }
 
@@ -175,7 +175,7 @@ import Testing
   @Test func theScrubberFindsWhatNobodyReadsAndOnlyItsRowsAreRefused() throws {
     let machine = try filled()
     var damage: [FileDamage] = []
-    machine.store.onDamage = { damage.append($0) }
+    machine.store.quarantine.onDamage = { damage.append($0) }
     let table = try file(machine, ".ldb")
     machine.disk.flip(table.path, offset: table.bytes.count / 2, mask: 1)
     machine.timers.advance(.seconds(2))
@@ -183,13 +183,15 @@ import Testing
     #expect(damage.map(\.path) == [table.path])
     #expect((1...25).contains(expectRightOrRefused(machine)))
     #expect(machine.disk.files.contains(table.path + ".damaged"))
-    let gaps = machine.store.gaps
+    let gaps = machine.store.quarantine.gaps
     machine.store.kill()
     machine.disk.losePower()
     try machine.restart()
-    #expect(machine.store.gaps == gaps)
+    #expect(machine.store.quarantine.gaps == gaps)
     try write(machine, round: 1)
-    try machine.store.changeGaps { $0.fill(incarnation: someIncarnation, gaps.tokens(incarnation: someIncarnation)) }
+    try machine.store.quarantine.changeGaps {
+      $0.fill(incarnation: someIncarnation, gaps.tokens(incarnation: someIncarnation))
+    }
     #expect(expectRightOrRefused(machine) == 0)
     #expect(!machine.disk.files.contains { $0.hasSuffix(".damaged") })
   }
@@ -232,7 +234,7 @@ import Testing
       expectRightOrRefused(machine)
       machine.timers.advance(.seconds(2))
       machine.store.endTick()
-      #expect(!machine.store.hasGaps, "\(count) reads failed")
+      #expect(!machine.store.quarantine.hasGaps, "\(count) reads failed")
     }
   }
 

@@ -313,14 +313,14 @@ import Testing
     let second = Store(
       home: .simulated(machine.disk, directory: "/data"), options: StoreOptions(), timers: machine.timers, wake: {})
     var failure: StorageFailure?
-    do throws(StorageFailure) { try second.open() } catch { failure = error }
+    do throws(StorageFailure) { try second.open(for: .nobody) } catch { failure = error }
     guard case .locked = failure else {
       Issue.record("a second opener got \(String(describing: failure))")
       return
     }
     _ = try write(machine, 1)
     try machine.store.close()
-    try second.open()
+    try second.open(for: .nobody)
     #expect(try second.read(readPartition(key)).partitions.count == 1)
     try second.close()
   }
@@ -340,7 +340,7 @@ import Testing
         store.onSettled = { ticket, failure in
           if failure == nil, let number = tickets[ticket] { acknowledged.insert(number) }
         }
-        if (try? store.open()) != nil {
+        if (try? store.open(for: .nobody)) != nil {
           for number in 0..<60 {
             let value = String(repeating: "v", count: 3000)
             let entry = Entry.row(clustering: clustering(life * 100 + number), liveRow(value, at: 1))
@@ -352,7 +352,7 @@ import Testing
         store.kill()
       }
       let store = Store(home: .simulated(disk, directory: "/data"), options: options, timers: timers, wake: {})
-      try store.open()
+      try store.open(for: .nobody)
       let entries = try store.read(readPartition(key)).partitions.first?.entries ?? []
       let there = Set(entries.map { Int($0.clustering[3]) << 8 | Int($0.clustering[4]) })
       #expect(acknowledged.isSubset(of: there), "killed at change \(operations)")

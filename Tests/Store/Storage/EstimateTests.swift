@@ -44,7 +44,7 @@ import Testing
   }
 
   private func expectCounts(_ machine: Machine, _ tokens: [Token], in ranges: [TokenRange]) throws {
-    let estimates = try machine.store.estimates(incarnation: someIncarnation, ranges)
+    let estimates = try SizeEstimator(machine.store).estimates(incarnation: someIncarnation, ranges)
     #expect(estimates.count == ranges.count)
     for (range, estimate) in zip(ranges, estimates) {
       let actual = tokens.count(where: range.contains)
@@ -75,7 +75,7 @@ import Testing
     let (machine, tokens) = try fill(Shape(partitions: 64_000, isFlushed: false)) { token in
       ring[0].contains(token) ? token % 25 == 0 : token <= ring[4].last
     }
-    let estimates = try machine.store.estimates(incarnation: someIncarnation, ring)
+    let estimates = try SizeEstimator(machine.store).estimates(incarnation: someIncarnation, ring)
     let actual = tokens.count(where: ring[0].contains)
     #expect((actual / 2...actual * 2).contains(Int(estimates[0].partitions)))
   }
@@ -83,10 +83,11 @@ import Testing
   @Test func aSmallTableIsCountedExactlyAndVersionsCountOnce() throws {
     let (machine, _) = try fill(Shape(partitions: 150, rows: 10, versions: 5, isFlushed: false))
     let point = TokenRange(first: .max, last: .max)
-    let estimates = try machine.store.estimates(incarnation: someIncarnation, [.all, point])
+    let estimates = try SizeEstimator(machine.store).estimates(incarnation: someIncarnation, [.all, point])
     #expect(estimates.map(\.partitions) == [150, 0])
     #expect((1_000...2_000).contains(estimates[0].meanPartitionBytes))
-    #expect(try machine.store.estimates(incarnation: someIncarnation - 1, [.all]).map(\.partitions) == [0])
-    #expect(try machine.store.estimates(incarnation: someIncarnation, []).isEmpty)
+    #expect(
+      try SizeEstimator(machine.store).estimates(incarnation: someIncarnation - 1, [.all]).map(\.partitions) == [0])
+    #expect(try SizeEstimator(machine.store).estimates(incarnation: someIncarnation, []).isEmpty)
   }
 }

@@ -42,28 +42,28 @@ import Testing
 
   private func maintain(steps: Int = 500) {
     for _ in 0..<steps {
-      machine.store.maintain()
+      machine.store.maintenance.step()
       machine.store.endTick()
     }
   }
 
   @Test func aBuildGoesOnAfterARestartAndKeepsUpWithWrites() throws {
     try write("old", at: 1)
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     maintain(steps: 6)
     #expect(throws: StorageFailure.self) { try entries("old") }
     try write("new", at: 2, to: rows..<rows + 10)
     let reached = try #require(machine.store.indexes.all[0].buildPosition)
     machine.store.kill()
     try machine.restart()
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     #expect(machine.store.indexes.all[0].buildPosition == reached)
     maintain()
     #expect(try entries("old") == rows && entries("new") == 10)
   }
 
   @Test func entriesOfOverwrittenValuesAreSweptOnceALookupMeetsThem() throws {
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     maintain()
     try write("old", at: 1)
     try write("new", at: 2)
@@ -73,19 +73,19 @@ import Testing
   }
 
   @Test func anIndexThatMissedWritesIsBuiltAgain() throws {
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     try write("old", at: 1)
     maintain()
-    machine.store.setIndexes(of: [table(isIndexed: false)])
+    machine.store.indexes.set(of: [table(isIndexed: false)])
     try write("new", at: 2)
     maintain()
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     maintain()
     #expect(try entries("new") == rows)
   }
 
   @Test func aCheckAddsMissingEntries() throws {
-    machine.store.setIndexes(of: [table()])
+    machine.store.indexes.set(of: [table()])
     maintain()
     try write("old", at: 1, to: 0..<10)
     let key = PartitionKey(token: 3, bytes: Values.int(3))
@@ -93,7 +93,7 @@ import Testing
     machine.store.database.delete(machine.store.indexes.all[0].entryPrefix + lost)
     machine.store.commit()
     #expect(try entries("old") == 9)
-    let check = try machine.store.checkIndex(indexer, after: nil, nowInSeconds: 1)
+    let check = try machine.store.indexes.check(indexer, after: nil, nowInSeconds: 1)
     machine.store.endTick()
     #expect(check.rows == 10 && check.missing == 1 && check.next == nil)
     #expect(try entries("old") == 10)

@@ -32,7 +32,7 @@ import Testing
       }
       if workload.random.oneIn(70) {
         machine.store.endTick()
-        machine.store.maintain()
+        machine.store.maintenance.step()
       }
       guard step % 2 == 0 else { continue }
       machine.store.endTick()

@@ -70,8 +70,8 @@ import Testing
   @Test func aReadThatSkipsManyOverwrittenValuesHasThemRemoved() throws {
     for step in Int64(1)...25_000 { try machine.store.apply(change("", at: step)) }
     machine.store.endTick()
-    #expect(machine.store.maintenance.rewrites.isEmpty)
+    #expect(machine.store.rewriter.count == 0)
     _ = try values()
-    #expect(machine.store.maintenance.rewrites.count == 1)
+    #expect(machine.store.rewriter.count == 1)
   }
 }

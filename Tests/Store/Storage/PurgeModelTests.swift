@@ -29,7 +29,7 @@ private final class PurgeRun {
   func step() throws {
     switch workload.random.below(40) {
     case 0..<14: try write()
-    case 14..<26: store.maintain()
+    case 14..<26: store.maintenance.step()
     case 26: try raiseLimits()
     case 27: try failCommit()
     case 28: try crash()
@@ -68,7 +68,7 @@ private final class PurgeRun {
 
   private func failCommit() throws {
     machine.disk.failAppends(1)
-    for _ in 0..<5 where store.broken == nil { store.maintain() }
+    for _ in 0..<5 where store.broken == nil { store.maintenance.step() }
     machine.disk.failAppends(0)
     try check(readRange())
     machine.timers.advance(.milliseconds(2))
@@ -77,7 +77,7 @@ private final class PurgeRun {
 
   private func crash() throws {
     let clock = store.purgeClock
-    for _ in 0..<workload.random.below(12) { store.maintain() }
+    for _ in 0..<workload.random.below(12) { store.maintenance.step() }
     purged += store.counters.purgedTombstones
     store.kill()
     if !workload.random.oneIn(3) { machine.disk.losePower(tornTails: workload.random.next() | 1) }
@@ -103,7 +103,7 @@ private final class PurgeRun {
   func finish() throws {
     try raiseLimits()
     // A sweep that runs beside the compaction may move range deletions to keys that it has passed.
-    for _ in 0..<10_000 where !store.maintenance.urgentSweeps.isEmpty { store.maintain() }
+    for _ in 0..<10_000 where store.compactor.hasUrgentSweeps { store.maintenance.step() }
     try #require(store.compactToEnd().isDone)
     purged += store.counters.purgedTombstones
     try store.forgetPurgeLimits()

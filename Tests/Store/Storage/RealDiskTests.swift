@@ -39,7 +39,7 @@ import Testing
   @discardableResult
   private func takeStep(_ store: Store) -> Bool {
     while store.maintenance.isLoading, !store.resumeLoadedReads() { sched_yield() }
-    return store.maintain()
+    return store.maintenance.step()
   }
 
   /// As the kernel may at any time.
@@ -60,7 +60,7 @@ import Testing
       var workload = RandomWorkload(random: SeededGenerator(seed: 8), partitions: 20, rows: 50)
       for _ in 0..<3 {
         let store = make(path, options)
-        try store.open()
+        try store.open(for: .nobody)
         for step in 0..<600 {
           let partition = workload.partition()
           try store.apply(mutation(partition.key, partition.entries))
@@ -73,7 +73,7 @@ import Testing
         try store.close()
       }
       let store = make(path, options)
-      try store.open()
+      try store.open(for: .nobody)
       let isSame = try store.read(readRange()).partitions == model.read(readRange()).partitions
       #expect(isSame)
       try store.close()
@@ -85,7 +85,7 @@ import Testing
       var options = StoreOptions()
       options.durability = .group
       let store = make(path, options)
-      try store.open()
+      try store.open(for: .nobody)
       var settled = 0
       store.onSettled = { _, failure in if failure == nil { settled += 1 } }
       for number in 0..<20 {
@@ -132,11 +132,11 @@ import Testing
     try withDirectory { path in
       let text = "q7Zk2vXw9LmBt4Rd@example.org"
       let store = make(path)
-      try store.open()
+      try store.open(for: .nobody)
       try store.write(mutation(partitionKey(5), [.row(clustering: [], liveRow(text, at: 2))]))
       let deletion = Deletion(timestampMicroseconds: 3, localDeletionSeconds: 1)
       try store.apply(mutation(partitionKey(5), [.partitionDeletion(deletion)]))
-      store.erase(partitionKey(5), incarnation: someIncarnation)
+      store.eraser.erase(partitionKey(5), incarnation: someIncarnation)
       for _ in 0..<2_000_000 where store.counters.erasures == 0 {
         store.endTick()
         takeStep(store)
@@ -154,7 +154,7 @@ import Testing
       // Nothing in it that LevelDB's compression could say in another way.
       let text = "q7Zk2vXw9LmBt4Rd@example.org"
       var store = make(path)
-      try store.open()
+      try store.open(for: .nobody)
       for number in 0..<40 {
         try store.write(mutation(partitionKey(number), [.row(clustering: [], liveRow("x", at: 1))]))
       }
@@ -163,18 +163,17 @@ import Testing
       // Opening writes tables of what the log has.
       try store.close()
       store = make(path)
-      try store.open()
+      try store.open(for: .nobody)
       #expect(!files(in: path, with: text).isEmpty)
       let deletion = Deletion(timestampMicroseconds: 3, localDeletionSeconds: 1)
       try store.apply(mutation(partitionKey(5), [.partitionDeletion(deletion)]))
-      store.erase(partitionKey(5), incarnation: someIncarnation)
+      store.eraser.erase(partitionKey(5), incarnation: someIncarnation)
       store.endTick()
       takeStep(store)
       try store.close()
       store = make(path)
-      try store.open()
       var isKept = true
-      store.keepsForOthers = { isKept }
+      try store.open(for: StoreOwner(table: { _ in nil }, keepsForOthers: { isKept }, onGaps: {}, onFatal: { _ in }))
       func maintain(until isDone: (_ isPassDone: Bool) -> Bool) {
         for _ in 0..<2_000_000 {
           let isPassDone = takeStep(store)
@@ -218,7 +217,7 @@ import Testing
       var options = StoreOptions()
       if isFlushed { options.database.writeBufferBytes = 256 << 10 }
       let store = make(path, options)
-      try store.open()
+      try store.open(for: .nobody)
       // As long as a block, so that compression finds nothing.
       var random = SeededGenerator(seed: 3)
       let value = (0..<8_000).map { _ in UInt8(truncatingIfNeeded: random.next()) }
@@ -237,7 +236,7 @@ import Testing
         try store.drop(incarnation: someIncarnation)
       } else {
         for number in 0..<10 { try store.write(mutation(partitionKey(number), [.partitionDeletion(deletion(at: 2))])) }
-        job = store.compact(incarnations: [someIncarnation], includesRecords: false)
+        job = store.compactor.compact(incarnations: [someIncarnation], includesRecords: false)
       }
       for _ in 0..<10_000 {
         if takeStep(store) { break }
@@ -253,23 +252,23 @@ import Testing
   @Test func aSecondOpenerIsRefused() throws {
     try withDirectory { path in
       let first = make(path)
-      try first.open()
+      try first.open(for: .nobody)
       let second = make(path)
       var failure: StorageFailure?
-      do throws(StorageFailure) { try second.open() } catch { failure = error }
+      do throws(StorageFailure) { try second.open(for: .nobody) } catch { failure = error }
       guard case .locked(let text) = failure else {
         Issue.record("a second opener got \(String(describing: failure))")
         return
       }
       #expect(text.contains(path))
       try first.close()
-      try second.open()
+      try second.open(for: .nobody)
       try second.close()
     }
   }
 
   @Test func aDirectoryThatCannotBeMade() throws {
     let store = make("/nonexistent/marquee")
-    #expect(throws: StorageFailure.self) { try store.open() }
+    #expect(throws: StorageFailure.self) { try store.open(for: .nobody) }
   }
 }

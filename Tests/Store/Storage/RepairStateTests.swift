@@ -119,8 +119,8 @@ import Testing
       #expect(try machine.store.read(readPartition(key, isReversed: isReversed)).partitions.map(\.entries) == [new])
       #expect(machine.store.compactToEnd().hasSkipped)
     }
-    if isDiscarded { machine.store.discard(distrusted) }
-    for _ in 0..<100 where machine.store.isDiscarding { machine.store.maintain() }
+    if isDiscarded { machine.store.remover.discard(distrusted) }
+    for _ in 0..<100 where machine.store.remover.isDiscarding { machine.store.maintenance.step() }
     machine.store.stopDistrusting(distrusted)
     let all = try Partition.merged([Partition(key: key, entries: old + new)]).entries
     #expect(try machine.store.entries(of: key) == (isDiscarded ? new : all))
@@ -149,12 +149,12 @@ import Testing
     machine.store.distrust(distrusted)
     let tombstone = Entry.partitionDeletion(deletion(at: 2))
     try machine.store.apply(mutation(key, [tombstone]))
-    machine.store.erase(key, incarnation: someIncarnation)
+    machine.store.eraser.erase(key, incarnation: someIncarnation)
     machine.store.endTick()
-    for _ in 0..<20 { machine.store.maintain() }
+    for _ in 0..<20 { machine.store.maintenance.step() }
     #expect(try machine.store.entries(of: key) == [tombstone])
     machine.store.stopDistrusting(distrusted)
-    for _ in 0..<20 { machine.store.maintain() }
+    for _ in 0..<20 { machine.store.maintenance.step() }
     #expect(machine.store.counters.erasures == 1)
   }
 
@@ -163,12 +163,12 @@ import Testing
     try machine.store.write(mutation(key, [.partitionDeletion(deletion(at: 2)), row(1, at: 1)]))
     try machine.store.raisePurgeLimit(to: 200)
     try machine.store.persist()
-    try machine.store.quarantineAll()
-    #expect(machine.store.lacks(readPartition(key)) && machine.store.counters.quarantines == 1)
+    try machine.store.quarantine.coverEverything()
+    #expect(machine.store.quarantine.lacks(readPartition(key)) && machine.store.counters.quarantines == 1)
     machine.store.kill()
     machine.disk.losePower()
     try machine.restart()
-    #expect(machine.store.gaps.hasAllRows && machine.store.areMarksDamaged)
+    #expect(machine.store.quarantine.gaps.hasAllRows && machine.store.areMarksDamaged)
     #expect(machine.store.compactToEnd().hasSkipped && machine.store.counters.reclaimedBytes == 0)
   }
 }

@@ -20,7 +20,7 @@ import Testing
     var options = StoreOptions()
     options.database.writeBufferBytes = 64 << 10
     let store = Store(home: .directory(path), options: options, timers: TestTimers(), wake: {})
-    try store.open()
+    try store.open(for: .nobody)
     let folder = store.snapshotFolder
     defer {
       try? store.close()
@@ -123,7 +123,7 @@ import Testing
       try write(Self.secret, at: 1, partitions: 0..<1, rows: 1, to: store)
       try store.putLocal(Array("hint".utf8), Array(Self.secret.utf8))
       try store.apply(mutation(partitionKey(0), [.partitionDeletion(deletion(at: 2))]))
-      store.erase(partitionKey(0), incarnation: someIncarnation)
+      store.eraser.erase(partitionKey(0), incarnation: someIncarnation)
       try take("a", of: store)
       #expect(try holdsSecret("\(path)/snapshots/a"))
       try folder.trim("a", dropping: [])

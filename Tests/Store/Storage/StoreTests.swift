@@ -117,7 +117,7 @@ import Testing
       model.apply(partition)
       try machine.store.write(mutation(partition.key, partition.entries))
     }
-    for _ in 0..<200 where !machine.store.maintain() { machine.store.endTick() }
+    for _ in 0..<200 where !machine.store.maintenance.step() { machine.store.endTick() }
     machine.store.endTick()
     #expect(machine.store.metrics().folds > 20)
     let before = machine.store.metrics().versionsMerged
@@ -137,14 +137,14 @@ import Testing
     }
     try machine.store.drop(incarnation: someIncarnation)
     machine.store.endTick()
-    machine.store.maintain()
+    machine.store.maintenance.step()
     machine.store.endTick()
     #expect(machine.store.metrics().droppedKeys == 10)
     // A restart in the middle goes on where it was.
     try machine.store.close()
     try machine.restart()
     for _ in 0..<10 {
-      machine.store.maintain()
+      machine.store.maintenance.step()
       machine.store.endTick()
     }
     #expect(try machine.store.read(readPartition(key)).partitions.isEmpty)
@@ -170,9 +170,9 @@ import Testing
     }
     #expect(try kept(someIncarnation).count == 40)
     let strays = [TokenRange(first: .min, last: -4), TokenRange(first: 2, last: 3)]
-    machine.store.deleteStrays(strays.map { StrayRange(incarnation: someIncarnation, range: $0) })
+    machine.store.remover.deleteStrays(strays.map { StrayRange(incarnation: someIncarnation, range: $0) })
     for _ in 0..<20 {
-      machine.store.maintain()
+      machine.store.maintenance.step()
       machine.store.endTick()
     }
     // Answers that were kept in memory are gone as well.
@@ -180,7 +180,7 @@ import Testing
       try kept(someIncarnation)
         == (0..<40).filter { number in !strays.contains { $0.contains(partitionKey(number).token) } })
     #expect(try kept(4).count == 40)
-    #expect(machine.store.maintenance.strays.isEmpty)
+    #expect(!machine.store.remover.hasStrays)
   }
 
   @Test func whatNoTableOfTheSchemaHasIsDroppedAtAStart() throws {
@@ -193,7 +193,7 @@ import Testing
     #expect(machine.store.dropped == [3, 7])
     for _ in 0..<3 {
       machine.store.endTick()
-      machine.store.maintain()
+      machine.store.maintenance.step()
     }
     machine.store.endTick()
     for (incarnation, count) in [(3, 0), (4, 1), (7, 0), (9, 1), (0xFFFF_FF00, 1)] as [(UInt32, Int)] {
@@ -382,13 +382,13 @@ import Testing
         Column(name: "b", type: .text, kind: .regular, id: 1),
         Column(name: "c", type: .int, kind: .clustering, id: 2),
       ], options: .init(), nextColumnID: 3)
-    machine.store.table = { $0 == someIncarnation ? table : nil }
+    machine.tables[someIncarnation] = table
     var damaged = Entry.row(clustering: clustering(1), liveRow("x", at: 1))
     damaged.value.removeLast()
     let whole = (2..<5).map { Entry.row(clustering: clustering($0), liveRow("y", at: 1)) }
     try machine.store.write(mutation(partitionKey(1), [damaged] + whole))
     #expect(try machine.store.read(readRange()).partitions[0].entries.count == 4)
-    machine.store.maintain()
+    machine.store.maintenance.step()
     machine.store.endTick()
     #expect(machine.store.metrics().damagedRows == 1)
     #expect(try machine.store.read(readRange()).partitions.map(\.entries) == [whole])

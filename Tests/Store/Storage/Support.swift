@@ -11,6 +11,7 @@ final class Machine {
   let disk = SimulatedDisk()
   let timers = TestTimers()
   var options: StoreOptions
+  var tables: [UInt32: Table] = [:]
   private(set) var store: Store
   private(set) var settled: [UInt64: StorageFailure?] = [:]
   private(set) var fatal: StorageFailure?
@@ -27,8 +28,10 @@ final class Machine {
 
   private func begin() throws {
     store.onSettled = { [unowned self] ticket, failure in settled[ticket] = .some(failure) }
-    store.onFatal = { [unowned self] in fatal = $0 }
-    try store.open()
+    try store.open(
+      for: StoreOwner(
+        table: { [unowned self] in tables[$0] }, keepsForOthers: { false }, onGaps: {},
+        onFatal: { [unowned self] in fatal = $0 }))
   }
 
   /// Opens the disk anew, as a restarted process would.
@@ -117,20 +120,20 @@ extension Store {
   /// As a replica does after a complete repair.
   func raisePurgeLimit(to seconds: Int64, within range: TokenRange = .all) throws {
     try changeMarks(of: someIncarnation) { $0.update(range) { $0.purgeBefore = max($0.purgeBefore, seconds) } }
-    purge(incarnation: someIncarnation, range)
+    compactor.purge(incarnation: someIncarnation, range)
   }
 
   /// Reads show all tombstones that are still stored.
   func forgetPurgeLimits() throws {
     try changeMarks(of: someIncarnation) { $0 = RepairMarks() }
-    purge(incarnation: someIncarnation, TokenRange(first: .max, last: .max))
+    compactor.purge(incarnation: someIncarnation, TokenRange(first: .max, last: .max))
   }
 
   /// For a simulated disk.
   @discardableResult
   func compactToEnd() -> CompactionJob {
-    let job = compact(incarnations: [someIncarnation], includesRecords: false)
-    for _ in 0..<100_000 where !job.isDone { maintain() }
+    let job = compactor.compact(incarnations: [someIncarnation], includesRecords: false)
+    for _ in 0..<100_000 where !job.isDone { maintenance.step() }
     return job
   }
 }

@@ -32,7 +32,6 @@ public final class MissedWrites {
   private var lastReturn: Instant
   /// The members that are behind, as far as this node knows.
   public private(set) var behind: Set<UUID> = []
-  public var onBehind: (Set<UUID>) -> Void = { _ in }
 
   public init(_ context: RepairContext, hints: HintStore, batchlog: Batchlog) {
     self.context = context
@@ -154,7 +153,7 @@ public final class MissedWrites {
     }
     guard behind != Set(members) else { return }
     behind = Set(members)
-    onBehind(behind)
+    context.coordinator.behind = behind
   }
 
   // MARK: On disk

@@ -31,7 +31,7 @@ public final class MarksExchange {
       for table in context.tables {
         all.tables[table.incarnation] = ReplicaMarks.TableMarks(
           marks: context.store.marks(of: table.incarnation),
-          quarantined: context.store.gaps.tokens(incarnation: table.incarnation))
+          quarantined: context.store.quarantine.gaps.tokens(incarnation: table.incarnation))
       }
       answer(.success(all))
     }
@@ -95,7 +95,8 @@ public final class Refill {
     return run.shares.flatMap { share -> [(table: Table, range: TokenRange, others: [UUID])] in
       guard let table = schema.table(id: share.table) else { return [] }
       let ranges =
-        share.isHeld ? context.store.gaps.tokens(incarnation: table.incarnation, within: share.ranges) : share.ranges
+        share.isHeld
+        ? context.store.quarantine.gaps.tokens(incarnation: table.incarnation, within: share.ranges) : share.ranges
       return ranges.flatMap { context.parts(of: table, $0) }.map { part in
         (table, part.range, part.replicas.filter { $0 != context.localHostID && !lost.contains($0) })
       }
@@ -174,7 +175,7 @@ public final class Refill {
     filling.start(epoch: run.epoch, run.shares) { [self] in
       guard !distrusted.isEmpty else { return finish(run) }
       sometimes("distrusted entries discarded")
-      context.store.discard(distrusted)
+      context.store.remover.discard(distrusted)
       finishOnceDiscarded(run)
     }
   }
@@ -182,7 +183,7 @@ public final class Refill {
   private func finishOnceDiscarded(_ run: Run) {
     context.world.timers.schedule(after: .milliseconds(20)) { [weak self] in
       guard let self, run === self.run else { return }
-      if context.store.isDiscarding { finishOnceDiscarded(run) } else { finish(run) }
+      if context.store.remover.isDiscarding { finishOnceDiscarded(run) } else { finish(run) }
     }
   }
 

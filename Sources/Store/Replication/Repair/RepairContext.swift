@@ -41,16 +41,18 @@ public final class RepairContext {
   let peers: Peers
   let world: World
   let log: Logger
-  private let coordinator: RequestCoordinator
+  let coordinator: RequestCoordinator
   /// Whether this node has heard the other members since its start.
-  public var isSettled: () -> Bool = { true }
+  let isSettled: () -> Bool
   /// False while its clock is known to be wrong.
-  public var isClockTrusted: () -> Bool = { true }
+  let isClockTrusted: () -> Bool
 
   public init(
     configuration: RepairConfiguration, store: Store, metadata: Metadata, peers: Peers, coordinator: RequestCoordinator,
-    world: World, log: Logger
+    world: World, log: Logger, isSettled: @escaping () -> Bool, isClockTrusted: @escaping () -> Bool
   ) {
+    self.isSettled = isSettled
+    self.isClockTrusted = isClockTrusted
     self.configuration = configuration
     self.store = store
     self.metadata = metadata

@@ -152,7 +152,7 @@ final class RepairReplica {
       mark.sequence = sequence
       mark.repairedSequence = session.sequence
     }
-    if request.mark.copiesFrom > 0 { store.purge(incarnation: target.incarnation, target.range) }
+    if request.mark.copiesFrom > 0 { store.compactor.purge(incarnation: target.incarnation, target.range) }
     answerSynced(Acknowledgement(), answer)
   }
 
@@ -267,7 +267,9 @@ final class RepairReplica {
   /// - Throws: if this node does not hold all rows of the range.
   private func readable(_ target: RepairTarget) throws(PeerFailure) -> Table {
     let table = try replica.known(target.table, target.incarnation)
-    guard !store.lacks(target.command(after: nil)) else { throw .failed("it is rebuilding quarantined rows") }
+    guard !store.quarantine.lacks(target.command(after: nil)) else {
+      throw .failed("it is rebuilding quarantined rows")
+    }
     guard context.parts(of: table, target.range).allSatisfy({ $0.replicas.contains(context.localHostID) }) else {
       throw .outdated
     }

@@ -50,7 +50,7 @@ public final class Repairs {
       wishes.removeAll { $0.item.table == target.table && target.range.contains($0.item.range) }
     }
     self.replica.onMarked = { [unowned self] in nextSurvey = context.world.clock.now }
-    context.store.onOverdue = { [weak self] in self?.wish(incarnation: $0, $1) }
+    context.store.compactor.onOverdue = { [weak self] in self?.wish(incarnation: $0, $1) }
   }
 
   public var counters: RepairCounters { queue.counters }
@@ -167,7 +167,7 @@ public final class Repairs {
       context.log.info("repaired the writes that this node had missed", ["rows": "\(job.totals.rowsDiffering)"])
       missedWrites.repaired(generation: catchUpGeneration)
     }
-    guard isFree(&catchUp), missedWrites.needsRepair, !context.store.gaps.hasRecords else { return }
+    guard isFree(&catchUp), missedWrites.needsRepair, !context.store.quarantine.gaps.hasRecords else { return }
     catchUpGeneration = missedWrites.generation
     sometimes("repair after lost hints")
     let items = context.tables.flatMap { table in

@@ -82,11 +82,12 @@ public final class RollbackDetector {
   /// How often a rollback was noticed since the process started.
   public private(set) var rollbacks: UInt64 = 0
   /// All rows and records have just been quarantined.
-  public var onRollback: () -> Void = {}
+  private let onRollback: () -> Void
 
   private var store: Store { context.store }
 
-  public init(_ context: RepairContext) {
+  public init(_ context: RepairContext, onRollback: @escaping () -> Void) {
+    self.onRollback = onRollback
     self.context = context
     notice = Notice(.progress, context.peers)
     nextRepeat = context.world.clock.now
@@ -138,7 +139,7 @@ public final class RollbackDetector {
   }
 
   private func quarantine() {
-    guard let stamp = evidence, (try? store.quarantineAll()) != nil else { return }
+    guard let stamp = evidence, (try? store.quarantine.coverEverything()) != nil else { return }
     evidence = nil
     history.forgive(through: stamp)
     stampedWrites = nil
@@ -148,7 +149,7 @@ public final class RollbackDetector {
   /// After damage to the node's records, which is made up for in any case: older stamps in their place are no rollback.
   /// - Throws: why the store takes no writes.
   public func rewriteIfDamaged() throws(StorageFailure) {
-    guard store.gaps.hasRecords(prefix: Self.prefix) else { return }
+    guard store.quarantine.gaps.hasRecords(prefix: Self.prefix) else { return }
     history.forgive(through: history.last)
     try store.putLocal(Self.ownKey, history.encoded)
   }

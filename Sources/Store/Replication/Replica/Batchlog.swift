@@ -65,7 +65,7 @@ public final class Batchlog {
   private let lifetimeSeconds: (_ table: UUID, _ incarnation: UInt32) -> Int32?
   /// Writes mutations at their own timestamps to all their replicas, with hints for those that do not answer; completes
   /// once, with whether each replica has it or has a hint.
-  public var replay: ([Mutation], WriteDate, @escaping (Bool) -> Void) -> Void = { _, _, done in done(false) }
+  private let replay: ([Mutation], WriteDate, @escaping (Bool) -> Void) -> Void
   unowned var writeLog: WriteLog?
   private var entries: [UUID: Entry] = [:]
   /// In the order they fall due; an entry that is gone, or falls due later by now, is passed over.
@@ -83,8 +83,10 @@ public final class Batchlog {
   ///   since.
   public init(
     store: Store, clock: any Clock, configuration: Configuration = .init(), log: Logger = .silent,
+    replay: @escaping ([Mutation], WriteDate, @escaping (Bool) -> Void) -> Void,
     lifetimeSeconds: @escaping (_ table: UUID, _ incarnation: UInt32) -> Int32?
   ) {
+    self.replay = replay
     self.store = store
     self.clock = clock
     self.configuration = configuration

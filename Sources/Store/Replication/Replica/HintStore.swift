@@ -155,7 +155,7 @@ public final class HintStore {
   }
 
   /// Whether damage may have taken hints away.
-  public var areDamaged: Bool { store.gaps.hasRecords(prefix: Self.prefix) }
+  public var areDamaged: Bool { store.quarantine.gaps.hasRecords(prefix: Self.prefix) }
 
   /// Some of what was counted may be lost.
   public func doubtCounts() { for host in hosts.keys { hosts[host]?.isUncertain = true } }

@@ -57,7 +57,7 @@ public final class IndexCalls: LookupTransport {
       try replica.check(lookup.table, lookup.incarnation)
       let stepped: IndexMatches??
       do throws(StorageFailure) {
-        if store.lacks(lookup.scan) { throw .quarantined }
+        if store.quarantine.lacks(lookup.scan) { throw .quarantined }
         stepped = try store.inMemory(attempt, search.step)
       } catch { throw PeerFailure(error) }
       guard let outcome = stepped else {

@@ -18,28 +18,45 @@ extension PeerFailure {
 
 /// Bound to the loop that owns the store.
 public final class LocalReplica {
+  /// Which deleted partitions have to leave the files, because they are about a person.
+  public struct Erasures {
+    let applies: (Table) -> Bool
+    let note: (Table, Partition) throws(StorageFailure) -> Void
+
+    /// - Parameter note: hears of each partition deletion in such a table. What it writes goes into the same batch.
+    public init(applies: @escaping (Table) -> Bool, note: @escaping (Table, Partition) throws(StorageFailure) -> Void) {
+      self.applies = applies
+      self.note = note
+    }
+  }
+
   let store: Store
   private let table: (UUID) -> Table?
+  private let erasures: Erasures
+  private let isOnlyReplica: (ReadCommand) -> Bool
+  private let isQuarantineReadable: () -> Bool
   /// By rising ticket; there are few, and an array costs no hashing.
   private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
   /// Hears of each write that nobody has decided about.
   var willWrite: (Mutation) -> Void = { _ in }
   unowned var writeLog: WriteLog?
-  /// Whether what is deleted of a table has to leave the files: it is about a person.
-  public var erases: (Table) -> Bool = { _ in false }
-  /// Hears of each partition deletion in such a table. What it writes goes into the same batch.
-  public var onErasure: (Table, Partition) throws(StorageFailure) -> Void = { _, _ in }
-  /// Whether a command reaches rows that are missing here, and that no other node has.
-  public var isOnlyReplica: (ReadCommand) -> Bool = { _ in false }
-  /// False while this node does not know which of its quarantined entries may be rows that others have purged.
-  public var isQuarantineReadable: () -> Bool = { true }
   /// Writes that were refused for their age.
   public private(set) var expiredWrites: UInt64 = 0
 
-  /// - Parameter table: looks a table up in the current schema.
-  public init(store: Store, table: @escaping (UUID) -> Table?) {
+  /// - Parameters:
+  ///   - table: looks a table up in the current schema.
+  ///   - isOnlyReplica: whether a command reaches rows that are missing here, and that no other node has.
+  ///   - isQuarantineReadable: false while the node does not know which quarantined entries may be rows that others
+  ///     have purged.
+  public init(
+    store: Store, table: @escaping (UUID) -> Table?, erasures: Erasures, isOnlyReplica: @escaping (ReadCommand) -> Bool,
+    isQuarantineReadable: @escaping () -> Bool
+  ) {
     self.store = store
     self.table = table
+    self.erasures = erasures
+    self.isOnlyReplica = isOnlyReplica
+    self.isQuarantineReadable = isQuarantineReadable
     store.onSettled = { [unowned self] ticket, failure in settle(ticket, failure) }
   }
 
@@ -100,10 +117,10 @@ public final class LocalReplica {
       if let writeLog, writeLog.isActive, !(date?.isCopy ?? isOwn) {
         writeLog.note(mutation, seconds: decidedSeconds ?? date?.seconds)
       }
-      if mutation.partition.entries.first?.kind == .partitionDeletion, erases(table) {
+      if mutation.partition.entries.first?.kind == .partitionDeletion, erasures.applies(table) {
         writeLog?.spool.noteErasure()
-        store.erase(mutation.partition.key, incarnation: mutation.incarnation)
-        try onErasure(table, mutation.partition)
+        store.eraser.erase(mutation.partition.key, incarnation: mutation.incarnation)
+        try erasures.note(table, mutation.partition)
       }
       if waiting.isEmpty || waiting[waiting.count - 1].ticket != ticket { waiting.append((ticket, [])) }
       waiting[waiting.count - 1].completions.append(completion)
@@ -123,7 +140,7 @@ public final class LocalReplica {
   public func read(_ command: ReadCommand, isMerged: Bool = false) throws(PeerFailure) -> ReadResponse {
     try check(command.table, command.incarnation)
     do throws(StorageFailure) {
-      if store.lacks(command), !isMerged || !isQuarantineReadable() || isOnlyReplica(command) {
+      if store.quarantine.lacks(command), !isMerged || !isQuarantineReadable() || isOnlyReplica(command) {
         sometimes("read in a gap refused")
         throw .quarantined
       }

@@ -186,7 +186,7 @@ public final class LogSpool {
     let page = try store.scanLocal(
       prefix: Self.logPrefix, after: shippedKey, limit: Self.maxKeysInSegment, maxBytes: LogSegment.fullBytes)
     var records = WriteRecords()
-    var isWhole = !store.gaps.hasRecords(prefix: Self.prefix)
+    var isWhole = !store.quarantine.gaps.hasRecords(prefix: Self.prefix)
     taken = (page.map(\.key), page.reduce(0) { $0 + $1.value.count })
     for record in page {
       do { records.append(try record.value.withReader { try WriteRecords(from: &$0) }) } catch { isWhole = false }

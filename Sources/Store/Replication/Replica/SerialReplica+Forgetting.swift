@@ -18,8 +18,8 @@ extension SerialReplica {
   /// seem decided. So it begins as a new replica does, and has no word before its rows are compared with the others'.
   /// - Throws: why the store takes no writes.
   public func forgetIfDamaged() throws(StorageFailure) {
-    guard store.gaps.hasRecords(prefix: Self.prefix) else { return }
-    try store.changeGaps { $0.doubtAllRows() }
+    guard store.quarantine.gaps.hasRecords(prefix: Self.prefix) else { return }
+    try store.quarantine.changeGaps { $0.doubtAllRows() }
     defer { startAnew() }
     try store.deleteAllLocal(prefix: Self.prefix)
     sometimes("promises lost")

@@ -71,16 +71,21 @@ public final class SerialReplica {
   /// Incarnations of tables that are gone.
   var dropped: Set<UInt32> = []
   /// Brings to its end what whoever proposed it has left half done.
-  public var finish: (PaxosPlace) -> Void = { _ in }
+  let finish: (PaxosPlace) -> Void
   /// Whether a quorum lives, without which nothing is decided, and nobody can have been told of it.
-  public var canDecide: (PaxosPlace) -> Bool = { _ in true }
+  let canDecide: (PaxosPlace) -> Bool
   /// Whether too few could decide even if all lived, as long as others have not fetched its rows.
-  public var isStranded: (PaxosPlace) -> Bool = { _ in false }
+  let isStranded: (PaxosPlace) -> Bool
 
   /// - Parameter maxKnown: partitions whose state is kept in memory.
   public init(
-    store: Store, replica: LocalReplica, clock: any Clock, timers: any Timers, maxKnown: Int = 16_384
+    store: Store, replica: LocalReplica, clock: any Clock, timers: any Timers, maxKnown: Int = 16_384,
+    finish: @escaping (PaxosPlace) -> Void, canDecide: @escaping (PaxosPlace) -> Bool,
+    isStranded: @escaping (PaxosPlace) -> Bool
   ) {
+    self.finish = finish
+    self.canDecide = canDecide
+    self.isStranded = isStranded
     known = BoundedCache(capacity: maxKnown)
     self.store = store
     self.replica = replica
@@ -164,7 +169,7 @@ public final class SerialReplica {
     do throws(PeerFailure) {
       try check(request.proposal.ballot)
       // It may have promised more than it knows.
-      if store.lacks(incarnation: request.place.incarnation, request.place.key.token) {
+      if store.quarantine.lacks(incarnation: request.place.incarnation, request.place.key.token) {
         throw PeerFailure(.quarantined)
       }
       let date = WriteDate(seconds: request.proposal.ballot.seconds)

@@ -39,12 +39,17 @@ public final class StateSweep {
   /// The oldest first: ten seconds' pages at most.
   private var settled: [Settled] = []
   /// The table of an incarnation.
-  public var table: (UInt32) -> UUID? = { _ in nil }
+  private let table: (UInt32) -> UUID?
   /// The other replicas of a partition; nil while one is away, or another one comes.
-  public var others: (PaxosPlace) -> [UUID]? = { _ in nil }
+  private let others: (PaxosPlace) -> [UUID]?
 
   /// - Parameter age: how long a partition's state is kept behind its last change.
-  public init(replica: SerialReplica, calls: SerialCalls, clock: any Clock, age: Duration) {
+  public init(
+    replica: SerialReplica, calls: SerialCalls, clock: any Clock, age: Duration, table: @escaping (UInt32) -> UUID?,
+    others: @escaping (PaxosPlace) -> [UUID]?
+  ) {
+    self.table = table
+    self.others = others
     self.replica = replica
     self.calls = calls
     self.clock = clock

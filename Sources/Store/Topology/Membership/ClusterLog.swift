@@ -86,7 +86,7 @@ final class ClusterLog {
 
   func start() {
     // What cannot be read is damaged.
-    if (try? LogRecords.areLost(in: store)) ?? store.hasGaps { lostSince = world.clock.now }
+    if (try? LogRecords.areLost(in: store)) ?? store.quarantine.hasGaps { lostSince = world.clock.now }
     open()
     timer = world.timers.every(Self.tickInterval) { [unowned self] in
       if core == nil, records != nil { open() }

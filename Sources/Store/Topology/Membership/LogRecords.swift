@@ -50,7 +50,7 @@ struct LogRecords {
     return (LogRecords(store: store, head: head, firstIndex: start.index + 1), RaftLog(start, entries: entries))
   }
 
-  static func areDamaged(in store: Store) -> Bool { store.gaps.hasRecords(prefix: prefix) }
+  static func areDamaged(in store: Store) -> Bool { store.quarantine.gaps.hasRecords(prefix: prefix) }
 
   /// Deletes all, and notes that there were some.
   static func lose(in store: Store) throws(StorageFailure) {

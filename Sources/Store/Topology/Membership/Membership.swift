@@ -42,18 +42,25 @@ public final class Membership {
   private var announcedEpoch: UInt32 = 0
   private var drains = 0
   /// Calls back when none of this node's requests is under way any more that are now.
-  public var afterCurrentRequests: (_ done: @escaping () -> Void) -> Void = { $0() }
+  private let afterCurrentRequests: (_ done: @escaping () -> Void) -> Void
   /// Some of `outdated` are members, and may know more soon.
   private var isSomebodyBehind = false
   /// Who has an older schema than the least that this node's asks for (`DataHosts`), or is no member any more.
-  public var onOutdated: (_ hostIDs: Set<UUID>) -> Void = { _ in }
+  private let onOutdated: (_ hostIDs: Set<UUID>) -> Void
   /// A node has a newer schema than this one.
-  public var onNewerSchema: (_ hostID: UUID) -> Void = { _ in }
+  private let onNewerSchema: (_ hostID: UUID) -> Void
 
   /// - Parameters:
   ///   - metadata: knows this node and the members of `identity`'s record.
   ///   - seeds: addresses that are always gossiped to.
-  public init(identity: NodeIdentity, seeds: [Endpoint], metadata: Metadata, peers: Peers, world: World, log: Logger) {
+  public init(
+    identity: NodeIdentity, seeds: [Endpoint], metadata: Metadata, peers: Peers, world: World, log: Logger,
+    vitals source: VitalsSource, afterCurrentRequests: @escaping (@escaping () -> Void) -> Void,
+    onOutdated: @escaping (Set<UUID>) -> Void, onNewerSchema: @escaping (UUID) -> Void
+  ) {
+    self.afterCurrentRequests = afterCurrentRequests
+    self.onOutdated = onOutdated
+    self.onNewerSchema = onNewerSchema
     self.identity = identity
     self.metadata = metadata
     self.peers = peers
@@ -67,7 +74,7 @@ public final class Membership {
       member: member, generation: identity.record.generation, schemaEpoch: metadata.snapshot.epoch)
     core = GossipCore(local: local, seeds: seeds.map { ($0.host, $0.port) }, configuration: configuration)
     gossip = Notice(.gossip, peers)
-    vitals = VitalsExchange(metadata: metadata, peers: peers, world: world, log: log)
+    vitals = VitalsExchange(source, metadata: metadata, peers: peers, world: world, log: log)
     for member in metadata.snapshot.members {
       core.restore(member, now: world.clock.now)
       peers.setEndpoint(Endpoint(member.address, member.internodePort), of: member.hostID)

@@ -90,13 +90,13 @@ public final class NodeIdentity {
   private static func read(_ store: Store) throws(IdentityFailure) -> NodeRecord? {
     let stored: NodeRecord?
     do throws(StorageFailure) { stored = try store.getLocal(key).map(decoded) } catch { throw .storage(error) }
-    guard stored == nil || store.gaps.hasRecords(prefix: key) else { return stored }
+    guard stored == nil || store.quarantine.gaps.hasRecords(prefix: key) else { return stored }
     let copy = store.keptBeside(copyName).flatMap { try? NodeRecord(decoding: $0) }
     let newest = [stored, copy].compactMap(\.self).max {
       ($0.generation, $0.cluster.epoch, $0.members.count) < ($1.generation, $1.cluster.epoch, $1.members.count)
     }
     // Somebody has deleted the database, and left the copy.
-    guard newest == nil ? !store.hasGaps : store.hasGaps else { throw .lost }
+    guard newest == nil ? !store.quarantine.hasGaps : store.quarantine.hasGaps else { throw .lost }
     return newest
   }
 

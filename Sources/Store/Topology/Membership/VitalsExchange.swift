@@ -6,6 +6,24 @@ import Metadata
 import Peers
 import World
 
+/// What the node tells others of itself, and what it hears of their missed writes.
+public struct VitalsSource {
+  /// Without the clock's reading.
+  let local: () -> Vitals
+  /// The part that depends on the receiver.
+  let recovery: (_ receiver: UUID) -> Vitals.Recovery
+  let onRecovery: (Vitals.Recovery, _ from: UUID) -> Void
+
+  public init(
+    local: @escaping () -> Vitals, recovery: @escaping (UUID) -> Vitals.Recovery,
+    onRecovery: @escaping (Vitals.Recovery, UUID) -> Void
+  ) {
+    self.local = local
+    self.recovery = recovery
+    self.onRecovery = onRecovery
+  }
+}
+
 /// Loop-bound.
 public final class VitalsExchange {
   /// Clocks that differ by more are warned of.
@@ -28,21 +46,18 @@ public final class VitalsExchange {
   /// Whose clocks were last said to be apart from this one's, and this node where most are.
   private var apart: Set<UUID> = []
   private var lastOrigin: Int64
-  /// This node's, but for its clock.
-  public var local: () -> Vitals = { Vitals() }
-  /// The part of them that depends on the receiver, and what another node has said there, asking or answering.
-  public var recovery: (_ receiver: UUID) -> Vitals.Recovery = { _ in Vitals.Recovery() }
-  public var onRecovery: (Vitals.Recovery, _ from: UUID) -> Void = { _, _ in }
+  private let source: VitalsSource
   public var onEndpoints: (Vitals.Endpoints, _ from: UUID) -> Void = { _, _ in }
 
-  init(metadata: Metadata, peers: Peers, world: World, log: Logger) {
+  init(_ source: VitalsSource, metadata: Metadata, peers: Peers, world: World, log: Logger) {
+    self.source = source
     call = Call(.vitals, peers)
     self.metadata = metadata
     self.world = world
     self.log = log
     lastOrigin = ClockReadings.origin(wallMicroseconds: world.clock.wallMicroseconds, at: world.clock.now)
     call.serve { [unowned self] theirs, from, answer in
-      onRecovery(theirs.recovery, from)
+      source.onRecovery(theirs.recovery, from)
       onEndpoints(theirs.endpoints, from)
       answer(.success(own(for: from)))
     }
@@ -60,7 +75,7 @@ public final class VitalsExchange {
 
   /// As a member has said lately; nil where it has not.
   public func vitals(of hostID: UUID) -> Vitals? {
-    if hostID == metadata.snapshot.localHostID { return local() }
+    if hostID == metadata.snapshot.localHostID { return source.local() }
     return asked[hostID].map { world.clock.now - $0 > Self.patience } ?? false ? nil : known[hostID]
   }
 
@@ -82,8 +97,8 @@ public final class VitalsExchange {
   }
 
   private func own(for receiver: UUID) -> Vitals {
-    var vitals = local()
-    vitals.recovery = recovery(receiver)
+    var vitals = source.local()
+    vitals.recovery = source.recovery(receiver)
     vitals.wallMicroseconds = world.clock.wallMicroseconds
     return vitals
   }
@@ -99,7 +114,7 @@ public final class VitalsExchange {
       if let vitals = known[hostID] {
         clocks.heard(vitals.wallMicroseconds, from: hostID, asked: began, now: world.clock.now)
         roundTrips[hostID] = world.clock.now.microseconds(since: began)
-        onRecovery(vitals.recovery, hostID)
+        source.onRecovery(vitals.recovery, hostID)
         onEndpoints(vitals.endpoints, hostID)
       }
       done()

@@ -34,7 +34,7 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
     for member in TestBed.members {
       let store = Store(
         home: .simulated(SimulatedDisk(), directory: "/data"), options: options, timers: TestTimers(), wake: {})
-      try store.open()
+      try store.open(for: .nobody)
       stores[member.hostID] = store
     }
     coordinator = RequestCoordinator(

@@ -14,7 +14,7 @@ final class StoreReplica: DataPath {
   init(_ options: StoreOptions = StoreOptions()) throws {
     store = Store(
       home: .simulated(SimulatedDisk(), directory: "/data"), options: options, timers: TestTimers(), wake: {})
-    try store.open()
+    try store.open(for: .nobody)
   }
 
   deinit { store.kill() }

@@ -58,7 +58,7 @@ final class RepairNode {
     options.maxResponseBytes = answerBytes
     options.maxHiddenBytes = answerBytes
     store = Store(home: .simulated(SimulatedDisk(), directory: "/db"), options: options, timers: net.timers, wake: {})
-    try store.open()
+    try store.open(for: .nobody)
     let world = net.world(address: member.address)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: member.address, port: 7000)
     let peers = Peers(world: world, identity: hello)
@@ -67,11 +67,16 @@ final class RepairNode {
     try peers.listen(Endpoint(member.address, 7000))
     let keyspace = Keyspace(name: "k", replication: .simple(3), tables: ["t": table])
     let schema = Schema(keyspaces: ["k": keyspace])
-    let local = LocalReplica(store: store) { schema.table(id: $0) }
-    let serial = SerialReplica(store: store, replica: local, clock: net.clock, timers: net.timers)
+    let local = LocalReplica(
+      store: store, table: { schema.table(id: $0) }, erasures: .init(applies: { _ in false }, note: { _, _ in }),
+      isOnlyReplica: { _ in false }, isQuarantineReadable: { true })
+    let serial = SerialReplica(
+      store: store, replica: local, clock: net.clock, timers: net.timers, finish: { _ in }, canDecide: { _ in true },
+      isStranded: { _ in false })
     try serial.load()
     let calls = ReplicaCalls(
-      peers: peers, replica: local, batchlog: Batchlog(store: store, clock: net.clock) { _, _ in nil },
+      peers: peers, replica: local,
+      batchlog: Batchlog(store: store, clock: net.clock, replay: { $2(false) }, lifetimeSeconds: { _, _ in nil }),
       hints: HintStore(store: store, clock: net.clock, timers: net.timers) { _, _ in nil })
     let coordinator = RequestCoordinator(
       topology: topology, transport: calls, batchlog: calls, clock: net.clock, timers: net.timers)
@@ -82,7 +87,7 @@ final class RepairNode {
       members: members)
     context = RepairContext(
       configuration: configuration, store: store, metadata: Metadata(snapshot: snapshot), peers: peers,
-      coordinator: coordinator, world: world, log: .silent)
+      coordinator: coordinator, world: world, log: .silent, isSettled: { true }, isClockTrusted: { true })
     replica = RepairReplica(context, replica: local, serial: serial)
     net.hooks.onTickEnd { [store] in store.endTick() }
   }

@@ -122,7 +122,7 @@ import Testing
     let bed = try RepairBed()
     let node = bed.nodes[1]
     bed.intercept = { host, request in
-      if case .finish = request, host == node.host { try? node.store.quarantineAll() }
+      if case .finish = request, host == node.host { try? node.store.quarantine.coverEverything() }
       return nil
     }
     #expect(

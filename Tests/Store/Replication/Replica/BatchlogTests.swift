@@ -12,16 +12,17 @@ import World
 
 private final class LogBed {
   let bench: ReplicaBench
-  let batchlog: Batchlog
+  private let configuration: Batchlog.Configuration
+  lazy var batchlog = Batchlog(
+    store: bench.store, clock: bench.clock, configuration: configuration,
+    replay: { [unowned self] mutations, _, done in replays.append((mutations, done)) },
+    lifetimeSeconds: { [table = bench.table] in $0 == table.id && $1 >= table.incarnation ? 864_000 : nil })
   var replays: [(mutations: [Mutation], done: (Bool) -> Void)] = []
   var answers: [PeerFailure?] = []
 
   init(_ bench: ReplicaBench, configuration: Batchlog.Configuration = .init()) throws {
     self.bench = bench
-    batchlog = Batchlog(
-      store: bench.store, clock: bench.clock, configuration: configuration,
-      lifetimeSeconds: { [table = bench.table] in $0 == table.id && $1 >= table.incarnation ? 864_000 : nil })
-    batchlog.replay = { [unowned self] mutations, _, done in replays.append((mutations, done)) }
+    self.configuration = configuration
     try batchlog.load()
   }
 

@@ -31,12 +31,12 @@ private final class ReplicaNode {
     host = UUID(random: number, number)
     endpoint = Endpoint("127.0.0.\(number)", 7000)
     store = Store(home: .simulated(disk, directory: "/db"), options: StoreOptions(), timers: net.timers, wake: {})
-    try store.open()
-    let replica = LocalReplica(store: store) { $0 == Self.table.id ? Self.table : nil }
+    try store.open(for: .nobody)
+    let replica = LocalReplica(store: store, of: Self.table)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: endpoint.host, port: endpoint.port)
     peers = Peers(world: net.world(address: endpoint.host), identity: hello)
     let lifetime = { (id: UUID, _: UInt32) -> Int32? in id == Self.table.id ? 864_000 : nil }
-    batchlog = Batchlog(store: store, clock: net.clock, lifetimeSeconds: lifetime)
+    batchlog = Batchlog(store: store, clock: net.clock, replay: { $2(false) }, lifetimeSeconds: lifetime)
     hints = HintStore(store: store, clock: net.clock, timers: net.timers, lifetimeSeconds: lifetime)
     calls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
     calls.onUnknownTable = { [unowned self] in unknownTables.append($0) }

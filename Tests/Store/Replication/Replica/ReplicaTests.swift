@@ -17,6 +17,15 @@ extension PartitionKey {
   }
 }
 
+extension LocalReplica {
+  convenience init(store: Store, of table: Table) {
+    self.init(
+      store: store, table: { $0 == table.id ? table : nil },
+      erasures: .init(applies: { _ in false }, note: { _, _ in }),
+      isOnlyReplica: { _ in false }, isQuarantineReadable: { true })
+  }
+}
+
 /// One replica on a simulated disk with one table; time passes only by hand.
 final class ReplicaBench {
   let clock = TestClock(now: Instant(nanoseconds: 0), wallMicroseconds: 1_000_000_000)
@@ -35,9 +44,9 @@ final class ReplicaBench {
       id: UUID(high: 1, low: 1), incarnation: 5, keyspace: "ks", name: "t",
       columns: [Column(name: "k", type: .int, kind: .partitionKey, id: 0)], options: .init(), nextColumnID: 1)
     store = Self.makeStore(disk, durability, timers)
-    try store.open()
+    try store.open(for: .nobody)
     let table = table
-    replica = LocalReplica(store: store) { $0 == table.id ? table : nil }
+    replica = LocalReplica(store: store, of: table)
   }
 
   private static func makeStore(_ disk: SimulatedDisk, _ durability: Durability, _ timers: TestTimers) -> Store {
@@ -53,9 +62,9 @@ final class ReplicaBench {
   /// A store and a replica of a next life, on the same disk.
   func reopen() throws {
     store = Self.makeStore(disk, durability, timers)
-    try store.open()
+    try store.open(for: .nobody)
     let table = table
-    replica = LocalReplica(store: store) { $0 == table.id ? table : nil }
+    replica = LocalReplica(store: store, of: table)
   }
 
   func mutation(_ number: UInt8, incarnation: UInt32 = 5, table: UUID? = nil) -> Mutation {

@@ -13,20 +13,26 @@ import World
 
 private final class SerialBed {
   let bench: ReplicaBench
-  var replica: SerialReplica
+  lazy var replica = makeReplica(maxKnown: 10)
+  var canDecide = true
   var half: [PaxosPlace] = []
   var place: PaxosPlace { PaxosPlace(table: bench.table.id, incarnation: 5, key: PartitionKey(1)) }
 
   init(maxKnown: Int = 10) throws {
     bench = try ReplicaBench()
-    replica = SerialReplica(
-      store: bench.store, replica: bench.replica, clock: bench.clock, timers: bench.timers, maxKnown: maxKnown)
+    replica = makeReplica(maxKnown: maxKnown)
+  }
+
+  private func makeReplica(maxKnown: Int) -> SerialReplica {
+    SerialReplica(
+      store: bench.store, replica: bench.replica, clock: bench.clock, timers: bench.timers, maxKnown: maxKnown,
+      finish: { [unowned self] in half.append($0) }, canDecide: { [unowned self] _ in canDecide },
+      isStranded: { _ in false })
   }
 
   func reopen() throws {
     try bench.reopen()
-    replica = SerialReplica(store: bench.store, replica: bench.replica, clock: bench.clock, timers: bench.timers)
-    replica.finish = { [unowned self] in half.append($0) }
+    replica = makeReplica(maxKnown: 16_384)
     try replica.load()
   }
 
@@ -113,7 +119,6 @@ private final class SerialBed {
   /// Its client may have been told already.
   @Test func aReadWaitsForWhatIsBeingDecided() throws {
     let bed = try SerialBed()
-    bed.replica.finish = { [unowned bed] in bed.half.append($0) }
     let commands = [ReadCommand.Scope.partition(bed.place.key), .range(.all, after: nil)].map {
       ReadCommand(table: bed.place.table, incarnation: bed.place.incarnation, scope: $0, nowInSeconds: 0)
     }
@@ -137,7 +142,7 @@ private final class SerialBed {
     bed.pass(.seconds(10))
     #expect(reads == 2 && failed == 2)
     #expect(isHeld() == [true, true])
-    bed.replica.canDecide = { _ in false }
+    bed.canDecide = false
     bed.pass(.milliseconds(100))
     #expect(reads == 4)
     #expect(isHeld() == [false, false])
@@ -150,7 +155,7 @@ private final class SerialBed {
       table: bed.place.table, incarnation: bed.place.incarnation, scope: .partition(bed.place.key), nowInSeconds: 0)
     #expect(bed.accept(bed.proposal(5))?.isAccepted == true)
     bed.replica.learn(bed.place, SerialBed.ballot(5))
-    bed.replica.canDecide = { _ in false }
+    bed.canDecide = false
     var found: [Int] = []
     #expect(bed.replica.holdsReads)
     #expect(bed.replica.hold(command) { _ in found.append((try? bed.bench.read(1)) ?? -1) })

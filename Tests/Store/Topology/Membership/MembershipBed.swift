@@ -41,7 +41,7 @@ final class MemberNode {
     endpoint = Endpoint("127.0.0.\(number)", 7000)
     self.disk = disk
     store = Store(home: .simulated(disk, directory: "/db"), options: StoreOptions(), timers: net.timers, wake: {})
-    try store.open()
+    try store.open(for: .nobody)
     // Another life draws other numbers.
     let world = net.world(address: endpoint.host, seed: number + UInt64(net.clock.now.nanoseconds))
     identity = try NodeIdentity(
@@ -57,8 +57,17 @@ final class MemberNode {
       clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port,
       supporting: supporting)
     peers = Peers(world: world, identity: hello, logger: supporting == .newest ? log : .silent)
+    weak var laterRaiser: LevelRaiser?
+    weak var laterService: MetadataService?
+    let vitals = VitalsSource(
+      local: {
+        var vitals = Vitals()
+        if let laterRaiser { vitals.levelWaitSeconds = laterRaiser.ownWaitSeconds }
+        return vitals
+      }, recovery: { _ in Vitals.Recovery() }, onRecovery: { _, _ in })
     membership = Membership(
-      identity: identity, seeds: seeds, metadata: metadata, peers: peers, world: world, log: log)
+      identity: identity, seeds: seeds, metadata: metadata, peers: peers, world: world, log: log, vitals: vitals,
+      afterCurrentRequests: { $0() }, onOutdated: { _ in }, onNewerSchema: { laterService?.exchange.pull(from: $0) })
     reports = AlteredReports(membership)
     service = MetadataService(
       seeds: seeds, replacedNode: replacedNode, identity: identity, reports: reports, store: store, metadata: metadata,
@@ -67,12 +76,8 @@ final class MemberNode {
       service: service, reports: reports, store: store, metadata: metadata, peers: peers, world: world, log: .silent,
       delay: .seconds(30))
     raising = world.timers.every(.seconds(1)) { [raiser] in raiser.raiseIfDue() }
-    membership.vitals.local = { [raiser] in
-      var vitals = Vitals()
-      vitals.levelWaitSeconds = raiser.ownWaitSeconds
-      return vitals
-    }
-    membership.onNewerSchema = { [service] in service.exchange.pull(from: $0) }
+    laterRaiser = raiser
+    laterService = service
     net.hooks.onTickEnd { [weak self] in self?.store.endTick() ?? false }
     try peers.listen(endpoint)
     membership.start { [unowned self] in isSettled = true }

@@ -532,7 +532,7 @@ import World
     let net = TestNet()
     let store = Store(
       home: .simulated(disk, directory: "/db"), options: StoreOptions(), timers: net.timers, wake: {})
-    try store.open()
+    try store.open(for: .nobody)
     defer { store.kill() }
     return try NodeIdentity(
       store: store, clusterName: cluster, datacenter: datacenter, rack: rack, tokenCount: tokens, world: net.world())
@@ -571,7 +571,7 @@ import World
     func open() throws -> (Store, NodeIdentity) {
       let store = Store(
         home: .simulated(disk, directory: "/db"), options: StoreOptions(), timers: net.timers, wake: {})
-      try store.open()
+      try store.open(for: .nobody)
       let identity = try NodeIdentity(
         store: store, clusterName: "c", datacenter: "d", rack: "r", tokenCount: 4, world: net.world())
       return (store, identity)

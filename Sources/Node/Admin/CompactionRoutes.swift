@@ -76,9 +76,9 @@ struct CompactionRoutes {
       let bytesBefore = bytes(of: incarnations)
       let job =
         switch request.kind {
-        case .compaction: node.store.compact(incarnations: incarnations, includesRecords: named == nil)
-        case .flush: node.store.flush()
-        case .cleanup: node.store.cleanUp()
+        case .compaction: node.store.compactor.compact(incarnations: incarnations, includesRecords: named == nil)
+        case .flush: node.store.rewriter.flush()
+        case .cleanup: node.store.remover.cleanUp()
         }
       return Run(id: id, request: request, job: job, incarnations: incarnations, bytesBefore: bytesBefore)
     }

@@ -168,7 +168,7 @@ struct NodeMetrics {
     lines.counter("storage_scrubbed_bytes_total", "SSTable bytes verified by the scrubber.", store.scrubbedBytes)
     lines.gauge(
       "storage_quarantined", "1 if this node has quarantined rows after file damage or a rollback. Alert on this.",
-      node.store.hasGaps ? 1 : 0)
+      node.store.quarantine.hasGaps ? 1 : 0)
     lines.counter("leveldb_writes_total", "LevelDB Write calls.", store.databaseWrites)
     lines.counter("leveldb_gets_total", "LevelDB Get calls.", store.databaseGets)
     lines.counter("leveldb_seeks_total", "LevelDB iterator seeks.", store.databaseSeeks)

@@ -8,25 +8,8 @@ import Metadata
 import Paxos
 import Replica
 import Storage
-import World
 
 extension Node {
-  static func makeHints(
-    _ configuration: Configuration, world: World, store: Store, metadata: Metadata, log: Logger
-  ) -> HintStore {
-    HintStore(
-      store: store, clock: world.clock, timers: world.timers, configuration: configuration.hints, log: log,
-      lifetimeSeconds: { lifetimeSeconds(configuration, metadata, $0, $1) })
-  }
-
-  static func makeBatchlog(
-    _ configuration: Configuration, world: World, store: Store, metadata: Metadata, log: Logger
-  ) -> Batchlog {
-    Batchlog(
-      store: store, clock: world.clock, configuration: configuration.batchlog, log: log,
-      lifetimeSeconds: { lifetimeSeconds(configuration, metadata, $0, $1) })
-  }
-
   /// Counts what the last life left. A damaged block among it is no reason not to serve: what lies there is lost to the
   /// others until they read or are repaired.
   static func count(
@@ -41,15 +24,6 @@ extension Node {
     try tolerating("hints", hints.load)
     try tolerating("batches", batchlog.load)
     try tolerating("proposals", serial.load)
-  }
-
-  /// How long hints and batches of a table are kept. Replicas refuse one that could undo a purged deletion, so a short
-  /// grace need not shorten it.
-  private static func lifetimeSeconds(
-    _ configuration: Configuration, _ metadata: Metadata, _ id: UUID, _ incarnation: UInt32
-  ) -> Int32? {
-    guard let table = metadata.snapshot.schema.table(id: id), table.incarnation <= incarnation else { return nil }
-    return max(table.options.gcGraceSeconds, Int32(clamping: configuration.recovery.maxHintWindowMilliseconds / 1_000))
   }
 
   /// Finishes a batch in its coordinator's stead.
@@ -97,15 +71,15 @@ extension Node {
       nowInSeconds: world.clock.wallSeconds)
     coordinator.readSerially(ReadRequest(keyspace: keyspace, command: command, consistency: .serial)) { [self] result in
       // The others have done it without this node, which had no word, and is not told.
-      if case .success = result, store.lacks(command) { serialReplica.forget(place) }
+      if case .success = result, store.quarantine.lacks(command) { serialReplica.forget(place) }
       // Where one of two replicas is gone for good, its place would never be taken.
       guard case .failure(.unavailable) = result else { return }
       if electorate(of: place)?.needs(local) ?? false { serialReplica.leaveOpen(place) }
     }
   }
 
-  /// Gives up rows of tables that the schema does not name any more, and says where the store is damaged.
-  func tendStore() {
+  /// Gives up rows of tables that the schema does not name any more.
+  func dropUnknownTables() {
     let schema = metadata.snapshot.schema
     do throws(StorageFailure) {
       let current = Set(schema.tables.map(\.incarnation))
@@ -113,15 +87,6 @@ extension Node {
       try serialReplica.dropUnknown(except: current)
     } catch {
       log.error("cannot scan for rows of dropped tables", ["failure": "\(error)"])
-    }
-    let table = { [metadata] in metadata.snapshot.schema.table(incarnation: $0) }
-    store.table = table
-    stateSweep.table = { table($0)?.id }
-    // A damaged block is met by every read of it.
-    var lines = LineBound()
-    store.onCorruption = { [log, clock = world.clock] failure in
-      guard let unsaid = lines.pass(clock.now) else { return }
-      log.error("stored data is damaged; reads of it fail", ["why": "\(failure)", "suppressed": "\(unsaid)"])
     }
   }
 

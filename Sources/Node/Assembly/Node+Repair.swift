@@ -11,11 +11,14 @@ struct RepairParts {
   let rollbacks: RollbackDetector
   private let marks: MarksExchange
 
-  init(_ context: RepairContext, replica: LocalReplica, serial: SerialReplica, hints: HintStore, batchlog: Batchlog) {
+  init(
+    _ context: RepairContext, replica: LocalReplica, serial: SerialReplica, hints: HintStore, batchlog: Batchlog,
+    onRollback: @escaping () -> Void
+  ) {
     self.context = context
     let missedWrites = MissedWrites(context, hints: hints, batchlog: batchlog)
     repairs = Repairs(context, replica: replica, serial: serial, missedWrites: missedWrites)
-    rollbacks = RollbackDetector(context)
+    rollbacks = RollbackDetector(context, onRollback: onRollback)
     marks = MarksExchange(context, repairs: repairs)
   }
 
@@ -25,25 +28,6 @@ struct RepairParts {
 extension Node {
   public var repairs: Repairs { repairParts.repairs }
   public var rollbacks: RollbackDetector { repairParts.rollbacks }
-
-  func connectRepair() {
-    let missedWrites = repairs.missedWrites
-    repairParts.context.isSettled = { [unowned self] in isSettled }
-    repairParts.context.isClockTrusted = { [unowned self] in refusedSkewMicroseconds == nil }
-    membership.vitals.recovery = { [unowned self] receiver in
-      var recovery = missedWrites.recovery(for: receiver)
-      recovery.repairedSeconds = repairs.oldestRepairSeconds ?? 0
-      return recovery
-    }
-    membership.vitals.onRecovery = missedWrites.heard
-    missedWrites.onBehind = { [coordinator] in coordinator.behind = $0 }
-    coordinator.behind = missedWrites.behind
-    store.onCompactionStopped = { [log] failure in
-      log.warning("compaction has stopped", ["why": "\(failure)", "remedy": "Free some space, or drop a table"])
-    }
-    rollbacks.onRollback = { [unowned self] in rebuild() }
-    replica.isQuarantineReadable = { [unowned self] in rebuilding.refill.hasHidden }
-  }
 
   /// Hints for other nodes may be among the damaged records, and so may this node's repair marks.
   func assumeMissedWrites() {

@@ -68,7 +68,7 @@ struct IndexRoutes {
         .get, "/indexes", access: NodeRoutes.reading(at: node.configuration.listen.admin), listener: .admin,
         operation: "indexes", summary: "Lists the secondary indexes and materialized views on this node.",
         answers: [(200, "The indexes and views.")], result: .response(IndexList.self)
-      ) { _ in WebResponse(IndexList(indexes: node.store.indexStates.map(Self.item))) },
+      ) { _ in WebResponse(IndexList(indexes: node.store.indexes.states.map(Self.item))) },
       Route(
         .post, "/indexes/{keyspace}/{name}/verification", access: .operations, listener: .admin,
         operation: "verifyIndex",
@@ -102,7 +102,7 @@ struct IndexRoutes {
     for _ in 0..<Self.stepsPerRequest {
       let check: IndexCheck
       do throws(StorageFailure) {
-        check = try node.store.checkIndex(indexer, after: cursor, nowInSeconds: node.world.clock.wallSeconds)
+        check = try node.store.indexes.check(indexer, after: cursor, nowInSeconds: node.world.clock.wallSeconds)
       } catch { throw Problem(409, "index-unavailable", "Cannot verify \(keyspace).\(name) now", "\(error)") }
       total.rows += check.rows
       total.entries += check.entries

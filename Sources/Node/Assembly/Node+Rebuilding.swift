@@ -33,18 +33,6 @@ struct Rebuilding {
 }
 
 extension Node {
-  static func logDamage(of store: Store, to log: Logger) {
-    store.onDamage = { damage in
-      if damage.loss == .nothing {
-        log.warning("recovered an incomplete or damaged file", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
-      } else {
-        log.error(
-          "a file is damaged; the affected rows are quarantined",
-          ["why": "\(damage)", "bytes": "\(damage.bytes)"])
-      }
-    }
-  }
-
   func logWhyRebuildingWaits() {
     var next = world.clock.now
     let warn = { [log, metadata, clock = world.clock] (fields: [(String, String)]) in
@@ -63,7 +51,7 @@ extension Node {
 
   /// Before any of them is read or written again.
   func mendRecords() {
-    guard store.gaps.hasRecords else { return }
+    guard store.quarantine.gaps.hasRecords else { return }
     do throws(StorageFailure) {
       try identity.rewrite()
       try rollbacks.rewriteIfDamaged()
@@ -71,7 +59,7 @@ extension Node {
       assumeMissedWrites()
       try serialReplica.forgetIfDamaged()
       try metadataService.recovery.forgetLogIfDamaged()
-      try store.changeGaps { $0.recordsAreMended() }
+      try store.quarantine.changeGaps { $0.recordsAreMended() }
       log.warning("local system records were damaged; stored hints and batch log entries may be lost")
     } catch {
       log.error("cannot replace damaged local system records", ["why": "\(error)"])
@@ -81,7 +69,7 @@ extension Node {
   /// Once a second, and when there is news.
   func rebuild() {
     mendRecords()
-    guard store.hasGaps, !store.gaps.hasRecords, isSettled else { return }
+    guard store.quarantine.hasGaps, !store.quarantine.gaps.hasRecords, isSettled else { return }
     let basis = rebuildingBasis
     guard rebuilding.basis != basis else { return }
     rebuilding.refill.stop()
@@ -113,7 +101,8 @@ extension Node {
   private var rebuildingBasis: Rebuilding.Basis {
     let cluster = metadata.snapshot.cluster
     return .init(
-      gaps: store.gaps, quarantines: store.counters.quarantines, hosts: cluster.topology, level: cluster.level)
+      gaps: store.quarantine.gaps, quarantines: store.counters.quarantines, hosts: cluster.topology,
+      level: cluster.level)
   }
 
   private struct TableGaps {
@@ -126,7 +115,7 @@ extension Node {
 
   private func gapsByTable(only id: UUID? = nil) -> [TableGaps] {
     replicatedTables.filter { $0.table.id == id ?? $0.table.id }.map { table, map, local in
-      let lacking = { [store] in store.gaps.tokens(incarnation: table.incarnation, within: $0) }
+      let lacking = { [store] in store.quarantine.gaps.tokens(incarnation: table.incarnation, within: $0) }
       let ranges = map.ranges(of: local)
       let shares = [(ranges.shared, true), (ranges.gained, false)].map {
         Filling.Share(keyspace: table.keyspace, table: table.id, ranges: lacking($0.0), isHeld: $0.1)
@@ -141,11 +130,11 @@ extension Node {
     rebuilding.basis = nil
     let members = metadata.snapshot.members
     let isKnown = members.count { metadata.isAlive($0.hostID) } >= Consistency.majority(of: members.count)
-    guard isKnown, membership.isCurrent, rebuilding.beyondHelp != store.gaps,
+    guard isKnown, membership.isCurrent, rebuilding.beyondHelp != store.quarantine.gaps,
       changeGaps({ $0.close(except: parts.map { ($0.table.incarnation, $0.sole) }) })
     else { return }
-    guard store.hasGaps else { return }
-    rebuilding.beyondHelp = store.gaps
+    guard store.quarantine.hasGaps else { return }
+    rebuilding.beyondHelp = store.quarantine.gaps
     tidy()
     log.error(
       "damaged rows have no other replica; reads of them fail",
@@ -159,12 +148,12 @@ extension Node {
   private func changeGaps(_ change: (inout Gaps) -> Void) -> Bool {
     do throws(StorageFailure) {
       try serialReplica.promise(until: coordinator.timestamps.agreed(at: world.clock.wallMicroseconds))
-      try store.changeGaps(change)
+      try store.quarantine.changeGaps(change)
     } catch {
       // Why the store takes no writes is logged by itself.
       return false
     }
-    guard !store.hasGaps else { return true }
+    guard !store.quarantine.hasGaps else { return true }
     sometimes("gaps closed")
     log.info("this node serves all its rows again")
     rebuilding.beyondHelp = nil
@@ -178,7 +167,9 @@ extension Node {
     return names.prefix(5).joined(separator: " ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
   }
 
-  var rowsStanding: Vitals.Rows { !store.hasGaps ? .whole : rebuilding.beyondHelp == store.gaps ? .lost : .rebuilding }
+  var rowsStanding: Vitals.Rows {
+    !store.quarantine.hasGaps ? .whole : rebuilding.beyondHelp == store.quarantine.gaps ? .lost : .rebuilding
+  }
 
   func isOnlyReplica(of command: ReadCommand) -> Bool {
     guard let part = gapsByTable(only: command.table).first else { return false }

@@ -43,7 +43,7 @@ final class DroppedColumnSweeps {
     let next = metadata.snapshot.schema.tables.first {
       !$0.droppedColumns.isEmpty && (try? store.getLocal(Self.key($0))) != Self.drops($0)
     }
-    running = next.map { ($0, store.compact(incarnations: [$0.incarnation], includesRecords: false)) }
+    running = next.map { ($0, store.compactor.compact(incarnations: [$0.incarnation], includesRecords: false)) }
     if next == nil { finishedEpoch = metadata.snapshot.epoch }
   }
 

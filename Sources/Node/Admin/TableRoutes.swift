@@ -77,7 +77,7 @@ struct TableRoutes {
 
   private func statistics(of table: Table) -> TableStatistics {
     let usage = node.store.usage(incarnation: table.incarnation)
-    let estimate = try? node.store.estimates(incarnation: table.incarnation, [.all]).first
+    let estimate = try? SizeEstimator(node.store).estimates(incarnation: table.incarnation, [.all]).first
     var statistics = TableStatistics(
       diskBytes: Int64(clamping: usage.sizeBytes - usage.memtableBytes),
       memtableBytes: Int64(clamping: usage.memtableBytes), partitions: estimate?.partitions,

@@ -89,9 +89,9 @@ final class NodeReporter {
       partitions: shape.rowCachePartitions, sizeBytes: shape.rowCacheBytes,
       capacityBytes: node.configuration.storeOptions.readCacheBytes, hits: Int64(clamping: store.counters.cachedReads),
       requests: Int64(clamping: store.counters.reads))
-    let pending = store.pendingCompactions
+    let pending = store.compactor.pending
     report.compactions = CompactionStatistics(
-      pending: pending.count + store.pendingRewritesAndDeletions,
+      pending: pending.count + store.maintenance.pendingRewritesAndDeletions,
       completed: Int64(clamping: store.counters.compactions),
       bytesScanned: Int64(clamping: store.counters.sweptBytes), jobs: compactions.running)
     for table in pending.compactMap(node.metadata.snapshot.schema.table(incarnation:)) {
@@ -112,7 +112,7 @@ final class NodeReporter {
 
   private func line(of keyspace: Keyspace) -> NodeReport.KeyspaceLine {
     let tables = keyspace.tables.values.sorted { $0.name < $1.name }
-    let paused = node.store.tablesWithoutAutoCompaction
+    let paused = node.store.compactor.pausedTables
     var line = NodeReport.KeyspaceLine(
       name: keyspace.name, strategy: keyspace.replication.className, factors: keyspace.replication.factors,
       tables: tables.map(\.name), tablesWithoutAutoCompaction: tables.filter { paused.contains($0.id) }.map(\.name))

@@ -27,7 +27,8 @@ private struct SliceSample {
   }
 }
 
-extension Store {
+/// Loop-bound.
+public struct SizeEstimator {
   /// Slices of all ranges together; each range has at least one. About 1,000 partitions give a standard error of 3%.
   private static let sampledSlices = 64
   private static let maxPartitionsPerSlice = 16
@@ -39,11 +40,15 @@ extension Store {
   /// Entries of any other partition that are stepped over before seeking to the next partition.
   private static let maxSkippedEntries = 4
 
+  private let store: Store
+
+  public init(_ store: Store) { self.store = store }
+
   /// One for each range; exact for a small table. The mean size is that of the whole sample.
   public func estimates(
     incarnation: UInt32, _ ranges: [TokenRange]
   ) throws(StorageFailure) -> [SizeEstimate] {
-    var iterator = try database.iterator(fillCache: false)
+    var iterator = try store.database.iterator(fillCache: false)
     var samples: [[SliceSample]] = []
     for range in ranges {
       var own: [SliceSample] = []
@@ -114,7 +119,7 @@ extension Store {
       if sample.partitions == 0 {
         firstToken = token
         let size = try Self.skip(prefix, maxEntries: Self.maxMeasuredEntries, &iterator, &readBytes)
-        let fileBytes = size.isWhole ? 0 : approximateBytes(incarnation: incarnation, key: key)
+        let fileBytes = size.isWhole ? 0 : store.approximateBytes(incarnation: incarnation, key: key)
         sample.firstPartitionBytes = max(size.bytes, Int(clamping: fileBytes))
       } else {
         _ = try Self.skip(prefix, maxEntries: Self.maxSkippedEntries, &iterator, &readBytes)

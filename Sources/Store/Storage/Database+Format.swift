@@ -21,12 +21,3 @@ extension Database {
         + " Install a release for which marquee version shows format \(format) or later")
   }
 }
-
-extension Store {
-  /// Marks the directory, before anything of this level is written to it. It waits for the disk.
-  /// - Throws: `diskFull`, `io`.
-  public func markFormat(of level: FeatureLevel) throws(StorageFailure) {
-    guard level > .initial, (database.format ?? 0) < Int(level.number) else { return }
-    try database.writeFile(Database.formatName, Array("\(level)\n".utf8))
-  }
-}

@@ -1,9 +1,9 @@
-// Giving disk space back. Deleting a key only adds a marker: the old value stays in LevelDB's files, and reads step
+// Gives disk space back. Deleting a key only adds a marker: the old value stays in LevelDB's files, and reads step
 // over both, until LevelDB happens to merge those files. So after many deletions it is asked to rewrite their span.
 
 import Base
 
-struct Rewrite {
+private struct Rewrite {
   enum Stage {
     case waiting
     /// An operator's flush, which rewrites no files.
@@ -20,10 +20,29 @@ struct Rewrite {
   var job: CompactionJob?
 }
 
-extension Store {
-  private static let maxRewrites = 64
+/// Loop-bound.
+public final class Rewriter {
+  private static let maxQueued = 64
 
-  func isWorthRewriting(keys: Int, bytes: Int) -> Bool { keys >= 2_000 || bytes >= 256 << 10 }
+  private unowned let store: Store
+  private var queue: [Rewrite] = []
+  private var database: Database { store.database }
+
+  init(_ store: Store) { self.store = store }
+
+  /// Rewrites that are running or queued.
+  var count: Int { queue.count }
+
+  static func isWorthwhile(keys: Int, bytes: Int) -> Bool { keys >= 2_000 || bytes >= 256 << 10 }
+
+  /// Writes the memtable, which all tables share, to an SSTable.
+  public func flush() -> CompactionJob {
+    let job = CompactionJob()
+    job.openParts = 1
+    queue.append(Rewrite(span: KeySpan(start: [], end: []), stage: .waitingToFlush, job: job))
+    store.maintenance.wake()
+    return job
+  }
 
   func rewriteIfLarge(_ prefix: [UInt8], keys: Int, bytes: Int) {
     // Reads merge busy rows all the time, and LevelDB's own compactions keep up with that.
@@ -31,32 +50,37 @@ extension Store {
   }
 
   func rewrite(_ span: KeySpan, for job: CompactionJob? = nil) {
-    let isPlanned = maintenance.rewrites.contains { $0.stage == .waiting && $0.span.contains(span) }
-    guard job != nil || !isPlanned && maintenance.rewrites.count < Self.maxRewrites else { return }
+    let isPlanned = queue.contains { $0.stage == .waiting && $0.span.contains(span) }
+    guard job != nil || !isPlanned && queue.count < Self.maxQueued else { return }
     job?.openParts += 1
-    maintenance.rewrites.append(Rewrite(span: span, job: job))
-    wakeMaintenance()
+    queue.append(Rewrite(span: span, job: job))
+    store.maintenance.wake()
   }
 
   /// Starts the next stage when LevelDB has finished the last. The pending batch must be empty.
-  func rewriteStep() {
-    guard let next = maintenance.rewrites.first, !database.isCompacting else { return }
-    guard next.stage == .rewriting || !maintenance.isErasureWaiting else { return }
+  func step() {
+    guard let next = queue.first, !database.isCompacting else { return }
+    guard next.stage == .rewriting || !store.eraser.isWaiting else { return }
     switch next.stage {
     case .waiting:
       flushMemtable()
-      maintenance.rewrites[0].stage = .flushing
+      queue[0].stage = .flushing
     case .waitingToFlush:
       flushMemtable()
-      maintenance.rewrites[0].stage = .rewriting
+      queue[0].stage = .rewriting
     case .flushing:
       guard rewriteFiles(of: next.span) else { return }
-      maintenance.rewrites[0].stage = .rewriting
+      queue[0].stage = .rewriting
     case .rewriting:
-      noteMemtableSwitch()
-      maintenance.rewrites.removeFirst()
+      store.noteMemtableSwitch()
+      queue.removeFirst()
       next.job?.openParts -= 1
     }
+  }
+
+  /// The rewrites go on without them.
+  func abandonJobs(_ failure: StorageFailure) {
+    for index in queue.indices { queue[index].job.take()?.abandonPart(failure) }
   }
 
   /// Runs in the background. It also deletes the obsolete files that no iterator holds.
@@ -66,14 +90,14 @@ extension Store {
   /// - Returns: whether it has started.
   func rewriteFiles(of span: KeySpan) -> Bool {
     let end = database.markEnds(of: span)
-    guard commit(), broken == nil else { return false }
+    guard store.commit(), store.broken == nil else { return false }
     database.compact(from: span.start, to: end)
     return true
   }
 }
 
 extension Database {
-  /// Puts the two markers of a `Rewrite` into the pending batch.
+  /// Puts the two markers of a rewrite into the pending batch.
   /// - Returns: the key of the second.
   func markEnds(of span: KeySpan) -> [UInt8] {
     // No entry has these keys: an entry's key ends with a sequence number, which these bytes never are.

@@ -76,10 +76,10 @@ extension Node {
     let hosts = snapshot.topology
     let isWhole = hosts.ids.allSatisfy { snapshot.member($0) != nil }
     guard hosts.transition == nil, isWhole, rowsStanding != .rebuilding, hosts.ids.contains(snapshot.localHostID) else {
-      store.deleteStrays([])
+      store.remover.deleteStrays([])
       return false
     }
-    store.deleteStrays(
+    store.remover.deleteStrays(
       snapshot.schema.tables.flatMap { table -> [StrayRange] in
         guard let map = metadata.replicaMap(keyspace: table.keyspace),
           let local = map.members.firstIndex(where: { $0.hostID == snapshot.localHostID })
@@ -94,11 +94,11 @@ extension Node {
   /// either. What it would do for clients until the last moment, others could miss: who is no member is refused.
   func handOver() {
     let local = metadata.snapshot.localHostID
-    guard let transition = metadata.snapshot.topology.transition, !transition.isLost,
+    guard let services, let transition = metadata.snapshot.topology.transition, !transition.isLost,
       transition.leaving.contains(local), !transition.ready.contains(local)
     else { return }
     // From the next step on nobody else could be removed or replaced before this is over.
-    if transition.step == .filling, !isOwing() { metadataService.topology.isReady(since: transition.since) }
+    if transition.step == .filling, !services.isOwing { metadataService.topology.isReady(since: transition.since) }
     guard transition.step == .reading else { return }
     bequeathHints(transition)
     let owed = metadata.snapshot.members.reduce(0) { $0 + hints.count(for: $1.hostID) }
@@ -107,7 +107,7 @@ extension Node {
     guard !isRetiring else { return }
     isRetiring = true
     log.info("leaving the cluster; no longer accepting requests")
-    retireServices { [unowned self] in drain { [unowned self] in isRetired = true } }
+    services.retire { [unowned self] in drain { [unowned self] in isRetired = true } }
   }
 
   /// What waits here for members that are away, one of those who stay keeps from now on; another one each time, since

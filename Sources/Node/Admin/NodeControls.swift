@@ -102,9 +102,9 @@ final class NodeControls {
     guard !isDraining else { return WebResponse(202) }
     isDraining = true
     node.log.info("draining")
-    node.retireServices { [self] in
+    node.services?.retire { [self] in
       node.shutDown { [self] in
-        node.store.afterSync { [self] _ in finishDrain(after: node.store.flush()) }
+        node.store.afterSync { [self] _ in finishDrain(after: node.store.rewriter.flush()) }
       }
     }
     return WebResponse(202)
@@ -146,8 +146,8 @@ final class NodeControls {
     let schema = node.metadata.snapshot.schema
     let tables = try request.selection.tables(in: schema) ?? (schema.tables + Schema.traces.tables.values)
     let named = Set(tables.map(\.id))
-    let before = node.store.tablesWithoutAutoCompaction.filter { schema.table(id: $0) != nil }
-    node.store.tablesWithoutAutoCompaction = request.isEnabled ? before.subtracting(named) : before.union(named)
+    let before = node.store.compactor.pausedTables.filter { schema.table(id: $0) != nil }
+    node.store.compactor.pausedTables = request.isEnabled ? before.subtracting(named) : before.union(named)
     node.log.info(
       "an operator has switched automatic compaction", ["enabled": "\(request.isEnabled)", "tables": "\(named.count)"])
     return WebResponse(204)

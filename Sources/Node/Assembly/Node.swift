@@ -74,27 +74,22 @@ public final class Node {
   /// What keeps this node from joining.
   var joinTrouble: String? { storageTrouble.map { "its storage is rejecting writes: \($0.reason)" } ?? lastRefusal }
   let endpoints: MemberEndpoints
-  /// Whether a service has something that must go to others before this node leaves.
-  var isOwing: () -> Bool = { false }
-  /// Ends the services, as this node leaves.
-  var retireServices: (_ done: @escaping () -> Void) -> Void = { $0() }
+  /// Set by `start`.
+  private(set) weak var services: NodeServices?
   /// The transition for which what is half done is being brought to its end elsewhere, or was.
   var settling = (epoch: UInt32(0), isDone: false)
   /// It leaves the cluster, and takes no more requests.
   public internal(set) var isRetiring = false
   /// None is under way any more.
   var isRetired = false
-  /// The node has left the cluster, and is to stop.
-  public var onRemoved: () -> Void = {}
-  /// It has found out, from other nodes, that it must not run.
-  public var onRefused: (NodeStartFailure) -> Void = { _ in }
 
   /// Opens the store and reads who this node is; listens to nobody yet.
   /// - Parameter tables: the services'.
   /// - Parameter authenticator: asked before a driver is served; nil serves everybody.
+  /// - Parameter onStorageFailure: what is on disk is unknown, so the process has to end.
   public init(
     configuration: Configuration, world: World, store: Store, log: Logger, tables: [ServiceTable],
-    authenticator: (any Authenticator)? = nil
+    authenticator: (any Authenticator)? = nil, onStorageFailure: @escaping (StorageFailure) -> Void
   ) throws(NodeStartFailure) {
     self.configuration = configuration
     self.world = world
@@ -103,14 +98,14 @@ public final class Node {
     log.context.append(("node", configuration.listen.address))
     self.log = log
     world.jobs.logger = log
-    identity = try Self.open(store, configuration, world: world, log: log)
-    let metadata = Self.makeMetadata(configuration, identity)
+    let parts = PartFactory(configuration: configuration, world: world, store: store, log: log)
+    identity = try parts.openStore(onFatal: onStorageFailure)
+    let metadata = parts.metadata(identity)
     self.metadata = metadata
     endpoints = MemberEndpoints(listen: configuration.listen, localHostID: identity.record.hostID, wire: world.wire)
-    store.setIndexes(of: metadata.snapshot.schema.tables)
-    peers = Self.makePeers(configuration, hostID: identity.record.hostID, world: world, log: log)
-    membership = Membership(
-      identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log)
+    store.indexes.set(of: metadata.snapshot.schema.tables)
+    peers = parts.peers(hostID: identity.record.hostID)
+    membership = parts.membership(identity, metadata, peers)
     metadataService = MetadataService(
       seeds: configuration.seeds, replacedNode: configuration.replacedNode, identity: identity, reports: membership,
       store: store, metadata: metadata, peers: peers, world: world, log: log)
@@ -118,16 +113,15 @@ public final class Node {
       service: metadataService, reports: membership, store: store, metadata: metadata, peers: peers, world: world,
       log: log, delay: .seconds(configuration.featureLevelDelaySeconds))
 
-    replica = LocalReplica(store: store) { metadata.snapshot.schema.table(id: $0) }
-    hints = Self.makeHints(configuration, world: world, store: store, metadata: metadata, log: log)
-    batchlog = Self.makeBatchlog(configuration, world: world, store: store, metadata: metadata, log: log)
+    let personal = PersonalTables(among: tables)
+    replica = parts.replica(metadata, personal)
+    hints = parts.hints(metadata)
+    batchlog = parts.batchlog(metadata)
     replicaCalls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
-    serialReplica = SerialReplica(store: store, replica: replica, clock: world.clock, timers: world.timers)
+    serialReplica = parts.serialReplica(replica)
     serialCalls = SerialCalls(peers: peers, replica: serialReplica, calls: replicaCalls)
     indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, timers: world.timers)
-    stateSweep = StateSweep(
-      replica: serialReplica, calls: serialCalls, clock: world.clock,
-      age: .seconds(configuration.recovery.paxosPurgeGraceSeconds))
+    stateSweep = parts.stateSweep(serialReplica, serialCalls, metadata)
     coordinator = RequestCoordinator(
       topology: ClusterTopology(metadata: metadata), transport: replicaCalls, batchlog: replicaCalls,
       clock: world.clock, timers: world.timers, configuration: configuration.coordinator)
@@ -138,16 +132,14 @@ public final class Node {
     storedTables = StoredTables(
       metadata: metadata, coordinator: coordinator, changer: metadataService.requester, world: world)
     snapshots = try LocalSnapshots(
-      configuration.snapshots, personal: PersonalTables(among: tables), store: store, metadata: metadata, world: world,
-      log: log)
+      configuration.snapshots, personal: personal, store: store, metadata: metadata, world: world, log: log)
     snapshotEraser = SnapshotEraser(snapshots, store: store, stored: storedTables, world: world, log: log)
     snapshotCalls = SnapshotCalls(snapshots, eraser: snapshotEraser, peers: peers, metadata: metadata, world: world)
     repairParts = RepairParts(
-      RepairContext(
-        configuration: configuration.repair, store: store, metadata: metadata, peers: peers, coordinator: coordinator,
-        world: world, log: log), replica: replica, serial: serialReplica, hints: hints, batchlog: batchlog)
-    refill = repairParts.refill(Self.makeFilling(coordinator, replica, metadata, world))
-    rebuilding = Rebuilding(refill: repairParts.refill(Self.makeFilling(coordinator, replica, metadata, world)))
+      parts.repairContext(metadata, peers, coordinator), replica: replica, serial: serialReplica, hints: hints,
+      batchlog: batchlog, onRollback: parts.rebuild)
+    refill = repairParts.refill(parts.filling(coordinator, replica, metadata))
+    rebuilding = Rebuilding(refill: repairParts.refill(parts.filling(coordinator, replica, metadata)))
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
@@ -159,73 +151,9 @@ public final class Node {
       engine: engine, world: world, configuration: configuration.cqlServer, authenticator: authenticator, logger: log)
     try Self.count(hints, batchlog, serialReplica, log)
     mendRecords()
-    tendStore()
-    connect()
-  }
-
-  private func connect() {
+    dropUnknownTables()
+    parts.node = self
     connectParts()
-    connectVitals()
-    connectRepair()
-  }
-
-  private static func makeMetadata(_ configuration: Configuration, _ identity: NodeIdentity) -> Metadata {
-    let record = identity.record
-    let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
-    return Metadata(
-      snapshot: ClusterSnapshot(
-        clusterName: configuration.clusterName, localHostID: record.hostID, cluster: record.cluster,
-        members: [local] + record.members.filter { $0.hostID != record.hostID }))
-  }
-
-  private static func makePeers(_ configuration: Configuration, hostID: UUID, world: World, log: Logger) -> Peers {
-    let hello = Hello(
-      clusterName: configuration.clusterName, hostID: hostID, epoch: 0, address: configuration.listen.address,
-      port: configuration.listen.internode.port)
-    return Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
-  }
-
-  private static func makeFilling(
-    _ coordinator: RequestCoordinator, _ replica: LocalReplica, _ metadata: Metadata, _ world: World
-  ) -> Filling {
-    Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
-      metadata.snapshot.schema.table(id: $0)
-    }
-  }
-
-  private static func open(
-    _ store: Store, _ configuration: Configuration, world: World, log: Logger
-  ) throws(NodeStartFailure) -> NodeIdentity {
-    logDamage(of: store, to: log)
-    do throws(StorageFailure) { try store.open() } catch { throw .storage(error) }
-    do throws(IdentityFailure) {
-      return try NodeIdentity(
-        store: store, clusterName: configuration.clusterName, datacenter: configuration.datacenter,
-        rack: configuration.rack, tokenCount: configuration.tokenCount, world: world)
-    } catch { throw .identity(error) }
-  }
-
-  /// What goes by the nodes' clocks, and by damage.
-  private func connectVitals() {
-    let vitals = membership.vitals
-    vitals.local = { [unowned self] in
-      var vitals = Vitals(
-        isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
-      vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
-      vitals.endpoints = endpoints.local
-      return vitals
-    }
-    vitals.onEndpoints = { [unowned self] announced, hostID in
-      guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
-      cql.publish(.topologyChange(.newNode, member))
-      cql.publish(.statusChange(.up, member))
-    }
-    engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
-    coordinator.timestamps.judge = engine.timestamps.judge
-    serialReplica.isStranded = { [unowned self] in isStranded($0) }
-    replica.isOnlyReplica = { [unowned self] in isOnlyReplica(of: $0) }
-    store.onGaps = { [unowned self] in rebuild() }
-    logWhyRebuildingWaits()
   }
 
   /// How far this node's clock is ahead, where that is too far for it to give timestamps.
@@ -234,39 +162,44 @@ public final class Node {
     return bound == 0 ? nil : membership.vitals.ownSkewMicroseconds(beyond: bound)
   }
 
+  /// As told to other nodes.
+  var ownVitals: Vitals {
+    var vitals = Vitals(
+      isClockRefused: refusedSkewMicroseconds != nil, rows: rowsStanding, log: metadataService.recovery.standing)
+    vitals.levelWaitSeconds = levelRaiser.ownWaitSeconds
+    vitals.endpoints = endpoints.local
+    return vitals
+  }
+
   private func connectParts() {
-    store.keepsForOthers = { [unowned self] in hints.count() > 0 || writeLog.spool.holdsErased }
-    replica.erases = snapshots.personal.isOriginal
-    replica.onErasure = { [snapshotEraser] (table: Table, partition: Partition) throws(StorageFailure) in
-      try snapshotEraser.noteErasure(of: partition, in: table)
-    }
     coordinator.serial = serialCalls
     coordinator.lookups = indexCalls
     engine.isPersonal = { [personal = snapshots.personal] in personal.original(of: $0) != nil }
     engine.facts.settings = configuration.shownSettings
     engine.facts.ipAddress = endpoints.ipAddress
     engine.facts.driverAddress = endpoints.driverAddress
-    engine.facts.indexes = { [store] in store.indexStates }
+    engine.facts.indexes = { [store] in store.indexes.states }
     serialCalls.serveReads { [coordinator] read, _, answer in
       let request = ReadRequest(
         keyspace: read.keyspace, command: read.command, consistency: read.isLocal ? .localSerial : .serial)
       coordinator.readHere(request) { answer($0.mapError { .failed("\($0)") }) }
     }
     engine.decideForOthers(over: peers, writeTimeout: coordinator.writeTimeout)
-    serialReplica.finish = { [unowned self] in finish($0) }
-    serialReplica.canDecide = { [unowned self] in canDecide($0) }
-    stateSweep.others = { [unowned self] in others($0) }
-    batchlog.replay = { [unowned self] in replay($0, date: $1, done: $2) }
-    membership.onNewerSchema = { [metadataService] in metadataService.exchange.pull(from: $0) }
-    membership.afterCurrentRequests = { [coordinator] in coordinator.afterCurrentRequests($0) }
+    engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
+    coordinator.timestamps.judge = engine.timestamps.judge
+    membership.vitals.onEndpoints = { [unowned self] announced, hostID in
+      guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
+      cql.publish(.topologyChange(.newNode, member))
+      cql.publish(.statusChange(.up, member))
+    }
+    logWhyRebuildingWaits()
     cql.isUnsure = { [membership] in membership.isUnsure }
-    membership.onOutdated = { [replicaCalls] in replicaCalls.outdated = $0 }
     replicaCalls.onUnknownTable = { [metadataService] in metadataService.exchange.pull(from: $0) }
     cql.turns.localReads = store.readWork
     engine.schemaVersion = { [membership] member in
       membership.schemaEpoch(of: member.hostID).map(ClusterMetadata.version)
     }
-    engine.sizeEstimates = { [store] in (try? store.estimates(incarnation: $0.incarnation, $1)) ?? [] }
+    engine.sizeEstimates = { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] }
     metadata.observe { [unowned self] in changed($0) }
     world.tick.onTickEnd { [unowned self] in store.endTick() }
     // Behind the store, whose end of the turn is what writes wait for.
@@ -281,7 +214,7 @@ public final class Node {
     case .schema(let old):
       schemaChanged(from: old)
       fill()
-      if store.hasGaps { rebuild() }
+      if store.quarantine.hasGaps { rebuild() }
       if old.topology != metadata.snapshot.topology { tidy() }
       if !metadataService.joiner.isLeftOut { lastRefusal = nil }
       if !isServing { serve() }
@@ -307,7 +240,7 @@ public final class Node {
     let new = metadata.snapshot.cluster
     if new.level > old.level { log.info("the cluster's feature level has risen", ["feature_level": "\(new.level)"]) }
     writeLog.noteDefinitions()
-    store.setIndexes(of: new.schema.tables)
+    store.indexes.set(of: new.schema.tables)
     let kept = Set(new.schema.tables.map(\.incarnation))
     let dropped = old.schema.tables.filter { !kept.contains($0.incarnation) }
     snapshots.takeAutomatic(of: dropped, in: old)
@@ -334,7 +267,14 @@ public final class Node {
   // MARK: Life
 
   /// Listens to other nodes, and to clients as soon as it knows which of the members answer.
-  public func start() throws(NodeStartFailure) {
+  /// - Parameters:
+  ///   - services: they hand their files over before the node leaves.
+  ///   - onRemoved: the node has left the cluster, and is to stop.
+  ///   - onRefused: other nodes have shown that it must not run.
+  public func start(
+    with services: NodeServices, onRemoved: @escaping () -> Void, onRefused: @escaping (NodeStartFailure) -> Void
+  ) throws(NodeStartFailure) {
+    self.services = services
     do throws(WireFailure) {
       try peers.listen(configuration.listen.internode)
       try cql.listen(configuration.listen.cql)

@@ -1,0 +1,89 @@
+// The routes of the admin listener.
+
+import Base
+import Metadata
+import Query
+import Web
+
+struct AdminRoutes {
+  let node: Node
+  let host: NodeHost
+  let services: [any Service]
+  let keeper: any SchemaKeeper
+
+  func table(metrics: NodeMetrics) -> RouteTable {
+    var table = NodeRoutes.admin(
+      services, reading: host.readingAccess, metrics: { metrics.text }, trouble: { [unowned node] in node.trouble },
+      documents: documents + reviews)
+    let controls = NodeControls(node: node)
+    let reporter = NodeReporter(node: node, controls: controls, compactions: host.compactions)
+    let maintenance =
+      host.repairs.routes + host.compactions.routes + controls.routes + TableRoutes(node: node).routes
+      + IndexRoutes(node: node).routes + SnapshotRoutes(node: node).routes + [reporter.route]
+    for route in departures + UpgradeRoutes(node: node).routes + maintenance { table.add(route) }
+    table.addDocument(version: NodeServices.version, listener: .admin)
+    return table
+  }
+
+  private var documents: [NodeRoutes.Document] {
+    let tables = TableFigures(node: node)
+    return [
+      .init(
+        path: "/slow", operation: "slow",
+        summary: "Lists the slowest CQL requests of the last hour, with traces where they were traced."
+      ) { [unowned node] in node.engine.meter.slowRequests },
+      .init(
+        path: PartitionReport.path, operation: "partitions",
+        summary: "Lists the busiest and largest partitions in a sample of requests.",
+        result: .response(PartitionReport.self)
+      ) { [unowned node] in node.partitionReport },
+      .init(
+        path: RingReport.path, operation: "ring", summary: "Lists the cluster's nodes with their status and tokens.",
+        result: .response(RingReport.self)
+      ) { [unowned node] in
+        var report = node.ringReport
+        report.tables = tables.lines
+        return report.json
+      },
+      .init(
+        path: Availability.path, operation: "availability",
+        summary: "Returns the ranges that lack a quorum, and the nodes that a quorum depends on.",
+        result: .response(Availability.self)
+      ) { [unowned node] in Availability(node.metadata).json },
+      .init(
+        path: NodeRoutes.schemaPath, operation: "schema",
+        summary: "Returns the CQL statements that the services' schema still needs.",
+        result: .response(SchemaChanges.self)
+      ) { [keeper] in try await keeper.missingSchema().json },
+    ]
+  }
+
+  private var reviews: [NodeRoutes.Document] {
+    let external = host.externalStore
+    return [
+      .init(
+        path: StoreReport.path, operation: "store",
+        summary: "Says whether the services use an external store, and lists its nodes and what is wrong with it.",
+        result: .response(StoreReport.self)
+      ) { (external?.report ?? .blank).json },
+      .init(
+        path: SecurityReview.path, operation: "security",
+        summary: "Reviews this node's configuration for security risks.",
+        result: .response(SecurityReview.self)
+      ) { [unowned node, services] in
+        await external?.review()
+        let findings = PlacementReview.findings(node.metadata.snapshot) + services.flatMap(\.findings)
+        return SecurityReview(node.configuration, services: findings, store: external?.report).json
+      },
+    ]
+  }
+
+  /// How operators have nodes leave.
+  private var departures: [Route] {
+    [
+      NodeRoutes.removeMembers { [unowned node] in node.remove($0, completion: $1) },
+      NodeRoutes.abandonMembers { [unowned node] in node.abandon($0, completion: $1) },
+      NodeRoutes.tryRemoval { [unowned node] in node.refusal(ofRemoving: $0) },
+    ]
+  }
+}

@@ -1,0 +1,163 @@
+// Makes the parts of a node that ask the node itself for something. They take those closures in their initialisers, so
+// none can be forgotten. While the node is still being made, each closure gives the cautious answer.
+
+import Base
+import Coordinator
+import Data
+import Gossip
+import Membership
+import Metadata
+import Peers
+import Repair
+import Replica
+import Storage
+import World
+
+/// Loop-bound.
+final class PartFactory {
+  /// Set at the end of its initialiser.
+  weak var node: Node?
+  private let configuration: Configuration
+  private let world: World
+  /// It keeps this object alive.
+  private unowned let store: Store
+  private let log: Logger
+
+  init(configuration: Configuration, world: World, store: Store, log: Logger) {
+    self.configuration = configuration
+    self.world = world
+    self.store = store
+    self.log = log
+  }
+
+  func rebuild() { node?.rebuild() }
+
+  // MARK: Storage
+
+  func openStore(onFatal: @escaping (StorageFailure) -> Void) throws(NodeStartFailure) -> NodeIdentity {
+    logStorageTrouble()
+    let owner = StoreOwner(
+      table: { self.node?.metadata.snapshot.schema.table(incarnation: $0) },
+      keepsForOthers: { self.node.map { $0.hints.count() > 0 || $0.writeLog.spool.holdsErased } ?? true },
+      onGaps: rebuild, onFatal: onFatal)
+    do throws(StorageFailure) { try store.open(for: owner) } catch { throw .storage(error) }
+    do throws(IdentityFailure) {
+      return try NodeIdentity(
+        store: store, clusterName: configuration.clusterName, datacenter: configuration.datacenter,
+        rack: configuration.rack, tokenCount: configuration.tokenCount, world: world)
+    } catch { throw .identity(error) }
+  }
+
+  private func logStorageTrouble() {
+    store.quarantine.onDamage = { [log] damage in
+      if damage.loss == .nothing {
+        log.warning("recovered an incomplete or damaged file", ["why": "\(damage)", "bytes_cut": "\(damage.bytes)"])
+      } else {
+        log.error(
+          "a file is damaged; the affected rows are quarantined", ["why": "\(damage)", "bytes": "\(damage.bytes)"])
+      }
+    }
+    // A damaged block is met by every read of it.
+    var lines = LineBound()
+    store.onCorruption = { [log, clock = world.clock] failure in
+      guard let unsaid = lines.pass(clock.now) else { return }
+      log.error("stored data is damaged; reads of it fail", ["why": "\(failure)", "suppressed": "\(unsaid)"])
+    }
+    store.maintenance.onStopped = { [log] failure in
+      log.warning("compaction has stopped", ["why": "\(failure)", "remedy": "Free some space, or drop a table"])
+    }
+  }
+
+  // MARK: Topology
+
+  func metadata(_ identity: NodeIdentity) -> Metadata {
+    let record = identity.record
+    let local = configuration.member(hostID: record.hostID, tokens: record.tokens)
+    return Metadata(
+      snapshot: ClusterSnapshot(
+        clusterName: configuration.clusterName, localHostID: record.hostID, cluster: record.cluster,
+        members: [local] + record.members.filter { $0.hostID != record.hostID }))
+  }
+
+  func peers(hostID: UUID) -> Peers {
+    let hello = Hello(
+      clusterName: configuration.clusterName, hostID: hostID, epoch: 0, address: configuration.listen.address,
+      port: configuration.listen.internode.port)
+    return Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
+  }
+
+  func membership(_ identity: NodeIdentity, _ metadata: Metadata, _ peers: Peers) -> Membership {
+    let vitals = VitalsSource(
+      local: { self.node?.ownVitals ?? Vitals() },
+      recovery: { receiver in
+        var recovery = self.node?.repairs.missedWrites.recovery(for: receiver) ?? Vitals.Recovery()
+        recovery.repairedSeconds = self.node?.repairs.oldestRepairSeconds ?? 0
+        return recovery
+      }, onRecovery: { self.node?.repairs.missedWrites.heard($0, from: $1) })
+    return Membership(
+      identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log,
+      vitals: vitals,
+      afterCurrentRequests: { done in
+        if let node = self.node { node.coordinator.afterCurrentRequests(done) } else { done() }
+      }, onOutdated: { self.node?.replicaCalls.outdated = $0 },
+      onNewerSchema: { self.node?.metadataService.exchange.pull(from: $0) })
+  }
+
+  // MARK: Replication
+
+  func replica(_ metadata: Metadata, _ personal: PersonalTables) -> LocalReplica {
+    let erasures = LocalReplica.Erasures(applies: personal.isOriginal) { table, partition throws(StorageFailure) in
+      try self.node?.snapshotEraser.noteErasure(of: partition, in: table)
+    }
+    return LocalReplica(
+      store: store, table: { metadata.snapshot.schema.table(id: $0) }, erasures: erasures,
+      isOnlyReplica: { self.node?.isOnlyReplica(of: $0) ?? true },
+      isQuarantineReadable: { self.node?.rebuilding.refill.hasHidden ?? false })
+  }
+
+  func hints(_ metadata: Metadata) -> HintStore {
+    HintStore(
+      store: store, clock: world.clock, timers: world.timers, configuration: configuration.hints, log: log,
+      lifetimeSeconds: { self.lifetimeSeconds(metadata, $0, $1) })
+  }
+
+  func batchlog(_ metadata: Metadata) -> Batchlog {
+    Batchlog(
+      store: store, clock: world.clock, configuration: configuration.batchlog, log: log,
+      replay: { mutations, date, done in
+        if let node = self.node { node.replay(mutations, date: date, done: done) } else { done(false) }
+      }, lifetimeSeconds: { self.lifetimeSeconds(metadata, $0, $1) })
+  }
+
+  /// How long hints and batches of a table are kept. Replicas refuse one that could undo a purged deletion, so a short
+  /// grace need not shorten it.
+  private func lifetimeSeconds(_ metadata: Metadata, _ id: UUID, _ incarnation: UInt32) -> Int32? {
+    guard let table = metadata.snapshot.schema.table(id: id), table.incarnation <= incarnation else { return nil }
+    return max(table.options.gcGraceSeconds, Int32(clamping: configuration.recovery.maxHintWindowMilliseconds / 1_000))
+  }
+
+  func serialReplica(_ replica: LocalReplica) -> SerialReplica {
+    SerialReplica(
+      store: store, replica: replica, clock: world.clock, timers: world.timers, finish: { self.node?.finish($0) },
+      canDecide: { self.node?.canDecide($0) ?? true }, isStranded: { self.node?.isStranded($0) ?? false })
+  }
+
+  func stateSweep(_ replica: SerialReplica, _ calls: SerialCalls, _ metadata: Metadata) -> StateSweep {
+    StateSweep(
+      replica: replica, calls: calls, clock: world.clock, age: .seconds(configuration.recovery.paxosPurgeGraceSeconds),
+      table: { metadata.snapshot.schema.table(incarnation: $0)?.id }, others: { self.node?.others($0) })
+  }
+
+  func repairContext(_ metadata: Metadata, _ peers: Peers, _ coordinator: RequestCoordinator) -> RepairContext {
+    RepairContext(
+      configuration: configuration.repair, store: store, metadata: metadata, peers: peers, coordinator: coordinator,
+      world: world, log: log, isSettled: { self.node?.isSettled ?? false },
+      isClockTrusted: { self.node.map { $0.refusedSkewMicroseconds == nil } ?? false })
+  }
+
+  func filling(_ coordinator: RequestCoordinator, _ replica: LocalReplica, _ metadata: Metadata) -> Filling {
+    Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
+      metadata.snapshot.schema.table(id: $0)
+    }
+  }
+}

@@ -1,0 +1,144 @@
+// The half of a node that people and players talk to: the services, their routes, and the two HTTP listeners, one for
+// everybody and one for operators.
+
+import Base
+import Data
+import ExternalStore
+import HTTP
+import HTTPServer
+import Metadata
+import Query
+import Repair
+import Ring
+import Web
+import World
+
+/// Loop-bound.
+public final class NodeServices {
+  /// Connections that are still busy get so long when the node stops.
+  private static let drainTimeout = Duration.seconds(5)
+  static let version = "0.1.0"
+
+  private let node: Node
+  private let host: NodeHost
+  private let services: [any Service]
+  private let readiness: Readiness
+  private let api: HTTPListener
+  private let admin: HTTPListener
+
+  /// - Parameters:
+  ///   - process: what the system says of this process, asked for the metrics.
+  ///   - secretLine: reads the external store's password file.
+  /// - Throws: what a service does if its settings cannot work.
+  public init(
+    node: Node, modules: ServiceModules, process: @escaping () -> ProcessFigures? = { nil },
+    secretLine: @escaping (_ path: String) throws -> String = { _ in "" }
+  ) throws {
+    self.node = node
+    let external =
+      node.configuration.externalStore.isEnabled
+      ? ExternalStoreService(node: node, tables: modules.tables, secretLine: secretLine) : nil
+    let host = NodeHost(node, tables: modules.tables, externalStore: external)
+    self.host = host
+    let (made, authorization) = try modules.make(host)
+    let keeper: any SchemaKeeper = external ?? SchemaUpgrader(node: node, tables: modules.tables, services: made)
+    let services = made + [keeper, FigureService(node: node, host: host)]
+    self.services = services
+    let configuration = node.configuration
+    let proxy = configuration.proxy
+    let readiness = Readiness(node: node, services: services)
+    self.readiness = readiness
+    func listener(_ kind: RouteListener, _ table: RouteTable, maxConnections: Int) -> HTTPListener {
+      var options = DispatcherOptions(proxies: configuration.listen.httpProxies)
+      options.publicOrigins = PublicOrigins(proxy)
+      if kind == .api {
+        options.maxRequestsPerSecond = configuration.limits.httpRequestsPerSecond
+        if proxy.publicOrigin != nil { options.hold = { try await readiness.hold($0) } }
+      } else {
+        options.audience = .operators(names: configuration.listen.adminNames + [configuration.listen.address])
+      }
+      for service in services { service.configure(&options, for: kind) }
+      let dispatcher = Dispatcher(
+        table: table, authorization: authorization, options: options, world: node.world, logger: node.log)
+      var limits = HTTPLimits()
+      limits.idleTimeout = .seconds(proxy.idleSeconds)
+      return HTTPListener(dispatcher: dispatcher, world: node.world, limits: limits, maxConnections: maxConnections)
+    }
+    let trouble = { [unowned node] in node.trouble }
+    api = listener(
+      .api, NodeRoutes.api(services, more: [readiness.route], version: Self.version, trouble: trouble),
+      maxConnections: configuration.limits.httpConnections)
+    host.assembled = (services, api.dispatcher)
+    let metrics = NodeMetrics(node: node, running: services, web: api, process: process)
+    let operations = AdminRoutes(node: node, host: host, services: services, keeper: keeper).table(metrics: metrics)
+    admin = listener(.admin, operations, maxConnections: configuration.limits.adminConnections)
+  }
+
+  /// Whether a service has something that must go to other nodes before this one leaves.
+  var isOwing: Bool { services.contains(where: \.isOwing) }
+
+  /// Ends the services as the node leaves. Operators are answered until the end.
+  func retire(completion: @escaping () -> Void) { stop([api], completion) }
+
+  /// Takes the token secrets anew, as they stand in their file.
+  /// - Returns: false where they are too short, or there are none: then those that are known stay.
+  public func take(tokenSecrets text: [UInt8]) -> Bool { host.secrets.replace(with: text) }
+
+  /// Applies `store.external.read_only`.
+  /// - Returns: whether that has changed anything.
+  public func take(isStoreReadOnly: Bool) -> Bool {
+    guard let runner = host.externalStore?.runner, runner.isReadOnly != isStoreReadOnly else { return false }
+    runner.isReadOnly = isStoreReadOnly
+    return true
+  }
+
+  public func start() throws(NodeStartFailure) {
+    let listen = node.configuration.listen
+    let proxies = node.configuration.proxy.usesProxyProtocol ? listen.httpProxies.compactMap(IPPrefix.init) : []
+    do throws(WireFailure) {
+      if listen.http.port != 0 { try api.listen(listen.http, proxies: proxies) }
+      if let media = listen.media { try api.listen(media, node.configuration.internodeSecurity) }
+      if let https = listen.https { try api.listen(https, node.configuration.webSecurity, proxies: proxies) }
+      try admin.listen(listen.admin, node.configuration.adminSecurity)
+    } catch { throw .wire(error) }
+    host.externalStore?.runner.cluster.start()
+    for service in services { service.start() }
+    host.jobRunner.start(services.flatMap(\.jobs))
+  }
+
+  /// Ends the services (other nodes take their work over) and connections; those that are busy get a few seconds.
+  public func stop(completion: @escaping () -> Void) {
+    stop([api, admin]) { [host] in
+      host.externalStore?.runner.cluster.stop()
+      completion()
+    }
+  }
+
+  private func stop(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
+    readiness.isDraining = true
+    api.drain(for: .seconds(node.configuration.proxy.drainSeconds)) { [self] in stopNow(listeners, completion) }
+  }
+
+  private func stopNow(_ listeners: [HTTPListener], _ completion: @escaping () -> Void) {
+    host.jobRunner.stop()
+    for service in services { service.stop() }
+    var left = listeners.count
+    var isDone = false
+    let finish = {
+      if !isDone {
+        isDone = true
+        completion()
+      }
+    }
+    let timer = node.world.timers.schedule(after: Self.drainTimeout, finish)
+    for listener in listeners {
+      listener.stop { [node] in
+        left -= 1
+        if left == 0 {
+          node.world.timers.cancel(timer)
+          finish()
+        }
+      }
+    }
+  }
+}
