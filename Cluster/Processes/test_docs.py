@@ -139,6 +139,11 @@ def test_the_readmes_stay_short():
     assert all(path.stat().st_size <= 20_000 for path in (ROOT / "Sources").rglob("README.md"))
 
 
+def test_every_written_page_stays_short():
+    written = [path for path in (ROOT / "Cluster" / "docs").rglob("*.md") if not path.name.startswith("reference-")]
+    assert [path.name for path in written if path.stat().st_size > 20_000] == []
+
+
 def test_every_command_and_flag_exists(commands):
     assert_no_problems(lambda page: unknown_commands(page, commands))
 
