@@ -249,6 +249,11 @@ TARGETS = {
         "about": "an uploaded subtitle or caption file",
         "decoders": [
             "Sources/Services/Pipeline/Subtitles/ASSReader.swift",
+            "Sources/Services/Pipeline/Subtitles/CaptionDecoder.swift",
+            "Sources/Services/Pipeline/Subtitles/SCCReader.swift",
+            "Sources/Services/Pipeline/Subtitles/STLReader.swift",
+            "Sources/Services/Pipeline/Subtitles/TTMLClock.swift",
+            "Sources/Services/Pipeline/Subtitles/TTMLReader.swift",
             "Sources/Services/Pipeline/Subtitles/CueListReader.swift",
             "Sources/Services/Pipeline/Subtitles/CueText+ASS.swift",
             "Sources/Services/Pipeline/Subtitles/CueText+Markup.swift",
@@ -258,6 +263,23 @@ TARGETS = {
             "file": "Sources/Services/Pipeline/Subtitles/CueText+Markup.swift",
             "after": "let name = rest.take(while: \\.isLetter).lowercased",
             "conditions": ["name.utf8.count == 7", "rest.first == 0x2E"],
+        },
+    },
+    "masters": {
+        "about": "Dolby Vision RPUs, and the XML of IMF packages",
+        "files": [
+            "Sources/Services/Pipeline/Encoding/IMFPackage.swift",
+            "Sources/Services/Pipeline/Encoding/SourceFolders.swift",
+        ],
+        "decoders": [
+            "Sources/Services/Domain/Media/DolbyVisionFrames.swift",
+            "Sources/Services/Domain/Media/DolbyVisionRPU.swift",
+            "Sources/Services/Pipeline/Encoding/IMFPackage.swift",
+        ],
+        "trap": {
+            "file": "Sources/Services/Domain/Media/DolbyVisionRPU.swift",
+            "after": "let length = try code()",
+            "conditions": ["length & 0xF == 0xF", "blocks == 3"],
         },
     },
     "cql": {
