@@ -113,7 +113,7 @@ def test_a_title_plays_while_the_worker_of_its_next_encode_is_killed(directory):
         Title(cluster, short_clip(directory), "film").ended("published")
         old = tracks(cluster, "film")
         again = Title(cluster, TOOLS / "clips" / "bikes.mp4", "film")
-        cluster.kill(wait_until(lambda: next((node for node in (2, 3) if any(folder(cluster, node).glob("work/*/v0.mp4"))), 0), 180, "ffmpeg runs"))
+        cluster.kill(wait_until(lambda: next((node for node in (2, 3) if any(folder(cluster, node).glob("work/*/shot.mp4"))), 0), 180, "ffmpeg runs"))
 
         def is_replaced():
             now = tracks(cluster, "film")
