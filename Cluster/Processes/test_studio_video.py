@@ -82,7 +82,7 @@ def test_each_frame_keeps_its_rpu_through_shots_and_chunks(directory):
 @pytest.mark.slow
 def test_dolby_vision_with_a_missing_or_damaged_rpu_is_published_as_hdr10(directory):
     whole = sources.dolby_vision(directory / "whole.mp4", "testsrc2=s=128x72:r=24:d=1", bar=8).read_bytes()
-    rpus = [found.start() for found in re.finditer(b"\x7c\x01\x19\x08", whole)]
+    rpus = [found.start() for found in re.finditer(re.escape(b"\x7c\x01\x19\x08"), whole)]
     # Another NAL unit type, and an invalid coefficient type.
     damage = {"missing.mp4": (rpus[0], 0x78), "damaged.mp4": (rpus[12] + 6, 0xFF)}
     with harness.running_cluster(directory, 1) as cluster:

@@ -208,7 +208,9 @@ def test_chromium_plays_both_new_tracks(directory):
         load_schema()
         title = encode(cluster, film(directory))
         title.encoding()
-        track(cluster, "add", title.name, "de", subrip(directory / "a.srt", "Guten Abend"))
+        # The film plays while the script chooses the tracks, so the cue lasts to its end.
+        (directory / "a.srt").write_text("00:00:00,500 --> 00:00:08,000\nGuten Abend\n")
+        track(cluster, "add", title.name, "de", directory / "a.srt")
         track(cluster, "add", title.name, "de", directory / "dub.wav")
         for player, kind in test_players.PLAYERS:
             script = test_players.NOTE_CUES + HEAR_GERMAN + test_players.SHOW_SUBTITLES[player] + CHOOSE_GERMAN[player]
