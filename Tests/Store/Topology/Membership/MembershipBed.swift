@@ -57,8 +57,8 @@ final class MemberNode {
       clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port,
       supporting: supporting)
     peers = Peers(world: world, identity: hello, logger: supporting == .newest ? log : .silent)
-    weak var laterRaiser: LevelRaiser?
-    weak var laterService: MetadataService?
+    var laterRaiser: LevelRaiser?
+    var laterService: MetadataService?
     let vitals = VitalsSource(
       local: {
         var vitals = Vitals()
