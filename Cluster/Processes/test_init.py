@@ -3,6 +3,8 @@
 import json
 import os
 import re
+import secrets
+import signal
 import subprocess
 from contextlib import ExitStack, contextmanager
 
@@ -45,7 +47,7 @@ def node(folder):
     with log.open("wb") as output:
         process = subprocess.Popen([MARQUEE, "serve", "--config", folder / "marquee.yaml"], stderr=output)
     try:
-        yield
+        yield process
     except Exception:
         print(f"-- {log}\n{log.read_text()[-3000:]}")
         raise
@@ -150,3 +152,41 @@ def test_three_nodes_from_init_work_with_tls_and_passwords(directory):
         wrong = operator / "cluster-secret"
         assert "password" in marquee(directory, "billing", "audit", "--password-file", wrong, status=1)
         assert "certificate" in marquee(directory, "status", "--ca-file", operator / "internode-ca.pem", status=2)
+
+
+@pytest.mark.slow
+def test_the_nodes_ca_and_the_cluster_secret_are_replaced_as_the_manual_says(directory):
+    hosts = HOSTS[:2]
+    for name in ("old", "new"):
+        marquee(directory, "init", "--hosts", ",".join(hosts), "--data-directory", "data", "--directory", name)
+    old, new = directory / "old", directory / "new"
+    options = ["--secret-file", old / "operator/token-secret", "--ca-file", old / "operator/ca.pem"]
+
+    def meet():
+        def are_up():
+            said = marquee(directory, "status", "--node", hosts[1], "--json", *options, status=None)
+            return [one["status"] for one in json.loads(said or "{}").get("nodes", [])] == ["up", "up"]
+
+        wait_until(are_up, 60, "both nodes are up")
+
+    def install(host, *names, appending=False):
+        for name in names:
+            file = old / host / name
+            file.write_bytes(file.read_bytes() * appending + (new / host / name).read_bytes())
+
+    steps = [(["internode-ca.pem"], True), (["internode.pem", "internode.key"], False), (["internode-ca.pem"], False)]
+    with node(old / hosts[0]) as first:
+        with node(old / hosts[1]):
+            meet()
+        # The second node is restarted before and after each of its own steps, so every mixed state gets a handshake.
+        for names, appending in steps:
+            for host in hosts:
+                install(host, *names, appending=appending)
+                first.send_signal(signal.SIGHUP)
+                with node(old / hosts[1]):
+                    meet()
+    secret = secrets.token_hex(32)
+    for host in hosts:
+        (old / host / "cluster-secret").write_text(secret + "\n")
+    with node(old / hosts[0]), node(old / hosts[1]):
+        meet()
