@@ -39,10 +39,9 @@ CASES = {
     **each("ac4.mp4 mpegh.mp4 apac.mov", lambda t: t.has("audio_tracks", "format", ["stereo"]).has_remarks("stream 2.*it cannot be decoded")),
     "ac4_only.mp4": lambda t: t.plays(75, 25).has("audio_tracks", "format", []).has_remarks("it cannot be decoded"),
     "pq_lossless.mp4": lambda t: t.shows(BARS, 12),
-    # These three sources' own compression has already moved their bars by up to 26.
-    "pq_half.mkv": lambda t: t.shows(BARS, 30).shows(WHITE, 8).has_remarks("HDR10, and was tone-mapped").is_high("hdr10", "smpte2084"),
-    "hdr10.mp4": lambda t: t.shows(BARS, 30).shows(WHITE, 8).is_high("hdr10", "smpte2084", "max_luminance=1000", "MaxCLL=1000, MaxFALL=400"),
-    "hlg.mp4": lambda t: t.shows(BARS, 30).shows(WHITE, 8).has_remarks("HLG, and was tone-mapped").is_high("hlg", "arib-std-b67"),
+    "pq_half.mkv": lambda t: t.shows(BARS, 12).shows(WHITE, 8).has_remarks("HDR10, and was tone-mapped").is_high("hdr10", "smpte2084"),
+    "hdr10.mp4": lambda t: t.shows(BARS, 12).shows(WHITE, 8).is_high("hdr10", "smpte2084", "max_luminance=1000", "MaxCLL=1000, MaxFALL=400"),
+    "hlg.mp4": lambda t: t.shows(BARS, 12).shows(WHITE, 8).has_remarks("HLG, and was tone-mapped").is_high("hlg", "arib-std-b67"),
     "dv5.mp4": lambda t: t.is_refused("Dolby Vision profile 5"),
     **each("rgb.mkv full.mp4", lambda t: t.shows(OWN_BARS, 6).has_remarks()),
     "alpha.mov": lambda t: t.shows({(0.1, 0.1): (0, 0, 0), (0.5, 0.5): (0, 255, 0)}, 6),

@@ -96,7 +96,7 @@ bars=smptehdbars=s=320x180:r=25:d=2
 # hdr_bars ZSCALE_OPTIONS MORE_FILTERS X265_PARAMETERS OPTIONS...
 hdr_bars() {
   generate "$bars" -vf "zscale=tin=bt709:min=bt709:pin=bt709:rin=tv:p=bt2020:npl=203:$1,format=yuv420p10le$2" \
-    -c:v libx265 -preset ultrafast -x265-params "log-level=error:$3" "${@:4}"
+    -c:v libx265 -preset ultrafast -x265-params "log-level=error:crf=8:$3" "${@:4}"
 }
 pq=t=smpte2084:m=bt2020nc:r=tv
 wide=colorprim=bt2020:colormatrix=bt2020nc
