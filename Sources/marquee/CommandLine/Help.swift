@@ -63,8 +63,7 @@ enum Help {
       topics: [
         Topic("encode shots", "Encode and publish a video; list its shots"),
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
-        Topic("track", "Change a published title's audio and subtitles"),
-        Topic("titles report", "List playable titles and their renditions"),
+        Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
         Topic("licence", "Set where and when a title may be played"),
       ]),
