@@ -357,7 +357,9 @@ for module in modules where isWanted(module.name) {
   if module.isExecutable {
     targets.append(
       .executableTarget(
-        name: module.name, dependencies: dependencies, path: module.folder, swiftSettings: settings(of: module)))
+        name: module.name, dependencies: dependencies, path: module.folder, swiftSettings: settings(of: module),
+        // Here it comes after libstdc++, so `new` uses `malloc`, and a preloaded allocator replaces both.
+        linkerSettings: module.name == "marquee" ? [.linkedLibrary("jemalloc")] : []))
   } else {
     targets.append(
       .target(
