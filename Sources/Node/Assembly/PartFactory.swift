@@ -1,5 +1,5 @@
 // Makes the parts of a node that ask the node itself for something. They take those closures in their initialisers, so
-// none can be forgotten. While the node is still being made, each closure gives the cautious answer.
+// none can be forgotten. Until the node is complete it serves no request, and the closures give fixed answers.
 
 import Base
 import Coordinator

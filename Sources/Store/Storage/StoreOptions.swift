@@ -52,7 +52,7 @@ public struct StoreOptions: Sendable {
   /// The scrubber's pauses: for each 2 MiB of a table, and after all tables.
   public var scrubInterval = Duration.milliseconds(400)
   public var scrubPause = Duration.seconds(15)
-  /// Between attempts to mend a damaged table.
+  /// Between attempts to repair a damaged SSTable.
   var quarantineInterval = Duration.seconds(5)
 
   public init() {}
