@@ -263,3 +263,26 @@ def test_an_edge_serves_the_old_and_the_new_tracks(directory):
         assert (
             b'CHANNELS="6"' in request("GET", new)[2] and b'CHANNELS="6"' not in request("GET", f"{new}?channels=2")[2]
         )
+
+
+@pytest.mark.slow
+def test_late_tracks_survive_a_restore_and_can_be_changed_after_it(directory):
+    target = directory / "target"
+    for name in ("first", "second"):
+        (directory / name).mkdir()
+    with harness.running_cluster(directory / "first", 1) as cluster:
+        load_schema()
+        title = encode(cluster, film(directory))
+        title.encoding()
+        track(cluster, "add", title.name, "de", subrip(directory / "a.srt", "Guten Abend"))
+        before = listed(track(cluster, "add", title.name, "de", tones(directory / "dub.wav", 8)))
+        assert before == ["audio en stereo (default)", "audio de stereo", "subtitles de webvtt"]
+        cluster.marquee("backup", "create", "--to", target, "--secret-file", cluster.directory / "token-secret")
+    with harness.running_cluster(directory / "second", 1) as cluster:
+        cluster.marquee("backup", "restore", "--from", target, "--secret-file", cluster.directory / "token-secret")
+        said = track(cluster, "add", title.name, "fr", subrip(directory / "a.srt", "Bonsoir"))
+        assert listed(said) == [*before, "subtitles fr webvtt"], said
+        title = Title.of_job(cluster, title.name, title.id)
+        assert cues(title, "de") == [("00:00.500", "Guten Abend")]
+        (playlist,) = playlists(title, 'TYPE=AUDIO.*LANGUAGE="de"')
+        assert tones_by_channel(playlist, 2) == [[tone] for tone in TONES[:2]]
