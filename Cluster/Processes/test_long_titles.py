@@ -147,6 +147,17 @@ def test_audio_spans_have_no_seams(directory):
             assert worst < 0.15 and sum(errors) < 0.1 * sum(levels)
 
 
+def test_an_audio_span_may_start_just_before_the_end_of_a_frame(directory):
+    """With frames of 96 samples, every span does."""
+    tone = ["-f", "lavfi", "-i", "sine=r=48000:d=31:samples_per_frame=96"]
+    ffmpeg(*flashes(31, "64x36", "5"), *tone, *X264, "-c:a", "pcm_s16le", directory / "film.mkv")
+    with harness.running_cluster(directory, 1, lambda _: "encoding: {workers: 8, chunk_s: 1}\n") as cluster:
+        load_schema()
+        title = Title(cluster, directory / "film.mkv", profile="fixed_ladder")
+        assert len(decoded_audio(title, 0)) >= 31 * 48_000
+        assert kinds(title)["audio_spans"] == 2
+
+
 def large_source(file, seconds=36):
     """Uncompressed, so that it is large and cheap to decode: 100 MB."""
     ffmpeg(*flashes(seconds), *beeps(seconds), "-c:v", "rawvideo", "-pix_fmt", "uyvy422", "-c:a", "pcm_s16le", file)

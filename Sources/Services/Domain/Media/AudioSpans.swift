@@ -13,6 +13,8 @@ public struct AudioSpans: Sendable {
   private static let maxChunkSeconds = 20
   private static let leadFrames = 16
   private static let tailFrames = 4
+  /// Without a block size WavPack takes that of a span's first frame, a remainder, and fails below 128 samples.
+  private static let blockSamples = AudioPlan.sampleRate
 
   /// For each AAC track. 1 if the title is too short for spans.
   public let count: Int
@@ -30,15 +32,18 @@ public struct AudioSpans: Sendable {
 
   /// The run that prints what `Loudness` reads, and writes each span's `file` into `directory`.
   public func splitCommand(_ tools: MediaTools, input: String, directory: String, track: Int) -> ProcessCommand {
-    var graph = "asplit=\(count + 1)" + (0..<count).map { "[in\($0)]" }.joined() + "[all];"
+    // Every frame passes through every span's filters, so few long frames are cheaper than many short ones.
+    var graph = "asetnsamples=n=\(Self.blockSamples):pad=0,"
+    graph += "asplit=\(count + 1)" + (0..<count).map { "[in\($0)]" }.joined() + "[all];"
     var outputs: [String] = []
     for span in 0..<count {
       let start = max(0, span * spanFrames - Self.leadFrames) * AudioPlan.frameSamples
       let end = ((span + 1) * spanFrames + Self.tailFrames) * AudioPlan.frameSamples
       let bounds = "start_sample=\(start)" + (span < count - 1 ? ":end_sample=\(end)" : "")
       graph += "[in\(span)]atrim=\(bounds),asetpts=N[out\(span)];"
-      outputs += ["-map", "[out\(span)]", "-c:a", "wavpack", "-compression_level", "0", "-map_metadata", "-1"]
-      outputs += ["-map_chapters", "-1", "-fflags", "+bitexact", "-f", "wv", Self.file(span)]
+      outputs += ["-map", "[out\(span)]", "-c:a", "wavpack", "-compression_level", "0"]
+      outputs += ["-frame_size", "\(Self.blockSamples)", "-map_metadata", "-1", "-map_chapters", "-1"]
+      outputs += ["-fflags", "+bitexact", "-f", "wv", Self.file(span)]
     }
     let arguments =
       tools.quietFFmpeg + plan.source.inputs(tools.input(input))
