@@ -176,11 +176,11 @@ extension EncodePlan {
     ]
   }
 
-  /// Into the first frame's size, between black bars where the shape has changed. ffmpeg has turned it upright before.
+  /// Into `fittedSize`, between black bars where the shape has changed. ffmpeg has turned it upright before.
   private var fittingFilters: [String] {
-    let (stored, shown) = (source.video.storedSize, source.video.displaySize)
-    let sides = [stored.width & ~1, stored.height & ~1]
-    let (width, height) = source.video.rotation % 180 == 0 ? (sides[0], sides[1]) : (sides[1], sides[0])
+    let shown = source.video.displaySize
+    let width = fittedSize.width
+    let height = fittedSize.height
     let wider = "(if(between(sar,0.25,4),dar,a)*\(shown.height)/\(shown.width))"
     return [
       "scale=w='if(lt(\(wider),0.97),2*ceil(\(width / 2)*\(wider)),\(width))'"
@@ -188,6 +188,15 @@ extension EncodePlan {
         + source.video.colour.scalingOptions,
       "pad=\(width):\(height):-1:-1:eval=frame",
     ]
+  }
+
+  /// The first frame's size. A quick encode is scaled down at once, so that the later filters have fewer pixels, unless
+  /// they need the source's fields.
+  private var fittedSize: PixelSize {
+    if recipe.isQuick, recipe.usesLevel4Plan, fieldFilters(from: nil).isEmpty { return rungs[0].size }
+    let width = source.video.storedSize.width & ~1
+    let height = source.video.storedSize.height & ~1
+    return source.video.rotation % 180 == 0 ? PixelSize(width, height) : PixelSize(height, width)
   }
 
   /// A broadcast may change to fields at any frame.
