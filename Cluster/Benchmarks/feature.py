@@ -302,9 +302,10 @@ def quick_bars(directory: Path) -> list[Bar]:
             before = cluster.cpu_seconds(with_tools=True)
             full = begin(cluster, source, quick_first=True)
             quick = ask(cluster, "PUT", f"encodes/{full}/steering", {"state": "paused"})["quick_job_id"]
+            # Both run at once, because a machine's speed may change by a quarter from one minute to the next.
+            plain = plain_transcode_seconds(source)
             figures = published(cluster, quick)[1]
             ours = cluster.cpu_seconds(with_tools=True) - before
-        plain = plain_transcode_seconds(source)
         source.unlink()
         print(f"quick, 1080p {name}: {ours:.1f} CPU s against {plain:.1f}; tools: {figures['cpu_seconds']}", flush=True)
         bars.append(Bar(f"quick rendition over a plain transcode, {name}", ours / plain, 1.5))
