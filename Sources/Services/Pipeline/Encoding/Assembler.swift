@@ -54,7 +54,7 @@ final class Assembler {
     title.subtitles = try await uploaded + publishEmbeddedSubtitles(except: Set(uploaded.map(\.track)))
     var publication = publication(title)
     let manifests = try await writer.writeManifests(of: title)
-    let (report, documents) = try await publishReport(filmstrip: thumbnails.filmstrip)
+    let (report, documents) = try await publishReport(thumbnails.layout, sheets: images.sheets)
     publication.describe(title, plan, manifests: manifests, report: report, documents: documents)
     publication.uploadedSubtitles = uploaded.map(\.track)
     publication.trickPlayPath = thumbnails.files.last?.name
@@ -107,15 +107,20 @@ final class Assembler {
 
   /// - Returns: the sprite sheets, then their index; or nothing.
   private func publishThumbnails(_ images: TitleImages, of title: PublishedTitle) async throws -> (
-    files: [PublishedFile], filmstrip: Filmstrip?
+    files: [PublishedFile], layout: TrickPlay?
   ) {
     var trickPlay = TrickPlay(title)
     guard images.sheets.count == trickPlay.sheetFiles.count else { return ([], nil) }
     trickPlay.frames = images.frames
     var files: [PublishedFile] = []
-    for sheet in images.sheets { files.append(try await writer.write(sheet, "jpg")) }
+    for sheet in images.sheets { files.append(try await writer.write(jpeg(of: sheet), sheet.type)) }
     files.append(try await writer.write(trickPlay.index(sheets: files.map(\.name)), "vtt"))
-    return (files, Filmstrip(trickPlay, sheets: images.sheets))
+    return (files, trickPlay)
+  }
+
+  private func jpeg(of sheet: PublishedFile) async throws -> [UInt8] {
+    let path = try await attempt.results.path(of: sheet, by: Stage(.thumbnails))
+    return try await disk.contents(of: path, maxBytes: TitleImages.maxBytes) ?? []
   }
 
   /// Last of all: what is held, cancelled or outdated changes nothing that viewers see.
@@ -129,14 +134,21 @@ final class Assembler {
   // MARK: Publishing
 
   /// - Returns: with it its JSON and its page.
-  private func publishReport(filmstrip: Filmstrip?) async throws -> (Report, [PublishedFile]) {
-    let (report, json, page) = try await attempt.beside {
+  private func publishReport(_ layout: TrickPlay?, sheets: [PublishedFile]) async throws -> (Report, [PublishedFile]) {
+    let report = try await attempt.beside {
       [job, analysis, cost, remarks, takes = encodes.takes, findings = encodes.findings] in
       var report = analysis.report(takes, findings, of: job, cost: cost, remarks: remarks)
-      report.filmstrip = filmstrip
-      return (report, report.jsonText, report.html)
+      report.thumbnails = layout
+      return report
     }
-    return try await (report, [writer.write(json, "json"), writer.write(page, "html")])
+    let json = try await writer.write(attempt.beside { report.jsonText }, "json")
+    let page = try await writer.write("html") { page in
+      try await page.append(attempt.beside { Array(report.html.utf8) })
+      for (number, sheet) in sheets.enumerated() {
+        try await page.append(Array(Report.style(ofSheet: number, jpeg: jpeg(of: sheet)).utf8))
+      }
+    }
+    return (report, [json, page])
   }
 
   /// The analysis and the search carry their cost in their results. Other tasks have it in their rows.

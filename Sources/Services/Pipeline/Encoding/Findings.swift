@@ -178,10 +178,10 @@ extension Findings: ByteCodable {
     cost.encode(to: &writer)
   }
 
-  init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, takesOf: Self.allShots) }
+  init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, shots: Self.allShots) }
 
-  /// - Parameter shots: the takes of other shots are skipped.
-  init(from reader: inout ByteReader, takesOf shots: Range<Int>) throws(DecodeError) {
+  /// - Parameter shots: other shots are skipped.
+  init(from reader: inout ByteReader, shots: Range<Int>, withTakes: Bool = true) throws(DecodeError) {
     func read(_ reader: inout ByteReader) throws(DecodeError) -> (Place, Point) {
       let (place, size) = try (Place(shot: reader.number(), rendition: reader.number()), reader.number())
       return try (
@@ -196,7 +196,7 @@ extension Findings: ByteCodable {
       let seconds = try (encoding: reader.real(0...1e12), scoring: reader.real(0...1e12))
       let (madeFor, bytes, pack) = try (reader.number(), reader.number(), reader.count(max: packs.count - 1))
       let range = try FileRange(offset: Int64(reader.number()), count: Int64(reader.number()))
-      guard shots.contains(place.shot) else { continue }
+      guard withTakes, shots.contains(place.shot) else { continue }
       add(
         Take(
           place: place, madeFor: madeFor, point: point, scores: scores, bytes: Int64(bytes),
@@ -206,7 +206,7 @@ extension Findings: ByteCodable {
     }
     for _ in 0..<(try reader.count(max: reader.remaining)) {
       let (place, point) = try read(&reader)
-      planned[place] = point
+      if shots.contains(place.shot) { planned[place] = point }
     }
     cost = try Cost(from: &reader)
   }

@@ -32,6 +32,15 @@ struct MediaWriter {
     return file
   }
 
+  /// Writes a file that is too large to build in memory.
+  func write(_ type: String, parts: (NamedWriter) async throws -> Void) async throws -> PublishedFile {
+    let writer = try await NamedWriter("\(scratch)/outgoing", on: context.world.disk)
+    try await parts(writer)
+    let file = try await writer.finish(type: type)
+    try await context.world.disk.rename("\(scratch)/outgoing", to: context.files.path(file))
+    return file
+  }
+
   func writeManifests(of title: PublishedTitle) async throws -> WrittenManifests {
     func playlists<Track>(_ tracks: [Track], _ text: (Track) -> String) async throws -> [PublishedFile] {
       var files: [PublishedFile] = []

@@ -18,30 +18,30 @@ extension QCFindings: ByteCodable {
 
 /// JPEG files. Each is empty if it could not be made.
 struct TitleImages: Sendable {
+  static let maxBytes = 16 << 20
+
   /// The frame that each thumbnail shows.
   var frames: [Int] = []
-  var sheets: [[UInt8]] = []
+  var sheets: [PublishedFile] = []
   var still: [UInt8] = []
 }
 
 extension TitleImages: ByteCodable {
   func encode(to writer: inout ByteWriter) {
     writer.list(frames) { $0.count($1) }
-    writer.list(sheets) { $0.lengthPrefixed($1) }
+    writer.list(sheets) { $1.encode(to: &$0) }
     writer.lengthPrefixed(still)
   }
 
   init(from reader: inout ByteReader) throws(DecodeError) {
     frames = try reader.list { reader throws(DecodeError) in try reader.number() }
-    sheets = try reader.list { reader throws(DecodeError) in try reader.lengthPrefixed() }
+    sheets = try reader.list { reader throws(DecodeError) in try PublishedFile(from: &reader) }
     still = try reader.lengthPrefixed()
   }
 }
 
 /// Loop-bound.
 struct OutputAnalyser {
-  private static let maxImageBytes = 16 << 20
-
   private let packager: TrackPackager
   private var attempt: Attempt { packager.attempt }
   private var tools: MediaTools { attempt.context.tools }
@@ -91,23 +91,17 @@ struct OutputAnalyser {
     try await attempt.run(trickPlay.sheetsCommand(tools, input: small, directory: directory), small, for: .packaging) {
       choice.take(line: $0)
     }
-    var sheets: [[UInt8]] = []
-    for name in trickPlay.sheetFiles { sheets.append(try await image(name)) }
+    var sheets: [PublishedFile] = []
+    for name in trickPlay.sheetFiles { sheets.append(try await attempt.results.add(name, type: "jpg")) }
     images = TitleImages(frames: trickPlay.frames, sheets: sheets)
     guard let command = choice.command(tools, input: top, directory: directory) else { return }
     try await attempt.run(command, top, for: .packaging)
-    images.still = try await image(StillChoice.file)
+    images.still = try await attempt.contents(of: StillChoice.file, maxBytes: TitleImages.maxBytes) ?? []
   }
 
   private func path(ofRendition number: Int) async throws -> String {
     let file = try await packager.video(number).file
     return try attempt.absolute(try await attempt.results.path(of: file, by: Stage(.packaging, number)))
-  }
-
-  private func image(_ name: String) async throws -> [UInt8] {
-    let bytes = try await attempt.contents(of: name, maxBytes: Self.maxImageBytes)
-    guard let bytes else { throw MediaFailure(.badOutput, "\(name) is too large") }
-    return bytes
   }
 }
 

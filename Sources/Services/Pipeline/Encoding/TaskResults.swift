@@ -46,11 +46,13 @@ final class TaskResults {
   }
 
   /// The sum over all tasks of a kind.
-  func findings(of kind: Stage.Kind, takesOf shots: Range<Int> = Findings.allShots) async throws -> Findings {
+  func findings(of kind: Stage.Kind, shots: Range<Int> = Findings.allShots, withTakes: Bool = true) async throws
+    -> Findings
+  {
     var all = Findings()
     for index in 0..<job.count(of: kind) {
       let found = try await stored(Stage(kind, index)) { reader throws(DecodeError) in
-        try Findings(from: &reader, takesOf: shots)
+        try Findings(from: &reader, shots: shots, withTakes: withTakes)
       }
       all += found ?? Findings()
     }

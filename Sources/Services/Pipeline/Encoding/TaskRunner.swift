@@ -78,7 +78,7 @@ struct TaskRunner {
       findings = try await encoder.plan(try await attempt.results.findings(of: .firstPass))
       if !job.hasTrackTasks { spared = try await settledTasks(findings, analysis) }
     } else {
-      let planned = try await attempt.results.findings(of: .plan, takesOf: analysis.chunks[chunk])
+      let planned = try await attempt.results.findings(of: .plan, shots: analysis.chunks[chunk])
       findings = try await encoder.secondPass(analysis.chunks[chunk], by: planned)
       if job.hasTrackTasks { findings = try await encoder.keepChosen(ofChunk: chunk, among: planned, findings) }
     }
@@ -110,14 +110,16 @@ struct TaskRunner {
     case .subtitles:
       let subtitles = try await SubtitleExtractor(attempt: attempt, plan: analysis.plan).subtitles()
       return try await handOn(subtitles, with: subtitles.tracks.compactMap(\.file.value))
-    case .thumbnails: return try await handOn(try await OutputAnalyser(packager).images())
+    case .thumbnails:
+      let images = try await OutputAnalyser(packager).images()
+      return try await handOn(images, with: images.sheets)
     default: return try await handOn(try await OutputAnalyser(packager).videoInspection())
     }
   }
 
   private func encodes(_ analysis: Analysis) async throws -> ChosenEncodes {
     // A long title's second passes have all takes of their chunks, and the plan's packs are gone.
-    var findings = try await attempt.results.findings(of: .plan, takesOf: job.hasTrackTasks ? 0..<0 : Findings.allShots)
+    var findings = try await attempt.results.findings(of: .plan, withTakes: !job.hasTrackTasks)
     findings += try await attempt.results.findings(of: .secondPass)
     return try await ChosenEncodes(findings, analysis, in: attempt)
   }

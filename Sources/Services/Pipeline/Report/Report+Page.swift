@@ -4,15 +4,6 @@ import Base
 import Crypto
 import Media
 
-/// The sprite sheets of a title's thumbnails.
-public struct Filmstrip: Sendable {
-  fileprivate let trickPlay: TrickPlay
-  /// JPEG.
-  fileprivate let sheets: [[UInt8]]
-
-  public init(_ trickPlay: TrickPlay, sheets: [[UInt8]]) { (self.trickPlay, self.sheets) = (trickPlay, sheets) }
-}
-
 extension Report {
   /// A chart with more steps would be a solid band.
   private static let maxSteps = 240
@@ -21,6 +12,7 @@ extension Report {
   /// How many shots one step of a chart averages.
   private var shotsPerStep: Int { (shots.count - 1) / Self.maxSteps + 1 }
 
+  /// The page without its images. Append each sprite sheet's `style` to it.
   public var html: String {
     let name = (title ?? videoID).escapedForMarkup
     let ladders = rungs.indices.filter { $0 == 0 || !rungs[$0].isComparable(to: rungs[$0 - 1]) }
@@ -38,9 +30,13 @@ extension Report {
       <header><h1 dir="auto">\(name)</h1>
       <p>\(facts.compactMap(\.self).joined(separator: " · ").escapedForMarkup)</p></header>
       \(tiles)\(savingNote)\(remarksList)\(ladders.map(section).joined())\(strip)\(costSection)
-      </html>
 
       """
+  }
+
+  /// Embeds a sprite sheet of `thumbnails`. A film's sheets are most of its page, so they are written one at a time.
+  public static func style(ofSheet number: Int, jpeg: [UInt8]) -> String {
+    "<style>.s\(number){background-image:url(data:image/jpeg;base64,\(Base64URL.padded(jpeg)))}</style>\n"
   }
 
   private var tiles: String {
@@ -178,10 +174,7 @@ extension Report {
 
   /// In a long title, only some shots have a thumbnail.
   private var strip: String {
-    guard let (play, sheets) = filmstrip.map({ ($0.trickPlay, $0.sheets) }) else { return "" }
-    let styles = sheets.enumerated().map {
-      ".s\($0){background-image:url(data:image/jpeg;base64,\(Base64URL.padded($1)))}"
-    }
+    guard let play = thumbnails else { return "" }
     let figures = play.frames.enumerated().map { number, frame in
       let shot = shots.lastIndex { $0.frames.lowerBound <= frame } ?? 0
       let (sheet, place) = number.quotientAndRemainder(dividingBy: play.columns * play.rows)
@@ -196,7 +189,7 @@ extension Report {
     }
     let all = "<div class=strip>\(figures.joined())</div>"
     return "<style>figure div{aspect-ratio:\(play.size.width)/\(play.size.height);"
-      + "background-size:\(play.columns * 100)% \(play.rows * 100)%}\(styles.joined())</style>"
+      + "background-size:\(play.columns * 100)% \(play.rows * 100)%}</style>"
       + "<h2>Shots</h2><p>\(whole(Double(shots.count))) in total, with the figures of the top rendition."
       + " Long shots are split and short ones merged.</p>"
       + (shotsPerStep > 1 ? "<details><summary>Show \(figures.count) of them</summary>\(all)</details>" : all)

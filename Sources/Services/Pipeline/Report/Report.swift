@@ -76,7 +76,7 @@ public struct Report: Sendable {
   public var cost: [(part: String, seconds: Double)] = []
   public var remarks: [Remark] = []
   public var activePicture: PixelSize?
-  public var filmstrip: Filmstrip?
+  public var thumbnails: TrickPlay?
 
   public init(videoID: String, title: String?, recipe: Recipe, rate: Double) {
     (self.videoID, self.title, self.recipe, self.rate) = (videoID, title, recipe, rate)
