@@ -16,7 +16,7 @@ MARKS = {
     "cassandra": ["test_cassandra", "test_levels", "test_migrate"],
     "peers": [
         *("test_bucket", "test_cassandra", "test_clients_peers", "test_gocql", "test_latte", "test_levels"),
-        *("test_made_up_requests", "test_migrate", "test_pages", "test_players"),
+        *("test_migrate", "test_openapi", "test_pages", "test_players"),
         *("test_console", "test_desk", "test_email", "test_promtool", "test_stripe"),
     ],
     "upgrade": ["test_upgrade"],
