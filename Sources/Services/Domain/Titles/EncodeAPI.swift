@@ -84,27 +84,63 @@ public struct TitleEncoding: APIObject {
   }
 }
 
-/// What a viewer's manifest shares with `TitleEncoding`.
+/// An audio or subtitle track, as a viewer's manifest lists it.
+public struct ListedTrack: APIObject {
+  public static var blank: ListedTrack { ListedTrack() }
+
+  public var language = ""
+  public var format = ""
+  public var kind: String?
+  public var label: String?
+  public var isDefault: Bool?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("language", &language)
+    field("format", &format)
+    field("kind", &kind, "For subtitles: full, forced or sdh. For audio: main, original, commentary or description.")
+    field("label", &label)
+    field("is_default", &isDefault)
+  }
+}
+
+public struct ListedChapter: APIObject {
+  public static let note = "The chapters of the source file."
+  public static var blank: ListedChapter { ListedChapter() }
+
+  public var title = ""
+  public var fromMilliseconds = 0
+  public var toMilliseconds = 0
+
+  public mutating func list(_ field: inout APIFields) {
+    field("title", &title)
+    field("from_ms", &fromMilliseconds)
+    field("to_ms", &toMilliseconds)
+  }
+}
+
+/// How a player gets the keys of an encrypted title.
+public struct DRMAccess: APIObject {
+  public static var blank: DRMAccess { DRMAccess() }
+
+  public var type = ""
+  public var scheme = ""
+  public var licenseURL = ""
+  public var certificateURL: String?
+  public var hlsEME = ""
+
+  public mutating func list(_ field: inout APIFields) {
+    field("type", &type, kind: .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue)))
+    field("scheme", &scheme, kind: .oneOf(["cenc", "cbcs"]))
+    field("license_url", &licenseURL, "A media URL: update it with each new media_pass.", format: "uri")
+    field("certificate_url", &certificateURL, "The FairPlay certificate.", format: "uri")
+    field("hls_eme", &hlsEME, "HLS playlist for players that use the browser's EME, such as hls.js.", format: "uri")
+  }
+}
+
+/// Replaced by the three types above.
 public enum EncodeFields {
   public static let chapters = RouteField(
-    "chapters",
-    .array(
-      of: .object([RouteField("title", .string), RouteField("from_ms", .integer), RouteField("to_ms", .integer)])),
-    isRequired: false, "The chapters of the source file.")
-
-  public static let drm = RouteField.Kind.object([
-    RouteField("type", .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue))),
-    RouteField("scheme", .oneOf(["cenc", "cbcs"])),
-    RouteField("license_url", .string, format: "uri", "A media URL: update it with each new media_pass."),
-    RouteField("certificate_url", .string, format: "uri", isRequired: false, "The FairPlay certificate."),
-    RouteField(
-      "hls_eme", .string, format: "uri", "HLS playlist for players that use the browser's EME, such as hls.js."),
-  ])
-  public static let track = [
-    RouteField("language", .string), RouteField("format", .string),
-    RouteField(
-      "kind", .string, isRequired: false,
-      "For subtitles: full, forced or sdh. For audio: main, original, commentary or description."),
-    RouteField("label", .string, isRequired: false), RouteField("is_default", .boolean, isRequired: false),
-  ]
+    "chapters", [ListedChapter].apiKind(isRequest: false), isRequired: false, ListedChapter.note)
+  public static let drm = DRMAccess.apiKind(isRequest: false)
+  public static let track = ListedTrack.fields
 }

@@ -13,3 +13,20 @@ public struct APIList<Item: APIListItem>: APIObject {
 
   public mutating func list(_ field: inout APIFields) { field(Item.listName, &items) }
 }
+
+/// One page of such an array. `Cursors` makes the cursor.
+public struct APIPage<Item: APIListItem>: APIObject {
+  public static var blank: APIPage { APIPage([], nextCursor: nil) }
+  public var items: [Item]
+  public var nextCursor: String?
+
+  public init(_ items: [Item], nextCursor: String?) {
+    self.items = items
+    self.nextCursor = nextCursor
+  }
+
+  public mutating func list(_ field: inout APIFields) {
+    field(Item.listName, &items)
+    field.nextCursor(&nextCursor)
+  }
+}

@@ -51,7 +51,7 @@ extension APIObject {
   /// Reads a request. Unknown fields are refused.
   public init(request: RequestValue) throws(Problem) {
     self = .blank
-    try read(request.object(of: Self.schema(isRequest: true).map(\.name)))
+    try read(request.object(of: visit(.nameRequestFields).names))
   }
 
   /// Overwrites the fields that a request has, without looking for unknown ones.
@@ -87,18 +87,30 @@ public struct APIFields {
     case nullable
     /// As `standard` in a response, and unknown in a request.
     case responseOnly
+    /// As `standard` in a request, and never in a response.
+    case requestOnly
   }
 
   fileprivate enum Action {
     case write(isRequest: Bool)
     case describe(isRequest: Bool)
+    case nameRequestFields
     case readResponse(JSON)
     case readRequest(RequestValue)
+
+    var isRequest: Bool {
+      switch self {
+      case .write(let isRequest), .describe(let isRequest): isRequest
+      case .nameRequestFields, .readRequest: true
+      case .readResponse: false
+      }
+    }
   }
 
   fileprivate let action: Action
   fileprivate var members: [JSON.Member] = []
   fileprivate var schema: [RouteField] = []
+  fileprivate var names: [String] = []
   /// The first field of a request that was refused.
   fileprivate var problem: Problem?
 
@@ -114,24 +126,26 @@ public struct APIFields {
   ///   - kind: the schema, if it is narrower than the type's.
   ///   - read: reads the field of a request, if it has other limits than the type's. It throws a `Problem`.
   public mutating func callAsFunction<Value: APIValue>(
-    _ name: String, _ value: inout Value, _ note: String = "", presence: Presence = .standard,
-    kind: RouteField.Kind? = nil, format: String? = nil, read: ((RequestValue) throws -> Value)? = nil
+    _ name: String, _ value: inout Value, _ note: @autoclosure () -> String = "", presence: Presence = .standard,
+    kind: @autoclosure () -> RouteField.Kind? = nil, format: String? = nil,
+    read: ((RequestValue) throws -> Value)? = nil
   ) {
+    if presence == (action.isRequest ? .responseOnly : .requestOnly) { return }
     let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
     switch action {
-    case .write(let isRequest):
-      if isRequest, presence == .responseOnly { return }
+    case .write:
       let json = value.apiJSON
       if json != .null || presence == .nullable { members.append(JSON.Member(name, json)) }
     case .describe(let isRequest):
-      if isRequest, presence == .responseOnly { return }
-      let plain = kind ?? Value.apiKind(isRequest: isRequest)
+      let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain
-      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note))
+      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note()))
+    case .nameRequestFields:
+      names.append(name)
     case .readResponse(let json):
       if let member = json[name], let found = Value.apiValue(member) { value = found }
     case .readRequest(let request):
-      guard problem == nil, presence != .responseOnly else { return }
+      guard problem == nil else { return }
       if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }
       do {
         if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
@@ -140,9 +154,22 @@ public struct APIFields {
       }
     }
   }
+
+  /// Declares the `profile_id` of a request whose handler gets it as `WebRequest.profile`.
+  public mutating func profileID() {
+    var id = UUID.blank
+    self("profile_id", &id, "The viewer's profile.")
+  }
+
+  public mutating func nextCursor(_ cursor: inout String?) {
+    self("next_cursor", &cursor, "Cursor for the next page. Absent on the last page.")
+  }
 }
 
 extension RouteBody {
+  /// A JSON object that has no fixed fields, or whose fields another system defines.
+  public static let freeForm = RouteBody.json([])
+
   public static func request(_ type: (some APIObject).Type) -> RouteBody { .json(type.schema(isRequest: true)) }
   public static func response(_ type: (some APIObject).Type) -> RouteBody { .json(type.fields) }
 }

@@ -70,6 +70,9 @@ extension Double: APIValue {
 }
 
 extension UUID: APIValue {
+  /// For the `blank` of an `APIObject`.
+  public static let blank = UUID(high: 0, low: 0)
+
   public static func apiKind(isRequest: Bool) -> RouteField.Kind { .string }
   public static var apiFormat: String? { "uuid" }
   public var apiJSON: JSON { .string("\(self)") }
