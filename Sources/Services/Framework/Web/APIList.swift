@@ -1,5 +1,7 @@
 // A response that is one named array of objects, such as `{"jobs": [...]}`.
 
+import Base
+
 public protocol APIListItem: APIObject {
   /// The name of the array.
   static var listName: String { get }
@@ -12,6 +14,11 @@ public struct APIList<Item: APIListItem>: APIObject {
   public init(_ items: [Item]) { self.items = items }
 
   public mutating func list(_ field: inout APIFields) { field(Item.listName, &items) }
+
+  /// The items of a response, with the fields that this release does not know.
+  public static func verbatimItems(of response: JSON) -> [APIVerbatim<Item>] {
+    (response[Item.listName]?.array ?? []).map { APIVerbatim($0) }
+  }
 }
 
 /// One page of such an array. `Cursors` makes the cursor.

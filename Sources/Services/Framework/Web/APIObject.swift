@@ -16,7 +16,13 @@
 
 import Base
 
-public protocol APIObject: APIValue {
+/// What a route can answer with: an `APIObject`, or a document in its stored form.
+public protocol APIResponse: APIValue {
+  /// The schema. Without fields, it allows any.
+  static var fields: [RouteField] { get }
+}
+
+public protocol APIObject: APIResponse {
   /// The value that reading starts from. A field that the JSON lacks keeps what it has here.
   static var blank: Self { get }
   /// Names every field, in the order in which they are written.
@@ -28,9 +34,12 @@ public protocol APIObject: APIValue {
 extension APIObject {
   public mutating func validate(_ request: RequestValue) throws(Problem) {}
 
-  public var json: JSON {
+  public var json: JSON { .object(apiMembers) }
+
+  /// For adding to JSON that is already written.
+  public var apiMembers: [JSON.Member] {
     var copy = self
-    return .object(APIFields.members { copy.list(&$0) })
+    return APIFields.members { copy.list(&$0) }
   }
 
   /// The JSON without the fields that only responses have.
@@ -39,7 +48,6 @@ extension APIObject {
     return .object(copy.visit(.write(isRequest: true)).members)
   }
 
-  /// The schema of a response.
   public static var fields: [RouteField] { schema(isRequest: false) }
 
   /// Reads a response of any release. Unknown fields are ignored, as are values of another type.
@@ -74,6 +82,12 @@ extension APIObject {
     list(&fields)
     return fields
   }
+}
+
+public struct EmptyObject: APIObject {
+  public static var blank: Self { Self() }
+
+  public func list(_ field: inout APIFields) {}
 }
 
 /// Visits the fields of an `APIObject` for one action.
@@ -171,9 +185,9 @@ extension RouteBody {
   public static let freeForm = RouteBody.json([])
 
   public static func request(_ type: (some APIObject).Type) -> RouteBody { .json(type.schema(isRequest: true)) }
-  public static func response(_ type: (some APIObject).Type) -> RouteBody { .json(type.fields) }
+  public static func response(_ type: (some APIResponse).Type) -> RouteBody { .json(type.fields) }
 }
 
 extension WebResponse {
-  public init(_ object: some APIObject, status: Int = 200) { self.init(status, json: object.json) }
+  public init(_ object: some APIResponse, status: Int = 200) { self.init(status, json: object.apiJSON) }
 }

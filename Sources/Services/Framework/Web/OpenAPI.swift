@@ -4,6 +4,21 @@
 import Base
 import HTTP
 
+private struct OpenAPIDocument: APIObject {
+  static var blank: Self { Self() }
+  var version = "3.1.0"
+  var info = JSON.null
+  var paths = JSON.null
+  var components = JSON.null
+
+  mutating func list(_ field: inout APIFields) {
+    field("openapi", &version)
+    field("info", &info)
+    field("paths", &paths)
+    field("components", &components)
+  }
+}
+
 extension RouteTable {
   /// Adds the route that serves the document, which shows this route too. No route may come behind it.
   public mutating func addDocument(version: String, listener: RouteListener = .api) {
@@ -14,10 +29,7 @@ extension RouteTable {
         .get, listener == .api ? "/api/v1/openapi.json" : "/openapi.json", access: .open, listener: listener,
         operation: "openAPI", summary: "Returns this OpenAPI document.",
         answers: [(200, "OpenAPI 3.1.")],
-        result: .json([
-          RouteField("openapi", .string), RouteField("info", .object([])), RouteField("paths", .object([])),
-          RouteField("components", .object([])),
-        ])
+        result: .response(OpenAPIDocument.self)
       ) { _ in WebResponse(200, contentType: "application/json", bytes: text) })
     text = openAPI(version: version, listener: listener).utf8
   }
@@ -34,16 +46,12 @@ extension RouteTable {
         paths.append(JSON.Member(path, .object([operation])))
       }
     }
-    return .object([
-      "openapi": "3.1.0", "info": .object(["title": "Marquee", "version": .string(version)]),
-      "paths": .object(paths),
-      "components": .object([
-        "securitySchemes": .object([
-          "bearer": .object(["type": "http", "scheme": "bearer", "bearerFormat": "JWT"])
-        ]),
-        "schemas": .object(["Problem": Self.problemSchema]),
-      ]),
+    let components = JSON.object([
+      "securitySchemes": .object(["bearer": .object(["type": "http", "scheme": "bearer", "bearerFormat": "JWT"])]),
+      "schemas": .object(["Problem": Self.problemSchema]),
     ])
+    let info = JSON.object(["title": "Marquee", "version": .string(version)])
+    return OpenAPIDocument(info: info, paths: .object(paths), components: components).json
   }
 
   /// OpenAPI has no parameter of several segments: `{path...}` is shown as `{path}`, and its note says so.

@@ -1,8 +1,8 @@
 // A request's JSON, read strictly: a member that is missing, of another type, too long or not known is named by its
 // JSON pointer (RFC 6901).
 //
-//   let videoID = try request.json["video_id"].identifier()
-//   let episodeID = try request.json.optional("episode_id")?.identifier()
+//   field("video_id", &videoID) { try $0.identifier() }
+//   let episodeID = try request.query.optional("episode_id")?.identifier()
 //
 // Which members there may be is said once: by the route's body, which the OpenAPI document shows, or by `object(of:)`.
 
