@@ -36,7 +36,7 @@ extension BillingService {
       Route(
         .post, Self.resumptionPath, access: .operations, listener: .admin, operation: "resumeBilling",
         summary: "Starts comparing a restored ledger with the payment provider, after which billing and email resume.",
-        body: .json([RouteField("is_dry_run", .boolean, isRequired: false, "Only report what would be recorded.")]),
+        body: .request(ResumeRequest.self),
         answers: [
           (202, "The comparison has started. Poll this node for its result."), (400, "The request is malformed."),
           (409, "This node is already comparing."), Self.noQuorum,
@@ -57,7 +57,7 @@ extension BillingService {
   }
 
   private func startReconciliation(_ request: WebRequest) async throws -> WebResponse {
-    let isDryRun = try request.json.optional("is_dry_run")?.boolean() ?? false
+    let isDryRun = try ResumeRequest(request: request.json).isDryRun
     let restore = try await store.restores.state()
     guard reconciliation?.report.state != .running else {
       throw Problem(409, "comparing", "A comparison with the payment provider is running", "Wait for it to finish.")

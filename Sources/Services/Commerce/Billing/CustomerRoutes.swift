@@ -15,89 +15,77 @@ extension BillingService {
   /// As how many wishes a page for a card counts.
   private static let setupWeight: Int64 = 5
   private static let root = "/api/v1/billing"
-  private static let code = RouteField("code", .string, isRequired: false, "A promotion code.")
-  private static let returnPath = RouteField(
-    "return_path", .string, isRequired: false,
-    "Path to return to from the payment provider's page. Default: /membership.")
 
   var customerRoutes: [Route] {
     [
       Route(
         .get, Self.root, access: .account, operation: "billing",
         summary: "Returns the account's subscription and what each plan would cost.",
-        query: [Self.code],
+        query: [RouteField("code", .string, isRequired: false, "A promotion code.")],
         answers: [
           (200, "The billing overview."), (400, "The request is malformed."), (404, "No such code."),
           (409, "The code was already redeemed."), Self.noQuorum,
         ],
-        result: .json(Overview.fields)
+        result: .response(Overview.self)
       ) { request in
-        let promotion = try await self.promotion(request.query)
-        return WebResponse(json: try Overview(await self.own(request).books, promotion).json)
+        let promotion = try await self.promotion(request.query.optional("code")?.text(maxBytes: 64))
+        return WebResponse(try Overview(await self.own(request).books, promotion))
       },
       change(
         .put, "/subscription", "choosePlan",
         "Subscribes or changes the plan. An upgrade applies immediately, a downgrade at the end of the period.",
-        [
-          RouteField("plan", .oneOf(Plan.names)), Self.code, Self.returnPath,
-          RouteField(
-            "expected_total", .integer, isRequired: false,
-            "The total shown in the offer. The request fails if the total has changed."
-          ),
-        ], choose),
+        .request(PlanChoice.self), choose),
       change(
         .put, "/subscription/ending", "cancelSubscription",
         "Cancels the subscription or undoes a cancellation. Cancelling immediately credits the unused days.",
-        [RouteField("when", .oneOf(["period_end", "now", "never"]))], worksWhilePaused: true
+        .request(Cancellation.self), worksWhilePaused: true
       ) { request, record in
-        let when = try request.json["when"].oneOf(["period_end", "now", "never"])
-        try await self.cancel(&record, when: when)
+        try await self.cancel(&record, when: Cancellation(request: request.json).when)
       },
       change(
         .put, "/subscription/pause", "pauseSubscription",
         "Pauses the subscription at the end of the period. Choosing a plan ends a pause.",
-        [RouteField("months", .integer, "1 to 3, or 0 to cancel a scheduled pause.")]
+        .request(PauseRequest.self)
       ) { request, record in
-        let months = try request.json["months"].integer(in: 0...3)
+        let months = Int64(try PauseRequest(request: request.json).months)
         try await self.act(on: &record) { try $0.setEnding(false, pauseMonths: months) }
       },
-      change(.post, "/payments", "payInvoice", "Pays the invoice that is past due.", [Self.returnPath]) {
+      change(.post, "/payments", "payInvoice", "Pays the invoice that is past due.", .request(ReturnPath.self)) {
         request, record in
-        let url = try Self.returnURL(request)
+        let url = try ReturnPath(request: request.json).url(for: request)
         try await self.act(on: &record) { try $0.pay(returnURL: url) }
       },
       change(
         .delete, "/payments", "abandonPayment", "Cancels a payment that the customer began and that is still pending.",
-        nil, abandon),
+        .none, abandon),
       change(
         .post, "/refresh", "refreshBilling",
         "Fetches the latest state from the payment provider. Call it on return from the provider's page.",
-        nil, worksWhilePaused: true
+        .none, worksWhilePaused: true
       ) { _, record in
         try await self.act(on: &record) { _ in }
       },
       change(
-        .post, "/gifts", "redeemGift", "Redeems a gift code as account credit.", [RouteField("code", .string)], redeem),
+        .post, "/gifts", "redeemGift", "Redeems a gift code as account credit.", .request(GiftCode.self), redeem),
       Route(
         .post, Self.root + "/card-setups", access: .account, operation: "beginCardSetup",
         summary: "Creates a page at the payment provider where the customer enters a card.",
-        body: .json([Self.returnPath]),
+        body: .request(ReturnPath.self),
         answers: [
           (201, "The URL to open."), (400, "The request is malformed."), (403, "The account is deleted."),
           (422, "No plans are sold in the account's country."), (429, "The daily limit of billing changes is reached."),
           Self.unavailable,
         ],
-        result: .json([RouteField("url", .string, format: "uri")]), handler: beginSetup),
+        result: .response(CardSetupPage.self), handler: beginSetup),
     ]
   }
 
   private func change(
-    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: RouteBody,
     worksWhilePaused: Bool = false, _ handle: @escaping (WebRequest, inout BillingRecord) async throws -> Void
   ) -> Route {
     Route(
-      method, Self.root + path, access: .account, operation: operation, summary: summary,
-      body: body.map(RouteBody.json) ?? .none,
+      method, Self.root + path, access: .account, operation: operation, summary: summary, body: body,
       answers: [
         (200, "The updated billing overview."),
         (202, "A payment is pending: open its action_url if it has one, and refresh."),
@@ -106,7 +94,7 @@ extension BillingService {
         (404, "No such code."), (409, "The request conflicts with the account's billing state."),
         (422, "No plans are sold in the account's country."),
         (429, "The daily limit of billing changes is reached."), Self.unavailable,
-      ], result: .json(Overview.fields)
+      ], result: .response(Overview.self)
     ) { request in
       var record = try await self.own(request)
       if !worksWhilePaused { try record.restore.requireRunning() }
@@ -124,7 +112,7 @@ extension BillingService {
           402, "declined", "The card payment failed",
           "Nothing was charged (\(last.forCustomer.failure ?? "declined")). Try another card.")
       }
-      return WebResponse(record.books.pending == nil ? 200 : 202, json: try Overview(record.books, nil).json)
+      return WebResponse(try Overview(record.books, nil), status: record.books.pending == nil ? 200 : 202)
     }
   }
 
@@ -140,32 +128,25 @@ extension BillingService {
     try await store.strong.read(UserTable.terms(of: account))?.country
   }
 
-  private func promotion(_ values: RequestValue) async throws -> Promotion? {
-    guard let code = try values.optional("code")?.text(maxBytes: 64) else { return nil }
+  private func promotion(_ code: String?) async throws -> Promotion? {
+    guard let code else { return nil }
     return try await codes.promotion(code)
   }
 
-  /// On this site, so that the provider's page leads nobody elsewhere.
-  private static func returnURL(_ request: WebRequest) throws(Problem) -> String {
-    let path = try request.json.optional("return_path")?.text(maxBytes: 512) ?? "/membership"
-    guard path.hasPrefix("/"), path.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
-      throw request.json["return_path"].refused("Expected a path, such as /membership.")
-    }
-    return request.arrival.origin + path
-  }
-
   private func choose(_ request: WebRequest, _ record: inout BillingRecord) async throws {
-    let plan = Plan(stored: try request.json["plan"].oneOf(Plan.names))
-    let expected = try request.json.optional("expected_total")?.integer(in: 0...Currency.maxAmount)
-    let (promotion, url) = (try await promotion(request.json), try Self.returnURL(request))
-    try await act(on: &record) { try $0.choose(plan, with: promotion, expectedTotal: expected, returnURL: url) }
+    let choice = try PlanChoice(request: request.json)
+    let promotion = try await promotion(choice.code)
+    let url = try choice.returnPath.url(for: request)
+    try await act(on: &record) {
+      try $0.choose(choice.plan, with: promotion, expectedTotal: choice.expectedTotal, returnURL: url)
+    }
   }
 
-  private func cancel(_ record: inout BillingRecord, when: String) async throws {
+  private func cancel(_ record: inout BillingRecord, when: Cancellation.Time) async throws {
     let isPaused = record.restore.isPaused
-    try await act(on: &record, isSettledFirst: when == "never") {
-      try when == "now" ? $0.endNow() : $0.setEnding(when != "never", pauseMonths: 0)
-      if isPaused { $0.noteCancellation(when != "never") }
+    try await act(on: &record, isSettledFirst: when == .never) {
+      try when == .now ? $0.endNow() : $0.setEnding(when != .never, pauseMonths: 0)
+      if isPaused { $0.noteCancellation(when != .never) }
     }
   }
 
@@ -178,7 +159,7 @@ extension BillingService {
   }
 
   private func redeem(_ request: WebRequest, _ record: inout BillingRecord) async throws {
-    let digest = Codes.digest(of: try request.json["code"].text(maxBytes: 64))
+    let digest = Codes.digest(of: try GiftCode(request: request.json).code)
     guard let gift = try await codes.gift(digest) else { throw Problem.noCode }
     guard [nil, record.id].contains(gift.owner), !record.books.hasRedeemed(digest) else { throw Problem.codeUsed }
     try await act(on: &record) { books in
@@ -189,7 +170,7 @@ extension BillingService {
 
   /// An account without a subscription moves with its card to the country that it names now.
   private func beginSetup(_ request: WebRequest) async throws -> WebResponse {
-    let url = try Self.returnURL(request)
+    let url = try ReturnPath(request: request.json).url(for: request)
     var record = try await own(request)
     try record.restore.requireRunning()
     try await takeCard(&record)
@@ -217,6 +198,6 @@ extension BillingService {
       $0.books.standing.customerID = setup.customer
       if !$0.books.standing.isErased { $0.books.standing.setupID = setup.id }
     }
-    return WebResponse(201, json: .object(["url": .string(setup.url)]))
+    return WebResponse(CardSetupPage(url: setup.url), status: 201)
   }
 }

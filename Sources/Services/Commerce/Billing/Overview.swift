@@ -1,90 +1,156 @@
 // How an account stands, as its customer is told. Amounts are minor units: so many of them are `unit`.
 
-import Base
 import Ledger
 import Web
 
-struct Overview {
-  private static func optional(_ name: String, _ kind: RouteField.Kind, _ note: String = "") -> RouteField {
-    RouteField(name, kind, isRequired: false, note)
-  }
+struct Overview: APIObject {
+  struct Offer: APIObject {
+    static var blank: Self { Self() }
+    var plan = Plan.basic
+    var price: Int64 = 0
+    var maxStreams = 0
+    var maxLines = 0
+    var total: Int64 = 0
+    var toPay: Int64 = 0
+    var renewsOn = ""
+    var nextTotal: Int64 = 0
+    var isTrial = false
+    var isLater = false
 
-  private static let offer = [
-    RouteField("plan", .oneOf(Plan.names)), RouteField("price", .integer, "Monthly price, in minor units."),
-    RouteField("max_streams", .integer), RouteField("max_lines", .integer),
-    RouteField("total", .integer, "Total of today's invoice for this plan, including tax."),
-    RouteField("to_pay", .integer, "The part of the total that would be charged to the card."),
-    RouteField("renews_on", .string, format: "date"),
-    RouteField("next_total", .integer, "Total of the invoice on renews_on."),
-    RouteField("is_trial", .boolean),
-    RouteField("is_later", .boolean, "Whether the plan would start only with the next period."),
-  ]
-
-  static let fields = [
-    RouteField("state", .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue))),
-    optional("plan", .oneOf(Plan.names)), optional("next_plan", .oneOf(Plan.names)),
-    optional("next_day", .string, "Date of the next renewal, end, pause, resumption or payment retry."),
-    optional("next_total", .integer, "Total of the past-due invoice, or else of the next invoice."),
-    optional("is_ending", .boolean), optional("pause_months", .integer), optional("is_unpaid", .boolean),
-    optional("country", .string), RouteField("countries", .array(of: .string), "Countries where plans are sold."),
-    optional("currency", .string), optional("unit", .integer), optional("is_tax_added", .boolean),
-    optional(
-      "promotion", .object([RouteField("percent", .integer), RouteField("months", .integer)]),
-      "The promotion that the code parameter names."),
-    optional("credit", .integer), RouteField("offers", .array(of: .object(offer))),
-    optional(
-      "card",
-      .object([
-        RouteField("brand", .string), RouteField("last_digits", .string), RouteField("year", .integer),
-        RouteField("month", .integer),
-      ])),
-    optional(
-      "payment",
-      .object([
-        RouteField("state", .oneOf(["pending", "succeeded", "failed"])), optional("action_url", .string),
-        optional("failure", .string),
-      ]),
-      "The most recent payment."),
-  ]
-
-  let json: JSON
-
-  /// - Throws: where the promotion is not for this account.
-  init(_ books: Books, _ promotion: Promotion?) throws {
-    let (standing, market) = (books.standing, books.market)
-    let subscription = standing.subscription.flatMap { $0.state == .cancelled ? nil : $0 }
-    // Who is past due can choose none.
-    let plans = subscription?.state == .pastDue ? [] : Plan.allCases
-    let offers = try market.map { market in try plans.map { try Self.offer($0, promotion, books, market) } }
-    let card = standing.card.map { JSON.object($0.json.members?.filter { $0.key != "id" } ?? []) }
-    // An amount that was too small to charge is carried over, which is no failure to the customer.
-    let last = books.payments.last.flatMap { $0.failure == FailureCode.tooSmall ? nil : $0.forCustomer }
-    let payment = last.map {
-      JSON.present(["state": $0.state.json, "action_url": $0.actionURL?.json, "failure": $0.failure?.json])
+    mutating func list(_ field: inout APIFields) {
+      field("plan", &plan)
+      field("price", &price, "Monthly price, in minor units.")
+      field("max_streams", &maxStreams)
+      field("max_lines", &maxLines)
+      field("total", &total, "Total of today's invoice for this plan, including tax.")
+      field("to_pay", &toPay, "The part of the total that would be charged to the card.")
+      field("renews_on", &renewsOn, format: "date")
+      field("next_total", &nextTotal, "Total of the invoice on renews_on.")
+      field("is_trial", &isTrial)
+      field("is_later", &isLater, "Whether the plan would start only with the next period.")
     }
-    json = .present([
-      "state": standing.subscription?.state.json ?? "none", "plan": subscription?.plan.json,
-      "next_plan": subscription?.nextPlan?.json, "next_day": subscription?.nextDay.json,
-      "next_total": subscription.map { books.nextTotal(of: $0).json },
-      "is_ending": subscription?.isEnding.json, "pause_months": subscription?.pauseMonths.json,
-      "is_unpaid": subscription?.isUnpaid.json, "country": standing.country?.json,
-      "countries": books.prices.countries.json,
-      "currency": market?.currency.code.json, "unit": market?.currency.unit.json,
-      "is_tax_added": market.map { .bool(!$0.tax.isIncluded) },
-      "credit": market.map { standing.credit[$0.currency.code, default: 0].json }, "offers": .array(offers ?? []),
-      "promotion": promotion.map { .object(["percent": $0.percent.json, "months": $0.months.json]) },
-      "card": card, "payment": payment,
-    ])
   }
 
-  private static func offer(_ plan: Plan, _ promotion: Promotion?, _ books: Books, _ market: Market) throws -> JSON {
+  struct Discount: APIObject {
+    static var blank: Self { Self() }
+    var percent = 0
+    var months = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("percent", &percent)
+      field("months", &months)
+    }
+  }
+
+  struct ShownCard: APIObject {
+    static var blank: Self { Self() }
+    var brand = ""
+    var lastDigits = ""
+    var year = 0
+    var month = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("brand", &brand)
+      field("last_digits", &lastDigits)
+      field("year", &year)
+      field("month", &month)
+    }
+  }
+
+  struct LastPayment: APIObject {
+    static var blank: Self { Self() }
+    var payment = Payment()
+
+    mutating func list(_ field: inout APIFields) {
+      field("state", &payment.state)
+      field("action_url", &payment.actionURL)
+      field("failure", &payment.failure)
+    }
+  }
+
+  static var blank: Self { Self() }
+  var state = "none"
+  var plan: Plan?
+  var nextPlan: Plan?
+  var nextDay: String?
+  var nextTotal: Int64?
+  var isEnding: Bool?
+  var pauseMonths: Int?
+  var isUnpaid: Bool?
+  var country: String?
+  var countries: [String] = []
+  var currency: String?
+  var unit: Int?
+  var isTaxAdded: Bool?
+  var credit: Int64?
+  var offers: [Offer] = []
+  var discount: Discount?
+  var card: ShownCard?
+  var payment: LastPayment?
+
+  mutating func list(_ field: inout APIFields) {
+    field("state", &state, kind: .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue)))
+    field("plan", &plan)
+    field("next_plan", &nextPlan)
+    field("next_day", &nextDay, "Date of the next renewal, end, pause, resumption or payment retry.")
+    field("next_total", &nextTotal, "Total of the past-due invoice, or else of the next invoice.")
+    field("is_ending", &isEnding)
+    field("pause_months", &pauseMonths)
+    field("is_unpaid", &isUnpaid)
+    field("country", &country)
+    field("countries", &countries, "Countries where plans are sold.")
+    field("currency", &currency)
+    field("unit", &unit)
+    field("is_tax_added", &isTaxAdded)
+    field("credit", &credit)
+    field("offers", &offers)
+    field("promotion", &discount, "The promotion that the code parameter names.")
+    field("card", &card)
+    field("payment", &payment, "The most recent payment.")
+  }
+}
+
+extension Overview {
+  /// - Throws: if the promotion is not for this account.
+  init(_ books: Books, _ promotion: Promotion?) throws {
+    let standing = books.standing
+    state = standing.subscription?.state.rawValue ?? "none"
+    country = standing.country
+    countries = books.prices.countries
+    if let subscription = standing.subscription, subscription.state != .cancelled {
+      plan = subscription.plan
+      nextPlan = subscription.nextPlan
+      nextDay = "\(subscription.nextDay)"
+      nextTotal = books.nextTotal(of: subscription)
+      isEnding = subscription.isEnding
+      pauseMonths = Int(subscription.pauseMonths)
+      isUnpaid = subscription.isUnpaid
+    }
+    if let market = books.market {
+      currency = market.currency.code
+      unit = Int(market.currency.unit)
+      isTaxAdded = !market.tax.isIncluded
+      credit = standing.credit[market.currency.code, default: 0]
+      // An account that is past due cannot choose a plan.
+      let plans = standing.subscription?.state == .pastDue ? [] : Plan.allCases
+      offers = try plans.map { try Self.offer($0, promotion, books, market) }
+    }
+    discount = promotion.map { Discount(percent: Int($0.percent), months: Int($0.months)) }
+    card = standing.card.map {
+      ShownCard(brand: $0.brand, lastDigits: $0.lastDigits, year: Int($0.year), month: Int($0.month))
+    }
+    // An amount that was too small to charge is carried over, which is no failure to the customer.
+    if let last = books.payments.last, last.failure != FailureCode.tooSmall {
+      payment = LastPayment(payment: last.forCustomer)
+    }
+  }
+
+  private static func offer(_ plan: Plan, _ promotion: Promotion?, _ books: Books, _ market: Market) throws -> Offer {
     let order = try books.order(plan, with: promotion)
-    return .object([
-      "plan": plan.json, "price": market.price(of: plan).json, "max_streams": Int64(plan.maxStreams).json,
-      "max_lines": Int64(plan.maxLines).json, "total": .integer(order.invoice?.total ?? 0),
-      "to_pay": .integer(order.invoice.map(books.toCharge) ?? 0), "renews_on": order.subscription.nextDay.json,
-      "next_total": books.nextTotal(of: order.subscription).json,
-      "is_trial": .bool(order.subscription.state == .trial), "is_later": .bool(order.subscription.nextPlan == plan),
-    ])
+    return Offer(
+      plan: plan, price: market.price(of: plan), maxStreams: plan.maxStreams, maxLines: plan.maxLines,
+      total: order.invoice?.total ?? 0, toPay: order.invoice.map(books.toCharge) ?? 0,
+      renewsOn: "\(order.subscription.nextDay)", nextTotal: books.nextTotal(of: order.subscription),
+      isTrial: order.subscription.state == .trial, isLater: order.subscription.nextPlan == plan)
   }
 }

@@ -12,17 +12,12 @@ extension BillingService {
   private static let pageCount = 24
 
   var receiptRoutes: [Route] {
-    let document = [
-      RouteField("number", .string), RouteField("day", .string, format: "date"), RouteField("is_credit_note", .boolean),
-      RouteField("total", .integer), RouteField("currency", .string), RouteField("unit", .integer),
-      RouteField("html_url", .string, format: "uri"), RouteField("pdf_url", .string, format: "uri"),
-    ]
-    return [
+    [
       Route(
         .get, "/api/v1/billing/documents", access: .account, operation: "billingDocuments",
         summary: "Lists the account's invoices and credit notes, newest first.", query: [Cursors.field],
         answers: [(200, "A page of documents."), (400, "The cursor is invalid."), Self.noQuorum],
-        result: .json([RouteField("documents", .array(of: .object(document))), Cursors.nextField]), handler: documents),
+        result: .response(APIPage<ListedDocument>.self), handler: documents),
       Route(
         .get, "/receipts/{code}/{format}", access: .open, operation: "receipt",
         summary: "Returns an invoice or credit note. The format is html or pdf.",
@@ -48,15 +43,13 @@ extension BillingService {
       let claims = BearerClaims(
         subject: "\(id)", audience: Self.audience, issuedAt: now, expiresAt: now + 900, id: "\(index + 1)")
       let (document, url) = (all[index], "\(request.arrival.origin)/receipts/\(bearerTokens?.mint(claims) ?? "")")
-      return JSON.object([
-        "number": document.number.json, "day": document.day.json, "is_credit_note": .bool(document.corrects != nil),
-        "total": document.total.json, "currency": document.currency.json,
-        "unit": .integer(Currency(document.currency)?.unit ?? 1),
-        "html_url": .string(url + "/html"), "pdf_url": .string(url + "/pdf"),
-      ])
+      return ListedDocument(
+        number: document.number ?? "", day: "\(document.day)", isCreditNote: document.corrects != nil,
+        total: document.total, currency: document.currency, unit: Int(Currency(document.currency)?.unit ?? 1),
+        htmlURL: url + "/html", pdfURL: url + "/pdf")
     }
-    let next = cursors.next(page.lowerBound > 0 ? "\(page.lowerBound)" : nil)
-    return WebResponse(json: JSON.object(["documents": .array(shown)]).adding(next))
+    let next = cursors.cursor(at: page.lowerBound > 0 ? "\(page.lowerBound)" : nil)
+    return WebResponse(APIPage(shown, nextCursor: next))
   }
 
   private func receipt(_ request: WebRequest) async throws -> WebResponse {

@@ -12,18 +12,8 @@ extension BillingService {
   private static let account = "/billing/accounts/{user_id:uuid}"
   private static let malformed = (400, "The request is malformed.")
   private static let unsuited = (409, "The request conflicts with the current state.")
-  private static let sequence = RouteField(
-    "after", .integer, isRequired: false, "Start after this event sequence number. Default: from the first event.")
 
   var supportRoutes: [Route] {
-    let kinds = Adjustment.Kind.allCases.map(\.rawValue)
-    let adjustment = [
-      RouteField("kind", .oneOf(kinds)), RouteField("reason", .string),
-      RouteField(
-        "amount", .integer, isRequired: false,
-        "Amount in minor units, or days for an extension. Omit it for a full refund."),
-      RouteField("payment", .integer, isRequired: false, "Number of the payment to refund."),
-    ]
     let routes = [
       support(
         .get, "", "customerBilling",
@@ -32,164 +22,155 @@ extension BillingService {
         let books = try await self.numbered(record.id).books
         let documents = books.documents.map { $0.json.adding([JSON.Member("number", $0.number.json)]) }
         let codes = books.documents.map(\.currency) + books.payments.map(\.currency) + [books.market?.currency.code]
-        let units = Set(codes.compactMap(\.self)).sorted().map { JSON.Member($0, (Currency($0)?.unit ?? 1).json) }
-        return .present([
-          "account": books.standing.json, "currency": books.market?.currency.code.json, "documents": .array(documents),
-          "payments": books.payments.json, "adjustments": books.adjustments.json, "currency_units": .object(units),
-          "refundable": .array(books.payments.indices.map { books.refundable(of: Int64($0) + 1).json }),
-        ])
+        let units = Set(codes.compactMap(\.self)).map { ($0, Currency($0)?.unit ?? 1) }
+        return CustomerBilling(
+          standing: books.standing, currency: books.market?.currency.code, documents: documents,
+          payments: books.payments, adjustments: books.adjustments.map(\.json),
+          currencyUnits: Dictionary(uniqueKeysWithValues: units),
+          refundable: books.payments.indices.map { books.refundable(of: Int64($0) + 1) })
       },
       support(
         .get, "/events", "customerBillingEvents", "Lists an account's billing events, 100 at a time.",
-        query: [Self.sequence]
+        query: [RouteField("after", .integer, isRequired: false, ReplayRequest.note)]
       ) { request, record in
         let events = try await self.store.events(
           of: record.id, after: request.query.optional("after")?.integer(in: 0 ... .max) ?? 0)
-        return .object(["events": .array(events.map { $1.json.adding([JSON.Member("sequence", .integer($0))]) })])
+        return BillingEvents(events: events.map { $1.json.adding([JSON.Member("sequence", .integer($0))]) })
       },
       support(
         .post, "/replays", "replayBillingEvents", "Resends an account's billing events to billing.event_urls.",
-        [Self.sequence]
+        .request(ReplayRequest.self)
       ) { request, record in
-        let after = try request.json.optional("after")?.integer(in: 0 ... .max) ?? 0
+        let after = Int64(try ReplayRequest(request: request.json).after)
         guard self.hasSystems else {
           throw Problem(409, "no-systems", "No event endpoints are configured", "Set billing.event_urls.")
         }
         try await self.store.change(&record) { record in
           for (name, told) in record.tasks.told where name != "mail" { record.tasks.told[name] = min(told, after) }
         }
-        return .object([])
+        return EmptyObject.blank
       },
       support(
         .post, "/adjustments", "adjustBilling",
-        "Issues a refund, credit or extension. Above a limit, a second person must approve it.", adjustment,
-        handle: adjust),
+        "Issues a refund, credit or extension. Above a limit, a second person must approve it.",
+        .request(AdjustmentRequest.self), handle: adjust),
       support(
         .put, "/adjustments/{number}", "reviewAdjustment", "Approves or rejects a pending adjustment.",
-        [RouteField("is_approved", .boolean)]
+        .request(AdjustmentReview.self)
       ) { request, record in
         try record.restore.requireRunning()
-        let (place, isApproved) = (
-          Int64(request.parameters["number"] ?? "") ?? 0, try request.json["is_approved"].boolean()
-        )
+        let place = Int64(request.parameters["number"] ?? "") ?? 0
+        let isApproved = try AdjustmentReview(request: request.json).isApproved
         try await self.act(on: &record) {
           try $0.review(place, isApproved: isApproved, by: request.bearer?.subject ?? "")
         }
-        return record.books.adjustments[place: place].json
+        return record.books.adjustments[place: place] ?? Adjustment()
       },
     ]
     guard provider is TestProvider else { return routes }
     let clock = support(
       .put, "/clock", "moveTestClock", "Advances an account's test clock, for example to trigger a renewal.",
-      [RouteField("days_ahead", .integer)]
+      .request(TestClockRequest.self)
     ) { request, record in
-      let days = try request.json["days_ahead"].integer(in: 0...3650)
+      let days = Int64(try TestClockRequest(request: request.json).daysAhead)
       try await self.store.change(&record) {
         $0.books.standing.daysAhead = max(days, $0.books.standing.daysAhead)
         if days > 0 { $0.books.delayMilliseconds = 0 }
       }
-      return .object(["today": record.books.today.json])
+      return TestClockDate(today: "\(record.books.today)")
     }
     return routes + [clock]
   }
 
-  private func support(
-    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]? = nil,
-    query: [RouteField] = [], handle: @escaping (WebRequest, inout BillingRecord) async throws -> JSON
+  private func support<Response: APIResponse>(
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: RouteBody = .none,
+    query: [RouteField] = [], handle: @escaping (WebRequest, inout BillingRecord) async throws -> Response
   ) -> Route {
     Route(
       method, Self.account + path, access: .support, listener: .admin, operation: operation, summary: summary,
-      body: body.map(RouteBody.json) ?? .none, query: query,
+      body: body, query: query,
       answers: [
         (200, "The result, in its stored form."), Self.malformed,
         (403, "An adjustment cannot be approved by its author."),
         (404, "The account has no billing history."),
         Self.unsuited, (422, "No plans are sold in the account's country."), Self.unavailable,
-      ], result: .json([])
+      ], result: .response(Response.self)
     ) { request in
       var record = try await self.store.read(request.parameter("user_id").uuid())
       guard record.version > 0 else { throw Problem(404, "no-customer", "This account has no billing history") }
-      return WebResponse(json: try await handle(request, &record))
+      return WebResponse(try await handle(request, &record))
     }
   }
 
-  private func adjust(_ request: WebRequest, _ record: inout BillingRecord) async throws -> JSON {
+  private func adjust(_ request: WebRequest, _ record: inout BillingRecord) async throws -> NumberedAdjustment {
     try record.restore.requireRunning()
+    let body = try AdjustmentRequest(request: request.json)
     var asked = Adjustment()
-    asked.kind =
-      Adjustment.Kind(rawValue: try request.json["kind"].oneOf(Adjustment.Kind.allCases.map(\.rawValue))) ?? .credit
-    (asked.id, asked.author) = ("\(request.ids.id())", request.bearer?.subject ?? "")
-    asked.reason = try request.json["reason"].text()
-    if asked.kind == .refund { asked.payment = try request.json["payment"].integer(in: 1...1_000_000) }
-    if let payment = asked.payment, request.json.optional("amount") == nil {
-      asked.amount = record.books.refundable(of: payment)
-    } else {
-      asked.amount = try request.json["amount"].integer(in: 1...(asked.kind == .moreDays ? 366 : Currency.maxAmount))
-    }
-    var place: Int64 = 0
-    try await act(on: &record) { place = try $0.adjust(asked) }
-    return record.books.adjustments[place: place].json.adding([JSON.Member("number", .integer(place))])
+    asked.id = "\(request.ids.id())"
+    asked.author = request.bearer?.subject ?? ""
+    asked.kind = body.kind
+    asked.reason = body.reason
+    asked.payment = body.payment.map { Int64($0) }
+    asked.amount = body.amount ?? record.books.refundable(of: asked.payment ?? 0)
+    var made = NumberedAdjustment()
+    try await act(on: &record) { made.number = try $0.adjust(asked) }
+    made.adjustment = record.books.adjustments[place: made.number] ?? asked
+    return made
   }
 
   // MARK: Prices and codes
 
   var priceRoutes: [Route] {
     [
-      operate(.get, "/prices", "priceBook", "Lists the versions of the price book, oldest first.", nil) { _ in
-        .object(["versions": .array(try await self.store.prices.versions())])
+      operate(.get, "/prices", "priceBook", "Lists the versions of the price book, oldest first.", .none) { _ in
+        PriceBookVersions(versions: try await self.store.prices.versions())
       },
       operate(
         .post, "/prices", "publishPrices", "Publishes a price book version, which takes effect on its from date.",
-        [
-          RouteField("from", .string, format: "date"), RouteField("sellers", .object([])),
-          RouteField("markets", .array(of: .object([]))),
-        ], maxBodyBytes: PriceBook.maxBytes
+        .request(PriceBookRequest.self), maxBodyBytes: PriceBook.maxBytes
       ) { request in
         try await self.store.prices.publish(request.json.json, at: self.featureLevel())
-        return .object([])
+        return EmptyObject.blank
       },
       operate(
         .post, "/promotions", "addPromotion",
         "Creates a promotion code: a percentage off the first months, once per account.",
-        [
-          RouteField("code", .string), RouteField("percent", .integer), RouteField("months", .integer),
-          RouteField(
-            "until", .string, format: "date", isRequired: false,
-            "The first day on which the code is no longer accepted."),
-        ]
+        .request(PromotionRequest.self)
       ) { request in
+        let body = try PromotionRequest(request: request.json)
         var promotion = Promotion()
-        promotion.code = try request.json["code"].identifier(maxBytes: 32).uppercased()
-        promotion.percent = try request.json["percent"].integer(in: 1...100)
-        (promotion.months, promotion.until) = try (
-          request.json["months"].integer(in: 1...36), request.json.optional("until")?.day()
-        )
+        promotion.code = body.code
+        promotion.percent = Int64(body.percent)
+        promotion.months = Int64(body.months)
+        promotion.until = Day(body.until.json)
         if let until = promotion.until, until < Day(atMilliseconds: self.world.clock.wallMilliseconds) {
           throw request.json["until"].refused("The date is in the past.")
         }
         try await self.codes.add(promotion)
-        return promotion.json
+        return promotion
       },
       operate(
         .post, "/gifts", "addGift", "Creates a single-use gift code. The code is returned once and is not stored.",
-        [RouteField("amount", .integer, "Amount in minor units."), RouteField("currency", .string)], addGift),
+        .request(GiftRequest.self), addGift),
     ]
   }
 
-  private func operate(
-    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: [RouteField]?,
-    maxBodyBytes: Int = WebRequest.maxJSONBytes, _ handle: @escaping (WebRequest) async throws -> JSON
+  private func operate<Response: APIResponse>(
+    _ method: HTTPMethod, _ path: String, _ operation: String, _ summary: String, _ body: RouteBody,
+    maxBodyBytes: Int = WebRequest.maxJSONBytes, _ handle: @escaping (WebRequest) async throws -> Response
   ) -> Route {
     Route(
       method, "/billing" + path, access: .operations, listener: .admin, maxBodyBytes: UInt64(maxBodyBytes),
       operation: operation, summary: summary,
-      body: body.map(RouteBody.json) ?? .none,
-      answers: [(200, "The request succeeded."), Self.malformed, Self.unsuited, Self.noQuorum], result: .json([])
-    ) { WebResponse(json: try await handle($0)) }
+      body: body,
+      answers: [(200, "The request succeeded."), Self.malformed, Self.unsuited, Self.noQuorum],
+      result: .response(Response.self)
+    ) { WebResponse(try await handle($0)) }
   }
 
-  private func addGift(_ request: WebRequest) async throws -> JSON {
-    guard let (currency, most) = try await store.prices.book().largestCredit(in: request.json["currency"].text()) else {
+  private func addGift(_ request: WebRequest) async throws -> GiftCode {
+    let gift = try GiftRequest(request: request.json)
+    guard let (currency, most) = try await store.prices.book().largestCredit(in: gift.currency) else {
       throw request.json["currency"].refused("The price book has no price in this currency.")
     }
     let amount = try request.json["amount"].amount(in: currency, 1...most)
@@ -198,6 +179,6 @@ extension BillingService {
     let drawn = SHA256.digest(request.ids.id().bytes).prefix(16).map { letters[Int($0) % letters.count] }
     let code = stride(from: 0, to: 16, by: 4).map { String(drawn[$0..<$0 + 4]) }.joined(separator: "-")
     try await codes.add(gift: code, amount: amount, currency: currency.code)
-    return .object(["code": .string(code)])
+    return GiftCode(code: code)
   }
 }

@@ -6,8 +6,15 @@ import Payments
 import Web
 
 /// The raw values are the answer's and the metric's words.
-enum WebhookOutcome: String, CaseIterable {
+enum WebhookOutcome: String, APIValue, CaseIterable {
   case applied, repeated, ignored, stray, refused, unknown
+}
+
+private struct WebhookReceipt: APIObject {
+  static var blank: Self { Self() }
+  var outcome = WebhookOutcome.ignored
+
+  mutating func list(_ field: inout APIFields) { field("outcome", &outcome) }
 }
 
 extension BillingService {
@@ -24,11 +31,11 @@ extension BillingService {
         (400, "The signature is invalid or has expired."),
         (404, "The event refers to an unknown customer or payment."), (413, "The body is too large."),
         Self.unavailable,
-      ], result: .json([RouteField("outcome", .oneOf(WebhookOutcome.allCases.map(\.rawValue)))])
+      ], result: .response(WebhookReceipt.self)
     ) { request in
       let body = try await request.body.collect(maxBytes: Self.maxWebhookBytes)
       let outcome = try await self.take(webhook: body, signature: request.head.value(of: "stripe-signature"))
-      return WebResponse(json: .object(["outcome": .string(outcome.rawValue)]))
+      return WebResponse(WebhookReceipt(outcome: outcome))
     }
   }
 

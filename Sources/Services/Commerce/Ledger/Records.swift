@@ -74,8 +74,8 @@ public struct Document: StoredObject, Sendable {
 
 /// One try to have a card pay. It is written down before the provider hears of it.
 public struct Payment: StoredObject, Sendable {
-  public enum State: String, StoredValue, Sendable { case pending, succeeded, failed }
-  public enum Dispute: String, StoredValue, Sendable { case open, won, lost }
+  public enum State: String, StoredValue, APIValue, CaseIterable, Sendable { case pending, succeeded, failed }
+  public enum Dispute: String, StoredValue, APIValue, CaseIterable, Sendable { case open, won, lost }
 
   public struct Refund: StoredObject, Sendable {
     public var state = State.pending
@@ -136,7 +136,7 @@ public struct Payment: StoredObject, Sendable {
 
 /// What support does for an account, or wants to.
 public struct Adjustment: StoredObject, Sendable {
-  public enum Kind: String, StoredValue, CaseIterable, Sendable {
+  public enum Kind: String, StoredValue, APIValue, CaseIterable, Sendable {
     case refund, credit
     case moreDays = "extension"
   }

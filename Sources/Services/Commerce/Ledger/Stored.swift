@@ -10,7 +10,8 @@ public protocol StoredValue {
   init?(_ json: JSON)
 }
 
-public protocol StoredObject: StoredValue, Equatable {
+/// Staff routes answer with it as it is stored, so its fields are not part of the OpenAPI document.
+public protocol StoredObject: StoredValue, APIResponse, Equatable {
   init()
   mutating func list(_ members: inout Members)
 }
@@ -44,6 +45,12 @@ extension StoredObject {
     list(&members)
     guard members.isSound, json.members != nil else { return nil }
   }
+
+  public static var fields: [RouteField] { [] }
+  public static func apiKind(isRequest: Bool) -> RouteField.Kind { .object(fields) }
+  public var apiJSON: JSON { json }
+  public static func apiValue(_ json: JSON) -> Self? { Self(json) }
+  public init(request: RequestValue) throws(Problem) { throw .inside("A request cannot contain a \(Self.self).") }
 }
 
 extension StoredValue where Self: RawRepresentable<String> {
@@ -51,7 +58,7 @@ extension StoredValue where Self: RawRepresentable<String> {
   public init?(_ json: JSON) { self.init(rawValue: json.string ?? "") }
 }
 
-extension Plan: StoredValue {}
+extension Plan: StoredValue, APIValue {}
 
 extension Int64: StoredValue {
   public var json: JSON { .integer(self) }

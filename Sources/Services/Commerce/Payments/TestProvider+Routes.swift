@@ -28,7 +28,7 @@ extension TestProvider: Service {
       Route(
         .put, "/test-payments/{id}/dispute", access: .support, listener: .admin, operation: "testDispute",
         summary: "Opens or resolves a dispute of a test payment. id is the payment's provider_id.",
-        body: .json([RouteField("state", .oneOf(["open", "won", "lost"]))]),
+        body: .request(DisputeRequest.self),
         answers: [
           (204, "The dispute's webhook was processed."), (400, "No such state."),
           (404, "No successful payment has this ID."), Self.away,
@@ -65,7 +65,7 @@ extension TestProvider: Service {
   }
 
   private func dispute(_ request: WebRequest) async throws -> WebResponse {
-    let state = try request.json["state"].oneOf(["open", "won", "lost"])
+    let state = try DisputeRequest(request: request.json).state.rawValue
     guard var dispute = try await named(request), dispute.id.hasPrefix("pi_"), dispute.state == "succeeded" else {
       throw Problem.notFound()
     }
@@ -105,4 +105,11 @@ extension TestProvider: Service {
       """
     return WebResponse(page: page)
   }
+}
+
+private struct DisputeRequest: APIObject {
+  static var blank: Self { Self() }
+  var state = Payment.Dispute.open
+
+  mutating func list(_ field: inout APIFields) { field("state", &state) }
 }
