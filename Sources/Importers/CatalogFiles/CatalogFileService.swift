@@ -27,8 +27,7 @@ public final class CatalogFileService: Service {
   }
 
   public var routes: [Route] {
-    let objects = RouteField.Kind.array(of: .object([]))
-    return [
+    [
       Route(
         .post, "/api/v1/catalog-conversions", access: .content, maxBodyBytes: UInt64(Self.maxFileBytes),
         operation: "convertCatalogFile",
@@ -39,12 +38,7 @@ public final class CatalogFileService: Service {
           (413, "The file is larger than 32 MiB."), (422, "The file cannot be read."),
           (503, "Another file is being read."),
         ],
-        result: .json([
-          RouteField("titles", objects, "Each has line and title."), RouteField("refused", .integer),
-          RouteField("problems", objects), RouteField("errors", objects), RouteField("warnings", objects),
-          RouteField("format", .string), RouteField("columns", objects), RouteField("fields", .array(of: .string)),
-          RouteField("existing", .array(of: .string), "The IDs of the titles that an import would replace."),
-        ])
+        result: .response(ConvertedFile.self)
       ) { try await self.convert($0) }
     ]
   }
@@ -64,7 +58,8 @@ public final class CatalogFileService: Service {
       let existing = converted.ids.filter { shelf[$0]?.card != nil }
       var writer = ByteWriter()
       writer.append(converted.unclosedTitles)
-      writer.close(with: converted.report + [JSON.Member("existing", existing.sorted().apiJSON)])
+      var rest = ConvertedFile(report: converted.report, existing: existing)
+      writer.close(with: APIFields.members { rest.listAfterTitles(&$0) })
       return WebResponse(200, json: writer.take())
     case .failure(let failure):
       let place = failure.line.map { "Line \($0): " } ?? ""
@@ -73,12 +68,32 @@ public final class CatalogFileService: Service {
   }
 }
 
+private struct ConvertedFile: APIObject {
+  static var blank: Self { Self() }
+  /// Written by `FileConversion` as it reads them.
+  var titles: [JSON] = []
+  var report = CatalogFileReport.blank
+  var fieldNames = Field.allCases.map(\.rawValue)
+  var existing: Set<String> = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("titles", &titles, "Each has line and title.")
+    listAfterTitles(&field)
+  }
+
+  mutating func listAfterTitles(_ field: inout APIFields) {
+    report.list(&field)
+    field("fields", &fieldNames)
+    field("existing", &existing, "The IDs of the titles that an import would replace.")
+  }
+}
+
 /// The options of `marquee import`.
 private struct FileConversion: Sendable {
   struct Converted: Sendable {
     /// A JSON object with the member `titles`, and without its closing brace.
     var unclosedTitles: [UInt8]
-    var report: [JSON.Member]
+    var report: CatalogFileReport
     var ids: Set<String>
   }
 
@@ -118,8 +133,7 @@ private struct FileConversion: Sendable {
         }
       }
       writer.uint8(UInt8(ascii: "]"))
-      let fields = JSON.Member("fields", .array(Field.allCases.map { .string($0.rawValue) }))
-      let report = reader.report(format: format) + [fields]
+      let report = reader.report(format: format)
       return .success(Converted(unclosedTitles: writer.take(), report: report, ids: reader.ids))
     } catch {
       return .failure(error as? RecordFailure ?? RecordFailure("\(error)"))

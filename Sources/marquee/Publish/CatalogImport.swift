@@ -120,7 +120,7 @@ final class CatalogImport {
       "imported": .count(client == nil ? 0 : importedCount), "valid": client == nil ? .count(importedCount) : nil,
     ])
     let json = counts.adding(
-      reader.report(format: format) + (client == nil ? [JSON.Member("first_titles", .array(samples))] : []))
+      reader.report(format: format).apiMembers + (client == nil ? [JSON.Member("first_titles", .array(samples))] : []))
     var lines: [String] = []
     if client == nil {
       let rows = reader.columnUses.map { [$0.name, $0.field ?? "(ignored)", $0.example ?? ""] }

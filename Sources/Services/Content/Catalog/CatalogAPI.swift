@@ -25,7 +25,7 @@ public struct ExportPage: APIObject {
 
   public mutating func list(_ field: inout APIFields) {
     field("titles", &titles)
-    field(Cursors.nextField.name, &nextCursor, Cursors.nextField.note)
+    field.nextCursor(&nextCursor)
   }
 }
 

@@ -59,37 +59,14 @@ extension CatalogService: Service {
   }
 
   private var viewerRoutes: [Route] {
-    let shown = [
-      RouteField("video_id", .string), RouteField("title", .string), RouteField("type", .oneOf(Title.types)),
-      RouteField("local_title", .string, isRequired: false, "The title in the profile's language, if it differs."),
-      RouteField("release_year", .integer, isRequired: false), RouteField("poster", .string, "The poster's URL."),
-      RouteField("is_available", .boolean, "Whether the title can be played yet."),
-      RouteField(
-        "highlights", .array(of: .object([RouteField("start", .integer), RouteField("end", .integer)])),
-        "The parts of the title that match the query, as UTF-8 byte offsets."),
-    ]
-    let count = RouteField.Kind.array(of: .object([RouteField("name", .string), RouteField("count", .integer)]))
-    return [
+    [
       Route(
         .get, "/api/v1/titles", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "searchTitles",
         summary: "Searches titles and cast, allowing typos and partial words. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
         answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
-        result: .json([
-          RouteField("titles", .array(of: .object(shown))),
-          RouteField(
-            "facets",
-            .object([
-              RouteField("total", .integer), RouteField("genres", count), RouteField("decades", count),
-              RouteField("types", count),
-            ]), isRequired: false),
-          RouteField("did_you_mean", .string, isRequired: false),
-          RouteField(
-            "is_partial", .boolean, isRequired: false,
-            "The search reached a limit and may have missed better matches. Simplify the query."),
-          Cursors.nextField,
-        ])
+        result: .response(SearchPage.self)
       ) { request in WebResponse(tagged: try self.search(request), for: request) },
       Route(
         .get, "/api/v1/suggestions", access: .profile, lookup: .withAccount, importance: .browsing,
@@ -97,11 +74,11 @@ extension CatalogService: Service {
         summary: "Returns autocomplete suggestions for a partly typed query.",
         query: [Profile.field, RouteField("q", .string)],
         answers: [(200, "Matching title names, without duplicates.")] + Profile.refusals,
-        result: .json([RouteField("suggestions", .array(of: .string))])
+        result: .response(Suggestions.self)
       ) { request in
         let found = try self.index.search.index.suggestions(
           for: request.query["q"].text(), filter: self.filter(for: request))
-        return WebResponse(json: .object(["suggestions": .array(found.map(JSON.string))]))
+        return WebResponse(Suggestions(suggestions: found))
       },
       Route(
         .get, "/api/v1/titles/{video_id}", access: .profile, lookup: .withAccount, importance: .browsing,
@@ -111,14 +88,14 @@ extension CatalogService: Service {
           Profile.field,
           RouteField("language", .string, isRequired: false, "For example de. Default: the profile's language."),
           RouteField(
-            "fields", .array(of: .oneOf(Title.shownFields.map(\.name))), isRequired: false, "The fields to return."),
+            "fields", .array(of: .oneOf(TitlePage.fieldNames)), isRequired: false, "The fields to return."),
         ],
         answers: [
           (200, "The title."), Self.notModified, (400, "The query is malformed."),
           (403, "The profile is locked, or the title is not available in this country, on this plan or at this time."),
           (404, "No such title, or this profile may not see it."), Self.noStore,
         ],
-        result: .json(Title.shownFields)
+        result: .response(TitlePage.self)
       ) { request in WebResponse(tagged: try await self.page(request).utf8, for: request) },
     ]
   }
@@ -135,10 +112,13 @@ extension CatalogService: Service {
 
   private func page(_ request: WebRequest) async throws -> JSON {
     let language = try request.query.optional("language")?.text() ?? request.profile.language
-    let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(Title.shownFields.map(\.name)) }
-    let page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
-    let marks = try await marks(of: page["video_id"]?.string ?? "", request.profile)
-    return .object(((page.members ?? []) + marks).filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
+    let wanted = try request.query.optional("fields")?.items().map { try $0.oneOf(TitlePage.fieldNames) }
+    var page = try await page(request.parameters["video_id"] ?? "", for: shelf.viewer(of: request), language: language)
+    let found = try await store.session.execute(Marks.reads(request.profile.id))
+    let marks = try Marks(list: found[0], marks: found[1])
+    page.isOnMyList = marks.list.contains { $0.videoID == page.title.id }
+    page.thumb = marks.thumbs[page.title.id]
+    return .object(page.apiMembers.filter { $0.key == "video_id" || wanted?.contains($0.key) ?? true })
   }
 
   private var editorRoutes: [Route] {
@@ -242,19 +222,4 @@ extension CatalogService: Service {
   /// What another node's clock writes may come so late.
   private static let settledMilliseconds: Int64 = 2_000
   private static let keptMilliseconds: Int64 = 7 * 86_400_000
-}
-
-extension Title {
-  fileprivate static let shownFields =
-    [RouteField("video_id", .string)]
-    + fields.dropFirst().filter { !publicationNames.contains($0.name) }
-    .map { field in
-      guard field.name == "episodes" else { return RouteField(field.name, field.kind, isRequired: false, field.note) }
-      return RouteField(
-        "episodes", .array(of: .object(Episode.fields + [RouteField("is_available", .boolean)])), isRequired: false)
-    } + [
-      RouteField("is_on_my_list", .boolean, isRequired: false),
-      RouteField("thumb", .oneOf(Thumb.allCases.map(\.rawValue)), isRequired: false),
-      RouteField("is_available", .boolean, isRequired: false, "Whether the title can be played yet."),
-    ]
 }

@@ -62,7 +62,7 @@ public final class CatalogService: TitleSource {
 
   /// Everything about a title; for an episode about its series.
   /// - Throws: 404 where it is not live or not for the profile, `LicenceRefusal` where it is not shown to the viewer.
-  func page(_ id: String, for viewer: Viewer, language: String?) async throws -> JSON {
+  func page(_ id: String, for viewer: Viewer, language: String?) async throws -> TitlePage {
     let now = world.clock.wallMilliseconds
     guard var title = try await title(holding: id), title.isLive(atMilliseconds: now), title.suits(viewer) else {
       throw Shelf.noTitle
@@ -78,20 +78,8 @@ public final class CatalogService: TitleSource {
     for (index, episode) in title.episodes.enumerated() where episode.durationMilliseconds == nil {
       title.episodes[index].durationMilliseconds = shelf[episode.id]?.durationMilliseconds
     }
-    let episodes = title.episodes.map {
-      $0.json.adding([JSON.Member("is_available", .bool(available.contains($0.id)))])
-    }
-    return .object(
-      [JSON.Member("video_id", .string(title.id)), JSON.Member("title", .string(title.title))] + title.shownMembers
-        + [JSON.Member("episodes", .array(episodes)), JSON.Member("is_available", .bool(!available.isEmpty))])
-  }
-
-  /// What a profile has said of a title.
-  func marks(of id: String, _ profile: Profile) async throws -> [JSON.Member] {
-    let found = try await store.session.execute(Marks.reads(profile.id))
-    let marks = try Marks(list: found[0], marks: found[1])
-    return [JSON.Member("is_on_my_list", .bool(marks.list.contains { $0.videoID == id }))]
-      + (marks.thumbs[id].map { [JSON.Member("thumb", .string($0.rawValue))] } ?? [])
+    let episodes = title.episodes.map { TitlePage.Episode(episode: $0, isAvailable: available.contains($0.id)) }
+    return TitlePage(title: title, episodes: episodes, isAvailable: !available.isEmpty)
   }
 
   /// A page of what a request's query finds, as JSON.
@@ -109,11 +97,10 @@ public final class CatalogService: TitleSource {
     writer.append(#"{"titles":["# as StaticString)
     for hit in found.hits.prefix(limit) { write(hit, in: language, to: &writer) }
     writer.uint8(UInt8(ascii: "]"))
-    let more = JSON.present([
-      "facets": found.facets?.json, "did_you_mean": found.correction.map(JSON.string),
-      "is_partial": found.isPartial ? true : nil,
-    ])
-    writer.close(with: (more.members ?? []) + cursors.next(found.hits.count > limit ? "\(query.offset + limit)" : nil))
+    var rest = SearchPage(
+      facets: found.facets.map { Facets($0) }, correction: found.correction, isPartial: found.isPartial ? true : nil,
+      nextCursor: cursors.cursor(at: found.hits.count > limit ? "\(query.offset + limit)" : nil))
+    writer.close(with: APIFields.members { rest.listAfterTitles(&$0) })
     return writer.take()
   }
 
@@ -131,7 +118,7 @@ public final class CatalogService: TitleSource {
     return filter
   }
 
-  /// The next item of a list, straight into the answer.
+  /// Writes the next `SearchPage.Hit`.
   private func write(_ hit: SearchHit, in language: String?, to writer: inout ByteWriter) {
     guard let number = shelf.number(of: hit.id), let card = shelf.slots[number].card else { return }
     func add(_ lead: StaticString, _ value: JSON) {
@@ -169,20 +156,5 @@ public final class CatalogService: TitleSource {
       title.state == .withdrawn
         ? .withdrawn : old == nil ? .added : title.state == .live && old?.state != .live ? .published : .edited,
       members: old.map(title.changedMembers) ?? [], by: request.bearer?.subject ?? "")
-  }
-}
-
-extension SearchFacets {
-  /// The most frequent first.
-  fileprivate var json: JSON {
-    func list(_ counts: [(String, Int)]) -> JSON {
-      let sorted = counts.sorted { $0.1 != $1.1 ? $0.1 > $1.1 : $0.0 < $1.0 }
-      return .array(sorted.map { .object(["name": .string($0.0), "count": .integer(Int64($0.1))]) })
-    }
-    return .object([
-      "total": .integer(Int64(total)), "genres": list(genres.map { ($0.key, $0.value) }),
-      "decades": list(decades.filter { $0.key > 0 }.map { ("\($0.key)", $0.value) }),
-      "types": list(kinds.map { ($0.key == .series ? "series" : "movie", $0.value) }),
-    ])
   }
 }

@@ -29,8 +29,7 @@ extension Title: APIObject {
       id.isEmpty ? try $0.identifier(maxBytes: Self.maxIDBytes) : id
     }
     field("title", &title) { try $0.text(maxBytes: 512) }
-    listDetails(&field)
-    listMarkers(&field)
+    listShown(&field)
     field("episodes", &episodes, presence: .defaulted) {
       try $0.items(max: Self.maxEpisodes).map { try Episode(request: $0) }
     }
@@ -134,7 +133,7 @@ extension Title.Episode: APIObject {
 
 extension Title {
   /// The fields that viewers do not see.
-  static let publicationNames = ["popularity", "state", "live_from_ms", "translations", "ratings"]
+  private static let publicationNames = ["popularity", "state", "live_from_ms", "translations", "ratings"]
 
   /// The names of the fields in which it differs from what it was, in the order of the change feed.
   func changedMembers(since old: Title) -> [String] {
@@ -145,12 +144,9 @@ extension Title {
   }
 
   /// What viewers see, too, besides the episodes.
-  var shownMembers: [JSON.Member] {
-    var copy = self
-    return APIFields.members {
-      copy.listDetails(&$0)
-      copy.listMarkers(&$0)
-    }
+  mutating func listShown(_ field: inout APIFields) {
+    listDetails(&field)
+    listMarkers(&field)
   }
 
   var publicationText: String {

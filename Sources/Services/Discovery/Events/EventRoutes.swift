@@ -23,11 +23,11 @@ extension EventService: Service {
       Route(
         .get, "/charts/{region}", access: .operations, listener: .admin, operation: "chart",
         summary: "Lists the most played titles in a country or worldwide, with each count's margin of error.",
-        answers: [(200, "The titles, most played first.")], result: .json([])
+        answers: [(200, "The titles, most played first.")], result: .response(ChartReport.self)
       ) { request in
         let isKnown = [Chart.world, Chart.nowhere].contains(request.parameters["region"])
         let region = request.parameter("region")
-        return WebResponse(json: self.chart(try isKnown ? region.text() : region.country()))
+        return WebResponse(self.chart(try isKnown ? region.text() : region.country()))
       },
       Route(
         .get, "/quality", access: .operations, listener: .admin, operation: "quality",
@@ -36,33 +36,29 @@ extension EventService: Service {
           RouteField("by", .oneOf(Quality.groups + ["edge", "hour"])),
           RouteField("hours", .integer, "Number of recent hours to include."),
           RouteField("video_id", .string, isRequired: false),
-        ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")], result: .json([])
-      ) { request in WebResponse(json: try await self.sums(request.query)) },
+        ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")],
+        result: .response(APIList<QualityTotals>.self)
+      ) { request in WebResponse(APIList(try await self.sums(request.query))) },
     ]
   }
 
-  private func chart(_ region: String) -> JSON {
+  private func chart(_ region: String) -> ChartReport {
     let sampled = popularity.decayed[region]?.sampled ?? 1
     let places = (shelf.charts[region]?.top ?? []).map { place in
-      JSON.object([
-        "video_id": .string(place.videoID), "title": .string(shelf[place.videoID]?.card?.title.title ?? ""),
-        "plays": .number(place.plays), "margin": .number(PlaySample.margin(of: place.plays, sampled: sampled)),
-      ])
+      ChartReport.Entry(
+        videoID: place.videoID, title: shelf[place.videoID]?.card?.title.title ?? "", plays: place.plays,
+        margin: PlaySample.margin(of: place.plays, sampled: sampled))
     }
-    return .object(["sampled": .number(sampled), "top": .array(places)])
+    return ChartReport(sampled: sampled, top: places)
   }
 
-  private func sums(_ query: RequestValue) async throws -> JSON {
+  private func sums(_ query: RequestValue) async throws -> [QualityTotals] {
     let group = try query["by"].oneOf(Quality.groups + ["edge", "hour"])
     let sums = try await quality.sums(
       by: group, hours: query["hours"].integer(in: 1...168), of: query.optional("video_id")?.identifier())
     let ordered = sums.sorted {
       group == "hour" ? $0.key < $1.key : ($1.value[.starts], $0.key) < ($0.value[.starts], $1.key)
     }
-    let lines = ordered.prefix(Self.maxShown).map { name, sums in
-      let figures = QualitySums.Figure.allCases.map { JSON.Member($0.rawValue, .integer(sums[$0])) }
-      return JSON.object(["name": .string(name)]).adding(figures)
-    }
-    return .object(["sums": .array(lines)])
+    return ordered.prefix(Self.maxShown).map { QualityTotals(name: $0, sums: $1) }
   }
 }

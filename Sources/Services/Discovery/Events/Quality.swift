@@ -7,9 +7,9 @@ import Web
 import World
 
 /// Sums of events.
-struct QualitySums {
+public struct QualitySums {
   /// As `playback_quality` and the API call them.
-  enum Figure: String, CaseIterable {
+  public enum Figure: String, CaseIterable, Sendable {
     case starts
     case startup = "startup_ms"
     case played = "played_ms"
@@ -20,7 +20,7 @@ struct QualitySums {
 
   private var sums: [Figure: Int64] = [:]
 
-  subscript(figure: Figure) -> Int64 {
+  public subscript(figure: Figure) -> Int64 {
     get { sums[figure] ?? 0 }
     set { sums[figure] = newValue }
   }

@@ -51,7 +51,7 @@ final class CommonRows {
       row.title = "Top 10 Worldwide"
       row.reason = "Nothing was watched in your country lately, and it is among the most watched elsewhere."
     }
-    row.details = row.picks.indices.map { [JSON.Member("rank", .integer(Int64($0 + 1)))] }
+    row.details = row.picks.indices.map { PickDetails(rank: $0 + 1).apiMembers }
     return row
   }
 

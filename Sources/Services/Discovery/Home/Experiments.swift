@@ -82,8 +82,9 @@ final class Experiments {
 
   private func begin(_ request: WebRequest) async throws {
     let name = try request.parameter("name").identifier(maxBytes: 64)
-    let kind = try request.json["row"].oneOf(Row.Kind.allCases.map(\.rawValue))
-    let percent = try request.json["percent"].integer(in: 1...99)
+    let body = try ExperimentRequest(request: request.json)
+    let kind = body.row
+    let percent = Int64(body.percent)
     try await read()
     if let other = running.first(where: { $0.name == name || $0.kind.rawValue == kind }) {
       if (other.name, other.kind.rawValue, other.percent) == (name, kind, percent) { return }
@@ -107,8 +108,9 @@ final class Experiments {
     try await read()
   }
 
-  private func compare(_ experiment: Experiment) async throws -> JSON {
-    var (with, without) = (Arm(), Arm())
+  private func compare(_ experiment: Experiment) async throws -> ExperimentResult {
+    var with = ExperimentResult.Arm()
+    var without = ExperimentResult.Arm()
     try await session.scan(
       "SELECT digest, shown_at, played_at FROM marquee.experiment_profiles WHERE seed = ? LIMIT \(Self.maxCompared)",
       [.int(experiment.seed)], pageRows: 500, spawner: world.spawner
@@ -120,12 +122,10 @@ final class Experiments {
       }
       return true
     }
-    return .object([
-      "name": .string(experiment.name), "row": .string(experiment.kind.rawValue),
-      "percent": .integer(experiment.percent),
-      "with": with.json, "without": without.json, "difference": .number(with.share - without.share),
-      "margin": .number(1.96 * (with.variance + without.variance).squareRoot()),
-    ])
+    return ExperimentResult(
+      name: experiment.name, settings: .init(row: experiment.kind.rawValue, percent: Int(experiment.percent)),
+      with: with, without: without, difference: with.share - without.share,
+      margin: 1.96 * (with.variance + without.variance).squareRoot())
   }
 
   var routes: [Route] {
@@ -134,17 +134,17 @@ final class Experiments {
         .get, "/experiments", access: .operations, listener: .admin, operation: "experiments",
         summary: "Lists the running experiments, with how many profiles played a title with and without the row.",
         answers: [(200, "The experiments, each with the difference in play rate and its 95% margin of error.")],
-        result: .json([])
+        result: .response(APIList<ExperimentResult>.self)
       ) { _ in
         try await self.read()
-        var compared: [JSON] = []
+        var compared: [ExperimentResult] = []
         for experiment in self.running { compared.append(try await self.compare(experiment)) }
-        return WebResponse(json: .object(["experiments": .array(compared)]))
+        return WebResponse(APIList(compared))
       },
       Route(
         .put, "/experiments/{name}", access: .operations, listener: .admin, operation: "startExperiment",
         summary: "Starts an experiment that shows a row type to only a percentage of profiles.",
-        body: .json([RouteField("row", .oneOf(Row.Kind.allCases.map(\.rawValue))), RouteField("percent", .integer)]),
+        body: .request(ExperimentRequest.self),
         answers: [
           (204, "The experiment is running."),
           (409, "Another experiment has this name or row, or too many are running."),
@@ -163,19 +163,6 @@ final class Experiments {
       },
     ]
   }
-}
-
-/// The profiles on one side. Its share has one success and one failure more than were seen, so that few profiles give a
-/// wide margin and not none (A. Agresti, B. Caffo, 2000).
-private struct Arm {
-  private var profiles: Int64 = 0
-  private var played: Int64 = 0
-
-  mutating func add(_ hasPlayed: Bool) { (profiles, played) = (profiles + 1, played + (hasPlayed ? 1 : 0)) }
-
-  var share: Double { Double(played + 1) / Double(profiles + 2) }
-  var variance: Double { share * (1 - share) / Double(profiles + 2) }
-  var json: JSON { .object(["profiles": .integer(profiles), "played": .integer(played)]) }
 }
 
 extension Experiments {

@@ -8,25 +8,6 @@ import Web
 extension HomeService: Service {
   private static let maxRows: Int64 = 50
   private static let firstPicks = 24
-  private static let videoFields =
-    TitleCard.fields + [
-      RouteField(
-        "progress_percent", .integer, isRequired: false,
-        "Only in continue_watching, as are position_ms, episode and episode_id."),
-      RouteField(
-        "position_ms", .integer, format: "int64", isRequired: false, "May lag behind a manifest's resume position."),
-      RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
-      RouteField("episode_id", .string, isRequired: false),
-      RouteField("rank", .integer, isRequired: false, "Only in top_10."),
-    ]
-  private static let rowFields = [
-    RouteField("id", .string), RouteField("title", .string), RouteField("videos", .array(of: .object(videoFields))),
-    Cursors.nextField,
-  ]
-  private static let reasonFields = [
-    RouteField("row", .string, "The row ID."), RouteField("text", .string, "A sentence for the viewer."),
-    RouteField("because_of", .string, isRequired: false, "The video_id of the title that led to this recommendation."),
-  ]
 
   public var routes: [Route] {
     [
@@ -38,10 +19,7 @@ extension HomeService: Service {
           Cursors.field,
         ],
         answers: [(200, "The page.")] + Profile.refusals,
-        result: .json([
-          RouteField("rows", .array(of: .object(Self.rowFields))), Cursors.nextField,
-          RouteField("is_partial", .boolean, isRequired: false, "Some rows are stale or missing."),
-        ])
+        result: .response(HomePage.self)
       ) { request in try await self.home(request) },
       Route(
         .get, "/api/v1/home/rows/{row_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
@@ -49,27 +27,27 @@ extension HomeService: Service {
         query: [
           Profile.field, Cursors.field,
           RouteField("whole", .boolean, isRequired: false, "Include titles that the page shows in other rows."),
-        ], answers: [(200, "Up to \(Page.rowTitles) titles.")] + Profile.refusals, result: .json(Self.rowFields)
+        ], answers: [(200, "Up to \(Page.rowTitles) titles.")] + Profile.refusals, result: .response(HomeRow.self)
       ) { request in try await self.row(request) },
       Route(
         .get, "/api/v1/home/why/{video_id}", access: .profile, lookup: .withEpoch, importance: .browsing,
         operation: "whyOffered", summary: "Explains why a title is on a profile's home page.", query: [Profile.field],
         answers: [(200, "One reason for each row that has the title. Empty if no row has it.")] + Profile.refusals,
-        result: .json([RouteField("reasons", .array(of: .object(Self.reasonFields)))])
+        result: .response(APIList<OfferReason>.self)
       ) { request in
         let page = try await self.page(for: request).page
         let admits = self.shelf.filter(for: try self.shelf.viewer(of: request))
         guard let number = self.shelf.number(of: request.parameters["video_id"] ?? ""), admits(number) else {
           throw Shelf.noTitle
         }
-        return WebResponse(json: .object(["reasons": .array(page.reasons(for: number))]))
+        return WebResponse(APIList(page.reasons(for: number)))
       },
       Route(
         .get, "/api/v1/home/first-picks", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "firstPicks",
         summary: "Lists titles for a new profile to rate. Three thumbs up personalise its home page.",
         query: [Profile.field], answers: [(200, "A varied set of popular titles.")] + Profile.refusals,
-        result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
+        result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in try await self.firstPicks(request) },
       Route(
         .get, "/api/v1/titles/{video_id}/similar", access: .profile, lookup: .withAccount, importance: .browsing,
@@ -77,7 +55,7 @@ extension HomeService: Service {
         summary: "Lists titles that viewers of this title also watched, or that are similar to it.",
         query: [Profile.field],
         answers: [(200, "The similar titles. Empty if the title is not available to the profile.")] + Profile.refusals,
-        result: .json([RouteField("videos", .array(of: .object(TitleCard.fields)))])
+        result: .response(APIList<ListedTitle<EmptyObject>>.self)
       ) { request in
         try await self.awaitShelf()
         let maker = self.rowMaker(for: Visitor(viewer: try self.shelf.viewer(of: request)))
@@ -100,8 +78,9 @@ extension HomeService: Service {
       page.write(page.stretches[index], to: &writer)
     }
     writer.uint8(UInt8(ascii: "]"))
-    let next = cursors.next(shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
-    writer.close(with: next + (isPartial ? [JSON.Member("is_partial", true)] : []))
+    let next = cursors.cursor(at: shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
+    var rest = HomePage(nextCursor: next, isPartial: isPartial ? true : nil)
+    writer.close(with: APIFields.members { rest.listAfterRows(&$0) })
     return WebResponse(200, json: writer.take())
   }
 

@@ -117,19 +117,17 @@ struct Page {
   }
 
   /// Why a title is offered: for each row that has it, first the one that shows it at once.
-  func reasons(for number: Int) -> [JSON] {
-    var reasons: [JSON] = []
+  func reasons(for number: Int) -> [OfferReason] {
+    var reasons: [OfferReason] = []
     for stretch in stretches where !stretch.places.isEmpty {
       guard let place = stretch.row.picks.firstIndex(where: { $0.number == number }),
         !unwanted(in: stretch.row.kind).contains(Int32(number))
       else { continue }
       let cause = Int(stretch.row.picks[place].cause)
       let title = cause >= 0 && admits(cause) ? shelf.slots[cause].card?.title : nil
-      let reason = JSON.present([
-        "row": .string(stretch.row.id),
-        "text": .string(title.map { sentence($0, stretch.row.kind) } ?? stretch.row.reason),
-        "because_of": title.map { .string($0.id) },
-      ])
+      let reason = OfferReason(
+        row: stretch.row.id, text: title.map { sentence($0, stretch.row.kind) } ?? stretch.row.reason,
+        becauseOf: title?.id)
       reasons.insert(reason, at: stretch.places.contains(place) ? 0 : reasons.count)
     }
     return reasons

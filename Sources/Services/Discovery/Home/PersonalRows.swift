@@ -91,14 +91,12 @@ struct RowMaker {
         admits(number), let title = shelf.slots[number].card?.title,
         let resumption = taste.resumption(of: one, in: title, shelf)
       else { continue }
-      let details = JSON.present([
-        "progress_percent": .integer(Int64((resumption.progress * 100).rounded())),
-        "position_ms": .integer(resumption.positionMilliseconds),
-        "episode": resumption.episode.map { .string($0.label) },
-        "episode_id": resumption.episode.map { .string($0.id) },
-      ])
+      let details = PickDetails(
+        progressPercent: Int((resumption.progress * 100).rounded()),
+        positionMilliseconds: resumption.positionMilliseconds, episode: resumption.episode?.label,
+        episodeID: resumption.episode?.id)
       row.picks.append(Row.Pick(number))
-      row.details.append(details.members ?? [])
+      row.details.append(details.apiMembers)
     }
     return row
   }

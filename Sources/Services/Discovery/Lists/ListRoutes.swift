@@ -4,11 +4,34 @@ import Base
 import Titles
 import Web
 
+private struct ListEntry: APIObject {
+  static var blank: Self { Self() }
+  var addedAt: Int64 = 0
+
+  mutating func list(_ field: inout APIFields) { field("added_at_ms", &addedAt) }
+}
+
+private struct Rating: APIObject {
+  static var blank: Self { Self() }
+  var thumb = Thumb.up
+
+  mutating func list(_ field: inout APIFields) { field("thumb", &thumb) }
+}
+
+private struct RatingRequest: APIObject {
+  static var blank: Self { Self() }
+  var rating = Rating()
+
+  mutating func list(_ field: inout APIFields) {
+    field.profileID()
+    rating.list(&field)
+  }
+}
+
 extension ListService: Service {
   private static let pageTitles = 100
   private static let done = [(204, "Done. The request is idempotent.")] + Profile.refusals
   private static let full = (409, "The profile has too many listed or marked titles.")
-  private static let thumbField = RouteField("thumb", .oneOf(Thumb.allCases.map(\.rawValue)))
 
   public var routes: [Route] { listRoutes + ratingRoutes }
 
@@ -19,10 +42,10 @@ extension ListService: Service {
         summary: "Lists the titles on a profile's My List that are currently available to it.",
         query: [Profile.field, Cursors.field],
         answers: [(200, "The titles, newest first, without duplicates.")] + Profile.refusals,
-        result: Self.page(with: RouteField("added_at_ms", .integer, format: "int64"))
+        result: .response(APIPage<ListedTitle<ListEntry>>.self)
       ) { request in
         let list = try await self.marks(request.profile.id).list
-        return try self.page(list.map { ($0.videoID, JSON.Member("added_at_ms", .integer($0.addedAt))) }, request)
+        return try self.page(list.map { ($0.videoID, ListEntry(addedAt: $0.addedAt)) }, request)
       },
       Route(
         .put, "/api/v1/my-list/{video_id}", access: .profile, lookup: .withAccount, operation: "addToMyList",
@@ -56,17 +79,18 @@ extension ListService: Service {
         .get, "/api/v1/ratings", access: .profile, lookup: .withAccount, importance: .browsing, operation: "ratings",
         summary: "Lists the titles that a profile has rated and that are currently available to it.",
         query: [Profile.field, Cursors.field],
-        answers: [(200, "The titles, sorted by video_id.")] + Profile.refusals, result: Self.page(with: Self.thumbField)
+        answers: [(200, "The titles, sorted by video_id.")] + Profile.refusals,
+        result: .response(APIPage<ListedTitle<Rating>>.self)
       ) { request in
         let thumbs = try await self.marks(request.profile.id).thumbs.sorted { $0.key < $1.key }
-        return try self.page(thumbs.map { ($0, JSON.Member("thumb", .string($1.rawValue))) }, request)
+        return try self.page(thumbs.map { ($0, Rating(thumb: $1)) }, request)
       },
       Route(
         .put, "/api/v1/ratings/{video_id}", access: .profile, lookup: .withAccount, operation: "rate",
         summary: "Rates a title. Thumbs up recommends similar titles; thumbs down excludes it from recommendations.",
-        body: .json([Profile.field, Self.thumbField]), answers: Self.done + [Self.full]
+        body: .request(RatingRequest.self), answers: Self.done + [Self.full]
       ) { request in
-        let thumb = Thumb(rawValue: try request.json["thumb"].oneOf(Thumb.allCases.map(\.rawValue)))
+        let thumb = try RatingRequest(request: request.json).rating.thumb
         try await self.rate(self.title(of: request), thumb, for: request.profile.id)
         return WebResponse(204)
       },
@@ -89,20 +113,16 @@ extension ListService: Service {
     }
   }
 
-  private static func page(with field: RouteField) -> RouteBody {
-    .json([RouteField("videos", .array(of: .object(TitleCard.fields + [field]))), Cursors.nextField])
-  }
-
-  private func page(_ all: [(id: String, more: JSON.Member)], _ request: WebRequest) throws -> WebResponse {
+  private func page(_ all: [(id: String, more: some APIObject)], _ request: WebRequest) throws -> WebResponse {
     guard shelf.isWhole else { throw Shelf.notReady }
     let profile = try request.profile
     let admits = shelf.filter(for: try shelf.viewer(of: request))
-    let shown = all.compactMap { id, more in shelf.number(of: id).map { ($0, [more]) } }.filter { admits($0.0) }
+    let shown = all.compactMap { id, more in shelf.number(of: id).map { ($0, more) } }.filter { admits($0.0) }
     let cursors = Cursors(of: "\(request.head.target.path) \(profile.id)")
     let page = shown.dropFirst(try cursors.offset(request.query)).prefix(Self.pageTitles)
     var writer = ByteWriter()
     writer.append(utf8: "{")
-    shelf.write(videos: Array(page), in: profile.language, to: &writer)
+    shelf.write(videos: page.map { ($0, $1.apiMembers) }, in: profile.language, to: &writer)
     writer.close(with: cursors.next(page.endIndex < shown.count ? "\(page.endIndex)" : nil))
     return WebResponse(200, json: writer.take())
   }

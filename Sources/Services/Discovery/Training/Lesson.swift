@@ -18,7 +18,7 @@ struct Lesson: Sendable {
   let recommender: Recommender
   let bytes: [UInt8]
   /// `profiles`, `viewings`, `method`, and `measures` by method where there were enough.
-  let report: JSON
+  let report: TrainingReport
 
   /// - Parameter likings: by profile, then by the title's place in `ids`.
   init(_ likings: [UUID: [Int32: Float]], ids: [String]) {
@@ -42,12 +42,9 @@ struct Lesson: Sendable {
     let best = neighbours.measures.gain > Self.margin * ease.measures.gain ? neighbours : ease
     recommender = best.recommender
     bytes = recommender.encoded
-    report = .object([
-      "profiles": .integer(Int64(profiles.count)),
-      "viewings": .integer(profiles.reduce(0) { $0 + Int64($1.value.count) }),
-      "bytes": .integer(Int64(bytes.count)), "method": .string(best.name),
-      "measures": .array(tests.isEmpty ? [] : [popularity, neighbours, ease].map(\.json)),
-    ])
+    report = TrainingReport(
+      profiles: profiles.count, viewings: profiles.reduce(0) { $0 + $1.value.count }, bytes: bytes.count,
+      method: best.name, measures: tests.isEmpty ? [] : [popularity, neighbours, ease].map(\.measure))
   }
 }
 
@@ -76,7 +73,5 @@ private struct Candidate {
     }
   }
 
-  var json: JSON {
-    .object(["method": .string(name), "recall_at_20": .number(measures.recall), "ndcg_at_10": .number(measures.gain)])
-  }
+  var measure: TrainingReport.Measure { .init(method: name, recall: measures.recall, gain: measures.gain) }
 }

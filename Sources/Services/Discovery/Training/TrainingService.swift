@@ -123,9 +123,10 @@ public final class TrainingService {
     }
     try await readPublished()
     let (before, now) = (published, world.clock.wallMilliseconds)
-    let report = JSON.object([
-      "version": .integer(lease.fence), "trained_at_ms": .integer(now), "training_ms": .integer(took.wholeMilliseconds),
-    ]).adding(lesson.report.members ?? [])
+    var report = lesson.report
+    report.version = lease.fence
+    report.trainedAtMilliseconds = now
+    report.trainingMilliseconds = took.wholeMilliseconds
     let restsUntil = now + (took * Self.restFactor).wholeMilliseconds
     self.lease.stopRenewing()
     guard
@@ -133,7 +134,7 @@ public final class TrainingService {
         "UPDATE \(Self.table) SET version = ?, parts = ?, rests_until = ?, report = ?, held_until = 0"
           + " WHERE name = ? IF fence = ?",
         [
-          .int(lease.fence), .int(starts.count), .timestamp(restsUntil), .text(report.text), Self.key,
+          .int(lease.fence), .int(starts.count), .timestamp(restsUntil), .text(report.json.text), Self.key,
           .int(lease.fence),
         ])
     else { return }
@@ -162,11 +163,11 @@ extension TrainingService: Service {
         .get, "/recommender", access: .operations, listener: .admin, operation: "recommender",
         summary: "Returns the published recommender's version, training data size and quality metrics.",
         answers: [(200, "The status. is_training is true until a training requested on this node has finished.")],
-        result: .json([])
+        result: .response(TrainingReport.self)
       ) { _ in
         let isTraining = self.isAsked
         try await self.readPublished()
-        return WebResponse(json: self.published.report.adding([JSON.Member("is_training", .bool(isTraining))]))
+        return WebResponse(json: self.published.report.adding(TrainingReport(isTraining: isTraining).apiMembers))
       },
       Route(
         .post, "/recommender/training", access: .operations, listener: .admin, operation: "trainRecommender",

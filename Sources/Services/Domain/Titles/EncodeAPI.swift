@@ -69,17 +69,16 @@ public struct TitleEncoding: APIObject {
   public var report: Report?
 
   public mutating func list(_ field: inout APIFields) {
-    let audio = EncodeFields.track + [RouteField("codec", .string), RouteField("bitrate", .integer, "In kbit/s.")]
     field("video_id", &videoID)
     field("job_id", &jobID, "The job that made it.")
     field("encoding_profile", &profile)
     field("manifests", &manifests)
     field("variants", &variants)
-    field("audio_tracks", &audioTracks, kind: .array(of: .object(audio)))
-    field("subtitle_tracks", &subtitleTracks, kind: .array(of: .object(EncodeFields.track)))
-    field("chapters", &chapters, EncodeFields.chapters.note, kind: EncodeFields.chapters.kind)
+    field("audio_tracks", &audioTracks, kind: .array(of: .object(EncodedAudioTrack.fields)))
+    field("subtitle_tracks", &subtitleTracks, kind: .array(of: .object(ListedTrack.fields)))
+    field("chapters", &chapters, ListedChapter.note, kind: .array(of: .object(ListedChapter.fields)))
     field("quality", &quality, QualityReport.note)
-    field("drm", &drm, kind: EncodeFields.drm)
+    field("drm", &drm, kind: .object(DRMAccess.fields))
     field("report", &report)
   }
 }
@@ -100,6 +99,19 @@ public struct ListedTrack: APIObject {
     field("kind", &kind, "For subtitles: full, forced or sdh. For audio: main, original, commentary or description.")
     field("label", &label)
     field("is_default", &isDefault)
+  }
+}
+
+private struct EncodedAudioTrack: APIObject {
+  static var blank: Self { Self() }
+  var track = ListedTrack()
+  var codec = ""
+  var bitrate = 0
+
+  mutating func list(_ field: inout APIFields) {
+    track.list(&field)
+    field("codec", &codec)
+    field("bitrate", &bitrate, "In kbit/s.")
   }
 }
 

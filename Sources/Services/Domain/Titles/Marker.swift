@@ -30,7 +30,7 @@ extension Marker: APIObject {
   }
 
   /// Nil unless its title says what it is.
-  /// - Parameter chapter: one of `EncodeFields.chapters`.
+  /// - Parameter chapter: a `ListedChapter`.
   public init?(chapter: JSON) {
     switch chapter["title"]?.string?.lowercased() {
     case "intro", "opening", "opening credits": kind = "intro"

@@ -8,7 +8,7 @@ import Base
 import Query
 import Web
 
-public enum Thumb: String, CaseIterable, Sendable { case up, down }
+public enum Thumb: String, APIValue, CaseIterable, Sendable { case up, down }
 
 public struct Marks: Equatable, Sendable {
   public struct Entry: Equatable, Sendable {

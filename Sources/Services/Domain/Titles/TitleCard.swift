@@ -3,15 +3,29 @@
 import Base
 import Web
 
+/// An item of what `Shelf.write(videos:)` writes, with the fields that its list adds.
+public struct ListedTitle<Details: APIObject>: APIListItem {
+  public static var blank: Self { Self() }
+  public static var listName: String { "videos" }
+  public var id = ""
+  public var title = ""
+  public var artwork = ""
+  public var type = ""
+  public var isAvailable = false
+  public var details = Details.blank
+
+  public mutating func list(_ field: inout APIFields) {
+    field("id", &id, "The title's video_id.")
+    field("title", &title)
+    field("artwork", &artwork, "The poster's URL.")
+    field("type", &type, kind: .oneOf(Title.types))
+    field("is_available", &isAvailable, "Whether the title can be played yet.")
+    details.list(&field)
+  }
+}
+
 /// A title as a node keeps it in memory and lists show it. Never changed: an edit makes another.
 public final class TitleCard: Sendable {
-  /// What `write` writes.
-  public static let fields = [
-    RouteField("id", .string, "The title's video_id."), RouteField("title", .string),
-    RouteField("artwork", .string, "The poster's URL."), RouteField("type", .oneOf(Title.types)),
-    RouteField("is_available", .boolean, "Whether the title can be played yet."),
-  ]
-
   /// Without synopses, which are most of a catalogue's bytes.
   public let title: Title
   /// The JSON members `type`, `release_year` and `poster`, each behind a comma, for searches' results.
@@ -45,7 +59,7 @@ public final class TitleCard: Sendable {
     return Array(json.utf8.dropLast())
   }
 
-  /// A JSON object of `fields` and `more`.
+  /// Writes a `ListedTitle` whose details are `more`.
   fileprivate func write(to writer: inout ByteWriter, in language: String?, isAvailable: Bool, more: [JSON.Member]) {
     let isTranslated = language != nil && hasTranslations
     writer.append(isTranslated ? Self.opening(title, name: title.text(in: language).title) : opening)

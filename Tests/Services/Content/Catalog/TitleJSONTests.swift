@@ -24,7 +24,9 @@ struct TitleJSONTests {
     let title = try Title(importing: JSON(parsing: text))
     #expect(title.json.text == text)
     #expect(title.publicationText == "{\(publication),\(markers)}")
-    #expect(JSON.object(title.shownMembers).text == "{\(details),\(markers)}")
+    var copy = title
+    let shown = APIFields.members { copy.listShown(&$0) }
+    #expect(JSON.object(shown).text == "{\(details),\(markers)}")
   }
 
   @Test func changedFieldsKeepTheOrderOfTheChangeFeed() throws {

@@ -89,7 +89,7 @@ import Web
     let likings = (0..<300).map { person in
       (Company.id(person), Dictionary(uniqueKeysWithValues: (0..<6).map { (Int32(person % 7 * 6 + $0), Float(1)) }))
     }
-    let report = Lesson(Dictionary(uniqueKeysWithValues: likings), ids: (0..<42).map { "\($0)" }).report
+    let report = Lesson(Dictionary(uniqueKeysWithValues: likings), ids: (0..<42).map { "\($0)" }).report.json
     let gains = report["measures"]?.array?.compactMap { $0["ndcg_at_10"]?.number } ?? []
     #expect(report["method"] == "ease" && gains.count == 3 && gains[0] < 0.5 && gains[2] == 1)
   }

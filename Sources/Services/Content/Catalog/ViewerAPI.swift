@@ -1,0 +1,137 @@
+// The JSON of the viewers' catalogue routes.
+
+import Search
+import Titles
+import Web
+
+struct SearchPage: APIObject {
+  /// For speed, `CatalogService.search` writes these straight from the titles' cards.
+  struct Hit: APIObject {
+    static var blank: Self { Self() }
+    var videoID = ""
+    var title = ""
+    var type = ""
+    var localTitle: String?
+    var year: Int?
+    var poster = ""
+    var isAvailable = false
+    var highlights: [Highlight] = []
+
+    mutating func list(_ field: inout APIFields) {
+      field("video_id", &videoID)
+      field("title", &title)
+      field("type", &type, kind: .oneOf(Title.types))
+      field("local_title", &localTitle, "The title in the profile's language, if it differs.")
+      field("release_year", &year)
+      field("poster", &poster, "The poster's URL.")
+      field("is_available", &isAvailable, "Whether the title can be played yet.")
+      field("highlights", &highlights, "The parts of the title that match the query, as UTF-8 byte offsets.")
+    }
+  }
+
+  struct Highlight: APIObject {
+    static var blank: Self { Self() }
+    var start = 0
+    var end = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("start", &start)
+      field("end", &end)
+    }
+  }
+
+  static var blank: Self { Self() }
+  var titles: [Hit] = []
+  var facets: Facets?
+  var correction: String?
+  var isPartial: Bool?
+  var nextCursor: String?
+
+  mutating func list(_ field: inout APIFields) {
+    field("titles", &titles)
+    listAfterTitles(&field)
+  }
+
+  mutating func listAfterTitles(_ field: inout APIFields) {
+    field("facets", &facets)
+    field("did_you_mean", &correction)
+    field(
+      "is_partial", &isPartial, "The search reached a limit and may have missed better matches. Simplify the query.")
+    field.nextCursor(&nextCursor)
+  }
+}
+
+struct Facets: APIObject {
+  struct Count: APIObject {
+    static var blank: Self { Self() }
+    var name = ""
+    var count = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("name", &name)
+      field("count", &count)
+    }
+  }
+
+  static var blank: Self { Self() }
+  var total = 0
+  var genres: [Count] = []
+  var decades: [Count] = []
+  var types: [Count] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("total", &total)
+    field("genres", &genres)
+    field("decades", &decades)
+    field("types", &types)
+  }
+}
+
+extension Facets {
+  init(_ found: SearchFacets) {
+    func mostFrequentFirst(_ counts: [Count]) -> [Count] { counts.sorted { ($1.count, $0.name) < ($0.count, $1.name) } }
+    total = found.total
+    genres = mostFrequentFirst(found.genres.map { Count(name: $0, count: $1) })
+    decades = mostFrequentFirst(found.decades.filter { $0.key > 0 }.map { Count(name: "\($0)", count: $1) })
+    types = mostFrequentFirst(found.kinds.map { Count(name: $0 == .series ? "series" : "movie", count: $1) })
+  }
+}
+
+struct Suggestions: APIObject {
+  static var blank: Self { Self() }
+  var suggestions: [String] = []
+
+  mutating func list(_ field: inout APIFields) { field("suggestions", &suggestions) }
+}
+
+/// A request can choose among the fields, so only the ID is required.
+struct TitlePage: APIObject {
+  struct Episode: APIObject {
+    static var blank: Self { Self() }
+    var episode = Title.Episode.blank
+    var isAvailable = false
+
+    mutating func list(_ field: inout APIFields) {
+      episode.list(&field)
+      field("is_available", &isAvailable)
+    }
+  }
+
+  static let fieldNames = fields.map(\.name)
+  static var blank: Self { Self() }
+  var title = Title.blank
+  var episodes: [Episode] = []
+  var isAvailable: Bool?
+  var isOnMyList: Bool?
+  var thumb: Thumb?
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &title.id)
+    field("title", &title.title, presence: .defaulted)
+    title.listShown(&field)
+    field("episodes", &episodes, presence: .defaulted)
+    field("is_available", &isAvailable, "Whether the title can be played yet.")
+    field("is_on_my_list", &isOnMyList)
+    field("thumb", &thumb)
+  }
+}
