@@ -58,9 +58,9 @@ private func parse(_ text: String) throws -> JSON { try JSON(parsing: Array(text
 
   @Test func namesFollowCQL() throws {
     let expected = try parse(#"{"keyspace": "shop", "table": "Orders"}"#)
-    #expect(try Command.tableSelection(["Shop", "\"Orders\""]) == expected)
-    #expect(try Command.tableSelection(["SHOP.\"Orders\""]) == expected)
-    #expect(try Command.tableSelection([]).members?.isEmpty == true)
+    #expect(try Command.tableSelection(["Shop", "\"Orders\""]).json == expected)
+    #expect(try Command.tableSelection(["SHOP.\"Orders\""]).json == expected)
+    #expect(try Command.tableSelection([]).json.members?.isEmpty == true)
     for words in [[""], ["a."], ["a.b", "c"]] {
       #expect(throws: UsageFailure.self) { try Command.tableSelection(words) }
     }

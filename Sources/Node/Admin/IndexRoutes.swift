@@ -51,13 +51,6 @@ public struct IndexVerification: APIObject, Sendable {
 
 /// Loop-bound.
 struct IndexRoutes {
-  private struct Request: APIObject {
-    static let blank = Self()
-    var after: String?
-
-    mutating func list(_ field: inout APIFields) { field("after", &after, "The previous answer's `next`.") }
-  }
-
   private static let stepsPerRequest = 64
 
   unowned let node: Node
@@ -73,7 +66,7 @@ struct IndexRoutes {
         .post, "/indexes/{keyspace}/{name}/verification", access: .operations, listener: .admin,
         operation: "verifyIndex",
         summary: "Compares the next rows of a table on this node with an index or view, and adds missing entries.",
-        body: .request(Request.self),
+        body: .request(IndexVerificationRequest.self),
         answers: [
           (200, "What was found."), (400, "The request is malformed."), (404, "There is no such index or view."),
           (409, "It is still being built, or the rows cannot be read."),
@@ -97,7 +90,7 @@ struct IndexRoutes {
     guard let indexer = indexers?.first(where: { $0.name == name }) else {
       throw Problem.notFound("There is no index or view \(keyspace).\(name). `marquee index list` shows the names.")
     }
-    var cursor = try Request(request: request.json).after.map(Self.cursor)
+    var cursor = try IndexVerificationRequest(request: request.json).after.map(Self.cursor)
     var total = IndexVerification()
     for _ in 0..<Self.stepsPerRequest {
       let check: IndexCheck
@@ -124,4 +117,11 @@ struct IndexRoutes {
     return ReadCursor(
       key: PartitionKey(token: Murmur3.token(of: key), bytes: key), clustering: parts.count > 1 ? parts[1] : nil)
   }
+}
+
+public struct IndexVerificationRequest: APIObject {
+  public static var blank: Self { Self() }
+  public var after: String?
+
+  public mutating func list(_ field: inout APIFields) { field("after", &after, "The previous answer's `next`.") }
 }

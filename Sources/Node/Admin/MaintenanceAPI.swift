@@ -3,12 +3,12 @@
 import Membership
 import Web
 
-struct RepairRequest: APIObject {
-  static let blank = Self()
-  var selection = TableSelection.blank
-  var isDryRun = false
+public struct RepairRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var selection = TableSelection.blank
+  public var isDryRun = false
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     selection.list(&field)
     field("dry_run", &isDryRun, "Only counts the rows that differ.", presence: .defaulted)
   }
@@ -58,12 +58,12 @@ public enum CompactionKind: String, CaseIterable, APIValue, Sendable {
   case compaction, flush, cleanup
 }
 
-struct CompactionRequest: APIObject {
-  static let blank = Self()
-  var selection = TableSelection.blank
-  var kind = CompactionKind.compaction
+public struct CompactionRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var selection = TableSelection.blank
+  public var kind = CompactionKind.compaction
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     selection.list(&field)
     field(
       "kind", &kind,

@@ -27,29 +27,29 @@ public enum LogLevelName: String, CaseIterable, APIValue, Sendable {
   }
 }
 
-private struct SwitchRequest: APIObject {
-  static let blank = Self()
-  var isEnabled = false
+public struct SwitchRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var isEnabled = false
 
-  mutating func list(_ field: inout APIFields) { field("enabled", &isEnabled) }
+  public mutating func list(_ field: inout APIFields) { field("enabled", &isEnabled) }
 }
 
-private struct AutoCompactionRequest: APIObject {
-  static let blank = Self()
-  var selection = TableSelection.blank
-  var isEnabled = false
+public struct AutoCompactionRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var selection = TableSelection.blank
+  public var isEnabled = false
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     selection.list(&field)
     field("enabled", &isEnabled)
   }
 }
 
-private struct LogLevelRequest: APIObject {
-  static let blank = Self()
-  var level: LogLevelName?
+public struct LogLevelRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var level: LogLevelName?
 
-  mutating func list(_ field: inout APIFields) { field("level", &level, "The default is the configured level.") }
+  public mutating func list(_ field: inout APIFields) { field("level", &level, "The default is the configured level.") }
 }
 
 /// Loop-bound.

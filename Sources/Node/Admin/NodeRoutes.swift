@@ -40,7 +40,7 @@ enum NodeRoutes {
     var path: String
     var operation: String
     var summary: String
-    var result = RouteBody.json([])
+    var result = RouteBody.freeForm
     var make: () async throws -> JSON
   }
 
@@ -167,20 +167,36 @@ enum NodeRoutes {
   private static func health(
     listener: RouteListener, operation: String, _ trouble: @escaping () -> Trouble?
   ) -> Route {
-    let status = [RouteField("status", .string)]
-    return Route(
+    Route(
       .get, "/health", access: .open, listener: listener, importance: .playback, operation: operation,
       summary: "Reports whether the node is serving requests.",
       answers: [(200, "The node is healthy."), (503, "The node is starting, stopping or rejecting writes.")],
-      result: .json(status), failure: .json(status + [RouteField("why", .string, isRequired: false)])
+      result: .response(HealthStatus.self), failure: .response(HealthFailure.self)
     ) { _ in
       switch trouble() {
-      case nil: WebResponse(json: .object(["status": "ok"]))
-      case .notReady: WebResponse(503, json: .object(["status": "not ready"]))
-      case .takesNoWrites(let why):
-        WebResponse(503, json: .object(["status": "takes no writes", "why": .string(why)]))
+      case nil: WebResponse(HealthStatus(status: "ok"))
+      case .notReady: WebResponse(HealthFailure(status: "not ready"), status: 503)
+      case .takesNoWrites(let why): WebResponse(HealthFailure(status: "takes no writes", why: why), status: 503)
       }
     }
+  }
+}
+
+struct HealthStatus: APIObject {
+  static var blank: Self { Self() }
+  var status = ""
+
+  mutating func list(_ field: inout APIFields) { field("status", &status) }
+}
+
+private struct HealthFailure: APIObject {
+  static var blank: Self { Self() }
+  var status = ""
+  var why: String?
+
+  mutating func list(_ field: inout APIFields) {
+    field("status", &status)
+    field("why", &why)
   }
 }
 

@@ -4,12 +4,17 @@ import Base
 import Data
 import Web
 
-struct TableSelection: APIObject {
-  static let blank = Self()
-  var keyspaceName: String?
-  var tableName: String?
+public struct TableSelection: APIObject, Sendable {
+  public static let blank = Self()
+  public var keyspaceName: String?
+  public var tableName: String?
 
-  mutating func list(_ field: inout APIFields) {
+  public init(keyspaceName: String? = nil, tableName: String? = nil) {
+    self.keyspaceName = keyspaceName
+    self.tableName = tableName
+  }
+
+  public mutating func list(_ field: inout APIFields) {
     field("keyspace", &keyspaceName, "The keyspace's exact name; the default is all keyspaces.")
     field("table", &tableName, "The table's exact name; the default is all its tables.")
   }

@@ -44,7 +44,7 @@ final class Readiness {
       .get, "/ready", access: .open, importance: .playback, operation: "ready",
       summary: "Tells a load balancer whether to send this node requests.",
       answers: [(200, "The node is ready."), (503, "The node is starting or about to stop.")],
-      result: .json([RouteField("status", .string)])
+      result: .response(HealthStatus.self)
     ) { _ in self.response }
     // No rate limit or injected fault may take the node out of service.
     route.shortcut = { _, _ in self.response }
@@ -52,7 +52,7 @@ final class Readiness {
   }
 
   private var response: WebResponse {
-    guard let obstacle else { return WebResponse(json: .object(["status": "ready"])) }
+    guard let obstacle else { return WebResponse(HealthStatus(status: "ready")) }
     return Problem(503, "unavailable", "The node is not ready", obstacle).response
   }
 }

@@ -2,18 +2,18 @@
 
 import Web
 
-struct SnapshotRequest: APIObject {
-  static let blank = Self()
+public struct SnapshotRequest: APIObject, Sendable {
+  public static let blank = Self()
   private static let maxNameBytes = 128
   private static let maxSelections = 1_000
   private static let maxTimeToLiveSeconds: Int64 = 20 * 365 * 86_400
 
-  var name: String?
-  var tables: [TableSelection] = []
-  var timeToLiveSeconds: Int64?
-  var isLocal = false
+  public var name: String?
+  public var tables: [TableSelection] = []
+  public var timeToLiveSeconds: Int64?
+  public var isLocal = false
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     field("name", &name, "The default is the time in milliseconds since 1970.") { try Self.name(from: $0) }
     field("tables", &tables, "The keyspaces or tables that can be restored; the default is all.", presence: .defaulted)
     {
@@ -48,7 +48,7 @@ public struct SnapshotInfo: APIObject, Sendable {
     public static let blank = Self()
     public var keyspace = ""
     public var table = ""
-    var sizeBytes: Int64 = 0
+    public var sizeBytes: Int64 = 0
 
     public mutating func list(_ field: inout APIFields) {
       field("keyspace", &keyspace)
@@ -105,19 +105,19 @@ public struct SnapshotList: APIObject, Sendable {
   }
 }
 
-struct SnapshotRestoreRequest: APIObject {
-  static let blank = Self()
+public struct SnapshotRestoreRequest: APIObject, Sendable {
+  public static let blank = Self()
   private static let maxKeyspaceNameBytes = 48
   private static let maxTableNameBytes = 222
 
-  var name = ""
-  var keyspace = ""
-  var table = ""
-  var newKeyspace: String?
-  var newTable: String?
-  var allowsPartial = false
+  public var name = ""
+  public var keyspace = ""
+  public var table = ""
+  public var newKeyspace: String?
+  public var newTable: String?
+  public var allowsPartial = false
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     field("name", &name, "The snapshot's name.")
     field("keyspace", &keyspace, "The keyspace's exact name in the snapshot.")
     field("table", &table, "The table's exact name in the snapshot.")

@@ -4,6 +4,7 @@ import Backup
 import Base
 import Data
 import Loop
+import Node
 import Web
 
 extension Command {
@@ -106,8 +107,8 @@ extension Command {
     var request = BackupRequest(action)
     if let table = arguments.text("--table") {
       let names = try? tableSelection([table])
-      request.keyspace = names?["keyspace"]?.string
-      request.table = names?["table"]?.string
+      request.keyspace = names?.keyspaceName
+      request.table = names?.tableName
       if request.table == nil { throw UsageFailure(message: "--table must be KEYSPACE.TABLE, not \"\(table)\"") }
     }
     return request
@@ -124,7 +125,7 @@ extension Command {
       throw UsageFailure(message: "--as and --merge require --table")
     }
     if let name = arguments.text("--as") {
-      guard let names = (try? tableSelection([name]))?.members?.compactMap(\.value.string) else {
+      guard let names = try? exactNames([name]) else {
         throw UsageFailure(message: "--as must be TABLE or KEYSPACE.TABLE, not \"\(name)\"")
       }
       request.newKeyspace = names.dropLast().last
@@ -144,7 +145,7 @@ extension Command {
     if arguments.has(rate.name) {
       request.rateMebibytes = try arguments.integer(rate.name, in: 1...100_000, default: 1)
     }
-    let job = try JobWatch<BackupReport>.run(request.requestJSON, arguments).job
+    let job = try JobWatch<BackupReport>.run(request, arguments).job
     guard let result = job.result else { throw CommandFailure(job.failure ?? "the node returned no result") }
     return CommandResult(
       result.json, BackupText(request: request, result: result).text, status: result.problems.isEmpty ? 0 : 1)

@@ -1,6 +1,8 @@
 // The HTTP APIs as content teams and operators use them, with a token of its own.
 
 import Base
+import Titles
+import Web
 import World
 
 struct APIClient {
@@ -40,16 +42,18 @@ struct APIClient {
   }
 
   /// All published titles, page by page, in the order of their ids.
-  func titles(world: World) async throws -> [JSON] {
-    var titles: [JSON] = []
+  func titles(world: World) async throws -> [APIVerbatim<EncodedTitle>] {
+    var titles: [APIVerbatim<EncodedTitle>] = []
     var last: String?
     while true {
       let path = "/api/v1/videos" + (last.map { "?after=\($0)" } ?? "")
-      guard let page = try await get(path, "the titles", world: world)["titles"]?.array, !page.isEmpty else { break }
+      let answer = try await get(path, "the titles", world: world)
+      let page = APIList<EncodedTitle>.verbatimItems(of: answer)
+      if page.isEmpty { break }
       titles += page
-      last = page.last?["video_id"]?.string
+      last = page.last?.value.videoID
     }
-    return titles.sorted { ($0["video_id"]?.string ?? "") < ($1["video_id"]?.string ?? "") }
+    return titles.map { (id: $0.value.videoID, title: $0) }.sorted { $0.id < $1.id }.map(\.title)
   }
 
   /// - Parameter what: what a person is told that the node refused.
@@ -96,4 +100,8 @@ struct APIClient {
     }
     return try await send(request, what, world: world, progress: progress)
   }
+}
+
+extension FetchBody {
+  static func request(_ object: (any APIObject)?) -> FetchBody { object.map { .bytes($0.requestJSON.utf8) } ?? .none }
 }

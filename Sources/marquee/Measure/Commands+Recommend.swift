@@ -2,6 +2,8 @@
 
 import Base
 import Recommend
+import Training
+import Web
 import World
 
 extension Command {
@@ -40,25 +42,24 @@ extension Command {
     for _ in 0..<3600 {
       try RealLoop.run { world in try await world.spawner.sleep(.milliseconds(500)) }
       let report = try operate(.get, "/recommender", arguments, "the recommender")
-      if report["is_training"] == true { continue }
+      if TrainingReport(response: report).isTraining == true { continue }
       return CommandResult(report, describe(recommender: report))
     }
     throw CommandFailure("training did not finish in 30 minutes; check with `marquee status` that most nodes are up")
   }
 
-  private static func describe(recommender report: JSON) -> String {
-    guard let version = report["version"]?.integer else {
+  private static func describe(recommender json: JSON) -> String {
+    let report = TrainingReport(response: json)
+    guard let version = report.version else {
       return "no model yet: training starts once something has been watched"
     }
-    func number(_ name: String) -> Int64 { report[name]?.integer ?? 0 }
-    let rows = (report["measures"]?.array ?? []).map { one in
-      [one["method"]?.string ?? ""]
-        + ["recall_at_20", "ndcg_at_10"].map { TextTable.number(one[$0]?.number, digits: 4) }
+    let rows = (report.measures ?? []).map {
+      [$0.method, TextTable.number($0.recall, digits: 4), TextTable.number($0.gain, digits: 4)]
     }
     return """
-      version \(version) (\(report["method"]?.string ?? "")) of \(TextTable.time(number("trained_at_ms")))
-      \(number("viewings")) viewings by \(number("profiles")) profiles, \
-      \(number("training_ms")) ms, \(number("bytes") / 1024) KiB
+      version \(version) (\(report.method ?? "")) of \(TextTable.time(report.trainedAtMilliseconds ?? 0))
+      \(report.viewings ?? 0) viewings by \(report.profiles ?? 0) profiles, \
+      \(report.trainingMilliseconds ?? 0) ms, \((report.bytes ?? 0) / 1024) KiB
       \(TextTable.text(["method", "Recall@20", "NDCG@10"], rows, orElse: "too few viewings to measure it"))
       """
   }

@@ -45,17 +45,16 @@ struct NodetoolTarget {
 
   /// Sends a request that needs an operator's token.
   @discardableResult
-  func change(_ method: FetchMethod, _ path: String, body: JSON? = nil, _ what: String) throws -> JSON {
+  func change(_ method: FetchMethod, _ path: String, body: (any APIObject)? = nil, _ what: String) throws -> JSON {
     try Self.send(method, path, body: body, what, with: APIClient(arguments, scope: "operations", listener: .admin))
   }
 
   private static func send(
-    _ method: FetchMethod, _ path: String, body: JSON? = nil, _ what: String, with client: APIClient
+    _ method: FetchMethod, _ path: String, body: (any APIObject)? = nil, _ what: String, with client: APIClient
   ) throws -> JSON {
     try RealLoop.run { world in
       let headers = client.headers(world, type: body == nil ? nil : "application/json")
-      var request = FetchRequest(method, client.url(path), headers: headers)
-      if let body { request.body = .bytes(body.utf8) }
+      let request = FetchRequest(method, client.url(path), headers: headers, body: .request(body))
       return try await client.send(request, what, world: world)
     }
   }
@@ -90,13 +89,13 @@ struct NodetoolTarget {
 
   /// For `[KEYSPACE [TABLE...]]`: one request's `keyspace` and `table` for each table, or else for the keyspace, or
   /// else for everything. All names are checked before anything is done.
-  func selections(_ words: [String]) throws(UsageFailure) -> [JSON] {
-    guard let name = words.first else { return [.object([JSON.Member]())] }
+  func selections(_ words: [String]) throws(UsageFailure) -> [TableSelection] {
+    guard let name = words.first else { return [TableSelection()] }
     _ = try keyspace(name)
     if Self.virtualKeyspaces.contains(name) { return [] }
-    guard words.count > 1 else { return [.object(["keyspace": .string(name)])] }
+    guard words.count > 1 else { return [TableSelection(keyspaceName: name)] }
     for word in words.dropFirst() { _ = try table(word, in: name) }
-    return words.dropFirst().map { .object(["keyspace": .string(name), "table": .string($0)]) }
+    return words.dropFirst().map { TableSelection(keyspaceName: name, tableName: $0) }
   }
 }
 

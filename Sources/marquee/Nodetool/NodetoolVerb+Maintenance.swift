@@ -47,7 +47,9 @@ extension NodetoolVerb {
     let selections = try target.selections(invocation.words)
     // One flush or cleanup covers all tables.
     for selection in selections.prefix(kind == .compaction ? .max : 1) {
-      let body = selection.adding([JSON.Member("kind", .string(kind.rawValue))])
+      var body = CompactionRequest.blank
+      body.selection = selection
+      body.kind = kind
       let report = try JobWatch<CompactionReport>.run(body, target.arguments)
       if let failure = report.job.failure {
         throw CommandFailure("the \(kind.rawValue) stopped early (\(failure)). Fix that, and run the command again.")
@@ -60,7 +62,9 @@ extension NodetoolVerb {
   private static func switchAutoCompaction(_ invocation: NodetoolInvocation, isEnabled: Bool) throws -> [String] {
     let target = try NodetoolTarget(invocation)
     for selection in try target.selections(invocation.words) {
-      let body = selection.adding([JSON.Member("enabled", .bool(isEnabled))])
+      var body = AutoCompactionRequest.blank
+      body.selection = selection
+      body.isEnabled = isEnabled
       try target.change(.put, "/node/auto-compaction", body: body, "automatic compaction")
     }
     return []

@@ -94,8 +94,9 @@ extension NodetoolVerb {
   }
 
   private static func switchCQL(_ invocation: NodetoolInvocation, isEnabled: Bool) throws -> [String] {
-    try NodetoolTarget(invocation).change(
-      .put, "/node/cql", body: .object(["enabled": .bool(isEnabled)]), "the CQL listener")
+    var body = SwitchRequest.blank
+    body.isEnabled = isEnabled
+    try NodetoolTarget(invocation).change(.put, "/node/cql", body: body, "the CQL listener")
     return []
   }
 
@@ -104,14 +105,14 @@ extension NodetoolVerb {
       throw UsageFailure(
         message: "Unknown logger \(logger.prefix(100)). Marquee has only one: nodetool setlogginglevel ROOT DEBUG")
     }
-    var body: [JSON.Member] = []
+    var body = LogLevelRequest.blank
     if let name = invocation.words.dropFirst().first {
       guard let level = logLevels[name.uppercased()] else {
         throw UsageFailure(message: "Unknown level \(name.prefix(100)). Choose DEBUG, INFO, WARN or ERROR.")
       }
-      body.append(JSON.Member("level", .string(level.rawValue)))
+      body.level = level
     }
-    try NodetoolTarget(invocation).change(.put, "/node/log-level", body: .object(body), "the log level")
+    try NodetoolTarget(invocation).change(.put, "/node/log-level", body: body, "the log level")
     return []
   }
 }

@@ -36,12 +36,14 @@ extension NodetoolVerb {
 private struct NodetoolRepair {
   /// Counts the repairs of one command line.
   var number: Int
-  var selection: JSON
+  var selection: TableSelection
   var isPreview: Bool
 
   func run(_ target: NodetoolTarget) throws {
     let began = try Self.now()
-    let body = selection.adding([JSON.Member("dry_run", .bool(isPreview))])
+    var body = RepairRequest.blank
+    body.selection = selection
+    body.isDryRun = isPreview
     let report = try JobWatch<RepairReport>.run(body, target.arguments) { Self.say(opening($0.job), at: began) }
     let ended = try Self.now()
     let job = report.job
@@ -60,9 +62,9 @@ private struct NodetoolRepair {
 
   /// The options are those that Marquee uses, whatever was asked for.
   private func opening(_ job: RepairProgress) -> String {
-    "Starting repair command #\(number) (\(job.id)), repairing keyspace \(selection["keyspace"]?.string ?? "") with"
+    "Starting repair command #\(number) (\(job.id)), repairing keyspace \(selection.keyspaceName ?? "") with"
       + " repair options (parallelism: parallel, primary range: false, incremental: false, job threads: 1,"
-      + " ColumnFamilies: [\(selection["table"]?.string ?? "")], dataCenters: [], hosts: [], previewKind:"
+      + " ColumnFamilies: [\(selection.tableName ?? "")], dataCenters: [], hosts: [], previewKind:"
       + " \(isPreview ? "ALL" : "NONE"), # of ranges: \(job.ranges), pull repair: false, force repair: false, optimise"
       + " streams: false, ignore unreplicated keyspaces: false, repairPaxos: \(!isPreview), paxosOnly: false)"
   }

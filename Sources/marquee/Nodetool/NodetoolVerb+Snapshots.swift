@@ -42,10 +42,11 @@ extension NodetoolVerb {
     guard names.isEmpty || !selections.isEmpty else {
       throw UsageFailure(message: "These system keyspaces store no rows. A snapshot includes its tables' definitions.")
     }
-    let body = JSON.present([
-      "name": invocation.text(tag).map(JSON.string), "tables": .array(selections),
-      "ttl_seconds": lifetime.map(JSON.integer), "local": .bool(true),
-    ])
+    var body = SnapshotRequest.blank
+    body.name = invocation.text(tag)
+    body.tables = selections
+    body.timeToLiveSeconds = lifetime
+    body.isLocal = true
     let taken = SnapshotList(response: try target.change(.post, "/snapshots", body: body, "the snapshot"))
     let name = taken.snapshots.first?.name ?? "?"
     let subject = invocation.text(tableList) ?? keyspaceList(invocation)
@@ -88,7 +89,7 @@ extension NodetoolVerb {
     let trueSize = NodetoolFormat.size(snapshot.tables.count > 1 ? nil : snapshot.exclusiveBytes)
     guard !snapshot.tables.isEmpty else { return [[snapshot.name, "?", "?", trueSize, "?"] + times] }
     return snapshot.tables.map { table in
-      let size = NodetoolFormat.size(table.json["size_bytes"].flatMap(Int64.apiValue))
+      let size = NodetoolFormat.size(table.sizeBytes)
       return [snapshot.name, table.keyspace, table.table, trueSize, size] + times
     }
   }

@@ -31,16 +31,17 @@ extension Command {
   }
 
   private static func verifyIndex(_ arguments: Arguments) throws -> CommandResult {
-    let names = (try? tableSelection(arguments.words))?.members?.compactMap(\.value.string) ?? []
+    let names = (try? exactNames(arguments.words)) ?? []
     guard names.count == 2 else { throw UsageFailure(message: "expected KEYSPACE.NAME, not \"\(arguments.words[0])\"") }
     let client = try APIClient(arguments, scope: "operations", listener: .admin)
     let url = client.url("/indexes/\(inPath(names[0]))/\(inPath(names[1]))/verification")
     let total = try RealLoop.run { world in
       var total = IndexVerification.blank
       repeat {
-        let body = JSON.object(total.next.map { [JSON.Member("after", .string($0))] } ?? [])
+        var body = IndexVerificationRequest.blank
+        body.after = total.next
         let request = FetchRequest(
-          .post, url, headers: client.headers(world, type: "application/json"), body: .bytes(body.utf8),
+          .post, url, headers: client.headers(world, type: "application/json"), body: .request(body),
           timeout: .seconds(60))
         let part = IndexVerification(response: try await client.send(request, "the verification", world: world))
         total.rows += part.rows

@@ -1,6 +1,6 @@
 // `marquee repair` and `marquee compact`.
 
-import Base
+import Node
 
 extension Command {
   static var repairCommands: [Command] {
@@ -27,9 +27,10 @@ extension Command {
   }
 
   private static func repair(_ arguments: Arguments) throws -> CommandResult {
-    let isDryRun = arguments.has("--dry-run")
-    let body = try tableSelection(arguments.words).adding([JSON.Member("dry_run", .bool(isDryRun))])
-    return try JobWatch<RepairReport>.run(body, arguments).result(isDryRun: isDryRun)
+    var request = RepairRequest.blank
+    request.selection = try tableSelection(arguments.words)
+    request.isDryRun = arguments.has("--dry-run")
+    return try JobWatch<RepairReport>.run(request, arguments).result(isDryRun: request.isDryRun)
   }
 
   private static func compact(_ arguments: Arguments) throws -> CommandResult {
@@ -39,7 +40,7 @@ extension Command {
   }
 
   /// The exact names for `KEYSPACE`, `KEYSPACE TABLE` or `KEYSPACE.TABLE`.
-  static func tableSelection(_ words: [String]) throws(UsageFailure) -> JSON {
+  static func exactNames(_ words: [String]) throws(UsageFailure) -> [String] {
     let names = words.flatMap { $0.split(separator: ".", omittingEmptySubsequences: false) }.map { name -> String in
       let isQuoted = name.count >= 2 && name.hasPrefix("\"") && name.hasSuffix("\"")
       return isQuoted ? String(name.dropFirst().dropLast()) : name.lowercased()
@@ -47,6 +48,11 @@ extension Command {
     guard names.count <= 2, !names.contains("") else {
       throw UsageFailure(message: "expected KEYSPACE or KEYSPACE TABLE, not \"\(words.joined(separator: " "))\"")
     }
-    return .object(zip(["keyspace", "table"], names).map { JSON.Member($0, .string($1)) })
+    return names
+  }
+
+  static func tableSelection(_ words: [String]) throws(UsageFailure) -> TableSelection {
+    let names = try exactNames(words)
+    return TableSelection(keyspaceName: names.first, tableName: names.dropFirst().first)
   }
 }

@@ -46,13 +46,12 @@ extension Command {
   }
 
   private static func takeSnapshot(_ arguments: Arguments) throws -> CommandResult {
-    var members = [JSON.Member("local", .bool(arguments.has("--local")))]
-    if !arguments.words.isEmpty { members.append(JSON.Member("tables", .array([try tableSelection(arguments.words)]))) }
-    if let name = arguments.text("--name") { members.append(JSON.Member("name", .string(name))) }
-    if let text = arguments.text("--ttl") {
-      members.append(JSON.Member("ttl_seconds", .integer(try seconds(ttl: text))))
-    }
-    let report = try askSnapshots(.post, "/snapshots", .object(members), arguments)
+    var request = SnapshotRequest.blank
+    request.isLocal = arguments.has("--local")
+    if !arguments.words.isEmpty { request.tables = [try tableSelection(arguments.words)] }
+    request.name = arguments.text("--name")
+    request.timeToLiveSeconds = try arguments.text("--ttl").map(seconds(ttl:))
+    let report = try askSnapshots(.post, "/snapshots", request, arguments)
     return report.result(report.taken)
   }
 
@@ -80,18 +79,20 @@ extension Command {
 
   private static func restoreSnapshot(_ arguments: Arguments) throws -> CommandResult {
     let source = try tableSelection([arguments.words[1]])
-    guard source["table"] != nil else {
+    guard let keyspace = source.keyspaceName, let table = source.tableName else {
       throw UsageFailure(message: "expected KEYSPACE.TABLE, not \"\(arguments.words[1])\"")
     }
-    var members = [
-      JSON.Member("name", .string(arguments.words[0])),
-      JSON.Member("allow_partial", .bool(arguments.has("--allow-partial"))),
-    ]
+    var request = SnapshotRestoreRequest.blank
+    request.name = arguments.words[0]
+    request.keyspace = keyspace
+    request.table = table
+    request.allowsPartial = arguments.has("--allow-partial")
     if let target = arguments.text("--as") {
-      let names = try tableSelection([target]).members?.map(\.value) ?? []
-      members += zip(["new_table", "new_keyspace"], names.reversed()).map { JSON.Member($0, $1) }
+      let names = try exactNames([target])
+      request.newKeyspace = names.dropLast().last
+      request.newTable = names.last
     }
-    let report = try JobWatch<SnapshotRestoreReport>.run(source.adding(members), arguments)
+    let report = try JobWatch<SnapshotRestoreReport>.run(request, arguments)
     for complaint in report.complaints { Marquee.complain("snapshot restore: \(complaint)") }
     return report.result
   }
@@ -107,13 +108,13 @@ extension Command {
   }
 
   private static func askSnapshots(
-    _ method: FetchMethod, _ path: String, _ body: JSON?, _ arguments: Arguments
+    _ method: FetchMethod, _ path: String, _ body: SnapshotRequest?, _ arguments: Arguments
   ) throws -> SnapshotReport {
     let client = try APIClient(arguments, scope: "operations", listener: .admin)
     let json = try RealLoop.run { world in
       let request = FetchRequest(
         method, client.url(path), headers: client.headers(world, type: body == nil ? nil : "application/json"),
-        body: body.map { .bytes($0.utf8) } ?? .none, timeout: .seconds(60))
+        body: .request(body), timeout: .seconds(60))
       return try await client.send(request, "the snapshot", world: world)
     }
     guard json["snapshots"] != nil else {

@@ -1,6 +1,7 @@
 // Starts a repair or a compaction on a node, and shows its progress on standard error until it ends.
 
 import Base
+import Web
 import World
 
 /// What a node reports about a job.
@@ -34,9 +35,11 @@ struct JobWatch<Report: JobReport> {
   private let isInterrupted: () -> Bool
 
   /// - Returns: the report of the job that has ended.
-  static func run(_ body: JSON, _ arguments: Arguments, onStart: @escaping (Report) -> Void = { _ in }) throws -> Report
+  static func run(_ request: some APIObject, _ arguments: Arguments, onStart: @escaping (Report) -> Void = { _ in })
+    throws -> Report
   {
     let client = try APIClient(arguments, scope: "operations", listener: .admin)
+    let body = request.requestJSON
     var isInterrupted = false
     let interrupt = { isInterrupted = true }
     return try RealLoop.run(onSignal: interrupt) { world in

@@ -86,7 +86,7 @@ extension Command {
       .remote(["titles"], "Lists the playable titles.") { arguments in
         let client = try APIClient(arguments)
         let titles = try RealLoop.run { try await client.titles(world: $0) }
-        return CommandResult(.object(["titles": .array(titles)]), ContentText.titles(titles))
+        return CommandResult(.object(["titles": titles.apiJSON]), ContentText.titles(titles))
       },
     ] + jobCommands + trackCommands + [shotsCommand, abrCommand]
   }
@@ -244,12 +244,12 @@ enum ContentText {
     return text
   }
 
-  static func titles(_ titles: [JSON]) -> String {
+  static func titles(_ titles: [APIVerbatim<EncodedTitle>]) -> String {
     if titles.isEmpty { return "no titles; create one with marquee encode\n" }
-    return titles.map { title in
-      let name = "\(title["video_id"]?.string ?? "")  \(title["title"]?.string ?? "")"
-      return "\(name)  \(minutes((title["duration_ms"]?.integer ?? 0) / 1000))\n"
-        + (addresses(title).map { "  \($0)\n" }.joined())
+    return titles.map { sent in
+      let title = sent.value
+      return "\(title.videoID)  \(title.title)  \(minutes(title.durationMilliseconds / 1000))\n"
+        + (addresses(sent.apiJSON).map { "  \($0)\n" }.joined())
     }.joined()
   }
 
@@ -261,8 +261,8 @@ enum ContentText {
       return ["no node that stores it is up"]
     }
     var first = "page  \(hls[..<path])\(MediaPath.player)#\(hls[path...])"
-    if let scheme = title.drm?["scheme"]?.string, let url = title.drm?["license_url"]?.string {
-      first = "encrypted (\(scheme)): a player needs the licence server \(url)"
+    if let drm = title.drm.map(DRMAccess.init(response:)) {
+      first = "encrypted (\(drm.scheme)): a player needs the licence server \(drm.licenseURL)"
     }
     return [first, "HLS   \(hls)", "DASH  \(title.manifests.dash)"]
   }

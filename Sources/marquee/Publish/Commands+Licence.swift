@@ -46,8 +46,9 @@ extension Command {
         ["licence", "take-down"], "Blocks a title everywhere and ends its active streams.", positions: ["VIDEO_ID"],
         options: [OptionRule(name: "--why", value: "TEXT", help: "The reason, for the audit trail.", isRequired: true)]
       ) { arguments in
-        let why = JSON.object(["why": .string(arguments.text("--why") ?? "")])
-        _ = try licence(.put, "/take-down", arguments, body: .bytes(why.utf8))
+        var request = TakeDownRequest.blank
+        request.why = arguments.text("--why") ?? ""
+        _ = try licence(.put, "/take-down", arguments, body: .request(request))
         return CommandResult(
           .object(["video_id": .string(arguments.words[0]), "is_taken_down": true]),
           "\(arguments.words[0]) is taken down: new playbacks are denied, and active streams end within minutes")

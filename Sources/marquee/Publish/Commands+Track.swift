@@ -118,10 +118,10 @@ extension Command {
   private static func listed(_ title: TitleEncoding) -> [(track: TitleTrack, details: String)] {
     var rows: [(track: TitleTrack, details: String)] = []
     for (type, items) in [("audio", title.audioTracks), ("subtitles", title.subtitleTracks)] {
-      for item in items {
-        let kind = item["kind"]?.string.map { "." + $0 } ?? ""
-        guard let track = TitleTrack(type: type, name: (item["language"]?.string ?? "") + kind) else { continue }
-        let format = (item["format"]?.string ?? "") + (item["is_default"] == true ? " (default)" : "")
+      for item in items.map(ListedTrack.init(response:)) {
+        let kind = item.kind.map { "." + $0 } ?? ""
+        guard let track = TitleTrack(type: type, name: item.language + kind) else { continue }
+        let format = item.format + (item.isDefault == true ? " (default)" : "")
         if rows.last?.track == track {
           rows[rows.count - 1].details += ", \(format)"
         } else {

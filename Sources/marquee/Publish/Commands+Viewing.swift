@@ -1,6 +1,9 @@
 // `marquee top`, `quality` and `experiment`: what viewers watch, how well it plays, and what a row is worth.
 
 import Base
+import Events
+import Home
+import Web
 import World
 
 extension Command {
@@ -15,7 +18,7 @@ extension Command {
       ) { arguments in
         let region = inPath(arguments.text("--country")?.uppercased() ?? "world")
         let chart = try operate(.get, "/charts/\(region)", arguments, "the chart")
-        return CommandResult(chart, ViewingText.top(chart))
+        return CommandResult(chart, ViewingText.top(ChartReport(response: chart)))
       },
       .remote(
         ["quality"], "Shows playback quality as reported by players.",
@@ -34,15 +37,16 @@ extension Command {
         notes: "ROW is a row ID such as trending_now, because_you_watched or genre."
       ) { arguments in
         let name = arguments.words[0]
-        let percent = try arguments.integer("--percent", in: 1...99, default: 50)
-        let body = JSON.object(["row": .string(arguments.words[1]), "percent": .integer(Int64(percent))])
-        _ = try operate(.put, "/experiments/\(inPath(name))", arguments, "the experiment", body: .bytes(body.utf8))
+        var body = ExperimentRequest.blank
+        body.row = arguments.words[1]
+        body.percent = try arguments.integer("--percent", in: 1...99, default: 50)
+        _ = try operate(.put, "/experiments/\(inPath(name))", arguments, "the experiment", body: .request(body))
         return CommandResult(
-          body.adding([JSON.Member("name", .string(name))]), "\(name) starts on every node within 5 seconds")
+          body.json.adding([JSON.Member("name", .string(name))]), "\(name) starts on every node within 5 seconds")
       },
       .remote(["experiment", "list"], "Shows each A/B test's play rate with and without its row.") { arguments in
         let experiments = try operate(.get, "/experiments", arguments, "the experiments")
-        return CommandResult(experiments, ViewingText.experiments(experiments))
+        return CommandResult(experiments, ViewingText.experiments(APIList(response: experiments)))
       },
       .remote(["experiment", "stop"], "Ends an A/B test and discards its counts.", positions: ["NAME"]) { arguments in
         _ = try operate(.delete, "/experiments/\(inPath(arguments.words[0]))", arguments, "the experiment")
@@ -60,45 +64,42 @@ extension Command {
     let title = arguments.text("--video-id").map { "&video_id=\(inPath($0))" } ?? ""
     let path = "/quality?by=\(group == "title" ? "video_id" : group)&hours=\(hours)\(title)"
     let totals = try operate(.get, path, arguments, "playback quality")
-    return CommandResult(totals, ViewingText.quality(totals, by: group))
+    return CommandResult(totals, ViewingText.quality(APIList(response: totals), by: group))
   }
 }
 
 private enum ViewingText {
-  static func top(_ chart: JSON) -> String {
-    let rows = (chart["top"]?.array ?? []).prefix(10).enumerated().map { rank, place in
-      ["\(rank + 1)", TextTable.number(place["plays"]?.number), TextTable.number(place["margin"]?.number)]
-        + ["video_id", "title"].map { place[$0]?.string ?? "" }
+  static func top(_ chart: ChartReport) -> String {
+    let rows = zip(1...10, chart.top).map { rank, entry in
+      ["\(rank)", TextTable.number(entry.plays), TextTable.number(entry.margin), entry.videoID, entry.title]
     }
     return TextTable.text(["", "plays", "margin", "video_id", "title"], rows, orElse: "nothing was played recently")
   }
 
-  static func quality(_ answer: JSON, by group: String) -> String {
-    let rows = (answer["sums"]?.array ?? []).map { sums in
-      func sum(_ name: String) -> Double { sums[name]?.number ?? 0 }
-      let name = sums["name"]?.string ?? ""
-      let (played, stood) = (sum("played_ms"), sum("rebuffer_ms"))
+  static func quality(_ answer: APIList<QualityTotals>, by group: String) -> String {
+    let rows = answer.items.map { totals in
+      func sum(_ figure: QualitySums.Figure) -> Double { Double(totals.sums[figure]) }
+      let name = totals.name
+      let played = sum(.played)
+      let stood = sum(.rebuffered)
       return [
-        group == "hour" ? TextTable.time(Int64(name)) : name, TextTable.number(sum("starts")),
-        TextTable.number(sum("startup_ms") / sum("starts")), TextTable.number(played / 60_000, digits: 1),
-        TextTable.number(1000 * sum("kilobits") / played), TextTable.number(100 * stood / (played + stood), digits: 2),
-        TextTable.number(sum("switches")), TextTable.number(sum("errors")),
+        group == "hour" ? TextTable.time(Int64(name)) : name, TextTable.number(sum(.starts)),
+        TextTable.number(sum(.startup) / sum(.starts)), TextTable.number(played / 60_000, digits: 1),
+        TextTable.number(1000 * sum(.kilobits) / played), TextTable.number(100 * stood / (played + stood), digits: 2),
+        TextTable.number(sum(.switches)), TextTable.number(sum(.errors)),
       ]
     }
     let heads = [group, "starts", "start ms", "minutes", "kbps", "rebuffer %", "switches", "errors"]
     return TextTable.text(heads, rows, orElse: "no playback events in this period")
   }
 
-  static func experiments(_ answer: JSON) -> String {
-    let rows = (answer["experiments"]?.array ?? []).map { one in
-      let (difference, margin) = (one["difference"]?.number ?? 0, one["margin"]?.number ?? 0)
-      let points = [difference, margin].map { TextTable.number(100 * $0, digits: 1) }.joined(separator: " ± ")
-      let arms = ["with", "without"].map {
-        "\(one[$0]?["played"]?.integer ?? 0) of \(one[$0]?["profiles"]?.integer ?? 0)"
-      }
-      let verdict = abs(difference) <= margin ? "not clear" : difference > 0 ? "it helps" : "it hurts"
-      return ["name", "row"].map { one[$0]?.string ?? "" } + arms
-        + (arms.contains("0 of 0") ? ["-", "too early"] : [points, verdict])
+  static func experiments(_ answer: APIList<ExperimentResult>) -> String {
+    let rows = answer.items.map { one in
+      let points = [one.difference, one.margin].map { TextTable.number(100 * $0, digits: 1) }.joined(separator: " ± ")
+      let arms = [one.with, one.without].map { "\($0.played) of \($0.profiles)" }
+      let effect = one.difference > 0 ? "it helps" : "it hurts"
+      let verdict = abs(one.difference) <= one.margin ? "not clear" : effect
+      return [one.name, one.settings.row] + arms + (arms.contains("0 of 0") ? ["-", "too early"] : [points, verdict])
     }
     return TextTable.text(
       ["name", "row", "played with it", "without", "points (95%)", ""], rows, orElse: "no experiments are running")

@@ -76,10 +76,10 @@ struct EncodeCommand {
       defer { status.finish() }
       let tracks = TitleTracks(videoID: videoID, watch: watch)
       try await warnOfOtherJob(watch)
-      let published = try? await tracks.encoding()
+      let published = try? TitleEncoding(response: await tracks.encoding())
       if published != nil { status.say("\(videoID) is already published: this encode will replace it") }
       // The upload of the published encode may be about to be deleted, so this one gets another ID.
-      let upload = try await source.upload(for: "\(videoID) \(published?["job_id"]?.string ?? "")", watch)
+      let upload = try await source.upload(for: "\(videoID) \(published?.jobID?.description ?? "")", watch)
       let beside = filesBeside(status)
       for file in beside?.subtitles ?? [] {
         try await tracks.send(subtitles: file.path, as: file.track, isForNextEncode: true)

@@ -69,7 +69,7 @@ struct JobSource {
     let key = FetchHeader("Idempotency-Key", "\(watch.world.entropy.uuid())")
     let request = FetchRequest(
       .post, client.url("/api/v1/encodes"), headers: client.headers(watch.world, type: "application/json") + [key],
-      body: .bytes(body.requestJSON.utf8))
+      body: .request(body))
     let job = EncodeJob(response: try await client.sendRetrying(request, "the job", world: watch.world))
     guard !job.id.isEmpty else { throw CommandFailure("the node's response has no job_id") }
     return job

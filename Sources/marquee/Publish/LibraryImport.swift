@@ -2,11 +2,13 @@
 // so it goes on wherever it was ended. A film's upload is named after its files, and so its job is known again.
 
 import Base
+import Catalog
 import Crypto
 import Encoding
 import Media
 import MediaLibrary
 import Text
+import Titles
 import Web
 import World
 
@@ -107,7 +109,7 @@ final class LibraryImport {
     }
     for video in title.videos {
       // With a name an episode would become a title of its own.
-      let name = video.episode == nil ? merged["title"] : nil
+      let name = video.episode == nil ? Title(response: merged).title : nil
       try await reporting(video.path) { try await queue(video, id: title.id(of: video), name: name) }
     }
   }
@@ -125,7 +127,7 @@ final class LibraryImport {
     }
   }
 
-  private func queue(_ video: LibraryVideo, id: String, name: JSON?) async throws {
+  private func queue(_ video: LibraryVideo, id: String, name: String?) async throws {
     let upload = try Self.uploadID(video, id: id)
     if let job = jobs[upload] {
       guard job.state == "failed" else {
@@ -146,9 +148,12 @@ final class LibraryImport {
       }
     }
     try await self.upload(video.path, of: id, as: upload)
-    let job = JSON.present(["video_id": .string(id), "upload_id": .string(upload), "title": name])
+    var job = EncodeRequest.blank
+    job.videoID = id
+    job.uploadID = UUID(upload)
+    job.title = name
     let key = FetchHeader("Idempotency-Key", upload + (jobs[upload]?.id ?? ""))
-    try await send(.post, "/api/v1/encodes", "the job", body: .bytes(job.utf8), headers: [key])
+    try await send(.post, "/api/v1/encodes", "the job", body: .request(job), headers: [key])
     counts.queued += 1
   }
 

@@ -1,8 +1,10 @@
 // `marquee import --jellyfin DIR --dry-run`: how a library is understood, without a cluster.
 
 import Base
+import Catalog
 import MediaLibrary
 import Text
+import Titles
 
 extension Library {
   var preview: CommandResult {
@@ -18,7 +20,7 @@ extension Library {
         ])
       }
       entries.append(entry.adding([JSON.Member("video_id", .string(title.id)), JSON.Member("videos", .array(videos))]))
-      lines.append(Self.heading(entry))
+      lines.append(Self.heading(Title(response: entry)))
       lines += title.videos.map(Self.line)
       videoCount += videos.count
     }
@@ -30,10 +32,10 @@ extension Library {
     return CommandResult(json, lines: lines.map(\.escapingControlsAndLayout), status: problems.isEmpty ? 0 : 1)
   }
 
-  private static func heading(_ entry: JSON) -> String {
-    let year = entry["release_year"]?.integer.map { " (\($0))" } ?? ""
-    let rating = entry["maturity_rating"]?.string.map { "rated \($0)" } ?? "no rating"
-    return "\(entry["title"]?.string ?? "")\(year): \(entry["type"]?.string ?? ""), \(rating)"
+  private static func heading(_ entry: Title) -> String {
+    let year = entry.year.map { " (\($0))" } ?? ""
+    let rating = entry.rating.map { "rated \($0)" } ?? "no rating"
+    return "\(entry.title)\(year): \(entry.type), \(rating)"
   }
 
   private static func line(_ video: LibraryVideo) -> String {

@@ -39,7 +39,7 @@ struct SourceUpload {
     id = UUID(bytes: Array(digest.prefix(16))) ?? world.entropy.uuid()
     let question = request(.get, "bytes?size_bytes=\(version.sizeBytes)")
     let answer = try await client.sendRetrying(question, "the upload", world: world, except: "disk-full")
-    start = Int(min(max(0, answer["offset"]?.integer ?? 0), version.sizeBytes))
+    start = Int(min(max(0, UploadOffset(response: answer).offset), version.sizeBytes))
   }
 
   /// - Returns: the ID of the completed upload.

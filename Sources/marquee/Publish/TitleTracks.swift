@@ -40,7 +40,7 @@ struct TitleTracks {
     wishes.recipe.dub = track.name
     wishes.recipe.audioMap = audioMap
     // Each change gives the title other manifests, so an upload that a job has used is not taken for this one.
-    let manifest = try? await encoding()["manifests"]?["hls"]?.string?.split(separator: "/").last
+    let manifest = try? TitleEncoding(response: await encoding()).manifests.hls.split(separator: "/").last
     let upload = try await source.upload(for: "\(videoID) \(track.name) \(manifest ?? "")", watch)
     let job = try await source.createJob(wishes, after: upload, watch)
     watch.status.say("audio \(track.name) from \(source.path): job \(job.id)")
@@ -55,8 +55,8 @@ struct TitleTracks {
 
   /// The subtitles that the title's next encode will have, besides those of its source.
   func uploadedSubtitles() async throws -> [TitleTrack] {
-    let names = try await client.get("\(route)/subtitles", "the subtitles", world: world)["tracks"]?.array ?? []
-    return names.compactMap { TitleTrack(type: "subtitles", name: $0.string ?? "") }
+    let answer = try await client.get("\(route)/subtitles", "the subtitles", world: world)
+    return UploadedSubtitles(response: answer).tracks.compactMap { TitleTrack(type: "subtitles", name: $0) }
   }
 
   func pendingChanges() async throws -> [PendingTrackChange] {

@@ -1,7 +1,9 @@
 // `marquee billing`: what support does about a customer's money.
 
 import Base
+import Billing
 import Ledger
+import Web
 import World
 
 extension Command {
@@ -44,9 +46,10 @@ extension Command {
         try $0.review(isApproved: false)
       },
       command("replay", "Resends an account's events to billing.event_urls.", [], [after]) {
-        let body = JSON.object(["after": .count(try $0.arguments.integer("--after", in: 0...Int.max, default: 0))])
+        var body = ReplayRequest.blank
+        body.after = try $0.arguments.integer("--after", in: 0...Int.max, default: 0)
         _ = try $0.ask(.post, "/replays", body)
-        return CommandResult(body, "the events will be resent within seconds")
+        return CommandResult(body.json, "the events will be resent within seconds")
       },
       command("skip", "Advances an account's calendar (test provider only).", ["DAYS"]) { try $0.skip() },
     ]
@@ -66,30 +69,26 @@ private struct Customer {
     id = found?["user_id"]?.string ?? name
   }
 
-  func ask(_ method: FetchMethod, _ path: String, _ body: JSON? = nil) throws -> JSON {
-    try Command.billing(method, "/accounts/\(id)\(path)", arguments, body, scope: "support")
-  }
-
-  private func list<Row: StoredObject>(_ name: String, in all: JSON) -> [(place: Int, row: Row)] {
-    Array(zip(1..., all[name].flatMap { [Row]($0) } ?? []))
+  func ask(_ method: FetchMethod, _ path: String, _ body: (any APIObject)? = nil) throws -> JSON {
+    try Command.billing(method, "/accounts/\(id)\(path)", arguments, body?.requestJSON, scope: "support")
   }
 
   // MARK: Reading
 
   func overview() throws -> CommandResult {
-    let all = try ask(.get, "")
-    let standing = all["account"].flatMap { Standing($0) } ?? Standing()
-    let documents: [(place: Int, row: Document)] = list("documents", in: all)
-    let issued = documents.map { _, one in
+    let answer = try ask(.get, "")
+    let all = CustomerBilling(response: answer)
+    let documents = [Document](.array(all.documents)) ?? []
+    let issued = documents.map { one in
       [
         one.number ?? "", "\(one.day)", Currency.text(one.corrects == nil ? one.total : -one.total, in: one.currency),
         one.lines.first?.text ?? "",
       ]
     }
-    let payments = list("payments", in: all).map { (place, one: Payment) in
+    let payments = zip(1..., all.payments).map { place, one in
       let refunds = one.refunds.map { "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)" }
       let remarks = [one.failure, one.dispute.map { "dispute \($0.rawValue)" }].compactMap(\.self) + refunds
-      let invoice = documents[place: one.invoice]?.row.number ?? ""
+      let invoice = documents[place: one.invoice]?.number ?? ""
       return [
         "\(place)", Currency.text(one.amount, in: one.currency), one.state.rawValue, invoice,
         remarks.joined(separator: ", "),
@@ -99,12 +98,12 @@ private struct Customer {
       (["DOCUMENT", "DAY", "TOTAL", "FOR"], issued), (["PAYMENT", "AMOUNT", "STATE", "INVOICE", ""], payments),
     ]
     let parts = tables.filter { !$1.isEmpty }.map { TextTable.lines([$0] + $1).joined(separator: "\n") }
-    return CommandResult(all, ([summary(standing)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
+    return CommandResult(answer, ([summary(all.standing)] + parts + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   /// A table, if there are any.
-  private func adjustments(in all: JSON) -> [String] {
-    let rows = list("adjustments", in: all).map { (place, one: Adjustment) in
+  private func adjustments(in all: CustomerBilling) -> [String] {
+    let rows = zip(1..., [Adjustment](.array(all.adjustments)) ?? []).map { place, one in
       ["\(place)", Self.words(one), one.state.rawValue, one.author, one.reviewer ?? "", one.reason]
     }
     let heads = ["ADJUSTMENT", "WHAT", "STATE", "BY", "REVIEWED BY", "REASON"]
@@ -136,50 +135,55 @@ private struct Customer {
 
   func history() throws -> CommandResult {
     var events: [Event] = []
-    while let more = try ask(.get, "/events?after=\(events.count)")["events"].flatMap({ [Event]($0) }), !more.isEmpty {
+    while true {
+      let page = BillingEvents(response: try ask(.get, "/events?after=\(events.count)"))
+      guard let more = [Event](.array(page.events)), !more.isEmpty else { break }
       events += more
     }
     let rows = zip(1..., events).map { ["\($0)", "\($1.day)", $1.type, $1.text] }
-    let all = try ask(.get, "")
+    let all = CustomerBilling(response: try ask(.get, ""))
     return CommandResult(
-      .object(["events": events.json, "adjustments": all["adjustments"] ?? .array([])]),
+      .object(["events": events.json, "adjustments": .array(all.adjustments)]),
       ([TextTable.lines(rows).joined(separator: "\n")] + adjustments(in: all)).joined(separator: "\n\n"))
   }
 
   // MARK: Changing
 
   func adjust(_ kind: Adjustment.Kind) throws -> CommandResult {
-    let all = try ask(.get, "")
-    let payment = kind == .refund ? try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) : nil
-    let currency = payment.flatMap { all["payments"]?[$0 - 1]?["currency"] } ?? all["currency"]
-    let amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
+    let all = CustomerBilling(response: try ask(.get, ""))
+    var body = AdjustmentRequest.blank
+    body.kind = kind
+    body.reason = arguments.text("--reason") ?? ""
+    if kind == .refund { body.payment = try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) }
+    let currency = body.payment.flatMap { all.payments[place: Int64($0)]?.currency } ?? all.currency
+    body.amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
       kind == .moreDays
         ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))
-        : try Command.amount(text, in: currency?.string ?? "")
+        : try Command.amount(text, in: currency ?? "")
     }
-    let body = JSON.present([
-      "kind": kind.json, "amount": amount?.json, "payment": payment.map { Int64($0).json },
-      "reason": arguments.text("--reason")?.json,
-    ])
     let answer = try ask(.post, "/adjustments", body)
-    let (made, number) = (Adjustment(answer) ?? Adjustment(), answer["number"]?.integer ?? 0)
+    let numbered = NumberedAdjustment(answer) ?? NumberedAdjustment()
+    let made = numbered.adjustment
+    let number = numbered.number
     let pending = "needs another staff member to run `marquee billing approve \(arguments.words[0]) \(number)`"
     return CommandResult(answer, "\(Self.words(made)): \(made.state == .waiting ? pending : "done")")
   }
 
   func review(isApproved: Bool) throws -> CommandResult {
     let number = try arguments.integer(word: 1, called: "ADJUSTMENT", in: 1...1_000_000)
-    let answer = try ask(.put, "/adjustments/\(number)", .object(["is_approved": .bool(isApproved)]))
+    var body = AdjustmentReview.blank
+    body.isApproved = isApproved
+    let answer = try ask(.put, "/adjustments/\(number)", body)
     let made = Adjustment(answer) ?? Adjustment()
     return CommandResult(answer, "\(Self.words(made)): \(made.state.rawValue)")
   }
 
   func skip() throws -> CommandResult {
-    let days =
-      try Int64(arguments.integer(word: 1, called: "DAYS", in: 1...3650))
-      + (ask(.get, "")["account"]?["days_ahead"]?.integer ?? 0)
-    let clock = try ask(.put, "/clock", .object(["days_ahead": .integer(days)]))
-    let today = clock["today"]?.string ?? ""
+    var body = TestClockRequest.blank
+    body.daysAhead = try arguments.integer(word: 1, called: "DAYS", in: 1...3650)
+    body.daysAhead += Int(CustomerBilling(response: try ask(.get, "")).standing.daysAhead)
+    let clock = try ask(.put, "/clock", body)
+    let today = TestClockDate(response: clock).today
     return CommandResult(
       clock, "the date for \(arguments.words[0]) is now \(today); anything due is processed within seconds")
   }

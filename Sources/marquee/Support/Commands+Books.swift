@@ -33,21 +33,20 @@ extension Command {
           OptionRule(name: "--until", value: "DAY", help: "The first day on which the code is no longer accepted.")
         ]
       ) { arguments in
-        let body = JSON.present([
-          "code": arguments.words[0].json,
-          "percent": Int64(try arguments.integer(word: 1, called: "PERCENT", in: 1...100)).json,
-          "months": Int64(try arguments.integer(word: 2, called: "MONTHS", in: 1...36)).json,
-          "until": arguments.text("--until")?.json,
-        ])
-        let promotion = try billing(.post, "/promotions", arguments, body)
-        return CommandResult(promotion, promotion["code"]?.string ?? "")
+        var body = PromotionRequest.blank
+        body.code = arguments.words[0]
+        body.percent = try arguments.integer(word: 1, called: "PERCENT", in: 1...100)
+        body.months = try arguments.integer(word: 2, called: "MONTHS", in: 1...36)
+        body.until = arguments.text("--until")
+        let promotion = try billing(.post, "/promotions", arguments, body.requestJSON)
+        return CommandResult(promotion, Promotion(promotion)?.code ?? "")
       },
       .remote(["billing", "gift"], "Creates a single-use gift code.", positions: ["AMOUNT", "CURRENCY"]) { arguments in
-        let body = JSON.object([
-          "amount": try amount(arguments.words[0], in: arguments.words[1]).json, "currency": arguments.words[1].json,
-        ])
-        let gift = try billing(.post, "/gifts", arguments, body)
-        return CommandResult(gift, gift["code"]?.string ?? "")
+        var body = GiftRequest.blank
+        body.currency = arguments.words[1]
+        body.amount = try amount(arguments.words[0], in: body.currency)
+        let gift = try billing(.post, "/gifts", arguments, body.requestJSON)
+        return CommandResult(gift, GiftCode(response: gift).code)
       },
       .remote(
         ["billing", "audit"], "Checks the whole ledger for discrepancies.", options: cqlLogin,
@@ -94,7 +93,7 @@ extension Command {
 
   private static func prices(_ arguments: Arguments) throws -> CommandResult {
     guard let path = arguments.words.first else {
-      guard let newest = try billing(.get, "/prices", arguments, nil)["versions"]?.array?.last else {
+      guard let newest = PriceBookVersions(response: try billing(.get, "/prices", arguments, nil)).versions.last else {
         throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
       }
       return CommandResult(newest, newest.text)

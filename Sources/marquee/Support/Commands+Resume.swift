@@ -17,8 +17,9 @@ extension Command {
   }
 
   private static func resumeBilling(_ arguments: Arguments) throws -> CommandResult {
-    let body = JSON.object(["is_dry_run": .bool(arguments.has("--dry-run"))])
-    var report = ResumeReport(response: try billing(.post, "/resumption", arguments, body))
+    var body = ResumeRequest.blank
+    body.isDryRun = arguments.has("--dry-run")
+    var report = ResumeReport(response: try billing(.post, "/resumption", arguments, body.requestJSON))
     while report.state == .running {
       try RealLoop.run { try await $0.spawner.sleep(.milliseconds(250)) }
       report = ResumeReport(response: try billing(.get, "/resumption", arguments, nil))

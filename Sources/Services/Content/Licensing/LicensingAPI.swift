@@ -27,9 +27,9 @@ public struct AddedWindow: APIObject, Sendable {
   }
 }
 
-struct TakeDownRequest: APIObject {
-  static let blank = Self()
-  var why = ""
+public struct TakeDownRequest: APIObject, Sendable {
+  public static let blank = Self()
+  public var why = ""
 
-  mutating func list(_ field: inout APIFields) { field("why", &why) }
+  public mutating func list(_ field: inout APIFields) { field("why", &why) }
 }

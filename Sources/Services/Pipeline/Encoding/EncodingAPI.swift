@@ -133,3 +133,10 @@ extension APIFields {
     }
   }
 }
+
+public struct UploadedSubtitles: APIObject {
+  public static var blank: Self { Self() }
+  public var tracks: [String] = []
+
+  public mutating func list(_ field: inout APIFields) { field("tracks", &tracks) }
+}

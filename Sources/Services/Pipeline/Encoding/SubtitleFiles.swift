@@ -110,10 +110,10 @@ final class SubtitleFiles {
         .get, "/api/v1/videos/{video_id}/subtitles", access: .content, operation: "subtitles",
         summary: "Lists the subtitle tracks that were uploaded for a title.",
         answers: [(200, "The tracks' names."), (503, "Too few nodes are up.")],
-        result: .json([RouteField("tracks", .array(of: .string))])
+        result: .response(UploadedSubtitles.self)
       ) { request in
         let tracks = try await self.tracks(of: request.parameters["video_id"] ?? "")
-        return WebResponse(json: .object(["tracks": .array(tracks.map { .string($0.name) })]))
+        return WebResponse(UploadedSubtitles(tracks: tracks.map(\.name)))
       },
       Route(
         .put, Self.path, access: .content, maxBodyBytes: UInt64(SubtitleTrack.maxBytes), operation: "putSubtitles",

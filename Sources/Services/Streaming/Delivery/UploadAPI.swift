@@ -22,11 +22,11 @@ struct ReceivedUpload: APIObject {
   }
 }
 
-struct UploadOffset: APIObject {
-  static let blank = Self()
-  var offset: Int64 = 0
+public struct UploadOffset: APIObject, Sendable {
+  public static let blank = Self()
+  public var offset: Int64 = 0
 
-  mutating func list(_ field: inout APIFields) {
+  public mutating func list(_ field: inout APIFields) {
     field("offset", &offset, "The byte position in the source file at which the upload continues.")
   }
 }
