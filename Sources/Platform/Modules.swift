@@ -1,5 +1,6 @@
 // The one list of services, and what each is made of.
 
+import AccountRecords
 import Accounts
 import Artwork
 import Backup
@@ -21,6 +22,7 @@ import MediaStore
 import Pages
 import Playback
 import Query
+import Slots
 import Titles
 import Training
 import Web
@@ -127,14 +129,16 @@ final class Assembly {
     settings: host.settings[StaffSettings.self])
 
   private lazy var streams: Streams = {
+    let session = StrongSession(session: session(of: "accounts"))
     let leases = StreamLeases(
-      session: StrongSession(session: session(of: "accounts")), secrets: host.secrets, clock: world.clock,
+      session: session, secrets: host.secrets, clock: world.clock,
       isReliable: { [host] in host.isInStep(from: .three) })
-    return Streams(store: accountStore, leases: leases, clock: world.clock, passSeconds: addresses.lifetimeSeconds)
+    return Streams(
+      store: accountStore, leases: leases, session: session, seller: billing, takeDowns: takeDowns,
+      addresses: addresses, clock: world.clock)
   }()
 
   private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
-  private var slots: AccountSlots { AccountSlots(streams: streams, downloads: downloads, accounts: accounts) }
 
   private var post: Post? {
     guard let mailer = outside.mailer else { return nil }
@@ -147,11 +151,7 @@ final class Assembly {
     session: session(of: "accounts"), available: session, store: accountStore, streams: streams,
     downloads: downloads, world: world, bearerTokens: bearerTokens,
     post: post, seller: billing,
-    logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
-    mediaPass: { [licensing, shelf, addresses, clock = world.clock] stream in
-      try await licensing.checkGoingOn(stream.videoID, shelf: shelf)
-      return addresses.pass(for: stream.id, nowSeconds: clock.wallSeconds)
-    })
+    logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating })
 
   // MARK: Content
 
@@ -165,6 +165,8 @@ final class Assembly {
 
   fileprivate lazy var licensing = LicensingService(
     session: session(of: "licensing"), world: world, countryProblem: outside.countryProblem)
+
+  private lazy var takeDowns = TakeDowns(session: StrongSession(session: session(of: "licensing")), shelf: shelf)
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),
@@ -210,7 +212,8 @@ final class Assembly {
   fileprivate var playback: PlaybackService {
     let playback = PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
-      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: slots, downloads: slots, plays: events,
+      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
+      plays: events,
       events: events, seller: billing, edges: fleet)
     playback.heldEncode = encoding.heldEncode
     return playback
@@ -218,9 +221,9 @@ final class Assembly {
 
   fileprivate var delivery: DeliveryService {
     let keys = TitleKeys(session: StrongSession(session: session(of: "delivery")), entropy: world.entropy)
-    let licences = Licences(server: outside.keyServer, clock: world.clock) { [licensing, shelf] name in
+    let licences = Licences(server: outside.keyServer, clock: world.clock) { [takeDowns] name in
       guard let found = try await keys.key(named: name) else { return nil }
-      try await licensing.checkGoingOn(found.videoID, shelf: shelf)
+      try await takeDowns.check(found.videoID)
       return found
     }
     return DeliveryService(

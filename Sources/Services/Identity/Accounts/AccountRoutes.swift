@@ -1,7 +1,9 @@
 // Accounts, sessions and streams over HTTP.
 
 import Access
+import AccountRecords
 import Base
+import Slots
 import Web
 
 extension AccountFailure: ProblemConvertible {
@@ -50,55 +52,6 @@ extension LoginRefusal: ProblemConvertible {
         retryAfterSeconds: Int(left.components.seconds) + 1)
     }
   }
-}
-
-extension StreamRefusal: ProblemConvertible {
-  public var problem: Problem {
-    switch self {
-    case .full(let streams):
-      Problem(
-        409, "streams", "Too many concurrent streams",
-        "All of the plan's streams are in use. End one of those listed with DELETE /api/v1/streams/{stream_id}.",
-        members: [JSON.Member("streams", .array(streams.map(\.json)))])
-    case .ended: Problem(409, "stream-ended", "The stream has ended", "Request a new manifest.")
-    case .planChanged:
-      Problem(409, "plan-changed", "The plan was downgraded", "Request a new manifest.")
-    case .signedOut: AccountFailure.signedOut.problem
-    }
-  }
-}
-
-extension PlayingStream {
-  var json: JSON {
-    var members = [JSON.Member("stream_id", .string("\(id)"))]
-    if let sessionID { members.append(JSON.Member("session_id", .string("\(sessionID)"))) }
-    return .object(members + [JSON.Member("device", .string(device)), JSON.Member("video_id", .string(videoID))])
-  }
-
-  static let fields = [
-    RouteField("stream_id", .string, format: "uuid"),
-    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's session, if it is signed in."),
-    RouteField("device", .string, "The device name."), RouteField("video_id", .string),
-  ]
-}
-
-extension SignIn {
-  func json(isThis: Bool) -> JSON {
-    var members = [JSON.Member("session_id", .string("\(id)")), JSON.Member("device", .string(device))]
-    if let esn { members.append(JSON.Member("esn", .string(esn))) }
-    return .object(
-      members + [
-        JSON.Member("signed_in_at_ms", .integer(createdMilliseconds)),
-        JSON.Member("used_at_ms", .integer(usedMilliseconds)), JSON.Member("is_this", .bool(isThis)),
-      ])
-  }
-
-  static let fields = [
-    RouteField("session_id", .string, format: "uuid"), RouteField("device", .string, "The device name."),
-    RouteField("esn", .string, isRequired: false, "The device's serial number, if it sent one."),
-    RouteField("signed_in_at_ms", .integer, format: "int64"), RouteField("used_at_ms", .integer, format: "int64"),
-    RouteField("is_this", .boolean, "Whether this is the session making the request."),
-  ]
 }
 
 extension AccountService: Service {
@@ -192,7 +145,7 @@ extension AccountService: Service {
         let account = try request.account
         let found = try await self.signIns(account.userID)
         return WebResponse(
-          json: .object(["sessions": .array(found.map { $0.json(isThis: $0.id == account.sessionID) })]))
+          json: .object(["sessions": .array(found.map { $0.shown(to: account).json })]))
       },
       Route(
         .delete, "/api/v1/sessions", access: .account, operation: "signOutEverywhere",
@@ -245,7 +198,7 @@ extension AccountService: Service {
         answers: [(200, "The stream was renewed."), (400, "stream_id is not a UUID.")] + StreamRenewal.refusals,
         result: .json(StreamRenewal.fields)
       ) { request in
-        WebResponse(json: try await self.renewStream(request.id("stream_id"), of: request.account, lease: nil).json)
+        WebResponse(json: try await self.streams.renew(request.id("stream_id"), of: request.account, lease: nil).json)
       },
       Route(
         .delete, "/api/v1/streams/{stream_id:uuid}", access: .account, operation: "endStream",

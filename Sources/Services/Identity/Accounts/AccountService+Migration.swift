@@ -2,6 +2,7 @@
 // which reserves the email address. Signing up with that address is refused, since it would hand the user's history to
 // anybody who knows the address; the owner sets a password by a reset email or with a token from an operator.
 
+import AccountRecords
 import Base
 import Query
 import Web

@@ -1,6 +1,7 @@
 // A person's right to see what is known of him, and to have it deleted. Each service says and deletes its own.
 
 import Access
+import AccountRecords
 import Base
 import Query
 import Web
@@ -28,7 +29,7 @@ extension AccountService {
       JSON.Member("is_address_confirmed", .bool(record.isConfirmed)), JSON.Member("user_id", .string("\(userID)")),
       JSON.Member("profiles", .array(profiles.map(\.json))),
       JSON.Member("locked_profiles", .array(locked.map { .string("\($0)") })),
-      JSON.Member("sessions", .array(record.signIns.map { $0.json(isThis: $0.id == account.sessionID) })),
+      JSON.Member("sessions", .array(record.signIns.map { $0.shown(to: account).json })),
       JSON.Member("streams", .array(record.streams.map(\.json))),
       JSON.Member("downloads", .array(record.downloads.map(\.json))),
     ]

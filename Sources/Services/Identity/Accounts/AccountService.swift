@@ -2,9 +2,11 @@
 // data"): without a quorum it refuses. Profiles, which are available data: Profiles.swift.
 
 import Access
+import AccountRecords
 import Base
 import Crypto
 import Query
+import Slots
 import Web
 import World
 
@@ -61,22 +63,18 @@ public final class AccountService {
   let services: () -> [any Service]
   /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
   private let areUsersMigrating: () -> Bool
-  /// The next part of a stream's media addresses; throws where it may not go on.
-  let mediaPass: (PlayingStream) async throws -> String
 
   public init(
     session: Session, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     world: World,
     bearerTokens: BearerTokens?, passwords: PasswordChecker.Configuration = .init(),
     post: Post?, seller: (any PlanSeller)?, logger: Logger, services: @escaping () -> [any Service],
-    areUsersMigrating: @escaping () -> Bool,
-    mediaPass: @escaping (PlayingStream) async throws -> String
+    areUsersMigrating: @escaping () -> Bool
   ) {
     self.logger = logger
     self.seller = seller
     self.services = services
     self.areUsersMigrating = areUsersMigrating
-    self.mediaPass = mediaPass
     strong = StrongSession(session: session)
     self.available = available
     self.store = store
@@ -199,10 +197,8 @@ public final class AccountService {
     _ userID: UUID, _ ids: RequestIDs, _ device: Device, password: String?, setting next: String? = nil
   ) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
-    let now = nowMilliseconds
     let signIn = SignIn(
-      id: ids.id("session"), device: device.name, esn: device.esn, turn: 1, createdMilliseconds: now,
-      usedMilliseconds: now)
+      id: ids.id("session"), device: device.name, esn: device.esn, createdMilliseconds: nowMilliseconds)
     try await store.change(userID) { record in
       if record.signIns.contains(where: { $0.id == signIn.id }) { return ((), []) }
       guard record.password == password else { throw AccountFailure.notLetIn }

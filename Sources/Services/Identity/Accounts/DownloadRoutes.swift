@@ -1,49 +1,9 @@
 // An account's downloads over HTTP. What lets a device keep a title, and renews that, is the playback service's: it is
 // decided as playing is.
 
+import AccountRecords
 import Base
 import Web
-
-extension DownloadRefusal: ProblemConvertible {
-  public var problem: Problem {
-    switch self {
-    case .full(let downloads):
-      Problem(
-        409, "downloads", "Too many downloads",
-        "The plan's limit is reached. Remove one of those listed with DELETE /api/v1/downloads/{download_id}.",
-        members: [JSON.Member("downloads", .array(downloads.map(\.json)))])
-    case .tooMany(let milliseconds):
-      Problem(
-        429, "downloads-returned", "Too many downloads were removed recently",
-        "Wait until their media URLs expire. See Retry-After.",
-        retryAfterSeconds: Int(milliseconds / 1000) + 1)
-    case .gone:
-      Problem(
-        404, "no-download", "This device has no such download",
-        "It has expired or was removed. Download the title again.")
-    }
-  }
-}
-
-extension Download {
-  var json: JSON {
-    var members = [JSON.Member("download_id", .string("\(id)"))]
-    if let sessionID { members.append(JSON.Member("session_id", .string("\(sessionID)"))) }
-    return .object(
-      members + [
-        JSON.Member("device", .string(device)), JSON.Member("video_id", .string(videoID)),
-        JSON.Member("profile_id", .string("\(profileID)")), JSON.Member("expires_at_ms", .integer(expiresMilliseconds)),
-      ])
-  }
-
-  static let fields = [
-    RouteField("download_id", .string, format: "uuid"),
-    RouteField("session_id", .string, format: "uuid", isRequired: false, "The device's session, if it is signed in."),
-    RouteField("device", .string, "The device name."), RouteField("video_id", .string),
-    RouteField("profile_id", .string, format: "uuid", "The profile that requested the download."),
-    RouteField("expires_at_ms", .integer, format: "int64"),
-  ]
-}
 
 extension AccountService {
   var downloadRoutes: [Route] {

@@ -6,6 +6,7 @@
 // What a letter carries is a signed code, good for one purpose, a while, and the password of that moment: none is kept.
 
 import Access
+import AccountRecords
 import Base
 import Crypto
 import Query

@@ -4,6 +4,7 @@
 // A PIN keeps children out, and nobody who can read the store: of four digits the hash tells in less than an hour.
 
 import Access
+import AccountRecords
 import Base
 import Query
 import Web

@@ -2,6 +2,7 @@
 // none brings back a profile that is gone, and many who add one do not add too many; they need a quorum.
 
 import Access
+import AccountRecords
 import Base
 import Query
 import Web

@@ -1,5 +1,6 @@
 // What support people do for a customer, on the operators' listener.
 
+import AccountRecords
 import Base
 import Query
 import Web
@@ -16,7 +17,7 @@ private struct CustomerAccount {
   var json: JSON {
     .object([
       "user_id": .string("\(userID)"), "plan": .string(plan ?? ""), "country": .string(country ?? ""),
-      "sessions": .array(signIns.map { $0.json(isThis: false) }), "streams": .array(streams.map(\.json)),
+      "sessions": .array(signIns.map { $0.json }), "streams": .array(streams.map(\.json)),
       "downloads": .array(downloads.map(\.json)),
     ])
   }

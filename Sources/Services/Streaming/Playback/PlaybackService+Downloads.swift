@@ -1,55 +1,19 @@
 // Keeping a title on a device. It is decided as playing is, and answered with addresses that last long enough to fetch
 // all of it.
 
+import AccountRecords
 import Base
 import Web
-
-/// Asks whether a device may keep a title.
-public struct DownloadQuestion: Equatable, Sendable {
-  /// The download's, if it is a new one.
-  public var id: UUID
-  public var account: Account
-  public var profileID: UUID
-  public var device: String
-  public var videoID: String
-  /// How many an account may have.
-  public var limit: Int
-}
-
-/// A title that a device may keep.
-public struct KeptTitle: Equatable, Sendable {
-  public var downloadID: UUID
-  public var videoID: String
-  public var device: String
-  /// Since 1970.
-  public var expiresMilliseconds: Int64
-
-  public init(downloadID: UUID, videoID: String, device: String, expiresMilliseconds: Int64) {
-    self.downloadID = downloadID
-    self.videoID = videoID
-    self.device = device
-    self.expiresMilliseconds = expiresMilliseconds
-  }
-}
-
-/// Who keeps count of downloads.
-public protocol DownloadKeeper {
-  /// - Throws: where the device may not keep the title.
-  func keep(_ question: DownloadQuestion) async throws -> KeptTitle
-  /// - Throws: where the device that asks keeps nothing by this id.
-  func find(_ id: UUID, of account: Account) async throws -> KeptTitle
-  func end(_ id: UUID, of account: Account) async throws
-}
 
 /// Where a device fetches what it keeps.
 struct DownloadAnswer {
   var manifest: Manifest
-  var kept: KeptTitle
+  var kept: Download
 
   var json: JSON {
     .object(
       (manifest.json.members ?? []) + [
-        JSON.Member("download_id", .string("\(kept.downloadID)")),
+        JSON.Member("download_id", .string("\(kept.id)")),
         JSON.Member("expires_at_ms", .integer(kept.expiresMilliseconds)),
       ])
   }
@@ -75,10 +39,10 @@ extension PlaybackService {
     return try await recording(wish.videoID, id, for: profile) {
       let grant = try await facts(wish, for: client).decide()
       let manifest = try manifest(of: grant, wish, id, for: client, lasting: Self.fetchSeconds)
-      let kept = try await downloads.keep(
-        DownloadQuestion(
-          id: id, account: account, profileID: profile.id, device: wish.device.esn ?? wish.device.type,
-          videoID: grant.feature.playedID, limit: grant.plan.maxDownloads))
+      let download = Download(
+        id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
+        videoID: grant.feature.playedID, profileID: profile.id)
+      let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.maxDownloads)
       return DownloadAnswer(manifest: manifest, kept: kept)
     }
   }
@@ -86,11 +50,11 @@ extension PlaybackService {
   /// Asks all anew. What is gone for good gives its place back.
   private func renewDownload(_ id: UUID, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
-    let kept = try await downloads.find(id, of: account)
+    let kept = try await downloads.find(id, of: account.userID, sessionID: account.sessionID)
     let device = ManifestRequest.Device(
       type: kept.device, esn: nil, drmCapabilities: try request.json.optional("drm_capabilities")?.texts() ?? [])
     do { return try await download(ManifestRequest(videoID: kept.videoID, device: device), request) } catch {
-      if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account) }
+      if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account.userID) }
       throw error
     }
   }

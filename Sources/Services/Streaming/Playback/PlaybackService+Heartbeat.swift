@@ -4,6 +4,7 @@
 // player may go on.
 
 import Base
+import Slots
 import Titles
 import Web
 import World

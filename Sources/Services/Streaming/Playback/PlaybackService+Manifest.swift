@@ -2,6 +2,7 @@
 // outcome. A film takes six store round trips in sequence: the profile, two for the facts, two for the slot, and the
 // record. A series takes more, because its episode is known only from the first facts.
 
+import AccountRecords
 import Base
 import Media
 import Query
@@ -27,10 +28,11 @@ extension PlaybackService {
     try await recording(request.videoID, sessionID, for: client.profile) {
       let grant = try await facts(request, for: client).decide()
       let manifest = try manifest(of: grant, request, sessionID, for: client)
-      try await streams.claim(
-        StreamQuestion(
-          id: sessionID, account: account, device: request.device.esn ?? request.device.type,
-          videoID: grant.feature.playedID, plan: grant.plan))
+      var stream = PlayingStream(
+        id: sessionID, sessionID: account.sessionID, device: request.device.esn ?? request.device.type,
+        videoID: grant.feature.playedID)
+      stream.plan = grant.plan
+      try await streams.begin(stream, of: account.userID, limit: grant.plan.maxStreams)
       return manifest
     }
   }

@@ -8,6 +8,7 @@
 import Base
 import Media
 import Query
+import Slots
 import Titles
 import Web
 import World
@@ -20,7 +21,7 @@ public final class PlaybackService {
   private let localHostID: String
   let addresses: MediaAddresses
   let streams: any StreamSlots
-  let downloads: any DownloadKeeper
+  let downloads: any DownloadSlots
   let shelf: Shelf
   let titles: any TitleSource
   let plays: any PlayCounter
@@ -44,7 +45,7 @@ public final class PlaybackService {
   public init(
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
-    downloads: any DownloadKeeper, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
+    downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
     edges: (any EdgeDirectory)?
   ) {
     edgeDirectory = edges

@@ -1,18 +1,22 @@
 // From signing up to the last stream, over the query engine and the operators' schema.
 
 import Access
+import AccountRecords
 import Base
 import Crypto
 import HTTP
+import Media
 import Query
 import ServicesSchema
 import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import World
 
 @testable import Accounts
+@testable import Slots
 @testable import Web
 
 final class Letterbox: Mailer {
@@ -53,10 +57,14 @@ final class AccountBed {
     }
     let runner = EngineRunner(engine: bed.engine)
     let session = Session(runner: runner, principal: .service("accounts"))
-    let signOuts = SignOutList(session: session, clock: loop.clock)
+    let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
     let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: loop.world.entropy)
-    let leases = StreamLeases(session: StrongSession(session: session), secrets: SecretRing(Site.secret), clock: clock)
-    streams = Streams(store: store, leases: leases, clock: loop.clock)
+    let strong = StrongSession(session: session)
+    let secrets = SecretRing(Site.secret)
+    streams = Streams(
+      store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
+      session: strong, seller: nil, takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock)),
+      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var passwords = PasswordChecker.Configuration()
     passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
@@ -66,8 +74,7 @@ final class AccountBed {
       session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
-      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
-      mediaPass: { "pass of \($0.id)" })
+      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false })
     var isCutOff = { false }
     var options = DispatcherOptions()
     options.repeated = RepeatedRequests(
@@ -94,7 +101,8 @@ final class AccountBed {
   func anotherStore() -> AccountStore {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("accounts"))
     return AccountStore(
-      session: StrongSession(session: session), signOuts: SignOutList(session: session, clock: clock),
+      session: StrongSession(session: session),
+      signOuts: SignOutList(session: session, clock: clock, isAlone: { false }, isReliable: { true }),
       entropy: site.loop.world.entropy)
   }
 

@@ -1,5 +1,6 @@
 // How many titles an account's devices keep, and how long.
 
+import AccountRecords
 import Base
 import Query
 import TestWeb
@@ -8,6 +9,7 @@ import Testing
 import World
 
 @testable import Accounts
+@testable import Slots
 
 @Suite struct DownloadTests {
   private let bed: AccountBed

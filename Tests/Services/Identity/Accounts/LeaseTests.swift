@@ -4,8 +4,10 @@ import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 
 @testable import Accounts
+@testable import Slots
 @testable import Web
 
 @Suite struct LeaseTests {
@@ -27,7 +29,7 @@ import Testing
     }
     let account = Account(userID: try id("user_id"), sessionID: try id("session_id"))
     bed.pass(.seconds(seconds))
-    return try bed.site.loop.run { try await bed.service.renewStream(stream, of: account, lease: lease) }.lease
+    return try bed.site.loop.run { try await bed.streams.renew(stream, of: account, lease: lease) }.lease
   }
 
   /// Every lightweight transaction changes it.
@@ -62,6 +64,14 @@ import Testing
     #expect(throws: StreamRefusal.ended) { try renew(lease, on: phone, after: 1) }
     #expect(try bed.ask(.delete, "/api/v1/streams/\(stream)", as: phone).status == 204)
     #expect(throws: StreamRefusal.ended) { try renew(lease, after: 1) }
+  }
+
+  @Test func aTakeDownEndsTheNextHeartbeat() throws {
+    let lease = try renew(nil)
+    let takeDown = "SET taken_down_at = 1, taken_down_why = 'a court order' WHERE video_id = 'film'"
+    #expect(bed.bed.error("UPDATE \(LicenceTable.table.qualifiedName) \(takeDown)") == "")
+    #expect(throws: LicenceRefusal.takenDown) { try renew(lease, after: 1) }
+    #expect(throws: LicenceRefusal.takenDown) { try renew(nil, after: 1) }
   }
 
   @Test func aSignOutEndsTheNextHeartbeat() throws {

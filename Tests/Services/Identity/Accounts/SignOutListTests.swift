@@ -8,6 +8,7 @@ import TestWeb
 import TestWorld
 import Testing
 
+@testable import AccountRecords
 @testable import Accounts
 @testable import Web
 
@@ -39,7 +40,7 @@ private final class OtherNode {
     link = Link(EngineRunner(engine: bed.bed.engine))
     list = SignOutList(
       session: Session(runner: link, principal: .service("accounts")), clock: bed.site.loop.clock,
-      isReliable: { isReliable })
+      isAlone: { false }, isReliable: { isReliable })
   }
 
   func follow() throws {

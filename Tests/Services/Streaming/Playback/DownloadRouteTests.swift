@@ -1,11 +1,13 @@
 // Keeping a title on a device: decided as playing is, over a store that the test writes down.
 
+import AccountRecords
 import Base
 import Crypto
 import Data
 import HTTP
 import Media
 import Query
+import Slots
 import TestWeb
 import TestWorld
 import Testing
@@ -19,30 +21,30 @@ private final class NoDirectory: MediaDirectory {
 }
 
 /// Keeps one title on one device.
-private final class Shelf: DownloadKeeper {
-  var kept: KeptTitle?
-  var questions: [DownloadQuestion] = []
+private final class Shelf: DownloadSlots {
+  var kept: Download?
+  var questions: [(download: Download, limit: Int)] = []
 
-  func keep(_ question: DownloadQuestion) async throws -> KeptTitle {
-    questions.append(question)
-    let title = KeptTitle(
-      downloadID: kept?.downloadID ?? question.id, videoID: question.videoID, device: question.device,
-      expiresMilliseconds: 7)
+  func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download {
+    questions.append((download, limit))
+    var title = download
+    title.id = kept?.id ?? download.id
+    title.expiresMilliseconds = 7
     kept = title
     return title
   }
 
-  func find(_ id: UUID, of account: Account) async throws -> KeptTitle {
-    guard let kept, kept.downloadID == id else { throw Problem.notFound() }
+  func find(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> Download {
+    guard let kept, kept.id == id else { throw Problem.notFound() }
     return kept
   }
 
-  func end(_ id: UUID, of account: Account) async throws { kept = nil }
+  func end(_ id: UUID, of userID: UUID) async throws { kept = nil }
 }
 
 @Suite struct DownloadRouteTests {
   private struct NoStreams: StreamSlots {
-    func claim(_ question: StreamQuestion) { Issue.record("nothing plays") }
+    func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) { Issue.record("nothing plays") }
   }
 
   private let addresses = MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600)
@@ -86,8 +88,8 @@ private final class Shelf: DownloadKeeper {
   @Test func itsAddressesLastADay() throws {
     let answer = try download()
     #expect(answer.status == 200 && answer.json?["expires_at_ms"]?.integer == 7)
-    let question = try #require(shelf.questions.first)
-    #expect(question.limit == 15 && question.device == "PHONE-1" && question.videoID == "v")
+    let (question, limit) = try #require(shelf.questions.first)
+    #expect(limit == 15 && question.device == "PHONE-1" && question.videoID == "v")
     #expect(answer.json?["download_id"]?.string == "\(question.id)")
     let url = try #require(answer.json?["manifests"]?["dash"]?.string)
     let path = String(url.dropFirst("http://node:8080/media/".count))

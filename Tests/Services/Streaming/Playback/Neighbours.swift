@@ -1,8 +1,10 @@
 // The services around playback, as its tests script them.
 
+import AccountRecords
 import Base
 import Media
 import Query
+import Slots
 import TestCompany
 import TestWorld
 import Titles
@@ -10,14 +12,14 @@ import Web
 
 @testable import Playback
 
-struct NoDownloads: DownloadKeeper {
-  func keep(_ question: DownloadQuestion) async throws -> KeptTitle { throw Problem.notFound() }
-  func find(_ id: UUID, of account: Account) async throws -> KeptTitle { throw Problem.notFound() }
-  func end(_ id: UUID, of account: Account) async throws {}
+struct NoDownloads: DownloadSlots {
+  func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download { throw Problem.notFound() }
+  func find(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> Download { throw Problem.notFound() }
+  func end(_ id: UUID, of userID: UUID) async throws {}
 }
 
 struct FreeStreams: StreamSlots {
-  func claim(_ question: StreamQuestion) {}
+  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) {}
 }
 
 extension StreamSlots {
@@ -40,7 +42,7 @@ extension PlaybackService {
   convenience init(
     session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
-    downloads: any DownloadKeeper = NoDownloads(), plays: PlayLog = PlayLog()
+    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog()
   ) {
     self.init(
       session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,

@@ -6,71 +6,6 @@ import Query
 import Web
 import World
 
-/// A device that is signed in.
-struct SignIn: Equatable, Sendable {
-  var id: UUID
-  /// Its name, by which the account's people know it.
-  var device: String
-  /// Its serial number, where it has said one. It tells whether a device is here already, and grants nothing.
-  var esn: String?
-  /// The newest refresh token's.
-  var turn: Int64
-  var createdMilliseconds: Int64
-  var usedMilliseconds: Int64
-  /// The lock of the profile that was opened here last.
-  var lockID: UUID?
-}
-
-/// One account as it stands.
-struct AccountRecord: Equatable, Sendable {
-  /// Nil where nothing was decided about it yet.
-  var version: UUID?
-  /// As `StoredPassword` has it in text.
-  var password: String?
-  /// Whether somebody had a letter that went to its address.
-  var isConfirmed = false
-  /// It was made of a user of format 1. Such an account alone has `is_confirmed` set to false rather than null.
-  var isMigrated = false
-  /// The digest of its address in hexadecimal, once it is being erased; empty: it had none any more.
-  var leaving: String?
-  var signIns: [SignIn] = []
-  var streams: [PlayingStream] = []
-  var downloads: [Download] = []
-  /// Downloads that were given back, and until when their addresses are good, milliseconds since 1970.
-  var returnedUntil: [UUID: Int64] = [:]
-  /// Their ids: what else is known of them stands in `marquee.profiles`.
-  var profiles: [UUID] = []
-
-  var awaitsFirstPassword: Bool { isMigrated && password == nil && leaving == nil }
-
-  /// - Throws: where the session that asks was ended.
-  func check(_ sessionID: UUID?) throws(StreamRefusal) {
-    if let sessionID, !signIns.contains(where: { $0.id == sessionID }) { throw .signedOut }
-  }
-
-  /// A device that is signed in has its name there alone.
-  fileprivate mutating func nameDevices() {
-    let names = Dictionary(signIns.map { ($0.id, $0.device) }) { first, _ in first }
-    func name(of thing: some OnDevice) -> String { thing.sessionID.flatMap { names[$0] } ?? thing.device }
-    for index in streams.indices { streams[index].device = name(of: streams[index]) }
-    for index in downloads.indices { downloads[index].device = name(of: downloads[index]) }
-  }
-}
-
-/// Something that a device of the account does.
-protocol OnDevice {
-  /// Nil for a token that no sign-in has made.
-  var sessionID: UUID? { get }
-  var device: String { get }
-}
-
-extension OnDevice {
-  /// Whoever has signed in is one device.
-  func isSameDevice(as other: Self) -> Bool {
-    sessionID == other.sessionID && (sessionID != nil || device == other.device)
-  }
-}
-
 /// Loop-bound.
 public final class AccountStore {
   /// Each one that fails is another's success.
@@ -78,7 +13,7 @@ public final class AccountStore {
   private static let table = "marquee_strong.accounts"
   static let selectSession = "SELECT id FROM \(table) WHERE user_id = ? AND kind = 'session' AND id = ?"
   /// So far apart nodes' clocks may be: what ends by another's is held to be there a while longer.
-  static let skewMilliseconds: Int64 = 10_000
+  public static let skewMilliseconds: Int64 = 10_000
 
   private let session: StrongSession
   private let entropy: any Entropy
@@ -91,7 +26,7 @@ public final class AccountStore {
     self.entropy = entropy
   }
 
-  func newID() -> UUID { UUID(random: entropy.next(), entropy.next()) }
+  public func newID() -> UUID { UUID(random: entropy.next(), entropy.next()) }
 
   /// Whether a session still stands; what no quorum can say is no yes.
   /// - Throws: `request` where too few replicas answer.
@@ -100,7 +35,7 @@ public final class AccountStore {
     return !rows.isEmpty
   }
 
-  func read(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
+  public func read(_ userID: UUID) async throws(QueryFailure) -> AccountRecord {
     var record = AccountRecord()
     // Named, so that a table of an older release is told from a fault.
     let rows = try await session.read(
@@ -128,7 +63,7 @@ public final class AccountStore {
   }
 
   /// One stream, without its device's name; nil once its end has been acknowledged.
-  func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
+  public func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
     let select = SimpleStatement(
       "SELECT id, session_id, device, video_id, held_until, plan FROM \(Self.table)"
         + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
@@ -139,7 +74,7 @@ public final class AccountStore {
   /// - Parameter decide: what is answered and written; asked again where others were faster, or nobody could say what
   ///   became of it: so it must know its own change when it sees it. Without statements nothing is written.
   /// - Throws: what `decide` does; `request` where no quorum answers.
-  func change<Answer>(
+  public func change<Answer>(
     _ userID: UUID, _ decide: (AccountRecord) async throws -> (Answer, [SimpleStatement])
   ) async throws -> Answer {
     await turns.wait(for: userID)
@@ -164,28 +99,28 @@ public final class AccountStore {
 // MARK: Its statements
 
 extension AccountStore {
-  static func set(password: String, of userID: UUID) -> SimpleStatement {
+  public static func set(password: String, of userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET password = ? WHERE user_id = ?", [.text(password), .uuid(userID)])
   }
 
-  static func confirm(_ userID: UUID) -> SimpleStatement {
+  public static func confirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = true WHERE user_id = ?", [.uuid(userID)])
   }
 
-  static func unconfirm(_ userID: UUID) -> SimpleStatement {
+  public static func unconfirm(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET is_confirmed = false WHERE user_id = ?", [.uuid(userID)])
   }
 
-  static func leave(_ userID: UUID, address digest: String) -> SimpleStatement {
+  public static func leave(_ userID: UUID, address digest: String) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET leaving = ? WHERE user_id = ?", [.text(digest), .uuid(userID)])
   }
 
   /// Nobody is let in any more.
-  static func removePassword(of userID: UUID) -> SimpleStatement {
+  public static func removePassword(of userID: UUID) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET password = null WHERE user_id = ?", [.uuid(userID)])
   }
 
-  static func put(_ signIn: SignIn, of userID: UUID) -> SimpleStatement {
+  public static func put(_ signIn: SignIn, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, device, esn, turn, created_at, used_at, lock_id)"
         + " VALUES (?, 'session', ?, ?, ?, ?, ?, ?, ?)",
@@ -196,7 +131,7 @@ extension AccountStore {
       ])
   }
 
-  static func put(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
+  public static func put(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, held_until, plan)"
         + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?)",
@@ -206,7 +141,7 @@ extension AccountStore {
       ])
   }
 
-  static func put(_ download: Download, of userID: UUID) -> SimpleStatement {
+  public static func put(_ download: Download, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, profile_id, held_until)"
         + " VALUES (?, 'download', ?, ?, ?, ?, ?, ?)",
@@ -217,33 +152,35 @@ extension AccountStore {
   }
 
   /// Ends a session, and what its device plays and keeps.
-  static func remove(_ signIn: SignIn, _ record: AccountRecord, of userID: UUID) -> [SimpleStatement] {
+  public static func remove(_ signIn: SignIn, _ record: AccountRecord, of userID: UUID) -> [SimpleStatement] {
     [remove("session", signIn.id, of: userID)]
       + record.streams.filter { $0.sessionID == signIn.id }.map { remove($0, of: userID) }
       + record.downloads.filter { $0.sessionID == signIn.id }.map { remove($0, of: userID) }
   }
 
-  static func remove(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
+  public static func remove(_ stream: PlayingStream, of userID: UUID) -> SimpleStatement {
     remove("stream", stream.id, of: userID)
   }
 
-  static func remove(_ download: Download, of userID: UUID) -> SimpleStatement {
+  public static func remove(_ download: Download, of userID: UUID) -> SimpleStatement {
     remove("download", download.id, of: userID)
   }
 
-  static func put(returned id: UUID, until milliseconds: Int64, of userID: UUID) -> SimpleStatement {
+  public static func put(returned id: UUID, until milliseconds: Int64, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, held_until) VALUES (?, 'returned', ?, ?)",
       [.uuid(userID), .uuid(id), .timestamp(milliseconds)])
   }
 
-  static func remove(returned id: UUID, of userID: UUID) -> SimpleStatement { remove("returned", id, of: userID) }
+  public static func remove(returned id: UUID, of userID: UUID) -> SimpleStatement {
+    remove("returned", id, of: userID)
+  }
 
-  static func add(profile id: UUID, to userID: UUID) -> SimpleStatement {
+  public static func add(profile id: UUID, to userID: UUID) -> SimpleStatement {
     SimpleStatement("INSERT INTO \(table) (user_id, kind, id) VALUES (?, 'profile', ?)", [.uuid(userID), .uuid(id)])
   }
 
-  static func remove(profile id: UUID, of userID: UUID) -> SimpleStatement { remove("profile", id, of: userID) }
+  public static func remove(profile id: UUID, of userID: UUID) -> SimpleStatement { remove("profile", id, of: userID) }
 
   private static func remove(_ kind: String, _ id: UUID, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
@@ -255,9 +192,10 @@ extension SignIn {
   fileprivate init(_ row: ResultRow) throws(QueryFailure) {
     self.init(
       id: try row.required("id"), device: try row.optional("device") ?? "", esn: try row.optional("esn"),
-      turn: try row.required("turn"),
-      createdMilliseconds: try row.required("created_at"), usedMilliseconds: try row.required("used_at"),
-      lockID: try row.optional("lock_id"))
+      createdMilliseconds: try row.required("created_at"))
+    turn = try row.required("turn")
+    usedMilliseconds = try row.required("used_at")
+    lockID = try row.optional("lock_id")
   }
 }
 
@@ -281,7 +219,7 @@ extension Download {
 }
 
 extension AccountStore {
-  static let tables = [
+  public static let tables = [
     ServiceTable(
       "marquee_strong.accounts",
       """

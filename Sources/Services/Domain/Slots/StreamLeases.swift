@@ -3,6 +3,7 @@
 // A node gives a stream's slot away only if it reads, after the lease has ended, that it was not extended. So an
 // extension is safe if a quorum had it before the lease ended. The player brings a signed token that says when that is.
 
+import AccountRecords
 import Base
 import Crypto
 import Query
@@ -20,9 +21,7 @@ public final class StreamLeases {
   private let isReliable: () -> Bool
 
   /// - Parameter isReliable: whether every member reads these leases, and this node's clock agrees with theirs.
-  public init(
-    session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool = { true }
-  ) {
+  public init(session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool) {
     self.session = session
     self.secrets = secrets
     self.clock = clock
@@ -68,7 +67,7 @@ public final class StreamLeases {
 }
 
 extension StreamLeases {
-  static let tables = [
+  public static let tables = [
     ServiceTable(
       "marquee_strong.stream_leases",
       """

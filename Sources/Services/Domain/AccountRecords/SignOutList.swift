@@ -13,7 +13,7 @@ import World
 
 /// Loop-bound.
 public final class SignOutList {
-  static let interval = Duration.seconds(1)
+  public static let interval = Duration.seconds(1)
   private static let maxAge = Duration.seconds(2)
   /// A row may arrive this much later than its time says: two clocks differ, and the write takes time.
   private static let overlapSeconds: Int64 = 20
@@ -50,8 +50,8 @@ public final class SignOutList {
   ///   - isAlone: whether this node is the whole cluster.
   ///   - isReliable: whether every member writes the list, and this node's clock agrees with theirs.
   public init(
-    session: Session, clock: any Clock, isAlone: @escaping () -> Bool = { false },
-    isReliable: @escaping () -> Bool = { true }
+    session: Session, clock: any Clock, isAlone: @escaping () -> Bool,
+    isReliable: @escaping () -> Bool
   ) {
     self.session = session
     self.clock = clock
@@ -72,7 +72,7 @@ public final class SignOutList {
   }
 
   /// Reads what was announced since the last read.
-  func follow() async throws(QueryFailure) {
+  public func follow() async throws(QueryFailure) {
     let began = clock.now
     let now = clock.wallSeconds
     if let known = coverage, !(0...Self.maxGapSeconds).contains(now - known.readAtSeconds) { coverage = nil }
@@ -138,7 +138,7 @@ public final class SignOutList {
 }
 
 extension SignOutList {
-  static let tables = [
+  public static let tables = [
     ServiceTable(
       "marquee_strong.sign_outs",
       """

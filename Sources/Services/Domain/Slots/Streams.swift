@@ -4,82 +4,57 @@
 // A lease ends by the clock, and nodes' clocks differ: others' are held to be there a while longer. Heartbeats
 // extend it outside the account (StreamLeases.swift).
 
+import AccountRecords
 import Base
+import Media
 import Query
+import Titles
 import Web
 import World
 
-/// What plays on a device.
-public struct PlayingStream: Equatable, Sendable, OnDevice {
-  /// The manifest's `playback_session_id`.
-  public var id: UUID
-  /// Nil for a token that no sign-in has made.
-  public var sessionID: UUID?
-  /// Its name, by which the account's people know it.
-  public var device: String
-  public var videoID: String
-  /// The one that its manifest was cut to.
-  public var plan: Plan?
-  /// Since 1970; whoever lets it begin says it.
-  var heldUntilMilliseconds: Int64 = 0
-
-  public init(id: UUID, sessionID: UUID?, device: String, videoID: String) {
-    self.id = id
-    self.sessionID = sessionID
-    self.device = device
-    self.videoID = videoID
-  }
-
-  /// Whether the account's plan is no smaller than the one that it began with.
-  fileprivate func isCovered(by current: Plan?) -> Bool {
-    guard let current, let plan else { return true }
-    return current.rank >= plan.rank
-  }
-}
-
-/// Why there is no stream, or none any more.
-public enum StreamRefusal: Error, Equatable, Sendable {
-  /// As many play as the plan has.
-  case full([PlayingStream])
-  /// It was ended, or its time has run out and another has its place.
-  case ended
-  /// The account has a smaller plan by now.
-  case planChanged
-  /// The session that asks was ended.
-  case signedOut
+/// The part of `Streams` that playback uses, and that its tests replace.
+public protocol StreamSlots {
+  func begin(_ stream: PlayingStream, of userID: UUID, limit: Int) async throws
+  func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
 }
 
 /// Loop-bound.
-public final class Streams {
+public final class Streams: StreamSlots {
   /// A player renews each 20 s; who does not is gone within a minute.
-  public static let leaseMilliseconds: Int64 = 45_000
+  static let leaseMilliseconds: Int64 = 45_000
   /// A playback keeps the pictures of the plan that it began with, so it ends some day.
   private static let maxPlaybackMilliseconds: Int64 = 24 * 3_600_000
 
   private let store: AccountStore
-  let leases: StreamLeases
+  private let leases: StreamLeases
+  private let session: StrongSession
+  private let seller: (any PlanSeller)?
+  private let takeDowns: TakeDowns
+  private let addresses: MediaAddresses
   private let clock: any Clock
-  private let passSeconds: Int64
   /// Streams that fell silent and lost their place while their addresses were still good. Their players have crashed,
   /// or are cut off and play on beyond the limit: no node can tell which.
-  private(set) var surplus = 0
+  public private(set) var surplus = 0
 
-  /// - Parameter passSeconds: how long a stream's addresses outlast its last renewal.
-  public init(store: AccountStore, leases: StreamLeases, clock: any Clock, passSeconds: Int64 = 600) {
-    self.leases = leases
-    self.passSeconds = passSeconds
+  public init(
+    store: AccountStore, leases: StreamLeases, session: StrongSession, seller: (any PlanSeller)?, takeDowns: TakeDowns,
+    addresses: MediaAddresses, clock: any Clock
+  ) {
     self.store = store
+    self.leases = leases
+    self.session = session
+    self.seller = seller
+    self.takeDowns = takeDowns
+    self.addresses = addresses
     self.clock = clock
   }
-
-  private var nowMilliseconds: Int64 { clock.wallMicroseconds / 1000 }
 
   /// Sorts streams by whether they hold their slots. The silent ones come with the real ends of their leases.
   private func sort(
     _ streams: [PlayingStream]
   ) async throws(QueryFailure) -> (live: [PlayingStream], silent: [PlayingStream]) {
     // Taken before the leases are read, so that every extension that was in time is seen.
-    let limit = nowMilliseconds - AccountStore.skewMilliseconds
+    let limit = clock.wallMilliseconds - AccountStore.skewMilliseconds
     var live: [PlayingStream] = []
     var silent: [PlayingStream] = []
     for var stream in streams {
@@ -92,7 +67,7 @@ public final class Streams {
   }
 
   private func canFetch(_ stream: PlayingStream) -> Bool {
-    stream.heldUntilMilliseconds - Self.leaseMilliseconds + passSeconds * 1000 > nowMilliseconds
+    stream.heldUntilMilliseconds - Self.leaseMilliseconds + addresses.lifetimeSeconds * 1000 > clock.wallMilliseconds
   }
 
   /// Lets a device play.
@@ -107,7 +82,7 @@ public final class Streams {
       let (others, silent) = try await sort(record.streams.filter { !$0.isSameDevice(as: stream) })
       guard others.count < limit else { throw StreamRefusal.full(others) }
       var next = stream
-      next.heldUntilMilliseconds = nowMilliseconds + Self.leaseMilliseconds
+      next.heldUntilMilliseconds = clock.wallMilliseconds + Self.leaseMilliseconds
       let gone = silent + record.streams.filter { $0.isSameDevice(as: stream) }
       displaced = silent.count(where: canFetch)
       return ((), gone.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(next, of: userID)])
@@ -115,23 +90,38 @@ public final class Streams {
     surplus += displaced
   }
 
-  /// Keeps a stream for longer.
-  /// - Parameters:
-  ///   - plan: the account's now; nil where plans are not sold.
-  ///   - lease: the token of the last renewal.
-  /// - Throws: as `begin`.
-  func renew(
-    _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, lease: String? = nil
+  /// Renews a stream's slot and its media URLs.
+  /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
+  /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
+  public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
+    let plan = try await purchasedPlan(of: account.userID)
+    let stream = try await extend(id, of: account.userID, sessionID: account.sessionID, on: plan, lease: lease)
+    try await takeDowns.check(stream.videoID)
+    let isPlanLarger = (plan?.rank ?? 0) > (stream.plan?.rank ?? .max)
+    return StreamRenewal(
+      isPlanLarger: isPlanLarger ? true : nil, heldUntilMilliseconds: stream.heldUntilMilliseconds,
+      mediaPass: addresses.pass(for: stream.id, nowSeconds: clock.wallSeconds), lease: leases.token(for: stream))
+  }
+
+  /// Nil if plans are not sold.
+  private func purchasedPlan(of userID: UUID) async throws -> Plan? {
+    guard let seller else { return nil }
+    let user = try await session.acting(for: .user(userID)).readCommitted(UserTable.terms(of: userID))
+    return try Payer(user, seller: seller).plan
+  }
+
+  private func extend(
+    _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, lease: String?
   ) async throws -> PlayingStream {
-    if let began = TimeUUIDs.milliseconds(of: id), began + Self.maxPlaybackMilliseconds < nowMilliseconds {
+    if let began = TimeUUIDs.milliseconds(of: id), began + Self.maxPlaybackMilliseconds < clock.wallMilliseconds {
       throw StreamRefusal.ended
     }
-    let until = nowMilliseconds + Self.leaseMilliseconds
+    let until = clock.wallMilliseconds + Self.leaseMilliseconds
     // Whatever is in doubt is decided below, which also names the reason for a refusal.
     if let lease, var stream = try await store.committedStream(id, of: userID), stream.sessionID == sessionID,
       stream.isCovered(by: plan),
       try await leases.extend(
-        id, token: lease, until: until, keptSeconds: passSeconds + 2 * Self.leaseMilliseconds / 1000)
+        id, token: lease, until: until, keptSeconds: addresses.lifetimeSeconds + 2 * Self.leaseMilliseconds / 1000)
     {
       sometimes("stream renewed without consensus")
       stream.heldUntilMilliseconds = until
@@ -151,13 +141,21 @@ public final class Streams {
   }
 
   /// Ends a stream, whichever device of the account plays it.
-  func end(_ id: UUID, of userID: UUID) async throws {
+  public func end(_ id: UUID, of userID: UUID) async throws {
     try await store.change(userID) { record in
       ((), record.streams.filter { $0.id == id }.map { AccountStore.remove($0, of: userID) })
     }
   }
 
-  func playing(_ userID: UUID) async throws(QueryFailure) -> [PlayingStream] {
+  public func playing(_ userID: UUID) async throws(QueryFailure) -> [PlayingStream] {
     try await sort(store.read(userID).streams).live
+  }
+}
+
+extension PlayingStream {
+  /// Whether the account's plan is no smaller than the one that it began with.
+  fileprivate func isCovered(by current: Plan?) -> Bool {
+    guard let current, let plan else { return true }
+    return current.rank >= plan.rank
   }
 }

@@ -2,45 +2,20 @@
 // that ends by itself; the device asks again before. The limit is looked at and the download added in one change of the
 // account, as for streams, and those of a device go when it is signed out.
 
+import AccountRecords
 import Base
 import Query
 import World
 
-/// A title that a device keeps.
-public struct Download: Equatable, Sendable, OnDevice {
-  public var id: UUID
-  /// Nil for a token that no sign-in has made.
-  public var sessionID: UUID?
-  /// Its name, by which the account's people know it.
-  public var device: String
-  public var videoID: String
-  /// Who wanted it.
-  public var profileID: UUID
-  /// Since 1970.
-  public internal(set) var expiresMilliseconds: Int64 = 0
-
-  public init(id: UUID, sessionID: UUID?, device: String, videoID: String, profileID: UUID) {
-    self.id = id
-    self.sessionID = sessionID
-    self.device = device
-    self.videoID = videoID
-    self.profileID = profileID
-  }
-}
-
-/// Why a title is not kept.
-public enum DownloadRefusal: Error, Equatable, Sendable {
-  /// The account has as many as the plan has.
-  case full([Download])
-  /// This device has none by this id (any more).
-  case gone
-  /// So many were given back lately that their addresses would do for more than the plan has; milliseconds until the
-  /// first of these ends.
-  case tooMany(waitMilliseconds: Int64)
+/// The part of `Downloads` that playback uses, and that its tests replace.
+public protocol DownloadSlots {
+  func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download
+  func find(_ id: UUID, of userID: UUID, sessionID: UUID?) async throws -> Download
+  func end(_ id: UUID, of userID: UUID) async throws
 }
 
 /// Loop-bound.
-public final class Downloads {
+public final class Downloads: DownloadSlots {
   static let lifetimeMilliseconds: Int64 = 30 * 86_400_000
   /// So long the addresses of a download are good, also when it was given back.
   private static let addressMilliseconds: Int64 = 86_400_000
@@ -53,10 +28,8 @@ public final class Downloads {
     self.clock = clock
   }
 
-  private var nowMilliseconds: Int64 { clock.wallMicroseconds / 1000 }
-
   private func isLive(_ download: Download) -> Bool {
-    download.expiresMilliseconds + AccountStore.skewMilliseconds > nowMilliseconds
+    download.expiresMilliseconds + AccountStore.skewMilliseconds > clock.wallMilliseconds
   }
 
   /// Lets a device keep a title for 30 days from now. Where it has the title already that download goes on.
@@ -64,16 +37,16 @@ public final class Downloads {
   /// - Returns: the download as it stands.
   /// - Throws: `DownloadRefusal`; `StreamRefusal.signedOut`; `request` where no quorum answers.
   public func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download {
-    let until = nowMilliseconds + Self.lifetimeMilliseconds
+    let until = clock.wallMilliseconds + Self.lifetimeMilliseconds
     return try await store.change(userID) { record in
       try record.check(download.sessionID)
       let known = record.downloads.first { $0.videoID == download.videoID && $0.isSameDevice(as: download) }
       if let known, known.expiresMilliseconds >= until { return (known, []) }
       let others = record.downloads.filter { isLive($0) && $0.id != known?.id }
       guard others.count < limit else { throw DownloadRefusal.full(others) }
-      let returned = record.returnedUntil.filter { $0.value > nowMilliseconds }
+      let returned = record.returnedUntil.filter { $0.value > clock.wallMilliseconds }
       if known == nil, others.count + returned.count >= 2 * limit, let first = returned.values.min() {
-        throw DownloadRefusal.tooMany(waitMilliseconds: first - nowMilliseconds)
+        throw DownloadRefusal.tooMany(waitMilliseconds: first - clock.wallMilliseconds)
       }
       var next = download
       next.id = known?.id ?? download.id
@@ -105,12 +78,12 @@ public final class Downloads {
     try await store.change(userID) { record in
       guard let download = record.downloads.first(where: { $0.id == id }) else { return ((), []) }
       let until = download.expiresMilliseconds - Self.lifetimeMilliseconds + Self.addressMilliseconds
-      let rest = until > nowMilliseconds ? [AccountStore.put(returned: id, until: until, of: userID)] : []
+      let rest = until > clock.wallMilliseconds ? [AccountStore.put(returned: id, until: until, of: userID)] : []
       return ((), [AccountStore.remove(download, of: userID)] + rest)
     }
   }
 
-  func kept(_ userID: UUID) async throws(QueryFailure) -> [Download] {
+  public func kept(_ userID: UUID) async throws(QueryFailure) -> [Download] {
     try await store.read(userID).downloads.filter(isLive)
   }
 }
