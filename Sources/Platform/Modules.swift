@@ -142,9 +142,7 @@ final class Assembly {
 
   private var post: Post? {
     guard let mailer = outside.mailer else { return nil }
-    var post = Post(mailer: mailer, site: emailSite)
-    if let billing { post.isPaused = billing.isPaused }
-    return post
+    return Post(mailer: mailer, site: emailSite, isPaused: { [billing] in try await billing?.isPaused() ?? false })
   }
 
   fileprivate lazy var accounts = AccountService(
@@ -180,9 +178,7 @@ final class Assembly {
   fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world) { [training] in training.current
   }
 
-  fileprivate lazy var events = EventService(
-    session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
-    titles: catalog, experiments: home)
+  fileprivate var events: EventService { eventsAndFleet.events }
 
   // MARK: Encoding and streaming
 
@@ -198,10 +194,17 @@ final class Assembly {
       fetch: outside.nodeFetch),
     bucket: outside.bucket, logger: host.log)
 
-  fileprivate lazy var fleet: FleetService = {
+  fileprivate var fleet: FleetService { eventsAndFleet.fleet }
+
+  /// Each needs the other: the fleet plans by the plays, and events name the fleet's edges.
+  private lazy var eventsAndFleet: (events: EventService, fleet: FleetService) = {
+    weak var edges: FleetService?
+    let events = EventService(
+      session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
+      titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false })
     let fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
-    events.isEdge = { [weak fleet] in fleet?.hasEdge(named: $0) ?? false }
-    return fleet
+    edges = fleet
+    return (events, fleet)
   }()
 
   fileprivate lazy var encoding = EncodingService(
@@ -210,13 +213,10 @@ final class Assembly {
     logger: host.log, takeStill: artwork.take)
 
   fileprivate var playback: PlaybackService {
-    let playback = PlaybackService(
+    PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
-      plays: events,
-      events: events, seller: billing, edges: fleet)
-    playback.heldEncode = encoding.heldEncode
-    return playback
+      plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode)
   }
 
   fileprivate var delivery: DeliveryService {

@@ -23,7 +23,7 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   private var rates = RequestRates(perSecond: eventsPerSecond, burstSeconds: EventBatch.maxEvents)
   private var takenEvents = 0
   /// Whether an edge cache has this name. Sums are kept only for those, since a player may send any text.
-  public var isEdge: (String) -> Bool = { _ in false }
+  private let isEdge: (String) -> Bool
 
   /// - Parameters:
   ///   - secrets: the same on all nodes.
@@ -31,13 +31,14 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   ///   - experiments: is told of each play too.
   public init(
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64,
-    titles: any TitleSource, experiments: any PlayCounter
+    titles: any TitleSource, experiments: any PlayCounter, isEdge: @escaping (String) -> Bool
   ) {
     self.session = session
     self.shelf = shelf
     self.world = world
     self.titles = titles
     self.experiments = experiments
+    self.isEdge = isEdge
     popularity = Popularity(session: session, shelf: shelf, secrets: secrets, world: world, upheavals: upheavals)
     quality = Quality(session: session, world: world, upheavals: upheavals)
   }

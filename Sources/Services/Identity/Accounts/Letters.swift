@@ -15,15 +15,16 @@ import World
 
 /// What it takes to write letters.
 public struct Post {
-  public var mailer: any Mailer
+  let mailer: any Mailer
   /// Where the company's pages are, such as `https://marquee.example`; empty: letters have codes alone.
-  public var site: String
+  let site: String
   /// Whether emails wait for an operator, as they do after a restore from a backup.
-  public var isPaused: () async throws -> Bool = { false }
+  let isPaused: () async throws -> Bool
 
-  public init(mailer: any Mailer, site: String) {
+  public init(mailer: any Mailer, site: String, isPaused: @escaping () async throws -> Bool) {
     self.mailer = mailer
     self.site = site
+    self.isPaused = isPaused
   }
 }
 

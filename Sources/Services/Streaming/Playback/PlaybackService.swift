@@ -36,7 +36,7 @@ public final class PlaybackService {
   var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
   var sittings = Sittings()
   /// By job ID, an encode that QC has held.
-  public var heldEncode: (UUID) async throws -> (any PublishedEncode)? = { _ in nil }
+  let heldEncode: (UUID) async throws -> (any PublishedEncode)?
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -46,7 +46,7 @@ public final class PlaybackService {
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
     downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
-    edges: (any EdgeDirectory)?
+    edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?
   ) {
     edgeDirectory = edges
     self.session = session
@@ -62,6 +62,7 @@ public final class PlaybackService {
     self.plays = plays
     self.events = events
     self.seller = seller
+    self.heldEncode = heldEncode
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
   }
 

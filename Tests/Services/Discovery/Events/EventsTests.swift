@@ -29,7 +29,7 @@ import World
   private func node(counts: Bool = true) -> EventService {
     let service = EventService(
       session: company.session, shelf: company.shelf, secrets: SecretRing(Site.secret), world: company.loop.world,
-      upheavals: { 0 }, titles: company, experiments: PlayLog())
+      upheavals: { 0 }, titles: company, experiments: PlayLog(), isEdge: { _ in false })
     company.serve(service, owns: counts)
     return service
   }

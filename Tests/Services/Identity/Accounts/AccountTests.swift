@@ -22,6 +22,7 @@ import World
 final class Letterbox: Mailer {
   var letters: [Letter] = []
   var refused = 0
+  var isPaused = false
   var failure: MailFailure?
   func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
     if failure == nil { letters.append(letter) } else { refused += 1 }
@@ -68,7 +69,7 @@ final class AccountBed {
     downloads = Downloads(store: store, clock: loop.clock)
     var passwords = PasswordChecker.Configuration()
     passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
-    post = Post(mailer: letterbox, site: "https://marquee.example")
+    post = Post(mailer: letterbox, site: "https://marquee.example") { [letterbox] in letterbox.isPaused }
     let others = others
     service = AccountService(
       session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,

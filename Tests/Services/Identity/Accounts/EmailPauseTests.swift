@@ -17,13 +17,13 @@ import World
   }
 
   @Test func anEmailOutlastsALongPause() throws {
-    bed.post.isPaused = { true }
+    bed.letterbox.isPaused = true
     for _ in 0..<6 {
       try bed.deliver()
       bed.pass(.seconds(1800))
     }
     #expect(bed.letterbox.letters.isEmpty)
-    bed.post.isPaused = { false }
+    bed.letterbox.isPaused = false
     try bed.deliver()
     #expect(bed.letterbox.letters.count == 1)
   }

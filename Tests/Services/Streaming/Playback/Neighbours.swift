@@ -48,6 +48,6 @@ extension PlaybackService {
       session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,
       hasBucket: false, shelf: shelf ?? Shelf(clock: loop.clock), titles: titles, streams: streams,
       downloads: downloads,
-      plays: plays, events: NoEvents(), seller: nil, edges: nil)
+      plays: plays, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil })
   }
 }
