@@ -42,7 +42,7 @@ struct Module {
   static var all: [Module] {
     [
       Module(AccountService.self) { $0.accounts },
-      Module(StaffService.self) { StaffService(accounts: $0.accounts, directory: $0.staff, entropy: $0.world.entropy) },
+      Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
@@ -116,25 +116,26 @@ final class Assembly {
 
   // MARK: Identity
 
+  private var accountSession: StrongSession { StrongSession(session: session(of: "accounts")) }
+  private lazy var passwords = Passwords(store: accountStore, world: world)
+
   private lazy var accountStore: AccountStore = {
-    let session = session(of: "accounts")
     let signOuts = SignOutList(
-      session: session, clock: world.clock, isAlone: { [host] in host.isAlone },
+      session: session(of: "accounts"), clock: world.clock, isAlone: { [host] in host.isAlone },
       isReliable: { [host] in host.isInStep(from: .three) })
-    return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: world.entropy)
+    return AccountStore(session: accountSession, signOuts: signOuts, entropy: world.entropy)
   }()
 
-  fileprivate lazy var staff = StaffDirectory(
-    session: StrongSession(session: session(of: "accounts")), clock: world.clock,
+  private lazy var staff = StaffDirectory(
+    session: accountSession, clock: world.clock,
     settings: host.settings[StaffSettings.self])
 
   private lazy var streams: Streams = {
-    let session = StrongSession(session: session(of: "accounts"))
     let leases = StreamLeases(
-      session: session, secrets: host.secrets, clock: world.clock,
+      session: accountSession, secrets: host.secrets, clock: world.clock,
       isReliable: { [host] in host.isInStep(from: .three) })
     return Streams(
-      store: accountStore, leases: leases, session: session, seller: billing, takeDowns: takeDowns,
+      store: accountStore, leases: leases, session: accountSession, seller: billing, takeDowns: takeDowns,
       addresses: addresses, clock: world.clock)
   }()
 
@@ -146,10 +147,13 @@ final class Assembly {
   }
 
   fileprivate lazy var accounts = AccountService(
-    session: session(of: "accounts"), available: session, store: accountStore, streams: streams,
-    downloads: downloads, world: world, bearerTokens: bearerTokens,
-    post: post, seller: billing,
-    logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating })
+    strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
+    world: world, bearerTokens: bearerTokens, passwords: passwords, post: post, seller: billing, logger: host.log,
+    services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating })
+
+  fileprivate lazy var staffService = StaffService(
+    directory: staff, strong: accountSession, passwords: passwords, bearerTokens: bearerTokens, world: world,
+    logger: host.log)
 
   // MARK: Content
 

@@ -26,8 +26,6 @@ public final class AccountStore {
     self.entropy = entropy
   }
 
-  public func newID() -> UUID { UUID(random: entropy.next(), entropy.next()) }
-
   /// Whether a session still stands; what no quorum can say is no yes.
   /// - Throws: `request` where too few replicas answer.
   public func isSignedIn(_ userID: UUID, _ sessionID: UUID) async throws(QueryFailure) -> Bool {
@@ -88,7 +86,7 @@ public final class AccountStore {
       try await signOuts.announce(ended)
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
-        [.uuid(newID()), .uuid(userID), .uuid(record.version)])
+        [.uuid(entropy.uuid()), .uuid(userID), .uuid(record.version)])
       if case .applied = try await session.change([fence] + statements) { return answer }
       sometimes("an account's change made again")
     }

@@ -6,9 +6,3 @@ public protocol PlanSeller: AnyObject {
   /// For support, who wants to set a plan directly.
   var planIsBought: Problem { get }
 }
-
-extension RouteField {
-  /// Tells an app that there is a `PlanSeller`.
-  public static let hasSeller = RouteField(
-    "has_billing", .boolean, isRequired: false, "Whether billing is enabled. See /api/v1/billing.")
-}

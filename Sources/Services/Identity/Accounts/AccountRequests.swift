@@ -4,103 +4,121 @@ import Access
 import Base
 import Web
 
-/// What a device that signs in says of itself.
-struct Device {
-  /// By which the account's people know it.
-  var name: String
-  /// Its serial number.
+struct Device: APIObject {
+  static var blank: Self { Self() }
+  var name = "a device"
   var esn: String?
 
-  init(_ json: RequestValue) throws(Problem) {
-    name = try json.optional("device")?.deviceName() ?? "a device"
-    esn = try json.optional("esn")?.text(maxBytes: 128)
+  mutating func list(_ field: inout APIFields) {
+    field("device", &name, "The device name, shown in the list of devices.", presence: .defaulted) {
+      try $0.deviceName()
+    }
+    field(
+      "esn", &esn,
+      "The device's serial number, at most 128 bytes. Signing in again with the same one replaces its old session."
+    ) { try $0.text(maxBytes: 128) }
   }
-
-  static let fields = [
-    RouteField("device", .string, isRequired: false, "The device name, shown in the list of devices."),
-    RouteField(
-      "esn", .string, isRequired: false,
-      "The device's serial number, at most 128 bytes. Signing in again with the same one replaces its old session."),
-  ]
 }
 
-/// `POST /api/v1/accounts`.
-struct SignUpRequest {
-  var email: EmailAddress
-  var password: String
-  /// The first profile's.
-  var name: String
-  /// ISO 3166's two letters.
+struct SignUpRequest: APIObject {
+  static var blank: Self { Self() }
+  var email = EmailAddress.blank
+  var password = ""
+  var name = Registration.firstProfile
   var country: String?
-  var device: Device
+  var device = Device()
 
-  init(_ json: RequestValue) throws(Problem) {
-    email = try json["email"].email()
-    password = try json["password"].newPassword(of: email)
-    name = try json.optional("name")?.text() ?? AccountService.firstProfile
-    country = try json.optional("country")?.country()
-    device = try Device(json)
+  mutating func list(_ field: inout APIFields) {
+    field("email", &email)
+    field("password", &password, "At least 8 characters.") { [email] in try $0.newPassword(of: email) }
+    field("name", &name, "Name of the first profile.", presence: .defaulted)
+    field("country", &country, "ISO 3166 country code, such as GB.") { try $0.country() }
+    device.list(&field)
   }
 }
 
-/// `POST /api/v1/sessions`.
-struct SignInRequest {
-  var email: EmailAddress
-  var password: String
-  var device: Device
+struct SignInRequest: APIObject {
+  static var blank: Self { Self() }
+  var email = EmailAddress.blank
+  var password = ""
+  var device = Device()
 
-  init(_ json: RequestValue) throws(Problem) {
-    email = try json["email"].email()
-    password = try json["password"].text(maxBytes: Credentials.maxPasswordBytes)
-    device = try Device(json)
+  mutating func list(_ field: inout APIFields) {
+    field("email", &email)
+    field("password", &password) { try $0.password() }
+    device.list(&field)
   }
 }
 
-/// A device's way in: what it shows with each request, and what it gets the next pair for.
-struct SignedIn {
-  var userID: UUID
-  var sessionID: UUID
-  var accessToken: String
-  var refreshToken: String
+/// As in OAuth 2.0 (RFC 6749, section 5.1).
+struct AccessToken: APIObject {
+  static var blank: Self { Self() }
+  var token = ""
+  var type = "Bearer"
+  var lifetimeSeconds = Int(SessionTokens.accessSeconds)
 
-  var json: JSON {
-    .object(
-      [JSON.Member("user_id", .string("\(userID)")), JSON.Member("session_id", .string("\(sessionID)"))]
-        + Self.access(accessToken) + [JSON.Member("refresh_token", .string(refreshToken))])
+  mutating func list(_ field: inout APIFields) {
+    field("access_token", &token, "Send it in the Authorization: Bearer header.")
+    field("token_type", &type)
+    field("expires_in", &lifetimeSeconds, "Lifetime of the access token, in seconds.")
   }
+}
 
-  /// As OAuth 2.0 answers tokens (RFC 6749, section 5.1).
-  static func access(_ token: String) -> [JSON.Member] {
-    [
-      JSON.Member("access_token", .string(token)), JSON.Member("token_type", "Bearer"),
-      JSON.Member("expires_in", .integer(SessionTokens.accessSeconds)),
-    ]
+/// What a browser gets. Its refresh token is in a cookie.
+struct SessionAccess: APIObject {
+  static var blank: Self { Self() }
+  var userID = UUID.blank
+  var sessionID = UUID.blank
+  var access = AccessToken()
+
+  mutating func list(_ field: inout APIFields) {
+    field("user_id", &userID)
+    field("session_id", &sessionID)
+    access.list(&field)
   }
+}
 
-  static let accessFields = [
-    RouteField("access_token", .string, "Send it in the Authorization: Bearer header."),
-    RouteField("token_type", .string),
-    RouteField("expires_in", .integer, "Lifetime of the access token, in seconds."),
-  ]
-  static let fields =
-    [RouteField("user_id", .string, format: "uuid"), RouteField("session_id", .string, format: "uuid")] + accessFields
-    + [RouteField("refresh_token", .string, "Exchange it for new tokens at POST /api/v1/sessions/refresh.")]
+struct SignedIn: APIObject {
+  static var blank: Self { Self() }
+  var session = SessionAccess()
+  var refreshToken = ""
+
+  mutating func list(_ field: inout APIFields) {
+    session.list(&field)
+    field("refresh_token", &refreshToken, "Exchange it for new tokens at POST /api/v1/sessions/refresh.")
+  }
+}
+
+/// A string field that its handler validates later, or not at all if it turns out not to be needed.
+struct DeferredText: APIValue {
+  let value: RequestValue
+  var ifPresent: RequestValue? { value.json == .null ? nil : value }
+
+  init(_ text: String? = nil) { value = RequestValue(text.apiJSON) }
+  init(request: RequestValue) { value = request }
+
+  static func apiKind(isRequest: Bool) -> RouteField.Kind { .string }
+  static func apiValue(_ json: JSON) -> Self? { Self(json.string) }
+  var apiJSON: JSON { value.json }
 }
 
 extension RequestValue {
-  func email() throws(Problem) -> EmailAddress {
-    guard let email = json.string.flatMap(EmailAddress.init) else {
-      throw refused("Expected an email address such as ada@example.org, with only ASCII characters before the @.")
-    }
-    return email
-  }
+  func password() throws(Problem) -> String { try text(maxBytes: Credentials.maxPasswordBytes) }
 
   func newPassword(of email: EmailAddress?) throws(Problem) -> String {
-    let password = try text(maxBytes: Credentials.maxPasswordBytes)
+    let password = try password()
     let problem = Credentials.problem(withPassword: TypedPassword(password).normal, of: email?.text ?? "")
     if let problem { throw refused("\(problem).") }
     return password
   }
 
   func deviceName() throws(Problem) -> String { try text(maxBytes: 64) }
+}
+
+extension WebRequest {
+  /// An id in the path.
+  func id(_ name: String) throws(Problem) -> UUID {
+    guard let id = UUID(parameters[name] ?? "") else { throw .badRequest("\(name) is not a UUID.") }
+    return id
+  }
 }

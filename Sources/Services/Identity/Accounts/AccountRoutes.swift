@@ -1,221 +1,112 @@
-// Accounts, sessions and streams over HTTP.
+// A customer's own account over HTTP: its plan, its country, its export and its erasure.
 
-import Access
-import AccountRecords
 import Base
-import Slots
+import Query
 import Web
+import World
 
-extension AccountFailure: ProblemConvertible {
-  var problem: Problem {
-    switch self {
-    case .notLetIn: Problem(403, "password", "Sign-in failed", "The email address or the password is wrong.")
-    case .wrongPassword: Problem(403, "password", "The password is wrong", pointer: "/password")
-    case .addressTaken:
-      Problem(
-        409, "email", "The account already exists", "Sign in with this email address, or reset the password.",
-        pointer: "/email")
-    case .signedOut: .signedOut
-    case .noSecret:
-      Problem(
-        503, "no-secret", "Sign-in is unavailable",
-        "This node has no token secret. An operator must set token_secret_file.")
-    case .tooManyProfiles:
-      Problem(409, "profiles", "Too many profiles", "The limit is \(AccountService.maxProfiles). Remove one first.")
-    case .badCode: Problem(403, "code", "The code is invalid or has expired", "Request a new email.")
-    case .noProfile: Problem(404, "no-profile", "This account has no such profile")
-    case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It does not need to be unlocked.")
-    case .wrongPIN: Problem(403, "wrong-pin", "The PIN is wrong", pointer: "/pin")
-    case .locked:
-      Problem(
-        403, "pin", "The profile is locked", "Remove its PIN first. That requires the account password.")
-    case .notAnAdult:
-      Problem(
-        403, "password", "The account password is required",
-        "It is missing or wrong. It is required to change a PIN or a locked profile, or to raise a maturity level.",
-        pointer: "/password")
-    case .noSession:
-      Problem(404, "no-session", "No such device is signed in", "List the signed-in devices with GET /api/v1/sessions.")
-    case .lastProfile: Problem(409, "profiles", "The last profile cannot be removed", "Add another profile first.")
-    }
+private struct AccountSummary: APIObject {
+  static var blank: Self { Self() }
+  var email: String?
+  var country: String?
+  var plan: String?
+  var maxStreams: Int?
+  var maxLines: Int?
+  var hasBilling: Bool?
+
+  mutating func list(_ field: inout APIFields) {
+    field("email", &email)
+    field("country", &country)
+    field("plan", &plan, "Absent until the account subscribes.", kind: .oneOf(Plan.names))
+    field("max_streams", &maxStreams)
+    field("max_lines", &maxLines, "Highest video resolution, in lines.")
+    field("has_billing", &hasBilling, "Whether billing is enabled. See /api/v1/billing.")
   }
 }
 
-extension LoginRefusal: ProblemConvertible {
-  public var problem: Problem {
-    switch self {
-    case .full: .busy("Too many passwords are being checked.")
-    case .paused(let left):
-      Problem(
-        429, "password-pause", "Too many wrong passwords",
-        "Wait before trying this account again from your IP address.",
-        retryAfterSeconds: Int(left.components.seconds) + 1)
-    }
+private struct CountryChange: APIObject {
+  static var blank: Self { Self() }
+  var country = ""
+
+  mutating func list(_ field: inout APIFields) {
+    field("country", &country, "ISO 3166 country code, such as GB.") { try $0.country() }
   }
 }
 
-extension AccountService: Service {
-  static let noQuorum = (503, "Too few nodes are up for a quorum.")
-  static let signInFields =
-    [RouteField("email", .string, format: "email"), RouteField("password", .string)] + Device.fields
-  static let signUpFields =
-    [
-      RouteField("email", .string, format: "email"), RouteField("password", .string, "At least 8 characters."),
-      RouteField("name", .string, isRequired: false, "Name of the first profile."),
-      RouteField("country", .string, isRequired: false, "ISO 3166 country code, such as GB."),
-    ] + Device.fields
+private struct ErasureRequest: APIObject {
+  static var blank: Self { Self() }
+  var password = ""
 
-  public var routes: [Route] {
-    ways + letterRoutes + sessions + playing + profileRoutes + lockRoutes + downloadRoutes + personRoutes
-      + supportRoutes + cookieRoutes
+  mutating func list(_ field: inout APIFields) { field("password", &password) { try $0.password() } }
+}
+
+struct AccountRoutes {
+  let available: AvailableSession
+  let passwords: Passwords
+  let personalData: PersonalData
+  let seller: (any PlanSeller)?
+  let logger: Logger
+
+  private func summary(of userID: UUID) async throws -> AccountSummary {
+    let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
+    let stored = try user?.subscription
+    let plan = stored == nil && seller != nil ? nil : Plan(stored: stored)
+    return AccountSummary(
+      email: try user?.email, country: try user?.country, plan: plan?.rawValue, maxStreams: plan?.maxStreams,
+      maxLines: plan?.maxLines, hasBilling: seller == nil ? nil : true)
   }
 
-  public var gauges: [ServiceGauge] {
-    let help = "Unrenewed streams that lost their slot while their media URLs were valid, and may still be playing."
-    return [ServiceGauge("surplus_streams_total", help, streams.surplus)]
-  }
-
-  /// How somebody comes in.
-  private var ways: [Route] {
+  var routes: [Route] {
     [
       Route(
-        .post, "/api/v1/accounts", access: .open, operation: "signUp",
-        summary: "Creates an account with one profile and signs the device in.",
-        body: .json(Self.signUpFields),
-        answers: [
-          (201, "The account was created and the device is signed in."), (400, "The request is malformed."),
-          (409, "The email address already has an account."), Self.noQuorum,
-        ], result: .json(SignedIn.fields)
+        .get, "/api/v1/account", access: .account, operation: "ownAccount",
+        summary: "Returns the account's email address and plan.",
+        answers: [(200, "The account."), noQuorum],
+        result: .response(AccountSummary.self)
+      ) { request in WebResponse(try await summary(of: request.account.userID)) },
+      Route(
+        .put, "/api/v1/account/country", access: .account, operation: "setCountry",
+        summary: "Sets the account's country. A title must be licensed both there and at the viewer's IP address.",
+        body: .request(CountryChange.self),
+        answers: [(204, "The country was set."), (400, "There is no such country."), noQuorum]
       ) { request in
-        WebResponse(
-          201, json: try await self.signUp(SignUpRequest(request.json), request.ids, from: request.place).json)
+        let userID = try request.account.userID
+        let update = UserTable.set(country: try CountryChange(request: request.json).country, of: userID)
+        try await available.acting(for: .user(userID)).write(update)
+        return WebResponse(204)
       },
       Route(
-        .post, "/api/v1/sessions", access: .open, operation: "signIn", summary: "Signs a device in.",
-        body: .json(Self.signInFields),
-        answers: [
-          (201, "The device is signed in."), (400, "The request is malformed."),
-          (403, "The email address or the password is wrong."),
-          (429, "Too many wrong passwords. See Retry-After."),
-          Self.noQuorum,
-        ], result: .json(SignedIn.fields)
+        .get, "/api/v1/account/data", access: .account, operation: "personalData",
+        summary: "Exports all personal data of the account and its profiles.",
+        query: [
+          RouteField(
+            "before_ms", .integer, format: "int64", isRequired: false,
+            "Returns viewing history older than this time. Use continues_before_ms of the previous response.")
+        ],
+        answers: [(200, "One field for each kind of data."), (400, "before_ms is not an integer."), noQuorum],
+        result: .freeForm
       ) { request in
-        WebResponse(
-          201, json: try await self.signIn(SignInRequest(request.json), request.ids, from: request.place).json)
+        let before = try request.query.optional("before_ms")?.integer(in: .min ... .max) ?? .max
+        return WebResponse(json: try await personalData.export(request.account, before: before))
       },
       Route(
-        .post, "/api/v1/sessions/refresh", access: .open, importance: .playback, operation: "refreshSession",
-        summary:
-          "Exchanges a refresh token for new tokens. A used token can be retried for one minute, in case the response"
-          + " was lost. Any other reuse signs the device out, because the token may have been stolen.",
-        body: .json([RouteField("refresh_token", .string)]),
+        .post, "/api/v1/account/erasure", access: .account, operation: "eraseAccount",
+        summary: "Permanently deletes the account and all its personal data.",
+        body: .request(ErasureRequest.self),
         answers: [
-          (200, "The new tokens."), (400, "The request is malformed."), (403, "The device is no longer signed in."),
-          Self.noQuorum,
-        ], result: .json(SignedIn.fields)
-      ) { request in
-        let token = try request.json["refresh_token"].text(maxBytes: 1024)
-        return WebResponse(json: try await self.refresh(token).json)
-      },
-      Route(
-        .put, "/api/v1/password", access: .account, operation: "changePassword",
-        summary: "Changes the password and signs all other devices out.",
-        body: .json([RouteField("password", .string), RouteField("new_password", .string)]),
-        answers: [
-          (204, "The password was changed."), (400, "The request is malformed."), (403, "The old password is wrong."),
-          (429, "Too many wrong passwords. See Retry-After."), Self.noQuorum,
+          (204, "The account was deleted."), (400, "The request is malformed."), (403, "The password is wrong."),
+          (429, "Too many wrong passwords. See Retry-After."), noQuorum,
         ]
       ) { request in
-        try await self.changePassword(
-          try request.json["password"].text(maxBytes: Credentials.maxPasswordBytes),
-          to: try request.json["new_password"].newPassword(of: nil), of: request.account, from: request.place)
+        let userID = try request.account.userID
+        let password = try ErasureRequest(request: request.json).password
+        guard try await passwords.isRight(password, of: userID, from: request.place) else {
+          throw AccountFailure.wrongPassword
+        }
+        try await personalData.erase(userID)
+        logger.info("an account was erased", ["account": "\(userID)"])
         return WebResponse(204)
       },
     ]
-  }
-
-  /// Who is signed in.
-  private var sessions: [Route] {
-    [
-      Route(
-        .get, "/api/v1/sessions", access: .account, operation: "sessions", summary: "Lists the signed-in devices.",
-        answers: [(200, "The sessions, most recently used first."), Self.noQuorum],
-        result: .json([RouteField("sessions", .array(of: .object(SignIn.fields)))])
-      ) { request in
-        let account = try request.account
-        let found = try await self.signIns(account.userID)
-        return WebResponse(
-          json: .object(["sessions": .array(found.map { $0.shown(to: account).json })]))
-      },
-      Route(
-        .delete, "/api/v1/sessions", access: .account, operation: "signOutEverywhere",
-        summary: "Signs all devices out.",
-        answers: [(204, "All devices are signed out."), Self.noQuorum]
-      ) { request in
-        try await self.signOut(nil, of: request.account.userID)
-        return WebResponse(204)
-      },
-      Route(
-        .put, "/api/v1/sessions/{session_id:uuid}", access: .account, operation: "nameDevice",
-        summary: "Renames a device.", body: .json([RouteField("device", .string, "At most 64 bytes.")]),
-        answers: [
-          (204, "The device was renamed."), (400, "The request is malformed."), (404, "No such device is signed in."),
-          Self.noQuorum,
-        ]
-      ) { request in
-        try await self.rename(
-          try request.id("session_id"), to: try request.json["device"].deviceName(), of: request.account.userID)
-        return WebResponse(204)
-      },
-      Route(
-        .delete, "/api/v1/sessions/{session_id:uuid}", access: .account, operation: "signOut",
-        summary: "Signs one device out.",
-        answers: [(204, "The device is signed out."), (400, "session_id is not a UUID."), Self.noQuorum]
-      ) { request in
-        try await self.signOut(try request.id("session_id"), of: request.account.userID)
-        return WebResponse(204)
-      },
-    ]
-  }
-
-  /// What plays.
-  private var playing: [Route] {
-    [
-      Route(
-        .get, "/api/v1/streams", access: .account, operation: "streams",
-        summary: "Lists the active streams and their devices.",
-        answers: [(200, "The streams."), Self.noQuorum],
-        result: .json([RouteField("streams", .array(of: .object(PlayingStream.fields)))])
-      ) { request in
-        let found = try await self.streams.playing(request.account.userID)
-        return WebResponse(json: .object(["streams": .array(found.map(\.json))]))
-      },
-      Route(
-        .put, "/api/v1/streams/{stream_id:uuid}", access: .user, whenSignedOut: .signedOut, importance: .playback,
-        operation: "renewStream",
-        summary:
-          "Renews a stream's slot and media URLs, like a heartbeat. stream_id is the manifest's playback_session_id.",
-        answers: [(200, "The stream was renewed."), (400, "stream_id is not a UUID.")] + StreamRenewal.refusals,
-        result: .json(StreamRenewal.fields)
-      ) { request in
-        WebResponse(json: try await self.streams.renew(request.id("stream_id"), of: request.account, lease: nil).json)
-      },
-      Route(
-        .delete, "/api/v1/streams/{stream_id:uuid}", access: .account, operation: "endStream",
-        summary: "Ends a stream on any of the account's devices and frees its slot immediately.",
-        answers: [(204, "The stream has ended."), (400, "stream_id is not a UUID."), Self.noQuorum]
-      ) { request in
-        try await self.streams.end(try request.id("stream_id"), of: request.account.userID)
-        return WebResponse(204)
-      },
-    ]
-  }
-}
-
-extension WebRequest {
-  /// An id in the path.
-  func id(_ name: String) throws(Problem) -> UUID {
-    guard let id = UUID(parameters[name] ?? "") else { throw .badRequest("\(name) is not a UUID.") }
-    return id
   }
 }

@@ -2,6 +2,7 @@
 
 import Base
 import ICU
+import Web
 
 /// An address in lower-case ASCII, with an internationalised domain in its `xn--` form. Accounts are stored and looked
 /// up by this form alone, so a mailbox has one account however it is typed.
@@ -12,6 +13,8 @@ struct EmailAddress: Equatable, Sendable {
   private static let maxTypedBytes = 1024
 
   let text: String
+
+  private init() { text = "" }
 
   /// Nil if it is not an address. Letters beyond ASCII are refused before the "@": many mail servers cannot deliver to
   /// them, and no standard says which of their spellings are the same mailbox.
@@ -36,5 +39,21 @@ struct EmailAddress: Equatable, Sendable {
     guard parts.count == 2 else { return nil }
     let domain = parts[1].allSatisfy(\.isASCII) ? String(parts[1]) : DomainName.ascii(String(parts[1]))
     return domain.map { "\(String(parts[0]))@\($0)" }
+  }
+}
+
+extension EmailAddress: APIValue {
+  static let blank = EmailAddress()
+  static var apiFormat: String? { "email" }
+  static func apiKind(isRequest: Bool) -> RouteField.Kind { .string }
+  static func apiValue(_ json: JSON) -> Self? { json.string.flatMap { Self($0) } }
+  var apiJSON: JSON { .string(text) }
+
+  init(request: RequestValue) throws(Problem) {
+    guard let email = Self.apiValue(request.json) else {
+      throw request.refused(
+        "Expected an email address such as ada@example.org, with only ASCII characters before the @.")
+    }
+    self = email
   }
 }

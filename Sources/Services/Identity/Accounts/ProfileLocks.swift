@@ -3,102 +3,104 @@
 //
 // A PIN keeps children out, and nobody who can read the store: of four digits the hash tells in less than an hour.
 
-import Access
-import AccountRecords
 import Base
 import Query
 import Web
+import World
 
-extension AccountService {
-  /// - Parameter pin: nil: none from now on.
-  private func lock(_ profileID: UUID, with pin: String?, _ request: WebRequest) async throws {
+private struct PINChange: APIObject {
+  static var blank: Self { Self() }
+  var pin: String?
+  var password = DeferredText()
+
+  mutating func list(_ field: inout APIFields) {
+    field("pin", &pin, "4 to 8 digits, or null to remove the PIN.") { try $0.pin() }
+    field("password", &password, "The account password.")
+  }
+}
+
+private struct UnlockRequest: APIObject {
+  static var blank: Self { Self() }
+  var pin = ""
+
+  mutating func list(_ field: inout APIFields) { field("pin", &pin) { try $0.pin() } }
+}
+
+/// Loop-bound.
+struct ProfileLocks {
+  let available: AvailableSession
+  let strong: StrongSession
+  let profiles: Profiles
+  let passwords: Passwords
+  let sessions: Sessions
+  let entropy: any Entropy
+
+  private func lock(_ profileID: UUID, _ request: WebRequest) async throws {
+    let change = try PINChange(request: request.json)
     let userID = try request.account.userID
-    try await checkAdult(request)
-    guard try await profiles(of: userID).contains(where: { $0.id == profileID }) else { throw AccountFailure.noProfile }
-    guard let pin else {
+    try await passwords.checkAdult(change.password, request)
+    guard try await profiles.all(of: userID).contains(where: { $0.id == profileID }) else {
+      throw AccountFailure.noProfile
+    }
+    guard let pin = change.pin else {
       try await strong.settle(ProfileTable.deleteLockIfExists(of: profileID, userID: userID))
       return
     }
-    let lockID = store.newID()
-    let hash = try await hashed(pin, from: request.place)
+    let lockID = entropy.uuid()
+    let hash = try await passwords.hashed(pin, from: request.place)
     try await strong.settle(ProfileTable.setLock(of: profileID, userID: userID, lockID: lockID, hashedPIN: hash))
   }
 
   /// Opens a profile on the device that asks.
   /// - Returns: an access token that says so.
-  private func unlock(_ profileID: UUID, with pin: String, _ request: WebRequest) async throws -> String {
-    guard let tokens else { throw AccountFailure.noSecret }
+  private func unlock(_ profileID: UUID, _ request: WebRequest) async throws -> AccessToken {
+    let pin = try UnlockRequest(request: request.json).pin
+    guard sessions.tokens != nil else { throw AccountFailure.noSecret }
     let account = try request.account
     let read = ProfileTable.lock(of: profileID, userID: account.userID)
     guard let lock = try await available.acting(for: .user(account.userID)).read(read) else {
       throw AccountFailure.noPIN
     }
-    let lockID = lock.id
-    guard try await isRight(pin, of: [UInt8]("\(profileID)".utf8), from: request.place, lock.hashedPIN) else {
+    guard try await passwords.isRight(pin, of: [UInt8]("\(profileID)".utf8), from: request.place, lock.hashedPIN) else {
       throw AccountFailure.wrongPIN
     }
-    return try await open(lockID, on: account, tokens)
+    return try await sessions.setUnlocked(lock.id, on: account)
   }
 
-  /// Has a device's session remember which locked profile is open there.
-  /// - Parameter lockID: nil: none from now on.
-  /// - Returns: an access token that says so.
-  private func open(_ lockID: UUID?, on account: Account, _ tokens: SessionTokens) async throws -> String {
-    if let sessionID = account.sessionID {
-      try await store.change(account.userID) { record in
-        guard var signIn = record.signIns.first(where: { $0.id == sessionID }) else { throw AccountFailure.signedOut }
-        if signIn.lockID == lockID { return ((), []) }
-        signIn.lockID = lockID
-        return ((), [AccountStore.put(signIn, of: account.userID)])
-      }
-    }
-    return tokens.access(account.userID, account.sessionID, lockID: lockID, nowSeconds: clock.wallSeconds)
-  }
-
-  var lockRoutes: [Route] {
+  var routes: [Route] {
     [
       Route(
         .put, "/api/v1/profiles/{profile_id:uuid}/pin", access: .account, operation: "lockProfile",
         summary: "Sets or removes a profile's PIN. Devices that unlocked it with an earlier PIN must unlock it again.",
-        body: .json([
-          RouteField("pin", .string, isRequired: false, "4 to 8 digits, or null to remove the PIN."),
-          RouteField("password", .string, "The account password."),
-        ]),
+        body: .request(PINChange.self),
         answers: [
           (204, "The PIN was set or removed."), (400, "The request is malformed."), (403, "The password is wrong."),
           (404, "The account has no such profile."), (429, "Too many wrong passwords. See Retry-After."),
-          Self.noQuorum,
+          noQuorum,
         ]
       ) { request in
-        try await self.lock(try request.id("profile_id"), with: try request.json.optional("pin")?.pin(), request)
+        try await lock(try request.id("profile_id"), request)
         return WebResponse(204)
       },
       Route(
         .post, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "unlockProfile",
         summary: "Unlocks a profile on this device, until the device unlocks another one.",
-        body: .json([RouteField("pin", .string)]),
+        body: .request(UnlockRequest.self),
         answers: [
           (200, "An access token that unlocks the profile. Refreshed tokens also unlock it."),
           (400, "The request is malformed."),
           (403, "The PIN is wrong."), (404, "The profile has no PIN or does not belong to this account."),
-          (429, "Too many wrong PINs. See Retry-After."), Self.noQuorum,
-        ], result: .json(SignedIn.accessFields)
-      ) { request in
-        let token = try await self.unlock(try request.id("profile_id"), with: try request.json["pin"].pin(), request)
-        return WebResponse(json: .object(SignedIn.access(token)))
-      },
+          (429, "Too many wrong PINs. See Retry-After."), noQuorum,
+        ], result: .response(AccessToken.self)
+      ) { WebResponse(try await unlock($0.id("profile_id"), $0)) },
       Route(
         .delete, "/api/v1/profiles/{profile_id:uuid}/unlock", access: .account, operation: "closeProfile",
         summary: "Locks the profile that is unlocked on this device, for example before a child uses the device.",
         answers: [
-          (200, "An access token that unlocks no profile. Earlier tokens expire within minutes."), Self.noQuorum,
+          (200, "An access token that unlocks no profile. Earlier tokens expire within minutes."), noQuorum,
         ],
-        result: .json(SignedIn.accessFields)
-      ) { request in
-        guard let tokens = self.tokens else { throw AccountFailure.noSecret }
-        let token = try await self.open(nil, on: request.account, tokens)
-        return WebResponse(json: .object(SignedIn.access(token)))
-      },
+        result: .response(AccessToken.self)
+      ) { WebResponse(try await sessions.setUnlocked(nil, on: $0.account)) },
     ]
   }
 }

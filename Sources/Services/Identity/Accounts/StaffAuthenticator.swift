@@ -1,49 +1,26 @@
 // Checks a staff member's password and one-time code, and enrols authenticator apps. Enrolling takes the password and
 // no token, because a member who is required to enrol cannot get a token.
 
-import Access
 import Base
 import Crypto
 import Web
 import World
 
-struct TOTPSecret: APIObject {
-  static let blank = Self()
-  var secret = ""
-  var uri = ""
-
-  mutating func list(_ field: inout APIFields) {
-    field("secret", &secret, "In Base32, to type into an authenticator app.")
-    field("uri", &uri, "The same as an otpauth URI.")
-  }
-}
-
-struct RecoveryCodes: APIObject {
-  static let blank = Self()
-  var codes: [String] = []
-
-  mutating func list(_ field: inout APIFields) {
-    field("recovery_codes", &codes, "Each replaces the app's code once. They are not shown again.")
-  }
-}
-
 /// Loop-bound.
 struct StaffAuthenticator {
   static let maxNameBytes = 64
-  static let fields = [
-    RouteField("name", .string), RouteField("password", .string, format: "password"),
-    RouteField("code", .string, isRequired: false, "From the member's authenticator app, or a recovery code."),
-  ]
   private static let path = "/api/v1/staff/totp"
 
-  let accounts: AccountService
+  let passwords: Passwords
   let directory: StaffDirectory
   let entropy: any Entropy
+  let clock: any Clock
+  let logger: Logger
 
   func signIn(_ request: WebRequest) async throws -> StaffMember {
-    let member = try await checkPassword(request)
+    let (member, code) = try await checkPassword(request)
     if member.totp.isEnrolled {
-      try await attempt(request, by: member) { $0.redeem($1, nowSeconds: accounts.clock.wallSeconds) }
+      try await attempt(code, by: member) { $0.redeem($1, nowSeconds: clock.wallSeconds) }
     } else if directory.requiresTOTP {
       throw Problem(
         403, "totp-required", "Staff must use an authenticator app",
@@ -52,28 +29,28 @@ struct StaffAuthenticator {
     return member
   }
 
-  private func checkPassword(_ request: WebRequest) async throws -> StaffMember {
-    let name = try request.json["name"].identifier(maxBytes: Self.maxNameBytes)
-    let password = try request.json["password"].text(maxBytes: Credentials.maxPasswordBytes)
-    let subject = Array((Bearer.staffPrefix + name).utf8)
-    let member = try await directory.member(name)
-    guard try await accounts.isRight(password, of: subject, from: request.place, member?.password), let member else {
+  private func checkPassword(_ request: WebRequest) async throws -> (member: StaffMember, code: DeferredText) {
+    let given = try StaffCredentials(request: request.json)
+    let subject = Array((Bearer.staffPrefix + given.name).utf8)
+    let member = try await directory.member(given.name)
+    let isRight = try await passwords.isRight(given.password, of: subject, from: request.place, member?.password)
+    guard isRight, let member else {
       throw Problem(403, "password", "Sign-in failed", "The name or the password is wrong.")
     }
-    return member
+    return (member, given.code)
   }
 
   /// - Parameter version: the member's new one if the code is right, which ends their sessions.
   private func attempt(
-    _ request: WebRequest, by member: StaffMember, version: UUID? = nil,
+    _ code: DeferredText, by member: StaffMember, version: UUID? = nil,
     _ check: (inout TOTPState, _ code: String) -> Bool
   ) async throws {
-    guard let code = try request.json.optional("code")?.text(maxBytes: 64), !code.isEmpty else {
+    guard let code = try code.ifPresent?.text(maxBytes: 64), !code.isEmpty else {
       throw Problem(
         403, "totp-code", "A code is needed", "Enter the code from your authenticator app, or a recovery code.",
         pointer: "/code")
     }
-    let pause = Int(member.totp.pausedUntil - accounts.clock.wallSeconds)
+    let pause = Int(member.totp.pausedUntil - clock.wallSeconds)
     guard pause <= 0 else {
       throw Problem(
         429, "totp-pause", "Too many wrong codes", "Try again in \(pause) seconds.", retryAfterSeconds: pause)
@@ -88,11 +65,11 @@ struct StaffAuthenticator {
   }
 
   private func enrol(_ request: WebRequest) async throws -> TOTPSecret {
-    let member = try await checkPassword(request)
+    let (member, code) = try await checkPassword(request)
     let secret = entropy.bytes(TOTP.secretBytes)
     if member.totp.isEnrolled {
-      try await attempt(request, by: member) { state, code in
-        guard state.redeem(code, nowSeconds: accounts.clock.wallSeconds) else { return false }
+      try await attempt(code, by: member) { state, code in
+        guard state.redeem(code, nowSeconds: clock.wallSeconds) else { return false }
         state.pendingSecret = secret
         return true
       }
@@ -106,17 +83,17 @@ struct StaffAuthenticator {
   }
 
   private func confirm(_ request: WebRequest) async throws -> RecoveryCodes {
-    let member = try await checkPassword(request)
+    let (member, code) = try await checkPassword(request)
     guard !member.totp.pendingSecret.isEmpty else {
       throw Problem(409, "totp-unstarted", "No enrolment is waiting to be confirmed", "Start one first.")
     }
     let codes = (0..<TOTPState.recoveryCodeCount).map { _ in
       "\(TOTP.base32(entropy.bytes(5)))-\(TOTP.base32(entropy.bytes(5)))"
     }
-    try await attempt(request, by: member, version: entropy.uuid()) {
-      $0.confirm($1, recoveryCodes: codes, nowSeconds: accounts.clock.wallSeconds)
+    try await attempt(code, by: member, version: entropy.uuid()) {
+      $0.confirm($1, recoveryCodes: codes, nowSeconds: clock.wallSeconds)
     }
-    accounts.logger.info(
+    logger.info(
       "a member of staff enrolled an authenticator app", ["name": member.name, "from": request.host])
     return RecoveryCodes(codes: codes)
   }
@@ -125,19 +102,20 @@ struct StaffAuthenticator {
     let user = listener == .admin ? "Staff" : "Editor"
     let refusals = [
       (400, "The request is malformed."), (403, "Authentication failed."), (429, "Too many wrong passwords or codes."),
-      AccountService.noQuorum,
+      noQuorum,
     ]
     return [
       Route(
         .post, Self.path, access: .open, listener: listener, operation: "enrol\(user)TOTP",
         summary: "Makes a TOTP secret for a member of staff. A member who has one already must give a code.",
-        body: .json(Self.fields), answers: [(200, "The secret. It is not used until it is confirmed.")] + refusals,
+        body: .request(StaffCredentials.self),
+        answers: [(200, "The secret. It is not used until it is confirmed.")] + refusals,
         result: .response(TOTPSecret.self)
       ) { WebResponse(try await enrol($0)) },
       Route(
         .post, Self.path + "/confirmation", access: .open, listener: listener, operation: "confirm\(user)TOTP",
         summary: "Confirms the new secret with one of its codes, and ends the member's sessions.",
-        body: .json(Self.fields),
+        body: .request(StaffCredentials.self),
         answers: [(200, "Each sign-in now needs a code."), (409, "There is no new secret.")] + refusals,
         result: .response(RecoveryCodes.self)
       ) { WebResponse(try await confirm($0)) },

@@ -44,16 +44,16 @@ extension StaffService {
       Route(
         .post, Self.cookie.path, access: .open, listener: listener, operation: "signIn\(user)Browser",
         summary: "Signs a member of staff in for 12 hours, with a cookie. Only for Marquee's own web pages.",
-        body: .json(StaffAuthenticator.fields),
+        body: .request(StaffCredentials.self),
         answers: [
           (200, "The browser is signed in."), (400, "The request is malformed."),
-          (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), AccountService.noQuorum,
+          (403, "Authentication failed, \(crossOrigin)."), (429, "Too many wrong passwords."), noQuorum,
         ], result: .response(StaffSession.self)
       ) { try await self.openSession($0, on: listener) },
       Route(
         .post, Self.cookie.path + "/tokens", access: .open, listener: listener, operation: "renew\(user)Browser",
-        summary: "Returns an access token for the session that the cookie identifies.", body: .json([]),
-        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin)."), AccountService.noQuorum],
+        summary: "Returns an access token for the session that the cookie identifies.", body: .freeForm,
+        answers: [(200, "The token."), (403, "The session has ended, \(crossOrigin)."), noQuorum],
         result: .response(StaffSession.self)
       ) { try await self.renewSession($0, on: listener) },
       Route(
@@ -69,13 +69,13 @@ extension StaffService {
 
   private func tokens(for request: WebRequest) throws -> BearerTokens {
     try request.checkOrigin(signInPath: Self.signInPath)
-    guard let tokens = accounts.bearerTokens else { throw AccountFailure.noSecret }
+    guard let tokens = bearerTokens else { throw AccountFailure.noSecret }
     return tokens
   }
 
   private func session(of request: WebRequest, _ tokens: BearerTokens) -> BearerClaims? {
     try? tokens.verify(
-      Self.cookie.value(in: request), audiences: [Self.audience], nowSeconds: accounts.clock.wallSeconds)
+      Self.cookie.value(in: request), audiences: [Self.audience], nowSeconds: clock.wallSeconds)
   }
 
   private func openSession(_ request: WebRequest, on listener: RouteListener) async throws -> WebResponse {
@@ -96,7 +96,7 @@ extension StaffService {
     let operatorScopes = scopes.filter(StaffRole.operator.scopes.contains)
     do {
       let select = "SELECT session_id FROM \(Self.signOutTable.qualifiedName) WHERE session_id = ?"
-      guard try await accounts.strong.read(select, [.text(id)]).first == nil,
+      guard try await strong.read(select, [.text(id)]).first == nil,
         try await directory.isCurrent(Self.name(of: session), version: version, isChange: true)
       else { throw Self.signedOut }
     } catch QueryFailure.request where !operatorScopes.isEmpty {
@@ -110,7 +110,7 @@ extension StaffService {
     if let id = session(of: request, try tokens(for: request))?.id {
       let insert = "INSERT INTO \(Self.signOutTable.qualifiedName) (session_id) VALUES (?) IF NOT EXISTS"
       do {
-        _ = try await accounts.strong.settle("\(insert) USING TTL \(2 * Self.sessionSeconds)", [.text(id)])
+        _ = try await strong.settle("\(insert) USING TTL \(2 * Self.sessionSeconds)", [.text(id)])
       } catch { response = Problem(error).response }
     }
     Self.cookie.clear(in: &response, to: request)
@@ -126,7 +126,7 @@ extension StaffService {
   }
 
   private func access(to session: BearerClaims, scopes: [String], _ tokens: BearerTokens) -> WebResponse {
-    let now = accounts.clock.wallSeconds
+    let now = clock.wallSeconds
     let claims = BearerClaims(
       subject: session.subject, audience: BearerTokens.apiAudience, issuedAt: now, expiresAt: now + Self.accessSeconds,
       scopes: scopes, sessionID: session.sessionID)

@@ -4,6 +4,7 @@
 
 import Base
 import Crypto
+import Query
 import Web
 import World
 
@@ -28,29 +29,40 @@ public final class StaffService {
   private static let changed = Problem(
     403, "signed-out", "No longer signed in", "Your staff account was changed or removed. Sign in again.")
 
-  let accounts: AccountService
   let directory: StaffDirectory
+  let strong: StrongSession
+  let bearerTokens: BearerTokens?
+  let clock: any Clock
+  private let passwords: Passwords
+  private let logger: Logger
   private let authenticator: StaffAuthenticator
 
-  /// - Parameter accounts: checks the passwords, so that one bound holds for customers and staff together.
-  public init(accounts: AccountService, directory: StaffDirectory, entropy: any Entropy) {
-    authenticator = StaffAuthenticator(accounts: accounts, directory: directory, entropy: entropy)
-    self.accounts = accounts
+  public init(
+    directory: StaffDirectory, strong: StrongSession, passwords: Passwords, bearerTokens: BearerTokens?, world: World,
+    logger: Logger
+  ) {
     self.directory = directory
+    self.strong = strong
+    self.passwords = passwords
+    self.bearerTokens = bearerTokens
+    self.logger = logger
+    clock = world.clock
+    authenticator = StaffAuthenticator(
+      passwords: passwords, directory: directory, entropy: world.entropy, clock: clock, logger: logger)
   }
 
   private func signIn(_ request: WebRequest) async throws -> WebResponse {
-    guard let tokens = accounts.bearerTokens else { throw AccountFailure.noSecret }
+    guard let tokens = bearerTokens else { throw AccountFailure.noSecret }
     let claims = try await authenticate(request, audience: BearerTokens.apiAudience, seconds: Self.tokenSeconds)
-    return WebResponse(
-      201, json: .object(["access_token": .string(tokens.mint(claims)), "expires_in": .integer(Self.tokenSeconds)]))
+    let token = StaffToken(accessToken: tokens.mint(claims), lifetimeSeconds: Int(Self.tokenSeconds))
+    return WebResponse(token, status: 201)
   }
 
   /// Checks the request's name, password and code.
   func authenticate(_ request: WebRequest, audience: String, seconds: Int64) async throws -> BearerClaims {
     let member = try await authenticator.signIn(request)
-    accounts.logger.info("a member of staff signed in", ["name": member.name, "from": request.host])
-    let now = accounts.clock.wallSeconds
+    logger.info("a member of staff signed in", ["name": member.name, "from": request.host])
+    let now = clock.wallSeconds
     return BearerClaims(
       subject: Bearer.staffPrefix + member.name, audience: audience, issuedAt: now, expiresAt: now + seconds,
       scopes: Set(member.roles.flatMap { StaffRole(rawValue: $0)?.scopes ?? [] }).sorted(), sessionID: member.version)
@@ -69,14 +81,13 @@ public final class StaffService {
 
   private func put(_ request: WebRequest) async throws -> WebResponse {
     let name = try Self.name(in: request)
-    let roles = try request.json["roles"].items().map { try $0.oneOf(StaffRole.names) }
-    guard !roles.isEmpty else { throw request.json["roles"].refused("At least one role is needed.") }
-    let password = try await accounts.hashed(request.json["password"].newPassword(of: nil), from: request.place)
+    let change = try StaffChange(request: request.json)
+    let password = try await passwords.hashed(change.password, from: request.place)
     guard try await directory.members().count(where: { $0.name != name }) < StaffDirectory.maxMembers else {
       throw Problem(
         409, "staff", "Too many staff members", "The limit is \(StaffDirectory.maxMembers). Remove one first.")
     }
-    try await directory.put(name, password: password, roles: Set(roles), version: request.ids.id())
+    try await directory.put(name, password: password, roles: Set(change.roles), version: request.ids.id())
     return WebResponse(204)
   }
 
@@ -100,37 +111,30 @@ public final class StaffService {
 
 extension StaffService: Service {
   public var routes: [Route] {
-    let name = RouteField("name", .string)
-    let password = RouteField("password", .string, format: "password")
-    let roles = RouteField("roles", .array(of: .oneOf(StaffRole.names)))
-    let refusals = [(400, "The request is malformed."), (403, "Authentication failed."), AccountService.noQuorum]
+    let refusals = [(400, "The request is malformed."), (403, "Authentication failed."), noQuorum]
     return [
       // Content teams reach this listener alone, and it is the one that speaks TLS.
       Route(
         .post, Self.signInPath, access: .open, operation: "signInStaff",
-        summary: "Signs a member of staff in.", body: .json(StaffAuthenticator.fields),
+        summary: "Signs a member of staff in.", body: .request(StaffCredentials.self),
         answers: [(201, "A token with the scopes of the member's roles."), (429, "Too many wrong passwords.")]
           + refusals,
-        result: .json([
-          RouteField("access_token", .string), RouteField("expires_in", .integer, "Lifetime of the token, in seconds."),
-        ])
+        result: .response(StaffToken.self)
       ) { try await self.signIn($0) },
       Route(
         .get, "/staff", access: .operations, listener: .admin, operation: "staff",
-        summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), AccountService.noQuorum],
-        result: .json([RouteField("members", .array(of: .object([name, roles, RouteField("has_totp", .boolean)])))])
+        summary: "Lists all staff members, sorted by name.", answers: [(200, "The members."), noQuorum],
+        result: .response(APIList<ListedStaffMember>.self)
       ) { _ in
         let members = try await self.directory.members().map {
-          JSON.object([
-            "name": .string($0.name), "roles": .array($0.roles.map(JSON.string)), "has_totp": .bool($0.totp.isEnrolled),
-          ])
+          ListedStaffMember(name: $0.name, roles: $0.roles, hasTOTP: $0.totp.isEnrolled)
         }
-        return WebResponse(json: .object(["members": .array(members)]))
+        return WebResponse(APIList(members))
       },
       Route(
         .put, "/staff/{name}", access: .operations, whenSignedOut: Self.changed, listener: .admin,
         operation: "putStaff",
-        summary: "Adds a member of staff, or gives one a new password and roles.", body: .json([password, roles]),
+        summary: "Adds a member of staff, or gives one a new password and roles.", body: .request(StaffChange.self),
         answers: [(204, "The member can sign in."), (409, "There are too many staff members.")] + refusals
       ) { try await self.put($0) },
       Route(

@@ -37,7 +37,9 @@ final class Letterbox: Mailer {
 
 final class AccountBed {
   let letterbox = Letterbox()
-  var post: Post
+  let strong: StrongSession
+  let available: AvailableSession
+  let passwords: Passwords
   let bed: TestBed
   let site: Site
   let others = OtherServices()
@@ -60,19 +62,21 @@ final class AccountBed {
     let session = Session(runner: runner, principal: .service("accounts"))
     let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
     let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: loop.world.entropy)
-    let strong = StrongSession(session: session)
+    strong = StrongSession(session: session)
+    available = AvailableSession(session: session, clock: loop.clock)
     let secrets = SecretRing(Site.secret)
     streams = Streams(
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
       session: strong, seller: nil, takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock)),
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
-    var passwords = PasswordChecker.Configuration()
-    passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
-    post = Post(mailer: letterbox, site: "https://marquee.example") { [letterbox] in letterbox.isPaused }
+    var cheap = PasswordChecker.Configuration()
+    cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
+    passwords = Passwords(store: store, world: loop.world, configuration: cheap)
+    let post = Post(mailer: letterbox, site: "https://marquee.example") { [letterbox] in letterbox.isPaused }
     let others = others
     service = AccountService(
-      session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,
+      strong: strong, available: available, store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
       post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false })
@@ -109,7 +113,8 @@ final class AccountBed {
 
   /// What the node does every few seconds.
   func deliver() throws {
-    try site.loop.run { try await self.service.emailJob(self.post).runOnce(in: self.site.loop.world) }
+    let job = try #require(service.jobs.first { $0.name == "send_email" })
+    try site.loop.run { try await job.runOnce(in: self.site.loop.world) }
   }
 
   func signUp(_ email: String = "ada@example.org") throws -> SiteAnswer {
@@ -264,12 +269,13 @@ final class AccountBed {
     #expect(try devices().count == 4)
     // Many at once, of one device.
     let request = try SignInRequest(
-      RequestValue(JSON(parsing: #"{"email":"ada@example.org","password":"analytical engine","esn":"PHONE-1"}"#)))
+      request: RequestValue(
+        JSON(parsing: #"{"email":"ada@example.org","password":"analytical engine","esn":"PHONE-1"}"#)))
     let service = bed.service
     let world = bed.site.loop.world
     let ways = (0..<4).map { (number: UInt8) in
       let ids = RequestIDs(time: world.timeUUIDs.next(), seed: [number])
-      return world.start { try await service.signIn(request, ids, from: "here") }
+      return world.start { try await service.registration.signIn(request, ids, from: "here") }
     }
     bed.site.loop.drain()
     for way in ways { _ = try way.get() }

@@ -1,4 +1,5 @@
 import Base
+import Crypto
 import HTTP
 import TestWeb
 import Testing
@@ -13,10 +14,13 @@ import Web
   init() throws {
     bed = try AccountBed()
     var options = DispatcherOptions()
-    options.audit = AuditService(session: bed.service.available, world: bed.site.loop.world)
-    let directory = StaffDirectory(session: bed.service.strong, clock: bed.site.loop.clock)
+    options.audit = AuditService(session: bed.available, world: bed.site.loop.world)
+    let directory = StaffDirectory(session: bed.strong, clock: bed.site.loop.clock)
     // The public listener has a browser's routes under the same paths.
-    let staff = StaffService(accounts: bed.service, directory: directory, entropy: bed.site.loop.world.entropy).routes
+    let staff = StaffService(
+      directory: directory, strong: bed.strong, passwords: bed.passwords,
+      bearerTokens: BearerTokens(secret: Site.secret), world: bed.site.loop.world, logger: .silent
+    ).routes
       .filter { !$0.operation.contains("Editor") }
     let routes = bed.service.routes + staff
     site = Site(
@@ -53,7 +57,7 @@ import Web
   }
 
   @Test func membersSignInBeforeAnUpgradeHasAddedTheTOTPColumn() throws {
-    let session = bed.service.available
+    let session = bed.available
     _ = try site.loop.run { try await session.execute("ALTER TABLE marquee_strong.staff DROP totp") }
     #expect(try site.ask(.get, "/staff", token: hire("olga", "operator"), json: "").status == 200)
   }
@@ -89,7 +93,7 @@ import Web
 
   @Test func aBodyThatIsHeldBackUntilAfterTheRemovalIsRefused() throws {
     let fields = "Host: node\r\nAuthorization: Bearer \(try hire("olga", "operator"))\r\nContent-Length: 1"
-    let directory = StaffDirectory(session: bed.service.strong, clock: site.loop.clock)
+    let directory = StaffDirectory(session: bed.strong, clock: site.loop.clock)
     var pieces = [Array(#"{"password":"open sesame","roles":["operator"]}"#.utf8)]
     let body = RequestBody { completion in
       site.loop.world.spawner.spawn {

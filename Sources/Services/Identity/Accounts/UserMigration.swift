@@ -6,12 +6,18 @@ import AccountRecords
 import Base
 import Query
 import Web
+import World
 
-extension AccountService {
+struct UserMigration {
   private static let usersPerPage = 100
 
+  let store: AccountStore
+  let addresses: EmailDirectory
+  let profiles: Profiles
+  let logger: Logger
+
   /// Makes an account of every user who has none. Running it again changes nothing.
-  public func migrate(_ migration: Format1Migration) async throws {
+  func run(_ migration: Format1Migration) async throws {
     var options = migration.options
     options.pageSize = Self.usersPerPage
     repeat {
@@ -23,12 +29,14 @@ extension AccountService {
   }
 
   private func migrateUser(_ userID: UUID, email: String?) async throws {
-    let profileIDs = try await profiles(of: userID).map(\.id)
+    let profileIDs = try await profiles.all(of: userID).map(\.id)
     try await store.change(userID) { record in
       guard record.password == nil, record.leaving == nil, !record.isMigrated else { return ((), []) }
       return ((), [AccountStore.unconfirm(userID)] + profileIDs.map { AccountStore.add(profile: $0, to: userID) })
     }
-    if let address = email.flatMap(EmailAddress.init), try await claim(try await digest(of: address), for: userID) {
+    if let address = email.flatMap(EmailAddress.init(_:)),
+      try await addresses.claim(addresses.digest(of: address), for: userID)
+    {
       return
     }
     logger.warning("a migrated user's email address is missing, invalid or another user's", ["user": "\(userID)"])

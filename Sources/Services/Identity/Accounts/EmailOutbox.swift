@@ -1,14 +1,7 @@
-// Letters to people: that an address is theirs, and how to set another password. What is to be written waits in a
-// table; where it goes stands with the account alone, so that an account that is erased leaves no address behind. One
-// node, the first that has the table's partition and is up, writes them; one that dies in between may have written some
-// twice.
-//
-// What a letter carries is a signed code, good for one purpose, a while, and the password of that moment: none is kept.
+// The queue of account emails. A row names the account and not its email address, so an erasure leaves none behind. The
+// first live replica of a partition sends its emails. If that node crashes, some may be sent twice.
 
-import Access
-import AccountRecords
 import Base
-import Crypto
 import Query
 import Web
 import World
@@ -32,8 +25,8 @@ public struct Post {
 enum LetterKind: String, CaseIterable {
   case address, password
 
-  fileprivate var audience: String { "marquee-letter-\(rawValue)" }
-  fileprivate var lastsSeconds: Int64 { self == .password ? 3600 : 7 * 86_400 }
+  var audience: String { "marquee-letter-\(rawValue)" }
+  var lastsSeconds: Int64 { self == .password ? 3600 : 7 * 86_400 }
   fileprivate var subject: String {
     self == .password ? "Reset your Marquee password" : "Confirm your email for Marquee"
   }
@@ -46,29 +39,35 @@ enum LetterKind: String, CaseIterable {
   }
 }
 
-extension AccountService {
+/// Loop-bound.
+struct EmailOutbox {
   /// Between the first two letters of a kind to an address; each time twice as long, until a day has none.
   private static let pauseMilliseconds: Int64 = 600_000
   private static let maxDoublings = 7
   private static let lettersAtOnce = 20
   /// For 42 minutes in all, and so within the hour that the job looks back.
   private static let backoff = Backoff(firstSeconds: 10, maxRetries: 8)
-  static let noPost = Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
 
-  private static let nobody = UUID(high: 0, low: 0)
+  let available: AvailableSession
+  let codes: EmailCodes
+  let timeUUIDs: TimeUUIDs
+  let clock: any Clock
+  let logger: Logger
+  /// Nil if email is not configured.
+  let post: Post?
 
   private static func hour(at milliseconds: Int64) -> Int64 { milliseconds / 3_600_000 }
 
-  /// Has a letter written, unless the address had one a moment ago.
-  func want(_ kind: LetterKind, for userID: UUID, at digest: [UInt8]) async throws(QueryFailure) {
+  /// Does nothing if the email address has had such an email recently.
+  func enqueue(_ kind: LetterKind, for userID: UUID, at digest: [UInt8]) async throws(QueryFailure) {
     let key: [CQLValue] = [.blob(digest), .text(kind.rawValue)]
     let row = try await available.execute(
       "SELECT sent, next_at FROM marquee.letters_lately WHERE digest = ? AND kind = ?", key
     ).first
     let sent: Int64 = try row?.optional("sent") ?? 0
     let nextAt: Int64 = try row?.optional("next_at") ?? 0
-    guard nowMilliseconds >= nextAt else { return }
-    let next = nowMilliseconds + Self.pauseMilliseconds << min(sent, Int64(Self.maxDoublings))
+    guard clock.wallMilliseconds >= nextAt else { return }
+    let next = clock.wallMilliseconds + Self.pauseMilliseconds << min(sent, Int64(Self.maxDoublings))
     _ = try await available.execute(
       "UPDATE marquee.letters_lately SET sent = ?, next_at = ? WHERE digest = ? AND kind = ?",
       [.int(sent + 1), .timestamp(next)] + key)
@@ -81,15 +80,17 @@ extension AccountService {
     _ = try await available.execute(
       "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
       [
-        .int(Self.hour(at: nowMilliseconds + pauseSeconds * 1000)), .uuid(timeUUIDs.next(after: UInt32(pauseSeconds))),
+        .int(Self.hour(at: clock.wallMilliseconds + pauseSeconds * 1000)),
+        .uuid(timeUUIDs.next(after: UInt32(pauseSeconds))),
         .uuid(userID), .text(kind.rawValue), .int(tries),
       ])
   }
 
   /// Sends what has been due the longest. It looks back only an hour, so it keeps running while emails are paused.
-  func emailJob(_ post: Post) -> BackgroundJob {
-    BackgroundJob("send_email", every: .seconds(5)) { [self] round in
-      let now = nowMilliseconds
+  var job: BackgroundJob? {
+    guard let post else { return nil }
+    return BackgroundJob("send_email", every: .seconds(5)) { round in
+      let now = clock.wallMilliseconds
       for hour in [Self.hour(at: now) - 1, Self.hour(at: now)] where round.owns(Int32(truncatingIfNeeded: hour)) {
         let rows = try await available.execute(
           "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id <= maxTimeuuid(?)"
@@ -113,7 +114,7 @@ extension AccountService {
   }
 
   /// Drops the emails that were queued at the restored second: the old cluster has probably sent them.
-  public func finish(_ restore: Restore) async throws {
+  func dropEmails(queuedAt restore: Restore) async throws {
     let hour = Self.hour(at: restore.seconds * 1000)
     for queued in hour - 1...hour + 1 {
       _ = try await available.execute("DELETE FROM marquee.letters WHERE hour = ?", [.int(queued)])
@@ -141,7 +142,7 @@ extension AccountService {
 
   private func send(_ kind: LetterKind, to userID: UUID, _ post: Post) async throws -> MailFailure? {
     guard let address = try await available.read(UserTable.user(userID))?.email else { return nil }
-    let code = try await code(kind, for: userID)
+    let code = try await codes.code(kind, for: userID)
     let link =
       post.site.isEmpty ? "Enter this code:" : "Open \(post.site)/\(kind.rawValue)#\(code)\nor enter this code:"
     let text = "\(kind.beginning)\n\n\(link)\n\n\(code)\n\nIf this was not you, you can ignore this email.\n"
@@ -149,93 +150,6 @@ extension AccountService {
     return await suspend { post.mailer.send(letter, completion: $0) }
   }
 
-  // MARK: Codes
-
-  private func code(_ kind: LetterKind, for userID: UUID) async throws -> String {
-    guard let bearerTokens else { throw AccountFailure.noSecret }
-    let now = nowMilliseconds / 1000
-    return bearerTokens.mint(
-      BearerClaims(
-        subject: "\(userID)", audience: kind.audience, issuedAt: now, expiresAt: now + kind.lastsSeconds,
-        id: Self.mark(of: try await store.read(userID).password)))
-  }
-
-  /// Whose a code is, and the password that it was made under.
-  private func read(_ code: String, _ kind: LetterKind) throws -> (userID: UUID, mark: String?) {
-    guard let bearerTokens else { throw AccountFailure.noSecret }
-    let now = nowMilliseconds / 1000
-    guard let claims = try? bearerTokens.verify(code, audiences: [kind.audience], nowSeconds: now),
-      let userID = UUID(claims.subject)
-    else { throw AccountFailure.badCode }
-    return (userID, claims.id)
-  }
-
-  private static func mark(of password: String?) -> String {
-    Base64URL.encode(Array(SHA256.digest(Array((password ?? "").utf8)).prefix(16)))
-  }
-
-  // MARK: Routes
-
-  var letterRoutes: [Route] {
-    let code = RouteField("code", .string, "The code from the email.")
-    return [
-      Route(
-        .post, "/api/v1/password/letters", access: .open, operation: "forgotPassword",
-        summary: "Sends a password reset email.",
-        body: .json([RouteField("email", .string, format: "email")]),
-        answers: [
-          (204, "An email is sent if the address has an account."), (400, "The request is malformed."),
-          (404, "Email is not configured."), Self.noQuorum,
-        ]
-      ) { request in
-        let email = try request.json["email"].email()
-        guard self.post != nil else { throw Self.noPost }
-        let digest = try await self.digest(of: email)
-        // Whoever is nobody's costs as much, and leaves one row for all of them.
-        let userID = try await self.owner(of: digest)
-        try await self.want(.password, for: userID ?? Self.nobody, at: userID == nil ? [0] : digest)
-        return WebResponse(204)
-      },
-      Route(
-        .put, "/api/v1/password/forgotten", access: .open, operation: "resetPassword",
-        summary: "Sets a new password with the code from a reset email and signs all devices out.",
-        body: .json([code, RouteField("new_password", .string)]),
-        answers: [
-          (204, "The password was changed."), (400, "The request is malformed."),
-          (403, "The code is invalid or has expired."),
-          (429, "Too many password changes. See Retry-After."), Self.noQuorum,
-        ]
-      ) { request in
-        let (userID, mark) = try self.read(try request.json["code"].text(maxBytes: 1024), .password)
-        let password = try request.json["new_password"].newPassword(of: nil)
-        let record = try await self.store.read(userID)
-        let stored = record.password
-        guard stored != nil || record.awaitsFirstPassword, Self.mark(of: stored) == mark else {
-          throw AccountFailure.badCode
-        }
-        try await self.set(password, in: stored, of: userID, keeping: nil, from: request.place)
-        return WebResponse(204)
-      },
-      Route(
-        .put, "/api/v1/account/address", access: .open, operation: "confirmAddress",
-        summary: "Confirms the account's email address with the code from the confirmation email.", body: .json([code]),
-        answers: [
-          (204, "The email address is confirmed."), (400, "The request is malformed."),
-          (403, "The code is invalid or has expired."), Self.noQuorum,
-        ]
-      ) { request in
-        let (userID, _) = try self.read(try request.json["code"].text(maxBytes: 1024), .address)
-        try await self.store.change(userID) { record in
-          guard record.password != nil else { throw AccountFailure.badCode }
-          return ((), record.isConfirmed ? [] : [AccountStore.confirm(userID)])
-        }
-        return WebResponse(204)
-      },
-    ]
-  }
-}
-
-extension Post {
   static let tables = [
     ServiceTable(
       "marquee.letters",

@@ -1,0 +1,61 @@
+// How our own pages come in. Their refresh token stands in a cookie that no script reads, and that is sent to these
+// routes alone; all it gets is an access token. So no other route can be forged from another site: each wants that
+// token in a header.
+
+import Base
+import Web
+
+struct BrowserRoutes {
+  private static let path = "/api/v1/browser"
+  private static let cookie = BrowserCookie(name: "marquee_session", path: path)
+
+  let registration: Registration
+  let sessions: Sessions
+
+  var routes: [Route] {
+    [
+      cookieRoute("accounts", "browserSignUp", like: "/api/v1/accounts", .request(SignUpRequest.self)) { request in
+        try await registration.signUp(SignUpRequest(request: request.json), request.ids, from: request.place)
+      },
+      cookieRoute("sessions", "browserSignIn", like: "/api/v1/sessions", .request(SignInRequest.self)) { request in
+        try await registration.signIn(SignInRequest(request: request.json), request.ids, from: request.place)
+      },
+      cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", .freeForm, importance: .playback) {
+        try await sessions.refresh(Self.cookie.value(in: $0), isRotated: false)
+      },
+      Route(
+        .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",
+        summary: "Signs out the browser session that the cookie identifies.",
+        answers: [(204, "The browser is signed out."), (403, "The request is cross-origin."), noQuorum]
+      ) { request in
+        try request.checkOrigin()
+        try await sessions.signOut(refreshToken: Self.cookie.value(in: request))
+        var response = WebResponse(204)
+        Self.cookie.clear(in: &response, to: request)
+        return response
+      },
+    ]
+  }
+
+  private func cookieRoute(
+    _ name: String, _ operation: String, like other: String, _ body: RouteBody, importance: Importance = .account,
+    _ enter: @escaping (WebRequest) async throws -> SignedIn
+  ) -> Route {
+    Route(
+      .post, "\(Self.path)/\(name)", access: .open, importance: importance, operation: operation,
+      summary: "Like POST \(other), but for Marquee's own web pages: the refresh token is kept in a cookie.",
+      body: body,
+      answers: [
+        (200, "The browser is signed in."), (400, "The request is malformed."),
+        (403, "Authentication failed, or the request is cross-origin."),
+        (409, "The email address already has an account."), noQuorum,
+      ], result: .response(SessionAccess.self)
+    ) { request in
+      try request.checkOrigin()
+      let entered = try await enter(request)
+      var response = WebResponse(entered.session)
+      Self.cookie.set(entered.refreshToken, seconds: SessionTokens.refreshSeconds, in: &response, to: request)
+      return response
+    }
+  }
+}

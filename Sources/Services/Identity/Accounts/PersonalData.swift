@@ -1,0 +1,106 @@
+// Exports and erases an account's personal data. Each service does its own part.
+
+import AccountRecords
+import Base
+import Query
+import Web
+import World
+
+private struct AccountExport: APIObject {
+  static var blank: Self { Self() }
+  var email: String?
+  var subscription: String?
+  var country: String?
+  var createdMilliseconds: Int64?
+  var isConfirmed = false
+  var userID = UUID.blank
+  var profiles: [KnownProfile] = []
+  var lockedProfiles: [UUID] = []
+  var sessions: [SignIn] = []
+  var streams: [PlayingStream] = []
+  var downloads: [Download] = []
+
+  mutating func list(_ field: inout APIFields) {
+    field("email", &email)
+    field("subscription", &subscription)
+    field("country", &country)
+    field("created_at_ms", &createdMilliseconds)
+    field("is_address_confirmed", &isConfirmed)
+    field("user_id", &userID)
+    field("profiles", &profiles)
+    field("locked_profiles", &lockedProfiles)
+    field("sessions", &sessions)
+    field("streams", &streams)
+    field("downloads", &downloads)
+  }
+}
+
+/// Loop-bound.
+struct PersonalData {
+  let store: AccountStore
+  let available: AvailableSession
+  let addresses: EmailDirectory
+  let profiles: Profiles
+  let clock: any Clock
+  let services: () -> [any Service]
+
+  /// - Parameter milliseconds: long lists have only what is older than this.
+  func export(_ account: Account, before milliseconds: Int64) async throws -> JSON {
+    let userID = account.userID
+    var person = try await person(userID)
+    let record = try await store.read(userID)
+    let profiles = try await profiles.all(of: userID)
+    // A locked profile's data is exported only to a device that has unlocked it.
+    let locked = profiles.filter { $0.isLocked && !($0.lockID == account.lockID) }.map(\.id)
+    person.profileIDs.removeAll(where: locked.contains)
+    let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
+    let export = AccountExport(
+      email: try user?.email, subscription: try user?.subscription, country: try user?.country,
+      createdMilliseconds: try user?.createdAtMilliseconds, isConfirmed: record.isConfirmed, userID: userID,
+      profiles: profiles, lockedProfiles: locked, sessions: record.signIns.map { $0.shown(to: account) },
+      streams: record.streams, downloads: record.downloads)
+    var members: [JSON.Member] = []
+    for service in services() { members += try await service.data(about: person, before: milliseconds) }
+    return export.json.adding(members)
+  }
+
+  /// Deletes an account and its personal data, and frees its email address. The password goes last, so that the
+  /// customer can retry an interrupted erasure.
+  func erase(_ userID: UUID) async throws {
+    let session = available.acting(for: .user(userID))
+    let text = try await session.read(UserTable.user(userID))?.email
+    let digest =
+      if let email = text.flatMap(EmailAddress.init(_:)) { Hex.encode(try await addresses.digest(of: email)) } else {
+        ""
+      }
+    let address = try await store.change(userID) { record -> (String, [SimpleStatement]) in
+      if let known = record.leaving { return (known, []) }
+      return (digest, [AccountStore.leave(userID, address: digest)])
+    }
+    let person = try await person(userID)
+    for id in person.profileIDs { try await profiles.clearAway(profile: id) }
+    for service in services() { try await service.forget(account: userID) }
+    // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
+    let ofAccount = ProfileTable.deleteAll(of: userID) + [UserTable.delete(userID)]
+    _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))
+    if let address = Hex.decode(address), !address.isEmpty {
+      try await addresses.release(address, of: userID)
+    }
+    try await store.change(userID) { record in
+      if record.password == nil, record.signIns.isEmpty, record.profiles.isEmpty { return ((), []) }
+      let rows =
+        record.signIns.flatMap { AccountStore.remove($0, record, of: userID) }
+        + record.streams.filter { $0.sessionID == nil }.map { AccountStore.remove($0, of: userID) }
+        + record.downloads.filter { $0.sessionID == nil }.map { AccountStore.remove($0, of: userID) }
+        + record.profiles.map { AccountStore.remove(profile: $0, of: userID) }
+        + record.returnedUntil.keys.map { AccountStore.remove(returned: $0, of: userID) }
+      return ((), [AccountStore.removePassword(of: userID)] + rows)
+    }
+  }
+
+  private func person(_ userID: UUID) async throws -> Person {
+    let shown = try await available.acting(for: .user(userID)).read(ProfileTable.profiles(of: userID)).map { try $0.id }
+    let known = try await store.read(userID).profiles
+    return Person(userID: userID, profileIDs: shown + known.filter { !shown.contains($0) })
+  }
+}

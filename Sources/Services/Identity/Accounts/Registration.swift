@@ -1,0 +1,76 @@
+// Sign-up and sign-in. A sign-up takes several writes, so a sign-in completes one that was interrupted.
+
+import AccountRecords
+import Base
+import Query
+import Web
+import World
+
+/// Loop-bound.
+struct Registration {
+  static let firstProfile = "Me"
+
+  let store: AccountStore
+  let available: AvailableSession
+  let addresses: EmailDirectory
+  let passwords: Passwords
+  let sessions: Sessions
+  let profiles: Profiles
+  let outbox: EmailOutbox
+  let clock: any Clock
+  let entropy: any Entropy
+  /// A new account's; nil if plans are sold.
+  let plan: Plan?
+  /// Whether users of format 1 are still being made accounts: their email addresses are not reserved yet.
+  let areUsersMigrating: () -> Bool
+
+  /// Makes an account with one profile, and signs its device in.
+  /// - Parameter place: where the client comes from.
+  func signUp(_ request: SignUpRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
+    if areUsersMigrating() {
+      throw Problem(
+        503, "busy", "Sign-ups are paused", "Users from an older release are being migrated. Retry shortly.",
+        retryAfterSeconds: 5)
+    }
+    let digest = try await addresses.digest(of: request.email)
+    let userID = ids.id("account")
+    guard [nil, userID].contains(try await addresses.owner(of: digest)) else { throw AccountFailure.addressTaken }
+    let password = try await passwords.hashed(request.password, from: place)
+    // The email address is claimed last, so that a crash before then leaves it free.
+    let device = try await sessions.open(userID, ids, request.device, password: nil, setting: password)
+    guard try await addresses.claim(digest, for: userID) else {
+      try await sessions.signOut(nil, of: userID)
+      throw AccountFailure.addressTaken
+    }
+    try await complete(userID, request.email, country: request.country, name: request.name)
+    // A failure to queue the email does not fail the sign-up.
+    if outbox.post != nil { try? await outbox.enqueue(.address, for: userID, at: digest) }
+    return device
+  }
+
+  func signIn(_ request: SignInRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
+    let digest = try await addresses.digest(of: request.email)
+    // An unknown email address takes as long, so that timing does not reveal which have accounts.
+    let userID = try await addresses.owner(of: digest) ?? entropy.uuid()
+    let password = try await store.read(userID).password
+    guard try await passwords.isRight(request.password, of: digest, from: place, password) else {
+      throw AccountFailure.notLetIn
+    }
+    let device = try await sessions.open(userID, ids, request.device, password: password)
+    try await complete(userID, request.email, country: nil, name: Self.firstProfile)
+    return device
+  }
+
+  /// Writes the account's first profile and its row in `users`, if that is missing.
+  private func complete(_ userID: UUID, _ email: EmailAddress, country: String?, name: String) async throws {
+    let session = available.acting(for: .user(userID))
+    let known = try await session.read(UserTable.user(userID))
+    // A concurrent sign-in must not bring back an account that is being erased.
+    guard known == nil, try await store.read(userID).leaving == nil else { return }
+    // Derived from the account's ID, so that a retry adds no second profile.
+    let profileID = UUID(random: userID.low, userID.high)
+    try await profiles.add(ProfileDetails(name: name), profileID, to: userID)
+    try await session.write(
+      UserTable.insert(userID, email: email.text, plan: plan, country: country, atMilliseconds: clock.wallMilliseconds))
+  }
+}

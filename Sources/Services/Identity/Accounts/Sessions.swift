@@ -1,0 +1,127 @@
+// The sessions of an account's devices, and their tokens.
+
+import AccountRecords
+import Base
+import Query
+import Web
+import World
+
+/// Loop-bound.
+struct Sessions {
+  /// One more sign-in ends the least recently used session.
+  private static let maxSignIns = 30
+  /// How long a device that did not get its new tokens may retry.
+  private static let refreshAgainMilliseconds: Int64 = 60_000
+
+  let store: AccountStore
+  let tokens: SessionTokens?
+  let clock: any Clock
+
+  /// - Parameters:
+  ///   - password: the hash that the client's password was checked against.
+  ///   - next: a new account's first hash.
+  func open(
+    _ userID: UUID, _ ids: RequestIDs, _ device: Device, password: String?, setting next: String? = nil
+  ) async throws -> SignedIn {
+    guard let tokens else { throw AccountFailure.noSecret }
+    let signIn = SignIn(
+      id: ids.id("session"), device: device.name, esn: device.esn, createdMilliseconds: clock.wallMilliseconds)
+    try await store.change(userID) { record in
+      if record.signIns.contains(where: { $0.id == signIn.id }) { return ((), []) }
+      guard record.password == password else { throw AccountFailure.notLetIn }
+      let setting = next.map { [AccountStore.set(password: $0, of: userID)] } ?? []
+      return ((), Self.makeRoom(for: signIn, record, of: userID) + setting + [AccountStore.put(signIn, of: userID)])
+    }
+    return signedIn(tokens, signIn, userID)
+  }
+
+  /// Ends the device's earlier session, whose downloads it keeps, and any session beyond the limit.
+  private static func makeRoom(
+    for signIn: SignIn, _ record: AccountRecord, of userID: UUID
+  ) -> [SimpleStatement] {
+    let before = record.signIns.first { $0.esn != nil && $0.esn == signIn.esn }
+    let others = record.signIns.filter { $0.id != before?.id }.sorted { $0.usedMilliseconds > $1.usedMilliseconds }
+    let ended = [before].compactMap(\.self) + others.dropFirst(maxSignIns - 1)
+    let kept = record.downloads.filter { $0.sessionID != nil && $0.sessionID == before?.id }
+    var rest = record
+    rest.downloads.removeAll(where: kept.contains)
+    return ended.flatMap { AccountStore.remove($0, rest, of: userID) }
+      + kept.map { download in
+        var download = download
+        download.sessionID = signIn.id
+        return AccountStore.put(download, of: userID)
+      }
+  }
+
+  private func signedIn(_ tokens: SessionTokens, _ signIn: SignIn, _ userID: UUID) -> SignedIn {
+    let now = clock.wallSeconds
+    let access = AccessToken(token: tokens.access(userID, signIn.id, lockID: signIn.lockID, nowSeconds: now))
+    return SignedIn(
+      session: SessionAccess(userID: userID, sessionID: signIn.id, access: access),
+      refreshToken: tokens.refresh(.init(userID: userID, sessionID: signIn.id, turn: signIn.turn), nowSeconds: now))
+  }
+
+  /// Issues a device's next tokens. A reused refresh token may have been stolen, so it ends the session.
+  /// - Parameter isRotated: if false, the token stays valid. A browser may lose a response and return a week later.
+  func refresh(_ token: String, isRotated: Bool = true) async throws -> SignedIn {
+    guard let tokens else { throw AccountFailure.noSecret }
+    guard let shown = tokens.read(token, nowSeconds: clock.wallSeconds) else { throw AccountFailure.signedOut }
+    let now = clock.wallMilliseconds
+    let signIn = try await store.change(shown.userID) { record -> (SignIn?, [SimpleStatement]) in
+      guard var signIn = record.signIns.first(where: { $0.id == shown.sessionID }) else { return (nil, []) }
+      if shown.turn == signIn.turn - 1, now < signIn.usedMilliseconds + Self.refreshAgainMilliseconds {
+        return (signIn, [])
+      }
+      guard shown.turn == signIn.turn else {
+        return (nil, AccountStore.remove(signIn, record, of: shown.userID))
+      }
+      if isRotated { signIn.turn += 1 }
+      signIn.usedMilliseconds = now
+      return (signIn, [AccountStore.put(signIn, of: shown.userID)])
+    }
+    guard let signIn else { throw AccountFailure.signedOut }
+    return signedIn(tokens, signIn, shown.userID)
+  }
+
+  /// Records which locked profile, if any, is unlocked on the calling device.
+  func setUnlocked(_ lockID: UUID?, on account: Account) async throws -> AccessToken {
+    guard let tokens else { throw AccountFailure.noSecret }
+    if let sessionID = account.sessionID {
+      try await store.change(account.userID) { record in
+        guard var signIn = record.signIns.first(where: { $0.id == sessionID }) else { throw AccountFailure.signedOut }
+        if signIn.lockID == lockID { return ((), []) }
+        signIn.lockID = lockID
+        return ((), [AccountStore.put(signIn, of: account.userID)])
+      }
+    }
+    return AccessToken(
+      token: tokens.access(account.userID, account.sessionID, lockID: lockID, nowSeconds: clock.wallSeconds))
+  }
+
+  func all(of userID: UUID) async throws(QueryFailure) -> [SignIn] {
+    try await store.read(userID).signIns.sorted { $0.usedMilliseconds > $1.usedMilliseconds }
+  }
+
+  func rename(_ sessionID: UUID, to name: String, of userID: UUID) async throws {
+    try await store.change(userID) { record in
+      guard var signIn = record.signIns.first(where: { $0.id == sessionID }) else { throw AccountFailure.noSession }
+      if signIn.device == name { return ((), []) }
+      signIn.device = name
+      return ((), [AccountStore.put(signIn, of: userID)])
+    }
+  }
+
+  /// - Parameter sessionID: nil for all sessions.
+  func signOut(_ sessionID: UUID?, of userID: UUID) async throws {
+    try await store.change(userID) { record in
+      let ended = record.signIns.filter { sessionID == nil || $0.id == sessionID }
+      return ((), ended.flatMap { AccountStore.remove($0, record, of: userID) })
+    }
+  }
+
+  /// Does nothing if the token is invalid.
+  func signOut(refreshToken: String) async throws {
+    guard let shown = tokens?.read(refreshToken, nowSeconds: clock.wallSeconds) else { return }
+    try await signOut(shown.sessionID, of: shown.userID)
+  }
+}
