@@ -2,6 +2,7 @@
 
 import Base
 import Media
+import Titles
 
 struct DRM {
   private let videoID: String
@@ -21,13 +22,14 @@ struct DRM {
   }
 
   /// - Parameter url: makes the address of a published file.
-  func json(hls: String, url: (String) -> String) -> JSON {
+  func access(hls: String, url: (String) -> String) -> DRMAccess {
     let key = url(Encryption.keyName(of: videoID, isLicensed: system != nil).name)
-    return .present([
-      "type": .string(system?.rawValue ?? "clearkey"), "scheme": scheme,
-      "license_url": .string(key + (system.map { "?system=\($0.rawValue)" } ?? "")),
-      "certificate_url": system == .fairplay ? .string(key) : nil,
-      "hls_eme": .string(Encryption.forBrowserKeys(url: url(hls))),
-    ])
+    var access = DRMAccess.blank
+    access.type = system?.rawValue ?? "clearkey"
+    access.scheme = scheme.string ?? ""
+    access.licenseURL = key + (system.map { "?system=\($0.rawValue)" } ?? "")
+    access.certificateURL = system == .fairplay ? key : nil
+    access.hlsEME = Encryption.forBrowserKeys(url: url(hls))
+    return access
   }
 }

@@ -4,39 +4,38 @@ import Base
 import Media
 import Web
 
-extension DeviceCapabilities {
-  private static let hdrNames = HDRFormat.allCases.map(\.rawValue)
+private struct CodecLevels: APIObject {
+  static var blank: Self { Self() }
+  var levels: [VideoCodec: Double] = [:]
 
-  static let fields = [
-    RouteField(
-      "codecs", .array(of: .string), isRequired: false,
-      "From h264, hevc, av1, aac and eac3; others are ignored. AAC is always given. Default: all."),
-    RouteField(
-      "max_levels", .object(VideoCodec.allCases.map { RouteField($0.rawValue, .number, isRequired: false) }),
-      isRequired: false, "By video codec, the highest level, such as 4.1. Default: any."),
-    RouteField(
-      "hdr_formats", .array(of: .string), isRequired: false,
-      "From hdr10, hlg and dolby_vision; others are ignored. Default: all, but dolby_vision is reported as hdr10."),
-    RouteField("max_channels", .integer, isRequired: false, "Below 6, only stereo is given. Default: any."),
-  ]
-
-  init(_ device: RequestValue) throws(Problem) {
-    self.init()
-    func words(_ field: String, among known: [String]) throws(Problem) -> [String]? {
-      guard let stated = try device.optional(field)?.texts() else { return nil }
-      return known.filter(stated.contains)
-    }
-    codecs = try words("codecs", among: Self.codecNames)
-    hdrFormats = try words("hdr_formats", among: Self.hdrNames)?.compactMap(HDRFormat.init)
-    maxChannels = try device.optional("max_channels")?.int(in: 1...64)
-    let levels = try device.optional("max_levels")?.object(of: VideoCodec.allCases.map(\.rawValue))
+  mutating func list(_ field: inout APIFields) {
     for codec in VideoCodec.allCases {
-      guard let value = levels?.optional(codec.rawValue) else { continue }
-      guard let level = value.json.number, (1...8).contains(level) else {
-        throw value.refused("Expected a level from 1 to 8, such as 4.1.")
+      field(codec.rawValue, &levels[codec]) { value in
+        guard let level = value.json.number, (1...8).contains(level) else {
+          throw value.refused("Expected a level from 1 to 8, such as 4.1.")
+        }
+        return level
       }
-      maxLevels[codec] = Int(level * 10 + 0.001)
     }
+  }
+}
+
+extension DeviceCapabilities {
+  mutating func list(_ field: inout APIFields) {
+    var hdr = hdrFormats?.map(\.rawValue)
+    var highest = CodecLevels(levels: maxLevels.mapValues { Double($0) / 10 })
+    field(
+      "codecs", &codecs, "From h264, hevc, av1, aac and eac3; others are ignored. AAC is always given. Default: all."
+    ) {
+      Self.codecNames.filter(try $0.texts().contains)
+    }
+    field(
+      "hdr_formats", &hdr,
+      "From hdr10, hlg and dolby_vision; others are ignored. Default: all, but dolby_vision is reported as hdr10.")
+    field("max_channels", &maxChannels, "Below 6, only stereo is given. Default: any.") { try $0.int(in: 1...64) }
+    field("max_levels", &highest, "By video codec, the highest level, such as 4.1. Default: any.", presence: .defaulted)
+    hdrFormats = hdr.map { names in HDRFormat.allCases.filter { names.contains($0.rawValue) } }
+    maxLevels = highest.levels.mapValues { Int($0 * 10 + 0.001) }
   }
 
   /// - Parameter variant: a `VideoRendition`.

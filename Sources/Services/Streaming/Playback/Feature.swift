@@ -16,32 +16,6 @@ struct Feature: Equatable, Sendable {
 
   /// What it is encoded under.
   var playedID: String { episode?.id ?? title.id }
-
-  /// What a manifest has of it; nothing for a film without markers and chapters.
-  /// - Parameter chapters: the encode's. Where editors have set no markers, these may name some.
-  func members(chapters: [JSON]) -> [JSON.Member] {
-    func json(_ episode: Title.Episode) -> JSON {
-      .object(["episode_id": .string(episode.id), "episode": .string(episode.label), "title": .string(episode.title)])
-    }
-    var markers = title.markers(of: episode?.id)
-    if markers.isEmpty { markers = chapters.compactMap(Marker.init(chapter:)) }
-    return JSON.present([
-      "episode": episode.map(json), "next_episode": next.map(json),
-      "markers": markers.isEmpty ? nil : .array(markers.map(\.json)),
-      "chapters": chapters.isEmpty ? nil : .array(chapters),
-    ]).members ?? []
-  }
-
-  private static let episode = RouteField.Kind.object([
-    RouteField("episode_id", .string), RouteField("episode", .string, "Such as S4:E5."), RouteField("title", .string),
-  ])
-  static let fields = [
-    RouteField("episode", episode, isRequired: false, "For a series: the episode to play."),
-    RouteField("next_episode", episode, isRequired: false, "The next episode, if there is one and it is playable."),
-    RouteField(
-      "markers", .array(of: .object(Marker.fields)), isRequired: false, "Sections that a player can offer to skip."),
-    EncodeFields.chapters,
-  ]
 }
 
 extension PlaybackService {

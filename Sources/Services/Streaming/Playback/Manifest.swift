@@ -1,77 +1,124 @@
 // What a device is given to play a title: where its manifests are, where it left off, which tracks it may expect.
 
 import Base
-import Media
+import Titles
+import Web
 
-/// The answer to a manifest request.
-struct Manifest: Equatable, Sendable {
-  struct VideoTrack: Equatable, Sendable {
-    /// Kilobits a second.
-    var bitrate: Int64
-    /// `4k`, `1080p`, `720p`, ...
-    var resolution: String
-    var hdr: String?
-  }
-
-  struct AudioTrack: Equatable, Sendable {
-    var language: String
-    var format: String
-    /// Subtitles are `full`, `forced` or `sdh`; sound is `main`, `original`, `commentary` or `description`.
-    var kind: String?
-    var label: String?
-    var isDefault = false
-  }
-
-  var videoID: String
-  var sessionID: UUID
-  /// The bases of the published files on a live holder.
-  var dashURL: String
-  var hlsURL: String
-  var feature: Feature
-  var video: [VideoTrack]
-  var audio: [AudioTrack]
-  var subtitles: [AudioTrack]
-  /// The WebVTT index of its thumbnails, where it has any.
-  var trickPlayURL: String?
-  var chapters: [JSON] = []
-  /// A clear title has no licence to fetch.
-  var drm: JSON?
-  /// The other nodes that are up and hold its files.
+struct Manifest: APIObject {
+  static var blank: Self { Self() }
+  var videoID = ""
+  var sessionID = UUID.blank
+  var urls = ManifestURLs.blank
   var otherOrigins: [String] = []
-  /// The best first.
-  var edges: [Pathway] = []
+  var drm: DRMAccess?
+  var bookmarks = Bookmarks()
+  var trickPlay = TrickPlay()
+  var tracks = Tracks()
+  var episode: Episode?
+  var nextEpisode: Episode?
+  var markers: [Marker]?
+  var chapters: [APIVerbatim<ListedChapter>]?
+  var edges: [Edge]?
 
-  var json: JSON {
-    JSON.object([
-      "video_id": .string(videoID), "playback_session_id": .string(sessionID.description),
-      "manifests": .object(["dash": .string(dashURL), "hls": .string(hlsURL)]),
-      "other_origins": .array(otherOrigins.map(JSON.string)), "drm": drm ?? .null,
-      "bookmarks": .object(["resume_position_ms": .integer(feature.resumeMilliseconds)]),
-      "trick_play": .object(trickPlayURL.map { [JSON.Member("webvtt", .string($0))] } ?? []),
-      "available_tracks": .object([
-        "video": .array(video.map(Self.json)), "audio": .array(audio.map(Self.json)),
-        "subtitles": .array(subtitles.map(Self.json)),
-      ]),
-    ]).adding(feature.members(chapters: chapters) + edgeMembers)
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID)
+    field("playback_session_id", &sessionID, "Send it with this playback's position reports.")
+    field("manifests", &urls)
+    field("other_origins", &otherOrigins, "Other origins at which the same media URLs are valid.")
+    field("drm", &drm, "Null if the title is not encrypted.", presence: .nullable)
+    field("bookmarks", &bookmarks)
+    field(
+      "trick_play", &trickPlay, "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."
+    )
+    field("available_tracks", &tracks)
+    field("episode", &episode, "For a series: the episode to play.")
+    field("next_episode", &nextEpisode, "The next episode, if there is one and it is playable.")
+    field("markers", &markers, "Sections that a player can offer to skip.")
+    field("chapters", &chapters, ListedChapter.note)
+    field(
+      "edges", &edges,
+      "Edge caches at which the same media URLs are valid, the best first. The manifests name them as pathways.")
   }
 
-  private var edgeMembers: [JSON.Member] {
-    let listed = edges.map { JSON.object(["id": .string($0.id), "origin": .string($0.origin)]) }
-    return edges.isEmpty ? [] : [JSON.Member("edges", .array(listed))]
+  /// - Parameter stored: the encode's chapters. If editors have set no markers, these may name some.
+  mutating func describe(_ feature: Feature, chapters stored: [JSON]) {
+    func listed(_ episode: Title.Episode) -> Episode {
+      Episode(id: episode.id, label: episode.label, title: episode.title)
+    }
+    bookmarks.resumeMilliseconds = feature.resumeMilliseconds
+    episode = feature.episode.map(listed)
+    nextEpisode = feature.next.map(listed)
+    var found = feature.title.markers(of: feature.episode?.id)
+    if found.isEmpty { found = stored.compactMap(Marker.init(chapter:)) }
+    if !found.isEmpty { markers = found }
+    if !stored.isEmpty { chapters = stored.map { APIVerbatim($0) } }
+  }
+}
+
+extension Manifest {
+  struct Bookmarks: APIObject {
+    static var blank: Self { Self() }
+    var resumeMilliseconds: Int64 = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("resume_position_ms", &resumeMilliseconds, "0 means from the beginning.")
+    }
   }
 
-  private static func json(_ track: VideoTrack) -> JSON {
-    var members = [
-      JSON.Member("bitrate", .integer(track.bitrate)), JSON.Member("resolution", .string(track.resolution)),
-    ]
-    if let hdr = track.hdr { members.append(JSON.Member("hdr", .string(hdr))) }
-    return .object(members)
+  struct TrickPlay: APIObject {
+    static var blank: Self { Self() }
+    var url: String?
+
+    mutating func list(_ field: inout APIFields) { field("webvtt", &url, format: "uri") }
   }
 
-  private static func json(_ track: AudioTrack) -> JSON {
-    .present([
-      "language": .string(track.language), "format": .string(track.format), "kind": track.kind.map(JSON.string),
-      "label": track.label.map(JSON.string), "is_default": track.isDefault ? true : nil,
-    ])
+  struct Tracks: APIObject {
+    static var blank: Self { Self() }
+    var video: [VideoTrack] = []
+    var audio: [ListedTrack] = []
+    var subtitles: [ListedTrack] = []
+
+    mutating func list(_ field: inout APIFields) {
+      field("video", &video)
+      field("audio", &audio)
+      field("subtitles", &subtitles)
+    }
+  }
+
+  struct VideoTrack: APIObject {
+    static var blank: Self { Self() }
+    var bitrate = 0
+    var resolution = ""
+    var hdr: String?
+
+    mutating func list(_ field: inout APIFields) {
+      field("bitrate", &bitrate, "In kbit/s.")
+      field("resolution", &resolution)
+      field("hdr", &hdr)
+    }
+  }
+
+  struct Episode: APIObject {
+    static var blank: Self { Self() }
+    var id = ""
+    var label = ""
+    var title = ""
+
+    mutating func list(_ field: inout APIFields) {
+      field("episode_id", &id)
+      field("episode", &label, "Such as S4:E5.")
+      field("title", &title)
+    }
+  }
+
+  struct Edge: APIObject {
+    static var blank: Self { Self() }
+    var id = ""
+    var origin = ""
+
+    mutating func list(_ field: inout APIFields) {
+      field("id", &id)
+      field("origin", &origin)
+    }
   }
 }

@@ -1,85 +1,67 @@
-// What clients send. Whom it is for, the frame has read and looked up before (`WebRequest.profile`).
+// What players send. The dispatcher has already looked up the profile (`WebRequest.profile`).
 
 import Base
 import Media
 import Web
 
-/// `POST /api/v1/playback/manifest`.
-struct ManifestRequest: Equatable, Sendable {
-  struct Device: Equatable, Sendable {
-    /// Such as `smart_tv`, `phone`, `web`.
-    var type: String
-    /// The device's serial number; nothing is granted by it.
-    var esn: String?
-    /// Such as `widevine_l1`, `clearkey`.
-    var drmCapabilities: [String]
-    var capabilities = DeviceCapabilities()
-  }
+struct PlayerDevice: APIObject, Equatable, Sendable {
+  static var blank: Self { Self() }
+  var type = ""
+  var esn: String?
+  var drmCapabilities: [String] = []
+  var capabilities = DeviceCapabilities()
 
-  var videoID: String
-  /// Nil in a series: where the profile is.
-  var episodeID: String?
-  var device: Device
-
-  init(videoID: String, device: Device) {
-    self.videoID = videoID
-    self.device = device
-  }
-
-  init(_ json: RequestValue) throws(Problem) {
-    videoID = try json["video_id"].identifier()
-    episodeID = try json.optional("episode_id")?.identifier()
-    let device = try json["device"].object(
-      of: ["type", "esn", "drm_capabilities"] + DeviceCapabilities.fields.map(\.name))
-    self.device = Device(
-      type: try device["type"].text(), esn: try device.optional("esn")?.text(),
-      drmCapabilities: try (device.optional("drm_capabilities")?.items() ?? []).map { item throws(Problem) in
-        try item.text()
-      }, capabilities: try DeviceCapabilities(device))
+  mutating func list(_ field: inout APIFields) {
+    field("type", &type, "Such as smart_tv, phone or web.")
+    field("esn", &esn, "The device's serial number.")
+    field("drm_capabilities", &drmCapabilities, "Such as widevine_l1.", presence: .defaulted)
+    capabilities.list(&field)
   }
 }
 
-/// `PUT /api/v1/playback/position`.
-struct PositionReport: Equatable, Sendable {
-  var videoID: String
-  var positionMilliseconds: Int64
-  /// Which episode, where the title is a series.
+struct ManifestRequest: APIObject, Equatable, Sendable {
+  static var blank: Self { Self() }
+  var videoID = ""
   var episodeID: String?
-  /// Watched to its end.
-  var isCompleted: Bool
-  /// The manifest's; reports of one session are one row of the viewing history.
+  var device = PlayerDevice()
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID) { try $0.identifier() }
+    field.profileID()
+    field("episode_id", &episodeID, "For a series. Default: the profile's current episode.") { try $0.identifier() }
+    field("device", &device)
+  }
+}
+
+struct PositionReport: APIObject, Equatable, Sendable {
+  private static let maxPositionMilliseconds: Int64 = 30 * 86_400_000
+  /// The end of the year 9999.
+  private static let maxReportedAtMilliseconds: Int64 = 253_402_300_799_999
+
+  static var blank: Self { Self() }
+  var videoID = ""
+  var positionMilliseconds: Int64 = 0
+  var episodeID: String?
+  var isCompleted = false
+  /// The reports of one session are one row of the viewing history.
   var sessionID: UUID?
-  /// When it was so, by the player's clock, milliseconds since the Unix epoch; nil: now.
   var reportedAtMilliseconds: Int64?
   var isHeartbeat = false
 
-  /// Where the profile goes on with the title.
   var resumeMilliseconds: Int64 { isCompleted ? 0 : positionMilliseconds }
 
-  /// A position may not be later than this: 30 days.
-  static let maxPositionMilliseconds: Int64 = 30 * 86_400_000
-
-  /// The year 9999's end.
-  private static let maxReportedAtMilliseconds: Int64 = 253_402_300_799_999
-
-  init(
-    videoID: String, positionMilliseconds: Int64, episodeID: String? = nil,
-    isCompleted: Bool = false, sessionID: UUID? = nil
-  ) {
-    self.videoID = videoID
-    self.positionMilliseconds = positionMilliseconds
-    self.episodeID = episodeID
-    self.isCompleted = isCompleted
-    self.sessionID = sessionID
-  }
-
-  init(_ json: RequestValue, isHeartbeat: Bool = false) throws(Problem) {
-    self.isHeartbeat = isHeartbeat
-    videoID = try json["video_id"].identifier()
-    positionMilliseconds = try json["position_ms"].integer(in: 0...Self.maxPositionMilliseconds)
-    episodeID = try json.optional("episode_id")?.identifier()
-    isCompleted = try json.optional("completed")?.boolean() ?? false
-    sessionID = try json.optional("playback_session_id")?.uuid()
-    reportedAtMilliseconds = try json.optional("reported_at_ms")?.integer(in: 0...Self.maxReportedAtMilliseconds)
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID) { try $0.identifier() }
+    field.profileID()
+    field("position_ms", &positionMilliseconds) { try $0.integer(in: 0...Self.maxPositionMilliseconds) }
+    field("episode_id", &episodeID) { try $0.identifier() }
+    field(
+      "completed", &isCompleted, "Watched to the end. The next playback starts from the beginning.",
+      presence: .defaulted)
+    field("playback_session_id", &sessionID, "From the manifest response.")
+    field(
+      "reported_at_ms", &reportedAtMilliseconds,
+      "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
+    ) { try $0.integer(in: 0...Self.maxReportedAtMilliseconds) }
   }
 }

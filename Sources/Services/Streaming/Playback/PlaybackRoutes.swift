@@ -1,7 +1,6 @@
 // The playback service over HTTP.
 
 import Base
-import Media
 import Titles
 import Web
 
@@ -44,7 +43,7 @@ extension PlaybackService: Service {
         .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
         operation: "playbackManifest",
         summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
-        body: .json(ManifestRequest.fields),
+        body: .request(ManifestRequest.self),
         answers: [
           (200, "The title can be played."), (400, "The request is malformed."),
           (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
@@ -52,12 +51,12 @@ extension PlaybackService: Service {
           (409, "All of the plan's streams are in use. The response lists them."),
           (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
         ],
-        result: .json(Manifest.fields + Feature.fields)
+        result: .response(Manifest.self)
       ) { request in
         let client = PlaybackClient(profile: try request.profile, reached: request.arrival, address: request.host)
         let manifest = try await self.manifest(
-          ManifestRequest(request.json), request.ids.time, for: client, of: request.account)
-        return WebResponse(json: manifest.json)
+          ManifestRequest(request: request.json), request.ids.time, for: client, of: request.account)
+        return WebResponse(manifest)
       },
       Route(
         .get, "/api/v1/videos", access: .content, importance: .browsing, operation: "videos",
@@ -87,92 +86,35 @@ extension PlaybackService: Service {
         operation: "playbackPosition",
         summary:
           "Saves a profile's playback position, such as at a pause. Without heartbeats, report every 10 seconds.",
-        body: .json(PositionReport.fields),
+        body: .request(PositionReport.self),
         answers: [
           (200, "The resume position, from this report or a newer one."),
           (400, "The request is malformed, or the position is past the end of the title."),
           (404, "No such title or episode, or the account has no such profile."),
           (503, "The schema is not loaded, or too few nodes are up."),
         ],
-        result: .json([
-          RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"), Manifest.bookmarksField,
-        ])
+        result: .response(SavedPosition.self)
       ) { request in
-        let report = try PositionReport(request.json)
+        let report = try PositionReport(request: request.json)
         let profile = try request.profile
         let resumeMilliseconds = try await self.store(report, for: profile, from: request.host)
-        return WebResponse(
-          json: .object([
-            "video_id": .string(report.videoID), "profile_id": .string(profile.id.description),
-            "bookmarks": .object(["resume_position_ms": .integer(resumeMilliseconds)]),
-          ]))
+        let bookmarks = Manifest.Bookmarks(resumeMilliseconds: resumeMilliseconds)
+        return WebResponse(SavedPosition(videoID: report.videoID, profileID: profile.id, bookmarks: bookmarks))
       },
       heartbeatRoute, decisionsRoute, previewRoute,
     ] + downloadRoutes + historyRoutes
   }
 }
 
-extension ManifestRequest {
-  static let fields = [
-    RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
-    RouteField("episode_id", .string, isRequired: false, "For a series. Default: the profile's current episode."),
-    RouteField(
-      "device",
-      .object(
-        [
-          RouteField("type", .string, "Such as smart_tv, phone or web."),
-          RouteField("esn", .string, isRequired: false, "The device's serial number."),
-          RouteField("drm_capabilities", .array(of: .string), isRequired: false, "Such as widevine_l1."),
-        ] + DeviceCapabilities.fields)),
-  ]
-}
+private struct SavedPosition: APIObject {
+  static var blank: Self { Self() }
+  var videoID = ""
+  var profileID = UUID.blank
+  var bookmarks = Manifest.Bookmarks()
 
-extension PositionReport {
-  static let fields = [
-    RouteField("video_id", .string), RouteField("profile_id", .string, format: "uuid"),
-    RouteField("position_ms", .integer, format: "int64"),
-    RouteField("episode_id", .string, isRequired: false),
-    RouteField(
-      "completed", .boolean, isRequired: false, "Watched to the end. The next playback starts from the beginning."
-    ),
-    RouteField("playback_session_id", .string, format: "uuid", isRequired: false, "From the manifest response."),
-    RouteField(
-      "reported_at_ms", .integer, format: "int64", isRequired: false,
-      "Time of the report, in Unix milliseconds. Default: now. A report never overwrites a newer one."
-    ),
-  ]
-}
-
-extension Manifest {
-  static let bookmarksField = RouteField(
-    "bookmarks",
-    .object([
-      RouteField("resume_position_ms", .integer, format: "int64", "0 means from the beginning.")
-    ]))
-  /// What `json` has.
-  static let fields = [
-    RouteField("video_id", .string),
-    RouteField("playback_session_id", .string, format: "uuid", "Send it with this playback's position reports."),
-    RouteField("manifests", .object(ManifestURLs.fields)),
-    RouteField("other_origins", .array(of: .string), "Other origins at which the same media URLs are valid."),
-    RouteField(
-      "edges", .array(of: .object([RouteField("id", .string), RouteField("origin", .string)])), isRequired: false,
-      "Edge caches at which the same media URLs are valid, the best first. The manifests name them as pathways."),
-    RouteField("drm", .nullable(EncodeFields.drm), "Null if the title is not encrypted."), bookmarksField,
-    RouteField(
-      "trick_play", .object([RouteField("webvtt", .string, format: "uri", isRequired: false)]),
-      "Thumbnails for seeking: each cue of the index names a part of a sprite sheet (#xywh=)."),
-    RouteField(
-      "available_tracks",
-      .object([
-        RouteField(
-          "video",
-          .array(
-            of: .object([
-              RouteField("bitrate", .integer, "In kbit/s."), RouteField("resolution", .string),
-              RouteField("hdr", .string, isRequired: false),
-            ]))), RouteField("audio", .array(of: .object(EncodeFields.track))),
-        RouteField("subtitles", .array(of: .object(EncodeFields.track))),
-      ])),
-  ]
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID)
+    field("profile_id", &profileID)
+    field("bookmarks", &bookmarks)
+  }
 }

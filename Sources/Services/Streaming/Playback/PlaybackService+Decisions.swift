@@ -5,6 +5,26 @@ import Query
 import Web
 import World
 
+public struct PlaybackDecision: APIListItem {
+  public static let listName = "decisions"
+  public static var blank: Self { Self() }
+  public var atMilliseconds: Int64 = 0
+  var sessionID = UUID.blank
+  var profileID = UUID.blank
+  public var videoID = ""
+  var refusal: String?
+  public var why: String?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("at_ms", &atMilliseconds)
+    field("playback_session_id", &sessionID)
+    field("profile_id", &profileID)
+    field("video_id", &videoID)
+    field("refusal", &refusal, "The problem type. Absent if playback was allowed.")
+    field("why", &why)
+  }
+}
+
 extension PlaybackService {
   private static let maxShown = 50
 
@@ -36,22 +56,15 @@ extension PlaybackService {
   }
 
   /// The newest first.
-  func decisions(about userID: UUID) async throws(QueryFailure) -> [JSON] {
+  func decisions(about userID: UUID) async throws(QueryFailure) -> [PlaybackDecision] {
     let rows = try await session.execute(
       "SELECT playback_session_id, profile_id, video_id, refusal, why FROM marquee.playback_decisions"
         + " WHERE user_id = ? LIMIT \(Self.maxShown)", [.uuid(userID)])
     return try rows.map { row throws(QueryFailure) in
       let id: UUID = try row.required("playback_session_id")
-      let profileID: UUID = try row.required("profile_id")
-      var members = [
-        JSON.Member("at_ms", .integer(TimeUUIDs.milliseconds(of: id) ?? 0)),
-        JSON.Member("playback_session_id", .string("\(id)")), JSON.Member("profile_id", .string("\(profileID)")),
-        JSON.Member("video_id", .string(try row.required("video_id"))),
-      ]
-      for name in ["refusal", "why"] {
-        if let text: String = try row.optional(name) { members.append(JSON.Member(name, .string(text))) }
-      }
-      return .object(members)
+      return PlaybackDecision(
+        atMilliseconds: TimeUUIDs.milliseconds(of: id) ?? 0, sessionID: id, profileID: try row.required("profile_id"),
+        videoID: try row.required("video_id"), refusal: try row.optional("refusal"), why: try row.optional("why"))
     }
   }
 
@@ -65,23 +78,12 @@ extension PlaybackService {
       .get, "/playback-decisions/{user_id:uuid}", access: .support, listener: .admin, operation: "playbackDecisions",
       summary: "Lists an account's playback requests from the last 90 days, with the reason for each refusal.",
       answers: [(200, "The latest \(Self.maxShown) decisions, newest first."), (400, "user_id is not a UUID.")],
-      result: .json([
-        RouteField(
-          "decisions",
-          .array(
-            of: .object([
-              RouteField("at_ms", .integer, format: "int64"),
-              RouteField("playback_session_id", .string, format: "uuid"),
-              RouteField("profile_id", .string, format: "uuid"), RouteField("video_id", .string),
-              RouteField("refusal", .string, isRequired: false, "The problem type. Absent if playback was allowed."),
-              RouteField("why", .string, isRequired: false),
-            ])))
-      ])
+      result: .response(APIList<PlaybackDecision>.self)
     ) { request in
       guard let userID = UUID(request.parameters["user_id"] ?? "") else {
         throw Problem.badRequest("user_id is not a UUID.")
       }
-      return WebResponse(json: .object(["decisions": .array(try await self.decisions(about: userID))]))
+      return WebResponse(APIList(try await self.decisions(about: userID)))
     }
   }
 }

@@ -5,24 +5,27 @@ import AccountRecords
 import Base
 import Web
 
-/// Where a device fetches what it keeps.
-struct DownloadAnswer {
-  var manifest: Manifest
-  var kept: Download
+private struct DownloadRenewal: APIObject {
+  static var blank: Self { Self() }
+  var drmCapabilities: [String] = []
 
-  var json: JSON {
-    .object(
-      (manifest.json.members ?? []) + [
-        JSON.Member("download_id", .string("\(kept.id)")),
-        JSON.Member("expires_at_ms", .integer(kept.expiresMilliseconds)),
-      ])
+  mutating func list(_ field: inout APIFields) {
+    field.profileID()
+    field("drm_capabilities", &drmCapabilities, "The same as in the original request.", presence: .defaulted)
   }
+}
 
-  static let fields =
-    Manifest.fields + Feature.fields + [
-      RouteField("download_id", .string, format: "uuid"),
-      RouteField("expires_at_ms", .integer, format: "int64", "When the download expires. Renew it before then."),
-    ]
+private struct DownloadAnswer: APIObject {
+  static var blank: Self { Self() }
+  var manifest = Manifest()
+  var id = UUID.blank
+  var expiresMilliseconds: Int64 = 0
+
+  mutating func list(_ field: inout APIFields) {
+    manifest.list(&field)
+    field("download_id", &id)
+    field("expires_at_ms", &expiresMilliseconds, "When the download expires. Renew it before then.")
+  }
 }
 
 extension PlaybackService {
@@ -43,7 +46,7 @@ extension PlaybackService {
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
         videoID: grant.feature.playedID, profileID: profile.id)
       let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.maxDownloads)
-      return DownloadAnswer(manifest: manifest, kept: kept)
+      return DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds)
     }
   }
 
@@ -51,8 +54,8 @@ extension PlaybackService {
   private func renewDownload(_ id: UUID, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
     let kept = try await downloads.find(id, of: account.userID, sessionID: account.sessionID)
-    let device = ManifestRequest.Device(
-      type: kept.device, esn: nil, drmCapabilities: try request.json.optional("drm_capabilities")?.texts() ?? [])
+    let renewal = try DownloadRenewal(request: request.json)
+    let device = PlayerDevice(type: kept.device, drmCapabilities: renewal.drmCapabilities)
     do { return try await download(ManifestRequest(videoID: kept.videoID, device: device), request) } catch {
       if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account.userID) }
       throw error
@@ -72,28 +75,24 @@ extension PlaybackService {
         summary:
           "Licenses a title to a device for 30 days of offline viewing. The media URLs are valid for one day."
           + " If the device already has the title, its download is renewed.",
-        body: .json(ManifestRequest.fields),
+        body: .request(ManifestRequest.self),
         answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
-        result: .json(DownloadAnswer.fields)
+        result: .response(DownloadAnswer.self)
       ) { request in
-        WebResponse(json: try await self.download(ManifestRequest(request.json), request).json)
+        WebResponse(try await self.download(ManifestRequest(request: request.json), request))
       },
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
         summary: "Renews a download for 30 days from now. If the title was taken down, the download ends.",
-        body: .json([
-          RouteField("profile_id", .string, format: "uuid"),
-          RouteField(
-            "drm_capabilities", .array(of: .string), isRequired: false, "The same as in the original request."),
-        ]),
+        body: .request(DownloadRenewal.self),
         answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
-        result: .json(DownloadAnswer.fields)
+        result: .response(DownloadAnswer.self)
       ) { request in
         guard let id = UUID(request.parameters["download_id"] ?? "") else {
           throw Problem.badRequest("download_id is not a UUID.")
         }
-        return WebResponse(json: try await self.renewDownload(id, request).json)
+        return WebResponse(try await self.renewDownload(id, request))
       },
     ]
   }

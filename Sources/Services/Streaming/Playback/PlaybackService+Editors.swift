@@ -63,9 +63,8 @@ extension PlaybackService {
     encoding.manifests = ManifestURLs(
       dash: preview.address(encode.paths.dash, at: origin), hls: preview.address(encode.paths.hls, at: origin))
     encoding.variants = encode.variants.map { APIVerbatim(preview.addressed($0, at: origin)) }
-    encoding.drm = try DRM(encode.variants, of: encoding.videoID, for: [])?.json(hls: encode.paths.hls) {
-      preview.address($0, at: origin)
-    }
+    let drm = try DRM(encode.variants, of: encoding.videoID, for: [])
+    encoding.drm = drm?.access(hls: encode.paths.hls) { preview.address($0, at: origin) }.json
     encoding.report = preview.report(encode.report, at: origin)
     return encoding
   }

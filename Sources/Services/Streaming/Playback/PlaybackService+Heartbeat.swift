@@ -9,65 +9,80 @@ import Titles
 import Web
 import World
 
-extension PlaybackService {
-  private static let maxLeaseBytes = 128
+private struct Heartbeat: APIObject {
+  /// Optional here, and left to `PositionReport` and `EventBatch`, so that a malformed part cannot fail the renewal.
+  private static let partFields = (PositionReport.fields + EventBatch.fields).filter {
+    !["profile_id", "playback_session_id", "video_id"].contains($0.name)
+  }
 
+  static var blank: Self { Self() }
+  var streamID = UUID.blank
+  var videoID = ""
+  var lease: String?
+
+  mutating func list(_ field: inout APIFields) {
+    field.profileID()
+    field("playback_session_id", &streamID, "From the manifest response.")
+    field("video_id", &videoID) { try $0.identifier() }
+    field("lease", &lease, "From the last response. It makes the renewal much cheaper.") { try $0.text(maxBytes: 128) }
+    var unread: JSON?
+    for part in Self.partFields { field(part.name, &unread, part.note, kind: part.kind, format: part.format) }
+  }
+}
+
+private struct HeartbeatAnswer: APIObject {
+  static var blank: Self { Self() }
+  var renewal = StreamRenewal.blank
+  var positionProblem: JSON?
+  var eventsProblem: JSON?
+
+  mutating func list(_ field: inout APIFields) {
+    renewal.list(&field)
+    field("position_problem", &positionProblem, "Why the position was not saved.")
+    field("events_problem", &eventsProblem, "Why the events were not saved.")
+  }
+}
+
+extension PlaybackService {
   var heartbeatRoute: Route {
     Route(
       .put, "/api/v1/playback/heartbeat", access: .profile, lookup: .remembered, whenSignedOut: .signedOut,
       importance: .playback, operation: "playbackHeartbeat",
       summary: "Renews a stream, and saves its position and events. A player must call it every 20 seconds.",
-      body: .json(heartbeatFields),
+      body: .request(Heartbeat.self),
       answers: [
         (200, "The stream was renewed."), (400, "The request is malformed."), (404, "The account has no such profile."),
       ] + StreamRenewal.refusals,
-      result: .json(
-        StreamRenewal.fields + [
-          RouteField("position_problem", .object([]), isRequired: false, "Why the position was not saved."),
-          RouteField("events_problem", .object([]), isRequired: false, "Why the events were not saved."),
-        ])
+      result: .response(HeartbeatAnswer.self)
     ) { try await self.heartbeat($0) }
   }
 
-  private var heartbeatFields: [RouteField] {
-    let own = [
-      Profile.field, RouteField("playback_session_id", .string, format: "uuid", "From the manifest response."),
-      RouteField("video_id", .string),
-      RouteField("lease", .string, isRequired: false, "From the last response. It makes the renewal much cheaper."),
-    ]
-    let parts = (PositionReport.fields + events.eventFields).filter { part in !own.contains { $0.name == part.name } }
-    return own
-      + parts.map { part in
-        var optional = part
-        optional.isRequired = false
-        return optional
-      }
-  }
-
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
-    let json = request.json
-    let id = try json["playback_session_id"].uuid()
-    _ = try json["video_id"].identifier()
-    let lease = try json.optional("lease")?.text(maxBytes: Self.maxLeaseBytes)
-    let hasPosition = json.optional("position_ms") != nil || json.optional("completed") != nil
-    let hasEvents = json.optional("events") != nil
-    let saving = world.spawner.begin { [self] in
-      var problems: [JSON.Member] = []
-      do {
-        if hasPosition {
-          _ = try await store(PositionReport(request.json, isHeartbeat: true), for: request.profile, from: request.host)
-        }
-      } catch { problems.append(JSON.Member("position_problem", Problem(error).json)) }
-      do {
-        if hasEvents { try await events.saveEvents(of: request) }
-      } catch { problems.append(JSON.Member("events_problem", Problem(error).json)) }
-      return problems
-    }
+    var heartbeat = Heartbeat()
+    try heartbeat.read(request.json)
+    let saving = world.spawner.begin { await self.saveParts(of: request) }
     let renewal: StreamRenewal
-    do { renewal = try await streams.renew(id, of: request.account, lease: lease) } catch {
+    do { renewal = try await streams.renew(heartbeat.streamID, of: request.account, lease: heartbeat.lease) } catch {
       _ = await saving.result()
       throw error
     }
-    return WebResponse(json: renewal.json.adding(try await saving.result().get()))
+    var answer = try await saving.result().get()
+    answer.renewal = renewal
+    return WebResponse(answer)
+  }
+
+  private func saveParts(of request: WebRequest) async -> HeartbeatAnswer {
+    var answer = HeartbeatAnswer()
+    if request.json.optional("position_ms") != nil || request.json.optional("completed") != nil {
+      do {
+        var report = PositionReport(isHeartbeat: true)
+        try report.read(request.json)
+        _ = try await store(report, for: request.profile, from: request.host)
+      } catch { answer.positionProblem = Problem(error).json }
+    }
+    if request.json.optional("events") != nil {
+      do { try await events.saveEvents(of: request) } catch { answer.eventsProblem = Problem(error).json }
+    }
+    return answer
   }
 }

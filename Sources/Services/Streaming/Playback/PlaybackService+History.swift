@@ -5,10 +5,43 @@ import Query
 import Titles
 import Web
 
+struct ListedViewing: APIListItem {
+  static let listName = "viewings"
+  static var blank: Self { Self() }
+  var profileID = UUID.blank
+  var videoID = ""
+  var positionMilliseconds: Int64 = 0
+  var isCompleted = false
+  var atMilliseconds: Int64 = 0
+  var episodeID: String?
+  var title: String?
+  var episode: String?
+
+  mutating func list(_ field: inout APIFields) {
+    field("profile_id", &profileID, "The viewer's profile.")
+    field("video_id", &videoID)
+    field("position_ms", &positionMilliseconds)
+    field("completed", &isCompleted)
+    field("at_ms", &atMilliseconds, "When the viewing started.")
+    field("episode_id", &episodeID)
+    field("title", &title, "Absent if the title is not available to the profile.")
+    field("episode", &episode, "Such as S4:E5.")
+  }
+}
+
+extension ListedViewing {
+  init(_ row: ViewingRow, of profileID: UUID) throws(QueryFailure) {
+    let bookmark = try row.bookmark
+    self.init(
+      profileID: profileID, videoID: try row.videoID, positionMilliseconds: bookmark.positionMilliseconds,
+      isCompleted: bookmark.isCompleted, atMilliseconds: try row.atMilliseconds, episodeID: bookmark.episodeID)
+  }
+}
+
 extension PlaybackService {
   private static let pageViewings = 50
 
-  private func history(_ request: WebRequest) async throws -> JSON {
+  private func history(_ request: WebRequest) async throws -> APIPage<ListedViewing> {
     let profile = try request.profile
     let cursors = Cursors(of: "history \(profile.id)")
     let state = try cursors.place(request.query).map { Hex.decode($0) ?? [] }
@@ -24,16 +57,13 @@ extension PlaybackService {
     }
     let admits = shelf.filter(for: try shelf.viewer(of: request))
     let viewings = try read.decode(rows).map { row in
-      let title = shelf.number(of: try row.videoID).flatMap {
-        admits($0) ? shelf.slots[$0].card?.title : nil
-      }
-      let names = JSON.present([
-        "title": title.map { .string($0.text(in: profile.language).title) },
-        "episode": title?.episode(try row.bookmark.episodeID).map { .string($0.label) },
-      ])
-      return try Self.position(row, of: profile.id).adding(names.members ?? [])
+      var viewing = try ListedViewing(row, of: profile.id)
+      let title = shelf.number(of: viewing.videoID).flatMap { admits($0) ? shelf.slots[$0].card?.title : nil }
+      viewing.title = title?.text(in: profile.language).title
+      viewing.episode = title?.episode(viewing.episodeID)?.label
+      return viewing
     }
-    return JSON.object(["viewings": .array(viewings)]).adding(cursors.next(rows.pagingState.map { Hex.encode($0) }))
+    return APIPage(viewings, nextCursor: cursors.cursor(at: rows.pagingState.map { Hex.encode($0) }))
   }
 
   /// As if it had never been watched.
@@ -57,20 +87,13 @@ extension PlaybackService {
   }
 
   var historyRoutes: [Route] {
-    let viewing = [
-      Profile.field, RouteField("video_id", .string), RouteField("position_ms", .integer, format: "int64"),
-      RouteField("completed", .boolean), RouteField("at_ms", .integer, format: "int64", "When the viewing started."),
-      RouteField("episode_id", .string, isRequired: false),
-      RouteField("title", .string, isRequired: false, "Absent if the title is not available to the profile."),
-      RouteField("episode", .string, isRequired: false, "Such as S4:E5."),
-    ]
-    return [
+    [
       Route(
         .get, "/api/v1/history", access: .profile, lookup: .withAccount, importance: .browsing, operation: "history",
         summary: "Lists what a profile has watched in the last two years.", query: [Profile.field, Cursors.field],
         answers: [(200, "The viewings, newest first.")] + Profile.refusals,
-        result: .json([RouteField("viewings", .array(of: .object(viewing))), Cursors.nextField])
-      ) { request in WebResponse(json: try await self.history(request)) },
+        result: .response(APIPage<ListedViewing>.self)
+      ) { request in WebResponse(try await self.history(request)) },
       Route(
         .delete, "/api/v1/history/{video_id}", access: .profile, operation: "removeFromHistory",
         summary: "Removes a title from the viewing history and deletes its resume position.", query: [Profile.field],

@@ -116,12 +116,16 @@ extension PlaybackService {
       let isCached = reached.isBalanced && !file.hasSuffix(".\(PublishedFile.keyType)")
       return (isCached ? reached.mediaOrigin : origin) + addresses.path(grant, pass: pass).text + query
     }
-    return Manifest(
-      videoID: request.videoID, sessionID: sessionID, dashURL: url(grant.dashPath), hlsURL: url(grant.hlsPath),
-      feature: grant.feature, video: video,
-      audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
-      subtitles: Self.tracks(try encode.subtitleTracks), trickPlayURL: try encode.trickPlayPath.map(url),
-      chapters: try encode.chapters?.array ?? [], drm: drm?.json(hls: grant.hlsPath, url: url),
-      otherOrigins: origins(of: holders, reached).filter { $0 != origin }, edges: edges)
+    var manifest = Manifest(videoID: request.videoID, sessionID: sessionID)
+    manifest.urls = ManifestURLs(dash: url(grant.dashPath), hls: url(grant.hlsPath))
+    manifest.tracks = Manifest.Tracks(
+      video: video, audio: Self.tracks(try encode.audioTracks.filter(device.plays(audioTrack:))),
+      subtitles: Self.tracks(try encode.subtitleTracks))
+    manifest.trickPlay.url = try encode.trickPlayPath.map(url)
+    manifest.describe(grant.feature, chapters: try encode.chapters?.array ?? [])
+    manifest.drm = drm?.access(hls: grant.hlsPath, url: url)
+    manifest.otherOrigins = origins(of: holders, reached).filter { $0 != origin }
+    if !edges.isEmpty { manifest.edges = edges.map { Manifest.Edge(id: $0.id, origin: $0.origin) } }
+    return manifest
   }
 }

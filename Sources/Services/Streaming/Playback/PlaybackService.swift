@@ -98,17 +98,18 @@ public final class PlaybackService {
         let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin, device.plays(variant: item)
       else { return nil }
       isReplaced = item["in_place_of"] != nil
-      return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
+      return Manifest.VideoTrack(
+        bitrate: Int(bitrate), resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
     }
     return tracks.sorted { $0.bitrate > $1.bitrate }
   }
 
-  static func tracks(_ items: [JSON]) -> [Manifest.AudioTrack] {
+  static func tracks(_ items: [JSON]) -> [ListedTrack] {
     items.compactMap { item in
-      guard let language = item["language"]?.string, let format = item["format"]?.string else { return nil }
-      return Manifest.AudioTrack(
-        language: language, format: format, kind: item["kind"]?.string,
-        label: item["label"]?.string, isDefault: item["is_default"] == true)
+      guard item["language"]?.string != nil, item["format"]?.string != nil else { return nil }
+      var track = ListedTrack(response: item)
+      if track.isDefault == false { track.isDefault = nil }
+      return track
     }
   }
 }

@@ -8,14 +8,23 @@ import Titles
 import Web
 import World
 
+private struct TitlePreview: APIObject {
+  static var blank: Self { Self() }
+  var url = ""
+
+  mutating func list(_ field: inout APIFields) {
+    field("webvtt", &url, "Same format as a manifest's trick_play.", format: "uri")
+  }
+}
+
 extension PlaybackService {
   var previewRoute: Route {
     Route(
       .get, "/api/v1/titles/{video_id}/preview", access: .profile, lookup: .withAccount, importance: .browsing,
       operation: "titlePreview", summary: "Returns the thumbnails of a title, or of the first episode of a series.",
       query: [Profile.field], answers: [(200, "The URL of the thumbnail index.")] + Profile.refusals,
-      result: .json([RouteField("webvtt", .string, format: "uri", "Same format as a manifest's trick_play.")])
-    ) { request in WebResponse(json: .object(["webvtt": .string(try await self.thumbnails(request))])) }
+      result: .response(TitlePreview.self)
+    ) { WebResponse(TitlePreview(url: try await self.thumbnails($0))) }
   }
 
   private func thumbnails(_ request: WebRequest) async throws -> String {

@@ -102,12 +102,12 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func everythingIsThere() throws {
     let setup = try Setup(on: "node-2")
     let manifest = try setup.manifest()
-    #expect(manifest.dashURL.unsigned == "http://localhost:8080/media/a1/manifest.mpd")
-    #expect(manifest.hlsURL.unsigned == "http://localhost:8080/media/a1/master.m3u8")
-    #expect(manifest.feature.resumeMilliseconds == 1_823_000)
-    #expect(manifest.video.map(\.resolution) == ["4k", "1080p", "720p", "360p"])
-    #expect(manifest.audio == [Manifest.AudioTrack(language: "en", format: "aac")])
-    #expect(manifest.subtitles == [])
+    #expect(manifest.urls.dash.unsigned == "http://localhost:8080/media/a1/manifest.mpd")
+    #expect(manifest.urls.hls.unsigned == "http://localhost:8080/media/a1/master.m3u8")
+    #expect(manifest.bookmarks.resumeMilliseconds == 1_823_000)
+    #expect(manifest.tracks.video.map(\.resolution) == ["4k", "1080p", "720p", "360p"])
+    #expect(manifest.tracks.audio.map(\.json) == [.object(["language": "en", "format": "aac"])])
+    #expect(manifest.tracks.subtitles.isEmpty)
     #expect(manifest.sessionID.version == 1)
     #expect(
       manifest.json.text.unsigned
@@ -130,8 +130,8 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup(on: "node-2")
     try setup.store.set("users", [("subscription", .text, .text(plan)), ("country", .text, "GB")])
     let manifest = try setup.manifest()
-    #expect(manifest.video.map(\.resolution) == resolutions)
-    for (url, file) in [(manifest.dashURL, "a1/manifest.mpd"), (manifest.hlsURL, "a1/master.m3u8")] {
+    #expect(manifest.tracks.video.map(\.resolution) == resolutions)
+    for (url, file) in [(manifest.urls.dash, "a1/manifest.mpd"), (manifest.urls.hls, "a1/master.m3u8")] {
       let path = String(url.dropFirst("http://localhost:8080/media/".count))
       let grant = try Setup.addresses.grant(path, nowSeconds: setup.loop.clock.wallSeconds)
       #expect(grant == MediaAddresses.Grant(file: file, maxLines: maxLines, playback: manifest.sessionID))
@@ -150,7 +150,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
         ("trick_play_path", .text, .null), ("chapters", .text, .null), ("quality", .text, .null),
         ("holders", .set(.text), .texts(set: ["node-2"])),
       ])
-    let path = String(try setup.manifest().hlsURL.dropFirst("http://localhost:8080/media/".count))
+    let path = String(try setup.manifest().urls.hls.dropFirst("http://localhost:8080/media/".count))
     #expect(try Setup.addresses.grant(path, nowSeconds: setup.loop.clock.wallSeconds).maxLines == 720)
   }
 
@@ -173,21 +173,21 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   @Test func aLiveHolderIsNamed() throws {
     let setup = try Setup()
     setup.directory.live["node-1"] = nil
-    for _ in 0..<5 { #expect(try setup.manifest().dashURL.hasPrefix("http://10.0.0.2:8080/")) }
+    for _ in 0..<5 { #expect(try setup.manifest().urls.dash.hasPrefix("http://10.0.0.2:8080/")) }
     setup.directory.live = [:]
     #expect(throws: PlaybackFailure.noLiveHolder) { try setup.manifest() }
   }
 
   @Test func holdersShareTheLoad() throws {
     let setup = try Setup()
-    let bases = try (0..<50).map { _ in String(try setup.manifest().dashURL.prefix(23)) }
+    let bases = try (0..<50).map { _ in String(try setup.manifest().urls.dash.prefix(23)) }
     #expect(Set(bases) == ["http://10.0.0.1:8080/me", "http://10.0.0.2:8080/me"])
   }
 
   @Test func withoutAQuorumOneReplicaAnswers() throws {
     let setup = try Setup()
     setup.store.failures["*"] = [.localQuorum: unavailable]
-    #expect(try setup.manifest().feature.resumeMilliseconds == 1_823_000)
+    #expect(try setup.manifest().bookmarks.resumeMilliseconds == 1_823_000)
     let tables = setup.store.runs.filter { $0.verb == "SELECT" }.map(\.table).sorted()
     #expect(tables == ["bookmarks", "bookmarks", "encodes", "encodes", "licences", "users"])
     setup.store.failures["*"]?[.one] = unavailable
@@ -262,9 +262,9 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     let setup = try Setup()
     try setup.store.set(
       "bookmarks", [("position_ms", .bigint, 5), ("episode_id", .text, .null), ("completed", .boolean, true)])
-    #expect(try setup.manifest().feature.resumeMilliseconds == 0)
+    #expect(try setup.manifest().bookmarks.resumeMilliseconds == 0)
     setup.store.rows["bookmarks"] = nil
-    #expect(try setup.manifest().feature.resumeMilliseconds == 0)
+    #expect(try setup.manifest().bookmarks.resumeMilliseconds == 0)
   }
 
   @Test(
@@ -283,7 +283,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   func plans(subscription: String?, lines: Int) throws {
     let setup = try Setup()
     try setup.store.set("users", [("subscription", .text, .text(subscription)), ("country", .text, "GB")])
-    let shown = try setup.manifest().video.compactMap { Plan.lines($0.resolution) }
+    let shown = try setup.manifest().tracks.video.compactMap { Plan.lines($0.resolution) }
     #expect(shown.max() == lines)
   }
 }
@@ -348,11 +348,15 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
     }
   }
 
+  private func read<Request: APIObject>(_ type: Request.Type, _ json: JSON) throws -> Request {
+    try Request(request: RequestValue(json.adding([JSON.Member("profile_id", profileID.apiJSON)])))
+  }
+
   @Test func theProductsExampleIsRead() throws {
     let json = try JSON(
       parsing: #"{"video_id": "80100172", "device":"#
         + #"{"type": "smart_tv", "esn": "NFANDROID2-1", "drm_capabilities": ["widevine_l1"]}}"#)
-    let request = try ManifestRequest(RequestValue(json))
+    let request = try read(ManifestRequest.self, json)
     #expect(request.videoID == "80100172")
     #expect(request.device == .init(type: "smart_tv", esn: "NFANDROID2-1", drmCapabilities: ["widevine_l1"]))
   }
@@ -373,7 +377,7 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   ])
   func manifests(text: String, expected: String?) throws {
     let json = try JSON(parsing: text)
-    #expect(pointer { _ = try ManifestRequest(RequestValue(json)) } == expected)
+    #expect(pointer { _ = try read(ManifestRequest.self, json) } == expected)
   }
 
   @Test(arguments: [
@@ -392,6 +396,6 @@ private let unavailable = QueryFailure.request(.unavailable(.localQuorum, requir
   ])
   func positions(text: String, expected: String?) throws {
     let json = try JSON(parsing: text)
-    #expect(pointer { _ = try PositionReport(RequestValue(json)) } == expected)
+    #expect(pointer { _ = try read(PositionReport.self, json) } == expected)
   }
 }
