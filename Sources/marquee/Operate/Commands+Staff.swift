@@ -1,6 +1,8 @@
 // `marquee staff`: who works here, and in which roles.
 
+import Accounts
 import Base
+import Web
 import World
 
 extension Command {
@@ -14,20 +16,17 @@ extension Command {
           + " gets the new password and roles."
       ) { arguments in
         let name = arguments.words[0]
-        let roles = JSON.strings(arguments.words[1].split(separator: ",").map(String.init))
-        let body = JSON.object(["password": try passwordText(), "roles": roles])
-        _ = try operate(.put, "/staff/\(inPath(name))", arguments, "the staff member", body: .bytes(body.utf8))
+        var body = StaffChange.blank
+        body.roles = arguments.words[1].split(separator: ",").map(String.init)
+        body.password = try passwordText()
+        _ = try operate(.put, "/staff/\(inPath(name))", arguments, "the staff member", body: .bytes(body.json.utf8))
         return CommandResult(
-          .object(["name": .string(name), "roles": roles]), "\(name) can sign in: \(arguments.words[1])")
+          .object(["name": .string(name), "roles": .strings(body.roles)]), "\(name) can sign in: \(arguments.words[1])")
       },
       .remote(["staff", "list"], "Lists the staff members and their roles.") { arguments in
         let staff = try operate(.get, "/staff", arguments, "the staff list")
-        let rows = (staff["members"]?.array ?? []).map { member -> [String] in
-          let roles = member["roles"]?.array ?? []
-          return [
-            member["name"]?.string ?? "", roles.compactMap(\.string).joined(separator: ","),
-            member["has_totp"] == true ? "totp" : "",
-          ]
+        let rows = APIList<ListedStaffMember>(response: staff).items.map { member in
+          [member.name, member.roles.joined(separator: ","), member.hasTOTP ? "totp" : ""]
         }
         return CommandResult(staff, lines: rows.isEmpty ? ["no staff members"] : TextTable.lines(rows))
       },
@@ -45,7 +44,7 @@ extension Command {
     ] + totpCommands
   }
 
-  private static func passwordText() throws -> JSON { .string(String(decoding: try password(), as: UTF8.self)) }
+  private static func passwordText() throws -> String { String(decoding: try password(), as: UTF8.self) }
 
   private static var codeOption: OptionRule {
     OptionRule(name: "--code", value: "CODE", help: "From the member's authenticator app, or a recovery code.")
@@ -58,7 +57,8 @@ extension Command {
         positions: ["NAME"], options: [codeOption], notes: "--code is needed only to replace an enrolled app."
       ) { arguments in
         let answer = try authenticated("totp", arguments, code: arguments.text("--code"), "the enrolment")
-        let lines = ["secret", "uri"].map { "\($0): \(answer[$0]?.string ?? "")" }
+        let totp = TOTPSecret(response: answer)
+        let lines = ["secret: \(totp.secret)", "uri: \(totp.uri)"]
         return CommandResult(
           answer, lines: lines + ["Add it to the app, then run: marquee staff confirm \(arguments.words[0]) CODE"])
       },
@@ -67,7 +67,7 @@ extension Command {
         positions: ["NAME", "CODE"]
       ) { arguments in
         let answer = try authenticated("totp/confirmation", arguments, code: arguments.words[1], "the enrolment")
-        let codes = answer["recovery_codes"]?.array?.compactMap(\.string) ?? []
+        let codes = RecoveryCodes(response: answer).codes
         return CommandResult(answer, lines: ["Keep these recovery codes. Each replaces the app's code once."] + codes)
       },
       .remote(["staff", "reset-totp"], "Forgets a member's authenticator app.", positions: ["NAME"]) { arguments in
@@ -80,7 +80,7 @@ extension Command {
 
   private static func signIn(_ arguments: Arguments) throws -> CommandResult {
     let answer = try authenticated("sessions", arguments, code: arguments.text("--code"), "the sign-in")
-    return CommandResult(answer, answer["access_token"]?.string ?? "")
+    return CommandResult(answer, StaffToken(response: answer).accessToken)
   }
 
   /// Posts the member's credentials to a path below /api/v1/staff.
@@ -88,12 +88,10 @@ extension Command {
     -> JSON
   {
     let client = APIClient(try ConnectionSettings(arguments).connection(to: .api), .anonymous, scope: "")
-    let body = JSON.present([
-      "name": .string(arguments.words[0]), "password": try passwordText(), "code": code.map(JSON.string),
-    ])
+    let body = StaffCredentials(name: arguments.words[0], password: try passwordText(), code: code)
     let request = FetchRequest(
       .post, client.url("/api/v1/staff/\(path)"), headers: [FetchHeader("Content-Type", "application/json")],
-      body: .bytes(body.utf8))
+      body: .bytes(body.json.utf8))
     do {
       return try RealLoop.run { try await client.send(request, what, world: $0) }
     } catch let failure as CommandFailure where failure.problem == "totp-code" && code == nil {

@@ -1,7 +1,10 @@
 // `marquee account`: what support people do for a customer, who is named by the e-mail address.
 
+import Accounts
 import Base
 import Data
+import Playback
+import Web
 import World
 
 extension Command {
@@ -9,14 +12,14 @@ extension Command {
     [
       .remote(["account", "show"], "Shows an account's plan, devices and active streams.", positions: ["EMAIL"]) {
         let account = try ask(.get, "", $0)
-        return CommandResult(account, AccountText.of(account))
+        return CommandResult(account, AccountText.of(CustomerAccount(response: account)))
       },
       .remote(
         ["account", "why"], "Lists an account's playback requests and why any were denied.", positions: ["EMAIL"]
       ) { arguments in
-        let userID = try ask(.get, "", arguments)["user_id"]?.string ?? ""
+        let userID = CustomerAccount(response: try ask(.get, "", arguments)).userID
         let decisions = try operate(.get, "/playback-decisions/\(userID)", arguments, "the account", scope: "support")
-        return CommandResult(decisions, AccountText.decisions(decisions["decisions"]?.array ?? []))
+        return CommandResult(decisions, AccountText.decisions(APIList(response: decisions).items))
       },
       .remote(
         ["account", "plan"], "Sets an account's plan: basic, standard or premium.", positions: ["EMAIL", "PLAN"],
@@ -24,9 +27,10 @@ extension Command {
           "Active streams are not affected. If billing is enabled, the subscription sets the plan and this command"
           + " fails: see `marquee help billing`."
       ) { arguments in
-        let plan = JSON.object(["plan": .string(arguments.words[1])])
-        _ = try ask(.put, "/plan", arguments, body: .bytes(plan.utf8))
-        return CommandResult(plan, "\(arguments.words[0]) has the plan \(arguments.words[1])")
+        var assignment = PlanAssignment.blank
+        assignment.plan = arguments.words[1]
+        _ = try ask(.put, "/plan", arguments, body: .bytes(assignment.json.utf8))
+        return CommandResult(assignment.json, "\(arguments.words[0]) has the plan \(arguments.words[1])")
       },
       .remote(["account", "sign-out"], "Signs out all devices of an account.", positions: ["EMAIL"]) { arguments in
         _ = try ask(.delete, "/sessions", arguments)
@@ -79,27 +83,23 @@ extension Command {
 
 /// An account in text.
 enum AccountText {
-  static func of(_ account: JSON) -> String {
-    let plan = account["plan"]?.string ?? ""
-    let country = account["country"]?.string ?? ""
-    var text = "\(account["user_id"]?.string ?? "")  plan \(plan.isEmpty ? "basic" : plan)  \(country)\n"
-    let playing = account["streams"]?.array ?? []
-    for device in account["sessions"]?.array ?? [] {
-      let name = device["device"]?.string ?? ""
-      let films = playing.filter { $0["device"] == device["device"] }.compactMap { $0["video_id"]?.string }
-      let kept = (account["downloads"]?.array ?? []).count { $0["session_id"] == device["session_id"] }
-      text += "  \(name)\(films.isEmpty ? "" : " plays \(films.joined(separator: ", "))")"
+  static func of(_ account: CustomerAccount) -> String {
+    var text = "\(account.userID)  plan \(account.plan.isEmpty ? "basic" : account.plan)  \(account.country)\n"
+    for session in account.sessions {
+      let films = account.streams.filter { $0.device == session.device }.map(\.videoID)
+      let kept = account.downloads.count { $0.sessionID == session.id }
+      text += "  \(session.device)\(films.isEmpty ? "" : " plays \(films.joined(separator: ", "))")"
       text += kept == 0 ? "\n" : "  downloads: \(kept)\n"
     }
     return text
   }
 
-  static func decisions(_ decisions: [JSON]) -> String {
+  static func decisions(_ decisions: [PlaybackDecision]) -> String {
     if decisions.isEmpty { return "no playback requests in the last 90 days\n" }
     let lines = TextTable.lines(
       decisions.map { decision in
-        let time = CQLType.timestamp.text(of: Values.timestamp(milliseconds: decision["at_ms"]?.integer ?? 0))
-        return [time, decision["video_id"]?.string ?? "", decision["why"]?.string ?? "plays"]
+        let time = CQLType.timestamp.text(of: Values.timestamp(milliseconds: decision.atMilliseconds))
+        return [time, decision.videoID, decision.why ?? "plays"]
       })
     return lines.map { $0 + "\n" }.joined()
   }
