@@ -1,64 +1,31 @@
 // Keeping a title on a device. It is decided as playing is, and answered with addresses that last long enough to fetch
 // all of it.
 
+import AccountRecords
 import Base
 import Web
 
-/// Asks whether a device may keep a title.
-public struct DownloadQuestion: Equatable, Sendable {
-  /// The download's, if it is a new one.
-  public var id: UUID
-  public var account: Account
-  public var profileID: UUID
-  public var device: String
-  public var videoID: String
-  /// How many an account may have.
-  public var limit: Int
-}
+private struct DownloadRenewal: APIObject {
+  static var blank: Self { Self() }
+  var drmCapabilities: [String] = []
 
-/// A title that a device may keep.
-public struct KeptTitle: Equatable, Sendable {
-  public var downloadID: UUID
-  public var videoID: String
-  public var device: String
-  /// Since 1970.
-  public var expiresMilliseconds: Int64
-
-  public init(downloadID: UUID, videoID: String, device: String, expiresMilliseconds: Int64) {
-    self.downloadID = downloadID
-    self.videoID = videoID
-    self.device = device
-    self.expiresMilliseconds = expiresMilliseconds
+  mutating func list(_ field: inout APIFields) {
+    field.profileID()
+    field("drm_capabilities", &drmCapabilities, "The same as in the original request.", presence: .defaulted)
   }
 }
 
-/// Who keeps count of downloads.
-public protocol DownloadKeeper {
-  /// - Throws: where the device may not keep the title.
-  func keep(_ question: DownloadQuestion) async throws -> KeptTitle
-  /// - Throws: where the device that asks keeps nothing by this id.
-  func find(_ id: UUID, of account: Account) async throws -> KeptTitle
-  func end(_ id: UUID, of account: Account) async throws
-}
+private struct DownloadAnswer: APIObject {
+  static var blank: Self { Self() }
+  var manifest = Manifest()
+  var id = UUID.blank
+  var expiresMilliseconds: Int64 = 0
 
-/// Where a device fetches what it keeps.
-struct DownloadAnswer {
-  var manifest: Manifest
-  var kept: KeptTitle
-
-  var json: JSON {
-    .object(
-      (manifest.json.members ?? []) + [
-        JSON.Member("download_id", .string("\(kept.downloadID)")),
-        JSON.Member("expires_at_ms", .integer(kept.expiresMilliseconds)),
-      ])
+  mutating func list(_ field: inout APIFields) {
+    manifest.list(&field)
+    field("download_id", &id)
+    field("expires_at_ms", &expiresMilliseconds, "When the download expires. Renew it before then.")
   }
-
-  static let fields =
-    Manifest.fields + Feature.fields + [
-      RouteField("download_id", .string, format: "uuid"),
-      RouteField("expires_at_ms", .integer, format: "int64", "When the download expires. Renew it before then."),
-    ]
 }
 
 extension PlaybackService {
@@ -75,22 +42,22 @@ extension PlaybackService {
     return try await recording(wish.videoID, id, for: profile) {
       let grant = try await facts(wish, for: client).decide()
       let manifest = try manifest(of: grant, wish, id, for: client, lasting: Self.fetchSeconds)
-      let kept = try await downloads.keep(
-        DownloadQuestion(
-          id: id, account: account, profileID: profile.id, device: wish.device.esn ?? wish.device.type,
-          videoID: grant.feature.playedID, limit: grant.plan.maxDownloads))
-      return DownloadAnswer(manifest: manifest, kept: kept)
+      let download = Download(
+        id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
+        videoID: grant.feature.playedID, profileID: profile.id)
+      let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.maxDownloads)
+      return DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds)
     }
   }
 
   /// Asks all anew. What is gone for good gives its place back.
   private func renewDownload(_ id: UUID, _ request: WebRequest) async throws -> DownloadAnswer {
     let account = try request.account
-    let kept = try await downloads.find(id, of: account)
-    let device = ManifestRequest.Device(
-      type: kept.device, esn: nil, drmCapabilities: try request.json.optional("drm_capabilities")?.texts() ?? [])
+    let kept = try await downloads.find(id, of: account.userID, sessionID: account.sessionID)
+    let renewal = try DownloadRenewal(request: request.json)
+    let device = PlayerDevice(type: kept.device, drmCapabilities: renewal.drmCapabilities)
     do { return try await download(ManifestRequest(videoID: kept.videoID, device: device), request) } catch {
-      if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account) }
+      if Self.endings.contains(Problem(error).name) { try await downloads.end(id, of: account.userID) }
       throw error
     }
   }
@@ -108,28 +75,24 @@ extension PlaybackService {
         summary:
           "Licenses a title to a device for 30 days of offline viewing. The media URLs are valid for one day."
           + " If the device already has the title, its download is renewed.",
-        body: .json(ManifestRequest.fields),
+        body: .request(ManifestRequest.self),
         answers: [(200, "The title can be downloaded."), (400, "The request is malformed.")] + refusals,
-        result: .json(DownloadAnswer.fields)
+        result: .response(DownloadAnswer.self)
       ) { request in
-        WebResponse(json: try await self.download(ManifestRequest(request.json), request).json)
+        WebResponse(try await self.download(ManifestRequest(request: request.json), request))
       },
       Route(
         .put, "/api/v1/downloads/{download_id:uuid}", access: .profile, whenSignedOut: .signedOut,
         operation: "renewDownload",
         summary: "Renews a download for 30 days from now. If the title was taken down, the download ends.",
-        body: .json([
-          RouteField("profile_id", .string, format: "uuid"),
-          RouteField(
-            "drm_capabilities", .array(of: .string), isRequired: false, "The same as in the original request."),
-        ]),
+        body: .request(DownloadRenewal.self),
         answers: [(200, "The download was renewed."), (400, "The request is malformed.")] + refusals,
-        result: .json(DownloadAnswer.fields)
+        result: .response(DownloadAnswer.self)
       ) { request in
         guard let id = UUID(request.parameters["download_id"] ?? "") else {
           throw Problem.badRequest("download_id is not a UUID.")
         }
-        return WebResponse(json: try await self.renewDownload(id, request).json)
+        return WebResponse(try await self.renewDownload(id, request))
       },
     ]
   }

@@ -8,6 +8,7 @@
 import Base
 import Media
 import Query
+import Slots
 import Titles
 import Web
 import World
@@ -20,7 +21,7 @@ public final class PlaybackService {
   private let localHostID: String
   let addresses: MediaAddresses
   let streams: any StreamSlots
-  let downloads: any DownloadKeeper
+  let downloads: any DownloadSlots
   let shelf: Shelf
   let titles: any TitleSource
   let plays: any PlayCounter
@@ -35,7 +36,7 @@ public final class PlaybackService {
   var parsedVariants = BoundedCache<String, [JSON]>(capacity: 256)
   var sittings = Sittings()
   /// By job ID, an encode that QC has held.
-  public var heldEncode: (UUID) async throws -> (any PublishedEncode)? = { _ in nil }
+  let heldEncode: (UUID) async throws -> (any PublishedEncode)?
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -44,8 +45,8 @@ public final class PlaybackService {
   public init(
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
-    downloads: any DownloadKeeper, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
-    edges: (any EdgeDirectory)?
+    downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
+    edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?
   ) {
     edgeDirectory = edges
     self.session = session
@@ -61,6 +62,7 @@ public final class PlaybackService {
     self.plays = plays
     self.events = events
     self.seller = seller
+    self.heldEncode = heldEncode
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
   }
 
@@ -96,17 +98,18 @@ public final class PlaybackService {
         let lines = Plan.lines(resolution), lines <= plan.maxLines, !isBehindTwin, device.plays(variant: item)
       else { return nil }
       isReplaced = item["in_place_of"] != nil
-      return Manifest.VideoTrack(bitrate: bitrate, resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
+      return Manifest.VideoTrack(
+        bitrate: Int(bitrate), resolution: resolution, hdr: device.shown(hdr: item["hdr"]?.string))
     }
     return tracks.sorted { $0.bitrate > $1.bitrate }
   }
 
-  static func tracks(_ items: [JSON]) -> [Manifest.AudioTrack] {
+  static func tracks(_ items: [JSON]) -> [ListedTrack] {
     items.compactMap { item in
-      guard let language = item["language"]?.string, let format = item["format"]?.string else { return nil }
-      return Manifest.AudioTrack(
-        language: language, format: format, kind: item["kind"]?.string,
-        label: item["label"]?.string, isDefault: item["is_default"] == true)
+      guard item["language"]?.string != nil, item["format"]?.string != nil else { return nil }
+      var track = ListedTrack(response: item)
+      if track.isDefault == false { track.isDefault = nil }
+      return track
     }
   }
 }
