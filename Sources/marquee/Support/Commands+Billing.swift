@@ -1,5 +1,6 @@
 // `marquee billing`: what support does about a customer's money.
 
+import Accounts
 import Base
 import Billing
 import Ledger
@@ -66,7 +67,7 @@ private struct Customer {
     let found =
       UUID(name) != nil
       ? nil : try Command.operate(.get, "/accounts/\(Command.inPath(name))", arguments, "the account", scope: "support")
-    id = found?["user_id"]?.string ?? name
+    id = found.map { CustomerAccount(response: $0).userID.description } ?? name
   }
 
   func ask(_ method: FetchMethod, _ path: String, _ body: (any APIObject)? = nil) throws -> JSON {

@@ -13,7 +13,7 @@ extension EventService: Service {
         .post, "/api/v1/playback/events", access: .profile, lookup: .remembered, importance: .browsing,
         operation: "playbackEvents",
         summary: "Records a batch of player events. Send one about every minute. Retries are safe.",
-        body: .json(EventBatch.fields),
+        body: .request(EventBatch.self),
         answers: [(204, "The events will be counted once."), (429, "The account is sending too many events.")]
           + Profile.refusals
       ) { request in

@@ -148,11 +148,3 @@ public struct DRMAccess: APIObject {
     field("hls_eme", &hlsEME, "HLS playlist for players that use the browser's EME, such as hls.js.", format: "uri")
   }
 }
-
-/// Replaced by the three types above.
-public enum EncodeFields {
-  public static let chapters = RouteField(
-    "chapters", [ListedChapter].apiKind(isRequest: false), isRequired: false, ListedChapter.note)
-  public static let drm = DRMAccess.apiKind(isRequest: false)
-  public static let track = ListedTrack.fields
-}

@@ -8,8 +8,6 @@ import Crypto
 /// The cursors of one list.
 public struct Cursors {
   public static let field = RouteField("cursor", .string, isRequired: false, "The next_cursor of the previous page.")
-  public static let nextField = RouteField(
-    "next_cursor", .string, isRequired: false, "Cursor for the next page. Absent on the last page.")
   public static let refusal = Problem(
     400, "cursor", "Invalid cursor",
     "Use the next_cursor of the previous page with the same query, or start again without a cursor.", pointer: "/cursor"
@@ -21,7 +19,7 @@ public struct Cursors {
   /// - Parameter list: names it, with all that decides what is in it.
   public init(of list: String) { self.list = list }
 
-  /// The member `next_cursor`; none without a place.
+  /// The member `next_cursor`, for JSON that is already written; none without a place.
   public func next(_ place: String?) -> [JSON.Member] {
     cursor(at: place).map { [JSON.Member("next_cursor", .string($0))] } ?? []
   }
