@@ -1,5 +1,6 @@
 // The one list of services, and what each is made of.
 
+import AccountRecords
 import Accounts
 import Artwork
 import Backup
@@ -21,6 +22,7 @@ import MediaStore
 import Pages
 import Playback
 import Query
+import Slots
 import Titles
 import Training
 import Web
@@ -40,7 +42,7 @@ struct Module {
   static var all: [Module] {
     [
       Module(AccountService.self) { $0.accounts },
-      Module(StaffService.self) { StaffService(accounts: $0.accounts, directory: $0.staff, entropy: $0.world.entropy) },
+      Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
       Module(EncodingService.self) { $0.encoding },
@@ -114,44 +116,44 @@ final class Assembly {
 
   // MARK: Identity
 
+  private var accountSession: StrongSession { StrongSession(session: session(of: "accounts")) }
+  private lazy var passwords = Passwords(store: accountStore, world: world)
+
   private lazy var accountStore: AccountStore = {
-    let session = session(of: "accounts")
     let signOuts = SignOutList(
-      session: session, clock: world.clock, isAlone: { [host] in host.isAlone },
+      session: session(of: "accounts"), clock: world.clock, isAlone: { [host] in host.isAlone },
       isReliable: { [host] in host.isInStep(from: .three) })
-    return AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: world.entropy)
+    return AccountStore(session: accountSession, signOuts: signOuts, entropy: world.entropy)
   }()
 
-  fileprivate lazy var staff = StaffDirectory(
-    session: StrongSession(session: session(of: "accounts")), clock: world.clock,
+  private lazy var staff = StaffDirectory(
+    session: accountSession, clock: world.clock,
     settings: host.settings[StaffSettings.self])
 
   private lazy var streams: Streams = {
     let leases = StreamLeases(
-      session: StrongSession(session: session(of: "accounts")), secrets: host.secrets, clock: world.clock,
+      session: accountSession, secrets: host.secrets, clock: world.clock,
       isReliable: { [host] in host.isInStep(from: .three) })
-    return Streams(store: accountStore, leases: leases, clock: world.clock, passSeconds: addresses.lifetimeSeconds)
+    return Streams(
+      store: accountStore, leases: leases, session: accountSession, seller: billing, takeDowns: takeDowns,
+      addresses: addresses, clock: world.clock)
   }()
 
   private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
-  private var slots: AccountSlots { AccountSlots(streams: streams, downloads: downloads, accounts: accounts) }
 
   private var post: Post? {
     guard let mailer = outside.mailer else { return nil }
-    var post = Post(mailer: mailer, site: emailSite)
-    if let billing { post.isPaused = billing.isPaused }
-    return post
+    return Post(mailer: mailer, site: emailSite, isPaused: { [billing] in try await billing?.isPaused() ?? false })
   }
 
   fileprivate lazy var accounts = AccountService(
-    session: session(of: "accounts"), available: session, store: accountStore, streams: streams,
-    downloads: downloads, world: world, bearerTokens: bearerTokens,
-    post: post, seller: billing,
-    logger: host.log, services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
-    mediaPass: { [licensing, shelf, addresses, clock = world.clock] stream in
-      try await licensing.checkGoingOn(stream.videoID, shelf: shelf)
-      return addresses.pass(for: stream.id, nowSeconds: clock.wallSeconds)
-    })
+    strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
+    world: world, bearerTokens: bearerTokens, passwords: passwords, post: post, seller: billing, logger: host.log,
+    services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating })
+
+  fileprivate lazy var staffService = StaffService(
+    directory: staff, strong: accountSession, passwords: passwords, bearerTokens: bearerTokens, world: world,
+    logger: host.log)
 
   // MARK: Content
 
@@ -166,6 +168,8 @@ final class Assembly {
   fileprivate lazy var licensing = LicensingService(
     session: session(of: "licensing"), world: world, countryProblem: outside.countryProblem)
 
+  private lazy var takeDowns = TakeDowns(session: StrongSession(session: session(of: "licensing")), shelf: shelf)
+
   fileprivate lazy var artwork = ArtworkService(
     session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),
     drawnPoster: catalog.drawnPoster)
@@ -178,9 +182,7 @@ final class Assembly {
   fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world) { [training] in training.current
   }
 
-  fileprivate lazy var events = EventService(
-    session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
-    titles: catalog, experiments: home)
+  fileprivate var events: EventService { eventsAndFleet.events }
 
   // MARK: Encoding and streaming
 
@@ -196,10 +198,17 @@ final class Assembly {
       fetch: outside.nodeFetch),
     bucket: outside.bucket, logger: host.log)
 
-  fileprivate lazy var fleet: FleetService = {
+  fileprivate var fleet: FleetService { eventsAndFleet.fleet }
+
+  /// Each needs the other: the fleet plans by the plays, and events name the fleet's edges.
+  private lazy var eventsAndFleet: (events: EventService, fleet: FleetService) = {
+    weak var edges: FleetService?
+    let events = EventService(
+      session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
+      titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false })
     let fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
-    events.isEdge = { [weak fleet] in fleet?.hasEdge(named: $0) ?? false }
-    return fleet
+    edges = fleet
+    return (events, fleet)
   }()
 
   fileprivate lazy var encoding = EncodingService(
@@ -208,19 +217,17 @@ final class Assembly {
     logger: host.log, takeStill: artwork.take)
 
   fileprivate var playback: PlaybackService {
-    let playback = PlaybackService(
+    PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
-      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: slots, downloads: slots, plays: events,
-      events: events, seller: billing, edges: fleet)
-    playback.heldEncode = encoding.heldEncode
-    return playback
+      hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
+      plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode)
   }
 
   fileprivate var delivery: DeliveryService {
     let keys = TitleKeys(session: StrongSession(session: session(of: "delivery")), entropy: world.entropy)
-    let licences = Licences(server: outside.keyServer, clock: world.clock) { [licensing, shelf] name in
+    let licences = Licences(server: outside.keyServer, clock: world.clock) { [takeDowns] name in
       guard let found = try await keys.key(named: name) else { return nil }
-      try await licensing.checkGoingOn(found.videoID, shelf: shelf)
+      try await takeDowns.check(found.videoID)
       return found
     }
     return DeliveryService(

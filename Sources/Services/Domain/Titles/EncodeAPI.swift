@@ -69,42 +69,82 @@ public struct TitleEncoding: APIObject {
   public var report: Report?
 
   public mutating func list(_ field: inout APIFields) {
-    let audio = EncodeFields.track + [RouteField("codec", .string), RouteField("bitrate", .integer, "In kbit/s.")]
     field("video_id", &videoID)
     field("job_id", &jobID, "The job that made it.")
     field("encoding_profile", &profile)
     field("manifests", &manifests)
     field("variants", &variants)
-    field("audio_tracks", &audioTracks, kind: .array(of: .object(audio)))
-    field("subtitle_tracks", &subtitleTracks, kind: .array(of: .object(EncodeFields.track)))
-    field("chapters", &chapters, EncodeFields.chapters.note, kind: EncodeFields.chapters.kind)
+    field("audio_tracks", &audioTracks, kind: .array(of: .object(EncodedAudioTrack.fields)))
+    field("subtitle_tracks", &subtitleTracks, kind: .array(of: .object(ListedTrack.fields)))
+    field("chapters", &chapters, ListedChapter.note, kind: .array(of: .object(ListedChapter.fields)))
     field("quality", &quality, QualityReport.note)
-    field("drm", &drm, kind: EncodeFields.drm)
+    field("drm", &drm, kind: .object(DRMAccess.fields))
     field("report", &report)
   }
 }
 
-/// What a viewer's manifest shares with `TitleEncoding`.
-public enum EncodeFields {
-  public static let chapters = RouteField(
-    "chapters",
-    .array(
-      of: .object([RouteField("title", .string), RouteField("from_ms", .integer), RouteField("to_ms", .integer)])),
-    isRequired: false, "The chapters of the source file.")
+/// An audio or subtitle track, as a viewer's manifest lists it.
+public struct ListedTrack: APIObject {
+  public static var blank: ListedTrack { ListedTrack() }
 
-  public static let drm = RouteField.Kind.object([
-    RouteField("type", .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue))),
-    RouteField("scheme", .oneOf(["cenc", "cbcs"])),
-    RouteField("license_url", .string, format: "uri", "A media URL: update it with each new media_pass."),
-    RouteField("certificate_url", .string, format: "uri", isRequired: false, "The FairPlay certificate."),
-    RouteField(
-      "hls_eme", .string, format: "uri", "HLS playlist for players that use the browser's EME, such as hls.js."),
-  ])
-  public static let track = [
-    RouteField("language", .string), RouteField("format", .string),
-    RouteField(
-      "kind", .string, isRequired: false,
-      "For subtitles: full, forced or sdh. For audio: main, original, commentary or description."),
-    RouteField("label", .string, isRequired: false), RouteField("is_default", .boolean, isRequired: false),
-  ]
+  public var language = ""
+  public var format = ""
+  public var kind: String?
+  public var label: String?
+  public var isDefault: Bool?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("language", &language)
+    field("format", &format)
+    field("kind", &kind, "For subtitles: full, forced or sdh. For audio: main, original, commentary or description.")
+    field("label", &label)
+    field("is_default", &isDefault)
+  }
+}
+
+private struct EncodedAudioTrack: APIObject {
+  static var blank: Self { Self() }
+  var track = ListedTrack()
+  var codec = ""
+  var bitrate = 0
+
+  mutating func list(_ field: inout APIFields) {
+    track.list(&field)
+    field("codec", &codec)
+    field("bitrate", &bitrate, "In kbit/s.")
+  }
+}
+
+public struct ListedChapter: APIObject {
+  public static let note = "The chapters of the source file."
+  public static var blank: ListedChapter { ListedChapter() }
+
+  public var title = ""
+  public var fromMilliseconds = 0
+  public var toMilliseconds = 0
+
+  public mutating func list(_ field: inout APIFields) {
+    field("title", &title)
+    field("from_ms", &fromMilliseconds)
+    field("to_ms", &toMilliseconds)
+  }
+}
+
+/// How a player gets the keys of an encrypted title.
+public struct DRMAccess: APIObject {
+  public static var blank: DRMAccess { DRMAccess() }
+
+  public var type = ""
+  public var scheme = ""
+  public var licenseURL = ""
+  public var certificateURL: String?
+  public var hlsEME = ""
+
+  public mutating func list(_ field: inout APIFields) {
+    field("type", &type, kind: .oneOf(["clearkey"] + DRMSystem.allCases.map(\.rawValue)))
+    field("scheme", &scheme, kind: .oneOf(["cenc", "cbcs"]))
+    field("license_url", &licenseURL, "A media URL: update it with each new media_pass.", format: "uri")
+    field("certificate_url", &certificateURL, "The FairPlay certificate.", format: "uri")
+    field("hls_eme", &hlsEME, "HLS playlist for players that use the browser's EME, such as hls.js.", format: "uri")
+  }
 }

@@ -16,7 +16,13 @@
 
 import Base
 
-public protocol APIObject: APIValue {
+/// What a route can answer with: an `APIObject`, or a document in its stored form.
+public protocol APIResponse: APIValue {
+  /// The schema. Without fields, it allows any.
+  static var fields: [RouteField] { get }
+}
+
+public protocol APIObject: APIResponse {
   /// The value that reading starts from. A field that the JSON lacks keeps what it has here.
   static var blank: Self { get }
   /// Names every field, in the order in which they are written.
@@ -28,9 +34,12 @@ public protocol APIObject: APIValue {
 extension APIObject {
   public mutating func validate(_ request: RequestValue) throws(Problem) {}
 
-  public var json: JSON {
+  public var json: JSON { .object(apiMembers) }
+
+  /// For adding to JSON that is already written.
+  public var apiMembers: [JSON.Member] {
     var copy = self
-    return .object(APIFields.members { copy.list(&$0) })
+    return APIFields.members { copy.list(&$0) }
   }
 
   /// The JSON without the fields that only responses have.
@@ -39,7 +48,6 @@ extension APIObject {
     return .object(copy.visit(.write(isRequest: true)).members)
   }
 
-  /// The schema of a response.
   public static var fields: [RouteField] { schema(isRequest: false) }
 
   /// Reads a response of any release. Unknown fields are ignored, as are values of another type.
@@ -51,7 +59,7 @@ extension APIObject {
   /// Reads a request. Unknown fields are refused.
   public init(request: RequestValue) throws(Problem) {
     self = .blank
-    try read(request.object(of: Self.schema(isRequest: true).map(\.name)))
+    try read(request.object(of: visit(.nameRequestFields).names))
   }
 
   /// Overwrites the fields that a request has, without looking for unknown ones.
@@ -76,6 +84,12 @@ extension APIObject {
   }
 }
 
+public struct EmptyObject: APIObject {
+  public static var blank: Self { Self() }
+
+  public func list(_ field: inout APIFields) {}
+}
+
 /// Visits the fields of an `APIObject` for one action.
 public struct APIFields {
   public enum Presence {
@@ -87,18 +101,30 @@ public struct APIFields {
     case nullable
     /// As `standard` in a response, and unknown in a request.
     case responseOnly
+    /// As `standard` in a request, and never in a response.
+    case requestOnly
   }
 
   fileprivate enum Action {
     case write(isRequest: Bool)
     case describe(isRequest: Bool)
+    case nameRequestFields
     case readResponse(JSON)
     case readRequest(RequestValue)
+
+    var isRequest: Bool {
+      switch self {
+      case .write(let isRequest), .describe(let isRequest): isRequest
+      case .nameRequestFields, .readRequest: true
+      case .readResponse: false
+      }
+    }
   }
 
   fileprivate let action: Action
   fileprivate var members: [JSON.Member] = []
   fileprivate var schema: [RouteField] = []
+  fileprivate var names: [String] = []
   /// The first field of a request that was refused.
   fileprivate var problem: Problem?
 
@@ -114,24 +140,26 @@ public struct APIFields {
   ///   - kind: the schema, if it is narrower than the type's.
   ///   - read: reads the field of a request, if it has other limits than the type's. It throws a `Problem`.
   public mutating func callAsFunction<Value: APIValue>(
-    _ name: String, _ value: inout Value, _ note: String = "", presence: Presence = .standard,
-    kind: RouteField.Kind? = nil, format: String? = nil, read: ((RequestValue) throws -> Value)? = nil
+    _ name: String, _ value: inout Value, _ note: @autoclosure () -> String = "", presence: Presence = .standard,
+    kind: @autoclosure () -> RouteField.Kind? = nil, format: String? = nil,
+    read: ((RequestValue) throws -> Value)? = nil
   ) {
+    if presence == (action.isRequest ? .responseOnly : .requestOnly) { return }
     let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
     switch action {
-    case .write(let isRequest):
-      if isRequest, presence == .responseOnly { return }
+    case .write:
       let json = value.apiJSON
       if json != .null || presence == .nullable { members.append(JSON.Member(name, json)) }
     case .describe(let isRequest):
-      if isRequest, presence == .responseOnly { return }
-      let plain = kind ?? Value.apiKind(isRequest: isRequest)
+      let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain
-      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note))
+      schema.append(RouteField(name, shown, format: format ?? Value.apiFormat, isRequired: !mayBeAbsent, note()))
+    case .nameRequestFields:
+      names.append(name)
     case .readResponse(let json):
       if let member = json[name], let found = Value.apiValue(member) { value = found }
     case .readRequest(let request):
-      guard problem == nil, presence != .responseOnly else { return }
+      guard problem == nil else { return }
       if mayBeAbsent || Value.isAPIOptional, request.optional(name) == nil { return }
       do {
         if let read { value = try read(request[name]) } else { value = try Value(request: request[name]) }
@@ -140,13 +168,26 @@ public struct APIFields {
       }
     }
   }
+
+  /// Declares the `profile_id` of a request whose handler gets it as `WebRequest.profile`.
+  public mutating func profileID() {
+    var id = UUID.blank
+    self("profile_id", &id, "The viewer's profile.")
+  }
+
+  public mutating func nextCursor(_ cursor: inout String?) {
+    self("next_cursor", &cursor, "Cursor for the next page. Absent on the last page.")
+  }
 }
 
 extension RouteBody {
+  /// A JSON object that has no fixed fields, or whose fields another system defines.
+  public static let freeForm = RouteBody.json([])
+
   public static func request(_ type: (some APIObject).Type) -> RouteBody { .json(type.schema(isRequest: true)) }
-  public static func response(_ type: (some APIObject).Type) -> RouteBody { .json(type.fields) }
+  public static func response(_ type: (some APIResponse).Type) -> RouteBody { .json(type.fields) }
 }
 
 extension WebResponse {
-  public init(_ object: some APIObject, status: Int = 200) { self.init(status, json: object.json) }
+  public init(_ object: some APIResponse, status: Int = 200) { self.init(status, json: object.apiJSON) }
 }

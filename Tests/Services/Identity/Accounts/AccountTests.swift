@@ -1,23 +1,28 @@
 // From signing up to the last stream, over the query engine and the operators' schema.
 
 import Access
+import AccountRecords
 import Base
 import Crypto
 import HTTP
+import Media
 import Query
 import ServicesSchema
 import TestStore
 import TestWeb
 import TestWorld
 import Testing
+import Titles
 import World
 
 @testable import Accounts
+@testable import Slots
 @testable import Web
 
 final class Letterbox: Mailer {
   var letters: [Letter] = []
   var refused = 0
+  var isPaused = false
   var failure: MailFailure?
   func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
     if failure == nil { letters.append(letter) } else { refused += 1 }
@@ -32,7 +37,9 @@ final class Letterbox: Mailer {
 
 final class AccountBed {
   let letterbox = Letterbox()
-  var post: Post
+  let strong: StrongSession
+  let available: AvailableSession
+  let passwords: Passwords
   let bed: TestBed
   let site: Site
   let others = OtherServices()
@@ -53,21 +60,26 @@ final class AccountBed {
     }
     let runner = EngineRunner(engine: bed.engine)
     let session = Session(runner: runner, principal: .service("accounts"))
-    let signOuts = SignOutList(session: session, clock: loop.clock)
+    let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
     let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: loop.world.entropy)
-    let leases = StreamLeases(session: StrongSession(session: session), secrets: SecretRing(Site.secret), clock: clock)
-    streams = Streams(store: store, leases: leases, clock: loop.clock)
+    strong = StrongSession(session: session)
+    available = AvailableSession(session: session, clock: loop.clock)
+    let secrets = SecretRing(Site.secret)
+    streams = Streams(
+      store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
+      session: strong, seller: nil, takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock)),
+      addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
-    var passwords = PasswordChecker.Configuration()
-    passwords.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
-    post = Post(mailer: letterbox, site: "https://marquee.example")
+    var cheap = PasswordChecker.Configuration()
+    cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
+    passwords = Passwords(store: store, world: loop.world, configuration: cheap)
+    let post = Post(mailer: letterbox, site: "https://marquee.example") { [letterbox] in letterbox.isPaused }
     let others = others
     service = AccountService(
-      session: session, available: AvailableSession(session: session, clock: loop.clock), store: store,
+      strong: strong, available: available, store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
-      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
-      mediaPass: { "pass of \($0.id)" })
+      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false })
     var isCutOff = { false }
     var options = DispatcherOptions()
     options.repeated = RepeatedRequests(
@@ -94,13 +106,15 @@ final class AccountBed {
   func anotherStore() -> AccountStore {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("accounts"))
     return AccountStore(
-      session: StrongSession(session: session), signOuts: SignOutList(session: session, clock: clock),
+      session: StrongSession(session: session),
+      signOuts: SignOutList(session: session, clock: clock, isAlone: { false }, isReliable: { true }),
       entropy: site.loop.world.entropy)
   }
 
   /// What the node does every few seconds.
   func deliver() throws {
-    try site.loop.run { try await self.service.emailJob(self.post).runOnce(in: self.site.loop.world) }
+    let job = try #require(service.jobs.first { $0.name == "send_email" })
+    try site.loop.run { try await job.runOnce(in: self.site.loop.world) }
   }
 
   func signUp(_ email: String = "ada@example.org") throws -> SiteAnswer {
@@ -255,12 +269,13 @@ final class AccountBed {
     #expect(try devices().count == 4)
     // Many at once, of one device.
     let request = try SignInRequest(
-      RequestValue(JSON(parsing: #"{"email":"ada@example.org","password":"analytical engine","esn":"PHONE-1"}"#)))
+      request: RequestValue(
+        JSON(parsing: #"{"email":"ada@example.org","password":"analytical engine","esn":"PHONE-1"}"#)))
     let service = bed.service
     let world = bed.site.loop.world
     let ways = (0..<4).map { (number: UInt8) in
       let ids = RequestIDs(time: world.timeUUIDs.next(), seed: [number])
-      return world.start { try await service.signIn(request, ids, from: "here") }
+      return world.start { try await service.registration.signIn(request, ids, from: "here") }
     }
     bed.site.loop.drain()
     for way in ways { _ = try way.get() }
