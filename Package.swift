@@ -139,9 +139,14 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
     tests: ["TestWorld"]),
+  Module("Sources/Services/Domain/AccountRecords", imports: ["Base", "Query", "Web", "World"], tests: nil),
   Module(
-    "Sources/Services/Identity/Accounts", imports: ["Access", "Base", "Crypto", "ICU", "Query", "Web", "World"],
-    tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    "Sources/Services/Domain/Slots",
+    imports: ["AccountRecords", "Base", "Crypto", "Media", "Query", "Titles", "Web", "World"], tests: nil),
+  Module(
+    "Sources/Services/Identity/Accounts",
+    imports: ["Access", "AccountRecords", "Base", "Crypto", "ICU", "Query", "Slots", "Web", "World"],
+    tests: ["HTTP", "Media", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
   Module("Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Web"], tests: ["ServicesSchema"]),
   Module(
     "Sources/Services/Commerce/Payments", imports: ["Base", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
@@ -188,7 +193,8 @@ let modules: [Module] = [
     ], tests: ["HTTP", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
-    "Sources/Services/Streaming/Playback", imports: ["Base", "Media", "Query", "Titles", "Web", "World"],
+    "Sources/Services/Streaming/Playback",
+    imports: ["AccountRecords", "Base", "Media", "Query", "Slots", "Titles", "Web", "World"],
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
@@ -223,9 +229,9 @@ let modules: [Module] = [
   Module(
     "Sources/Platform",
     imports: [
-      "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles", "Crypto", "Delivery",
-      "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media", "MediaStore", "Pages",
-      "Playback", "Query", "Titles", "Training", "Web", "World",
+      "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
+      "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
+      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",
@@ -260,7 +266,8 @@ let modules: [Module] = [
       "Catalog", "CatalogFiles",
       "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Fleet", "Frames", "KeyServer",
       "Ledger", "Licensing", "Loop", "Media", "MediaLibrary", "MediaStore", "Migration", "Node", "Placement",
-      "Platform", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles",
+      "Platform", "Playback", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage",
+      "Text", "Titles",
       "Web", "Workloads", "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),

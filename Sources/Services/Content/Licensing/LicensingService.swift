@@ -33,15 +33,6 @@ public final class LicensingService {
 
   // MARK: Asking
 
-  /// A stream ends when its title is taken down, but not because a window closes.
-  /// An episode ends with its series too.
-  public func checkGoingOn(_ videoID: String, shelf: Shelf) async throws {
-    for id in [videoID, shelf.series(of: videoID)].compactMap(\.self) {
-      let rights = try await session.readCommitted(LicenceTable.rights(of: id))
-      if rights.takeDown != nil { throw LicenceRefusal.takenDown }
-    }
-  }
-
   func rights(of videoID: String) async throws(QueryFailure) -> TitleRights {
     try await session.read(LicenceTable.rights(of: videoID))
   }

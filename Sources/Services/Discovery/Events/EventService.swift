@@ -73,8 +73,6 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
     try await popularity.plays(inHours: hours)
   }
 
-  public var eventFields: [RouteField] { EventBatch.fields }
-
   public func saveEvents(of request: WebRequest) async throws {
     var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {

@@ -3,6 +3,7 @@
 import Base
 import Codec
 import Query
+import Titles
 import Web
 import World
 

@@ -7,6 +7,7 @@
 
 import Base
 import Query
+import Titles
 import Web
 import World
 
@@ -14,7 +15,7 @@ import World
 struct Hour: Hashable, Comparable, Sendable {
   static let milliseconds: Int64 = 3_600_000
   /// Nothing is counted for an hour that is longer ago.
-  static let maxLate: Int64 = 24
+  static let maxLate = EventBatch.maxAgeHours
 
   /// Since 1970.
   var number: Int64

@@ -24,8 +24,6 @@ public protocol PlayCounter: AnyObject {
 
 /// Takes the events that come with a player's heartbeat.
 public protocol PlayerEventSink: AnyObject {
-  /// Those of a body with events.
-  var eventFields: [RouteField] { get }
   /// - Throws: 400 if they are malformed.
   func saveEvents(of request: WebRequest) async throws
 }

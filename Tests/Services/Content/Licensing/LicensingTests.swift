@@ -61,13 +61,18 @@ import Web
     #expect(try refusal(country: "FR") == nil)
   }
 
+  private func checkTakeDown(_ videoID: String, shelf: Shelf) async throws {
+    let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("licensing"))
+    try await TakeDowns(session: StrongSession(session: session), shelf: shelf).check(videoID)
+  }
+
   @Test func aSeriesCanBeTakenDown() throws {
     #expect(bed.error("INSERT INTO marquee.videos (video_id, type) VALUES ('80100172', 'series')") == "")
     #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
     let shelf = Shelf(clock: site.loop.clock)
     shelf.link("pilot", to: "80100172")
     #expect(throws: LicenceRefusal.takenDown) {
-      try site.loop.run { try await self.service.checkGoingOn("pilot", shelf: shelf) }
+      try site.loop.run { try await self.checkTakeDown("pilot", shelf: shelf) }
     }
   }
 
@@ -77,7 +82,7 @@ import Web
     #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
     #expect(try refusal(country: "GB") == .takenDown)
     #expect(throws: LicenceRefusal.takenDown) {
-      try site.loop.run { try await self.service.checkGoingOn("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
+      try site.loop.run { try await self.checkTakeDown("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
     }
     #expect(try ask(.get, "").json?["taken_down_why"] == "a court's order")
     #expect(try ask(.delete, "/take-down").status == 204)
@@ -85,7 +90,7 @@ import Web
     // What has ended may be seen to its end by who has begun.
     #expect(try ask(.post, "/windows", #"{"ends_at_ms":1}"#).status == 201)
     #expect(try refusal(country: "GB") == .ended)
-    try site.loop.run { try await self.service.checkGoingOn("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
+    try site.loop.run { try await self.checkTakeDown("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
   }
 
   @Test(arguments: [

@@ -27,7 +27,6 @@ extension StreamSlots {
 }
 
 final class NoEvents: PlayerEventSink {
-  let eventFields: [RouteField] = []
   func saveEvents(of request: WebRequest) async throws { throw Problem.notFound() }
 }
 
