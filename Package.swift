@@ -241,6 +241,7 @@ let modules: [Module] = [
     ], tests: ["Crypto", "TestWeb", "TestWorld"]),
   Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
   Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
+  Module("Cluster/Simulation/TestWorld", imports: ["Base", "World"], tests: nil),
   Module("Cluster/Simulation/Checkers", imports: ["Base"]),
   Module(
     "Cluster/Simulation/Workloads",
@@ -264,7 +265,6 @@ let modules: [Module] = [
       "Web", "Workloads", "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),
-  Module("Tests/TestWorld", imports: ["Base", "World"], tests: nil),
   Module(
     "Tests/TestStore",
     imports: ["Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "TestWorld", "World"],

@@ -22,7 +22,7 @@ struct Ban {
 }
 
 /// Where the nodes' own code stands.
-let nodeFolders = ["Sources/", "Cluster/Simulation/Simulator/"]
+let nodeFolders = ["Sources/", "Cluster/Simulation/Simulator/", "Cluster/Simulation/TestWorld/"]
 let allFolders = ["Sources/", "Cluster/", "Tests/", "Tools/"]
 
 /// Rooms on the path of a CQL request: bytes, core, directives; nothing suspends there.
