@@ -39,7 +39,7 @@ public final class HomeService: PlayCounter {
   let recommender: () -> (version: Int64, recommender: Recommender)?
   private let session: AvailableSession
   private let world: World
-  private var visitors = S3FIFO<UUID, Visitor>(maxBytes: maxCacheBytes, ghosts: 16_384)
+  private var visitors = S3FIFO<UUID, Visitor>()
   private var rankings = Rankings()
   private var ranked: (shelf: Int, isWhole: Bool, at: Instant)?
   private var common = BoundedCache<Viewer, CommonRows>(capacity: 512)
@@ -76,7 +76,7 @@ public final class HomeService: PlayCounter {
   public var gauges: [ServiceGauge] {
     [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
       ServiceGauge("home_pages_total", "Home pages built, by cache outcome.", $1, label: ("made", $0))
-    } + [ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", visitors.bytes)]
+    } + [ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", Int(visitors.usedBytes))]
   }
 
   // MARK: A request
@@ -138,7 +138,8 @@ public final class HomeService: PlayCounter {
       visitor.personal = rowMaker(for: visitor).make()
       visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
     }
-    visitors.set(profileID, visitor, bytes: 512 + visitor.taste.byteCount + visitor.personal.byteCount)
+    visitors.set(profileID, visitor, bytes: Int64(512 + visitor.taste.byteCount + visitor.personal.byteCount))
+    visitors.evict(downTo: Int64(Self.maxCacheBytes))
   }
 
   func rowMaker(for visitor: Visitor) -> RowMaker {
@@ -178,7 +179,10 @@ public final class HomeService: PlayCounter {
 
   /// A new recommender makes all rows old. Those of profiles that have come more than once are made off-peak.
   private func prepare(_ round: JobRound) async throws {
-    if expectedFor != recommender()?.version { (expected, expectedFor) = (visitors.regulars, recommender()?.version) }
+    if expectedFor != recommender()?.version {
+      expected = visitors.reusedKeys
+      expectedFor = recommender()?.version
+    }
     let spare = Self.quietPages - counts.lately
     counts.lately = 0
     for _ in 0..<min(max(0, spare), expected.count) {

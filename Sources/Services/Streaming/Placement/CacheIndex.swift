@@ -1,22 +1,24 @@
 // What an edge's cache holds, and what it evicts next. Planned entries are protected. The others share the remaining
 // space under S3-FIFO.
 
+import Base
+
 public struct CacheIndex<Key: Hashable> {
   public private(set) var capacityBytes: Int64
   public private(set) var protectedBytes: Int64 = 0
   private var protected: [Key: Int64] = [:]
-  private var others = S3FIFO<Key>()
+  private var others = S3FIFO<Key, Void>()
 
   public init(capacityBytes: Int64) { self.capacityBytes = capacityBytes }
 
   public var usedBytes: Int64 { protectedBytes + others.usedBytes }
 
-  public func contains(_ key: Key) -> Bool { protected[key] != nil || others.contains(key) }
+  public func contains(_ key: Key) -> Bool { protected[key] != nil || others.peek(key) != nil }
 
   /// Counts a hit.
   /// - Returns: whether the key is present.
   @discardableResult
-  public mutating func use(_ key: Key) -> Bool { protected[key] != nil || others.use(key) }
+  public mutating func use(_ key: Key) -> Bool { protected[key] != nil || others.get(key) != nil }
 
   /// Some space always stays unprotected, for what is fetched on demand.
   public func canProtect(_ bytes: Int64) -> Bool { protectedBytes + bytes <= capacityBytes - capacityBytes / 50 }
@@ -41,7 +43,7 @@ public struct CacheIndex<Key: Hashable> {
       guard let bytes = former.removeValue(forKey: key) ?? others.remove(key) else { continue }
       place(key, bytes: bytes, isProtected: true)
     }
-    for (key, bytes) in former.sorted(by: { $0.key < $1.key }) { others.insert(key, bytes: bytes) }
+    for (key, bytes) in former.sorted(by: { $0.key < $1.key }) { others.set(key, (), bytes: bytes) }
   }
 
   /// Changes the capacity. Protected entries above it stay until `protect(only:)` releases them.
@@ -60,14 +62,10 @@ public struct CacheIndex<Key: Hashable> {
   }
 
   private mutating func place(_ key: Key, bytes: Int64, isProtected: Bool) {
-    guard isProtected, canProtect(bytes) else { return others.insert(key, bytes: bytes) }
+    guard isProtected, canProtect(bytes) else { return others.set(key, (), bytes: bytes) }
     protected[key] = bytes
     protectedBytes += bytes
   }
 
-  private mutating func evict(downTo bytes: Int64) -> [Key] {
-    var evicted: [Key] = []
-    while usedBytes > bytes, let key = others.evict() { evicted.append(key) }
-    return evicted
-  }
+  private mutating func evict(downTo bytes: Int64) -> [Key] { others.evict(downTo: bytes - protectedBytes) }
 }

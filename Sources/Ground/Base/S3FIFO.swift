@@ -1,9 +1,10 @@
 // S3-FIFO eviction (J. Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023). A new entry waits in
-// a small queue, and moves to the main queue only if it is used again. So a title that one viewer plays once does not
-// push out those that many play.
+// a small queue, and moves to the main queue only if it is used again. So keys that are used once do not
+// push out those that are used often.
 
-struct S3FIFO<Key: Hashable> {
+public struct S3FIFO<Key: Hashable, Value> {
   private struct Entry {
+    var value: Value
     var bytes: Int64
     var ticket: UInt32
     var uses: UInt8 = 0
@@ -16,6 +17,7 @@ struct S3FIFO<Key: Hashable> {
     private var head = 0
 
     var count: Int { items.count - head }
+    var waiting: ArraySlice<(key: Key, ticket: UInt32)> { items[head...] }
 
     mutating func push(_ key: Key, _ ticket: UInt32) { items.append((key, ticket)) }
 
@@ -31,14 +33,14 @@ struct S3FIFO<Key: Hashable> {
     }
 
     mutating func keep(where isCurrent: (Key, UInt32) -> Bool) {
-      items = items[head...].filter { isCurrent($0.key, $0.ticket) }
+      items = waiting.filter { isCurrent($0.key, $0.ticket) }
       head = 0
     }
   }
 
   private static var maxUses: UInt8 { 3 }
 
-  private(set) var usedBytes: Int64 = 0
+  public private(set) var usedBytes: Int64 = 0
   private var smallBytes: Int64 = 0
   private var entries: [Key: Entry] = [:]
   private var small = Queue()
@@ -48,28 +50,38 @@ struct S3FIFO<Key: Hashable> {
   private var ghostOrder = Queue()
   private var lastTicket: UInt32 = 0
 
-  func contains(_ key: Key) -> Bool { entries[key] != nil }
+  public init() {}
 
-  /// - Returns: whether the key is present.
-  mutating func use(_ key: Key) -> Bool {
-    guard let index = entries.index(forKey: key) else { return false }
-    entries.values[index].uses = min(Self.maxUses, entries.values[index].uses + 1)
-    return true
+  /// The keys that were used again, those of the main queue first.
+  public var reusedKeys: [Key] {
+    let current = (main.waiting + small.waiting).filter { key, ticket in
+      guard let entry = entries[key], entry.ticket == ticket else { return false }
+      return entry.isInMain || entry.uses > 0
+    }
+    return current.map(\.key)
   }
 
-  /// - Parameter key: must not be present.
-  mutating func insert(_ key: Key, bytes: Int64) {
-    lastTicket &+= 1
-    let isInMain = ghosts.removeValue(forKey: key) != nil
-    entries[key] = Entry(bytes: bytes, ticket: lastTicket, isInMain: isInMain)
+  /// Does not count as a use.
+  public func peek(_ key: Key) -> Value? { entries[key]?.value }
+
+  public mutating func get(_ key: Key) -> Value? {
+    guard let index = entries.index(forKey: key) else { return nil }
+    entries.values[index].uses = min(Self.maxUses, entries.values[index].uses + 1)
+    return entries.values[index].value
+  }
+
+  /// Adds an entry, or replaces one without moving it. It evicts nothing.
+  public mutating func set(_ key: Key, _ value: Value, bytes: Int64) {
+    var entry = take(key) ?? enqueue(key, value)
+    entry.value = value
+    entry.bytes = bytes
+    entries[key] = entry
     usedBytes += bytes
-    if isInMain { return main.push(key, lastTicket) }
-    smallBytes += bytes
-    small.push(key, lastTicket)
+    if !entry.isInMain { smallBytes += bytes }
   }
 
   /// - Returns: the entry's size; nil if it was not present.
-  mutating func remove(_ key: Key) -> Int64? {
+  public mutating func remove(_ key: Key) -> Int64? {
     guard let entry = take(key) else { return nil }
     if small.count + main.count > 2 * entries.count + 64 {
       small.keep { [entries] in entries[$0]?.ticket == $1 }
@@ -78,8 +90,23 @@ struct S3FIFO<Key: Hashable> {
     return entry.bytes
   }
 
-  /// Removes the least valuable entry; nil if there is none.
-  mutating func evict() -> Key? {
+  /// Removes the least valuable entries until the others fit.
+  /// - Returns: their keys.
+  @discardableResult
+  public mutating func evict(downTo bytes: Int64) -> [Key] {
+    var evicted: [Key] = []
+    while usedBytes > bytes, let key = evictOne() { evicted.append(key) }
+    return evicted
+  }
+
+  private mutating func enqueue(_ key: Key, _ value: Value) -> Entry {
+    lastTicket &+= 1
+    let isInMain = ghosts.removeValue(forKey: key) != nil
+    if isInMain { main.push(key, lastTicket) } else { small.push(key, lastTicket) }
+    return Entry(value: value, bytes: 0, ticket: lastTicket, isInMain: isInMain)
+  }
+
+  private mutating func evictOne() -> Key? {
     while !entries.isEmpty {
       let isFromSmall = main.count == 0 || (small.count > 0 && smallBytes * 10 >= usedBytes)
       guard let (key, ticket) = isFromSmall ? small.pop() : main.pop() else { return nil }
