@@ -1,7 +1,7 @@
 // HTTP's dates (RFC 9110 section 5.6.7): one form is written, the same one is read. The two obsolete forms are
 // not read: a condition with such a date is ignored, which only costs the client a full answer.
-//
-// Civil dates from days: the algorithm of Hinnant's "chrono-compatible low-level date algorithms".
+
+import Base
 
 /// Times of day as HTTP and JSON write them, from seconds since the Unix epoch.
 public enum HTTPDate {
@@ -14,11 +14,9 @@ public enum HTTPDate {
   public static func format(_ seconds: Int64) -> String {
     let seconds = min(max(0, seconds), latestSeconds)
     let day = seconds / 86_400
-    let (year, month, dayOfMonth) = civil(day)
-    let time = seconds % 86_400
-    let clock = [time / 3600, time / 60 % 60, time % 60].map { twoDigits($0) }.joined(separator: ":")
-    let yearText = String(repeating: "0", count: 4 - String(year).count) + String(year)
-    return "\(days[Int(day % 7)]), \(twoDigits(dayOfMonth)) \(months[Int(month) - 1]) \(yearText) \(clock) GMT"
+    let (year, month, dayOfMonth) = CivilTime.date(days: day)
+    let date = "\(CivilTime.padded(dayOfMonth, 2)) \(months[Int(month) - 1]) \(year)"
+    return "\(days[Int(day % 7)]), \(date) \(CivilTime.clock(seconds % 86_400)) GMT"
   }
 
   /// Seconds since the epoch; nil for anything but the form above.
@@ -33,7 +31,8 @@ public enum HTTPDate {
     guard clock.count == 3, let hour = digits(clock[0], 2), let minute = digits(clock[1], 2),
       let second = digits(clock[2], 2), hour < 24, minute < 60, second <= 60, (1...31).contains(day), year >= 1970
     else { return nil }
-    let seconds = daysFromCivil(year, Int64(month) + 1, day) * 86_400 + hour * 3600 + minute * 60 + second
+    let midnight = CivilTime.days(year: year, month: Int64(month) + 1, day: day) * 86_400
+    let seconds = midnight + hour * 3600 + minute * 60 + second
     guard second == 60 || format(seconds) == text else { return nil }
     return seconds
   }
@@ -41,27 +40,5 @@ public enum HTTPDate {
   private static func digits(_ text: String, _ count: Int) -> Int64? {
     guard text.utf8.count == count, text.utf8.allSatisfy(\.isASCIIDigit) else { return nil }
     return Int64(text)
-  }
-
-  private static func twoDigits(_ value: Int64) -> String { value < 10 ? "0\(value)" : "\(value)" }
-
-  private static func civil(_ day: Int64) -> (year: Int64, month: Int64, day: Int64) {
-    let shifted = day + 719_468
-    let era = shifted / 146_097
-    let dayOfEra = shifted % 146_097
-    let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let marchMonth = (5 * dayOfYear + 2) / 153
-    let month = marchMonth < 10 ? marchMonth + 3 : marchMonth - 9
-    return (yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * marchMonth + 2) / 5 + 1)
-  }
-
-  private static func daysFromCivil(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-    let shiftedYear = month <= 2 ? year - 1 : year
-    let era = shiftedYear / 400
-    let yearOfEra = shiftedYear % 400
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
-    return era * 146_097 + dayOfEra - 719_468
   }
 }

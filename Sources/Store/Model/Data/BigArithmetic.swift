@@ -210,35 +210,3 @@ extension BigInteger {
     return BigInteger(isNegative: false, limbs: result)
   }
 }
-
-extension CQLDuration {
-  /// A timestamp's milliseconds moved by this duration, months first, as a calendar has them; nil out of range.
-  public func added(toMilliseconds start: Int64, isBackwards: Bool = false) -> Int64? {
-    let sign: Int64 = isBackwards ? -1 : 1
-    let (days, clock) = CivilTime.floorDivide(start, by: CivilTime.millisecondsPerDay)
-    guard let moved = Self.days(days, plusMonths: sign * Int64(months)) else { return nil }
-    let (whole, overflow) = (moved + sign * Int64(self.days)).multipliedReportingOverflow(
-      by: CivilTime.millisecondsPerDay)
-    let (sum, carry) = whole.addingReportingOverflow(clock + sign * (nanoseconds / 1_000_000))
-    return overflow || carry ? nil : sum
-  }
-
-  /// The same of days since 1970; nil out of range.
-  public func added(toDays start: Int32, isBackwards: Bool = false) -> Int32? {
-    let sign: Int64 = isBackwards ? -1 : 1
-    guard let moved = Self.days(Int64(start), plusMonths: sign * Int64(months)) else { return nil }
-    return Int32(exactly: moved + sign * Int64(days))
-  }
-
-  private static func days(_ days: Int64, plusMonths months: Int64) -> Int64? {
-    if months == 0 { return days }
-    let date = CivilTime.date(days: days)
-    let (years, month) = CivilTime.floorDivide(date.month - 1 + months, by: 12)
-    let year = date.year + years
-    guard abs(year) < 300_000_000 else { return nil }
-    // The last of a shorter month.
-    var day = date.day
-    while !CivilTime.isValid(year: year, month: month + 1, day: day), day > 28 { day -= 1 }
-    return CivilTime.days(year: year, month: month + 1, day: day)
-  }
-}

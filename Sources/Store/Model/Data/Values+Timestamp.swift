@@ -3,6 +3,8 @@
 // (24 is not 2024); of a month that has no such day it is the last. Years beyond 9999 and before 1 have a sign here, as
 // they are shown.
 
+import Base
+
 extension TimeScanner {
   /// 9999-12-31.
   private static let lastOfFourDigits = CivilTime.days(year: 9999, month: 12, day: 31)
