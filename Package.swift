@@ -80,7 +80,7 @@ let modules: [Module] = [
   Module("Sources/Ground/Codec", imports: ["Base", "CLZ4", "CSnappy", "CXXHash", "CZ", "CZstd"]),
   Module("Sources/Ground/XML", imports: ["CExpat"]),
   Module("Sources/Ground/Text", imports: ["CUchardet"]),
-  Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CExpat", "CZip", "Text"], system: ["Glibc"]),
+  Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CZip", "Text", "XML"], system: ["Glibc"]),
   Module("Sources/Ground/ICU", imports: ["CICU"], system: ["Synchronization"]),
   Module(
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),

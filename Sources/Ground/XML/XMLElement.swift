@@ -1,6 +1,4 @@
-// XML as a tree, read by expat. A document type is refused: without one there are no entities to expand or to fetch.
-
-import CExpat
+// XML as a tree.
 
 public struct XMLElement: Equatable, Sendable {
   public struct Unreadable: Error, CustomStringConvertible {
@@ -26,55 +24,38 @@ public struct XMLElement: Equatable, Sendable {
   }
 }
 
-private final class Reader {
+private final class Reader: XMLHandler {
   private static let maxDepth = 16
 
   private var open: [XMLElement] = []
   private var depth = 0
   private var root: XMLElement?
-  private var stop = {}
-
-  private static func of(_ data: UnsafeMutableRawPointer?) -> Reader? {
-    unsafe data.map { unsafe Unmanaged<Reader>.fromOpaque($0).takeUnretainedValue() }
-  }
 
   func read(_ bytes: [UInt8]) throws(XMLElement.Unreadable) -> XMLElement {
-    guard let parser = unsafe XML_ParserCreate(nil) else { throw .init(description: "out of memory while parsing XML") }
-    defer { unsafe XML_ParserFree(parser) }
-    stop = { _ = unsafe XML_StopParser(parser, 0) }
-    unsafe XML_SetUserData(parser, Unmanaged.passUnretained(self).toOpaque())
-    unsafe XML_SetStartDoctypeDeclHandler(parser) { data, _, _, _, _ in unsafe Reader.of(data)?.stop() }
-    unsafe XML_SetStartElementHandler(parser) { data, name, attributes in
-      var words: [String] = []
-      while let word = unsafe attributes?[words.count] { words.append(unsafe String(cString: word)) }
-      unsafe Reader.of(data)?.begin(name.map { unsafe String(cString: $0) } ?? "", attributes: words)
+    var problem = "no element found"
+    do throws(XMLParser.Failure) { try XMLParser(handler: self).parse(bytes[...], isLast: true) } catch {
+      switch error {
+      case .refused: problem = "a DOCTYPE declaration is not allowed: remove it"
+      case .malformed(let line, let reason): problem = "line \(line): \(reason)"
+      }
     }
-    unsafe XML_SetEndElementHandler(parser) { data, _ in unsafe Reader.of(data)?.end() }
-    unsafe XML_SetCharacterDataHandler(parser) { data, start, count in
-      let text = unsafe String(decoding: UnsafeRawBufferPointer(start: start, count: Int(count)), as: UTF8.self)
-      unsafe Reader.of(data)?.take(text)
-    }
-    _ = unsafe XML_Parse(parser, bytes.map { CChar(truncatingIfNeeded: $0) }, Int32(clamping: bytes.count), 1)
-    if let root { return root }
-    let code = unsafe XML_GetErrorCode(parser)
-    if code == XML_ERROR_ABORTED { throw .init(description: "a DOCTYPE declaration is not allowed: remove it") }
-    let line = unsafe cexpat_line_number(parser)
-    throw .init(description: "line \(line): \(unsafe String(cString: XML_ErrorString(code)))")
+    guard let root else { throw .init(description: problem) }
+    return root
   }
 
-  /// - Parameter attributes: names and values in turns.
-  private func begin(_ name: String, attributes: [String]) {
+  func start(_ name: String, attributes: [XMLAttribute]) -> Bool {
     depth += 1
-    guard depth <= Self.maxDepth else { return }
+    guard depth <= Self.maxDepth else { return true }
     var element = XMLElement(name: String(name.split(separator: ":").last ?? ""))
-    for at in stride(from: 1, to: attributes.count, by: 2) { element.attributes[attributes[at - 1]] = attributes[at] }
+    for (name, value) in attributes { element.attributes[name] = value }
     element.textOffset = open.last?.text.utf8.count ?? 0
     open.append(element)
+    return true
   }
 
-  private func take(_ text: String) { if depth == open.count, depth > 0 { open[depth - 1].text += text } }
+  func append(_ text: String) { if depth == open.count, depth > 0 { open[depth - 1].text += text } }
 
-  private func end() {
+  func end(_ name: String) {
     depth -= 1
     guard depth < open.count, let element = open.popLast() else { return }
     if open.isEmpty { root = element } else { open[open.count - 1].children.append(element) }
