@@ -85,7 +85,7 @@ let modules: [Module] = [
   Module(
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module("Sources/Store/Model/Data", imports: ["Base", "CZones", "ICU", "Ring"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "ICU", "Ring"]),
   Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
   Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),
@@ -321,6 +321,7 @@ let libraries: [Target] = [
   .target(
     name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
+  .systemLibrary(name: "CGMP", path: "Sources/Libraries/System/CGMP", providers: [.apt(["libgmp-dev"])]),
   .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(

@@ -12,12 +12,12 @@ public enum NumberFunction: String, Sendable { case exp, log, log10, round }
 
 extension BigArithmetic {
   private static let precision = 32
-  /// Limbs of 32 bits behind the point.
-  private static let pointLimbs = 10
-  private static let one = BigInteger(isNegative: false, limbs: [UInt32](repeating: 0, count: pointLimbs) + [1])
-  private static let ln2 = artanh(quotient(1, 3)).times(small(2))
+  /// Bits behind the point.
+  private static let pointBits = 320
+  private static let one = BigInteger(1).timesPowerOfTwo(pointBits)
+  private static let ln2 = artanh(quotient(1, 3)).times(2)
   /// 10 is 8 times 1.25.
-  private static let ln10 = ln2.times(small(3)).plus(artanh(quotient(1, 9)).times(small(2)))
+  private static let ln10 = ln2.times(3).plus(artanh(quotient(1, 9)).times(2))
 
   /// - Parameter bytes: a serialized value of `type`, which is varint or decimal; so is the result.
   /// - Throws: for what has no logarithm, and for what is too long.
@@ -26,9 +26,7 @@ extension BigArithmetic {
     let isWhole = type == .varint
     let number =
       isWhole ? BigDecimal(unscaled: BigInteger(twosComplement: bytes), scale: 0) : BigDecimal(serialized: bytes)
-    guard number.unscaled.limbs.count <= maxLimbs else {
-      throw ValueError("A number has too many digits for this operation")
-    }
+    try check(number.unscaled)
     let result: BigDecimal
     switch function {
     case .exp: result = try exponential(of: number)
@@ -48,17 +46,15 @@ extension BigArithmetic {
   private static func rounded(_ number: BigDecimal) throws(ValueError) -> BigDecimal {
     if number.scale <= 0 { return BigDecimal(unscaled: try number.whole(), scale: 0) }
     // Halves go away from zero.
-    let half = BigDecimal(unscaled: BigInteger(isNegative: number.unscaled.isNegative, limbs: [5]), scale: 1)
-    guard Int64(number.scale) <= maxScaleSpan else {
-      return BigDecimal(unscaled: BigInteger(isNegative: false, limbs: []), scale: 0)
-    }
+    let half = BigDecimal(unscaled: number.unscaled.isNegative ? -5 : 5, scale: 1)
+    guard Int64(number.scale) <= maxScaleSpan else { return BigDecimal(unscaled: 0, scale: 0) }
     return BigDecimal(unscaled: try apply(.add, number, half).whole(), scale: 0)
   }
 
   // MARK: - Series
 
   private static func exponential(of number: BigDecimal) throws(ValueError) -> BigDecimal {
-    if number.unscaled.isZero { return BigDecimal(unscaled: small(1), scale: 0) }
+    if number.unscaled.isZero { return BigDecimal(unscaled: 1, scale: 0) }
     // e to the x is 10 to the k times e to what is left, which is about 1 at most.
     guard let x = Double(number.text), x.magnitude < 4e9 else { throw ValueError("Overflow") }
     guard Int64(number.scale) <= maxScaleSpan else {
@@ -66,13 +62,13 @@ extension BigArithmetic {
     }
     let power = Int64((x / 2.302585092994046).rounded())
     let scaled = number.unscaled.times(one).timesPowerOfTen(max(0, -Int(number.scale)))
-    var rest = scaled.divided(by: small(1).timesPowerOfTen(max(0, Int(number.scale)))).quotient
-    rest = rest.plus(ln10.times(BigInteger(twosComplement: Values.bigint(power))).negated)
+    var rest = scaled.divided(by: BigInteger(1).timesPowerOfTen(max(0, Int(number.scale)))).quotient
+    rest = rest.plus(ln10.times(BigInteger(Int(power))).negated)
     var sum = one
     var term = one
-    var count: UInt32 = 1
+    var count = 1
     while !term.isZero {
-      term = product(term, rest).divided(by: count).quotient
+      term = product(term, rest).divided(by: BigInteger(count)).quotient
       sum = sum.plus(term)
       count += 1
     }
@@ -82,21 +78,18 @@ extension BigArithmetic {
   /// The natural one: that of the digits, which are f times a power of two, less that of the scale.
   private static func logarithm(of number: BigDecimal) -> BigInteger {
     let digits = number.unscaled
-    let bits = digits.limbs.count * 32 - (digits.limbs.last?.leadingZeroBitCount ?? 0) - 1
+    let bits = digits.bitCount - 1
     // f - 1 over f + 1, both times a power of two.
-    let power = BigInteger(
-      isNegative: false, limbs: [UInt32](repeating: 0, count: bits / 32) + [1 << UInt32(bits % 32)])
-    let fraction = digits.plus(power.negated).times(one).divided(by: digits.plus(power)).quotient
-    let scale = BigInteger(twosComplement: Values.bigint(-Int64(number.scale)))
-    return artanh(fraction).times(small(2)).plus(ln2.times(small(UInt32(bits)))).plus(ln10.times(scale))
+    let power = BigInteger(1).timesPowerOfTwo(bits)
+    let fraction = quotient(digits.plus(power.negated), digits.plus(power))
+    let scale = BigInteger(-Int(number.scale))
+    return artanh(fraction).times(2).plus(ln2.times(BigInteger(bits))).plus(ln10.times(scale))
   }
 
   private static func tenLogarithm(of number: BigDecimal) -> BigDecimal {
     let short = number.withoutTrailingZeros
-    if short.unscaled.limbs == [1] {
-      return BigDecimal(unscaled: BigInteger(twosComplement: Values.bigint(-Int64(short.scale))), scale: 0)
-    }
-    return decimal(logarithm(of: number).times(one).divided(by: ln10).quotient, timesTenTo: 0)
+    if short.unscaled == 1 { return BigDecimal(unscaled: BigInteger(-Int(short.scale)), scale: 0) }
+    return decimal(quotient(logarithm(of: number), ln10), timesTenTo: 0)
   }
 
   /// x + x^3 / 3 + x^5 / 5 ..., for a third at most: ln of (1 + x) / (1 - x) is twice that.
@@ -104,10 +97,10 @@ extension BigArithmetic {
     let square = product(x, x)
     var sum = x
     var power = x
-    var count: UInt32 = 3
+    var count = 3
     while !power.isZero {
       power = product(power, square)
-      sum = sum.plus(power.divided(by: count).quotient)
+      sum = sum.plus(power.divided(by: BigInteger(count)).quotient)
       count += 2
     }
     return sum
@@ -115,17 +108,9 @@ extension BigArithmetic {
 
   // MARK: - Fixed point
 
-  private static func small(_ value: UInt32) -> BigInteger {
-    BigInteger(isNegative: false, limbs: value == 0 ? [] : [value])
-  }
+  private static func quotient(_ a: BigInteger, _ b: BigInteger) -> BigInteger { a.times(one).divided(by: b).quotient }
 
-  private static func quotient(_ a: UInt32, _ b: UInt32) -> BigInteger {
-    one.times(small(a)).divided(by: b).quotient
-  }
-
-  private static func product(_ a: BigInteger, _ b: BigInteger) -> BigInteger {
-    BigInteger(isNegative: a.isNegative != b.isNegative, limbs: Array(a.times(b).limbs.dropFirst(pointLimbs)))
-  }
+  private static func product(_ a: BigInteger, _ b: BigInteger) -> BigInteger { a.times(b).timesPowerOfTwo(-pointBits) }
 
   /// The first 32 digits, the last one rounded.
   private static func decimal(_ fixed: BigInteger, timesTenTo power: Int64) -> BigDecimal {
@@ -135,12 +120,12 @@ extension BigArithmetic {
     // Small ones begin far behind the point.
     while digits.count <= precision, places < 90 {
       places += precision + 2 - digits.count
-      let whole = fixed.timesPowerOfTen(places).limbs.dropFirst(pointLimbs)
-      digits = whole.isEmpty ? [] : BigInteger(isNegative: false, limbs: Array(whole)).digits
+      let whole = fixed.timesPowerOfTen(places).timesPowerOfTwo(-pointBits)
+      digits = whole.isZero ? [] : whole.digits
     }
     let kept = digits.prefix(precision)
-    var unscaled = BigInteger(decimal: String(decoding: kept, as: UTF8.self)) ?? small(0)
-    if digits.count > precision, digits[precision] >= 0x35 { unscaled = unscaled.plus(small(1)) }
+    var unscaled = BigInteger(decimal: String(decoding: kept, as: UTF8.self)) ?? 0
+    if digits.count > precision, digits[precision] >= 0x35 { unscaled = unscaled.plus(1) }
     return BigDecimal(
       unscaled: fixed.isNegative ? unscaled.negated : unscaled,
       scale: Int32(clamping: Int64(places - digits.count + kept.count) - power))

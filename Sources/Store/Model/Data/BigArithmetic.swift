@@ -8,8 +8,8 @@ import Base
 public enum NumberOperation: Sendable { case add, subtract, multiply, divide, modulo }
 
 public enum BigArithmetic {
-  /// Limbs of 32 bits that an operand may have: 1,233 digits.
-  static let maxLimbs = 128
+  /// Bits that an operand may have: 1,233 digits.
+  private static let maxBits = 4_096
   /// Digits by which two decimals' scales may differ.
   static let maxScaleSpan: Int64 = 1_000
   private static let minQuotientDigits: Int64 = 32
@@ -26,8 +26,8 @@ public enum BigArithmetic {
     return try apply(operation, BigInteger(twosComplement: a), BigInteger(twosComplement: b)).twosComplement
   }
 
-  private static func check(_ numbers: BigInteger...) throws(ValueError) {
-    guard numbers.allSatisfy({ $0.limbs.count <= maxLimbs }) else {
+  static func check(_ numbers: BigInteger...) throws(ValueError) {
+    guard numbers.allSatisfy({ $0.bitCount <= maxBits }) else {
       throw ValueError("A number has too many digits for this operation")
     }
   }
@@ -72,10 +72,8 @@ public enum BigArithmetic {
     let dividend = a.unscaled.timesPowerOfTen(Int(max(shift, 0)))
     let divisor = b.unscaled.timesPowerOfTen(Int(max(-shift, 0)))
     var (result, remainder) = dividend.divided(by: divisor)
-    let twice = BigInteger(isNegative: false, limbs: remainder.limbs).times(BigInteger(isNegative: false, limbs: [2]))
-    if twice.compare(BigInteger(isNegative: false, limbs: divisor.limbs)) >= 0 {
-      let isNegative = a.unscaled.isNegative != b.unscaled.isNegative
-      result = result.plus(BigInteger(isNegative: isNegative, limbs: [1]))
+    if remainder.magnitude.times(2).compare(divisor.magnitude) >= 0 {
+      result = result.plus(BigInteger(a.sign * b.sign))
     }
     return BigDecimal(unscaled: result, scale: Int32(clamping: scale)).withoutTrailingZeros
   }
@@ -108,7 +106,7 @@ public enum BigArithmetic {
   /// they have a zero behind the point (NumberType.toBigDecimal).
   public static func operand(_ bytes: [UInt8], _ type: CQLType) throws(ValueError) -> [UInt8] {
     guard [.tinyint, .smallint, .int].contains(type) else { return try decimal(bytes, type) }
-    return BigDecimal(unscaled: BigInteger(twosComplement: bytes).timesTen(), scale: 1).serialized
+    return BigDecimal(unscaled: BigInteger(twosComplement: bytes).times(10), scale: 1).serialized
   }
 
   /// A varint or decimal as the nearest double.
@@ -131,82 +129,17 @@ extension BigDecimal {
 
   func whole() throws(ValueError) -> BigInteger {
     if scale <= 0 { return try unscaled(at: 0) }
-    guard Int64(scale) <= BigArithmetic.maxScaleSpan else { return BigInteger(isNegative: false, limbs: []) }
-    return unscaled.divided(by: BigInteger(isNegative: false, limbs: [1]).timesPowerOfTen(Int(scale))).quotient
+    guard Int64(scale) <= BigArithmetic.maxScaleSpan else { return 0 }
+    return unscaled.divided(by: BigInteger(1).timesPowerOfTen(Int(scale))).quotient
   }
 
   var withoutTrailingZeros: BigDecimal {
     if unscaled.isZero { return BigDecimal(unscaled: unscaled, scale: 0) }
     var result = self
     while true {
-      let (quotient, remainder) = result.unscaled.divided(by: 10 as UInt32)
-      guard remainder == 0, result.scale > .min else { return result }
+      let (quotient, remainder) = result.unscaled.divided(by: 10)
+      guard remainder.isZero, result.scale > .min else { return result }
       result = BigDecimal(unscaled: quotient, scale: result.scale - 1)
     }
-  }
-}
-
-extension BigInteger {
-  func times(_ other: BigInteger) -> BigInteger {
-    guard !isZero, !other.isZero else { return BigInteger(isNegative: false, limbs: []) }
-    var result = [UInt32](repeating: 0, count: limbs.count + other.limbs.count)
-    for (i, x) in limbs.enumerated() {
-      var carry: UInt64 = 0
-      for (j, y) in other.limbs.enumerated() {
-        let value = UInt64(x) * UInt64(y) + UInt64(result[i + j]) + carry
-        result[i + j] = UInt32(truncatingIfNeeded: value)
-        carry = value >> 32
-      }
-      result[i + other.limbs.count] = UInt32(carry)
-    }
-    return BigInteger(isNegative: isNegative != other.isNegative, limbs: result)
-  }
-
-  func timesPowerOfTen(_ power: Int) -> BigInteger {
-    var result = self
-    var left = power
-    while left >= 9 {
-      result = result.times(BigInteger(isNegative: false, limbs: [1_000_000_000]))
-      left -= 9
-    }
-    for _ in 0..<max(left, 0) { result = result.timesTen() }
-    return result
-  }
-
-  /// The quotient towards zero; the remainder has this number's sign. Long division, bit by bit.
-  func divided(by divisor: BigInteger) -> (quotient: BigInteger, remainder: BigInteger) {
-    precondition(!divisor.isZero, "a division by zero")
-    if divisor.limbs.count == 1 {
-      let (quotient, remainder) = divided(by: divisor.limbs[0])
-      return (
-        BigInteger(isNegative: isNegative != divisor.isNegative, limbs: quotient.limbs),
-        BigInteger(isNegative: isNegative, limbs: [remainder])
-      )
-    }
-    let positive = BigInteger(isNegative: false, limbs: divisor.limbs)
-    var quotient = [UInt32](repeating: 0, count: limbs.count)
-    var rest = BigInteger(isNegative: false, limbs: [])
-    for index in stride(from: limbs.count * 32 - 1, through: 0, by: -1) {
-      rest = rest.shiftedLeft(adding: limbs[index / 32] >> UInt32(index % 32) & 1)
-      guard rest.compare(positive) >= 0 else { continue }
-      rest = rest.plus(positive.negated)
-      quotient[index / 32] |= 1 << UInt32(index % 32)
-    }
-    return (
-      BigInteger(isNegative: isNegative != divisor.isNegative, limbs: quotient),
-      BigInteger(isNegative: isNegative, limbs: rest.limbs)
-    )
-  }
-
-  private func shiftedLeft(adding bit: UInt32) -> BigInteger {
-    var result: [UInt32] = []
-    result.reserveCapacity(limbs.count + 1)
-    var carry = bit
-    for limb in limbs {
-      result.append(limb << 1 | carry)
-      carry = limb >> 31
-    }
-    if carry > 0 { result.append(carry) }
-    return BigInteger(isNegative: false, limbs: result)
   }
 }

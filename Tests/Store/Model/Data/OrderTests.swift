@@ -59,9 +59,9 @@ import Testing
     let column = Column(name: "c", type: .decimal, kind: .clustering, id: 0)
     let long = BigInteger(decimal: String(repeating: "7", count: 9_990))
     for decimal in [
-      BigDecimal(unscaled: BigInteger(isNegative: false, limbs: [10]), scale: .min),
-      BigDecimal(unscaled: BigInteger(isNegative: true, limbs: [7]), scale: .min),
-      BigDecimal(unscaled: BigInteger(isNegative: true, limbs: [1]), scale: .max),
+      BigDecimal(unscaled: 10, scale: .min),
+      BigDecimal(unscaled: -7, scale: .min),
+      BigDecimal(unscaled: -1, scale: .max),
       BigDecimal(unscaled: try #require(long), scale: -20),
     ] {
       guard let bytes = try? encoded(decimal.serialized, .decimal) else { continue }

@@ -303,16 +303,15 @@ import Testing
       let limbs = (0..<(1 + generator.below(6))).map { _ in
         [0, 1, .max, UInt32(truncatingIfNeeded: generator.next())][generator.below(4)]
       }
-      return BigInteger(isNegative: generator.below(2) == 0, limbs: limbs)
+      let magnitude = limbs.reversed().reduce(BigInteger(0)) { $0.timesPowerOfTwo(32).plus(BigInteger(Int($1))) }
+      return generator.below(2) == 0 ? magnitude.negated : magnitude
     }
     for round in 0..<300 {
       let (a, b) = (number(&generator), number(&generator))
       guard !b.isZero else { continue }
       let (quotient, remainder) = a.divided(by: b)
       #expect(quotient.times(b).plus(remainder) == a, "seed \(seed), round \(round)")
-      let less =
-        BigInteger(isNegative: false, limbs: remainder.limbs)
-        .compare(BigInteger(isNegative: false, limbs: b.limbs)) < 0
+      let less = remainder.magnitude.compare(b.magnitude) < 0
       #expect(less && (remainder.isZero || remainder.isNegative == a.isNegative), "seed \(seed), round \(round)")
     }
     #expect(throws: ValueError.self) {
