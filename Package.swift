@@ -85,7 +85,7 @@ let modules: [Module] = [
   Module(
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "ICU", "Ring"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "ICU", "Ring"], system: ["Synchronization"]),
   Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
   Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),

@@ -2,6 +2,7 @@
 // the exit status is 0, 1 for work that failed, 64 for words that make no sense (EX_USAGE of sysexits.h).
 
 import CCommit
+import Data
 import Glibc
 
 @main
@@ -18,10 +19,18 @@ struct Marquee {
     umask(0o077)
     Console.reserveDescriptors()
     let words = Array(CommandLine.arguments.dropFirst())
+    // A simulated run must be the same on every machine.
+    if words.first != "sim", let rules = systemZoneRules() { ZoneDatabase.install(rules) }
     let status = NodetoolProgram.isNamed(by: CommandLine.arguments.first) ? NodetoolProgram.run(words) : run(words)
     guard let failure = Console.outputFailure else { exit(status) }
     complain("the output is incomplete: \(failure)")
     exit(max(status, 1))
+  }
+
+  /// Nil if tzdata is not installed.
+  static func systemZoneRules() -> [UInt8]? {
+    let rules = try? Files.read("/usr/share/zoneinfo/tzdata.zi", maxBytes: 4 << 20)
+    return rules?.isEmpty == false ? rules : nil
   }
 
   /// Runs a command by its words and returns the exit status.

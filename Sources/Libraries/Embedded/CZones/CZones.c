@@ -3,7 +3,7 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 static const uint8_t text[] = {
-#embed "/usr/share/zoneinfo/tzdata.zi"
+#embed "../../../../Cluster/Simulation/tzdata.zi"
 };
 
 const uint8_t *czones_text(void) { return text; }

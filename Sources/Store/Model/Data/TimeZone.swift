@@ -1,11 +1,12 @@
 // Time zones by name: America/New_York, or PST. What a region's clocks have shown stands in the time zone database
-// (tzdata.zi; zic(8) says what its lines mean), which the binary holds as it was on the machine that built it.
+// (tzdata.zi; zic(8) says what its lines mean). A name is only looked up in that text, and never opens a file.
 //
 // An abbreviation means its region's clock at that moment, summer time included, as it does for Cassandra. Those by
 // which people mean several regions (IST, BST) are none here; Java guesses.
 
 import Base
 import CZones
+import Synchronization
 
 /// What the clocks of a region have shown, and will by today's rules. Times are in seconds.
 public struct TimeZone {
@@ -75,8 +76,10 @@ public struct TimeZone {
   private let eras: [Era]
 
   /// Nil for a name that there is not; names are in the database's own letters.
-  public init?(named name: String) {
-    guard let eras = ZoneDatabase.shared.eras(of: Self.abbreviations[name] ?? name) else { return nil }
+  public init?(named name: String) { self.init(named: name, in: .shared) }
+
+  init?(named name: String, in database: ZoneDatabase) {
+    guard let eras = database.eras(of: Self.abbreviations[name] ?? name) else { return nil }
     self.eras = eras
   }
 
@@ -131,20 +134,26 @@ private struct Day {
 }
 
 /// The database's lines by what they are about; they are read where a zone is asked for.
-private struct ZoneDatabase {
-  static let shared = ZoneDatabase()
+public struct ZoneDatabase: Sendable {
+  static let shared = ZoneDatabase(installed.withLock { $0.take() } ?? fixed)
+  private static let installed = Mutex<[UInt8]?>(nil)
+  private static var fixed: [UInt8] {
+    unsafe Array(UnsafeBufferPointer(start: czones_text(), count: czones_text_bytes()))
+  }
+
+  /// Replaces the fixed rules for this process. Call it before any zone is looked up.
+  public static func install(_ text: [UInt8]) { installed.withLock { $0 = text } }
 
   private var zones: [Substring: [Substring]] = [:]
   private var rules: [Substring: [Substring]] = [:]
   private var links: [Substring: Substring] = [:]
 
-  private init() {
-    let text = unsafe String(
-      decoding: UnsafeBufferPointer(start: czones_text(), count: czones_text_bytes()), as: UTF8.self)
+  init(_ bytes: [UInt8]) {
+    let text = String(decoding: bytes, as: UTF8.self)
     var zone: Substring = ""
     for line in text.split(separator: "\n") {
       let parts = line.split(separator: " ", maxSplits: 2)
-      switch parts[0] {
+      switch parts.first ?? "#" {
       case "R" where parts.count == 3: rules[parts[1], default: []].append(parts[2])
       case "L" where parts.count == 3: links[parts[2]] = parts[1]
       case "Z" where parts.count == 3:
@@ -157,7 +166,7 @@ private struct ZoneDatabase {
     }
   }
 
-  func eras(of name: String) -> [TimeZone.Era]? {
+  fileprivate func eras(of name: String) -> [TimeZone.Era]? {
     let name = name[...]
     return zones[links[name] ?? name]?.compactMap(era)
   }

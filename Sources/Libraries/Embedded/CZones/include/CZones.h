@@ -1,4 +1,4 @@
-// The time zone database as text (tzdata.zi), taken in from Debian's tzdata when this is built.
+// A fixed release of the time zone database: for the simulator, the unit tests and systems without tzdata.
 #pragma once
 #include <stddef.h>
 #include <stdint.h>
