@@ -117,7 +117,7 @@ let modules: [Module] = [
   Module(
     "Sources/Store/Protocol/CQLServer",
     imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
-    tests: ["Metadata", "TestWorld"]),
+    tests: ["Metadata", "TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/ExternalStore",

@@ -36,6 +36,18 @@ public final class LocalChanger: SchemaChanger {
   }
 }
 
+extension EngineOwner {
+  /// For an engine without a node.
+  public static func standalone(
+    hashPassword: @escaping HashPassword = { _, _ in preconditionFailure("this test must supply hashPassword") }
+  ) -> EngineOwner {
+    let facts = NodeFacts(
+      settings: [:], indexes: { [] }, ipAddress: \.address, driverAddress: \.address, schemaVersion: { _ in nil },
+      sizeEstimates: { _, _ in [] })
+    return EngineOwner(facts: facts, clockSkew: { nil }, isPersonal: { _ in false }, hashPassword: hashPassword)
+  }
+}
+
 public final class TestBed {
   public let clock: TestClock
   public let replica = MemoryReplica()
@@ -55,7 +67,7 @@ public final class TestBed {
   public init(
     _ statements: String..., keyspace: String? = "k", data: (any DataPath)? = nil, secret: UInt8 = 7,
     clock: TestClock = TestClock(now: Instant(nanoseconds: 0), wallMicroseconds: 1_700_000_000_000_000),
-    authorizer: Authorizer = Authorizer()
+    authorizer: Authorizer = Authorizer(), owner: EngineOwner = .standalone()
   ) {
     self.clock = clock
     metadata = Metadata(
@@ -64,7 +76,7 @@ public final class TestBed {
         ring: TokenRing(members: Self.members)))
     changer = LocalChanger(metadata: metadata, secret: secret)
     engine = QueryEngine(
-      metadata: metadata, data: data ?? replica, changer: changer, authorizer: authorizer, clock: clock,
+      metadata: metadata, data: data ?? replica, changer: changer, authorizer: authorizer, owner: owner, clock: clock,
       entropy: TestEntropy(seed: 7))
     replica.wallMicroseconds = { clock.wallMicroseconds }
     replica.table = { [metadata] in metadata.snapshot.schema.table(id: $0) }

@@ -9,13 +9,15 @@ public struct Timestamps {
   private static let trustedMicroseconds: Int64 = 50_000
 
   /// How far this node's clock is ahead of the others', in microseconds; nil where it is near enough.
-  public var judge: () -> Int64? = { nil }
+  public typealias Judge = () -> Int64?
+
+  private let judge: Judge
   /// What that said last.
   public private(set) var skewMicroseconds: Int64?
   private var judgedAt: Int64 = 0
   private var last: Int64 = 0
 
-  public init() {}
+  public init(judge: @escaping Judge) { self.judge = judge }
 
   /// Microseconds since 1970, as the cluster has them.
   /// - Parameter wall: `Clock.wallMicroseconds`.

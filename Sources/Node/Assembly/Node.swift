@@ -124,7 +124,7 @@ public final class Node {
     stateSweep = parts.stateSweep(serialReplica, serialCalls, metadata)
     coordinator = RequestCoordinator(
       topology: ClusterTopology(metadata: metadata), transport: replicaCalls, batchlog: replicaCalls,
-      clock: world.clock, timers: world.timers, configuration: configuration.coordinator)
+      clock: world.clock, timers: world.timers, clockSkew: parts.clockSkew, configuration: configuration.coordinator)
     writeLog = WriteLog(
       store: store, replica: replica, batchlog: batchlog, peers: peers, clock: world.clock,
       nowSeconds: { [coordinator] in coordinator.nowSeconds }, cluster: { metadata.snapshot.cluster },
@@ -143,12 +143,11 @@ public final class Node {
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
-      clock: world.clock, entropy: world.entropy, configuration: configuration.engine)
-    let passwords = PasswordChecker(world: world)
-    engine.hashPassword = { passwords.hash($0, from: "", completion: $1) }
+      owner: parts.engineOwner(endpoints, membership, personal), clock: world.clock, entropy: world.entropy, configuration: configuration.engine)
     session = Session(runner: EngineRunner(engine: engine), principal: .service("node"))
     cql = CQLListener(
-      engine: engine, world: world, configuration: configuration.cqlServer, authenticator: authenticator, logger: log)
+      engine: engine, world: world, configuration: configuration.cqlServer, authenticator: authenticator, logger: log,
+      isUnsure: { [membership] in membership.isUnsure })
     try Self.count(hints, batchlog, serialReplica, log)
     mendRecords()
     dropUnknownTables()
@@ -174,32 +173,20 @@ public final class Node {
   private func connectParts() {
     coordinator.serial = serialCalls
     coordinator.lookups = indexCalls
-    engine.isPersonal = { [personal = snapshots.personal] in personal.original(of: $0) != nil }
-    engine.facts.settings = configuration.shownSettings
-    engine.facts.ipAddress = endpoints.ipAddress
-    engine.facts.driverAddress = endpoints.driverAddress
-    engine.facts.indexes = { [store] in store.indexes.states }
     serialCalls.serveReads { [coordinator] read, _, answer in
       let request = ReadRequest(
         keyspace: read.keyspace, command: read.command, consistency: read.isLocal ? .localSerial : .serial)
       coordinator.readHere(request) { answer($0.mapError { .failed("\($0)") }) }
     }
     engine.decideForOthers(over: peers, writeTimeout: coordinator.writeTimeout)
-    engine.timestamps.judge = { [unowned self] in refusedSkewMicroseconds }
-    coordinator.timestamps.judge = engine.timestamps.judge
     membership.vitals.onEndpoints = { [unowned self] announced, hostID in
       guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
       cql.publish(.topologyChange(.newNode, member))
       cql.publish(.statusChange(.up, member))
     }
     logWhyRebuildingWaits()
-    cql.isUnsure = { [membership] in membership.isUnsure }
     replicaCalls.onUnknownTable = { [metadataService] in metadataService.exchange.pull(from: $0) }
     cql.turns.localReads = store.readWork
-    engine.schemaVersion = { [membership] member in
-      membership.schemaEpoch(of: member.hostID).map(ClusterMetadata.version)
-    }
-    engine.sizeEstimates = { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] }
     metadata.observe { [unowned self] in changed($0) }
     world.tick.onTickEnd { [unowned self] in store.endTick() }
     // Behind the store, whose end of the turn is what writes wait for.

@@ -1,6 +1,7 @@
 // Makes the parts of a node that ask the node itself for something. They take those closures in their initialisers, so
 // none can be forgotten. Until the node is complete it serves no request, and the closures give fixed answers.
 
+import Access
 import Base
 import Coordinator
 import Data
@@ -8,6 +9,7 @@ import Gossip
 import Membership
 import Metadata
 import Peers
+import Query
 import Repair
 import Replica
 import Storage
@@ -31,6 +33,8 @@ final class PartFactory {
   }
 
   func rebuild() { node?.rebuild() }
+
+  func clockSkew() -> Int64? { node?.refusedSkewMicroseconds }
 
   // MARK: Storage
 
@@ -159,5 +163,19 @@ final class PartFactory {
     Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
       metadata.snapshot.schema.table(id: $0)
     }
+  }
+
+  // MARK: Queries
+
+  func engineOwner(_ endpoints: MemberEndpoints, _ membership: Membership, _ personal: PersonalTables) -> EngineOwner {
+    let facts = NodeFacts(
+      settings: configuration.shownSettings, indexes: { [store] in store.indexes.states },
+      ipAddress: endpoints.ipAddress, driverAddress: endpoints.driverAddress,
+      schemaVersion: { membership.schemaEpoch(of: $0.hostID).map(ClusterMetadata.version) },
+      sizeEstimates: { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] })
+    let passwords = PasswordChecker(world: world)
+    return EngineOwner(
+      facts: facts, clockSkew: clockSkew, isPersonal: { personal.original(of: $0) != nil },
+      hashPassword: { passwords.hash($0, from: "", completion: $1) })
   }
 }

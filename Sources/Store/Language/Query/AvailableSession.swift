@@ -34,7 +34,8 @@ public final class AvailableSession {
 
   /// One for all who act through one session, so that what is written in one tick has an order.
   private final class Shared {
-    var timestamps = Timestamps()
+    /// The engine refuses these while the clock is wrong.
+    var timestamps = Timestamps(judge: { nil })
   }
 
   /// - Parameters:

@@ -29,11 +29,28 @@ public struct ClientFacts {
 public struct NodeFacts {
   public var clients: () -> [ClientFacts] = { [] }
   /// By the configuration file's keys.
-  public var settings: [String: String] = [:]
-  public var indexes: () -> [IndexState] = { [] }
+  let settings: [String: String]
+  let indexes: () -> [IndexState]
   /// A member's IP address among the nodes, and that for drivers.
-  public var ipAddress: (Member) -> String = { $0.address }
-  public var driverAddress: (Member) -> String = { $0.address }
+  let ipAddress: (Member) -> String
+  public let driverAddress: (Member) -> String
+  /// The schema that a member is known to have; nil stands for this node's own.
+  public var schemaVersion: (Member) -> UUID?
+  /// What this node holds of a table in each of the ranges.
+  public var sizeEstimates: (Table, [TokenRange]) -> [SizeEstimate]
+
+  public init(
+    settings: [String: String], indexes: @escaping () -> [IndexState], ipAddress: @escaping (Member) -> String,
+    driverAddress: @escaping (Member) -> String, schemaVersion: @escaping (Member) -> UUID?,
+    sizeEstimates: @escaping (Table, [TokenRange]) -> [SizeEstimate]
+  ) {
+    self.settings = settings
+    self.indexes = indexes
+    self.ipAddress = ipAddress
+    self.driverAddress = driverAddress
+    self.schemaVersion = schemaVersion
+    self.sizeEstimates = sizeEstimates
+  }
 
   func rows(of table: Table, localHostID: UUID) -> [SystemRow] {
     switch (table.keyspace, table.name) {

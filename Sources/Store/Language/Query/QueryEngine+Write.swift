@@ -21,7 +21,7 @@ public typealias BatchKind = BatchStatement.Kind
 extension QueryEngine {
   func run(
     _ modification: BoundModification, _ statement: PreparedStatement, _ options: QueryOptions, _ values: [BoundValue],
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     if counters.began(), options.trace == nil {
       return try run(modification, statement, noting(options), values, completion)
@@ -31,11 +31,11 @@ extension QueryEngine {
       if modification.hasTimestamp { throw .invalid("Cannot provide custom timestamp for conditional updates") }
       let member = (modification, try context(options, values, writes: true))
       let order = ConditionalOrder([.init(statement, values)], isBatch: false, options)
-      return try run([member], order, options, timed(subject, options, completion))
+      return try transactions.run([member], order, options, writeWatch, timed(subject, options, completion))
     }
     if modification.table.isCounter {
       let member = (modification, try context(options, values, writes: true))
-      return try updateCounters([member], options, timed(subject, options, completion))
+      return try counterUpdater.run([member], options, timed(subject, options, completion))
     }
     // A batch is not asked: there Cassandra takes the serial levels for QUORUM and LOCAL_QUORUM.
     if options.consistency.isSerial {
@@ -56,7 +56,7 @@ extension QueryEngine {
   /// written then.
   private func runAfterRead(
     _ modification: BoundModification, _ options: QueryOptions, _ context: EvaluationContext,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     let commands: [ReadCommand]
     do throws(CQLFailure) { commands = try modification.readCommands(context) } catch { throw QueryFailure(error) }
@@ -73,17 +73,17 @@ extension QueryEngine {
   /// Reads all of `commands`, then goes on with their answers together.
   private func read(
     _ commands: [(table: Table, command: ReadCommand)], _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void,
+    _ completion: @escaping QueryCompletion,
     then body: @escaping (CurrentLists) throws(QueryFailure) -> Void
   ) {
     var lists = CurrentLists()
     var failure: QueryFailure?
     var left = commands.count
-    let finish = { [self] in
+    let finish = {
       do throws(QueryFailure) {
         if let failure { throw failure }
         try body(lists)
-      } catch { refuse(error, completion) }
+      } catch { completion(.failure(error)) }
     }
     guard left > 0 else { return finish() }
     for (table, command) in commands {
@@ -124,18 +124,17 @@ extension QueryEngine {
 
   func run(
     _ batch: BoundBatch, _ statement: PreparedStatement, _ options: QueryOptions, _ values: [BoundValue],
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
-    counters.batches += 1
     let completion = timed(meter.batches, options, completion)
     let context = try context(options, values, writes: true)
     if batch.members.first?.table.isCounter == true {
-      return try updateCounters(batch.members.map { ($0, context) }, options, completion)
+      return try counterUpdater.run(batch.members.map { ($0, context) }, options, completion)
     }
     guard batch.members.allSatisfy(\.condition.isNone) else {
       try checkConditional(batch.members, hasTimestamp: batch.hasTimestamp)
       let order = ConditionalOrder([.init(statement, values)], isBatch: true, options)
-      return try run(batch.members.map { ($0, context) }, order, options, completion)
+      return try transactions.run(batch.members.map { ($0, context) }, order, options, writeWatch, completion)
     }
     if !batch.hasTimestamp, !batch.members.allSatisfy(\.hasTimestamp) { try checkClock(options) }
     let commands: [(table: Table, command: ReadCommand)]
@@ -173,15 +172,13 @@ extension QueryEngine {
 
   /// A BATCH frame: statements that bring their values each.
   public func batch(
-    _ kind: BatchKind, _ members: [BatchMember], _ options: QueryOptions,
-    completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ kind: BatchKind, _ members: [BatchMember], _ options: QueryOptions, completion: @escaping QueryCompletion
   ) {
     if options.isTraced, options.trace == nil {
       return traced(options, "Execute batch of CQL3 queries", [:], completion) { options, completion in
         batch(kind, members, options, completion: completion)
       }
     }
-    counters.batches += 1
     let completion = timed(meter.batches, options, completion)
     do throws(QueryFailure) {
       guard members.count <= configuration.maxBatchStatements else {
@@ -199,10 +196,11 @@ extension QueryEngine {
       }
       let isCounter: Bool
       do throws(CQLFailure) { isCounter = try kind.updatesCounters(bound.map(\.0)) } catch { throw QueryFailure(error) }
-      if isCounter { return try updateCounters(bound, options, completion) }
+      if isCounter { return try counterUpdater.run(bound, options, completion) }
       guard bound.allSatisfy(\.0.condition.isNone) else {
         try checkConditional(bound.map(\.0), hasTimestamp: false)
-        return try run(bound, ConditionalOrder(sources, isBatch: true, options), options, completion)
+        let order = ConditionalOrder(sources, isBatch: true, options)
+        return try transactions.run(bound, order, options, writeWatch, completion)
       }
       if !bound.allSatisfy(\.0.hasTimestamp) { try checkClock(options) }
       let commands: [(table: Table, command: ReadCommand)]
@@ -211,7 +209,7 @@ extension QueryEngine {
       read(commands, options, completion) { [self] (lists) throws(QueryFailure) in
         try write(kind, bound, lists: lists, options, completion)
       }
-    } catch { refuse(error, completion) }
+    } catch { completion(.failure(error)) }
   }
 
   private func bound(
@@ -221,7 +219,7 @@ extension QueryEngine {
     let values: QueryOptions.Values
     switch member {
     case .text(let text, let given):
-      statement = try unkept(text, keyspace: options.keyspace)
+      statement = try statements.unkept(text, keyspace: options.keyspace)
       values = given
     case .prepared(let id, let given):
       statement = try preparedStatement(id: id)
@@ -237,7 +235,7 @@ extension QueryEngine {
 
   private func write(
     _ kind: BatchKind, _ members: [(BoundModification, EvaluationContext)], lists: CurrentLists?,
-    _ options: QueryOptions, _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ options: QueryOptions, _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     var joined = BatchMutations()
     for (modification, context) in members {
@@ -250,7 +248,7 @@ extension QueryEngine {
 
   private func write(
     _ mutations: [Mutation], tables: [Table], _ kind: BatchKind, _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     var keyspaces: [UUID: String] = [:]
     for table in tables { keyspaces[table.id] = table.keyspace }
@@ -283,14 +281,14 @@ extension QueryEngine {
 
   private func writeLogged(
     _ parts: [(keyspace: String, mutations: [Mutation])], _ options: QueryOptions, warnings: [String],
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     let id = TimeUUIDs.make(microseconds: nextMicroseconds(), random: random())
     let request = LoggedBatchRequest(id: id, parts: parts, consistency: options.consistency, trace: options.trace)
     options.trace?.record("Determining replicas for atomic batch")
     let completion = writeWatch?.telling(parts.flatMap(\.mutations), by: options.principal, completion) ?? completion
-    data.write(request) { [self] failure in
-      if let failure { return refuse(.request(failure), completion) }
+    data.write(request) { failure in
+      if let failure { return completion(.failure(.request(failure))) }
       completion(.success(QueryResult(.void, warnings: warnings)))
     }
   }
@@ -344,7 +342,7 @@ extension QueryEngine {
   /// - Parameter timing: of a request that is not counted otherwise.
   private func write(
     _ mutations: [Mutation], keyspace: String, _ options: QueryOptions, warnings: [String],
-    timing: RequestTiming? = nil, _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    timing: RequestTiming? = nil, _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     try checkSize(mutations)
     guard !mutations.isEmpty else { return completion(.success(QueryResult(.void, warnings: warnings))) }
@@ -357,7 +355,7 @@ extension QueryEngine {
     data.write(request) { [self, completion] failure in
       if let failure {
         if let timing { meter.ended(timing, RequestOutcome(.request(failure))) }
-        return refuse(.request(failure), completion)
+        return completion(.failure(.request(failure)))
       }
       if let timing { meter.ended(timing, .success) }
       completion(.success(QueryResult(.void, warnings: warnings)))

@@ -39,6 +39,29 @@ public protocol IndexPath: AnyObject {
 
 extension RequestCoordinator: DataPath, SerialPath, IndexPath {}
 
+public typealias QueryCompletion = (Result<QueryResult, QueryFailure>) -> Void
+
+/// What the engine needs from its node.
+public struct EngineOwner {
+  public typealias HashPassword = ([UInt8], @escaping (Result<StoredPassword, LoginRefusal>) -> Void) -> Void
+
+  let facts: NodeFacts
+  let clockSkew: Timestamps.Judge
+  /// Whether erasing an account must remove the table's data from disk at once.
+  let isPersonal: (Table) -> Bool
+  let hashPassword: HashPassword
+
+  public init(
+    facts: NodeFacts, clockSkew: @escaping Timestamps.Judge, isPersonal: @escaping (Table) -> Bool,
+    hashPassword: @escaping HashPassword
+  ) {
+    self.facts = facts
+    self.clockSkew = clockSkew
+    self.isPersonal = isPersonal
+    self.hashPassword = hashPassword
+  }
+}
+
 public final class QueryEngine {
   public struct Configuration: Sendable {
     public var maxPreparedStatements = 10_000
@@ -73,12 +96,8 @@ public final class QueryEngine {
   public struct Counters: Sendable {
     /// Selects and modifications.
     private var statements: UInt64 = 0
-    public var batches: UInt64 = 0
-    var schemaChanges: UInt64 = 0
-    public var traces: UInt64 = 0
     /// Writes to which a wrong clock would have given the timestamp.
     public var refusedForSkew: UInt64 = 0
-    public var failures: UInt64 = 0
 
     /// One of so many takes notes, so that there are traces among the slowest.
     private static let tracedOneOf: UInt64 = 256
@@ -94,49 +113,35 @@ public final class QueryEngine {
   public internal(set) var counters = Counters()
   /// What requests take.
   public let meter: RequestMeter
-  /// The schema that a member is known to have; without an answer, this node's own.
-  public var schemaVersion: ((Member) -> UUID?)?
-  /// What this node holds of a table in each of the ranges; nothing without an answer.
-  public var sizeEstimates: ((Table, [TokenRange]) -> [SizeEstimate])?
-  public var facts = NodeFacts()
-  /// Whether erasing an account must remove the table's data from disk at once.
-  public var isPersonal: (Table) -> Bool = { _ in false }
-  /// Nil: no role can be given a password.
-  public var hashPassword: HashPassword?
+  public var facts: NodeFacts
   /// In which reads wait for one another; nil: none waits.
   public var turns: ReadTurns?
-  var writeWatch: WriteWatch?
+  private(set) var writeWatch: WriteWatch?
   let configuration: Configuration
   let data: any DataPath
   /// Nil where nothing decides.
   let serial: (any SerialPath)?
-  /// Nil where no other node is asked.
-  var decideElsewhere: Call<ConditionalOrder, ConditionalOutcome>?
-  var updateCountersElsewhere: Call<CounterUpdate, ConditionalOutcome>?
-  /// How long the answer to a forwarded write is awaited.
-  var forwardingTimeout = Duration.zero
-  let changer: any SchemaChanger
   let authorizer: Authorizer
   let clock: any Clock
   let random: () -> UInt64
   private let startSeconds: Int32
   /// Where the schema has no secret yet; the first change makes it the schema's.
   private let ownSecret: [UInt8]
-  private var prepared: BoundedCache<UUID, PreparedStatement>
-  /// By table: of conditional writes that were made.
-  var appliedColumns = BoundedCache<UUID, ResultColumns>(capacity: 256)
-  private var preparedBytes = 0
   /// Writes that would go by a clock that is judged wrong are refused.
-  public var timestamps = Timestamps()
+  private var timestamps: Timestamps
+  private(set) var statements: StatementCache
+  let transactions: TransactionRunner
+  let counterUpdater: CounterUpdater
+  private let definitions: DefinitionRunner
+  private let tracer: Tracer
 
   public init(
-    metadata: Metadata, data: any DataPath, changer: any SchemaChanger, authorizer: Authorizer, clock: any Clock,
-    entropy: any Entropy, configuration: Configuration = .init()
+    metadata: Metadata, data: any DataPath, changer: any SchemaChanger, authorizer: Authorizer, owner: EngineOwner,
+    clock: any Clock, entropy: any Entropy, configuration: Configuration = .init()
   ) {
     self.metadata = metadata
     self.data = data
     serial = data as? any SerialPath
-    self.changer = changer
     self.authorizer = authorizer
     self.clock = clock
     meter = RequestMeter(clock: clock)
@@ -144,7 +149,27 @@ public final class QueryEngine {
     random = { entropy.next() }
     ownSecret = entropy.bytes(32)
     startSeconds = Int32(clamping: clock.wallSeconds)
-    prepared = BoundedCache(capacity: configuration.maxPreparedStatements)
+    facts = owner.facts
+    timestamps = Timestamps(judge: owner.clockSkew)
+    statements = StatementCache(
+      metadata: metadata, meter: meter, maxCount: configuration.maxPreparedStatements,
+      maxBytes: configuration.maxPreparedBytes)
+    transactions = TransactionRunner(serial: serial)
+    counterUpdater = CounterUpdater(serial: serial, maxBatchBytes: configuration.batchFailBytes)
+    definitions = DefinitionRunner(
+      metadata: metadata, changer: changer, authorizer: authorizer, owner: owner, ownSecret: ownSecret,
+      allowsWeakPasswords: configuration.allowsWeakPasswords)
+    tracer = Tracer(metadata: metadata, data: data, clock: clock, random: random, ipAddress: owner.facts.ipAddress)
+  }
+
+  /// Has `tell` called with the partition's key whenever a write to one of the tables has ended, well or not: one that
+  /// has failed may stand, too. An engine has one watcher.
+  /// - Parameters:
+  ///   - tables: as `keyspace.table`; they need not exist yet.
+  ///   - owner: whose writes are not told.
+  public func watch(_ tables: Set<String>, except owner: Principal, tell: @escaping (_ key: [UInt8]) -> Void) {
+    precondition(writeWatch == nil, "a second watcher, of \(tables)")
+    writeWatch = WriteWatch(tables, in: metadata, owner: owner, tell: tell)
   }
 
   /// What seals the statement's paging states.
@@ -154,125 +179,64 @@ public final class QueryEngine {
       secret: shared.isEmpty ? ownSecret : shared, statement: statement, encrypts: !table.attachments.masks.isEmpty)
   }
 
-  public var preparedCount: Int { prepared.count }
+  public var preparedCount: Int { statements.count }
   var schema: Schema { metadata.snapshot.schema }
   var epoch: UInt32 { metadata.snapshot.epoch }
 
-  var systemView: SystemView {
-    let own = metadata.snapshot.cluster.version
-    return SystemView(
-      snapshot: metadata.snapshot, schemaVersion: { [self] in schemaVersion?($0) ?? own }, generation: startSeconds,
-      sizeEstimates: { [self] in sizeEstimates?($0, $1) ?? [] }, node: facts)
-  }
+  var systemView: SystemView { SystemView(snapshot: metadata.snapshot, generation: startSeconds, node: facts) }
 
   // MARK: - Preparing
 
   /// Parses and binds, or finds what was prepared of the same text; kept until others push it out.
   /// - Throws: `syntax`, `invalid`, `unauthorized`.
   public func prepare(_ text: String, keyspace: String?) throws(QueryFailure) -> PreparedStatement {
-    let id = PreparedStatement.id(text: text, keyspace: keyspace)
-    let known = prepared.get(id)
-    if let known, known.text == text, known.epoch == epoch { return known }
-    let statement = try bound(text, keyspace: keyspace, id: id, previous: known?.resultColumns)
-    if statement.isUse { return statement }
-    keep(statement)
-    return statement
+    try statements.prepare(text, keyspace: keyspace)
   }
 
   /// What was prepared under an id, bound to the present schema.
   /// - Throws: `.unprepared` for an id that is not known (any more).
   public func preparedStatement(id bytes: [UInt8]) throws(QueryFailure) -> PreparedStatement {
-    guard let id = UUID(bytes: bytes), let known = prepared.get(id) else { throw .unprepared(id: bytes) }
-    return try current(known)
-  }
-
-  func known(_ id: UUID) throws(QueryFailure) -> PreparedStatement? {
-    try prepared.get(id).map { known throws(QueryFailure) in try current(known) }
-  }
-
-  /// The statement itself, or the same bound anew where the schema has changed since.
-  func current(_ statement: PreparedStatement) throws(QueryFailure) -> PreparedStatement {
-    if statement.epoch == epoch { return statement }
-    let renewed = try bound(
-      statement.text, keyspace: statement.keyspace, id: statement.id, previous: statement.resultColumns)
-    keep(renewed)
-    return renewed
-  }
-
-  /// Puts a statement in, and the least recently used ones out until all fit.
-  private func keep(_ statement: PreparedStatement) {
-    if let old = prepared.remove(statement.id) { preparedBytes -= old.estimatedBytes }
-    while preparedBytes + statement.estimatedBytes > configuration.maxPreparedBytes,
-      let (_, evicted) = prepared.removeOldest()
-    {
-      preparedBytes -= evicted.estimatedBytes
-    }
-    preparedBytes += statement.estimatedBytes
-    if let (_, evicted) = prepared.set(statement.id, statement) { preparedBytes -= evicted.estimatedBytes }
-  }
-
-  /// Bound for one execution.
-  func unkept(_ text: String, keyspace: String?) throws(QueryFailure) -> PreparedStatement {
-    try bound(text, keyspace: keyspace, id: PreparedStatement.unkept)
-  }
-
-  private func bound(
-    _ text: String, keyspace: String?, id: UUID, previous: ResultColumns? = nil
-  ) throws(QueryFailure) -> PreparedStatement {
-    do throws(CQLFailure) {
-      let parsed = try CQLParser.parse(text)
-      let statement = try Binder.bind(parsed, source: AllKeyspaces(schema: schema), keyspace: keyspace)
-      return PreparedStatement(
-        id: id, text: text, keyspace: keyspace, epoch: epoch, schema: schema, statement: statement,
-        subject: meter.subject(of: statement.body, text: text), previous: previous)
-    } catch { throw QueryFailure(error) }
+    guard let id = UUID(bytes: bytes), let known = try statements.known(id) else { throw .unprepared(id: bytes) }
+    return known
   }
 
   // MARK: - Executing
 
   /// Runs a statement's text.
-  public func execute(
-    _ text: String, _ options: QueryOptions, completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
+  public func execute(_ text: String, _ options: QueryOptions, completion: @escaping QueryCompletion) {
     if options.isTraced, options.trace == nil {
-      return traced(options, "Execute CQL3 query", ["query": Self.shown(text)], completion) { options, completion in
+      return traced(options, "Execute CQL3 query", ["query": Tracer.shown(text)], completion) { options, completion in
         execute(text, options, completion: completion)
       }
     }
     let statement: PreparedStatement
     do throws(QueryFailure) {
-      options.trace?.record("Parsing ", quoting: Self.shown(text))
-      statement = try unkept(text, keyspace: options.keyspace)
+      options.trace?.record("Parsing ", quoting: Tracer.shown(text))
+      statement = try statements.unkept(text, keyspace: options.keyspace)
       options.trace?.record("Preparing statement")
-    } catch { return refuse(error, completion) }
+    } catch { return completion(.failure(error)) }
     run(statement, options, completion)
   }
 
   /// Runs what was prepared under `id`.
-  public func execute(
-    id: [UInt8], _ options: QueryOptions, completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
+  public func execute(id: [UInt8], _ options: QueryOptions, completion: @escaping QueryCompletion) {
     let statement: PreparedStatement
-    do throws(QueryFailure) { statement = try preparedStatement(id: id) } catch { return refuse(error, completion) }
+    do throws(QueryFailure) { statement = try preparedStatement(id: id) } catch { return completion(.failure(error)) }
     runPrepared(statement, options, completion)
   }
 
   /// Runs a prepared statement that the caller holds.
-  public func execute(
-    _ statement: PreparedStatement, _ options: QueryOptions,
-    completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
+  public func execute(_ statement: PreparedStatement, _ options: QueryOptions, completion: @escaping QueryCompletion) {
     let renewed: PreparedStatement
-    do throws(QueryFailure) { renewed = try current(statement) } catch { return refuse(error, completion) }
+    do throws(QueryFailure) { renewed = try statements.current(statement) } catch { return completion(.failure(error)) }
     runPrepared(renewed, options, completion)
   }
 
   private func runPrepared(
-    _ statement: PreparedStatement, _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
+    _ statement: PreparedStatement, _ options: QueryOptions, _ completion: @escaping QueryCompletion
   ) {
     guard options.isTraced else { return run(statement, options, completion) }
-    let parameters = traceParameters(statement, options)
+    let parameters = Tracer.parameters(statement, options)
     traced(options, "Execute CQL3 prepared query", parameters, completion) { options, completion in
       run(statement, options, completion)
     }
@@ -287,9 +251,8 @@ public final class QueryEngine {
 
   /// Counts what `completion` is given.
   func timed(
-    _ subject: RequestSubject, _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) -> (Result<QueryResult, QueryFailure>) -> Void {
+    _ subject: RequestSubject, _ options: QueryOptions, _ completion: @escaping QueryCompletion
+  ) -> QueryCompletion {
     let timing = RequestTiming(subject: subject, trace: options.trace, began: clock.now)
     return { [meter] result in
       if case .failure(let failure) = result {
@@ -301,15 +264,14 @@ public final class QueryEngine {
     }
   }
 
-  func refuse(_ failure: QueryFailure, _ completion: (Result<QueryResult, QueryFailure>) -> Void) {
-    counters.failures += 1
-    completion(.failure(failure))
+  func traced(
+    _ options: QueryOptions, _ request: String, _ parameters: [String: String], _ completion: @escaping QueryCompletion,
+    _ body: (QueryOptions, @escaping QueryCompletion) -> Void
+  ) {
+    tracer.run(options, request, parameters, atMicroseconds: nextMicroseconds(), completion, body)
   }
 
-  private func run(
-    _ statement: PreparedStatement, _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
+  private func run(_ statement: PreparedStatement, _ options: QueryOptions, _ completion: @escaping QueryCompletion) {
     do throws(QueryFailure) {
       let body = try statement.body(for: options.principal, authorizer)
       if let refusal = statement.refusal { throw refusal }
@@ -323,15 +285,15 @@ public final class QueryEngine {
       case .describe(let describe, let keyspace): try run(describe, keyspace: keyspace, options, completion)
       case .truncate(let table):
         if SystemSchema.isSystem(table.keyspace) { throw .invalid("Cannot truncate system tables") }
-        change(SchemaChange(keyspace: table.keyspace, table: table.name, .truncateTable), completion)
+        definitions.change(SchemaChange(keyspace: table.keyspace, table: table.name, .truncateTable), completion)
       case .schemaChange(let statement, let keyspace):
-        var change = try SchemaPlan.change(statement, planContext(keyspace))
-        if let made = change?.made { change?.creator = RolePlan.grant(of: made, to: options.principal) }
-        self.change(change, completion)
+        try definitions.run(
+          statement, keyspace: keyspace, for: options.principal, newTableID: UUID(random: random(), random()),
+          nowMicroseconds: nextMicroseconds(), completion)
       case .role(let statement, let keyspace):
-        try run(statement, keyspace: keyspace, for: options.principal, completion)
+        try definitions.run(statement, keyspace: keyspace, for: options.principal, completion)
       }
-    } catch { refuse(error, completion) }
+    } catch { completion(.failure(error)) }
   }
 
   /// - Parameter writes: the execution needs a moment of its own.
@@ -371,57 +333,8 @@ public final class QueryEngine {
     return given
   }
 
-  // MARK: - Schema
-
-  private func planContext(_ keyspace: String?) -> SchemaPlan.Context {
-    SchemaPlan.Context(
-      keyspace: keyspace, cluster: metadata.snapshot.cluster, newTableID: UUID(random: random(), random()),
-      nowMicroseconds: nextMicroseconds(),
-      datacenters: Set(metadata.snapshot.members.map(\.datacenter)), isPersonal: isPersonal)
-  }
-
-  /// - Parameter change: nil where there is nothing to do.
-  func change(
-    _ change: SchemaChange?, _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) {
-    counters.schemaChanges += 1
-    guard var change else { return completion(.success(.void)) }
-    if metadata.snapshot.cluster.secret.bytes.isEmpty { change.newSecret = ownSecret }
-    changer.change(change) { [self, change] outcome in
-      if let failure = QueryFailure(outcome, of: change) { return refuse(failure, completion) }
-      guard outcome == .changed, let event = SchemaChangeEvent(change) else { return completion(.success(.void)) }
-      completion(.success(QueryResult(.schemaChange(event), warnings: warnings(of: event))))
-    }
-  }
-
-  /// What Cassandra says of a keyspace's replication (guardrails), and what it does not say. It asks for a repair, too;
-  /// here copies are filled.
-  private func warnings(of event: SchemaChangeEvent) -> [String] {
-    guard event.target == .keyspace, event.change != .dropped, let keyspace = schema.keyspace(event.keyspace) else {
-      return []
-    }
-    let replication = keyspace.replication
-    var warnings: [String] = []
-    for (name, factor) in replication.factors.sorted(by: { $0.key < $1.key }) {
-      let isSimple = replication.strategy == .simple
-      let nodes = metadata.snapshot.members.count { isSimple || $0.datacenter == name }
-      guard factor > nodes else { continue }
-      warnings.append(
-        "Your replication factor \(factor) for keyspace \(keyspace.name) is higher than the number of nodes \(nodes)"
-          + (isSimple ? "" : " for datacenter \(name)"))
-    }
-    let datacenters = replication.factors.filter { $0.value > 0 }
-    if datacenters.count == 2, event.change == .created || event.change == .updated {
-      warnings.append(
-        "Lightweight transactions and SERIAL reads in keyspace \(keyspace.name) need a quorum across both of its"
-          + " datacenters and can fail when either is unreachable. Use three datacenters to tolerate the loss of one")
-    }
-    return warnings
-  }
-
   private func run(
-    _ describe: DescribeStatement, keyspace: String?, _ options: QueryOptions,
-    _ completion: (Result<QueryResult, QueryFailure>) -> Void
+    _ describe: DescribeStatement, keyspace: String?, _ options: QueryOptions, _ completion: QueryCompletion
   ) throws(QueryFailure) {
     let snapshot = metadata.snapshot
     let placement = keyspace.flatMap { snapshot.schema.keyspace($0)?.replication.placement }
@@ -430,5 +343,37 @@ public final class QueryEngine {
     let page = try Description.page(
       answer, pageSize: options.pageSize, state: options.pagingState, epoch: snapshot.epoch)
     completion(.success(QueryResult(.rows(page))))
+  }
+
+  // MARK: - Forwarded writes
+
+  /// Decides what other nodes pass on, and passes on what others decide.
+  public func decideForOthers(over peers: Peers, writeTimeout: Duration) {
+    // The other node takes up to one timeout to decide, and another to commit.
+    let timeout = writeTimeout * 2
+    counterUpdater.connect(peers, timeout: timeout, metadata: metadata)
+    transactions.connect(peers, timeout: timeout) { [unowned self] order throws(QueryFailure) in try bound(order) }
+  }
+
+  /// Whoever has passed it on has asked whether its client may.
+  private func bound(_ order: ConditionalOrder) throws(QueryFailure) -> [(BoundModification, EvaluationContext)] {
+    var options = QueryOptions(principal: .service("node"), consistency: order.consistency)
+    options.nowInSeconds = order.nowInSeconds
+    var context = try context(options, [], writes: true)
+    var members: [(BoundModification, EvaluationContext)] = []
+    for asked in order.statements {
+      let statement = try bound(asked)
+      context.values = try statement.positional(.positional(asked.values))
+      let modifications = PreparedStatement.modifications(of: try statement.body(for: options.principal, authorizer))
+      members += modifications.map { ($0, context) }
+    }
+    guard !members.isEmpty else { throw .invalid("the lightweight transaction contains no writes") }
+    return members
+  }
+
+  private func bound(_ asked: ConditionalOrder.Statement) throws(QueryFailure) -> PreparedStatement {
+    if asked.id == PreparedStatement.unkept { return try statements.unkept(asked.text, keyspace: asked.keyspace) }
+    if let known = try statements.known(asked.id) { return known }
+    return try prepare(asked.text, keyspace: asked.keyspace)
   }
 }

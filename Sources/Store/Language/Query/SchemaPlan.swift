@@ -20,7 +20,7 @@ enum SchemaPlan {
     /// Where the cluster's members are, for NetworkTopologyStrategy.
     var datacenters: Set<String>
     /// Whether erasing an account must remove the table's data from disk at once.
-    var isPersonal: (Table) -> Bool = { _ in false }
+    var isPersonal: (Table) -> Bool
 
     var source: AllKeyspaces { AllKeyspaces(schema: cluster.schema) }
 

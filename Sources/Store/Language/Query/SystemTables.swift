@@ -10,12 +10,11 @@ import Ring
 /// What the rows are computed from.
 struct SystemView {
   var snapshot: ClusterSnapshot
-  /// The schema that a member is known to have.
-  var schemaVersion: (Member) -> UUID
   /// When the node started, in seconds since 1970.
   var generation: Int32
-  var sizeEstimates: (Table, [TokenRange]) -> [SizeEstimate]
-  var node = NodeFacts()
+  var node: NodeFacts
+
+  func schemaVersion(_ member: Member) -> UUID { node.schemaVersion(member) ?? snapshot.cluster.version }
 }
 
 /// One row by column names; what is left out is null.
@@ -169,7 +168,7 @@ extension SystemView {
       part.replicas.first.map { map.members[$0].hostID == snapshot.localHostID } ?? false
     }.map(\.range)
     return snapshot.schema.tables.filter { keyspace == nil || $0.keyspace == keyspace }.flatMap { table in
-      zip(ranges, sizeEstimates(table, ranges)).map { range, estimate in
+      zip(ranges, node.sizeEstimates(table, ranges)).map { range, estimate in
         var row = SystemRow()
         row.text("keyspace_name", table.keyspace)
         row.text("table_name", table.name)

@@ -42,12 +42,13 @@ public final class CQLListener {
   private var drained: (() -> Void)?
   private var sweepTimer: RepeatingTimer?
   /// Whether this node may take living replicas for dead, since it has just started.
-  public var isUnsure: () -> Bool = { false }
+  let isUnsure: () -> Bool
 
   public init(
     engine: QueryEngine, world: World, configuration: CQLConfiguration = .init(),
-    authenticator: (any Authenticator)? = nil, logger: Logger = .silent
+    authenticator: (any Authenticator)? = nil, logger: Logger = .silent, isUnsure: @escaping () -> Bool
   ) {
+    self.isUnsure = isUnsure
     self.engine = engine
     self.world = world
     self.configuration = configuration

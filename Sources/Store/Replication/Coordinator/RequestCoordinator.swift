@@ -82,7 +82,7 @@ public final class RequestCoordinator {
   /// Without one, index lookups time out.
   public var lookups: (any LookupTransport)?
   /// Ballots become timestamps, so they do not go by a clock that is judged wrong.
-  public var timestamps = Timestamps()
+  public var timestamps: Timestamps
   /// Replicas that are known to have missed writes. A read that needs one answer asks them last.
   public var behind: Set<UUID> = []
   /// By partition, while something waits there.
@@ -139,7 +139,7 @@ public final class RequestCoordinator {
 
   public init(
     topology: any Topology, transport: any ReplicaTransport, batchlog: any BatchlogTransport, clock: any Clock,
-    timers: any Timers, configuration: Configuration = .init()
+    timers: any Timers, clockSkew: @escaping Timestamps.Judge, configuration: Configuration = .init()
   ) {
     self.topology = topology
     self.transport = transport
@@ -147,6 +147,7 @@ public final class RequestCoordinator {
     self.clock = clock
     self.timers = timers
     self.configuration = configuration
+    timestamps = Timestamps(judge: clockSkew)
     random = topology.localHostID.low
     writes = WriteCore(timeout: configuration.writeTimeout)
     reads = ReadCore(timeout: configuration.readTimeout)

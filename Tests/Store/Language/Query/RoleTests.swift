@@ -13,12 +13,11 @@ import Testing
   private let bed: TestBed
 
   init() throws {
-    var cluster: () -> ClusterMetadata = { .empty }
-    bed = TestBed(keyspace: nil, authorizer: .byRoles { cluster() })
-    cluster = { [metadata = bed.metadata] in metadata.snapshot.cluster }
     let cheap = try #require(ScryptParameters(cost: 2, blockSize: 1, parallelism: 1))
     let stored = try #require(StoredPassword(password: [1], salt: Array(1...16), parameters: cheap))
-    bed.engine.hashPassword = { $1(.success(stored)) }
+    var cluster: () -> ClusterMetadata = { .empty }
+    bed = TestBed(keyspace: nil, authorizer: .byRoles { cluster() }, owner: .standalone { $1(.success(stored)) })
+    cluster = { [metadata = bed.metadata] in metadata.snapshot.cluster }
     // He is there from the beginning; from the first change on he stands in the schema.
     #expect(ask("cassandra", "ALTER ROLE cassandra WITH LOGIN = true") == "ok")
   }

@@ -155,7 +155,7 @@ import Testing
     let bed = Self.bed()
     #expect(bed.rows("SELECT * FROM system.size_estimates") == [])
     var asked: [String] = []
-    bed.engine.sizeEstimates = { table, ranges in
+    bed.engine.facts.sizeEstimates = { table, ranges in
       asked.append(table.name)
       return ranges.indices.map { SizeEstimate(partitions: Int64($0), meanPartitionBytes: 70) }
     }
@@ -171,7 +171,7 @@ import Testing
   @Test func peersTellTheirOwnSchemaVersion() {
     let bed = Self.bed()
     let older = UUID(random: 1, 2)
-    bed.engine.schemaVersion = { $0.hostID == TestBed.members[1].hostID ? older : nil }
+    bed.engine.facts.schemaVersion = { $0.hostID == TestBed.members[1].hostID ? older : nil }
     #expect(
       bed.rows("SELECT peer, schema_version FROM system.peers WHERE peer = '127.0.0.2'") == ["127.0.0.2|\(older)"])
   }

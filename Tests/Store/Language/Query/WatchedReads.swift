@@ -58,8 +58,8 @@ final class WatchedReads {
     var configuration = QueryEngine.Configuration()
     configure(&configuration)
     engine = QueryEngine(
-      metadata: bed.metadata, data: path, changer: bed.changer, authorizer: Authorizer(), clock: path.clock,
-      entropy: TestEntropy(seed: 7), configuration: configuration)
+      metadata: bed.metadata, data: path, changer: bed.changer, authorizer: Authorizer(), owner: .standalone(),
+      clock: path.clock, entropy: TestEntropy(seed: 7), configuration: configuration)
   }
 
   func write(_ text: String) throws { _ = try bed.result(text) { $0.consistency = .quorum }.get() }

@@ -10,6 +10,7 @@ import Frames
 import Metadata
 import Query
 import Ring
+import TestStore
 import TestWorld
 import Testing
 import World
@@ -81,8 +82,8 @@ final class CQLBed {
         clusterName: "Test Cluster", localHostID: id, cluster: .empty, ring: TokenRing(members: [member])))
     let engine = QueryEngine(
       metadata: metadata, data: data, changer: DirectChanger(metadata: metadata), authorizer: authorizer,
-      clock: net.clock, entropy: TestEntropy(seed: 3))
-    listener = CQLListener(engine: engine, world: world, configuration: configuration, authenticator: authenticator)
+      owner: .standalone(), clock: net.clock, entropy: TestEntropy(seed: 3))
+    listener = CQLListener(engine: engine, world: world, configuration: configuration, authenticator: authenticator, isUnsure: { false })
     listener.serve()
     try listener.listen(Self.endpoint)
   }

@@ -15,7 +15,7 @@ private final class CoordinatorBed: ReplicaTransport, BatchlogTransport, Topolog
   let clock = TestClock()
   lazy var timers = TestTimers(clock: clock)
   lazy var coordinator = RequestCoordinator(
-    topology: self, transport: self, batchlog: self, clock: clock, timers: timers)
+    topology: self, transport: self, batchlog: self, clock: clock, timers: timers, clockSkew: { nil })
   let map: ReplicaMap
   var dead: Set<UUID> = []
   var gone: Set<String> = ["gone"]

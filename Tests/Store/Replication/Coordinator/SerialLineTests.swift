@@ -17,7 +17,7 @@ private final class SerialBed: ReplicaTransport, BatchlogTransport, SerialTransp
   let clock = TestClock()
   lazy var timers = TestTimers(clock: clock)
   lazy var coordinator = RequestCoordinator(
-    topology: self, transport: self, batchlog: self, clock: clock, timers: timers)
+    topology: self, transport: self, batchlog: self, clock: clock, timers: timers, clockSkew: { nil })
   var copies = 3
   var states = [UUID: Acceptor](uniqueKeysWithValues: SerialBed.hosts.map { ($0, Acceptor()) })
   /// What the replicas hold: a row for each.

@@ -79,7 +79,7 @@ final class RepairNode {
       batchlog: Batchlog(store: store, clock: net.clock, replay: { $2(false) }, lifetimeSeconds: { _, _ in nil }),
       hints: HintStore(store: store, clock: net.clock, timers: net.timers) { _, _ in nil })
     let coordinator = RequestCoordinator(
-      topology: topology, transport: calls, batchlog: calls, clock: net.clock, timers: net.timers)
+      topology: topology, transport: calls, batchlog: calls, clock: net.clock, timers: net.timers, clockSkew: { nil })
     var configuration = RepairConfiguration()
     configuration.bucketBytes = bucketBytes
     let snapshot = ClusterSnapshot(

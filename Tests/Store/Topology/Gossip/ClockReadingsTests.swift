@@ -53,7 +53,7 @@ import World
   }
 
   @Test func timestampsWaitForASmallStepBackAndFollowALargeOne() {
-    var timestamps = Timestamps()
+    var timestamps = Timestamps(judge: { nil })
     #expect(timestamps.next(at: Self.hour) == Self.hour)
     #expect(timestamps.next(at: Self.hour - 3_000_000) == Self.hour + 1)
     #expect(timestamps.next(at: 1_000) == 1_000)

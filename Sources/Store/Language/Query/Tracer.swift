@@ -12,17 +12,32 @@ import Base
 import CQL
 import Coordinator
 import Data
+import Metadata
 import Ring
+import World
 
-extension QueryEngine {
-  typealias Completion = (Result<QueryResult, QueryFailure>) -> Void
+/// Loop-bound.
+final class Tracer {
+  private let metadata: Metadata
+  private let data: any DataPath
+  private let clock: any Clock
+  private let random: () -> UInt64
+  private let ipAddress: (Member) -> String
+
+  init(metadata: Metadata, data: any DataPath, clock: any Clock, random: @escaping () -> UInt64, ipAddress: @escaping (Member) -> String) {
+    self.metadata = metadata
+    self.data = data
+    self.clock = clock
+    self.random = random
+    self.ipAddress = ipAddress
+  }
 
   /// Runs `body` with options that carry a trace, and writes the trace when it has ended.
-  func traced(
-    _ options: QueryOptions, _ request: String, _ parameters: [String: String], _ completion: @escaping Completion,
-    _ body: (QueryOptions, @escaping Completion) -> Void
+  func run(
+    _ options: QueryOptions, _ request: String, _ parameters: [String: String], atMicroseconds now: Int64,
+    _ completion: @escaping QueryCompletion, _ body: (QueryOptions, @escaping QueryCompletion) -> Void
   ) {
-    let ticks = UInt64(clamping: nextMicroseconds() &* 10 &+ UUID.timeUUIDEpochTicks) & (1 << 60 - 1)
+    let ticks = UInt64(clamping: now &* 10 &+ UUID.timeUUIDEpochTicks) & (1 << 60 - 1)
     let trace = RequestTrace(id: TraceOwner(options.principal).traceID(ticks: ticks, random: random()), clock: clock)
     var options = options
     options.trace = trace
@@ -71,13 +86,14 @@ extension QueryEngine {
   private static let minRowsOfTraces = 500
 
   private func write(_ trace: RequestTrace, _ notes: TraceNotes) {
+    let schema = metadata.snapshot.schema
     guard let sessions = schema.table(Schema.traces.name, "sessions"),
       let events = schema.table(Schema.traces.name, "events")
     else { return }
     let keyBytes = trace.id.bytes
     let key = PartitionKey(token: Murmur3.token(of: keyBytes), bytes: keyBytes)
     let local = metadata.snapshot.local
-    let source = InternetAddress.bytes(facts.ipAddress(local))
+    let source = InternetAddress.bytes(ipAddress(local))
     let low = random()
     let times = TraceRow.Times(
       timestampMicroseconds: trace.startedWallMicroseconds + trace.elapsedMicroseconds, nowInSeconds: clock.wallSeconds)
@@ -89,7 +105,7 @@ extension QueryEngine {
       var row = TraceRow(table: events, times: times)
       row.set("activity", Values.text(event.text))
       let member = event.source.flatMap(metadata.snapshot.member) ?? local
-      row.set("source", InternetAddress.bytes(facts.ipAddress(member)))
+      row.set("source", InternetAddress.bytes(ipAddress(member)))
       row.set("source_elapsed", Values.int(Int32(clamping: event.elapsedMicroseconds)))
       row.set("source_port", Values.int(Int32(member.internodePort)))
       row.set("thread", Values.text("loop-1"))
@@ -108,7 +124,6 @@ extension QueryEngine {
     let mutations = [(events, entries), (sessions, session)].filter { !$0.1.isEmpty }.map { table, entries in
       Mutation(table: table.id, incarnation: table.incarnation, partition: Partition(key: key, entries: entries))
     }
-    counters.traces += 1
     // A driver reads the events from any replica, once it has found the session at any.
     keep(mutations.filter { $0.table == events.id }, at: .all) { [self] failure in
       keep(mutations.filter { failure != nil || $0.table == sessions.id }, at: .any) { _ in
@@ -125,7 +140,7 @@ extension QueryEngine {
   }
 
   /// What a statement brings to its trace.
-  func traceParameters(_ statement: PreparedStatement, _ options: QueryOptions) -> [String: String] {
+  static func parameters(_ statement: PreparedStatement, _ options: QueryOptions) -> [String: String] {
     var parameters = ["query": Self.shown(statement.text)]
     guard case .positional(let values) = options.values else { return parameters }
     for (index, (value, variable)) in zip(values, statement.variables.columns).enumerated() {
@@ -138,6 +153,14 @@ extension QueryEngine {
       parameters["bound_var_\(index)_\(variable.name)"] = String(shown.prefix(TraceNotes.maxShownCharacters))
     }
     return parameters
+  }
+
+  /// As traces may show it: not with a password in it.
+  static func shown(_ text: String) -> String {
+    let words = text.lowercased().prefix(64).split(whereSeparator: \.isWhitespace)
+    guard let first = words.first, ["create", "alter"].contains(first), words.contains("role") || words.contains("user")
+    else { return text }
+    return StatementText.withoutLiterals(text, maxBytes: text.utf8.count)
   }
 }
 

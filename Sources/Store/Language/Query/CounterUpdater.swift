@@ -5,13 +5,26 @@ import Base
 import CQL
 import Coordinator
 import Data
+import Metadata
 import Peers
 import Ring
 
-extension QueryEngine {
+/// Loop-bound.
+final class CounterUpdater {
+  private let serial: (any SerialPath)?
+  private let maxBatchBytes: Int
+  /// Nil where no other node is asked.
+  private var forward: Call<CounterUpdate, ConditionalOutcome>?
+  private var forwardingTimeout = Duration.zero
+
+  init(serial: (any SerialPath)?, maxBatchBytes: Int) {
+    self.serial = serial
+    self.maxBatchBytes = maxBatchBytes
+  }
+
   /// A statement, or the members of a batch.
-  func updateCounters(
-    _ members: [(BoundModification, EvaluationContext)], _ options: QueryOptions, _ completion: @escaping Completion
+  func run(
+    _ members: [(BoundModification, EvaluationContext)], _ options: QueryOptions, _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     let level = options.consistency
     if level.isSerial { throw .invalid("Counter operations are inherently non-serializable") }
@@ -20,7 +33,7 @@ extension QueryEngine {
     }
     let updates = try Self.updates(of: members, at: level)
     let bytes = updates.reduce(0) { $0 + $1.update.mutation.partition.byteCount }
-    guard bytes <= (updates.count > 1 ? configuration.batchFailBytes : ConditionalWrite.maxBytes) else {
+    guard bytes <= (updates.count > 1 ? maxBatchBytes : ConditionalWrite.maxBytes) else {
       throw .invalid("Batch too large")
     }
     guard !updates.isEmpty else { return completion(.success(.void)) }
@@ -32,11 +45,11 @@ extension QueryEngine {
     }
     var outcomes: [RequestFailure?] = []
     for (keyspace, update) in updates {
-      send(update, keyspace, trace: options.trace) { [self] failure in
+      send(update, keyspace, trace: options.trace) { failure in
         outcomes.append(failure)
         guard outcomes.count == updates.count else { return }
         guard let failure = Self.failure(of: outcomes, at: level) else { return completion(.success(.void)) }
-        refuse(.request(failure), completion)
+        completion(.failure(.request(failure)))
       }
     }
   }
@@ -80,10 +93,10 @@ extension QueryEngine {
   private func send(
     _ update: CounterUpdate, _ keyspace: String, trace: RequestTrace?, _ completion: @escaping (RequestFailure?) -> Void
   ) {
-    guard let home = serial?.home(keyspace, update.mutation.partition.key.token, .serial), let updateCountersElsewhere
+    guard let home = serial?.home(keyspace, update.mutation.partition.key.token, .serial), let forward
     else { return decide(update, keyspace, trace: trace, completion) }
     trace?.record("Coordinating the counter update for another node", source: home)
-    updateCountersElsewhere.ask(update, of: home, within: forwardingTimeout) { [self] result in
+    forward.ask(update, of: home, within: forwardingTimeout) { [self] result in
       switch result {
       case .success(.applied): completion(nil)
       case .success(.failed(let failure)): completion(failure)
@@ -111,16 +124,19 @@ extension QueryEngine {
     }
   }
 
-  func updateCountersForOthers(over peers: Peers) {
+  func connect(_ peers: Peers, timeout: Duration, metadata: Metadata) {
     let call = Call<CounterUpdate, ConditionalOutcome>(.updateCounters, peers)
-    updateCountersElsewhere = call
+    forward = call
+    forwardingTimeout = timeout
     call.serve { [unowned self] update, _, answer in
       let mutation = update.mutation
+      let schema = metadata.snapshot.schema
       guard let table = schema.table(id: mutation.table), table.incarnation == mutation.incarnation, table.isCounter,
         (try? mutation.check(table)) != nil
       else { return answer(.failure(.unknown("counter table \(mutation.table) is not known to this node"))) }
-      guard seesEnoughReplicas(table.keyspace, mutation.partition.key.token, for: .serial, update.consistency)
-      else { return answer(.failure(Self.tooFewReplicas)) }
+      if let refusal = serial?.refusal(table.keyspace, mutation.partition.key.token, for: .serial, update.consistency) {
+        return answer(.failure(refusal))
+      }
       decide(update, table.keyspace, trace: nil) { answer(.success($0.map(ConditionalOutcome.failed) ?? .applied)) }
     }
   }
