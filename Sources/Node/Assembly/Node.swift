@@ -115,9 +115,10 @@ public final class Node {
 
     let personal = PersonalTables(among: tables)
     replica = parts.replica(metadata, personal)
-    hints = parts.hints(metadata)
+    hints = parts.hints(metadata, peers)
     batchlog = parts.batchlog(metadata)
-    replicaCalls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
+    replicaCalls = ReplicaCalls(
+      peers: peers, replica: replica, batchlog: batchlog, hints: hints, onUnknownTable: parts.pullSchema)
     serialReplica = parts.serialReplica(replica)
     serialCalls = SerialCalls(peers: peers, replica: serialReplica, calls: replicaCalls)
     indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, timers: world.timers)
@@ -143,7 +144,8 @@ public final class Node {
     engine = QueryEngine(
       metadata: metadata, data: coordinator, changer: metadataService.requester,
       authorizer: configuration.authorization == .roles ? .byRoles { metadata.snapshot.cluster } : Authorizer(),
-      owner: parts.engineOwner(endpoints, membership, personal), clock: world.clock, entropy: world.entropy, configuration: configuration.engine)
+      owner: parts.engineOwner(endpoints, membership, personal), clock: world.clock, entropy: world.entropy,
+      configuration: configuration.engine)
     session = Session(runner: EngineRunner(engine: engine), principal: .service("node"))
     cql = CQLListener(
       engine: engine, world: world, configuration: configuration.cqlServer, authenticator: authenticator, logger: log,
@@ -179,13 +181,7 @@ public final class Node {
       coordinator.readHere(request) { answer($0.mapError { .failed("\($0)") }) }
     }
     engine.decideForOthers(over: peers, writeTimeout: coordinator.writeTimeout)
-    membership.vitals.onEndpoints = { [unowned self] announced, hostID in
-      guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
-      cql.publish(.topologyChange(.newNode, member))
-      cql.publish(.statusChange(.up, member))
-    }
     logWhyRebuildingWaits()
-    replicaCalls.onUnknownTable = { [metadataService] in metadataService.exchange.pull(from: $0) }
     cql.turns.localReads = store.readWork
     metadata.observe { [unowned self] in changed($0) }
     world.tick.onTickEnd { [unowned self] in store.endTick() }
@@ -194,6 +190,12 @@ public final class Node {
       engine.meter.endTurn()
       return false
     }
+  }
+
+  func noteEndpoints(_ announced: Vitals.Endpoints, from hostID: UUID) {
+    guard let member = metadata.snapshot.member(hostID), endpoints.take(announced, from: hostID) else { return }
+    cql.publish(.topologyChange(.newNode, member))
+    cql.publish(.statusChange(.up, member))
   }
 
   private func changed(_ change: Metadata.Change) {

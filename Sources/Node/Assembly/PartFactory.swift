@@ -34,6 +34,8 @@ final class PartFactory {
 
   func rebuild() { node?.rebuild() }
 
+  func pullSchema(from hostID: UUID) { node?.metadataService.exchange.pull(from: hostID) }
+
   func clockSkew() -> Int64? { node?.refusedSkewMicroseconds }
 
   // MARK: Storage
@@ -87,7 +89,13 @@ final class PartFactory {
     let hello = Hello(
       clusterName: configuration.clusterName, hostID: hostID, epoch: 0, address: configuration.listen.address,
       port: configuration.listen.internode.port)
-    return Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
+    let owner = PeersOwner(
+      epoch: { self.node?.membership.announcedEpoch ?? 0 },
+      onGreeted: { self.node?.membership.greeted(by: $0, epoch: $1) },
+      rememberedStamp: { self.node?.rollbacks.stamp(of: $0) },
+      onRemembered: { self.node?.rollbacks.check($0, rememberedBy: $1) },
+      onLost: { self.node?.membership.connectionLost(to: $0) })
+    return Peers(world: world, identity: hello, owner: owner, configuration: configuration.peers, logger: log)
   }
 
   func membership(_ identity: NodeIdentity, _ metadata: Metadata, _ peers: Peers) -> Membership {
@@ -97,14 +105,15 @@ final class PartFactory {
         var recovery = self.node?.repairs.missedWrites.recovery(for: receiver) ?? Vitals.Recovery()
         recovery.repairedSeconds = self.node?.repairs.oldestRepairSeconds ?? 0
         return recovery
-      }, onRecovery: { self.node?.repairs.missedWrites.heard($0, from: $1) })
+      }, onRecovery: { self.node?.repairs.missedWrites.heard($0, from: $1) },
+      onEndpoints: { self.node?.noteEndpoints($0, from: $1) })
     return Membership(
       identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log,
       vitals: vitals,
       afterCurrentRequests: { done in
         if let node = self.node { node.coordinator.afterCurrentRequests(done) } else { done() }
       }, onOutdated: { self.node?.replicaCalls.outdated = $0 },
-      onNewerSchema: { self.node?.metadataService.exchange.pull(from: $0) })
+      onNewerSchema: pullSchema)
   }
 
   // MARK: Replication
@@ -119,9 +128,10 @@ final class PartFactory {
       isQuarantineReadable: { self.node?.rebuilding.refill.hasHidden ?? false })
   }
 
-  func hints(_ metadata: Metadata) -> HintStore {
+  func hints(_ metadata: Metadata, _ peers: Peers) -> HintStore {
     HintStore(
       store: store, clock: world.clock, timers: world.timers, configuration: configuration.hints, log: log,
+      transport: HintTransport(peers), onLost: { self.node?.repairs.missedWrites.noteLoss(for: $0) },
       lifetimeSeconds: { self.lifetimeSeconds(metadata, $0, $1) })
   }
 

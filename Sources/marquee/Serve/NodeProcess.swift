@@ -62,7 +62,11 @@ enum NodeProcess {
     for group in Platform.settings { try configuration.services.check(group, on: machine(loop)) }
     let world = try loop.makeWorld(root: configuration.mediaDirectory, logger: log)
     try configuration.resolveNames(in: world, log: log)
-    let authenticator = try authenticator(configuration, world: world, log: log)
+    weak var roleSource: Node?
+    let authenticator = try authenticator(configuration, world: world, log: log) { name in
+      guard let roleSource else { return RoleLogin(canLogIn: false, password: nil) }
+      return roleSource.login(ofRole: name)
+    }
     let countries = try countries(configuration)
     let countryProblem = CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds)
     try Files.makeFolders(configuration.dataDirectory)
@@ -81,7 +85,7 @@ enum NodeProcess {
     let node = try Node(
       configuration: configuration, world: world, store: store, log: log, tables: modules.tables,
       authenticator: authenticator, onStorageFailure: storageFailed)
-    authenticator?.role = { [unowned node] in node.login(ofRole: $0) }
+    roleSource = node
     let process = ProcessReader(startMicroseconds: loop.wallMicroseconds)
     let services = try NodeServices(node: node, modules: modules, process: { process.figures }, secretLine: secretLine)
     // Before anything listens: a supervisor that sees an open port may send SIGTERM at once.
@@ -210,13 +214,14 @@ enum NodeProcess {
 
   /// Nil where everybody may come in.
   private static func authenticator(
-    _ configuration: Configuration, world: World, log: Logger
+    _ configuration: Configuration, world: World, log: Logger, role: @escaping (String) -> RoleLogin?
   ) throws -> PasswordAuthenticator? {
     guard configuration.authentication == .password else { return nil }
     let path = configuration.credentialsFile
     let maxBytes = Credentials.maxFileBytes
     do {
-      return try PasswordAuthenticator(file: Files.unmarked(path, maxBytes: maxBytes), world: world, logger: log) {
+      let file = try Files.unmarked(path, maxBytes: maxBytes)
+      return try PasswordAuthenticator(file: file, world: world, logger: log, role: role) {
         Result { try Files.unmarked(path, maxBytes: maxBytes) }.mapError { CredentialsFailure(line: 0, "\($0)") }
       }
     } catch let failure as CredentialsFailure {

@@ -76,7 +76,9 @@ public final class HomeService: PlayCounter {
   public var gauges: [ServiceGauge] {
     [("warm", counts.warm), ("cold", counts.cold), ("partial", counts.partial), ("prepared", counts.prepared)].map {
       ServiceGauge("home_pages_total", "Home pages built, by cache outcome.", $1, label: ("made", $0))
-    } + [ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", Int(visitors.usedBytes))]
+    } + [
+      ServiceGauge("home_cache_bytes", "Size of the per-profile home page cache, in bytes.", Int(visitors.usedBytes))
+    ]
   }
 
   // MARK: A request

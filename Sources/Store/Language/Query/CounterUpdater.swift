@@ -24,7 +24,8 @@ final class CounterUpdater {
 
   /// A statement, or the members of a batch.
   func run(
-    _ members: [(BoundModification, EvaluationContext)], _ options: QueryOptions, _ completion: @escaping QueryCompletion
+    _ members: [(BoundModification, EvaluationContext)], _ options: QueryOptions,
+    _ completion: @escaping QueryCompletion
   ) throws(QueryFailure) {
     let level = options.consistency
     if level.isSerial { throw .invalid("Counter operations are inherently non-serializable") }

@@ -16,7 +16,10 @@ final class DefinitionRunner {
   private let allowsWeakPasswords: Bool
   private var schema: Schema { metadata.snapshot.schema }
 
-  init(metadata: Metadata, changer: any SchemaChanger, authorizer: Authorizer, owner: EngineOwner, ownSecret: [UInt8], allowsWeakPasswords: Bool) {
+  init(
+    metadata: Metadata, changer: any SchemaChanger, authorizer: Authorizer, owner: EngineOwner, ownSecret: [UInt8],
+    allowsWeakPasswords: Bool
+  ) {
     self.metadata = metadata
     self.changer = changer
     self.authorizer = authorizer

@@ -24,7 +24,10 @@ final class Tracer {
   private let random: () -> UInt64
   private let ipAddress: (Member) -> String
 
-  init(metadata: Metadata, data: any DataPath, clock: any Clock, random: @escaping () -> UInt64, ipAddress: @escaping (Member) -> String) {
+  init(
+    metadata: Metadata, data: any DataPath, clock: any Clock, random: @escaping () -> UInt64,
+    ipAddress: @escaping (Member) -> String
+  ) {
     self.metadata = metadata
     self.data = data
     self.clock = clock

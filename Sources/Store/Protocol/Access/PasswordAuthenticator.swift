@@ -26,7 +26,7 @@ public final class PasswordAuthenticator: Authenticator {
   public var counters: PasswordChecker.Counters { checker.counters }
   public private(set) var credentials: Credentials
   /// Nil for whom is none: the file says.
-  public var role: (_ name: String) -> RoleLogin? = { _ in nil }
+  private let role: (_ name: String) -> RoleLogin?
 
   private let world: World
   private let checker: PasswordChecker
@@ -43,13 +43,14 @@ public final class PasswordAuthenticator: Authenticator {
   ///   - read: reads the file again; runs beside the loop.
   public init(
     file: [UInt8], world: World, configuration: PasswordChecker.Configuration = .init(), logger: Logger = .silent,
-    read: @escaping @Sendable () -> Result<[UInt8], CredentialsFailure>
+    role: @escaping (String) -> RoleLogin?, read: @escaping @Sendable () -> Result<[UInt8], CredentialsFailure>
   ) throws(CredentialsFailure) {
     credentials = try Credentials(file)
     lastBytes = file
     self.world = world
     checker = PasswordChecker(world: world, configuration: configuration)
     self.logger = logger
+    self.role = role
     self.read = read
     reading = world.timers.every(Self.readInterval) { [weak self] in self?.reload() }
   }

@@ -41,7 +41,6 @@ public final class MissedWrites {
     lastLoss = context.world.entropy.next() >> 16
     lastReturn = context.world.clock.now
     load()
-    hints.onLost = { [unowned self] in noteLoss(for: $0) }
     context.metadata.observe { [unowned self] change in
       if case .dead(let member) = change { heard[member.hostID] = nil }
       if case .memberRemoved(let member) = change { forget(member.hostID) }

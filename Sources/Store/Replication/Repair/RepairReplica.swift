@@ -36,7 +36,7 @@ final class RepairReplica {
   let commit: Call<RepairCommit, Acknowledgement>
   private var sessions = BoundedCache<UInt64, Session>(capacity: 4096)
   /// The date of the oldest hint or batch that is on its way to this node.
-  var oldestAwaitedSeconds: () -> Int64? = { nil }
+  private let oldestAwaitedSeconds: () -> Int64?
   /// A round has begun here, whichever node drives it.
   var onBegun: (RepairTarget) -> Void = { _ in }
   /// A round has changed this node's marks.
@@ -44,7 +44,10 @@ final class RepairReplica {
 
   private var store: Store { context.store }
 
-  init(_ context: RepairContext, replica: LocalReplica, serial: SerialReplica) {
+  init(
+    _ context: RepairContext, replica: LocalReplica, serial: SerialReplica, oldestAwaitedSeconds: @escaping () -> Int64?
+  ) {
+    self.oldestAwaitedSeconds = oldestAwaitedSeconds
     self.context = context
     self.replica = replica
     self.serial = serial

@@ -43,9 +43,8 @@ public final class Repairs {
   public init(_ context: RepairContext, replica: LocalReplica, serial: SerialReplica, missedWrites: MissedWrites) {
     self.context = context
     self.missedWrites = missedWrites
-    self.replica = RepairReplica(context, replica: replica, serial: serial)
+    self.replica = RepairReplica(context, replica: replica, serial: serial) { missedWrites.oldestAwaitedSeconds }
     queue = RepairQueue(context, replica: self.replica)
-    self.replica.oldestAwaitedSeconds = { missedWrites.oldestAwaitedSeconds }
     self.replica.onBegun = { [unowned self] target in
       wishes.removeAll { $0.item.table == target.table && target.range.contains($0.item.range) }
     }

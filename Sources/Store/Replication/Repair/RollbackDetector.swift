@@ -95,8 +95,6 @@ public final class RollbackDetector {
     history.beginRun(
       microseconds: context.world.clock.wallMicroseconds, jitter: Int64(context.world.entropy.below(1_000_000)))
     notice.receive { [unowned self] stamp, host in remember(Int64(clamping: stamp), of: host) }
-    context.peers.rememberedStamp = { [unowned self] in remembered[$0] }
-    context.peers.onRemembered = { [unowned self] in check($0, rememberedBy: $1) }
     context.metadata.observe { [unowned self] change in
       if case .alive(let member) = change { told[member.hostID] = nil }
       if case .memberRemoved(let member) = change { forget(member.hostID) }
@@ -125,7 +123,8 @@ public final class RollbackDetector {
 
   // MARK: Noticing
 
-  private func check(_ stamp: Int64, rememberedBy host: UUID) {
+  /// Quarantines everything if a peer remembers a stamp that this node's disk does not have.
+  public func check(_ stamp: Int64, rememberedBy host: UUID) {
     guard stamp > 0, !history.contains(stamp) else { return }
     let isNews = evidence == nil
     evidence = max(evidence ?? 0, stamp)

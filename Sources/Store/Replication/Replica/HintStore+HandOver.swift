@@ -201,7 +201,7 @@ extension HintStore {
     pass.left += 1
     for mutation in live {
       pass.sentBytes += mutation.count
-      send(mutation, host) { [self] outcome in
+      transport.send(mutation, host) { [self] outcome in
         sent.left -= 1
         switch outcome {
         case .success: sent.stored += 1
@@ -225,7 +225,7 @@ extension HintStore {
     }
     pass.left += 1
     pass.sentBytes += value.count
-    sendRecord(Bequest(host: host, record: value), heir) { [self] outcome in
+    transport.sendRecord(Bequest(host: host, record: value), heir) { [self] outcome in
       if case .failure(let obstacle) = outcome {
         pass.hasRefused = true
         pass.obstacle = obstacle

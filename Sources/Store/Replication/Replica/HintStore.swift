@@ -99,16 +99,9 @@ public final class HintStore {
   let configuration: Configuration
   let log: Logger
   let lifetimeSeconds: (_ table: UUID, _ incarnation: UInt32) -> Int32?
-  /// Carries a mutation, as `keep` took it, to a host; its completion comes once, not within the call.
-  var send: ([UInt8], UUID, @escaping Call<Mutation, Acknowledgement>.Completion) -> Void = { _, _, done in
-    done(.failure(.unreachable))
-  }
-  /// Gives a record to a node that keeps it from then on; the same.
-  var sendRecord: (Bequest, UUID, @escaping Call<Bequest, Acknowledgement>.Completion) -> Void = { _, _, done in
-    done(.failure(.unreachable))
-  }
+  let transport: HintTransport
   /// A host has missed a write that no hint will bring.
-  public var onLost: (_ host: UUID) -> Void = { _ in }
+  let onLost: (_ host: UUID) -> Void
   var hosts: [UUID: Host] = [:]
   /// Members besides this node: they share the throttle.
   var otherMembers = 1
@@ -124,6 +117,7 @@ public final class HintStore {
   ///   since.
   public init(
     store: Store, clock: any Clock, timers: any Timers, configuration: Configuration = .init(), log: Logger = .silent,
+    transport: HintTransport, onLost: @escaping (_ host: UUID) -> Void,
     lifetimeSeconds: @escaping (_ table: UUID, _ incarnation: UInt32) -> Int32?
   ) {
     self.store = store
@@ -131,6 +125,8 @@ public final class HintStore {
     self.timers = timers
     self.configuration = configuration
     self.log = log
+    self.transport = transport
+    self.onLost = onLost
     self.lifetimeSeconds = lifetimeSeconds
     store.willCommit.append { [weak self] in self?.flushGathered() }
   }
@@ -383,5 +379,22 @@ public final class HintStore {
       ])
     saidDropped = counters.dropped
     nextWarning = now + .seconds(60)
+  }
+}
+
+/// How hints reach other nodes. Each completion comes once, and not within the call.
+public struct HintTransport {
+  /// Sends a mutation, as `HintStore.keep` took it, to its replica.
+  let send: ([UInt8], UUID, @escaping Call<Mutation, Acknowledgement>.Completion) -> Void
+  /// Gives a record to a node that keeps it from then on.
+  let sendRecord: (Bequest, UUID, @escaping Call<Bequest, Acknowledgement>.Completion) -> Void
+}
+
+extension HintTransport {
+  public init(_ peers: Peers) {
+    let handOver = Call<DatedMutation, Acknowledgement>(.handOver, peers)
+    let bequeath = Call<Bequest, Acknowledgement>(.bequeath, peers)
+    send = { handOver.ask(encoded: $0, of: $1, completion: $2) }
+    sendRecord = { bequeath.ask($0, of: $1, completion: $2) }
   }
 }

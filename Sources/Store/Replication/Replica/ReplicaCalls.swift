@@ -30,13 +30,15 @@ public final class ReplicaCalls {
   /// What is being decided here; who reads waits for it.
   unowned var decisions: SerialReplica?
   /// A node asked for a table that is not known here: its schema is newer.
-  public var onUnknownTable: (_ asker: UUID) -> Void = { _ in }
+  private let onUnknownTable: (_ asker: UUID) -> Void
   /// Nodes whose schema is too old for their requests to come to the right replicas, and who is no member any more.
   public var outdated: Set<UUID> = []
   /// Writes of other datacenters that this node has passed on.
   public private(set) var forwardsServed: UInt64 = 0
 
-  public init(peers: Peers, replica: LocalReplica, batchlog: Batchlog, hints: HintStore) {
+  public init(
+    peers: Peers, replica: LocalReplica, batchlog: Batchlog, hints: HintStore, onUnknownTable: @escaping (UUID) -> Void
+  ) {
     write = Call(.write, peers)
     read = Call(.read, peers)
     readDigest = Call(.readDigest, peers)
@@ -51,8 +53,7 @@ public final class ReplicaCalls {
     tickEnd = peers.tickEnd
     self.replica = replica
     self.hints = hints
-    hints.send = { [handOver] mutation, host, done in handOver.ask(encoded: mutation, of: host, completion: done) }
-    hints.sendRecord = { [bequeath] in bequeath.ask($0, of: $1, completion: $2) }
+    self.onUnknownTable = onUnknownTable
     bequeath.serve { bequest, _, answer in
       hints.inherit(bequest) { isStored in
         answer(isStored ? .success(Acknowledgement()) : .failure(.failed("the hint could not be stored")))

@@ -41,8 +41,6 @@ final class ChangeOrderer {
     self.metadata = metadata
     self.world = world
     self.log = log
-    clusterLog.onRestore = { [weak self] in self?.restore($0) }
-    clusterLog.onCommand = { [weak self] in self?.decided($0) }
   }
 
   /// Takes a change from this node or another. Only the leader proposes it.
@@ -81,11 +79,11 @@ final class ChangeOrderer {
     _ = clusterLog.propose(SchemaCommand(id: world.entropy.uuid(), change).encoded)
   }
 
-  private func restore(_ bytes: [UInt8]) {
+  func restore(_ bytes: [UInt8]) {
     if let state = machine.restore(bytes) { follower.adopt(state.cluster) }
   }
 
-  private func decided(_ bytes: [UInt8]) {
+  func decided(_ bytes: [UInt8]) {
     guard let (id, outcome) = machine.apply(bytes), let state = machine.state else { return }
     if (clusterLog.core?.log.entries.count ?? 0) > Self.maxEntries { clusterLog.compact(state: state.encoded) }
     if outcome == .changed { log.info("schema changed", ["epoch": "\(state.cluster.epoch)"]) }

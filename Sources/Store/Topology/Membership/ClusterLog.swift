@@ -56,10 +56,8 @@ final class ClusterLog {
   private var timer: RepeatingTimer?
   /// Since when, in this life, it has no vote.
   private var lostSince: Instant?
-  /// The state of a snapshot takes the place of what was applied.
-  var onRestore: (_ state: [UInt8]) -> Void = { _ in }
-  /// A command is decided; in order, each once.
-  var onCommand: (_ command: [UInt8]) -> Void = { _ in }
+  /// Set by `start`.
+  private weak var orderer: ChangeOrderer?
 
   init(store: Store, metadata: Metadata, peers: Peers, world: World, log: Logger) {
     self.store = store
@@ -84,7 +82,9 @@ final class ClusterLog {
   /// Whether what it had was damaged, and it has not been taught all again.
   var isLost: Bool { lostSince != nil }
 
-  func start() {
+  /// - Parameter orderer: gets each snapshot, and each committed command once and in order.
+  func start(applyingTo orderer: ChangeOrderer) {
+    self.orderer = orderer
     // What cannot be read is damaged.
     if (try? LogRecords.areLost(in: store)) ?? store.quarantine.hasGaps { lostSince = world.clock.now }
     open()
@@ -238,7 +238,7 @@ final class ClusterLog {
       case .send(let message, let host): send(message, to: host)
       case .restore(let snapshot):
         applied = snapshot.index
-        onRestore(snapshot.state)
+        orderer?.restore(snapshot.state)
       case .apply(let first, let entries): apply(entries, from: first)
       }
     }
@@ -255,7 +255,7 @@ final class ClusterLog {
   private func apply(_ entries: [RaftEntry], from first: UInt64) {
     for (offset, entry) in entries.enumerated() {
       applied = first + UInt64(offset)
-      if case .command(let command) = entry.content { onCommand(command) }
+      if case .command(let command) = entry.content { orderer?.decided(command) }
     }
     // A node that cannot note it hears it from the others.
     try? records?.note(decided: first + UInt64(entries.count) - 1)

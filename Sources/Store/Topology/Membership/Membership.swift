@@ -39,7 +39,7 @@ public final class Membership {
   private var greetedEpochs: [UUID: UInt32] = [:]
   private var outdated: Set<UUID> = []
   /// What the others know of this node's schema.
-  private var announcedEpoch: UInt32 = 0
+  public private(set) var announcedEpoch: UInt32 = 0
   private var drains = 0
   /// Calls back when none of this node's requests is under way any more that are now.
   private let afterCurrentRequests: (_ done: @escaping () -> Void) -> Void
@@ -90,17 +90,18 @@ public final class Membership {
     }
     announcedEpoch = metadata.snapshot.epoch
     peers.level = metadata.snapshot.level
-    peers.epoch = { [unowned self] in announcedEpoch }
-    peers.onGreeted = { [unowned self] host, epoch in
-      greetedEpochs[host] = epoch
-      judgeEpochs()
-      if epoch > metadata.snapshot.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
-    }
-    peers.onLost = { [unowned self] host in
-      step { $0.connectionLost(host, into: &$1) }
-      judged(host)
-    }
     metadata.observe { [unowned self] in changed($0) }
+  }
+
+  public func greeted(by host: UUID, epoch: UInt32) {
+    greetedEpochs[host] = epoch
+    judgeEpochs()
+    if epoch > metadata.snapshot.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
+  }
+
+  public func connectionLost(to host: UUID) {
+    step { $0.connectionLost(host, into: &$1) }
+    judged(host)
   }
 
   /// No clock is as wrong as that.

@@ -88,7 +88,7 @@ public final class MetadataService {
   /// - Parameter report: told when this node is refused or removed.
   public func start(reporting report: @escaping (Joiner.Event) -> Void) {
     joiner.start(reporting: report)
-    clusterLog.start()
+    clusterLog.start(applyingTo: orderer)
     downtimes.update()
     upkeep = world.timers.every(.seconds(1)) { [unowned self] in keepUp() }
     keepUp()

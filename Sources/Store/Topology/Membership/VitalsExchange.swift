@@ -6,21 +6,23 @@ import Metadata
 import Peers
 import World
 
-/// What the node tells others of itself, and what it hears of their missed writes.
+/// What the node tells others of itself, and what it hears of their missed writes and endpoints.
 public struct VitalsSource {
   /// Without the clock's reading.
   let local: () -> Vitals
   /// The part that depends on the receiver.
   let recovery: (_ receiver: UUID) -> Vitals.Recovery
   let onRecovery: (Vitals.Recovery, _ from: UUID) -> Void
+  let onEndpoints: (Vitals.Endpoints, _ from: UUID) -> Void
 
   public init(
     local: @escaping () -> Vitals, recovery: @escaping (UUID) -> Vitals.Recovery,
-    onRecovery: @escaping (Vitals.Recovery, UUID) -> Void
+    onRecovery: @escaping (Vitals.Recovery, UUID) -> Void, onEndpoints: @escaping (Vitals.Endpoints, UUID) -> Void
   ) {
     self.local = local
     self.recovery = recovery
     self.onRecovery = onRecovery
+    self.onEndpoints = onEndpoints
   }
 }
 
@@ -47,7 +49,6 @@ public final class VitalsExchange {
   private var apart: Set<UUID> = []
   private var lastOrigin: Int64
   private let source: VitalsSource
-  public var onEndpoints: (Vitals.Endpoints, _ from: UUID) -> Void = { _, _ in }
 
   init(_ source: VitalsSource, metadata: Metadata, peers: Peers, world: World, log: Logger) {
     self.source = source
@@ -58,7 +59,7 @@ public final class VitalsExchange {
     lastOrigin = ClockReadings.origin(wallMicroseconds: world.clock.wallMicroseconds, at: world.clock.now)
     call.serve { [unowned self] theirs, from, answer in
       source.onRecovery(theirs.recovery, from)
-      onEndpoints(theirs.endpoints, from)
+      source.onEndpoints(theirs.endpoints, from)
       answer(.success(own(for: from)))
     }
     metadata.observe { [unowned self] in
@@ -115,7 +116,7 @@ public final class VitalsExchange {
         clocks.heard(vitals.wallMicroseconds, from: hostID, asked: began, now: world.clock.now)
         roundTrips[hostID] = world.clock.now.microseconds(since: began)
         source.onRecovery(vitals.recovery, hostID)
-        onEndpoints(vitals.endpoints, hostID)
+        source.onEndpoints(vitals.endpoints, hostID)
       }
       done()
     }

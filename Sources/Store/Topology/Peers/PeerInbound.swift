@@ -166,7 +166,7 @@ final class PeerInbound: StreamHandler {
     peers.listener.greeted(self)
     peers.listener.counters.connectionsMade += 1
     if let proof { write(.sealedHello, proof.sealed(ours) ?? []) } else { write(.hello, ours.encoded) }
-    peers.onGreeted(theirs.hostID, theirs.epoch)
+    peers.owner.onGreeted(theirs.hostID, theirs.epoch)
   }
 
   /// Says why, to the other node and in the log.

@@ -9,6 +9,38 @@
 import Base
 import World
 
+/// What the connections need from their node.
+public struct PeersOwner {
+  /// For the hello: the epoch of what this node knows of the cluster.
+  let epoch: () -> UInt32
+  /// A node said hello, on either side's connection; with its epoch.
+  let onGreeted: (_ hostID: UUID, _ epoch: UInt32) -> Void
+  /// For the hello: the newest progress stamp that a node has sent.
+  let rememberedStamp: (_ hostID: UUID) -> Int64?
+  /// A node's hello names a stamp of this node. Called before any other message of that connection is handled or sent.
+  let onRemembered: (_ stamp: Int64, _ by: UUID) -> Void
+  /// A connection that stood is no more, or one to a node that was known could not be made.
+  let onLost: (_ hostID: UUID) -> Void
+
+  public init(
+    epoch: @escaping () -> UInt32, onGreeted: @escaping (UUID, UInt32) -> Void,
+    rememberedStamp: @escaping (UUID) -> Int64?, onRemembered: @escaping (Int64, UUID) -> Void,
+    onLost: @escaping (UUID) -> Void
+  ) {
+    self.epoch = epoch
+    self.onGreeted = onGreeted
+    self.rememberedStamp = rememberedStamp
+    self.onRemembered = onRemembered
+    self.onLost = onLost
+  }
+
+  /// For connections without a node.
+  public static var nobody: PeersOwner {
+    PeersOwner(
+      epoch: { 0 }, onGreeted: { _, _ in }, rememberedStamp: { _ in nil }, onRemembered: { _, _ in }, onLost: { _ in })
+  }
+}
+
 /// Loop-bound.
 public final class Peers {
   let world: World
@@ -18,16 +50,7 @@ public final class Peers {
   public internal(set) var counters = PeerCounters()
   /// Over the connections of both sides.
   public internal(set) var traffic = Traffic()
-  /// For the hello: the epoch of what this node knows of the cluster.
-  public var epoch: () -> UInt32 = { 0 }
-  /// A node said hello, on either side's connection; with its epoch.
-  public var onGreeted: (_ hostID: UUID, _ epoch: UInt32) -> Void = { _, _ in }
-  /// For the hello: the newest progress stamp that a node has sent.
-  public var rememberedStamp: (_ hostID: UUID) -> Int64? = { _ in nil }
-  /// A node's hello names a stamp of this node. Called before any other message of that connection is handled or sent.
-  public var onRemembered: (_ stamp: Int64, _ by: UUID) -> Void = { _, _ in }
-  /// A connection that stood is no more, or one to a node that was known could not be made.
-  public var onLost: (_ hostID: UUID) -> Void = { _ in }
+  let owner: PeersOwner
 
   /// The cluster's. Nodes that do not support it are refused, and verbs of a later level are not sent.
   public var level = FeatureLevel.initial
@@ -53,9 +76,13 @@ public final class Peers {
   private(set) lazy var listener = PeerListener(self)
 
   /// - Parameter identity: who this node is; the epoch is filled in for each connection.
-  public init(world: World, identity: Hello, configuration: PeerConfiguration = .init(), logger: Logger = .silent) {
+  public init(
+    world: World, identity: Hello, owner: PeersOwner, configuration: PeerConfiguration = .init(),
+    logger: Logger = .silent
+  ) {
     self.world = world
     self.identity = identity
+    self.owner = owner
     self.configuration = configuration
     self.logger = logger
     localHostID = identity.hostID
@@ -76,7 +103,7 @@ public final class Peers {
 
   var hello: Hello {
     var hello = identity
-    hello.epoch = epoch()
+    hello.epoch = owner.epoch()
     hello.minVersion = Hello.version(of: level)
     return hello
   }
@@ -85,7 +112,7 @@ public final class Peers {
   func hello(to hostIDs: [UUID]) -> Hello {
     var hello = hello
     for hostID in hostIDs where hello.remembered.count < Hello.maxRemembered {
-      hello.remembered[hostID] = rememberedStamp(hostID)
+      hello.remembered[hostID] = owner.rememberedStamp(hostID)
     }
     return hello
   }
@@ -107,7 +134,7 @@ public final class Peers {
   /// Notes what an accepted hello has agreed on.
   func agreed(_ version: UInt8, with theirs: Hello) {
     agreedLevels[theirs.hostID] = Hello.level(ofVersion: version)
-    if let stamp = theirs.remembered[localHostID] { onRemembered(stamp, theirs.hostID) }
+    if let stamp = theirs.remembered[localHostID] { owner.onRemembered(stamp, theirs.hostID) }
   }
 
   /// Whether the cluster's level has passed that of a connected node. Its next hello is then refused, with the remedy.
@@ -223,7 +250,7 @@ public final class Peers {
   func greeted(_ link: PeerLink, _ theirs: Hello) {
     logger.info(
       "connected to a node", ["host": "\(theirs.hostID)", "address": "\(link.endpoint)", "lane": "\(link.lane)"])
-    onGreeted(theirs.hostID, theirs.epoch)
+    owner.onGreeted(theirs.hostID, theirs.epoch)
   }
 
   func lost(_ link: PeerLink, wasReady: Bool, reason: String) {
@@ -236,6 +263,6 @@ public final class Peers {
     }
     // Whether a node lives is told by the lane that is always in use; and an old way to a node that is reached on
     // another one by now says nothing of it.
-    for hostID in linkOf[0].filter({ $0.value === link }).keys.sorted() { onLost(hostID) }
+    for hostID in linkOf[0].filter({ $0.value === link }).keys.sorted() { owner.onLost(hostID) }
   }
 }

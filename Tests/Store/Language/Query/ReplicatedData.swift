@@ -38,7 +38,8 @@ final class ReplicatedData: DataPath, ReplicaTransport, BatchlogTransport, Topol
       stores[member.hostID] = store
     }
     coordinator = RequestCoordinator(
-      topology: self, transport: self, batchlog: self, clock: clock, timers: TestTimers(clock: clock), clockSkew: { nil })
+      topology: self, transport: self, batchlog: self, clock: clock, timers: TestTimers(clock: clock),
+      clockSkew: { nil })
   }
 
   deinit { for store in stores.values { store.kill() } }

@@ -241,7 +241,8 @@ import Testing
     configuration.maxPreparedBytes = 1 << 20
     let engine = QueryEngine(
       metadata: bed.metadata, data: bed.replica, changer: LocalChanger(metadata: bed.metadata),
-      authorizer: Authorizer(), owner: .standalone(), clock: bed.clock, entropy: TestEntropy(seed: 7), configuration: configuration)
+      authorizer: Authorizer(), owner: .standalone(), clock: bed.clock, entropy: TestEntropy(seed: 7),
+      configuration: configuration)
     let first = try engine.prepare("SELECT c FROM t WHERE p = 0", keyspace: "k")
     for number in 1..<20 { _ = try engine.prepare("SELECT c FROM t WHERE p = \(number)", keyspace: "k") }
     #expect(engine.preparedCount == 10)

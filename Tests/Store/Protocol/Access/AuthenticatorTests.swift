@@ -59,8 +59,8 @@ private struct Bench {
     let bytes = try Self.file(users)
     file.result = .success(bytes)
     authenticator = try PasswordAuthenticator(
-      file: bytes, world: world, configuration: configuration, logger: Logger(sink: log)
-    ) { [file] in file.result }
+      file: bytes, world: world, configuration: configuration, logger: Logger(sink: log), role: { _ in nil },
+      read: { [file] in file.result })
   }
 
   static func file(_ users: [String: String]) throws -> [UInt8] {

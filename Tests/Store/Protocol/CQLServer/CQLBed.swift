@@ -83,7 +83,8 @@ final class CQLBed {
     let engine = QueryEngine(
       metadata: metadata, data: data, changer: DirectChanger(metadata: metadata), authorizer: authorizer,
       owner: .standalone(), clock: net.clock, entropy: TestEntropy(seed: 3))
-    listener = CQLListener(engine: engine, world: world, configuration: configuration, authenticator: authenticator, isUnsure: { false })
+    listener = CQLListener(
+      engine: engine, world: world, configuration: configuration, authenticator: authenticator, isUnsure: { false })
     listener.serve()
     try listener.listen(Self.endpoint)
   }

@@ -61,7 +61,7 @@ final class RepairNode {
     try store.open(for: .nobody)
     let world = net.world(address: member.address)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: member.address, port: 7000)
-    let peers = Peers(world: world, identity: hello)
+    let peers = Peers(world: world, identity: hello, owner: .nobody)
     peers.level = .three
     for other in members { peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID) }
     try peers.listen(Endpoint(member.address, 7000))
@@ -77,7 +77,9 @@ final class RepairNode {
     let calls = ReplicaCalls(
       peers: peers, replica: local,
       batchlog: Batchlog(store: store, clock: net.clock, replay: { $2(false) }, lifetimeSeconds: { _, _ in nil }),
-      hints: HintStore(store: store, clock: net.clock, timers: net.timers) { _, _ in nil })
+      hints: HintStore(
+        store: store, clock: net.clock, timers: net.timers, transport: HintTransport(peers), onLost: { _ in },
+        lifetimeSeconds: { _, _ in nil }), onUnknownTable: { _ in })
     let coordinator = RequestCoordinator(
       topology: topology, transport: calls, batchlog: calls, clock: net.clock, timers: net.timers, clockSkew: { nil })
     var configuration = RepairConfiguration()
@@ -88,7 +90,7 @@ final class RepairNode {
     context = RepairContext(
       configuration: configuration, store: store, metadata: Metadata(snapshot: snapshot), peers: peers,
       coordinator: coordinator, world: world, log: .silent, isSettled: { true }, isClockTrusted: { true })
-    replica = RepairReplica(context, replica: local, serial: serial)
+    replica = RepairReplica(context, replica: local, serial: serial, oldestAwaitedSeconds: { nil })
     net.hooks.onTickEnd { [store] in store.endTick() }
   }
 

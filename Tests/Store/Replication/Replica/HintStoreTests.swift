@@ -27,15 +27,18 @@ private final class HintBed {
   let host = UUID(high: 9, low: 9)
   var calls: [(mutation: Mutation, host: UUID, done: (Delivery) -> Void)] = []
   var sent: [Mutation] = []
+  var sendRecord: (Bequest, UUID, @escaping (Delivery) -> Void) -> Void = { $2(.unreachable) }
+  var onLost: (UUID) -> Void = { _ in }
 
   init(_ bench: ReplicaBench, configuration: HintStore.Configuration = .init()) throws {
     self.bench = bench
     let box = Box()
     hints = HintStore(
       store: bench.store, clock: bench.clock, timers: bench.timers, configuration: configuration,
+      transport: HintTransport(send: { box.bed?.took($0, $1, $2) }, sendRecord: { box.bed?.sendRecord($0, $1, $2) }),
+      onLost: { box.bed?.onLost($0) },
       lifetimeSeconds: { [table = bench.table] in $0 == table.id && $1 >= table.incarnation ? 864_000 : nil })
     box.bed = self
-    hints.send = { bytes, host, done in box.bed?.took(bytes, host, done) }
     try hints.load()
   }
 
@@ -112,7 +115,7 @@ private final class HintBed {
     staying.pass(seconds: 500)
     staying.keep(9)
     var isRefused = true
-    leaving.hints.sendRecord = { bequest, heir, done in
+    leaving.sendRecord = { bequest, heir, done in
       #expect(heir == UUID(high: 3, low: 3) && bequest.host == leaving.host)
       if isRefused { return done(.refused) }
       staying.hints.inherit(bequest) { done($0 ? .stored : .refused) }
@@ -134,7 +137,7 @@ private final class HintBed {
   func anExpiredHintIsReportedUnlessItsTableIsGone(incarnation: UInt32, isLost: Bool) throws {
     let bed = try HintBed(configuration: unthrottled())
     var lost: [UUID] = []
-    bed.hints.onLost = { lost.append($0) }
+    bed.onLost = { lost.append($0) }
     bed.keep(1, incarnation: incarnation)
     bed.commit()
     bed.bench.clock.wallMicroseconds += 864_001 * 1_000_000

@@ -25,6 +25,7 @@ private final class ReplicaNode {
   let batchlog: Batchlog
   let hints: HintStore
   let calls: ReplicaCalls
+  var lost: [UUID] = []
   var unknownTables: [UUID] = []
 
   init(_ net: TestNet, _ number: UInt64) throws {
@@ -34,12 +35,17 @@ private final class ReplicaNode {
     try store.open(for: .nobody)
     let replica = LocalReplica(store: store, of: Self.table)
     let hello = Hello(clusterName: "c", hostID: host, epoch: 0, address: endpoint.host, port: endpoint.port)
-    peers = Peers(world: net.world(address: endpoint.host), identity: hello)
+    peers = Peers(world: net.world(address: endpoint.host), identity: hello, owner: .nobody)
     let lifetime = { (id: UUID, _: UInt32) -> Int32? in id == Self.table.id ? 864_000 : nil }
     batchlog = Batchlog(store: store, clock: net.clock, replay: { $2(false) }, lifetimeSeconds: lifetime)
-    hints = HintStore(store: store, clock: net.clock, timers: net.timers, lifetimeSeconds: lifetime)
-    calls = ReplicaCalls(peers: peers, replica: replica, batchlog: batchlog, hints: hints)
-    calls.onUnknownTable = { [unowned self] in unknownTables.append($0) }
+    weak var node: ReplicaNode?
+    hints = HintStore(
+      store: store, clock: net.clock, timers: net.timers, transport: HintTransport(peers),
+      onLost: { node?.lost.append($0) }, lifetimeSeconds: lifetime)
+    calls = ReplicaCalls(
+      peers: peers, replica: replica, batchlog: batchlog, hints: hints,
+      onUnknownTable: { node?.unknownTables.append($0) })
+    node = self
     try peers.listen(endpoint)
     net.hooks.onTickEnd { [unowned self] in store.endTick() }
   }
@@ -250,14 +256,12 @@ private typealias Outcome = Result<Acknowledgement, PeerFailure>
     let bed = try limitedBed()
     let host = bed.nodes[1].host
     let hints = bed.nodes[0].hints
-    var lost: [UUID] = []
-    hints.onLost = { lost.append($0) }
     #expect(bed.calls.keepHint(OutgoingMutation(bed.mutation(1).mutation, date: date), for: host, stored: nil))
     bed.net.pump()
     hints.hostIsAlive(host)
     bed.net.pump()
     #expect(try bed.nodes[1].rows(1) == (isTaken ? 1 : 0))
-    #expect(hints.count() == 0 && lost == (isTaken ? [] : [host]))
+    #expect(hints.count() == 0 && bed.nodes[0].lost == (isTaken ? [] : [host]))
   }
 }
 

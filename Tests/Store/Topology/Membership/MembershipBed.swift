@@ -56,7 +56,11 @@ final class MemberNode {
     let hello = Hello(
       clusterName: cluster, hostID: record.hostID, epoch: 0, address: endpoint.host, port: endpoint.port,
       supporting: supporting)
-    peers = Peers(world: world, identity: hello, logger: supporting == .newest ? log : .silent)
+    var laterMembership: Membership?
+    let owner = PeersOwner(
+      epoch: { laterMembership?.announcedEpoch ?? 0 }, onGreeted: { laterMembership?.greeted(by: $0, epoch: $1) },
+      rememberedStamp: { _ in nil }, onRemembered: { _, _ in }, onLost: { laterMembership?.connectionLost(to: $0) })
+    peers = Peers(world: world, identity: hello, owner: owner, logger: supporting == .newest ? log : .silent)
     var laterRaiser: LevelRaiser?
     var laterService: MetadataService?
     let vitals = VitalsSource(
@@ -64,10 +68,11 @@ final class MemberNode {
         var vitals = Vitals()
         if let laterRaiser { vitals.levelWaitSeconds = laterRaiser.ownWaitSeconds }
         return vitals
-      }, recovery: { _ in Vitals.Recovery() }, onRecovery: { _, _ in })
+      }, recovery: { _ in Vitals.Recovery() }, onRecovery: { _, _ in }, onEndpoints: { _, _ in })
     membership = Membership(
       identity: identity, seeds: seeds, metadata: metadata, peers: peers, world: world, log: log, vitals: vitals,
       afterCurrentRequests: { $0() }, onOutdated: { _ in }, onNewerSchema: { laterService?.exchange.pull(from: $0) })
+    laterMembership = membership
     reports = AlteredReports(membership)
     service = MetadataService(
       seeds: seeds, replacedNode: replacedNode, identity: identity, reports: reports, store: store, metadata: metadata,

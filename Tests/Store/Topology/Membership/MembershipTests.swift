@@ -56,7 +56,8 @@ import World
     let node = bed.nodes[0]
     let teller = Peers(
       world: bed.net.world(address: "127.0.0.9"),
-      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000))
+      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000),
+      owner: .nobody)
     let news = Notice<NodeStates>(.gossip, teller)
     for version in 1...3 as ClosedRange<Int64> {
       let strangers = (1...29 as ClosedRange<UInt64>).map { number in
@@ -81,7 +82,8 @@ import World
     let node = bed.nodes[0]
     let teller = Peers(
       world: bed.net.world(address: "127.0.0.9"),
-      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000))
+      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000),
+      owner: .nobody)
     let news = Notice<NodeStates>(.gossip, teller)
     let members = node.metadata.snapshot.members
     for version in Int64.max - 20...Int64.max {
@@ -430,7 +432,8 @@ import World
     new.reports.predecessor = old.host
     let teller = Peers(
       world: bed.net.world(address: "127.0.0.9"),
-      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000))
+      identity: Hello(clusterName: "c", hostID: UUID(random: 99, 99), epoch: 0, address: "127.0.0.9", port: 7000),
+      owner: .nobody)
     teller.setEndpoint(new.endpoint, of: new.host)
     let push = Call<EncodedClusterMetadata, UInt32>(.pushSchema, teller)
     var isPushed = false

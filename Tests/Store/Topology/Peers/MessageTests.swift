@@ -110,10 +110,10 @@ private func read(_ bytes: [UInt8]) throws -> MessageHeader {
   @Test func eachSideHearsItsOwnStampBeforeAnyRequest() throws {
     let bed = try PeerBed()
     var events: [String] = []
-    bed.a.peers.rememberedStamp = { $0 == hostB ? 22 : 0 }
-    bed.b.peers.rememberedStamp = { $0 == hostA ? 11 : 0 }
-    bed.a.peers.onRemembered = { events.append("a \($0) \($1 == hostB)") }
-    bed.b.peers.onRemembered = { events.append("b \($0) \($1 == hostA)") }
+    bed.a.rememberedStamp = { $0 == hostB ? 22 : 0 }
+    bed.b.rememberedStamp = { $0 == hostA ? 11 : 0 }
+    bed.a.onRemembered = { events.append("a \($0) \($1 == hostB)") }
+    bed.b.onRemembered = { events.append("b \($0) \($1 == hostA)") }
     bed.b.onAsked = { events.append("asked") }
     let answer = bed.ask([1])
     bed.net.pump()

@@ -40,6 +40,8 @@ final class TestNode {
   var heard: [Note] = []
   var bulkTaken = 0
   var onAsked: () -> Void = {}
+  var rememberedStamp: (UUID) -> Int64? = { _ in nil }
+  var onRemembered: (Int64, UUID) -> Void = { _, _ in }
   var lost: [UUID] = []
   var greeted: [(host: UUID, epoch: UInt32)] = []
 
@@ -47,16 +49,18 @@ final class TestNode {
     _ net: TestNet, _ host: UUID, _ endpoint: Endpoint, epoch: UInt32, cluster: String,
     _ configuration: PeerConfiguration
   ) {
+    weak var node: TestNode?
+    let owner = PeersOwner(
+      epoch: { epoch }, onGreeted: { node?.greeted.append(($0, $1)) }, rememberedStamp: { node?.rememberedStamp($0) },
+      onRemembered: { node?.onRemembered($0, $1) }, onLost: { node?.lost.append($0) })
     peers = Peers(
       world: net.world(address: endpoint.host), identity: identity(host, endpoint, cluster: cluster),
-      configuration: configuration)
+      owner: owner, configuration: configuration)
     question = Call(.write, peers)
     bulk = Call(.handOver, peers)
     twice = Call(.forward, peers, answerCount: { _ in 2 })
     news = Notice(.gossip, peers)
-    peers.epoch = { epoch }
-    peers.onLost = { [unowned self] in lost.append($0) }
-    peers.onGreeted = { [unowned self] in greeted.append(($0, $1)) }
+    node = self
     question.serve { [unowned self] note, _, answer in
       asked.append(note)
       onAsked()
