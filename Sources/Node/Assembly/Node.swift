@@ -184,7 +184,7 @@ public final class Node {
     logWhyRebuildingWaits()
     cql.turns.localReads = store.readWork
     metadata.observe { [unowned self] in changed($0) }
-    world.tick.onTickEnd { [unowned self] in store.endTick() }
+    world.tick.onTickEnd { [store] in store.endTick() }
     // Behind the store, whose end of the turn is what writes wait for.
     world.tick.onTickEnd { [engine] in
       engine.meter.endTurn()

@@ -50,6 +50,7 @@ public final class LocalIndexes {
     }
     let isChanged = !wanted.elementsEqual(all, by: ===)
     all = wanted
+    store.hasIndexes = !all.isEmpty
     byIncarnation = Dictionary(grouping: all, by: \.incarnation)
     guard isChanged || !isSet else { return }
     isSet = true
@@ -71,7 +72,7 @@ public final class LocalIndexes {
 
   /// Into the pending batch.
   func addEntries(of partition: Partition, incarnation: UInt32) {
-    guard !all.isEmpty, let own = byIncarnation[incarnation] else { return }
+    guard let own = byIncarnation[incarnation] else { return }
     for entry in partition.entries { addEntries(of: entry, in: partition.key, to: own) }
   }
 

@@ -67,16 +67,20 @@ public final class Maintenance {
   private func schedule(after delay: Duration, isBusy: Bool) {
     stop()
     self.isBusy = isBusy
-    timer = store.timers.schedule(after: delay) { [weak self] in
-      guard let self, !store.isClosed else { return }
-      timer = nil
-      sinceTick += delay
-      if sinceTick >= options.maintenanceInterval {
-        sinceTick = .zero
-        tick += 1
-      }
-      stepAndSchedule()
+    // A weak reference to this object would slow down its reference counting, which every commit pays for.
+    timer = store.timers.schedule(after: delay) { [weak store] in
+      if let store, !store.isClosed { store.maintenance.resume(after: delay) }
     }
+  }
+
+  private func resume(after delay: Duration) {
+    timer = nil
+    sinceTick += delay
+    if sinceTick >= options.maintenanceInterval {
+      sinceTick = .zero
+      tick += 1
+    }
+    stepAndSchedule()
   }
 
   private func stepAndSchedule() {

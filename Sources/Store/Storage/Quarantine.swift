@@ -136,7 +136,7 @@ public final class Quarantine {
       try rewriteRecords()
     } catch {
       store.onCorruption(error)
-      pause = store.timers.schedule(after: options.quarantineInterval) { [weak self] in self?.pause = nil }
+      pause = store.timers.schedule(after: options.quarantineInterval) { [weak store] in store?.quarantine.pause = nil }
       if !database.isOpen { store.writeFailed(error) }
     }
     store.cache.removeAll()
@@ -182,10 +182,11 @@ public final class Quarantine {
 
   /// One SSTable after the other, for ever.
   private func scrub(after delay: Duration) {
-    scrubTimer = store.timers.schedule(after: delay) { [weak self] in
-      guard let self, !store.isClosed else { return }
-      guard let bytes = database.scrub() else { return scrub(after: options.scrubPause) }
-      scrub(after: options.scrubInterval * max(1, bytes / (2 << 20)))
+    // A weak reference to this object would slow down its reference counting, which every read pays for.
+    scrubTimer = store.timers.schedule(after: delay) { [weak store] in
+      guard let store, !store.isClosed else { return }
+      let pause = store.database.scrub().map { store.options.scrubInterval * max(1, $0 / (2 << 20)) }
+      store.quarantine.scrub(after: pause ?? store.options.scrubPause)
     }
   }
 }

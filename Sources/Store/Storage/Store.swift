@@ -62,7 +62,6 @@ public final class Store {
   public private(set) lazy var indexes = LocalIndexes(self)
   public private(set) lazy var quarantine = Quarantine(self)
   private(set) lazy var tableSampler = TableSampler(self)
-  private(set) lazy var writeSampler = WriteSampler(self)
   private(set) lazy var merger = VersionMerger(self)
   private(set) var owner = StoreOwner.nobody
 
@@ -95,7 +94,10 @@ public final class Store {
 
   var sequences = SequenceBlocks()
   var overwrites: OverwriteBuckets
+  var writeSampler = WriteSampler()
   var heads = HeadMarks()
+  /// Set by `indexes`, so that a write need not load that object.
+  var hasIndexes = false
   var dropped: Set<UInt32> = []
   var tables: [UInt32: TableState] = [:]
   /// The one that was looked up last.
@@ -206,7 +208,10 @@ public final class Store {
     if isBatchFull { throw .overloaded }
   }
 
-  private var isBatchFull: Bool { database.pendingBytes - merger.pendingBytes >= options.maxPendingBytes }
+  private var isBatchFull: Bool {
+    let excess = database.pendingBytes - options.maxPendingBytes
+    return excess >= 0 && excess >= merger.pendingBytes
+  }
 
   /// Puts a mutation into the pending batch. Reads see it after the tick's commit.
   /// - Returns: the ticket that `onSettled` will name.
@@ -229,15 +234,14 @@ public final class Store {
     let prefixBytes = key.count
     cache.willWrite(partition, incarnation: incarnation)
     let state = state(of: incarnation)
-    let sampler = writeSampler
     var bytes = 0
     for entry in partition.entries {
       key.append(entry.kind.rawValue)
       key.append(contentsOf: entry.clustering)
       bytes += key.count + entry.value.count
-      if bytes >= sampler.bytesUntilSample, entry.kind == .row {
-        sampler.sample(Array(key[...]))
-        sampler.bytesUntilSample += bytes
+      if bytes >= writeSampler.bytesUntilSample, entry.kind == .row {
+        writeSampler.sample(Array(key[...]), in: self)
+        writeSampler.bytesUntilSample += bytes
       }
       let sequence = entry.kind == .row ? sequence(for: entry.value, stem: key, in: state) : takeSequence()
       StorageKey.appendSequence(sequence, to: &key)
@@ -248,8 +252,8 @@ public final class Store {
       database.put(key, entry.value)
       key.removeLast(key.count - prefixBytes)
     }
-    indexes.addEntries(of: partition, incarnation: incarnation)
-    sampler.bytesUntilSample -= bytes
+    if hasIndexes { indexes.addEntries(of: partition, incarnation: incarnation) }
+    writeSampler.bytesUntilSample -= bytes
     state.unflushedBytes += bytes
     state.writes += 1
     counters.mutations += 1
@@ -290,7 +294,7 @@ public final class Store {
     guard !isClosed else { return false }
     let hasResumed = resumeLoadedReads()
     database.releaseSharedIterator()
-    let isDamaged = quarantine.isDue
+    let isDamaged = database.hasDamagedTable && quarantine.isDue
     if isDamaged { quarantine.isolateDamage() }
     let settled = settleSynced()
     return commit() || settled || isDamaged || hasResumed

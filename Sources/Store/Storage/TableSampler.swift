@@ -66,7 +66,7 @@ final class TableSampler {
   /// - Parameter isPaced: false takes the step even if the table was sampled just now.
   /// - Returns: whether that sweep has reached the end of its table, or there is no table.
   func sampleNext(isPaced: Bool) throws(StorageFailure) -> Bool {
-    store.writeSampler.compactLargeDeletions()
+    store.writeSampler.compactLargeDeletions(in: store)
     let following = try lastSampled.flatMap { (last) throws(StorageFailure) in
       last == .max ? nil : try store.firstIncarnation(from: last + 1)
     }

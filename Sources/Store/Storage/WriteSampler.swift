@@ -4,25 +4,22 @@ import Base
 import Codec
 import Data
 
-/// Loop-bound.
-final class WriteSampler {
+/// A value inside the store, so that a write reaches it without reference counting.
+struct WriteSampler {
   /// One entry is looked at for so many bytes written.
   private static let intervalBytes = 256 << 10
   private static let maxDeletions = 16
 
   /// Each write counts it down.
   var bytesUntilSample = intervalBytes
-  private unowned let store: Store
   /// Hashes of the last rows that were looked at.
   private var rows: [UInt64] = []
   /// What some of the latest partition and range deletions cover.
   private var deletions: [KeySpan] = []
 
-  init(_ store: Store) { self.store = store }
-
   /// Counts the bytes towards the row's table, and compacts a row that takes a quarter of all bytes written.
   /// - Parameter stem: the row's key without a sequence number.
-  func sample(_ stem: [UInt8]) {
+  mutating func sample(_ stem: [UInt8], in store: Store) {
     bytesUntilSample = Self.intervalBytes
     store.tableSampler.noteWritten(Self.intervalBytes, to: store.state(of: StorageKey.incarnation(of: stem)))
     let hash = XXH3.hash(stem)
@@ -32,11 +29,11 @@ final class WriteSampler {
     store.compactor.enqueue(KeySpan(prefix: stem), isUrgent: true)
   }
 
-  func noteDeletion(of span: @autoclosure () -> KeySpan) {
+  mutating func noteDeletion(of span: @autoclosure () -> KeySpan) {
     if deletions.count < Self.maxDeletions { deletions.append(span()) }
   }
 
-  func compactLargeDeletions() {
+  mutating func compactLargeDeletions(in store: Store) {
     for span in deletions where store.database.approximateBytes(from: span.start, to: span.end) >= 1 << 20 {
       store.compactor.enqueue(span, isUrgent: false)
     }

@@ -334,7 +334,7 @@ extension QueryEngine {
 
   private func checkSize(_ mutations: [Mutation]) throws(QueryFailure) {
     let max = configuration.maxMutationBytes
-    for bytes in mutations.map(\.partition.byteCount) where bytes > max {
+    for bytes in mutations.lazy.map({ $0.partition.byteCount }) where bytes > max {
       throw .invalid("Mutation of \(bytes) bytes is too large for the maximum size of \(max)")
     }
   }
