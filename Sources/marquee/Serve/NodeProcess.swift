@@ -64,8 +64,7 @@ enum NodeProcess {
     try configuration.resolveNames(in: world, log: log)
     weak var roleSource: Node?
     let authenticator = try authenticator(configuration, world: world, log: log) { name in
-      guard let roleSource else { return RoleLogin(canLogIn: false, password: nil) }
-      return roleSource.login(ofRole: name)
+      roleSource == nil ? RoleLogin(canLogIn: false, password: nil) : roleSource?.login(ofRole: name)
     }
     let countries = try countries(configuration)
     let countryProblem = CountryDatabase.problem(with: countries, nowSeconds: loop.wallSeconds)

@@ -32,7 +32,7 @@ final class ConditionalWrite {
   }
 
   let table: Table
-  fileprivate let key: PartitionKey
+  let key: PartitionKey
   var keyspace: String { table.keyspace }
   var token: Token { key.token }
   private let members: [Member]
@@ -180,7 +180,7 @@ final class ConditionalWrite {
 }
 
 /// The answer's form. Drivers get its columns with each answer, since they depend on it.
-private struct ConditionalRefusal {
+struct ConditionalRefusal {
   private let layout: RowLayout
   private let applied: ResultColumn
   private let columns: [Column]

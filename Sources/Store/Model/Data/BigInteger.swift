@@ -27,7 +27,7 @@ struct BigInteger: Equatable, ExpressibleByIntegerLiteral {
   var sign: Int { isNegative ? -1 : limbs.count.signum() }
   var negated: BigInteger { BigInteger(isNegative: !isNegative, limbs: limbs) }
   var magnitude: BigInteger { BigInteger(isNegative: false, limbs: limbs) }
-  /// Of the magnitude.
+  /// The magnitude's length in bits.
   var bitCount: Int { limbs.count * mp_limb_t.bitWidth - (limbs.last?.leadingZeroBitCount ?? 0) }
 
   /// The value, if it is so small that the sum of two cannot overflow.
