@@ -80,12 +80,12 @@ let modules: [Module] = [
   Module("Sources/Ground/Codec", imports: ["Base", "CLZ4", "CSnappy", "CXXHash", "CZ", "CZstd"]),
   Module("Sources/Ground/XML", imports: ["CExpat"]),
   Module("Sources/Ground/Text", imports: ["CUchardet"]),
-  Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CExpat", "CZip", "Text"], system: ["Glibc"]),
+  Module("Sources/Ground/Records", imports: ["Base", "CCSV", "CZip", "Text", "XML"], system: ["Glibc"]),
   Module("Sources/Ground/ICU", imports: ["CICU"], system: ["Synchronization"]),
   Module(
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
-  Module("Sources/Store/Model/Data", imports: ["Base", "CZones", "ICU", "Ring"]),
+  Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "ICU", "Ring"], system: ["Synchronization"]),
   Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
   Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),
@@ -117,7 +117,7 @@ let modules: [Module] = [
   Module(
     "Sources/Store/Protocol/CQLServer",
     imports: ["Access", "Base", "Coordinator", "Data", "Frames", "Query", "Ring", "World"],
-    tests: ["Metadata", "TestWorld"]),
+    tests: ["Metadata", "TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Client", imports: ["Base", "Data", "Frames", "World"], tests: ["TestWorld"]),
   Module(
     "Sources/Store/Protocol/ExternalStore",
@@ -247,6 +247,7 @@ let modules: [Module] = [
     ], tests: ["Crypto", "TestWeb", "TestWorld"]),
   Module("Cluster/schema", name: "ServicesSchema", tests: nil, embedded: ["marquee.cql", "strong.cql", "prices.json"]),
   Module("Cluster/costs", name: "Sizing", imports: ["Base"], embedded: ["costs.json", "delivery.json"]),
+  Module("Cluster/Simulation/TestWorld", imports: ["Base", "World"], tests: nil),
   Module("Cluster/Simulation/Checkers", imports: ["Base"]),
   Module(
     "Cluster/Simulation/Workloads",
@@ -271,7 +272,6 @@ let modules: [Module] = [
       "Web", "Workloads", "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),
-  Module("Tests/TestWorld", imports: ["Base", "World"], tests: nil),
   Module(
     "Tests/TestStore",
     imports: ["Access", "Base", "CQL", "Coordinator", "Data", "Metadata", "Query", "Ring", "TestWorld", "World"],
@@ -328,6 +328,7 @@ let libraries: [Target] = [
   .target(
     name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
+  .systemLibrary(name: "CGMP", path: "Sources/Libraries/System/CGMP", providers: [.apt(["libgmp-dev"])]),
   .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(

@@ -1,6 +1,7 @@
 // Makes the parts of a node that ask the node itself for something. They take those closures in their initialisers, so
 // none can be forgotten. Until the node is complete it serves no request, and the closures give fixed answers.
 
+import Access
 import Base
 import Coordinator
 import Data
@@ -8,6 +9,7 @@ import Gossip
 import Membership
 import Metadata
 import Peers
+import Query
 import Repair
 import Replica
 import Storage
@@ -31,6 +33,10 @@ final class PartFactory {
   }
 
   func rebuild() { node?.rebuild() }
+
+  func pullSchema(from hostID: UUID) { node?.metadataService.exchange.pull(from: hostID) }
+
+  func clockSkew() -> Int64? { node?.refusedSkewMicroseconds }
 
   // MARK: Storage
 
@@ -83,7 +89,13 @@ final class PartFactory {
     let hello = Hello(
       clusterName: configuration.clusterName, hostID: hostID, epoch: 0, address: configuration.listen.address,
       port: configuration.listen.internode.port)
-    return Peers(world: world, identity: hello, configuration: configuration.peers, logger: log)
+    let owner = PeersOwner(
+      epoch: { self.node?.membership.announcedEpoch ?? 0 },
+      onGreeted: { self.node?.membership.greeted(by: $0, epoch: $1) },
+      rememberedStamp: { self.node?.rollbacks.stamp(of: $0) },
+      onRemembered: { self.node?.rollbacks.check($0, rememberedBy: $1) },
+      onLost: { self.node?.membership.connectionLost(to: $0) })
+    return Peers(world: world, identity: hello, owner: owner, configuration: configuration.peers, logger: log)
   }
 
   func membership(_ identity: NodeIdentity, _ metadata: Metadata, _ peers: Peers) -> Membership {
@@ -93,14 +105,15 @@ final class PartFactory {
         var recovery = self.node?.repairs.missedWrites.recovery(for: receiver) ?? Vitals.Recovery()
         recovery.repairedSeconds = self.node?.repairs.oldestRepairSeconds ?? 0
         return recovery
-      }, onRecovery: { self.node?.repairs.missedWrites.heard($0, from: $1) })
+      }, onRecovery: { self.node?.repairs.missedWrites.heard($0, from: $1) },
+      onEndpoints: { self.node?.noteEndpoints($0, from: $1) })
     return Membership(
       identity: identity, seeds: configuration.seeds, metadata: metadata, peers: peers, world: world, log: log,
       vitals: vitals,
       afterCurrentRequests: { done in
         if let node = self.node { node.coordinator.afterCurrentRequests(done) } else { done() }
       }, onOutdated: { self.node?.replicaCalls.outdated = $0 },
-      onNewerSchema: { self.node?.metadataService.exchange.pull(from: $0) })
+      onNewerSchema: pullSchema)
   }
 
   // MARK: Replication
@@ -115,9 +128,10 @@ final class PartFactory {
       isQuarantineReadable: { self.node?.rebuilding.refill.hasHidden ?? false })
   }
 
-  func hints(_ metadata: Metadata) -> HintStore {
+  func hints(_ metadata: Metadata, _ peers: Peers) -> HintStore {
     HintStore(
       store: store, clock: world.clock, timers: world.timers, configuration: configuration.hints, log: log,
+      transport: HintTransport(peers), onLost: { self.node?.repairs.missedWrites.noteLoss(for: $0) },
       lifetimeSeconds: { self.lifetimeSeconds(metadata, $0, $1) })
   }
 
@@ -159,5 +173,19 @@ final class PartFactory {
     Filling(coordinator: coordinator, replica: replica, clock: world.clock, timers: world.timers) {
       metadata.snapshot.schema.table(id: $0)
     }
+  }
+
+  // MARK: Queries
+
+  func engineOwner(_ endpoints: MemberEndpoints, _ membership: Membership, _ personal: PersonalTables) -> EngineOwner {
+    let facts = NodeFacts(
+      settings: configuration.shownSettings, indexes: { [store] in store.indexes.states },
+      ipAddress: endpoints.ipAddress, driverAddress: endpoints.driverAddress,
+      schemaVersion: { membership.schemaEpoch(of: $0.hostID).map(ClusterMetadata.version) },
+      sizeEstimates: { [store] in (try? SizeEstimator(store).estimates(incarnation: $0.incarnation, $1)) ?? [] })
+    let passwords = PasswordChecker(world: world)
+    return EngineOwner(
+      facts: facts, clockSkew: clockSkew, isPersonal: { personal.original(of: $0) != nil },
+      hashPassword: { passwords.hash($0, from: "", completion: $1) })
   }
 }

@@ -32,7 +32,7 @@ final class ConditionalWrite {
   }
 
   let table: Table
-  fileprivate let key: PartitionKey
+  let key: PartitionKey
   var keyspace: String { table.keyspace }
   var token: Token { key.token }
   private let members: [Member]
@@ -180,7 +180,7 @@ final class ConditionalWrite {
 }
 
 /// The answer's form. Drivers get its columns with each answer, since they depend on it.
-private struct ConditionalRefusal {
+struct ConditionalRefusal {
   private let layout: RowLayout
   private let applied: ResultColumn
   private let columns: [Column]
@@ -238,75 +238,5 @@ private struct ConditionalRefusal {
       if let value { result.cells.append(value) }
     }
     return QueryResult(.rows(result))
-  }
-}
-
-extension QueryEngine {
-  /// Writes where all conditions hold.
-  /// - Parameter order: the same, for another node.
-  func run(
-    _ statements: [(BoundModification, EvaluationContext)], _ order: ConditionalOrder, _ options: QueryOptions,
-    _ completion: @escaping (Result<QueryResult, QueryFailure>) -> Void
-  ) throws(QueryFailure) {
-    guard options.serialConsistency.isSerial else {
-      throw .invalid("Invalid consistency for conditional update. Must be one of SERIAL or LOCAL_SERIAL")
-    }
-    if options.consistency.isSerial {
-      throw .invalid(
-        "\(options.consistency.name) is not supported as conditional update commit consistency. Use ANY if you mean"
-          + " \"make sure it is accepted but I don't care how many replicas commit it for non-SERIAL reads\"")
-    }
-    let write = try ConditionalWrite(statements, isBatch: order.isBatch)
-    let watch = writeWatch?.concerns(write.table.id, by: options.principal) == true ? writeWatch : nil
-    let answer = { [self] (result: Result<Bool, RequestFailure>) in
-      watch?.wrote(write.key)
-      switch result {
-      case .failure(let failure): refuse(.request(failure), completion)
-      case .success(true): completion(.success(applied(write.table)))
-      case .success(false): completion(write.refused())
-      }
-    }
-    let decideHere = { [self] in
-      decide(write, isLocal: order.isLocal, options.consistency, trace: options.trace, answer)
-    }
-    let home = serial?.home(write.keyspace, write.token, options.serialConsistency)
-    guard let home, let decideElsewhere else { return decideHere() }
-    options.trace?.record("Coordinating the lightweight transaction for another node", source: home)
-    decideElsewhere.ask(order, of: home, within: forwardingTimeout) { result in
-      switch result {
-      case .success(.applied): answer(.success(true))
-      case .success(.refused(let rows)):
-        write.look(at: rows)
-        answer(.success(false))
-      case .success(.failed(let failure)): answer(.failure(failure))
-      case .failure(.unreachable):
-        answer(.failure(.unknownOutcome(options.serialConsistency, accepted: 0, required: 1)))
-      // It has not begun.
-      case .failure: decideHere()
-      }
-    }
-  }
-
-  /// The answer where all was written: the same columns each time.
-  private func applied(_ table: Table) -> QueryResult {
-    let columns = appliedColumns.get(table.id) ?? ResultColumns([ConditionalRefusal.applied(table)], isLasting: true)
-    appliedColumns.set(table.id, columns)
-    var rows = ResultRows(columns: columns, rowCount: 1)
-    rows.cells.int32(1)
-    rows.cells.append(Values.boolean(true))
-    return QueryResult(.rows(rows))
-  }
-
-  func decide(
-    _ write: ConditionalWrite, isLocal: Bool, _ consistency: Consistency, trace: RequestTrace?,
-    _ completion: @escaping (Result<Bool, RequestFailure>) -> Void
-  ) {
-    guard let serial else {
-      return completion(.failure(.overloaded("Lightweight transactions are not available on this node")))
-    }
-    let request = SerialRequest(
-      keyspace: write.keyspace, command: write.command, isLocal: isLocal, consistency: consistency, trace: trace
-    ) { write.change($0, timestampMicroseconds: $1) }
-    serial.change(request, completion: completion)
   }
 }
