@@ -25,7 +25,7 @@ let coldWhenSimulating = [
   "Sources/Services/Commerce", "Sources/Services/Content", "Sources/Services/Discovery", "Sources/Services/Streaming",
   "Sources/Services/Pipeline/Encoding", "Sources/Services/Pipeline/Report", "Sources/Services/Pipeline/Subtitles",
   "Sources/Services/Domain/KeyServer", "Sources/Services/Domain/Media", "Sources/Services/Operations",
-  "Sources/Store/Protocol/ExternalStore",
+  "Sources/Store/Protocol/ExternalStore", "Sources/Services/Domain/AccountRecords", "Sources/Services/Domain/Slots",
 ]
 func releaseFlags(of module: Module) -> [String] {
   // The unit tests' build checks every access to a class's property for exclusivity.
@@ -126,28 +126,30 @@ let modules: [Module] = [
   Module("Sources/Services/Framework/HTTP", imports: ["Base"], tests: ["TestWorld"]),
   Module(
     "Sources/Services/Framework/Web", imports: ["Base", "Codec", "Crypto", "HTTP", "Query", "World"],
-    tests: ["Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
+    tests: ["Ring", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Viewers"]),
   Module(
     "Sources/Services/Framework/HTTPServer", imports: ["Base", "HTTP", "Web", "World"], tests: ["Crypto", "TestWorld"]),
   Module(
     "Sources/Services/Framework/Restoring",
     imports: ["Base", "Codec", "Data", "Metadata", "Query", "Ring", "Web", "World"]),
-  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Web", "World"]),
+  Module("Sources/Services/Domain/Viewers", imports: ["Base", "Query", "Web", "World"]),
+  Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Viewers", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
   Module("Sources/Services/Domain/KeyServer", imports: ["Base", "Crypto", "Media", "World", "XML"]),
   Module(
     "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
     tests: ["TestWorld"]),
-  Module("Sources/Services/Domain/AccountRecords", imports: ["Base", "Query", "Web", "World"], tests: nil),
+  Module("Sources/Services/Domain/AccountRecords", imports: ["Base", "Query", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Domain/Slots",
-    imports: ["AccountRecords", "Base", "Crypto", "Media", "Query", "Titles", "Web", "World"], tests: nil),
+    imports: ["AccountRecords", "Base", "Crypto", "Media", "Query", "Titles", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Identity/Accounts",
-    imports: ["Access", "AccountRecords", "Base", "Crypto", "ICU", "Query", "Slots", "Web", "World"],
+    imports: ["Access", "AccountRecords", "Base", "Crypto", "ICU", "Query", "Slots", "Viewers", "Web", "World"],
     tests: ["HTTP", "Media", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
-  Module("Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Web"], tests: ["ServicesSchema"]),
+  Module(
+    "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
   Module(
     "Sources/Services/Commerce/Payments", imports: ["Base", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
     tests: ["TestWorld"]),
@@ -156,7 +158,9 @@ let modules: [Module] = [
     tests: ["CZ", "TestWorld"]),
   Module(
     "Sources/Services/Commerce/Billing",
-    imports: ["Base", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Web", "World"],
+    imports: [
+      "Base", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Viewers", "Web", "World",
+    ],
     tests: ["Access", "Checkers", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Content/Licensing", imports: ["Base", "CCountries", "Query", "Titles", "Web", "World"],
@@ -167,20 +171,23 @@ let modules: [Module] = [
   Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",
-    imports: ["Access", "Base", "HTTP", "Query", "Search", "Titles", "Web", "World"],
+    imports: ["Access", "Base", "HTTP", "Query", "Search", "Titles", "Viewers", "Web", "World"],
     tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
   Module(
-    "Sources/Services/Discovery/Lists", imports: ["Base", "Query", "Titles", "Web", "World"],
+    "Sources/Services/Discovery/Lists", imports: ["Base", "Query", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Discovery/Events", imports: ["Base", "Codec", "Crypto", "Query", "Titles", "Web", "World"],
+    "Sources/Services/Discovery/Events",
+    imports: ["Base", "Codec", "Crypto", "Query", "Titles", "Viewers", "Web", "World"],
     system: ["Glibc"], tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Discovery/Training", imports: ["Base", "Query", "Recommend", "Titles", "Web", "World"],
+    "Sources/Services/Discovery/Training",
+    imports: ["Base", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
-    "Sources/Services/Discovery/Home", imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Web", "World"],
+    "Sources/Services/Discovery/Home",
+    imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
     tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Subtitles", imports: ["Text", "XML"]),
   Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
@@ -194,7 +201,7 @@ let modules: [Module] = [
   Module("Sources/Services/Pipeline/Shots", imports: ["Base"]),
   Module(
     "Sources/Services/Streaming/Playback",
-    imports: ["AccountRecords", "Base", "Media", "Query", "Slots", "Titles", "Web", "World"],
+    imports: ["AccountRecords", "Base", "Media", "Query", "Slots", "Titles", "Viewers", "Web", "World"],
     tests: ["Crypto", "Data", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Streaming/Delivery",
@@ -210,7 +217,8 @@ let modules: [Module] = [
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Streaming/ABR", imports: ["Text"], system: ["Glibc"]),
   Module(
-    "Sources/Services/Operations/Canary", imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Web", "World"],
+    "Sources/Services/Operations/Canary",
+    imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Viewers", "Web", "World"],
     tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Operations/Archive",
@@ -222,16 +230,18 @@ let modules: [Module] = [
   Module("Sources/UI/Pages", imports: ["Base", "CSite", "Codec", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
-    "Sources/Importers/MediaLibrary", imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Web", "XML"],
+    "Sources/Importers/MediaLibrary",
+    imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Viewers", "Web", "XML"],
     system: ["Glibc"], tests: ["Encoding"]),
   Module(
-    "Sources/Importers/CatalogFiles", imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Web", "World"]),
+    "Sources/Importers/CatalogFiles",
+    imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
   Module(
     "Sources/Platform",
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
-      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Web", "World",
+      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Viewers", "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",
@@ -264,12 +274,10 @@ let modules: [Module] = [
     "Sources/marquee",
     imports: [
       "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CJemalloc", "CYAML", "Canary",
-      "Catalog", "CatalogFiles",
-      "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding", "Fleet", "Frames", "KeyServer",
-      "Ledger", "Licensing", "Loop", "Media", "MediaLibrary", "MediaStore", "Migration", "Node", "Placement",
-      "Platform", "Playback", "Recommend", "Records", "Ring", "Search", "Shots", "Simulator", "Sizing", "Storage",
-      "Text", "Titles",
-      "Web", "Workloads", "World",
+      "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
+      "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
+      "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",
+      "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles", "Training", "Web", "Workloads", "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
@@ -278,7 +286,8 @@ let modules: [Module] = [
     tests: nil),
   Module(
     "Tests/TestWeb",
-    imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Query", "Ring", "TestWorld", "Web", "World"], tests: nil),
+    imports: ["Access", "Base", "Crypto", "Data", "HTTP", "Query", "Ring", "TestWorld", "Viewers", "Web", "World"],
+    tests: nil),
   Module(
     "Tests/TestCompany",
     imports: [

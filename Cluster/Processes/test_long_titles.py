@@ -151,7 +151,7 @@ def test_an_audio_span_may_start_just_before_the_end_of_a_frame(directory):
     """With frames of 96 samples, every span does."""
     tone = ["-f", "lavfi", "-i", "sine=r=48000:d=31:samples_per_frame=96"]
     ffmpeg(*flashes(31, "64x36", "5"), *tone, *X264, "-c:a", "pcm_s16le", directory / "film.mkv")
-    with harness.running_cluster(directory, 1, lambda _: "encoding: {workers: 8, chunk_s: 1}\n") as cluster:
+    with harness.running_cluster(directory, 1, "encoding: {workers: 8, chunk_s: 1}\n") as cluster:
         load_schema()
         title = Title(cluster, directory / "film.mkv", profile="fixed_ladder")
         assert len(decoded_audio(title, 0)) >= 31 * 48_000

@@ -9,6 +9,7 @@ import sys
 import time
 from importlib import import_module
 
+import billing
 import harness
 import pytest
 from cluster import TOOLS, address, load_schemas, request, wait_until
@@ -28,10 +29,17 @@ CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,re
 def cluster(directory):
     """One node with the title `film`."""
     ffmpeg(*flashes(2), *beeps(2), directory / "film.mp4")
-    with harness.running_cluster(directory, 1, lambda _: "limits: {http_requests_per_s: 10000}\n") as running:
+    configuration = billing.CONFIGURATION + "limits: {http_requests_per_s: 10000}\n"
+    with harness.running_cluster(directory, 1, configuration) as running:
         load_schemas()
         Title(running, directory / "film.mp4", "film", title="Night Train", profile="fixed_ladder").ended("published")
         yield running
+
+
+def subscribe(token):
+    customer = billing.Customer(token)
+    customer.give_card()
+    customer.choose("premium")
 
 
 def run(program, *words, directory):
@@ -55,7 +63,8 @@ def test_a_generated_client_signs_up_searches_and_plays(cluster, directory):
         assert response.status_code < 300, response.content
         return response.parsed
 
-    session = call("sign_up", body=models.SignUpBody(email="ada@example.org", password=PASSWORD))
+    session = call("sign_up", body=models.SignUpBody(email="ada@example.org", password=PASSWORD, country="GB"))
+    subscribe(session.access_token)
     client = package.AuthenticatedClient(ORIGIN, token=session.access_token)
     profile = call("profiles").profiles[0].profile_id
     found = wait_until(lambda: call("search_titles", profile_id=profile, q="night").titles, 30, "the title is found")
@@ -102,6 +111,7 @@ def lasting_an_hour(cluster, token):
 @pytest.mark.slow
 def test_a_viewer_gets_only_documented_responses(cluster, directory):
     token = lasting_an_hour(cluster, sign_up(1, "ada@example.org")[1]["access_token"])
+    subscribe(token)
     profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
     known_ids = {"profile_id": profile, "video_id": "film"}
 
@@ -116,6 +126,7 @@ def test_a_viewer_gets_only_documented_responses(cluster, directory):
 @pytest.mark.slow
 def test_staff_get_only_documented_responses(cluster, directory):
     customer = sign_up(1, "ada@example.org")[1]
+    subscribe(customer["access_token"])
     token = lasting_an_hour(cluster, cluster.hire("sam", "licensing,support,operator", PASSWORD))
     known_ids = {"user_id": customer["user_id"], "email": "ada@example.org", "video_id": "film"}
     assert check_operations(directory, token, is_for_staff, known_ids) >= MIN_CASES

@@ -25,6 +25,7 @@ import Query
 import Slots
 import Titles
 import Training
+import Viewers
 import Web
 import World
 
@@ -106,7 +107,7 @@ final class Assembly {
 
   var authorization: Authorization {
     Authorization(
-      bearerTokens: bearerTokens, session: session,
+      bearerTokens: bearerTokens, profiles: ProfileReader(session: session),
       isSignedIn: { [accountStore] in try await accountStore.isSignedIn($0, $1) },
       hasEnded: { [accountStore] in try await accountStore.signOuts.hasEnded($0, isChange: $1) },
       isCurrentStaff: { [staff] in try await staff.isCurrent($0, version: $1, isChange: $2) })

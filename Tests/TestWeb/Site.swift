@@ -5,6 +5,7 @@ import Crypto
 import HTTP
 import Query
 import TestWorld
+import Viewers
 import Web
 import World
 
@@ -31,7 +32,8 @@ public struct Site {
       table: table,
       authorization: Authorization(
         bearerTokens: isSecretSet ? BearerTokens(secret: Self.secret) : nil,
-        session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
+        profiles: ProfileReader(
+          session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock)),
         isSignedIn: isSignedIn, hasEnded: hasEnded, isCurrentStaff: isCurrentStaff),
       options: options, world: loop.world)
   }

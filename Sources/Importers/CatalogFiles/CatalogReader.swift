@@ -6,7 +6,7 @@ import Catalog
 import Records
 import Text
 import Titles
-import Web
+import Viewers
 
 public final class CatalogReader {
   public struct Entry {

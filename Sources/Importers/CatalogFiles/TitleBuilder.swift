@@ -2,7 +2,7 @@
 
 import Base
 import Records
-import Web
+import Viewers
 
 struct TitleBuilder {
   /// A larger object is passed on as it is, and refused by the title's checks.

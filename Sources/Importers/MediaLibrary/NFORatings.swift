@@ -1,7 +1,7 @@
 // The maturity ratings of an NFO file: `Rated R for violence`, `GB-U`, `US:PG-13 / DE:FSK 12 / Sweden:11`.
 
 import Base
-import Web
+import Viewers
 
 struct NFORatings: Equatable {
   /// The catalogue's limit.

@@ -5,6 +5,7 @@ import Crypto
 import Payments
 import Query
 import ServicesSchema
+import Viewers
 import Web
 import World
 

@@ -8,6 +8,7 @@ import Ledger
 import Payments
 import Query
 import Receipts
+import Viewers
 import Web
 import World
 

@@ -1,6 +1,7 @@
 // The JSON of the customer's billing routes, apart from the `Overview`.
 
 import Ledger
+import Viewers
 import Web
 
 /// Only a path is accepted, so that the provider's page cannot send a customer to another site.

@@ -5,6 +5,7 @@ import HTTP
 import Ledger
 import Payments
 import Query
+import Viewers
 import Web
 
 extension BillingService {

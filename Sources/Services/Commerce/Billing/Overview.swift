@@ -1,6 +1,7 @@
 // How an account stands, as its customer is told. Amounts are minor units: so many of them are `unit`.
 
 import Ledger
+import Viewers
 import Web
 
 struct Overview: APIObject {

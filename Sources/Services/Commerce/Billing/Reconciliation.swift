@@ -5,7 +5,7 @@ import Base
 import Ledger
 import Payments
 import Query
-import Web
+import Viewers
 import World
 
 /// Loop-bound.

@@ -5,7 +5,7 @@ import Crypto
 import Ledger
 import Payments
 import Query
-import Web
+import Viewers
 import World
 
 /// Loop-bound.

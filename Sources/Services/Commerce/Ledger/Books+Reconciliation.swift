@@ -4,7 +4,7 @@
 // replayed at the time of the charge, until one asks for that amount. If none does, the money becomes credit, and the
 // next invoices use that up. Each charge keeps its payment number, which is its idempotency key at the provider.
 
-import Web
+import Viewers
 
 extension Books {
   public enum Match: Sendable {

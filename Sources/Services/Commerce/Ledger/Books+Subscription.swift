@@ -1,5 +1,6 @@
 // A subscription's life. What a customer asks says how things are to be, not what to do: asked twice it is done once.
 
+import Viewers
 import Web
 
 extension Books {

@@ -2,6 +2,7 @@
 
 import Base
 import Text
+import Viewers
 import Web
 
 extension PriceBook {

@@ -3,6 +3,7 @@
 
 import Base
 import Data
+import Viewers
 import Web
 
 /// The company as an invoice names it. Each numbers its own.

@@ -1,5 +1,6 @@
 // What an account's billing keeps. Documents, payments and adjustments are counted from 1 within their account.
 
+import Viewers
 import Web
 
 /// An invoice, or a credit note that corrects one. It names no person, and once it has its number it never changes.

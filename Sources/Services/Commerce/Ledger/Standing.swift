@@ -1,6 +1,6 @@
 // Where an account stands now: one row, so that it cannot have two subscriptions.
 
-import Web
+import Viewers
 
 public struct Subscription: StoredObject, Sendable {
   public enum State: String, StoredValue, CaseIterable, Sendable {

@@ -2,6 +2,7 @@
 // list both writes and reads them.
 
 import Base
+import Viewers
 import Web
 
 public protocol StoredValue {
@@ -58,7 +59,7 @@ extension StoredValue where Self: RawRepresentable<String> {
   public init?(_ json: JSON) { self.init(rawValue: json.string ?? "") }
 }
 
-extension Plan: StoredValue, APIValue {}
+extension Plan: StoredValue {}
 
 extension Int64: StoredValue {
   public var json: JSON { .integer(self) }

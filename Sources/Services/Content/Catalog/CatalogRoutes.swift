@@ -4,6 +4,7 @@ import Base
 import HTTP
 import Search
 import Titles
+import Viewers
 import Web
 import World
 

@@ -7,6 +7,7 @@ import HTTP
 import Query
 import Search
 import Titles
+import Viewers
 import Web
 import World
 

@@ -3,6 +3,7 @@
 import Base
 import Search
 import Titles
+import Viewers
 import Web
 import World
 

@@ -3,6 +3,7 @@
 import Base
 import Recommend
 import Titles
+import Viewers
 import Web
 
 extension HomeService: Service {

@@ -5,6 +5,7 @@ import Base
 import Query
 import Recommend
 import Titles
+import Viewers
 import Web
 import World
 

@@ -2,6 +2,7 @@
 
 import Base
 import Titles
+import Viewers
 import Web
 
 private struct ListEntry: APIObject {

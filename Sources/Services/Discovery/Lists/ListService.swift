@@ -4,6 +4,7 @@
 import Base
 import Query
 import Titles
+import Viewers
 import Web
 import World
 

@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Viewers
 import Web
 import World
 

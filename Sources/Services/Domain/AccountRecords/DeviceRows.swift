@@ -1,6 +1,7 @@
 // The rows of an account that belong to a device: its session, its stream and its downloads. Times are since 1970.
 
 import Base
+import Viewers
 import Web
 
 /// The session of a signed-in device.

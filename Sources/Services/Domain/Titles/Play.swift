@@ -1,6 +1,7 @@
 // What playback and events tell whoever counts.
 
 import Base
+import Viewers
 import Web
 
 /// Somebody has begun to watch.

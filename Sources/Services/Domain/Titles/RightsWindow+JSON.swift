@@ -1,6 +1,7 @@
 // A licence window in the API.
 
 import Base
+import Viewers
 import Web
 
 extension RightsWindow: APIObject {

@@ -3,6 +3,7 @@
 // shown and never what is granted.
 
 import Base
+import Viewers
 import Web
 import World
 

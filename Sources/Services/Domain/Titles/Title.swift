@@ -2,7 +2,7 @@
 
 import Base
 import HTTP
-import Web
+import Viewers
 
 /// What a title is to viewers. A schedule is no event that somebody must bring about: it is live from its time on.
 public enum PublicationState: String, CaseIterable, Sendable {

@@ -5,6 +5,7 @@
 // address may lie.
 
 import Base
+import Viewers
 import Web
 
 /// A stretch of time in which a title may be shown, or must not be.

@@ -1,5 +1,6 @@
 // What rights and ratings are held against.
 
+import Viewers
 import Web
 
 /// Who wants to see a title, as far as that decides whether he may. Many people are the same viewer.

@@ -182,10 +182,13 @@ public struct APIFields {
 
 extension RouteBody {
   /// A JSON object that has no fixed fields, or whose fields another system defines.
-  public static let freeForm = RouteBody.json([])
+  public static let freeForm = RouteBody.json(Schema(fields: []))
 
-  public static func request(_ type: (some APIObject).Type) -> RouteBody { .json(type.schema(isRequest: true)) }
-  public static func response(_ type: (some APIResponse).Type) -> RouteBody { .json(type.fields) }
+  public static func request(_ type: (some APIObject).Type) -> RouteBody {
+    .json(Schema(fields: type.schema(isRequest: true)))
+  }
+
+  public static func response(_ type: (some APIResponse).Type) -> RouteBody { .json(Schema(fields: type.fields)) }
 }
 
 extension WebResponse {

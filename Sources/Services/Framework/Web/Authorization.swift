@@ -59,7 +59,7 @@ public final class Authorization {
   private static let maxKnownTokens = 32_768
   private static let maxKnownTokenBytes = 512
 
-  let profiles: ProfileReader
+  let profiles: (any ProfileAuthorizer)?
   /// By the whole Authorization field, under `knownSecrets`.
   private var knownTokens = BoundedCache<String, BearerClaims>(capacity: maxKnownTokens)
   private var knownSecrets: [[UInt8]] = []
@@ -70,16 +70,16 @@ public final class Authorization {
 
   /// - Parameters:
   ///   - bearerTokens: without one (no secret is configured) only open routes are served.
-  ///   - session: without one nobody has a profile.
+  ///   - profiles: without it, routes for a profile are refused.
   public init(
-    bearerTokens: BearerTokens?, session: AvailableSession? = nil,
+    bearerTokens: BearerTokens?, profiles: (any ProfileAuthorizer)? = nil,
     isSignedIn: @escaping IsSignedIn = { _, _ in false }, hasEnded: @escaping HasEnded = { _, _ in true },
     isCurrentStaff: @escaping IsCurrentStaff = { _, _, _ in false }
   ) {
     self.isCurrentStaff = isCurrentStaff
     self.hasEnded = hasEnded
     self.bearerTokens = bearerTokens
-    profiles = ProfileReader(session: session)
+    self.profiles = profiles
     self.isSignedIn = isSignedIn
   }
 

@@ -229,7 +229,8 @@ public final class Dispatcher {
     try request.readQuery(admitted.route.query)
     if admitted.route.access == .profile, let account = admitted.bearer?.account {
       let values = request.json.isNull ? request.query : request.json
-      request.named = try await authorization.profiles.profile(
+      guard let profiles = authorization.profiles else { throw Problem.inside("This listener has no profiles.") }
+      request.authorizedProfile = try await profiles.profile(
         try values["profile_id"].uuid(), of: account, admitted.route.lookup, now: clock.now)
     }
     try await options.filters?.pass(request, of: admitted.route.operation)

@@ -78,7 +78,8 @@ public struct WebRequest {
   public internal(set) var host: String
   /// Nil on open routes, and where a node asks.
   public internal(set) var bearer: Bearer?
-  var named: Profile?
+  /// Nil unless the route's access is `profile`.
+  public internal(set) var authorizedProfile: (any AuthorizedProfile)?
   /// What it makes is named by them.
   public internal(set) var ids: RequestIDs
 
@@ -90,14 +91,6 @@ public struct WebRequest {
     get throws(Problem) {
       guard let account = bearer?.account else { throw .inside("The route is not declared as a user route.") }
       return account
-    }
-  }
-
-  /// Whom the request is for, on routes whose access is `profile`.
-  public var profile: Profile {
-    get throws(Problem) {
-      guard let named else { throw .inside("The route is not declared as a profile route.") }
-      return named
     }
   }
 

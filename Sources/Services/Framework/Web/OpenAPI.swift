@@ -126,9 +126,9 @@ extension RouteTable {
     switch body {
     case .none: nil
     case .binary: .object([JSON.Member(isRequest ? "application/octet-stream" : "*/*", .object([]))])
-    case .json(let fields):
+    case .json(let body):
       .object([
-        "application/json": .object(["schema": .object(schema(.object(fields), isRequest: isRequest))])
+        "application/json": .object(["schema": .object(schema(.object(body.fields), isRequest: isRequest))])
       ])
     }
   }

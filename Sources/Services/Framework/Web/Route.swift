@@ -73,13 +73,18 @@ public struct RouteField: Sendable {
 
 /// What a request's body is, or an answer's.
 public enum RouteBody: Sendable {
+  /// Other modules get one only from a declared type, by `request` or `response`.
+  public struct Schema: Sendable {
+    let fields: [RouteField]
+  }
+
   case none
-  case json([RouteField])
+  case json(Schema)
   /// Bytes of any kind.
   case binary
 
   /// The members of a JSON body; nil for others.
-  var members: [String]? { if case .json(let fields) = self { fields.map(\.name) } else { nil } }
+  var members: [String]? { if case .json(let schema) = self { schema.fields.map(\.name) } else { nil } }
 }
 
 /// One route. A class, since each request carries it along.

@@ -6,6 +6,7 @@ import Base
 import Crypto
 import Query
 import Slots
+import Viewers
 import Web
 import World
 

@@ -4,6 +4,7 @@
 import AccountRecords
 import Base
 import Query
+import Viewers
 import Web
 import World
 

@@ -4,6 +4,7 @@ import AccountRecords
 import Base
 import Query
 import Slots
+import Viewers
 import Web
 
 public struct CustomerAccount: APIObject {

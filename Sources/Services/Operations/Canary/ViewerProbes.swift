@@ -6,6 +6,7 @@ import Crypto
 import HTTP
 import Query
 import Titles
+import Viewers
 import Web
 import World
 

@@ -1,6 +1,6 @@
 // Which tracks an account's plan admits.
 
-import Web
+import Viewers
 
 extension Plan {
   /// Lines of a resolution as tracks name it: `1080p`, `4k`; nil where it is not understood.

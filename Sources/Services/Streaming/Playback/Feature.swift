@@ -3,7 +3,7 @@
 import Base
 import Query
 import Titles
-import Web
+import Viewers
 import World
 
 struct Feature: Equatable, Sendable {

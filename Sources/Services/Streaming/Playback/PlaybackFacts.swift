@@ -2,7 +2,7 @@
 
 import Base
 import Titles
-import Web
+import Viewers
 
 struct PlaybackFacts {
   var feature: Feature

@@ -2,6 +2,7 @@
 
 import Base
 import Titles
+import Viewers
 import Web
 
 extension PlaybackFailure: ProblemConvertible {

@@ -2,6 +2,7 @@
 
 import Base
 import Query
+import Viewers
 import Web
 import World
 

@@ -3,6 +3,7 @@
 
 import AccountRecords
 import Base
+import Viewers
 import Web
 
 private struct DownloadRenewal: APIObject {

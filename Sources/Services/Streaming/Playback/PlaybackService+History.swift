@@ -3,6 +3,7 @@
 import Base
 import Query
 import Titles
+import Viewers
 import Web
 
 struct ListedViewing: APIListItem {

@@ -7,6 +7,7 @@ import Base
 import Media
 import Query
 import Titles
+import Viewers
 import Web
 import World
 

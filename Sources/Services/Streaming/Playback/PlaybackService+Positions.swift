@@ -9,7 +9,7 @@
 import Base
 import Query
 import Titles
-import Web
+import Viewers
 import World
 
 /// What positions are counted in: a title, or an episode of one.

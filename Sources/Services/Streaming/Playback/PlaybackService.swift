@@ -10,6 +10,7 @@ import Media
 import Query
 import Slots
 import Titles
+import Viewers
 import Web
 import World
 

@@ -9,6 +9,7 @@ import TestWeb
 import TestWorld
 import Testing
 import Titles
+import Viewers
 import Web
 
 @testable import Training

@@ -2,6 +2,7 @@
 
 import Base
 import Testing
+import Viewers
 import Web
 
 @testable import Titles

@@ -5,6 +5,7 @@ import Query
 import TestWeb
 import TestWorld
 import Testing
+import Viewers
 import World
 
 @testable import Web
@@ -22,7 +23,7 @@ private var table: RouteTable {
   var table = RouteTable([
     route(.get, "/health", .open, "health"), route(.get, "/files/{path...}", .open, "file"),
     route(.put, "/clips/{clip_id}", .content, "clip"), route(.delete, "/clips/{clip_id}", .node, "removeClip"),
-    route(.post, "/play", .profile, "play", body: .json([RouteField("profile_id", .string)])),
+    route(.post, "/play", .profile, "play", body: .json(.init(fields: [RouteField("profile_id", .string)]))),
   ])
   table.addDocument(version: "1")
   return table
@@ -346,7 +347,8 @@ private var table: RouteTable {
     let site = Site(
       RouteTable([
         Route(
-          .get, "/a", access: .open, operation: "a", summary: "", answers: [(200, "")], result: .json(fields)
+          .get, "/a", access: .open, operation: "a", summary: "", answers: [(200, "")],
+          result: .json(.init(fields: fields))
         ) { _ in WebResponse(status, json: json) }
       ]))
     #expect(((try? site.get("/a")) != nil) == isTrue)

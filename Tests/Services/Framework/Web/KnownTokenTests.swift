@@ -7,6 +7,7 @@ import Query
 import TestWeb
 import TestWorld
 import Testing
+import Viewers
 
 @testable import Web
 

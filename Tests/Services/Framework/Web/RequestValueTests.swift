@@ -1,7 +1,8 @@
 import Base
 import TestWeb
 import Testing
-import Web
+
+@testable import Web
 
 @Suite struct RequestValueTests {
   /// The JSON pointer of what is refused; nil where nothing is.
@@ -83,7 +84,8 @@ import Web
     let site = Site(
       RouteTable([
         Route(
-          .post, "/echo", access: .open, operation: "echo", summary: "", body: .json([RouteField("a", .integer)]),
+          .post, "/echo", access: .open, operation: "echo", summary: "",
+          body: .json(.init(fields: [RouteField("a", .integer)])),
           answers: []
         ) { request in
           WebResponse(json: .integer(try request.json.optional("a")?.integer(in: 0...9) ?? -1))

@@ -13,6 +13,7 @@ import TestWeb
 import TestWorld
 import Testing
 import Titles
+import Viewers
 import World
 
 @testable import Accounts
@@ -490,7 +491,7 @@ final class AccountBed {
   private static var watch: Route {
     Route(
       .post, "/watch", access: .profile, operation: "watch", summary: "",
-      body: .json([RouteField("profile_id", .string)]), answers: [(204, ""), (403, ""), (404, "")]
+      body: .json(.init(fields: [RouteField("profile_id", .string)])), answers: [(204, ""), (403, ""), (404, "")]
     ) { request in
       _ = try request.profile
       return WebResponse(204)

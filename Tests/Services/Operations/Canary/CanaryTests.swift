@@ -6,10 +6,10 @@ import TestStore
 import TestWeb
 import TestWorld
 import Testing
-import Web
 import World
 
 @testable import Canary
+@testable import Web
 
 @Suite struct CanaryTests {
   private let loop = TestLoop()
@@ -35,7 +35,8 @@ import World
         .get, "/api/v1/home", access: .profile, operation: "home", summary: "", query: fields, answers: [],
         handler: handler),
       Route(
-        .post, "/api/v1/playback/manifest", access: .profile, operation: "manifest", summary: "", body: .json(fields),
+        .post, "/api/v1/playback/manifest", access: .profile, operation: "manifest", summary: "",
+        body: .json(.init(fields: fields)),
         answers: [], handler: handler),
     ])
     let dispatcher = Site(routes, loop: loop, store: runner).dispatcher

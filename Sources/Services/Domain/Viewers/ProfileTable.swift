@@ -1,7 +1,8 @@
-// The tables of profiles and their PINs. Accounts owns them; they are here because the dispatcher reads them.
+// The tables of profiles and their PINs. Accounts owns them, and `ProfileReader` reads them.
 
 import Base
 import Query
+import Web
 
 /// Each property throws unless the read has selected its column.
 public struct ProfileRow {

@@ -1,5 +1,7 @@
 // All that other services know of billing. Where there is no seller, plans are free and support sets them.
 
+import Web
+
 public protocol PlanSeller: AnyObject {
   /// For a customer who wants to play without a subscription.
   var noPlan: Problem { get }

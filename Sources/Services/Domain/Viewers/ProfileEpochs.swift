@@ -3,6 +3,7 @@
 
 import Base
 import Query
+import Web
 import World
 
 public struct ProfileEpochs {

@@ -1,7 +1,7 @@
 // Ratings as boards and libraries write them.
 
 import Testing
-import Web
+import Viewers
 
 @Suite struct MaturityTests {
   @Test(arguments: [

@@ -1,5 +1,7 @@
 // Who may see what, as data: each service that shows titles looks here.
 
+import Web
+
 /// Whom a title is for. Ratings come from many boards, so they are free text. A title without a rating is kept from
 /// children only; a title whose rating is not understood is for adults.
 public enum Maturity: Int, Comparable, Sendable {

@@ -2,9 +2,10 @@
 
 import Base
 import Query
+import Web
 
 /// Plans, the smallest first.
-public enum Plan: String, CaseIterable, Sendable {
+public enum Plan: String, CaseIterable, Sendable, APIValue {
   case basic, standard, premium
 
   public static let names = allCases.map(\.rawValue)

@@ -2,11 +2,12 @@
 
 import Base
 import Query
+import Web
 import World
 
-/// A profile of the account that asks. Only the frame makes one, so that what takes a `Profile` cannot be given another
-/// account's.
-public struct Profile: Equatable, Sendable {
+/// A profile of the account that asks. Only `ProfileReader` makes one, so a function that takes a `Profile` cannot be
+/// given another account's.
+public struct Profile: AuthorizedProfile, Equatable {
   public static let field = RouteField("profile_id", .string, format: "uuid", "The viewer's profile.")
   /// What each route that names a profile may answer.
   public static let refusals = [
@@ -31,32 +32,34 @@ public struct Profile: Equatable, Sendable {
   public internal(set) var epoch: Int64 = 0
 }
 
-/// What a route wants to know of its profile.
-public enum ProfileLookup: Sendable {
-  /// That it is the account's, and what it may watch.
-  case alone
-  /// Its language besides, and its account's plan and country.
-  case withAccount
-  /// Its epoch besides those.
-  case withEpoch
-  /// As `withAccount`, and it may be as old as a token gets: for what players report every few seconds.
-  case remembered
+extension WebRequest {
+  /// The viewer's profile, on routes whose access is `profile`.
+  public var profile: Profile {
+    get throws(Problem) {
+      guard let profile = authorizedProfile as? Profile else {
+        throw .inside("The route is not declared as a profile route.")
+      }
+      return profile
+    }
+  }
 }
 
 /// Loop-bound.
-final class ProfileReader {
+public final class ProfileReader: ProfileAuthorizer {
   /// Shorter than a deletion hides what is on its way (`Person.endMicroseconds`).
   private static let maxAge = Duration.seconds(300)
 
-  private let session: AvailableSession?
+  private let session: AvailableSession
   private var remembered = BoundedCache<UUID, (profile: Profile, by: Account, until: Instant)>(capacity: 65_536)
 
-  init(session: AvailableSession?) { self.session = session }
+  public init(session: AvailableSession) { self.session = session }
 
   /// The profile if it is this account's, and has no PIN or is opened.
   /// - Throws: 404 for other accounts' profiles as for those that are not there, so that ids cannot be tried out; 403
   ///   for one that is locked; what the store throws.
-  func profile(_ id: UUID, of account: Account, _ lookup: ProfileLookup, now: Instant) async throws -> Profile {
+  public func profile(_ id: UUID, of account: Account, _ lookup: ProfileLookup, now: Instant) async throws
+    -> any AuthorizedProfile
+  {
     guard lookup == .remembered else { return try await read(id, of: account, lookup) }
     if let known = remembered.get(id), known.by == account, now < known.until { return known.profile }
     let profile = try await read(id, of: account, lookup)
@@ -72,8 +75,8 @@ final class ProfileReader {
     var reads = [preferences.statement, lock.statement]
     if let terms { reads.append(terms.statement) }
     if let epoch { reads.append(epoch.statement) }
-    let found = try await session?.acting(for: .user(account.userID)).execute(reads)
-    guard let found, let row = try preferences.decode(found[0]) else {
+    let found = try await session.acting(for: .user(account.userID)).execute(reads)
+    guard let row = try preferences.decode(found[0]) else {
       throw Problem(404, "no-profile", "This account has no such profile")
     }
     if let lockID = try lock.decode(found[1]), lockID != account.lockID {

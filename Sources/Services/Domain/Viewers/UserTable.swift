@@ -1,7 +1,8 @@
-// The table of users. Accounts owns it; it is here because the dispatcher reads it for a request's profile.
+// The table of users. Accounts owns it, and other services read it.
 
 import Base
 import Query
+import Web
 
 /// Each property throws unless the read has selected its column.
 public struct UserRow {
