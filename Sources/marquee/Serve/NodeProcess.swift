@@ -164,7 +164,7 @@ enum NodeProcess {
     for settings in tlsSettings(configuration) { steps.append { try Wires(loop: loop, logger: log).check(settings) } }
     let services = configuration.services
     steps += [
-      { _ = try authenticator(configuration, world: world(), log: log) },
+      { _ = try authenticator(configuration, world: world(), log: log, role: { _ in nil }) },
       { try configuration.resolveNames(in: world(), log: log) },
       { try configuration.checkInternodeCertificate() },
       { try ExternalStoreChecks(configuration: configuration).checkSettings() },
