@@ -58,7 +58,6 @@ public struct CQLCounters: Sendable {
   public internal(set) var corruptSegments: UInt64 = 0
   public internal(set) var authenticationFailures: UInt64 = 0
   public private(set) var overloaded: UInt64 = 0
-  var eventsSent: UInt64 = 0
   /// Times a connection was not read for a while because its client was ahead.
   public internal(set) var pauses: UInt64 = 0
   /// By opcode's raw value.

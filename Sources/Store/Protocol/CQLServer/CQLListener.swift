@@ -183,7 +183,6 @@ public final class CQLListener {
       let frame = frames[version] ?? Self.frame(event, version)
       frames[version] = frame
       connection.push(frame)
-      counters.eventsSent += 1
     }
   }
 

@@ -40,8 +40,6 @@ public final class Batchlog {
     public var stored: UInt64 = 0
     public var removed: UInt64 = 0
     public var replayed: UInt64 = 0
-    /// Replays that did not succeed and come again.
-    var replaysFailed: UInt64 = 0
     /// Over a bound.
     public var refused: UInt64 = 0
     /// Unreadable, or nothing of them is worth anything any more.
@@ -233,7 +231,6 @@ public final class Batchlog {
     do throws(StorageFailure) { bytes = try store.getLocal(Self.key(id)) } catch {
       // Perhaps the disk gets well again; what is lost here, the other holder has.
       log.error("a batch cannot be read", ["batch": "\(id)", "why": "\(error)"])
-      counters.replaysFailed += 1
       return retry(id)
     }
     guard let bytes else {
@@ -269,7 +266,6 @@ public final class Batchlog {
       counters.replayed += 1
       sometimes("batch replayed")
     } else {
-      counters.replaysFailed += 1
       sometimes("batch replay failed and came again")
       retry(id)
     }

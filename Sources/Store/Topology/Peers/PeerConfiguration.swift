@@ -50,11 +50,6 @@ public struct PeerCounters: Sendable {
   public var connectionsRefused: UInt64 = 0
   public var requestsSent: UInt64 = 0
   public var requestsFailed: UInt64 = 0
-  var requestsExpired: UInt64 = 0
-  var requestsServed: UInt64 = 0
-  /// What nobody answers.
-  var noticesSent: UInt64 = 0
-  var noticesDropped: UInt64 = 0
   public var damagedMessages: UInt64 = 0
 
   public init() {}

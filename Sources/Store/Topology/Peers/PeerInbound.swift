@@ -188,7 +188,6 @@ final class PeerInbound: StreamHandler {
 
   private func serve(_ header: MessageHeader, _ payload: RawSpan, from peer: UUID) {
     intake.started()
-    peers.listener.counters.requestsServed += 1
     let request = PeerRequest(connection: self, id: header.requestID, from: peer)
     if header.verb == .ping { return request.answer { _ in } }
     guard let verb = header.verb, let handler = peers.handler(verb) else {

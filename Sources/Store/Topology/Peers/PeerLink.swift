@@ -164,7 +164,6 @@ final class PeerLink {
   /// Once a second.
   func sweep(now: Instant) {
     for awaited in pending.takeExpired(now: now) {
-      peers.counters.requestsExpired += 1
       awaited.fail(.unreachable)
     }
     connection?.sweep(now: now)

@@ -204,8 +204,7 @@ public final class Peers {
   }
 
   func tell(_ verb: Verb, to endpoint: Endpoint, _ body: (inout ByteWriter) -> Void) {
-    let isSent = verb.level <= level && link(endpoint, verb.lane).tell(verb, body)
-    if isSent { counters.noticesSent += 1 } else { counters.noticesDropped += 1 }
+    if verb.level <= level { _ = link(endpoint, verb.lane).tell(verb, body) }
   }
 
   private func link(_ endpoint: Endpoint, _ lane: Lane) -> PeerLink {
