@@ -231,7 +231,7 @@ let modules: [Module] = [
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
     "Sources/Importers/MediaLibrary",
-    imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Viewers", "Web", "XML"],
+    imports: ["Base", "CISOCodes", "Crypto", "Media", "Text", "Viewers", "XML"],
     system: ["Glibc"], tests: ["Encoding"]),
   Module(
     "Sources/Importers/CatalogFiles",
