@@ -33,7 +33,8 @@ public struct AudioSpans: Sendable {
   /// The run that prints what `Loudness` reads, and writes each span's `file` into `directory`.
   public func splitCommand(_ tools: MediaTools, input: String, directory: String, track: Int) -> ProcessCommand {
     // Every frame passes through every span's filters, so few long frames are cheaper than many short ones.
-    var graph = "asetnsamples=n=\(Self.blockSamples):pad=0,"
+    // The meter takes 100 ms at a time, and the rest of a longer frame would pile up in memory.
+    var graph = "asetnsamples=n=\(AudioPlan.sampleRate / 10):pad=0,"
     graph += "asplit=\(count + 1)" + (0..<count).map { "[in\($0)]" }.joined() + "[all];"
     var outputs: [String] = []
     for span in 0..<count {
