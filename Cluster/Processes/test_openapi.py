@@ -50,8 +50,9 @@ def run(program, *words, directory):
 
 
 def test_a_generated_client_signs_up_searches_and_plays(cluster, directory):
-    (directory / "generator.yaml").write_text("post_hooks: []\n")
-    options = ["--meta", "none", "--config", "generator.yaml", "--fail-on-warning"]
+    configuration = {"post_hooks": [], "content_type_overrides": {"*/*": "application/octet-stream"}}
+    (directory / "generator.json").write_text(json.dumps(configuration))
+    options = ["--meta", "none", "--config", "generator.json", "--fail-on-warning"]
     run("openapi-python-client", "generate", "--url", DOCUMENT, *options, directory=directory)
     sys.path += [str(directory), *map(str, ENVIRONMENT.glob("lib/*/site-packages"))]
     package = import_module("marquee_client")

@@ -125,7 +125,10 @@ extension RouteTable {
   private static func content(_ body: RouteBody, isRequest: Bool) -> JSON? {
     switch body {
     case .none: nil
-    case .binary: .object([JSON.Member(isRequest ? "application/octet-stream" : "*/*", .object([]))])
+    // Client generators leave out an operation whose request has no schema.
+    case .binary where isRequest:
+      .object(["application/octet-stream": .object(["schema": .object(["type": "string", "format": "binary"])])])
+    case .binary: .object(["*/*": .object([])])
     case .json(let body):
       .object([
         "application/json": .object(["schema": .object(schema(.object(body.fields), isRequest: isRequest))])
