@@ -41,8 +41,8 @@ public enum CivilTime {
   }
 
   public static func floorDivide(_ value: Int64, by divisor: Int64) -> (quotient: Int64, remainder: Int64) {
-    let quotient = value >= 0 ? value / divisor : (value + 1) / divisor - 1
-    return (quotient, value - quotient * divisor)
+    let (quotient, remainder) = value.quotientAndRemainder(dividingBy: divisor)
+    return remainder < 0 ? (quotient - 1, remainder + divisor) : (quotient, remainder)
   }
 
   public static func dateText(days: Int64) -> String {

@@ -195,6 +195,18 @@ import Testing
         == ["vector<int, 2>", "list<vector<float, 2>>", "vector<list<int>, 2>"])
   }
 
+  @Test(arguments: [(Int64.min, "-292275055-05-16T16:47:04.192Z"), (Int64.max, "+292278994-08-17T07:12:55.807Z")])
+  func theFirstAndTheLastTimestampOverflowNothing(milliseconds: Int64, text: String) {
+    let bed = Self.bed()
+    #expect(bed.error("UPDATE t SET ts = \(milliseconds) WHERE k = 1") == "")
+    #expect(bed.rows("SELECT CAST(ts AS text) FROM t WHERE k = 1") == [text])
+    let selectors = ["toDate(ts)", "toJson(ts)", "minTimeuuid(ts)", "floor(ts, 1mo, ts)", "ts + 1mo", "ts - 1mo"]
+    for selector in selectors {
+      let error = bed.error("SELECT \(selector) FROM t WHERE k = 1")
+      #expect(error == "" || error.hasSuffix("out of range"), "\(selector)")
+    }
+  }
+
   /// Up to v4 a client that asked for no metadata reads rows by the columns of its PREPARE: the connection must know.
   @Test func aChangedResultSaysSo() throws {
     let bed = TestBed("CREATE TABLE p (id int PRIMARY KEY)")
