@@ -92,16 +92,22 @@ struct OutputAnalyser {
       choice.take(line: $0)
     }
     var sheets: [PublishedFile] = []
-    for name in trickPlay.sheetFiles { sheets.append(try await attempt.results.add(name, type: "jpg")) }
+    for name in trickPlay.sheetFiles { sheets.append(try await attempt.results.add(image(name), type: "jpg")) }
     images = TitleImages(frames: trickPlay.frames, sheets: sheets)
     guard let command = choice.command(tools, input: top, directory: directory) else { return }
     try await attempt.run(command, top, for: .packaging)
-    images.still = try await attempt.contents(of: StillChoice.file, maxBytes: TitleImages.maxBytes) ?? []
+    images.still = try await image(StillChoice.file)
   }
 
   private func path(ofRendition number: Int) async throws -> String {
     let file = try await packager.video(number).file
     return try attempt.absolute(try await attempt.results.path(of: file, by: Stage(.packaging, number)))
+  }
+
+  private func image(_ name: String) async throws -> [UInt8] {
+    let bytes = try await attempt.contents(of: name, maxBytes: TitleImages.maxBytes)
+    guard let bytes else { throw MediaFailure(.badOutput, "\(name) is too large") }
+    return bytes
   }
 }
 
