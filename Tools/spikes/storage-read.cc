@@ -1,7 +1,7 @@
 // Spike 3: a row read by seek and step over its versions, on four levels and under compaction, against a get of an
 // exact key and against a row in a hash map. It decided the key format (Sources/Store/Storage/StorageKey.swift).
 //
-//   g++ -O2 -std=c++17 -ISources/Libraries/CLevelDB/include Tools/spikes/storage-read.cc Sources/Libraries/CLevelDB/*.cc -lleveldb -lpthread -o /tmp/storage-read
+//   g++ -O2 -std=c++17 -ISources/Libraries/System/CLevelDB/include Tools/spikes/storage-read.cc Sources/Libraries/System/CLevelDB/*.cc -lleveldb -lpthread -o /tmp/storage-read
 //   /tmp/storage-read DIRECTORY [rows]
 
 #include <sys/resource.h>

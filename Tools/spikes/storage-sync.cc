@@ -1,6 +1,6 @@
 // Spike 2: what an append costs while fdatasync runs beside it, and what a full disk and a failed append leave.
 //
-//   g++ -O2 -std=c++17 -ISources/Libraries/CLevelDB/include Tools/spikes/storage-sync.cc Sources/Libraries/CLevelDB/*.cc -lleveldb -lpthread -o /tmp/storage-sync
+//   g++ -O2 -std=c++17 -ISources/Libraries/System/CLevelDB/include Tools/spikes/storage-sync.cc Sources/Libraries/System/CLevelDB/*.cc -lleveldb -lpthread -o /tmp/storage-sync
 //   /tmp/storage-sync append DIRECTORY [seconds]     latencies of a write, with and without a sync running all the time
 //   /tmp/storage-sync full DIRECTORY                 DIRECTORY on a small file system (mount -t tmpfs -o size=24m ...)
 //   /tmp/storage-sync failed                         on the simulated disk
