@@ -101,8 +101,6 @@ public struct APIFields {
     case nullable
     /// As `standard` in a response, and unknown in a request.
     case responseOnly
-    /// As `standard` in a request, and never in a response.
-    case requestOnly
   }
 
   fileprivate enum Action {
@@ -144,7 +142,7 @@ public struct APIFields {
     kind: @autoclosure () -> RouteField.Kind? = nil, format: String? = nil,
     read: ((RequestValue) throws -> Value)? = nil
   ) {
-    if presence == (action.isRequest ? .responseOnly : .requestOnly) { return }
+    if presence == .responseOnly, action.isRequest { return }
     let mayBeAbsent = presence == .defaulted || (Value.isAPIOptional && presence != .nullable)
     switch action {
     case .write:
