@@ -86,7 +86,7 @@ private struct Customer {
         one.lines.first?.text ?? "",
       ]
     }
-    let payments = zip(1..., all.payments).map { place, one in
+    let payments = zip(1..., [Payment](JSON.array(all.payments)) ?? []).map { place, one in
       let refunds = one.refunds.map { "refund of \(Currency.text($0.amount, in: one.currency)) \($0.state.rawValue)" }
       let remarks = [one.failure, one.dispute.map { "dispute \($0.rawValue)" }].compactMap(\.self) + refunds
       let invoice = documents[place: one.invoice]?.number ?? ""
@@ -156,7 +156,8 @@ private struct Customer {
     body.kind = kind
     body.reason = arguments.text("--reason") ?? ""
     if kind == .refund { body.payment = try arguments.integer(word: 1, called: "PAYMENT", in: 1...1_000_000) }
-    let currency = body.payment.flatMap { all.payments[place: Int64($0)]?.currency } ?? all.currency
+    let payment = body.payment.flatMap { all.payments[place: Int64($0)] }
+    let currency = payment?["currency"]?.string ?? all.currency
     body.amount = try arguments.words.dropFirst(kind == .refund ? 2 : 1).first.map { text in
       kind == .moreDays
         ? Int64(try arguments.integer(word: 1, called: "DAYS", in: 1...366))

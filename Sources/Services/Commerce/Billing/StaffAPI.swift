@@ -9,7 +9,8 @@ public struct CustomerBilling: APIObject {
   public var standing = Standing()
   public var currency: String?
   public var documents: [JSON] = []
-  public var payments: [Payment] = []
+  /// A payment's number is its position, so one that this release cannot read must stay in the list.
+  public var payments: [JSON] = []
   public var adjustments: [JSON] = []
   var currencyUnits: [String: Int64] = [:]
   var refundable: [Int64] = []

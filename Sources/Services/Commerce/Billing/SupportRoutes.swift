@@ -25,7 +25,7 @@ extension BillingService {
         let units = Set(codes.compactMap(\.self)).map { ($0, Currency($0)?.unit ?? 1) }
         return CustomerBilling(
           standing: books.standing, currency: books.market?.currency.code, documents: documents,
-          payments: books.payments, adjustments: books.adjustments.map(\.json),
+          payments: books.payments.map(\.json), adjustments: books.adjustments.map(\.json),
           currencyUnits: Dictionary(uniqueKeysWithValues: units),
           refundable: books.payments.indices.map { books.refundable(of: Int64($0) + 1) })
       },
