@@ -38,7 +38,7 @@ import World
     for id in 0..<12 {
       #expect(bench.settle())
       for (observer, other) in [(1, 2), (2, 1)] {
-        nodes[observer].peers.onLost(nodes[other].metadata.snapshot.localHostID)
+        nodes[observer].membership.connectionLost(to: nodes[other].metadata.snapshot.localHostID)
       }
       switch bench.ask(statement.replacing("ID", with: "\(id)"), host: 0, level: .all) {
       case .void?, .rows?: break

@@ -9,10 +9,10 @@ import TestWeb
 import TestWorld
 import Testing
 import Titles
-import Viewers
 import World
 
 @testable import Playback
+@testable import Viewers
 @testable import Web
 
 private let user = UUID(high: 1, low: 1)
