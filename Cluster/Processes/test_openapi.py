@@ -79,11 +79,13 @@ def test_a_generated_client_signs_up_searches_and_plays(cluster, directory):
 
 
 def check_operations(directory, token, wanted, known_ids):
-    """Half of the requests name things that exist, since random IDs would all get a 404. Returns their count."""
+    """Some requests name things that exist, since random IDs would all get a 404. Returns their count."""
     document = json.loads(request("GET", DOCUMENT)[2])
-    for path, operations in document["paths"].items():
-        document["paths"][path] = {method: one for method, one in operations.items() if wanted(one)}
-        for operation in operations.values():
+    # The others stay in the document, or schemathesis would send their methods as unsupported ones.
+    included = []
+    for operations in document["paths"].values():
+        for operation in filter(wanted, operations.values()):
+            included += ["--include-operation-id", operation["operationId"]]
             body = operation.get("requestBody", {}).get("content", {}).get("application/json", {})
             fields = body.get("schema", {}).get("properties", {})
             places = [(fields, name, name) for name in fields]
@@ -93,7 +95,7 @@ def check_operations(directory, token, wanted, known_ids):
                     holder[key] = {"anyOf": [{"enum": [known_ids[name]]}, holder[key]]}
     (directory / "openapi.json").write_text(json.dumps(document))
     options = ["--checks", CHECKS, "--max-examples", CASES_OF_ROUTE, "--continue-on-failure", "--no-color", "--seed", 1]
-    target = ["openapi.json", "--url", ORIGIN, "-H", f"Authorization: Bearer {token}"]
+    target = ["openapi.json", "--url", ORIGIN, "-H", f"Authorization: Bearer {token}", *included]
     output = run("schemathesis", "run", *target, *options, "--phases", "coverage,fuzzing", directory=directory)
     count = int(re.search(r"(\d+) generated", output)[1])
     print(f"{count:,} requests")
