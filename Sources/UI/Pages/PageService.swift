@@ -35,7 +35,7 @@ public final class PageService: Service {
           200, nodes: arrival.isBalanced ? [] : self.nodes().prefix(Self.maxNodes).map(arrival.origin(ofNode:)),
           edges: cdn + self.edges(request.host).prefix(Self.maxEdges))
       }
-    } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + StaffPages.routes
+    } + [SiteFiles.route(listener: .api, operation: "pageAsset")] + InstallRoutes.routes + StaffPages.routes
   }
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {
@@ -55,6 +55,6 @@ public final class PageService: Service {
         .joined(separator: " ")
     }
     let text = SiteFiles.embedded.shell.replacing("{nodes}", with: list(nodes)).replacing("{edges}", with: list(edges))
-    return WebResponse(status, app: text, origins: list(nodes + edges))
+    return WebResponse(status, app: text, policy: .viewer(origins: list(nodes + edges)))
   }
 }

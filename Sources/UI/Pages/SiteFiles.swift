@@ -13,12 +13,15 @@ struct SiteFiles: Sendable {
   }
 
   static let embedded = SiteFiles(
-    (0..<csite_count()).map { place in
-      let file = unsafe csite_at(place)
-      return unsafe (String(cString: file.path), String(cString: file.text))
+    (0..<csite_count()).map { index in
+      let file = unsafe csite_file_at(index)
+      return unsafe (String(cString: file.path), Array(UnsafeBufferPointer(start: file.bytes, count: file.size)))
     })
 
-  private static let types = ["js": "text/javascript", "css": "text/css", "svg": "image/svg+xml", "html": "text/html"]
+  private static let types = [
+    "js": "text/javascript; charset=utf-8", "css": "text/css; charset=utf-8", "svg": "image/svg+xml; charset=utf-8",
+    "png": "image/png", "webmanifest": "application/manifest+json",
+  ]
 
   let version: String
   let files: [String: File]
@@ -26,36 +29,39 @@ struct SiteFiles: Sendable {
   let shell: String
   let consoleShell: String
   let deskShell: String
+  let webManifest: String
+  /// It names no version, so nodes of two releases behind one load balancer do not keep replacing it.
+  let serviceWorker: String
   /// The routes of the pages that app.js lists.
   let pagePaths: [String]
 
-  init(_ texts: [(path: String, text: String)]) {
-    version = WebResponse.digest(texts.flatMap { Array(($0.path + $0.text).utf8) })
-    let assets = texts.filter { !$0.path.hasSuffix(".html") }
-    files = Dictionary(
-      uniqueKeysWithValues: assets.map { path, text in
-        let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
-        return (
-          path,
-          File(
-            contentType: type + "; charset=utf-8", bytes: Array(text.utf8),
-            gzipped: Gzip.compress(Array(text.utf8), level: 9))
-        )
-      })
+  init(_ sources: [(path: String, bytes: [UInt8])]) {
+    let version = WebResponse.digest(sources.flatMap { Array($0.path.utf8) + $0.bytes })
+    let assets = sources.filter { !$0.path.hasSuffix(".html") }
+    func text(_ name: String) -> String {
+      String(decoding: sources.first { $0.path == name }?.bytes ?? [], as: UTF8.self)
+    }
     // All at once, and not one import after the other; and nothing more is needed of this node later.
-    func document(_ name: String, version: String, preloading starts: [String]) -> String {
+    func document(_ name: String, preloading starts: [String] = []) -> String {
       let preloads = assets.filter { $0.path.hasSuffix(".js") && starts.contains(where: $0.path.hasPrefix) }.map {
         #"<link rel="modulepreload" href="{assets}/\#($0.path)">"#
       }
-      return (texts.first { $0.path == name }?.text ?? "").replacing(
-        "{preloads}", with: preloads.joined(separator: "\n")
-      )
-      .replacing("{assets}", with: "/assets/\(version)")
+      return text(name).replacing("{preloads}", with: preloads.joined(separator: "\n"))
+        .replacing("{assets}", with: "/assets/\(version)")
     }
-    shell = document("index.html", version: version, preloading: ["app.js", "frame/", "pages/", "player/"])
-    consoleShell = document("console/index.html", version: version, preloading: ["console/", "staff/", "frame/"])
-    deskShell = document("desk/index.html", version: version, preloading: ["desk/", "staff/", "frame/", "player/"])
-    pagePaths = Self.pagePaths(inApp: texts.first { $0.path == "app.js" }?.text ?? "")
+    self.version = version
+    files = Dictionary(
+      uniqueKeysWithValues: assets.map { path, bytes in
+        let type = Self.types[String(path.split(separator: ".").last ?? "")] ?? "text/plain"
+        return (path, File(contentType: type, bytes: bytes, gzipped: Gzip.compress(bytes, level: 9)))
+      })
+    shell = document("index.html", preloading: ["app.js", "frame/", "offline/", "pages/", "player/", "tv/"])
+    consoleShell = document("console/index.html", preloading: ["console/", "staff/", "frame/"])
+    deskShell = document("desk/index.html", preloading: ["desk/", "staff/", "frame/", "player/"])
+    webManifest = document("app.webmanifest")
+    pagePaths = Self.pagePaths(inApp: text("app.js"))
+    let firstSegments = pagePaths.map { "/" + ($0.split(separator: "/").first ?? "") }
+    serviceWorker = text("service-worker.js").replacing("{pages}", with: firstSegments.joined(separator: " "))
   }
 
   /// Each page has a line that starts with its path in quotes. A path that ends in a slash is followed by a title's ID.

@@ -21,7 +21,7 @@ enum StaffPages {
     Route(
       .get, path, access: .open, listener: .admin, operation: operation, summary: "Returns a page of the console.",
       answers: [(200, "The page.")], result: .binary
-    ) { _ in WebResponse(200, app: SiteFiles.embedded.consoleShell) }
+    ) { _ in WebResponse(200, app: SiteFiles.embedded.consoleShell, policy: .console) }
   }
 
   private static func desk(_ path: String, on listener: RouteListener, operation: String) -> Route {
@@ -30,7 +30,7 @@ enum StaffPages {
       answers: [(200, "The page.")], result: .binary
     ) { _ in
       let document = SiteFiles.embedded.deskShell.replacing("{listener}", with: listener == .admin ? "admin" : "api")
-      return WebResponse(200, app: document, showsFetchedImages: true)
+      return WebResponse(200, app: document, policy: .desk)
     }
   }
 }

@@ -5,8 +5,37 @@ import Testing
 @Suite struct SiteFilesTests {
   private let texts = SiteFiles.embedded.files.mapValues { String(decoding: $0.bytes, as: UTF8.self) }
 
+  private func site(_ texts: KeyValuePairs<String, String>) -> SiteFiles {
+    SiteFiles(texts.map { ($0.key, Array($0.value.utf8)) })
+  }
+
+  @Test func theServiceWorkerListsThePagesAndIsTheSameInTwoVersions() {
+    let pages = "  \"/\": {},\n  \"/watch/\": {},\n"
+    let versions = ["1", "2"].map { site(["service-worker.js": "{pages}", "app.js": pages + $0]) }
+    #expect(versions.map(\.serviceWorker) == ["/ /watch", "/ /watch"])
+  }
+
+  @Test func theWebManifestNamesWholeImages() throws {
+    let icons = SiteFiles.embedded.webManifest.matches(of: /"\/assets\/(.*?)\/(.*?\.png)"/)
+    #expect(icons.count >= 2)
+    for icon in icons {
+      let file = try #require(SiteFiles.embedded.files[String(icon.2)])
+      #expect(icon.1 == SiteFiles.embedded.version && file.contentType == "image/png")
+      #expect(Array(file.bytes.suffix(8).prefix(4)) == Array("IEND".utf8))
+    }
+  }
+
+  @Test func onlyTheViewersAppMayPlayURLsAndRegisterAServiceWorker() {
+    let viewer = ContentSecurityPolicy.viewer(origins: "https://edge").directives
+    #expect(viewer.contains("media-src 'self' blob: https://edge"))
+    #expect(viewer.contains("trusted-types manifest service-worker"))
+    for staff in [ContentSecurityPolicy.desk, .console] {
+      #expect(staff.directives.contains("media-src blob:") && staff.directives.contains("trusted-types manifest"))
+    }
+  }
+
   @Test func aChangeOfAnyFileIsAnotherAddress() {
-    let versions = ["1", "2"].map { SiteFiles([("index.html", "{preloads}"), ("app.js", $0)]) }
+    let versions = ["1", "2"].map { site(["index.html": "{preloads}", "app.js": $0]) }
     #expect(versions[0].version != versions[1].version && versions[0].shell.contains("/\(versions[0].version)/app.js"))
   }
 

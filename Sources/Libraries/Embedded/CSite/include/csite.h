@@ -1,11 +1,12 @@
-// The files of Sources/UI/Site, taken in when this is built. All are texts.
+// The files of Sources/UI/Site, taken in when this is built.
 #pragma once
 #include <stddef.h>
 
 typedef struct {
   const char *_Nonnull path;
-  const unsigned char *_Nonnull text;
+  const unsigned char *_Nonnull bytes;
+  size_t size;
 } csite_file;
 
 size_t csite_count(void);
-csite_file csite_at(size_t place);
+csite_file csite_file_at(size_t index);
