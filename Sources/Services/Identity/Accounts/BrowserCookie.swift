@@ -1,6 +1,5 @@
 // A cookie that no script reads, and that is sent only to the routes below one path of this site.
 
-import Base
 import Web
 
 struct BrowserCookie {
@@ -15,7 +14,8 @@ struct BrowserCookie {
   }
 
   func set(_ value: String, seconds: Int64, in response: inout WebResponse, to request: WebRequest) {
-    let secure = request.isSecureContext ? "; Secure" : ""
+    // Browsers drop a `Secure` cookie that comes over plain HTTP. Safari does so even on loopback.
+    let secure = request.head.value(of: "origin")?.hasPrefix("https://") == true ? "; Secure" : ""
     response.head.add(
       "Set-Cookie", "\(name)=\(value); Path=\(path); Max-Age=\(seconds); HttpOnly; SameSite=Strict\(secure)")
   }
@@ -24,13 +24,6 @@ struct BrowserCookie {
 }
 
 extension WebRequest {
-  /// Elsewhere a browser would drop a cookie that says `Secure`.
-  fileprivate var isSecureContext: Bool {
-    let name = String(head.host.prefix { $0 != ":" })
-    return head.value(of: "origin")?.hasPrefix("https://") == true || name == "localhost"
-      || InternetAddress.isLoopback(name)
-  }
-
   /// SameSite does not keep out a site's other hosts and ports, nor a page that signs its visitor into another account.
   /// - Parameter signInPath: where applications sign in instead.
   func checkOrigin(signInPath: String = "/api/v1/sessions") throws(Problem) {
