@@ -28,7 +28,7 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         expect([(status, text[:2]) for status, _, text in lost] == [(404, b"<!"), (404, b'{"')], lost)
         status, headers, text = ask("POST", "accounts", body={"email": "ada@example.org", "password": "analytical engine"})
         cookie, *rules = headers["Set-Cookie"].split("; ")
-        expect({"HttpOnly", "Secure", "SameSite=Strict"} <= set(rules) and "refresh_token" not in json.loads(text), (headers, text))
+        expect({"HttpOnly", "SameSite=Strict"} <= set(rules) and "Secure" not in rules and "refresh_token" not in json.loads(text), (headers, text))
         for origin in ("http://127.0.0.1:8081", "null", ""):
             expect([ask("POST", "refresh", cookie, {}, origin)[0], ask("DELETE", "sessions", cookie, None, origin)[0]] == [403, 403], f"{origin} is let in")
         expect(request("GET", f"{SITE}/api/v1/profiles", headers={"Cookie": cookie})[0] == 401, "the cookie is good for more")
