@@ -146,7 +146,9 @@ let modules: [Module] = [
     imports: ["AccountRecords", "Base", "Crypto", "Media", "Query", "Titles", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Identity/Accounts",
-    imports: ["Access", "AccountRecords", "Base", "Crypto", "ICU", "Query", "Slots", "Viewers", "Web", "World"],
+    imports: [
+      "Access", "AccountRecords", "Base", "CQREncode", "Crypto", "ICU", "Query", "Slots", "Viewers", "Web", "World",
+    ],
     tests: ["HTTP", "Media", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
   Module(
     "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
@@ -321,6 +323,8 @@ let libraries: [Target] = [
   .systemLibrary(
     name: "CUchardet", path: "Sources/Libraries/Formats/CUchardet", providers: [.apt(["libuchardet-dev"])]),
   .systemLibrary(name: "CCSV", path: "Sources/Libraries/Formats/CCSV", providers: [.apt(["libcsv-dev"])]),
+  .systemLibrary(
+    name: "CQREncode", path: "Sources/Libraries/Formats/CQREncode", providers: [.apt(["libqrencode-dev"])]),
   .systemLibrary(name: "CZip", path: "Sources/Libraries/Compression/CZip", providers: [.apt(["libzip-dev"])]),
   .systemLibrary(name: "CICU", path: "Sources/Libraries/Formats/CICU", providers: [.apt(["libicu-dev"])]),
   .target(

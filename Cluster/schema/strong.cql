@@ -13,6 +13,11 @@ CREATE TABLE IF NOT EXISTS addresses (digest BLOB PRIMARY KEY, user_id UUID);
 -- The key of those digests, made once for a cluster.
 CREATE TABLE IF NOT EXISTS secrets (name TEXT PRIMARY KEY, secret TEXT);
 
+-- Requests to sign in by code, with the device code's digest and the session that approved or denied each.
+CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUID, digest TEXT, expires_at TIMESTAMP,
+  device TEXT, esn TEXT, network BLOB, state TEXT, user_id UUID, session_id UUID, password_mark TEXT) WITH
+  default_time_to_live = 660 AND gc_grace_seconds = 10800;
+
 -- One account's decisions, in one order: version is new with each change, which names the one before. By kind, a row is
 -- a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock that it has
 -- opened), a stream (with its lease and the plan that it began with), a download, a returned download whose URLs still

@@ -150,7 +150,8 @@ final class Assembly {
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
     world: world, bearerTokens: bearerTokens, passwords: passwords, post: post, seller: billing, logger: host.log,
-    services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating })
+    services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
+    featureLevel: { [host] in host.featureLevel })
 
   fileprivate lazy var staffService = StaffService(
     directory: staff, strong: accountSession, passwords: passwords, bearerTokens: bearerTokens, world: world,

@@ -55,13 +55,20 @@ public struct HTTPTarget: Equatable, Sendable {
     }
     parameters = []
     guard mark < bytes.endIndex else { return }
-    for raw in bytes[(mark + 1)...].split(separator: UInt8(ascii: "&")) {
+    parameters = try Self.parameters(in: bytes[(mark + 1)...])
+  }
+
+  /// Decodes a query, or a form-encoded body.
+  public static func parameters(in bytes: ArraySlice<UInt8>) throws(HTTPRefusal) -> [Parameter] {
+    var parameters: [Parameter] = []
+    for raw in bytes.split(separator: UInt8(ascii: "&")) {
       guard parameters.count < Self.maxParameterCount else { throw HTTPRefusal(400, "too many query parameters") }
       let equals = raw.firstIndex(of: UInt8(ascii: "=")) ?? raw.endIndex
       let name = try percentDecoded(raw[..<equals], plusIsSpace: true)
       let value = try percentDecoded(raw[equals...].dropFirst(), plusIsSpace: true)
       parameters.append(Parameter(name: name, value: value))
     }
+    return parameters
   }
 
   private init() {

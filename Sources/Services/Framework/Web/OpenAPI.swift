@@ -129,6 +129,11 @@ extension RouteTable {
     case .binary where isRequest:
       .object(["application/octet-stream": .object(["schema": .object(["type": "string", "format": "binary"])])])
     case .binary: .object(["*/*": .object([])])
+    case .form(let body):
+      // Like a response, a form may have unknown fields, and has no nulls.
+      .object([
+        JSON.Member(RouteBody.formType, .object(["schema": .object(schema(.object(body.fields), isRequest: false))]))
+      ])
     case .json(let body):
       .object([
         "application/json": .object(["schema": .object(schema(.object(body.fields), isRequest: isRequest))])

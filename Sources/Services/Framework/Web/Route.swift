@@ -80,6 +80,7 @@ public enum RouteBody: Sendable {
 
   case none
   case json(Schema)
+  case form(Schema)
   /// Bytes of any kind.
   case binary
 
@@ -174,8 +175,10 @@ public final class Route {
 
   /// Whether it may come again with an Idempotency-Key: what its body asks is known before it is served.
   var isRepeatable: Bool {
-    if case .binary = body { return false }
-    return method == .post
+    switch body {
+    case .binary, .form: false
+    case .none, .json: method == .post
+    }
   }
 
   /// Whether it writes or deletes, apart from what a player sends while it plays.

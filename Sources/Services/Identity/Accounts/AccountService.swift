@@ -24,7 +24,8 @@ public final class AccountService: Service {
   public init(
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
     world: World, bearerTokens: BearerTokens?, passwords: Passwords, post: Post?, seller: (any PlanSeller)?,
-    logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool
+    logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
+    featureLevel: @escaping () -> FeatureLevel
   ) {
     let clock = world.clock
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
@@ -55,10 +56,14 @@ public final class AccountService: Service {
     let support = SupportRoutes(
       strong: strong, addresses: addresses, sessions: sessions, streams: streams, downloads: downloads,
       personalData: personalData, seller: seller)
-    let browser = BrowserRoutes(registration: registration, sessions: sessions)
+    let byCode = DeviceSignIn(
+      table: DeviceCodeTable(strong: strong, entropy: world.entropy), sessions: sessions, clock: clock,
+      featureLevel: featureLevel)
+    let browser = BrowserRoutes(registration: registration, sessions: sessions, byCode: byCode)
     routes = [
       session.signInRoutes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes, locks.routes,
       slots.downloadRoutes, account.routes, support.routes, browser.routes,
+      OAuthRoutes(signIn: byCode, sessions: sessions).routes, ApprovalRoutes(signIn: byCode).routes,
     ].flatMap(\.self)
   }
 
@@ -66,7 +71,8 @@ public final class AccountService: Service {
 
   public static var tables: [ServiceTable] {
     let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables + EmailOutbox.tables
-    return available + EmailDirectory.tables + AccountStore.tables + SignOutList.tables + StreamLeases.tables
+    let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
+    return available + signingIn + AccountStore.tables + SignOutList.tables + StreamLeases.tables
   }
 
   public var jobs: [BackgroundJob] {

@@ -5,12 +5,20 @@
 import Base
 import Web
 
+private struct DevicePoll: APIObject {
+  static var blank: Self { Self() }
+  var code = ""
+
+  mutating func list(_ field: inout APIFields) { field("device_code", &code) }
+}
+
 struct BrowserRoutes {
   private static let path = "/api/v1/browser"
   private static let cookie = BrowserCookie(name: "marquee_session", path: path)
 
   let registration: Registration
   let sessions: Sessions
+  let byCode: DeviceSignIn
 
   var routes: [Route] {
     [
@@ -22,6 +30,22 @@ struct BrowserRoutes {
       },
       cookieRoute("refresh", "browserRefresh", like: "/api/v1/sessions/refresh", .freeForm, importance: .playback) {
         try await sessions.refresh(Self.cookie.value(in: $0), isRotated: false)
+      },
+      Route(
+        .post, Self.path + "/device-codes", access: .open, operation: "browserAuthorizeDevice",
+        summary: "Like POST /api/v1/oauth/device_authorization, but for Marquee's own web pages.",
+        body: .request(Device.self),
+        answers: [
+          (200, "The codes."), (400, "The request is malformed."), (403, "The request is cross-origin."),
+          (429, "Too many codes. See Retry-After."), noQuorum,
+        ], result: .response(DeviceAuthorization.self)
+      ) { request in
+        try request.checkOrigin(signInPath: "/api/v1/oauth/device_authorization")
+        let code = try await byCode.begin(Device(request: request.json), from: request.place)
+        return WebResponse(DeviceAuthorization(code, origin: request.arrival.origin))
+      },
+      cookieRoute("device-sessions", "browserSignInByCode", like: "/api/v1/oauth/token", .request(DevicePoll.self)) {
+        try await byCode.poll(DevicePoll(request: $0.json).code, $0.ids, from: $0.place)
       },
       Route(
         .delete, Self.path + "/sessions", access: .open, operation: "browserSignOut",

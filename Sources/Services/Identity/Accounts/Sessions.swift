@@ -23,13 +23,22 @@ struct Sessions {
   func open(
     _ userID: UUID, _ ids: RequestIDs, _ device: Device, password: String?, setting next: String? = nil
   ) async throws -> SignedIn {
+    try await open(userID, ids, device) { record in
+      guard record.password == password else { throw AccountFailure.notLetIn }
+      return next.map { [AccountStore.set(password: $0, of: userID)] } ?? []
+    }
+  }
+
+  /// - Parameter admit: checks the account within the transaction, and returns any further changes to it.
+  func open(
+    _ userID: UUID, _ ids: RequestIDs, _ device: Device, admit: (AccountRecord) throws -> [SimpleStatement]
+  ) async throws -> SignedIn {
     guard let tokens else { throw AccountFailure.noSecret }
     let signIn = SignIn(
       id: ids.id("session"), device: device.name, esn: device.esn, createdMilliseconds: clock.wallMilliseconds)
     try await store.change(userID) { record in
       if record.signIns.contains(where: { $0.id == signIn.id }) { return ((), []) }
-      guard record.password == password else { throw AccountFailure.notLetIn }
-      let setting = next.map { [AccountStore.set(password: $0, of: userID)] } ?? []
+      let setting = try admit(record)
       return ((), Self.makeRoom(for: signIn, record, of: userID) + setting + [AccountStore.put(signIn, of: userID)])
     }
     return signedIn(tokens, signIn, userID)

@@ -52,7 +52,7 @@ final class AccountBed {
   var isCutOff = false
 
   /// - Parameter routes: of other services.
-  init(with routes: [Route] = []) throws {
+  init(with routes: [Route] = [], level: FeatureLevel = .four) throws {
     let loop = TestLoop()
     clock = loop.clock
     bed = TestBed(keyspace: nil, clock: loop.clock)
@@ -80,7 +80,8 @@ final class AccountBed {
       strong: strong, available: available, store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
-      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false })
+      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
+      featureLevel: { level })
     var isCutOff = { false }
     var options = DispatcherOptions()
     options.repeated = RepeatedRequests(
