@@ -12,7 +12,8 @@ from cluster import StepFailed, expect, request, wait_until
 
 FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update",
          "--mute-audio", "--disable-dev-shm-usage", "--hide-scrollbars", "--lang=en", "--blink-settings=primaryHoverType=2,availableHoverTypes=2"]
-KEYS = {"ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40, "Enter": 13, "Escape": 27, "Tab": 9}
+KEYS = {"ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40, "Enter": 13, "Escape": 27, "Tab": 9, "Backspace": 8,
+        "GoBack": 166, "MediaStop": 178, "MediaPlayPause": 179}
 # What each document notes of itself: shifts of its layout, what its policy has refused, errors, stalls and first frames.
 WITNESS = """
 window.seen = {shift: 0, faults: [], stalls: [], clicked: 0, firstFrame: null}
@@ -32,16 +33,20 @@ addEventListener("waiting", ({target}) => {
 """
 
 
-@contextmanager
-def browser(width=1280, height=800, flags=()):
-    """With a profile of its own: another device."""
+def free_port():
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
+        return probe.getsockname()[1]
+
+
+@contextmanager
+def browser(width=1280, height=800, flags=(), profile=None):
+    """With a profile of its own: another device. Given an earlier one's `profile` folder, it is that browser restarted."""
+    port = free_port()
     with tempfile.TemporaryDirectory(prefix="marquee-browser-", ignore_cleanup_errors=True) as folder:
         driver = subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
-            made = Browser(f"http://127.0.0.1:{port}", [*FLAGS, *flags, f"--user-data-dir={folder}"])
+            made = Browser(f"http://127.0.0.1:{port}", [*FLAGS, *flags, f"--user-data-dir={profile or folder}"])
             try:
                 made.resize(width, height)
                 made.devtools("Emulation.setFocusEmulationEnabled", enabled=True)
@@ -92,10 +97,13 @@ class Browser:
 
     def screenshot(self, file):
         """Once its pictures have come, and faded in."""
-        self.until("[...document.images].every(one => one.complete || !one.checkVisibility() || one.getBoundingClientRect().top > innerHeight"
+        self.until("[...document.images].every(one => one.complete || !one.getClientRects().length || one.getBoundingClientRect().top > innerHeight"
                    " || one.getBoundingClientRect().left > innerWidth)")
         self.run("new Promise(requestAnimationFrame).then(() => document.getAnimations().forEach(one => one.effect.getTiming().iterations == 1 && one.finish()))")
-        file.write_bytes(base64.b64decode(self.devtools("Page.captureScreenshot", format="jpeg", quality=85, optimizeForSpeed=True)["data"]))
+        file.write_bytes(self.capture())
+
+    def capture(self):
+        return base64.b64decode(self.devtools("Page.captureScreenshot", format="jpeg", quality=85, optimizeForSpeed=True)["data"])
 
     # Seeing.
 
@@ -149,12 +157,15 @@ class Browser:
     def point(self, role, name):
         """Moves the pointer onto it, which nothing may cover."""
         x, y = self._on(role, name, """function () {
-          this.scrollIntoViewIfNeeded()
+          this.scrollIntoViewIfNeeded ? this.scrollIntoViewIfNeeded() : this.scrollIntoView({block: "center", inline: "nearest"})
           const {x, y, width, height} = this.getBoundingClientRect(), at = [x + width / 2, y + height / 2]
           return this.contains(document.elementFromPoint(...at)) && at
         }""")
-        self.devtools("Input.dispatchMouseEvent", type="mouseMoved", x=x, y=y)
+        self.move(x, y)
         return x, y
+
+    def move(self, x, y):
+        self.devtools("Input.dispatchMouseEvent", type="mouseMoved", x=x, y=y)
 
     def click(self, role, name):
         x, y = self.point(role, name)
@@ -163,6 +174,9 @@ class Browser:
 
     def type(self, name, text, role="textbox"):
         self._on(role, name, "function () { this.focus(); this.select(); return this === document.activeElement }")
+        self.insert(text)
+
+    def insert(self, text):
         self.devtools("Input.insertText", text=text)
 
     def choose(self, name, words):
@@ -172,10 +186,13 @@ class Browser:
         }}""")
 
     def press(self, *keys):
+        """A number is the key code of a remote control's key that has no name."""
         for key in keys:
+            code = key if isinstance(key, int) else KEYS.get(key) or ord(key.upper())
+            key = "Unidentified" if isinstance(key, int) else key
             text = {"text": "\r" if key == "Enter" else key} if len(key) == 1 or key == "Enter" else {}
             for kind in ("keyDown", "keyUp"):
-                self.devtools("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=KEYS.get(key) or ord(key.upper()), **text)
+                self.devtools("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=code, **text)
 
     def attach(self, name, file):
         """Chooses a file in the file input whose name begins so."""

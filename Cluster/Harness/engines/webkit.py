@@ -1,0 +1,61 @@
+"""WebKitGTK on a virtual display, over WebDriver. It shares Safari's engine, but plays video with GStreamer."""
+
+import base64
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from browser import WITNESS, Browser, free_port
+from cluster import request
+
+from .remote import Program
+from .webdriver import WebDriverBrowser
+
+
+class WebKit(WebDriverBrowser):
+    def __init__(self, url: str, accepts_any_certificate: bool) -> None:
+        binary = next(Path("/usr/lib").glob("*/webkit2gtk-4.*/MiniBrowser"))
+        wanted = {
+            "acceptInsecureCerts": accepts_any_certificate,
+            "timeouts": {"script": 120_000},
+            "webkitgtk:browserOptions": {"binary": str(binary), "args": ["--automation", "--autoplay-policy=allow"]},
+        }
+        self.url = f"{url}/session"
+        self.url += "/" + self.call("POST", "", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
+
+    def run(self, script: str) -> Any:
+        """The driver cannot run a script before a page's own, so `seen` misses the faults of a page's start."""
+        body = f"if (!window.seen) {{{WITNESS}}}\nreturn (0, eval)(arguments[0])"
+        return self.call("POST", "/execute/sync", {"script": body, "args": [script]})
+
+    def resize(self, width: int, height: int) -> None:
+        window = self.call("GET", "/window/rect")
+        toolbar = window["height"] - self.until("innerHeight")
+        self.call("POST", "/window/rect", {"width": width, "height": height + toolbar})
+        self.until(f"innerWidth == {width} && innerHeight == {height}")
+
+    def perform(self, source: dict[str, Any]) -> None:
+        self.call("POST", "/actions", {"actions": [source]})
+
+    def capture_png(self) -> bytes:
+        return base64.b64decode(self.call("GET", "/screenshot"))
+
+
+@contextmanager
+def webkit(folder: Path, accepts_any_certificate: bool) -> Iterator[Browser]:
+    port = free_port()
+    url = f"http://127.0.0.1:{port}"
+    # Only the abstract socket is used, which is private to a test's network namespace.
+    command = ["Xvfb", "-displayfd", "1", "-nolisten", "unix", "-nolisten", "tcp", "-screen", "0", "1920x1200x24"]
+    with Program(command, folder) as screen:
+        display = screen.when_ready(lambda: re.search(r"^(\d+)\n", screen.log.read_text(), re.MULTILINE))[1]
+        variables = {"DISPLAY": f":{display}", "WEBKIT_DISABLE_COMPOSITING_MODE": "1", "NO_AT_BRIDGE": "1"}
+        with Program(["WebKitWebDriver", f"--port={port}"], folder, **variables) as driver:
+            driver.when_ready(lambda: request("GET", f"{url}/status"))
+            page = WebKit(url, accepts_any_certificate)
+            try:
+                yield page
+            finally:
+                page.call("DELETE", "")
