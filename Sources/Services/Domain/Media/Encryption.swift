@@ -39,13 +39,20 @@ public struct Encryption: Sendable {
     return [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")
   }
 
+  /// cbcs has one constant IV for all tracks, so that a playlist can state it. Without that, a player of identity keys
+  /// may use the media sequence number (RFC 8216, 5.2).
+  private var sharedVector: [UInt8]? {
+    if let vector = key.vector { return vector }
+    return scheme == .cbcs ? Array(hmacSHA256(key: key.bytes, [UInt8]("constant IV".utf8)).prefix(16)) : nil
+  }
+
   /// The run that encrypts a track within a directory.
   /// - Parameter digest: the clear track's. Its counter begins by that, so no two tracks share one, and each attempt
   ///   writes the same bytes.
   public func command(
     _ tools: MediaTools, directory: String, _ track: PackedTrack, from input: String, digest: String, to output: String
   ) -> ProcessCommand {
-    let vector = key.vector ?? Array(hmacSHA256(key: key.bytes, [UInt8](digest.utf8)).prefix(scheme == .cenc ? 8 : 16))
+    let vector = sharedVector ?? Array(hmacSHA256(key: key.bytes, [UInt8](digest.utf8)).prefix(8))
     let boxes = key.signals.flatMap(\.box)
     // Each key frame begins a segment; of sound every frame is one.
     let seconds = if case .video = track.header.kind { "0.001" } else { "2" }
@@ -81,9 +88,10 @@ public struct Encryption: Sendable {
     guard key.signals.isEmpty else { return key.signals.compactMap(\.hlsTag) }
     let tag = "#EXT-X-KEY:METHOD=\(scheme == .cenc ? "SAMPLE-AES-CTR" : "SAMPLE-AES")"
     let id = Base64URL.padded(Self.keyID(name))
+    let vector = sharedVector.map { ",IV=0x" + Hex.encode($0).uppercased() } ?? ""
     return [
       #"\#(tag),URI="data:text/plain;base64,\#(id)",KEYFORMAT="org.w3.clearkey",KEYFORMATVERSIONS="1""#,
-      #"\#(tag),URI="\#(name.name)",\#(Self.identityFormat),KEYFORMATVERSIONS="1""#,
+      #"\#(tag),URI="\#(name.name)",\#(Self.identityFormat),KEYFORMATVERSIONS="1"\#(vector)"#,
     ]
   }
 
