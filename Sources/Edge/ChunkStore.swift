@@ -4,6 +4,7 @@
 // kernel will send the same bytes: while nobody has written to the file, and it has not left the page cache.
 
 import Base
+import Delivery
 import EdgeAPI
 import Media
 import MediaStore

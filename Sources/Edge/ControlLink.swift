@@ -31,8 +31,8 @@ final class ControlLink {
   private(set) var lastContactSeconds = Int64.max
   /// The one that answered last comes first.
   private(set) var nodes: [String]
-  private let name: String
-  private let key: EdgeKey
+  let name: String
+  let key: EdgeKey
   private let fetch: any Fetch
   private let world: World
   /// The cluster's time at a moment of the monotonic clock.
@@ -143,10 +143,11 @@ final class ControlLink {
     return EdgeList.version(of: answer.body) == version ? answer.body : nil
   }
 
-  private func headers(id: String) -> [FetchHeader] {
+  func headers(id: String) -> [FetchHeader] {
     [
       FetchHeader("Authorization", key.authorization(id: id, nowSeconds: nowSeconds + tokenCorrectionSeconds)),
       FetchHeader("Content-Type", "application/json"),
+      FetchHeader(EdgeStreamCheck.capabilityHeader, "1"),
     ]
   }
 }

@@ -39,17 +39,17 @@ final class EdgeMedia {
   private let forPlayers: CacheSource
   private let control: ControlLink
   private let fetch: any Fetch
-  private let graceSeconds: Int64
+  private let gate: MediaGate
   private var checker: Checker?
   private var known = BoundedCache<String, KnownURL>(capacity: maxKnownURLs)
   private var health: EdgeHealth { cache.health }
 
-  init(cache: EdgeCache, control: ControlLink, fetch: any Fetch, graceSeconds: Int) {
+  init(cache: EdgeCache, control: ControlLink, fetch: any Fetch, gate: MediaGate) {
     self.cache = cache
     forPlayers = CacheSource(cache, isForPlayers: true)
     self.control = control
     self.fetch = fetch
-    self.graceSeconds = Int64(graceSeconds)
+    self.gate = gate
   }
 
   var route: Route {
@@ -81,8 +81,9 @@ final class EdgeMedia {
 
   /// Nearly every request: one more range at a URL that has not expired, whose start is cached and checked.
   private func serveAtOnce(_ head: RequestHead, path: String) -> WebResponse? {
-    guard let url = known.get(path), control.nowSeconds < url.endsAt, let file = url.file,
-      let representation = url.representation, case .ranges(let ranges)? = representation.body(for: head),
+    guard let url = known.get(path), control.nowSeconds < gate.knownEnd(of: url.grant, passEndsAt: url.endsAt),
+      let file = url.file, let representation = url.representation,
+      case .ranges(let ranges)? = representation.body(for: head),
       ranges.count == 1, let start = cache.readyPiece(ranges[0], of: file)
     else { return nil }
     countClientData(head)
@@ -91,7 +92,7 @@ final class EdgeMedia {
 
   private func serve(_ request: WebRequest) async throws -> WebResponse {
     guard let checker else { throw refusal(of: EdgeFailure("it is not registered with the nodes")) }
-    let url = try validURL(request.parameters["path"] ?? "", checker.addresses)
+    let url = try await validURL(request.parameters["path"] ?? "", checker.addresses)
     let grant = url.grant
     let isPlayer = grant.playback != MediaAddresses.fillPlayback
     if isPlayer { countClientData(request.head) }
@@ -100,8 +101,8 @@ final class EdgeMedia {
       if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await key(request.head) }
       let response = try await checker.forPlayers.serve(grant, request.head)
       if url.file == nil { remember(url) }
-      return response
-    } catch let problem as Problem {
+      return try await gate.charge(response, to: grant, for: request.head)
+    } catch let problem as Problem where problem.status < 500 {
       throw problem
     } catch {
       throw isPlayer ? refusal(of: error) : Problem.notFound()
@@ -116,19 +117,19 @@ final class EdgeMedia {
     url.representation = Representation(published, sizeBytes: file.sizeBytes)
   }
 
-  private func validURL(_ path: String, _ addresses: MediaAddresses) throws(Problem) -> KnownURL {
+  private func validURL(_ path: String, _ addresses: MediaAddresses) async throws(Problem) -> KnownURL {
     guard let url = known.get(path) ?? verify(path, addresses) else {
       health.refusals[.invalid, default: 0] += 1
       throw MediaAddresses.Refusal.invalid.problem
     }
-    let now = control.nowSeconds
-    if now < url.endsAt { return url }
-    // A pass that had expired while a node could have renewed it stays expired.
-    guard !control.isConnected, url.endsAt >= control.lastContactSeconds, now < url.endsAt + graceSeconds else {
+    do {
+      let endsAt = try await gate.admit(url.grant, passEndsAt: url.endsAt)
+      if endsAt <= control.nowSeconds { health.graceRequests += 1 }
+    } catch {
+      guard error.status == 403 else { throw refusal(of: error) }
       health.refusals[.expired, default: 0] += 1
-      throw MediaAddresses.Refusal.expired.problem
+      throw error
     }
-    health.graceRequests += 1
     return url
   }
 

@@ -1,6 +1,7 @@
 // An edge cache: the parts of this module put together, with their listeners and background jobs.
 
 import Base
+import Delivery
 import EdgeAPI
 import HTTPServer
 import Web
@@ -45,7 +46,10 @@ public final class EdgeServer {
       store: ChunkStore(world: world, health: health),
       upstreams: Upstreams(fetch: transfers, control: control, health: health, clock: world.clock), health: health,
       spawner: world.spawner)
-    media = EdgeMedia(cache: cache, control: control, fetch: transfers, graceSeconds: settings.outageGraceSeconds)
+    let authority = NodeAuthority(
+      control: control, fetch: transfers, entropy: world.entropy, graceSeconds: Int64(settings.outageGraceSeconds))
+    let gate = MediaGate(authority: authority, world: world)
+    media = EdgeMedia(cache: cache, control: control, fetch: transfers, gate: gate)
     filler = Filler(cache: cache, control: control, world: world)
     upkeep = CacheUpkeep(cache: cache, filler: filler, control: control, world: world)
     jobs = JobRunner(world: world, session: nil) { _ in true }

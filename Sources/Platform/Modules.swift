@@ -140,6 +140,7 @@ final class Assembly {
       addresses: addresses, clock: world.clock)
   }()
 
+  private lazy var streamChecks = StreamChecks(streams: streams, clock: world.clock)
   private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
 
   private var post: Post? {
@@ -208,7 +209,8 @@ final class Assembly {
     let events = EventService(
       session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
       titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false })
-    let fleet = FleetService(host: host, addresses: addresses, store: files, plays: events, shelf: shelf)
+    let fleet = FleetService(
+      host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
     edges = fleet
     return (events, fleet)
   }()
@@ -222,7 +224,8 @@ final class Assembly {
     PlaybackService(
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
-      plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode)
+      plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode,
+      featureLevel: { [host] in host.featureLevel })
   }
 
   fileprivate var delivery: DeliveryService {
@@ -236,7 +239,7 @@ final class Assembly {
       world: world, store: files, addresses: addresses, uploads: encodingOptions.paths.uploads,
       pieces: encodingOptions.paths.pieces, secrets: host.secrets,
       maxFileBytes: UInt64(clamping: encodingOptions.maxUploadBytes), maxUploadsBytes: encodingOptions.maxUploadsBytes,
-      licences: licences, edges: fleet)
+      licences: licences, edges: fleet, streams: streamChecks)
   }
 
   // MARK: Operations

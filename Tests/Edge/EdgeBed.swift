@@ -30,6 +30,8 @@ final class FakeUpstream: Fetch, FetchTransfer {
   /// How far the edge's clock is behind the cluster's.
   var skewSeconds: Int64 = 0
   var report = EdgeReport.blank
+  /// The answer to stream checks; nil for a node of an older release.
+  var streamAnswer: EdgeStreamAnswer?
   /// The origin and the Range of each request for bytes.
   var ranges: [String] = []
   private let loop: TestLoop
@@ -90,6 +92,11 @@ final class FakeUpstream: Fetch, FetchTransfer {
     guard case .bytes(let body) = request.body else {
       return (200, lists[request.url.hasSuffix("plan") ? .plan : .allowed] ?? [])
     }
+    if request.url.hasSuffix("stream-checks") {
+      guard let streamAnswer else { return (404, []) }
+      let check = EdgeStreamCheck(response: (try? JSON(parsing: body)) ?? .null).check
+      return (200, streamAnswer.sealed(with: key, for: check, tokenID: id, nonce: loop.world.entropy.bytes(12)))
+    }
     report = EdgeReport(response: (try? JSON(parsing: body)) ?? .null)
     instructions.tokenID = id
     instructions.timeMilliseconds = loop.clock.wallMilliseconds + skewSeconds * 1000
@@ -100,7 +107,7 @@ final class FakeUpstream: Fetch, FetchTransfer {
 
   private func media(_ request: FetchRequest, at origin: String) -> (Int, [UInt8]) {
     let path = String(request.url.dropFirst(origin.count + "/media/".count).prefix { $0 != "?" })
-    guard let grant = try? addresses.grant(path, nowSeconds: nowSeconds) else { return (403, []) }
+    guard let (grant, endsAt) = try? addresses.verified(path), nowSeconds < endsAt else { return (403, []) }
     guard let file = PublishedFile(name: grant.file), let bytes = files[file],
       origin == Self.node || peerFiles.contains(file)
     else { return (404, []) }

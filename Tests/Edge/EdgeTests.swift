@@ -94,6 +94,19 @@ private func withPeer(_ upstream: FakeUpstream) { upstream.instructions.peers = 
     #expect(try bed.get(later).status == 403)
   }
 
+  @Test func aRenewedStreamsURLOutlivesItsPassAndAnOutage() throws {
+    let bed = try EdgeBed()
+    let path = bed.path(bed.publish(bytes: 100), seconds: -10)
+    #expect(try bed.get(path).status == 403)
+    bed.upstream.streamAnswer = .init(StreamAllowance(endsAt: bed.upstream.nowSeconds + 10))
+    #expect(try bed.get(path).status == 200)
+    bed.upstream.faults[node] = .down
+    bed.pass(seconds: 100)
+    #expect(try bed.get(path, "Range: bytes=0-9").status == 206)
+    bed.pass(seconds: 11)
+    #expect(try bed.get(path, "Range: bytes=0-9").status == 403)
+  }
+
   @Test func aRestartInAnOutageRevivesNoPass() throws {
     let bed = try EdgeBed()
     let file = bed.publish(bytes: 100)

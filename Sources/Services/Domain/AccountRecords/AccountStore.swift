@@ -64,7 +64,7 @@ public final class AccountStore {
   /// One stream, without its device's name; nil once its end has been acknowledged.
   public func committedStream(_ id: UUID, of userID: UUID) async throws(QueryFailure) -> PlayingStream? {
     let select = SimpleStatement(
-      "SELECT id, session_id, device, video_id, held_until, plan FROM \(Self.table)"
+      "SELECT id, session_id, device, video_id, held_until, plan, turn, used_at FROM \(Self.table)"
         + " WHERE user_id = ? AND kind = 'stream' AND id = ?", [.uuid(userID), .uuid(id)])
     return try await session.readCommitted(select).first.map(PlayingStream.init)
   }
@@ -140,6 +140,12 @@ extension AccountStore {
       ])
   }
 
+  public static func set(_ budget: StreamBudget, ofStream id: UUID, of userID: UUID) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE \(table) SET turn = ?, used_at = ? WHERE user_id = ? AND kind = 'stream' AND id = ?",
+      [.bigint(budget.bytes), .timestamp(budget.endsAtMilliseconds), .uuid(userID), .uuid(id)])
+  }
+
   public static func put(_ download: Download, of userID: UUID) -> SimpleStatement {
     SimpleStatement(
       "INSERT INTO \(table) (user_id, kind, id, session_id, device, video_id, profile_id, held_until)"
@@ -205,6 +211,9 @@ extension PlayingStream {
       videoID: try row.optional("video_id") ?? "")
     heldUntilMilliseconds = try row.required("held_until")
     plan = try row.optional("plan").flatMap(Plan.init(rawValue:))
+    if let bytes: Int64 = try row.optional("turn") {
+      budget = StreamBudget(endsAtMilliseconds: try row.required("used_at"), bytes: bytes)
+    }
   }
 }
 
@@ -226,7 +235,7 @@ extension AccountStore {
       row is a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock
       that it has opened), a stream (with its lease and the plan that it began with), a download, a returned download
       whose URLs still work (all three until held_until), or a profile. leaving is the email address's digest while
-      the account is being erased.
+      the account is being erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
       """,
       """
       (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN STATIC, leaving TEXT STATIC, kind

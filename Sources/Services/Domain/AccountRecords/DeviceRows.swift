@@ -72,6 +72,8 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   /// The plan that its manifest was cut to.
   public var plan: Plan?
   public var heldUntilMilliseconds: Int64 = 0
+  /// Nil unless the stream is metered.
+  public var budget: StreamBudget?
 
   public init(id: UUID, sessionID: UUID?, device: String, videoID: String) {
     self.id = id

@@ -4,9 +4,13 @@
 // A pass is for one playback and ends soon; its player gets the next one as it renews its stream, and puts it in the
 // place of the last. A permit is good for one file in that playback, as long as there are passes for it; a manifest
 // names the files beside it with theirs, and what is cut from it has none.
+//
+// A URL outlives its pass while the stream is renewed (Delivery/MediaGate.swift). A metered stream's pass has no time
+// at all: it names the stream's account, encrypted. Older releases cannot read it, and so serve nothing unmetered.
 
 import Base
 import Crypto
+import World
 
 public struct MediaAddresses: Sendable {
   /// What an address is good for.
@@ -16,6 +20,8 @@ public struct MediaAddresses: Sendable {
     /// Lines of the largest picture that a manifest is to name; nil: all.
     public var maxLines: Int?
     public var playback: UUID
+    /// The account, if the stream is metered.
+    public internal(set) var meteredUserID: UUID?
 
     public init(file: String, maxLines: Int? = nil, playback: UUID) {
       self.file = file
@@ -33,8 +39,10 @@ public struct MediaAddresses: Sendable {
     var playback: UUID
     /// Seconds since 1970.
     var endsAt: Int64
+    var meteredUserID: UUID?
 
-    init(playback: UUID, endsAt: Int64) {
+    init(playback: UUID, endsAt: Int64, meteredUserID: UUID? = nil) {
+      self.meteredUserID = meteredUserID
       self.playback = playback
       self.endsAt = endsAt
     }
@@ -94,6 +102,12 @@ public struct MediaAddresses: Sendable {
     sealed(Pass(playback: playback, endsAt: nowSeconds + (lifetimeSeconds ?? self.lifetimeSeconds)))
   }
 
+  /// For a stream that its media requests keep alive.
+  public func meteredPass(for playback: UUID, of userID: UUID, entropy: any Entropy) -> String {
+    let nonce = entropy.bytes(SealingKey.nonceBytes)
+    return Base64URL.encode(Self.meteredKey(keys.first ?? []).seal(playback.encoded + userID.encoded, nonce: nonce))
+  }
+
   /// - Parameter pass: of the same playback.
   public func path(_ grant: Grant, pass: String) -> MediaPath {
     MediaPath.published("\(pass)/\(permit(grant))/\(grant.file)")
@@ -131,20 +145,15 @@ public struct MediaAddresses: Sendable {
 
   // MARK: Reading
 
-  /// - Parameter path: what stands behind /media/.
-  public func grant(_ path: String, nowSeconds: Int64) throws(Refusal) -> Grant {
-    let (grant, endsAt) = try verified(path)
-    guard nowSeconds < endsAt else { throw .expired }
-    return grant
-  }
-
   /// Checks the signatures, but not the time.
+  /// - Parameter path: what follows /media/.
   public func verified(_ path: String) throws(Refusal) -> (grant: Grant, endsAt: Int64) {
     let parts = path.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
-    guard parts.count == 3, let pass: Pass = opened(parts[0]),
+    guard parts.count == 3, let pass: Pass = opened(parts[0]) ?? openedMetered(parts[0]),
       let maxLines: UInt32 = opened(parts[1], for: pass.playback.encoded + parts[2].utf8)
     else { throw .invalid }
-    let grant = Grant(file: String(parts[2]), maxLines: maxLines == 0 ? nil : Int(maxLines), playback: pass.playback)
+    var grant = Grant(file: String(parts[2]), maxLines: maxLines == 0 ? nil : Int(maxLines), playback: pass.playback)
+    grant.meteredUserID = pass.meteredUserID
     return (grant, pass.endsAt)
   }
 
@@ -180,6 +189,17 @@ public struct MediaAddresses: Sendable {
       return value
     }
   }
+
+  private func openedMetered(_ text: Substring) -> Pass? {
+    guard let sealed = Base64URL.decode(text.utf8),
+      let bytes = keys.compactMap({ Self.meteredKey($0).open(sealed) }).first
+    else { return nil }
+    return try? bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
+      Pass(playback: try reader.uuid(), endsAt: 0, meteredUserID: try reader.uuid())
+    }
+  }
+
+  private static func meteredKey(_ key: [UInt8]) -> SealingKey { SealingKey(secret: key, for: "metered pass") }
 
   private func isSeal(_ shown: [UInt8], of bytes: [UInt8], _ subject: [UInt8]) -> Bool {
     keys.contains { equalInConstantTime(shown, seal(bytes, subject, $0)) }

@@ -13,6 +13,8 @@ enum StreamRefusal: ProblemConvertible, Equatable {
   case planChanged
   /// The session that asks was ended.
   case signedOut
+  /// A metered stream has been served all its bytes.
+  case budgetSpent
 
   var problem: Problem {
     switch self {
@@ -25,6 +27,7 @@ enum StreamRefusal: ProblemConvertible, Equatable {
     case .planChanged:
       Problem(409, "plan-changed", "The plan was downgraded", "Request a new manifest.")
     case .signedOut: .signedOut
+    case .budgetSpent: Problem(403, "stream-budget", "The stream's byte budget is spent", "Request a new manifest.")
     }
   }
 }

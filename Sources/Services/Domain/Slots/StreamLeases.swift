@@ -2,6 +2,8 @@
 //
 // A node gives a stream's slot away only if it reads, after the lease has ended, that it was not extended. So an
 // extension is safe if a quorum had it before the lease ended. The player brings a signed token that says when that is.
+//
+// The same row tells media servers when the stream was last renewed, so it is written only after every other check.
 
 import AccountRecords
 import Base
@@ -19,6 +21,8 @@ public final class StreamLeases {
   private let secrets: SecretRing
   private let clock: any Clock
   private let isReliable: () -> Bool
+  /// Milliseconds since 1970.
+  private var publishedAt = BoundedCache<UUID, Int64>(capacity: 32_768)
 
   /// - Parameter isReliable: whether every member reads these leases, and this node's clock agrees with theirs.
   public init(session: StrongSession, secrets: SecretRing, clock: any Clock, isReliable: @escaping () -> Bool) {
@@ -38,10 +42,30 @@ public final class StreamLeases {
   /// - Returns: false if the lease has to be renewed by a lightweight transaction instead.
   func extend(_ id: UUID, token: String, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     guard isReliable(), let end = end(of: id, token: token), clock.wallMilliseconds < end else { return false }
+    return try await write(id, until: until, keptSeconds: keptSeconds) && clock.wallMilliseconds < end
+  }
+
+  /// Copies a lease that a lightweight transaction has renewed, for media servers to read.
+  /// - Parameter intervalMilliseconds: nothing is written this soon after the stream's start or this node's last copy.
+  func publish(_ stream: PlayingStream, intervalMilliseconds: Int64, keptSeconds: Int64) async throws(QueryFailure) {
+    let now = clock.wallMilliseconds
+    let last = publishedAt.get(stream.id) ?? TimeUUIDs.milliseconds(of: stream.id) ?? 0
+    guard now - last >= intervalMilliseconds else { return }
+    let until = stream.heldUntilMilliseconds
+    if try await !write(stream.id, until: until, keptSeconds: keptSeconds) {
+      // A cluster with fewer nodes than a quorum of its replication factor has only transactions.
+      _ = try await session.settle(
+        "UPDATE \(Self.table) USING TTL ? SET held_until = ? WHERE stream_id = ? IF held_until != ?",
+        [.int(keptSeconds), .timestamp(until), .uuid(stream.id), .timestamp(until)])
+    }
+    publishedAt.set(stream.id, now)
+  }
+
+  private func write(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     let statement = SimpleStatement(
       "UPDATE \(Self.table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?",
       [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
-    return try await session.writeAtQuorum(statement) && clock.wallMilliseconds < end
+    return try await session.writeAtQuorum(statement)
   }
 
   /// Since 1970; nil if the lease was never extended, or long ago.

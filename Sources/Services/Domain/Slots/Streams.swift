@@ -3,6 +3,9 @@
 //
 // A lease ends by the clock, and nodes' clocks differ: others' are held to be there a while longer. Heartbeats
 // extend it outside the account (StreamLeases.swift).
+//
+// A silent stream is removed when another begins. A metered one stays in the account, without a slot, because its
+// player cannot report a pause. It must pass the limit again to go on.
 
 import AccountRecords
 import Base
@@ -23,15 +26,15 @@ public protocol StreamSlots {
 public final class Streams: StreamSlots {
   /// A player renews each 20 s; who does not is gone within a minute.
   static let leaseMilliseconds: Int64 = 45_000
-  /// A playback keeps the pictures of the plan that it began with, so it ends some day.
-  private static let maxPlaybackMilliseconds: Int64 = 24 * 3_600_000
+  /// As many as an account has devices.
+  private static let maxPausedStreams = 30
 
-  private let store: AccountStore
+  let store: AccountStore
   private let leases: StreamLeases
   private let session: StrongSession
   private let seller: (any PlanSeller)?
   private let takeDowns: TakeDowns
-  private let addresses: MediaAddresses
+  let addresses: MediaAddresses
   private let clock: any Clock
   /// Streams that fell silent and lost their place while their addresses were still good. Their players have crashed,
   /// or are cut off and play on beyond the limit: no node can tell which.
@@ -67,8 +70,19 @@ public final class Streams: StreamSlots {
     return (live, silent)
   }
 
+  private var leaseRowSeconds: Int64 { addresses.lifetimeSeconds + 2 * Self.leaseMilliseconds / 1000 }
+
+  private func urlExpiryMilliseconds(heldUntil: Int64) -> Int64 {
+    heldUntil - Self.leaseMilliseconds + addresses.lifetimeSeconds * 1000
+  }
+
   private func canFetch(_ stream: PlayingStream) -> Bool {
-    stream.heldUntilMilliseconds - Self.leaseMilliseconds + addresses.lifetimeSeconds * 1000 > clock.wallMilliseconds
+    stream.budget == nil && urlExpiryMilliseconds(heldUntil: stream.heldUntilMilliseconds) > clock.wallMilliseconds
+  }
+
+  /// When the pass of a stream's last renewal expires, since 1970; 0 if none is known.
+  func urlExpirySeconds(of id: UUID) async throws(QueryFailure) -> Int64 {
+    try await leases.heldUntilMilliseconds(of: id).map { urlExpiryMilliseconds(heldUntil: $0) / 1000 } ?? 0
   }
 
   /// Lets a device play.
@@ -84,9 +98,12 @@ public final class Streams: StreamSlots {
       guard others.count < limit else { throw StreamRefusal.full(others) }
       var next = stream
       next.heldUntilMilliseconds = clock.wallMilliseconds + Self.leaseMilliseconds
-      let gone = silent + record.streams.filter { $0.isSameDevice(as: stream) }
+      let paused = silent.filter { $0.canResume(atMilliseconds: clock.wallMilliseconds) }.suffix(Self.maxPausedStreams)
+      let gone = silent.filter { !paused.contains($0) } + record.streams.filter { $0.isSameDevice(as: stream) }
       displaced = silent.count(where: canFetch)
-      return ((), gone.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(next, of: userID)])
+      var changes = gone.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(next, of: userID)]
+      if let budget = stream.budget { changes.append(AccountStore.set(budget, ofStream: stream.id, of: userID)) }
+      return ((), changes)
     }
     surplus += displaced
   }
@@ -95,18 +112,21 @@ public final class Streams: StreamSlots {
   /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
   /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
   public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
-    let plan = try await purchasedPlan(of: account.userID)
-    let stream = try await extend(id, of: account.userID, sessionID: account.sessionID, on: plan, lease: lease)
-    try await takeDowns.check(stream.videoID)
+    try await renew(id, of: account.userID, sessionID: account.sessionID, lease: lease)
+  }
+
+  func renew(_ id: UUID, of userID: UUID, sessionID: UUID?, lease: String?) async throws -> StreamRenewal {
+    // The pass counts from before the take-down is checked, however long the writes take.
+    let beganAt = clock.wallSeconds
+    let plan = seller == nil ? nil : try await currentPlan(of: userID)
+    let stream = try await extend(id, of: userID, sessionID: sessionID, on: plan, lease: lease)
     let isPlanLarger = (plan?.rank ?? 0) > (stream.plan?.rank ?? .max)
     return StreamRenewal(
       isPlanLarger: isPlanLarger ? true : nil, heldUntilMilliseconds: stream.heldUntilMilliseconds,
-      mediaPass: addresses.pass(for: stream.id, nowSeconds: clock.wallSeconds), lease: leases.token(for: stream))
+      mediaPass: addresses.pass(for: stream.id, nowSeconds: beganAt), lease: leases.token(for: stream))
   }
 
-  /// Nil if plans are not sold.
-  private func purchasedPlan(of userID: UUID) async throws -> Plan? {
-    guard let seller else { return nil }
+  private func currentPlan(of userID: UUID) async throws -> Plan {
     let user = try await session.acting(for: .user(userID)).readCommitted(UserTable.terms(of: userID))
     return try Payer(user, seller: seller).plan
   }
@@ -114,31 +134,61 @@ public final class Streams: StreamSlots {
   private func extend(
     _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, lease: String?
   ) async throws -> PlayingStream {
-    if let began = TimeUUIDs.milliseconds(of: id), began + Self.maxPlaybackMilliseconds < clock.wallMilliseconds {
+    let now = clock.wallMilliseconds
+    if let began = TimeUUIDs.milliseconds(of: id), began + StreamBudget.maxLifetimeSeconds * 1000 < now {
       throw StreamRefusal.ended
     }
-    let until = clock.wallMilliseconds + Self.leaseMilliseconds
+    let until = now + Self.leaseMilliseconds
+    var isTitleChecked = false
     // Whatever is in doubt is decided below, which also names the reason for a refusal.
     if let lease, var stream = try await store.committedStream(id, of: userID), stream.sessionID == sessionID,
-      stream.isCovered(by: plan),
-      try await leases.extend(
-        id, token: lease, until: until, keptSeconds: addresses.lifetimeSeconds + 2 * Self.leaseMilliseconds / 1000)
+      stream.isCovered(by: plan), stream.budget == nil || stream.canResume(atMilliseconds: now)
     {
-      sometimes("stream renewed without consensus")
-      stream.heldUntilMilliseconds = until
-      return stream
+      try await takeDowns.check(stream.videoID)
+      isTitleChecked = true
+      if try await leases.extend(id, token: lease, until: until, keptSeconds: leaseRowSeconds) {
+        sometimes("stream renewed without consensus")
+        stream.heldUntilMilliseconds = until
+        return stream
+      }
     }
-    return try await store.change(userID) { record in
+    let stream = try await extendInAccount(id, of: userID, sessionID: sessionID, on: plan, until: until)
+    guard stream.budget == nil else { return stream }
+    if !isTitleChecked { try await takeDowns.check(stream.videoID) }
+    // The renewal is valid without this, and the next one tries again.
+    let interval = addresses.lifetimeSeconds * 1000 / 10
+    try? await leases.publish(stream, intervalMilliseconds: interval, keptSeconds: leaseRowSeconds)
+    return stream
+  }
+
+  private func extendInAccount(
+    _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, until: Int64
+  ) async throws -> PlayingStream {
+    try await store.change(userID) { record in
       try record.check(sessionID)
       // One place is not for two devices.
       guard var stream = record.streams.first(where: { $0.id == id && $0.sessionID == sessionID }) else {
         throw StreamRefusal.ended
       }
       guard stream.isCovered(by: plan) else { throw StreamRefusal.planChanged }
+      let displaced = stream.budget == nil ? [] : try await readmit(stream, to: record, of: userID)
       if stream.heldUntilMilliseconds >= until { return (stream, []) }
       stream.heldUntilMilliseconds = until
-      return (stream, [AccountStore.put(stream, of: userID)])
+      return (stream, displaced.map { AccountStore.remove($0, of: userID) } + [AccountStore.put(stream, of: userID)])
     }
+  }
+
+  /// Checks that a metered stream may have a slot.
+  /// - Returns: the silent streams that must go, because a heartbeat would revive them beyond the limit.
+  private func readmit(
+    _ stream: PlayingStream, to record: AccountRecord, of userID: UUID
+  ) async throws -> [PlayingStream] {
+    guard stream.canResume(atMilliseconds: clock.wallMilliseconds) else { throw StreamRefusal.ended }
+    try await takeDowns.check(stream.videoID)
+    let limit = try await currentPlan(of: userID).maxStreams
+    let (live, silent) = try await sort(record.streams.filter { $0.id != stream.id })
+    guard live.count < limit else { throw StreamRefusal.full(live) }
+    return silent.filter { $0.budget == nil }.dropLast(limit - live.count - 1)
   }
 
   /// Ends a stream, whichever device of the account plays it.
@@ -154,6 +204,11 @@ public final class Streams: StreamSlots {
 }
 
 extension PlayingStream {
+  /// Whether it is metered, and has time and bytes left.
+  fileprivate func canResume(atMilliseconds now: Int64) -> Bool {
+    budget.map { $0.bytes > 0 && now < $0.endsAtMilliseconds } ?? false
+  }
+
   /// Whether the account's plan is no smaller than the one that it began with.
   fileprivate func isCovered(by current: Plan?) -> Bool {
     guard let current, let plan else { return true }

@@ -25,6 +25,7 @@ public final class DeliveryService: Service {
   private let world: World
   private let pieces: String
   private let licences: Licences
+  private let gate: MediaGate
   private let edges: (any EdgeDirectory)?
 
   /// - Parameters:
@@ -39,8 +40,9 @@ public final class DeliveryService: Service {
     world: World, store: FileStore, addresses: MediaAddresses, uploads: String, pieces: String = "pieces",
     secrets: SecretRing,
     maxFileBytes: UInt64,
-    maxUploadsBytes: Int64, licences: Licences, edges: (any EdgeDirectory)?
+    maxUploadsBytes: Int64, licences: Licences, edges: (any EdgeDirectory)?, streams: any StreamAuthority
   ) {
+    gate = MediaGate(authority: streams, world: world)
     self.edges = edges
     self.licences = licences
     files = MediaFiles(source: store, addresses: addresses)
@@ -80,18 +82,19 @@ public final class DeliveryService: Service {
       answers: [
         (200, "The file."), (206, "The requested ranges."), (304, "Not modified."),
         (307, "For an edge that fills its cache: another node has the file."),
-        (403, "The URL is invalid or has expired, or it is the key URL of a title that was taken down."),
+        (403, "The URL is invalid or has expired, its stream may not go on, or its title was taken down."),
         (404, "No such file on this node."),
         (412, "If-Match does not match the file."), (416, "The range is outside the file."),
-        (503, "The file is damaged on this node, and no intact copy is reachable."),
+        (503, "The file is damaged and no intact copy is reachable, or the stream cannot be checked."),
       ],
       result: .binary
     ) { request in
-      let grant = try self.grant(request.parameters["path"] ?? "")
+      let grant = try await self.admit(request)
       if grant.playback == MediaAddresses.fillPlayback { return try await self.fill(grant, request) }
       if grant.file.hasSuffix(".\(PublishedFile.keyType)") { return try await self.licences.fetch(grant) }
       let files = request.arrival.isBalanced ? self.relayed : self.files
-      return try await files.serve(grant, request.head, steering: self.steering(request))
+      let response = try await files.serve(grant, request.head, steering: self.steering(request, grant))
+      return try await self.gate.charge(response, to: grant, for: request.head)
     }
   }
 
@@ -99,12 +102,16 @@ public final class DeliveryService: Service {
     Route(
       .get, "/api/v1/media-access/{path...}", access: .open, importance: .playback, operation: "mediaAccess",
       summary: "Tells a CDN whether a media URL is valid now. path is what follows /media/ in it.",
-      answers: [(204, "The URL is valid."), (403, "The URL is invalid or has expired.")], result: .binary
+      answers: [(204, "The URL is valid."), (403, "The URL is invalid, has expired, or is not for a cache.")],
+      result: .binary
     ) { request in
-      let path = request.parameters["path"] ?? ""
-      _ = try self.grant(path)
+      let (grant, passEndsAt) = try self.addresses.verified(request.parameters["path"] ?? "")
+      guard grant.meteredUserID == nil else {
+        throw Problem(
+          403, "address", "A cache cannot count this stream's bytes", "Use the manifest's URLs with their own host.")
+      }
       // Caches count whole seconds, and must forget this before the pass expires.
-      let seconds = try self.addresses.verified(path).endsAt - self.clock.wallSeconds - 3
+      let seconds = try await self.gate.admit(grant, passEndsAt: passEndsAt) - self.clock.wallSeconds - 3
       var response = WebResponse(204)
       response.head.add("Cache-Control", seconds > 0 ? "max-age=\(min(seconds, 60))" : "no-store")
       return response
@@ -112,13 +119,14 @@ public final class DeliveryService: Service {
   }
 
   /// Nil unless the URL names an edge that serves.
-  private func steering(_ request: WebRequest) -> SteeredManifest? {
+  private func steering(_ request: WebRequest, _ grant: MediaAddresses.Grant) -> SteeredManifest? {
     guard let list = request.head.target.parameter(Pathway.parameter), let serving = edges?.edges(listedIn: list),
       !serving.isEmpty
     else { return nil }
     return SteeredManifest(
-      edges: serving, origin: request.arrival.origin, mediaOrigin: request.arrival.mediaOrigin,
-      pass: request.head.target.segments[1])
+      edges: serving, origin: request.arrival.origin,
+      mediaOrigin: grant.meteredUserID == nil ? request.arrival.mediaOrigin : nil, pass: request.head.target.segments[1]
+    )
   }
 
   /// An edge is sent to a holder, so that this node need not fetch a whole file for one range of it.
@@ -146,7 +154,7 @@ public final class DeliveryService: Service {
         (404, "The URL is not a key URL."), (503, "Too few nodes are up, or the licence server is unavailable."),
       ], result: .binary
     ) { request in
-      let grant = try self.grant(request.parameters["path"] ?? "")
+      let grant = try await self.admit(request)
       let system = try request.query.optional("system")?.oneOf(DRMSystem.allCases.map(\.rawValue))
       let challenge = try await request.body.collect(maxBytes: Licences.maxChallengeBytes)
       return try await self.licences.answer(challenge, of: system.flatMap(DRMSystem.init), grant)
@@ -189,8 +197,10 @@ public final class DeliveryService: Service {
     ]
   }
 
-  private func grant(_ path: String) throws(Problem) -> MediaAddresses.Grant {
-    do { return try addresses.grant(path, nowSeconds: clock.wallSeconds) } catch { throw error.problem }
+  private func admit(_ request: WebRequest) async throws -> MediaAddresses.Grant {
+    let (grant, passEndsAt) = try addresses.verified(request.parameters["path"] ?? "")
+    _ = try await gate.admit(grant, passEndsAt: passEndsAt)
+    return grant
   }
 
   /// A copy of a published file from another node, checked against its digest.

@@ -116,7 +116,7 @@ extension MediaAddresses.Refusal: ProblemConvertible {
     case .expired:
       Problem(
         403, "address-ended", "The media URL has expired",
-        "Renew the stream, and replace the path segment after /media/ with the new media_pass.")
+        "Renew the stream and retry. A player without heartbeats needs a manifest with keep_alive set to media.")
     }
   }
 }

@@ -21,6 +21,8 @@ public struct EdgeReport: APIObject, Equatable, Sendable {
   public var servedBytes: Int64 = 0
   public var missedBytes: Int64 = 0
   public var originBytes: Int64 = 0
+  /// Set by the node, from `EdgeStreamCheck.capabilityHeader`.
+  public var checksStreams: Bool?
 
   public enum FillState: String, CaseIterable, APIValue, Sendable {
     case noPlan = "no_plan"
@@ -41,6 +43,7 @@ public struct EdgeReport: APIObject, Equatable, Sendable {
     field("served_bytes", &servedBytes, "Sent to players since it started.", read: count)
     field("missed_bytes", &missedBytes, "Fetched for players since it started.", read: count)
     field("origin_bytes", &originBytes, "The part of missed_bytes that came from the nodes.", read: count)
+    field("checks_streams", &checksStreams, "Absent for an edge of an older release.", presence: .responseOnly)
   }
 }
 
@@ -70,6 +73,8 @@ public struct EdgeInstructions: APIObject, Equatable {
   /// The cluster's time, since 1970.
   public var timeMilliseconds: Int64 = 0
   private var encodedMediaKeys: [String] = []
+  /// `limits.media_pass_s`; 0 from a node of an older release.
+  public var passSeconds: Int64 = 0
   public var capacityBytes: Int64 = 0
   public var isDraining = false
   public var fill = FillSettings()
@@ -90,6 +95,7 @@ public struct EdgeInstructions: APIObject, Equatable {
     field("token_id", &tokenID)
     field("time_ms", &timeMilliseconds)
     field("media_keys", &encodedMediaKeys)
+    field("media_pass_s", &passSeconds)
     field("capacity_bytes", &capacityBytes)
     field("is_draining", &isDraining)
     field("fill", &fill)
@@ -116,6 +122,7 @@ public struct EdgeKey: Sendable {
   private static let audience = "marquee edge"
   private static let tokenSeconds: Int64 = 60
 
+  let secret: [UInt8]
   fileprivate let sealing: SealingKey
   private let tokens: BearerTokens
 
@@ -123,7 +130,8 @@ public struct EdgeKey: Sendable {
   public init?(_ text: String) {
     guard let tokens = BearerTokens(secret: Array(text.utf8)) else { return nil }
     self.tokens = tokens
-    sealing = SealingKey(secret: Array(text.utf8), for: "edge instructions")
+    secret = Array(text.utf8)
+    sealing = SealingKey(secret: secret, for: "edge instructions")
   }
 
   /// The value of a request's Authorization header.
@@ -143,5 +151,6 @@ public struct EdgeKey: Sendable {
 
 public enum EdgePath {
   public static func checkIn(_ name: String) -> String { "/api/v1/edges/\(name)/check-in" }
+  public static func streamChecks(_ name: String) -> String { "/api/v1/edges/\(name)/stream-checks" }
   public static func list(_ list: String, of name: String) -> String { "/api/v1/edges/\(name)/lists/\(list)" }
 }

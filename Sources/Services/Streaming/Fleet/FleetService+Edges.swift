@@ -44,11 +44,19 @@ extension FleetService {
         result: .binary
       ) { request in
         let (edge, key, tokenID) = try self.authenticate(request)
-        self.take(try EdgeReport(request: request.json), of: edge.record.name)
+        var report = try EdgeReport(request: request.json)
+        if request.head.value(of: EdgeStreamCheck.capabilityHeader) != nil { report.checksStreams = true }
+        self.take(report, of: edge.record.name)
         var instructions = self.instructions(for: edge)
         instructions.tokenID = tokenID
         return Self.bytes(instructions.sealed(with: key, nonce: self.host.world.entropy.bytes(SealingKey.nonceBytes)))
       },
+      Route(
+        .post, EdgePath.streamChecks("{name}"), access: .open, importance: .playback, operation: "edgeStreamCheck",
+        summary: "Tells an edge whether to serve a stream. It needs a bearer token that is signed with the edge's key.",
+        body: .request(EdgeStreamCheck.self), answers: [(200, "The answer, sealed with its key.")] + refusals,
+        result: .binary
+      ) { try await self.checkStream($0) },
       Route(
         .get, EdgePath.list("{list}", of: "{name}"), access: .open, importance: .playback, operation: "edgeList",
         summary: "Returns an edge's list plan or allowed. It needs a bearer token that is signed with the edge's key.",
@@ -63,6 +71,19 @@ extension FleetService {
         return Self.bytes(bytes)
       },
     ]
+  }
+
+  private func checkStream(_ request: WebRequest) async throws -> WebResponse {
+    let (_, key, tokenID) = try authenticate(request)
+    let check = try EdgeStreamCheck(request: request.json).check
+    let answer: EdgeStreamAnswer
+    do {
+      answer = EdgeStreamAnswer(try await streams.check(check))
+    } catch let problem as Problem where problem.status == 403 {
+      answer = EdgeStreamAnswer(refusal: problem)
+    }
+    let nonce = host.world.entropy.bytes(SealingKey.nonceBytes)
+    return Self.bytes(answer.sealed(with: key, for: check, tokenID: tokenID, nonce: nonce))
   }
 
   private static func bytes(_ bytes: [UInt8]) -> WebResponse {
@@ -89,6 +110,7 @@ extension FleetService {
     var instructions = EdgeInstructions.blank
     instructions.timeMilliseconds = host.world.clock.wallMilliseconds
     instructions.mediaKeys = addresses.keys
+    instructions.passSeconds = addresses.lifetimeSeconds
     instructions.capacityBytes = record.capacityBytes
     instructions.isDraining = edge.isDraining
     instructions.fill = record.fill

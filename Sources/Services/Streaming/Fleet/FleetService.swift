@@ -22,6 +22,7 @@ public final class FleetService: Service {
   let documents: Documents
   let planner: DeliveryPlanner
   let addresses: MediaAddresses
+  let streams: any StreamAuthority
   let host: any ServiceHost
   /// By name; nil until a quorum has been read.
   private(set) var registered: [String: RegisteredEdge]?
@@ -34,13 +35,16 @@ public final class FleetService: Service {
   private var idleUntil = Instant(nanoseconds: .min)
   private var playbacks = (steered: 0, unsteered: 0)
 
-  public init(host: any ServiceHost, addresses: MediaAddresses, store: FileStore, plays: any PlayArchive, shelf: Shelf)
-  {
+  public init(
+    host: any ServiceHost, addresses: MediaAddresses, streams: any StreamAuthority, store: FileStore,
+    plays: any PlayArchive, shelf: Shelf
+  ) {
     let session = host.availableSession.acting(for: .service("fleet"))
     registry = EdgeRegistry(session: session)
     documents = Documents(session: session)
     planner = DeliveryPlanner(session: session, store: store, plays: plays, shelf: shelf, world: host.world)
     self.addresses = addresses
+    self.streams = streams
     self.host = host
   }
 
@@ -178,6 +182,8 @@ extension FleetService: EdgeDirectory {
     }
     return pathways(steering.reorder(names))
   }
+
+  public func checksStreams(_ edge: Pathway) -> Bool { reports[edge.id]?.report.checksStreams == true }
 
   public func hasEdge(named name: String) -> Bool { registered?[name] != nil }
 

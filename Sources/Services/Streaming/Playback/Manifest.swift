@@ -1,5 +1,6 @@
 // What a device is given to play a title: where its manifests are, where it left off, which tracks it may expect.
 
+import AccountRecords
 import Base
 import Titles
 import Web
@@ -19,6 +20,7 @@ struct Manifest: APIObject {
   var markers: [Marker]?
   var chapters: [APIVerbatim<ListedChapter>]?
   var edges: [Edge]?
+  var budget: StreamBudget?
 
   mutating func list(_ field: inout APIFields) {
     field("video_id", &videoID)
@@ -38,6 +40,7 @@ struct Manifest: APIObject {
     field(
       "edges", &edges,
       "Edge caches at which the same media URLs are valid, the best first. The manifests name them as pathways.")
+    field("stream_limits", &budget, "Only for a stream that its media requests keep alive.")
   }
 
   /// - Parameter stored: the encode's chapters. If editors have set no markers, these may name some.

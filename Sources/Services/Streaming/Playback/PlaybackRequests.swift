@@ -33,6 +33,25 @@ struct ManifestRequest: APIObject, Equatable, Sendable {
   }
 }
 
+/// What renews a stream.
+enum KeepAlive: String, CaseIterable, APIValue, Sendable {
+  case heartbeat, media
+}
+
+/// A manifest request for a stream rather than a download.
+struct StreamRequest: APIObject {
+  static var blank: Self { Self() }
+  var manifest = ManifestRequest()
+  var keepAlive = KeepAlive.heartbeat
+
+  mutating func list(_ field: inout APIFields) {
+    manifest.list(&field)
+    field(
+      "keep_alive", &keepAlive, "Default: heartbeat. With media, media requests renew the stream within stream_limits.",
+      presence: .defaulted)
+  }
+}
+
 struct PositionReport: APIObject, Equatable, Sendable {
   private static let maxPositionMilliseconds: Int64 = 30 * 86_400_000
   /// The end of the year 9999.

@@ -44,19 +44,20 @@ extension PlaybackService: Service {
         .post, "/api/v1/playback/manifest", access: .profile, whenSignedOut: .signedOut, importance: .playback,
         operation: "playbackManifest",
         summary: "Starts playback. Returns a title's manifest URLs, the resume position and the available tracks.",
-        body: .request(ManifestRequest.self),
+        body: .request(StreamRequest.self),
         answers: [
           (200, "The title can be played."), (400, "The request is malformed."),
           (403, "Not allowed for this profile, plan, device, country or time, or the device is no longer signed in."),
           (404, "No such title, or the account has no such profile."),
-          (409, "All of the plan's streams are in use. The response lists them."),
+          (409, "All of the plan's streams are in use (the response lists them), or an upgrade is unfinished."),
           (503, "The schema is not loaded, too few nodes are up, or all nodes that store the title are down."),
         ],
         result: .response(Manifest.self)
       ) { request in
         let client = PlaybackClient(profile: try request.profile, reached: request.arrival, address: request.host)
+        let stream = try StreamRequest(request: request.json)
         let manifest = try await self.manifest(
-          ManifestRequest(request: request.json), request.ids.time, for: client, of: request.account)
+          stream.manifest, request.ids.time, for: client, of: request.account, keepAlive: stream.keepAlive)
         return WebResponse(manifest)
       },
       Route(

@@ -23,19 +23,36 @@ extension PlaybackService {
   private static let maxCachedVariantsBytes = 8 << 10
 
   /// - Parameter sessionID: the playback's, of version 1.
-  func manifest(_ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account)
-    async throws -> Manifest
-  {
+  func manifest(
+    _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient, of account: Account,
+    keepAlive: KeepAlive = .heartbeat
+  ) async throws -> Manifest {
     try await recording(request.videoID, sessionID, for: client.profile) {
       let grant = try await facts(request, for: client).decide()
-      let manifest = try manifest(of: grant, request, sessionID, for: client)
+      var manifest = try manifest(of: grant, request, sessionID, for: client, isMetered: keepAlive == .media)
+      if keepAlive == .media { manifest.budget = try await budget(for: grant, video: manifest.tracks.video) }
       var stream = PlayingStream(
         id: sessionID, sessionID: account.sessionID, device: request.device.esn ?? request.device.type,
         videoID: grant.feature.playedID)
       stream.plan = grant.plan
+      stream.budget = manifest.budget
       try await streams.begin(stream, of: account.userID, limit: grant.plan.maxStreams)
       return manifest
     }
+  }
+
+  private func budget(for grant: PlaybackGrant, video: [Manifest.VideoTrack]) async throws -> StreamBudget {
+    guard featureLevel() >= .four else {
+      let detail = FeatureLevel.four.refusal(of: "A stream without heartbeats", at: featureLevel())
+      throw Problem(409, "feature-level", "The cluster's upgrade is not finished", detail, pointer: "/keep_alive")
+    }
+    let length = try await session.read(EncodeTable.read(.length, of: grant.feature.playedID))
+    let milliseconds = try length?.durationMilliseconds ?? 0
+    let videoBitrate = Int64(video.map(\.bitrate).max() ?? 0)
+    let audioBitrate = try grant.encode.audioTracks.compactMap { $0["bitrate"]?.integer }.max() ?? 0
+    return StreamBudget(
+      titleSeconds: milliseconds / 1000, kilobitsPerSecond: videoBitrate + audioBitrate,
+      nowSeconds: world.clock.wallSeconds)
   }
 
   /// Reads ahead what a film needs. Whatever turns out to belong to another ID is read afterwards.
@@ -94,13 +111,14 @@ extension PlaybackService {
   /// - Throws: where no live node has the files, or the device has no DRM system or no decoder for them.
   func manifest(
     of grant: PlaybackGrant, _ request: ManifestRequest, _ sessionID: UUID, for client: PlaybackClient,
-    lasting seconds: Int64? = nil
+    lasting seconds: Int64? = nil, isMetered: Bool = false
   ) throws -> Manifest {
     let encode = grant.encode
     let reached = client.reached
-    let edges =
+    var edges =
       edgeDirectory?.edges(
         for: client.address, isSecure: reached.isSecure, videoID: grant.feature.playedID, playback: sessionID) ?? []
+    if isMetered { edges.removeAll { edgeDirectory?.checksStreams($0) != true } }
     let holders = try encode.holders
     let origin = try liveOrigin(holders, reached)
     let variants = try variants(of: encode)
@@ -108,13 +126,16 @@ extension PlaybackService {
     let device = request.device.capabilities
     let video = Self.videoTracks(variants, grant.plan, device)
     if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
-    let pass = addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
+    let pass =
+      isMetered
+      ? addresses.meteredPass(for: sessionID, of: client.profile.userID, entropy: world.entropy)
+      : addresses.pass(for: sessionID, nowSeconds: world.clock.wallSeconds, lifetimeSeconds: seconds)
     func url(_ file: String) -> String {
       let isManifest = file == grant.dashPath || file == grant.hlsPath
       let query = isManifest ? Pathway.query(naming: edges, and: device.queryItems) : ""
       // The published manifests name all tracks; delivery cuts them to the plan and the device.
       let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.maxLines, playback: sessionID)
-      let isCached = reached.isBalanced && !file.hasSuffix(".\(PublishedFile.keyType)")
+      let isCached = reached.isBalanced && !isMetered && !file.hasSuffix(".\(PublishedFile.keyType)")
       return (isCached ? reached.mediaOrigin : origin) + addresses.path(grant, pass: pass).text + query
     }
     var manifest = Manifest(videoID: request.videoID, sessionID: sessionID)

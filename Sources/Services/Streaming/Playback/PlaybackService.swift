@@ -38,6 +38,7 @@ public final class PlaybackService {
   var sittings = Sittings()
   /// By job ID, an encode that QC has held.
   let heldEncode: (UUID) async throws -> (any PublishedEncode)?
+  let featureLevel: () -> FeatureLevel
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -47,7 +48,8 @@ public final class PlaybackService {
     session: AvailableSession, world: World, directory: any MediaDirectory, localHostID: String,
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
     downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
-    edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?
+    edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?,
+    featureLevel: @escaping () -> FeatureLevel
   ) {
     edgeDirectory = edges
     self.session = session
@@ -64,6 +66,7 @@ public final class PlaybackService {
     self.events = events
     self.seller = seller
     self.heldEncode = heldEncode
+    self.featureLevel = featureLevel
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
   }
 

@@ -30,7 +30,8 @@ private struct Bed {
     service = DeliveryService(
       world: loop.world, store: store(loop), addresses: Self.addresses, uploads: "uploads",
       secrets: SecretRing(Site.secret), maxFileBytes: 1 << 30,
-      maxUploadsBytes: 100 << 20, licences: Licences(server: nil, clock: loop.clock) { _ in nil }, edges: nil)
+      maxUploadsBytes: 100 << 20, licences: Licences(server: nil, clock: loop.clock) { _ in nil }, edges: nil,
+      streams: ScriptedAuthority(clock: loop.clock))
     site = Site(RouteTable(service.routes), loop: loop)
   }
 
@@ -458,7 +459,8 @@ private struct Bed {
     DeliveryService(
       world: site.loop.world, store: store(site.loop), addresses: Bed.addresses, uploads: "uploads",
       secrets: SecretRing(Site.secret), maxFileBytes: 1,
-      maxUploadsBytes: 1, licences: Licences(server: nil, clock: site.loop.clock) { _ in nil }, edges: nil
+      maxUploadsBytes: 1, licences: Licences(server: nil, clock: site.loop.clock) { _ in nil }, edges: nil,
+      streams: ScriptedAuthority(clock: site.loop.clock)
     ).start()
     site.loop.drain()
     #expect(Array(site.loop.disk.files.keys) == ["uploads/\(Site.userID)"])

@@ -15,12 +15,17 @@ import World
 
 @testable import Fleet
 
-private final class Outside: MediaDirectory, PlayArchive {
+private final class Outside: MediaDirectory, PlayArchive, StreamAuthority {
   var plays: [String: [String: Double]] = [:]
   let clock: any Clock
 
   init(clock: any Clock) { self.clock = clock }
 
+  let passSeconds: Int64 = 600
+  var nowSeconds: Int64 { clock.wallSeconds }
+
+  func honours(_ endsAt: Int64) -> Bool { nowSeconds < endsAt }
+  func check(_ check: StreamCheck) -> StreamAllowance { StreamAllowance(endsAt: 7) }
   func members() -> [MediaNode] { [] }
   func plays(inHours hours: Range<Int64>) -> [String: [String: Double]] {
     hours.contains(clock.wallSeconds / 3600) ? plays : [:]
@@ -33,7 +38,7 @@ private final class Bed {
   let service: FleetService
   let addresses = MediaAddresses(secrets: SecretRing(Site.secret), lifetimeSeconds: 600)
   var keys: [String: EdgeKey] = [:]
-  private let site: Site
+  let site: Site
 
   init() throws {
     company = try Company()
@@ -42,6 +47,7 @@ private final class Bed {
     let others = OtherNodes(world: world, directory: outside, localHostID: "a", bearerTokens: nil)
     service = FleetService(
       host: TestHost(company.loop, store: EngineRunner(engine: company.bed.engine)), addresses: addresses,
+      streams: outside,
       store: FileStore(world: world, directory: "media", others: others), plays: outside, shelf: company.shelf)
     site = Site(RouteTable(service.routes), loop: company.loop)
     company.serve(service)
@@ -101,6 +107,27 @@ private final class Bed {
     #expect(try [bed.checkIn("a"), bed.checkIn("a", as: "b"), bed.checkIn("c", as: "a")] == [200, 401, 401])
     #expect(try !bed.company.operate(.get, "/edges").text.contains(#""key""#))
     #expect(try bed.company.operate(.delete, "/edges/a").status == 204 && bed.checkIn("a") == 401)
+  }
+
+  @Test func aStreamCheckNeedsTheKeyAndItsAnswerFitsNoOtherRequest() throws {
+    let bed = try Bed()
+    for name in ["a", "b"] { try bed.add(name) }
+    let key = try #require(bed.keys["a"])
+    let token = String(key.authorization(id: "x", nowSeconds: bed.company.now / 1000).dropFirst(7))
+    let check = StreamCheck(streamID: Company.id(1))
+    let json = EdgeStreamCheck(check).json.text
+    #expect(try bed.site.ask(.post, EdgePath.streamChecks("b"), token: token, json: json).status == 401)
+    let sealed = try bed.site.ask(.post, EdgePath.streamChecks("a"), token: token, json: json).body
+    #expect(try EdgeStreamAnswer(sealed: sealed, with: key, for: check, tokenID: "x")?.get().endsAt == 7)
+    #expect(EdgeStreamAnswer(sealed: sealed, with: key, for: check, tokenID: "y") == nil)
+    #expect(EdgeStreamAnswer(sealed: sealed, with: key, for: StreamCheck(streamID: Company.id(2)), tokenID: "x") == nil)
+  }
+
+  @Test func anEdgeOfAnOlderReleaseGetsNoMeteredStreams() throws {
+    let bed = try Bed()
+    try bed.add("a")
+    #expect(try bed.checkIn("a") == 200)
+    #expect(!bed.service.checksStreams(Pathway(id: "a", origin: "http://a")))
   }
 
   @Test func deadDrainingAndUnhealthyEdgesAreDroppedWithinFiveSeconds() throws {

@@ -37,16 +37,25 @@ final class OneTitle: TitleSource {
   func title(holding id: String) -> Title? { title }
 }
 
+extension MediaAddresses {
+  /// What a URL grants by its own pass.
+  func grant(_ path: String, nowSeconds: Int64) throws(Refusal) -> Grant {
+    let (grant, endsAt) = try verified(path)
+    guard nowSeconds < endsAt else { throw .expired }
+    return grant
+  }
+}
+
 extension PlaybackService {
   convenience init(
     session: AvailableSession, _ loop: TestLoop, directory: any MediaDirectory, host: String = "here",
     addresses: MediaAddresses, shelf: Shelf? = nil, titles: any TitleSource, streams: any StreamSlots = FreeStreams(),
-    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog()
+    downloads: any DownloadSlots = NoDownloads(), plays: PlayLog = PlayLog(), level: FeatureLevel = .newest
   ) {
     self.init(
       session: session, world: loop.world, directory: directory, localHostID: host, addresses: addresses,
       hasBucket: false, shelf: shelf ?? Shelf(clock: loop.clock), titles: titles, streams: streams,
       downloads: downloads,
-      plays: plays, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil })
+      plays: plays, events: NoEvents(), seller: nil, edges: nil, heldEncode: { _ in nil }, featureLevel: { level })
   }
 }

@@ -57,16 +57,16 @@ private struct Setup {
   let directory = Directory()
   let service: PlaybackService
 
-  init(on host: String = "node-3", filled: Bool = true, rating: String? = nil) throws {
+  init(on host: String = "node-3", filled: Bool = true, rating: String? = nil, level: FeatureLevel = .newest) throws {
     var title = Title(id: "v", title: "V")
     title.rating = rating
     if filled { try store.fill() }
     service = PlaybackService(
       session: AvailableSession(session: Session(runner: store, principal: .anonymous), clock: loop.clock),
-      loop, directory: directory, host: host, addresses: Self.addresses, titles: OneTitle(title))
+      loop, directory: directory, host: host, addresses: Self.addresses, titles: OneTitle(title), level: level)
   }
 
-  func manifest(level: String? = "adult") throws -> Manifest {
+  func manifest(level: String? = "adult", keepAlive: KeepAlive = .heartbeat) throws -> Manifest {
     let request = ManifestRequest(videoID: "v", device: .init(type: "web", esn: nil, drmCapabilities: []))
     let profile = Profile(userID: user, id: profileID, maturityLevel: level)
     let account = Account(userID: user, sessionID: nil)
@@ -74,7 +74,7 @@ private struct Setup {
       try await self.service.manifest(
         request, self.loop.world.timeUUIDs.next(),
         for: PlaybackClient(profile: profile, reached: Arrival(address: "localhost:8080"), address: "10.0.0.9"),
-        of: account)
+        of: account, keepAlive: keepAlive)
     }
   }
 
@@ -100,6 +100,13 @@ extension String {
 private let unavailable = QueryFailure.request(.unavailable(.localQuorum, required: 2, alive: 1))
 
 @Suite struct ManifestTests {
+  @Test func aMeteredStreamHasABudgetAndWaitsForTheUpgrade() throws {
+    #expect(try Setup().manifest().budget == nil)
+    #expect(try Setup().manifest(keepAlive: .media).budget?.bytes == 20_317_108_864)
+    let refusal = #expect(throws: Problem.self) { try Setup(level: .three).manifest(keepAlive: .media) }
+    #expect(refusal?.name == "feature-level")
+  }
+
   @Test func everythingIsThere() throws {
     let setup = try Setup(on: "node-2")
     let manifest = try setup.manifest()

@@ -3,13 +3,13 @@
 import World
 
 /// Loop-bound.
-final class SharedWork<Key: Hashable, Value> {
+public final class SharedWork<Key: Hashable, Value> {
   private var waiting: [Key: [(Result<Value, any Error>) -> Void]] = [:]
   private let spawner: Spawner
 
-  init(spawner: Spawner) { self.spawner = spawner }
+  public init(spawner: Spawner) { self.spawner = spawner }
 
-  func value(for key: Key, _ work: @escaping () async throws -> Value) async throws -> Value {
+  public func value(for key: Key, _ work: @escaping () async throws -> Value) async throws -> Value {
     let result: Result<Value, any Error> = await suspend { resume in
       waiting[key, default: []].append(resume)
       guard waiting[key]?.count == 1 else { return }

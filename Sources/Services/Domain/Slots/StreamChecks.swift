@@ -1,0 +1,73 @@
+// Answers media servers' questions about streams from the store. For a metered stream, a check is its heartbeat.
+
+import AccountRecords
+import Base
+import Media
+import Web
+import World
+
+/// Loop-bound.
+public final class StreamChecks: StreamAuthority {
+  /// Less than a lease, so that media is served only while the stream holds its slot.
+  private static let intervalSeconds: Int64 = 20
+  /// A server reserves this fraction of the remaining budget ahead, which makes about 25 transactions a viewing.
+  private static let reserveDivisor: Int64 = 64
+
+  private let streams: Streams
+  private let clock: any Clock
+  /// The token of each metered stream's last renewal through this node.
+  private var leaseTokens = BoundedCache<UUID, String>(capacity: 32_768)
+
+  public init(streams: Streams, clock: any Clock) {
+    self.streams = streams
+    self.clock = clock
+  }
+
+  public var nowSeconds: Int64 { clock.wallSeconds }
+  public var passSeconds: Int64 { streams.addresses.lifetimeSeconds }
+
+  public func honours(_ endsAt: Int64) -> Bool { nowSeconds < endsAt }
+
+  public func check(_ check: StreamCheck) async throws -> StreamAllowance {
+    guard let userID = check.meteredUserID else {
+      return StreamAllowance(endsAt: try await streams.urlExpirySeconds(of: check.streamID))
+    }
+    do { return try await renew(check, of: userID) } catch {
+      let problem = Problem(error)
+      guard problem.status < 500 else { throw error }
+      // The URL may have leaked, so the refusal must not list the account's devices.
+      throw Problem(403, problem.name, problem.title, "Request a new manifest.")
+    }
+  }
+
+  private func renew(_ check: StreamCheck, of userID: UUID) async throws -> StreamAllowance {
+    let id = check.streamID
+    let now = nowSeconds
+    guard let stream = try await streams.store.committedStream(id, of: userID), let budget = stream.budget else {
+      throw StreamRefusal.ended
+    }
+    guard budget.bytes > 0 else { throw StreamRefusal.budgetSpent }
+    let renewal = try await streams.renew(id, of: userID, sessionID: stream.sessionID, lease: leaseTokens.get(id))
+    leaseTokens.set(id, renewal.lease)
+    var allowance = StreamAllowance(endsAt: min(now + passSeconds, budget.endsAtMilliseconds / 1000))
+    allowance.checkAt = min(now + Self.intervalSeconds, allowance.endsAt)
+    allowance.unreservedBytes = budget.bytes
+    if check.bytes > 0 { try await reserve(check, of: userID, into: &allowance) }
+    return allowance
+  }
+
+  /// A request that the budget cannot cover empties it, so that a spent stream does not go on holding its slot. If a
+  /// transaction's outcome is unknown, the bytes may be taken twice, but are never granted twice.
+  private func reserve(_ check: StreamCheck, of userID: UUID, into allowance: inout StreamAllowance) async throws {
+    try await streams.store.change(userID) { record in
+      guard var budget = record.streams.first(where: { $0.id == check.streamID })?.budget else {
+        throw StreamRefusal.ended
+      }
+      allowance.reservedBytes = check.bytes + max(0, budget.bytes - check.bytes) / Self.reserveDivisor
+      budget.bytes = max(0, budget.bytes - allowance.reservedBytes)
+      allowance.unreservedBytes = budget.bytes
+      return ((), [AccountStore.set(budget, ofStream: check.streamID, of: userID)])
+    }
+    guard allowance.unreservedBytes > 0 else { throw StreamRefusal.budgetSpent }
+  }
+}

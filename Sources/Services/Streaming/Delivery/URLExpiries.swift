@@ -1,0 +1,69 @@
+// Keeps the URLs of a renewed stream working after their own pass has expired, for players that cannot rewrite them.
+//
+// An expiry is looked up in the background once half of its time has passed. So a running player never waits for it,
+// and has time in hand when an outage begins. A player that does rewrite its URLs causes no lookups.
+
+import Base
+import Media
+import Web
+import World
+
+/// Loop-bound.
+final class URLExpiries {
+  /// Seconds since 1970.
+  private struct Expiry {
+    var endsAt: Int64 = 0
+    var nextLookupAt: Int64 = 0
+  }
+
+  /// About 7 MiB. An evicted stream is looked up again.
+  private static let maxStreams = 65_536
+
+  private let authority: any StreamAuthority
+  private let world: World
+  private let lookups: SharedWork<UUID, Void>
+  private var expiries = BoundedCache<UUID, Expiry>(capacity: maxStreams)
+  /// Refusals are not cached, because a player that renews after one retries at once.
+  private var rates = RequestRates(perSecond: 1)
+
+  init(authority: any StreamAuthority, world: World) {
+    self.authority = authority
+    self.world = world
+    lookups = SharedWork(spawner: world.spawner)
+  }
+
+  func knownEnd(of stream: UUID, passEndsAt: Int64) -> Int64 {
+    let now = authority.nowSeconds
+    let margin = authority.passSeconds / 2
+    if now + margin < passEndsAt || stream == MediaAddresses.fillPlayback { return passEndsAt }
+    var expiry = expiries.get(stream) ?? Expiry()
+    let end = max(passEndsAt, expiry.endsAt)
+    if now + margin >= end, now < end, now >= expiry.nextLookupAt {
+      expiry.nextLookupAt = now + max(1, margin / 5)
+      expiries.set(stream, expiry)
+      world.spawner.spawn { await self.lookUp(stream) }
+    }
+    return end
+  }
+
+  /// - Returns: when the URL expires.
+  func admit(_ stream: UUID, passEndsAt: Int64) async throws(Problem) -> Int64 {
+    var end = knownEnd(of: stream, passEndsAt: passEndsAt)
+    if authority.honours(end) { return end }
+    if stream != MediaAddresses.fillPlayback { await lookUp(stream) }
+    end = knownEnd(of: stream, passEndsAt: passEndsAt)
+    guard authority.honours(end) else { throw MediaAddresses.Refusal.expired.problem }
+    return end
+  }
+
+  /// A failure leaves the known expiry as it is.
+  private func lookUp(_ stream: UUID) async {
+    try? await lookups.value(for: stream) { [self] in
+      guard rates.take(stream.description, now: world.clock.now) else { return }
+      let allowance = try await authority.check(StreamCheck(streamID: stream))
+      var expiry = expiries.get(stream) ?? Expiry()
+      expiry.endsAt = max(expiry.endsAt, allowance.endsAt)
+      expiries.set(stream, expiry)
+    }
+  }
+}
