@@ -12,12 +12,21 @@ from cluster import expect, request
 from .remote import Channel, Program
 
 FLAGS = "--no-sandbox --disable-gpu --disable-background-networking --mute-audio --disable-dev-shm-usage --lang=en"
+QT_KEYS = {"Enter": "Return", "GoBack": "Back", "MediaPlayPause": "MediaTogglePlayPause"}
+# A key that takes the focus out of the page is never released in it.
+EXPECT_KEY = """window.isKeyPending = true
+for (const type of ["keyup", "blur"]) {
+  addEventListener(type, () => window.isKeyPending = false, {once: true, capture: type == "keyup"})
+}"""
+SYNTHETIC_KEY = """for (const type of ["keydown", "keyup"]) document.activeElement.dispatchEvent(
+  new KeyboardEvent(type, {key: "Unidentified", keyCode: CODE, bubbles: true, cancelable: true}))"""
 
 
 class Chromium87(Browser):
     """No chromedriver fits it, so it is driven over the DevTools protocol."""
 
-    def __init__(self, channel: Channel) -> None:
+    def __init__(self, channel: Channel, window: Program) -> None:
+        self.window = window
         self.channel = channel
         self.devtools("Page.enable")
         self.devtools("Emulation.setFocusEmulationEnabled", enabled=True)
@@ -30,6 +39,16 @@ class Chromium87(Browser):
         answer = self.devtools("Page.navigate", url=url)
         expect("errorText" not in answer, f"the browser says {answer}")
         self.until("document.readyState == 'complete'", 120)
+
+    def press(self, *keys: str | int) -> None:
+        """Qt's build drops the protocol's key events, so Qt presses the keys. A key code becomes a script's event."""
+        for key in keys:
+            if isinstance(key, int):
+                self.run(SYNTHETIC_KEY.replace("CODE", str(key)))
+                continue
+            self.run(EXPECT_KEY)
+            self.window.send(QT_KEYS.get(key, key.removeprefix("Arrow")))
+            self.until("!window.isKeyPending")
 
 
 @contextmanager
@@ -46,4 +65,6 @@ def chromium87(folder: Path, accepts_any_certificate: bool) -> Iterator[Browser]
     ) as program:
         targets = program.when_ready(lambda: json.loads(request("GET", f"http://{address}/json/list")[2]))
         with closing(Channel(targets[0]["webSocketDebuggerUrl"])) as channel:
-            yield Chromium87(channel)
+            yield Chromium87(channel, program)
+        # A clean exit saves the profile.
+        program.process.communicate(timeout=120)

@@ -1,11 +1,27 @@
-"""Shows an empty Qt WebEngine page until SIGTERM. It needs Debian's Python, which has PyQt."""
+"""Shows a Qt WebEngine page until its input ends, and presses the key on each line: a character, or Qt's name for it.
 
-import signal
+It needs Debian's Python, which has PyQt.
+"""
+
+import os
 import sys
 
-from PyQt5.QtCore import QTimer, QUrl
+from PyQt5.QtCore import QEvent, QSocketNotifier, Qt, QUrl
+from PyQt5.QtGui import QKeyEvent
 from PyQt5.QtWebEngineWidgets import QWebEngineSettings, QWebEngineView
 from PyQt5.QtWidgets import QApplication
+
+
+def press_keys() -> None:
+    names = os.read(0, 4096).decode().splitlines()
+    if not names:
+        application.quit()
+    for name in names:
+        key = ord(name.upper()[0]) if len(name) == 1 else getattr(Qt, f"Key_{name}")
+        text = name if len(name) == 1 else {"Return": "\r"}.get(name, "")
+        for kind in (QEvent.KeyPress, QEvent.KeyRelease):
+            application.sendEvent(view.focusProxy(), QKeyEvent(kind, key, Qt.NoModifier, text))
+
 
 application = QApplication(["marquee-test"])
 view = QWebEngineView()
@@ -16,9 +32,6 @@ view.page().fullScreenRequested.connect(lambda request: request.accept())
 view.resize(1920, 1080)
 view.load(QUrl("about:blank"))
 view.show()
-signal.signal(signal.SIGTERM, lambda *_: application.quit())
-# Python handles a signal only while it runs.
-timer = QTimer()
-timer.timeout.connect(lambda: None)
-timer.start(200)
+notifier = QSocketNotifier(0, QSocketNotifier.Read)
+notifier.activated.connect(press_keys)
 sys.exit(application.exec())

@@ -20,7 +20,9 @@ class Program:
         self.log = folder / f"{self.name}.log"
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "LANG": "C.UTF-8", **variables}
         with self.log.open("wb") as log:
-            self.process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.process = subprocess.Popen(
+                command, env=environment, stdin=subprocess.PIPE, stdout=log, stderr=log, text=True
+            )
 
     def __enter__(self) -> Self:
         return self
@@ -31,6 +33,9 @@ class Program:
             self.process.wait(30)
         self.process.kill()
         self.process.wait()
+
+    def send(self, line: str) -> None:
+        print(line, file=self.process.stdin, flush=True)
 
     def when_ready(self, connect: Callable[[], Any]) -> Any:
         """The first true result of `connect`."""
@@ -57,7 +62,7 @@ class Channel:
         self.sent += 1
         self.socket.send(json.dumps({"id": self.sent, "method": method, "params": parameters}))
         while (answer := json.loads(self.socket.recv())).get("id") != self.sent:
-            pass
+            expect(answer.get("method") != "Inspector.targetCrashed", f"the page has crashed during {method}")
         expect("error" not in answer, f"the browser says {str(answer)[:300]}")
         return answer["result"]
 

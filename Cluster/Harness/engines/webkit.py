@@ -1,6 +1,7 @@
 """WebKitGTK on a virtual display, over WebDriver. It shares Safari's engine, but plays video with GStreamer."""
 
 import base64
+import json
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -8,10 +9,16 @@ from pathlib import Path
 from typing import Any
 
 from browser import WITNESS, Browser, free_port
-from cluster import request
+from cluster import expect, request
 
 from .remote import Program
 from .webdriver import WebDriverBrowser
+
+# The driver cannot run a script before a page's own, so `seen` misses the faults of a page's start.
+# Exceptions are caught, which tells them from a body that does not compile.
+WRAPPER = f"""if (!window.seen) {{{WITNESS}}}
+return (async () => {{BODY
+}})().then(result => ({{result}}), error => ({{error: String(error)}}))"""
 
 
 class WebKit(WebDriverBrowser):
@@ -26,9 +33,15 @@ class WebKit(WebDriverBrowser):
         self.url += "/" + self.call("POST", "", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
 
     def run(self, script: str) -> Any:
-        """The driver cannot run a script before a page's own, so `seen` misses the faults of a page's start."""
-        body = f"if (!window.seen) {{{WITNESS}}}\nreturn (0, eval)(arguments[0])"
-        return self.call("POST", "/execute/sync", {"script": body, "args": [script]})
+        """WebDriver takes a function body, so this looks for where the script's final expression starts."""
+        starts = [0, *(match.end() for match in re.finditer("[;\n]", script))]
+        for body in [*(f"{script[:start]} return ({script[start:]}\n)" for start in starts), script]:
+            command = {"script": WRAPPER.replace("BODY", body), "args": []}
+            answer = json.loads(request("POST", f"{self.url}/execute/sync", command, seconds=120)[2])["value"]
+            if answer.get("error") != "javascript error" or "unload" in answer["message"]:
+                break
+        expect("error" not in answer, f"{script[:100]}: {answer}")
+        return answer.get("result")
 
     def resize(self, width: int, height: int) -> None:
         window = self.call("GET", "/window/rect")
