@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.peers, pytest.mark.slow]
 PAGE = """<!doctype html><meta http-equiv="Content-Security-Policy" content="default-src 'self'; media-src blob:">
 <label>Password <input type="password" value="old"></label><button hidden>Play</button><button id="play">Play</button>
 <video id="video"></video><script src="page.js"></script>"""
-SCRIPT = """addEventListener("keydown", event => window.key = event.isTrusted && event.keyCode)
+SCRIPT = """addEventListener("keydown", event => window.key = [event.keyCode, event.isTrusted])
 play.onclick = () => {
   const source = new MediaSource()
   source.onsourceopen = async () => {
@@ -58,10 +58,10 @@ def test_a_driver_types_clicks_and_plays(tmp_path, name):
         page.type("Password", "Ada@example.org 1")
         assert page.run("document.activeElement.value") == "Ada@example.org 1"
         page.press("Tab", "ArrowRight")
-        assert (page.focus, page.run("key"), len(page.all("button", "Pl…"))) == ("Play", 39, 1)
+        assert (page.focus, page.run("key"), len(page.all("button", "Pl…"))) == ("Play", [39, True], 1)
         if name.startswith("chromium"):
             page.press(10009)
-            assert page.run("key") == 10009
+            assert page.run("key") == [10009, name == "chromium"]
         page.click("button", "Play")
         page.until("video.ended && video.videoWidth == 160", 60)
         assert ["planted" in fault for fault in page.run("seen.faults")] == [True]
