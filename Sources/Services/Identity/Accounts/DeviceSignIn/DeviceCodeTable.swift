@@ -42,8 +42,8 @@ struct DeviceCodeTable {
   func save(_ request: DeviceRequest) async throws -> Bool {
     let version = entropy.uuid()
     let outcome = try await strong.change(
-      "UPDATE \(Self.table.qualifiedName) SET version = ?, digest = ?, expires_at = ?, device = ?, esn = ?, network = ?,"
-        + " state = ?, user_id = ?, session_id = ?, password_mark = ? WHERE user_code = ? IF version = ?",
+      "UPDATE \(Self.table.qualifiedName) SET version = ?, digest = ?, expires_at = ?, device = ?, esn = ?,"
+        + " network = ?, state = ?, user_id = ?, session_id = ?, password_mark = ? WHERE user_code = ? IF version = ?",
       [
         .uuid(version), .text(request.digest), .timestamp(request.expiresMilliseconds), .text(request.device.name),
         .text(request.device.esn), .blob(request.network.bytes), .text(request.state.rawValue),
