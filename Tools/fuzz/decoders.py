@@ -114,8 +114,6 @@ TARGETS = {
             "public init(keyspace: String, isLocal",
             "public init(_ ballots:",
             "public init(_ mutation: Mutation)",
-            "public var withoutAccepted",
-            "public mutating func restore(",
             "init(ballot: Ballot, origin",
             "public init(key: PartitionKey",
             "public static func precedes(",
@@ -174,7 +172,6 @@ TARGETS = {
             "func outcome(of",
             "mutating func apply(",
             "private mutating func make(",
-            "init(id: UUID, members:",
             "struct SchemaCommand:",
         ],
         "trap": {
