@@ -20,7 +20,8 @@ import Testing
 
   @Test(arguments: 1...5 as ClosedRange<UInt64>)
   func itNeverOutgrowsItsBytes(seed: UInt64) {
-    var (cache, dice) = (S3FIFO<Int, Int>(), SeededGenerator(seed: seed))
+    var cache = S3FIFO<Int, Int>()
+    var dice = SeededGenerator(seed: seed)
     for _ in 0..<2000 {
       let size = 1 + dice.below(dice.oneIn(50) ? 900 : 40)
       if dice.oneIn(2) { cache.set(dice.below(60), size, bytes: Int64(size)) } else { _ = cache.get(dice.below(60)) }
