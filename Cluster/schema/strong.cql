@@ -22,7 +22,7 @@ CREATE TABLE IF NOT EXISTS device_codes (user_code TEXT PRIMARY KEY, version UUI
 -- a session (turn is its newest refresh token, esn the device's serial number, lock_id the profile lock that it has
 -- opened), a stream (with its lease and the plan that it began with), a download, a returned download whose URLs still
 -- work (all three until held_until), or a profile. leaving is the email address's digest while the account is being
--- erased.
+-- erased. A metered stream has its unreserved bytes in turn, and its end in used_at.
 CREATE TABLE IF NOT EXISTS accounts (user_id UUID, version UUID STATIC, password TEXT STATIC, is_confirmed BOOLEAN
   STATIC, leaving TEXT STATIC, kind TEXT, id UUID, session_id UUID, device TEXT, turn BIGINT, created_at TIMESTAMP,
   used_at TIMESTAMP, video_id TEXT, held_until TIMESTAMP, esn TEXT, lock_id UUID, profile_id UUID, plan TEXT, PRIMARY
