@@ -13,6 +13,7 @@ worker.addEventListener("install", (/** @type {any} */ event) => {
   worker.skipWaiting()
   // Where the browser allows it, the API and media bypass this worker.
   const routes = ["*://*:*/api/*", "*://*:*/media/*"].map(urlPattern => ({condition: {urlPattern}, source: "network"}))
+  // compat addRoutes: optional
   event.addRoutes?.(routes).catch(() => {})
 })
 

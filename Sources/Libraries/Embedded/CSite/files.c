@@ -112,6 +112,9 @@ static const unsigned char frame_cards_js[] = {
 static const unsigned char frame_dom_js[] = {
 #embed "../../../UI/Site/frame/dom.js"
 };
+static const unsigned char frame_focus_memory_js[] = {
+#embed "../../../UI/Site/frame/focus-memory.js"
+};
 static const unsigned char frame_focus_js[] = {
 #embed "../../../UI/Site/frame/focus.js"
 };
@@ -132,6 +135,9 @@ static const unsigned char frame_notice_js[] = {
 };
 static const unsigned char frame_peek_js[] = {
 #embed "../../../UI/Site/frame/peek.js"
+};
+static const unsigned char frame_polyfills_js[] = {
+#embed "../../../UI/Site/frame/polyfills.js"
 };
 static const unsigned char frame_problems_js[] = {
 #embed "../../../UI/Site/frame/problems.js"
@@ -157,6 +163,30 @@ static const unsigned char icon_svg[] = {
 static const unsigned char index_html[] = {
 #embed "../../../UI/Site/index.html"
 };
+static const unsigned char offline_app_cache_js[] = {
+#embed "../../../UI/Site/offline/app-cache.js"
+};
+static const unsigned char offline_licences_js[] = {
+#embed "../../../UI/Site/offline/licences.js"
+};
+static const unsigned char offline_outbox_js[] = {
+#embed "../../../UI/Site/offline/outbox.js"
+};
+static const unsigned char offline_queue_js[] = {
+#embed "../../../UI/Site/offline/queue.js"
+};
+static const unsigned char offline_storage_js[] = {
+#embed "../../../UI/Site/offline/storage.js"
+};
+static const unsigned char offline_stored_playback_js[] = {
+#embed "../../../UI/Site/offline/stored-playback.js"
+};
+static const unsigned char offline_sync_js[] = {
+#embed "../../../UI/Site/offline/sync.js"
+};
+static const unsigned char offline_transfer_js[] = {
+#embed "../../../UI/Site/offline/transfer.js"
+};
 static const unsigned char pages_account_js[] = {
 #embed "../../../UI/Site/pages/account.js"
 };
@@ -166,8 +196,17 @@ static const unsigned char pages_billboard_js[] = {
 static const unsigned char pages_browse_js[] = {
 #embed "../../../UI/Site/pages/browse.js"
 };
+static const unsigned char pages_device_code_js[] = {
+#embed "../../../UI/Site/pages/device-code.js"
+};
 static const unsigned char pages_door_js[] = {
 #embed "../../../UI/Site/pages/door.js"
+};
+static const unsigned char pages_download_button_js[] = {
+#embed "../../../UI/Site/pages/download-button.js"
+};
+static const unsigned char pages_downloads_js[] = {
+#embed "../../../UI/Site/pages/downloads.js"
 };
 static const unsigned char pages_home_js[] = {
 #embed "../../../UI/Site/pages/home.js"
@@ -190,6 +229,9 @@ static const unsigned char pages_watch_js[] = {
 static const unsigned char player_abr_js[] = {
 #embed "../../../UI/Site/player/abr.js"
 };
+static const unsigned char player_casting_js[] = {
+#embed "../../../UI/Site/player/casting.js"
+};
 static const unsigned char player_controls_js[] = {
 #embed "../../../UI/Site/player/controls.js"
 };
@@ -199,6 +241,9 @@ static const unsigned char player_engine_js[] = {
 static const unsigned char player_feed_js[] = {
 #embed "../../../UI/Site/player/feed.js"
 };
+static const unsigned char player_fullscreen_js[] = {
+#embed "../../../UI/Site/player/fullscreen.js"
+};
 static const unsigned char player_keys_js[] = {
 #embed "../../../UI/Site/player/keys.js"
 };
@@ -207,6 +252,9 @@ static const unsigned char player_link_js[] = {
 };
 static const unsigned char player_menus_js[] = {
 #embed "../../../UI/Site/player/menus.js"
+};
+static const unsigned char player_native_engine_js[] = {
+#embed "../../../UI/Site/player/native-engine.js"
 };
 static const unsigned char player_playback_js[] = {
 #embed "../../../UI/Site/player/playback.js"
@@ -250,6 +298,21 @@ static const unsigned char staff_totp_js[] = {
 static const unsigned char style_css[] = {
 #embed "../../../UI/Site/style.css"
 };
+static const unsigned char support_js[] = {
+#embed "../../../UI/Site/support.js"
+};
+static const unsigned char tv_keyboard_js[] = {
+#embed "../../../UI/Site/tv/keyboard.js"
+};
+static const unsigned char tv_layout_js[] = {
+#embed "../../../UI/Site/tv/layout.js"
+};
+static const unsigned char tv_remote_js[] = {
+#embed "../../../UI/Site/tv/remote.js"
+};
+static const unsigned char tv_tv_css[] = {
+#embed "../../../UI/Site/tv/tv.css"
+};
 
 static const csite_file files[] = {
   {"app.js", app_js, sizeof app_js},
@@ -289,6 +352,7 @@ static const csite_file files[] = {
   {"frame/avatars.js", frame_avatars_js, sizeof frame_avatars_js},
   {"frame/cards.js", frame_cards_js, sizeof frame_cards_js},
   {"frame/dom.js", frame_dom_js, sizeof frame_dom_js},
+  {"frame/focus-memory.js", frame_focus_memory_js, sizeof frame_focus_memory_js},
   {"frame/focus.js", frame_focus_js, sizeof frame_focus_js},
   {"frame/forms.js", frame_forms_js, sizeof frame_forms_js},
   {"frame/german.js", frame_german_js, sizeof frame_german_js},
@@ -296,6 +360,7 @@ static const csite_file files[] = {
   {"frame/net.js", frame_net_js, sizeof frame_net_js},
   {"frame/notice.js", frame_notice_js, sizeof frame_notice_js},
   {"frame/peek.js", frame_peek_js, sizeof frame_peek_js},
+  {"frame/polyfills.js", frame_polyfills_js, sizeof frame_polyfills_js},
   {"frame/problems.js", frame_problems_js, sizeof frame_problems_js},
   {"frame/router.js", frame_router_js, sizeof frame_router_js},
   {"frame/session.js", frame_session_js, sizeof frame_session_js},
@@ -304,10 +369,21 @@ static const csite_file files[] = {
   {"icon-512.png", icon_512_png, sizeof icon_512_png},
   {"icon.svg", icon_svg, sizeof icon_svg},
   {"index.html", index_html, sizeof index_html},
+  {"offline/app-cache.js", offline_app_cache_js, sizeof offline_app_cache_js},
+  {"offline/licences.js", offline_licences_js, sizeof offline_licences_js},
+  {"offline/outbox.js", offline_outbox_js, sizeof offline_outbox_js},
+  {"offline/queue.js", offline_queue_js, sizeof offline_queue_js},
+  {"offline/storage.js", offline_storage_js, sizeof offline_storage_js},
+  {"offline/stored-playback.js", offline_stored_playback_js, sizeof offline_stored_playback_js},
+  {"offline/sync.js", offline_sync_js, sizeof offline_sync_js},
+  {"offline/transfer.js", offline_transfer_js, sizeof offline_transfer_js},
   {"pages/account.js", pages_account_js, sizeof pages_account_js},
   {"pages/billboard.js", pages_billboard_js, sizeof pages_billboard_js},
   {"pages/browse.js", pages_browse_js, sizeof pages_browse_js},
+  {"pages/device-code.js", pages_device_code_js, sizeof pages_device_code_js},
   {"pages/door.js", pages_door_js, sizeof pages_door_js},
+  {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
+  {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
   {"pages/home.js", pages_home_js, sizeof pages_home_js},
   {"pages/lists.js", pages_lists_js, sizeof pages_lists_js},
   {"pages/membership.js", pages_membership_js, sizeof pages_membership_js},
@@ -315,12 +391,15 @@ static const csite_file files[] = {
   {"pages/title.js", pages_title_js, sizeof pages_title_js},
   {"pages/watch.js", pages_watch_js, sizeof pages_watch_js},
   {"player/abr.js", player_abr_js, sizeof player_abr_js},
+  {"player/casting.js", player_casting_js, sizeof player_casting_js},
   {"player/controls.js", player_controls_js, sizeof player_controls_js},
   {"player/engine.js", player_engine_js, sizeof player_engine_js},
   {"player/feed.js", player_feed_js, sizeof player_feed_js},
+  {"player/fullscreen.js", player_fullscreen_js, sizeof player_fullscreen_js},
   {"player/keys.js", player_keys_js, sizeof player_keys_js},
   {"player/link.js", player_link_js, sizeof player_link_js},
   {"player/menus.js", player_menus_js, sizeof player_menus_js},
+  {"player/native-engine.js", player_native_engine_js, sizeof player_native_engine_js},
   {"player/playback.js", player_playback_js, sizeof player_playback_js},
   {"player/prompts.js", player_prompts_js, sizeof player_prompts_js},
   {"player/subtitles.js", player_subtitles_js, sizeof player_subtitles_js},
@@ -335,6 +414,11 @@ static const csite_file files[] = {
   {"staff/staff.css", staff_staff_css, sizeof staff_staff_css},
   {"staff/totp.js", staff_totp_js, sizeof staff_totp_js},
   {"style.css", style_css, sizeof style_css},
+  {"support.js", support_js, sizeof support_js},
+  {"tv/keyboard.js", tv_keyboard_js, sizeof tv_keyboard_js},
+  {"tv/layout.js", tv_layout_js, sizeof tv_layout_js},
+  {"tv/remote.js", tv_remote_js, sizeof tv_remote_js},
+  {"tv/tv.css", tv_tv_css, sizeof tv_tv_css},
 };
 
 size_t csite_count(void) { return sizeof files / sizeof *files; }

@@ -42,7 +42,7 @@ export const tellFor = (method, path, values) => ask(method, path, {profile_id: 
 
 export function query(values) {
   return Object.entries(values).filter(([, value]) => value != null && value !== "")
-    .map(([name, value]) => `${name}=${encodeURIComponent(String(value).toWellFormed())}`).join("&")
+    .map(([name, value]) => `${name}=${encodeURIComponent(String(value).replace(/\p{Surrogate}/gu, "\ufffd"))}`).join("&")
 }
 
 /** A path whose values are escaped: path`/titles/${id}`. */

@@ -1,5 +1,5 @@
 // Titles as pictures: alone, in rows that scroll, in grids that grow.
-import {apiNode, path} from "./api.js"
+import {apiNode, path, query} from "./api.js"
 import {fill, h, icon, iconButton, isCalm, said} from "./dom.js"
 import {peekAt} from "./peek.js"
 import {failure} from "./problems.js"
@@ -18,7 +18,10 @@ export function artwork(id, kinds, width, {isEager = false} = {}) {
   return image
 }
 
-export const watchPath = (id, episode) => path`/watch/${id}` + (episode ? path`?episode=${episode}` : "")
+export function watchPath(id, episode, isDownload = false) {
+  const values = query({episode, download: isDownload ? 1 : null})
+  return path`/watch/${id}` + (values && `?${values}`)
+}
 
 /** `video` is a card of the API's. One with progress is wide, and plays at once. */
 export function card(video, {words = said(video.title), action} = {}) {
@@ -44,11 +47,21 @@ export function leave(item) {
   if (!list.children.length) list.dispatchEvent(new Event("emptied", {bubbles: true}))
 }
 
+const nextPages = new WeakMap()
+
+/** Adds the next page to a list that `grow` has filled. False if it has none. */
+export async function loadMore(list) {
+  const load = nextPages.get(list)
+  await load?.()
+  return nextPages.get(list) !== load
+}
+
 /**
  * Fills a list with `page.items`, and with more as its end comes into view. `more(cursor)` gives the next `{items, cursor}`.
  */
 export function grow(list, page, more) {
   list.append(...page.items)
+  nextPages.delete(list)
   if (!page.cursor) return list
   const fetchNext = async () => {
     try {
@@ -61,13 +74,15 @@ export function grow(list, page, more) {
       list.append(item)
     }
   }
-  const watcher = new IntersectionObserver(entries => {
-    if (!entries.some(entry => entry.isIntersecting)) return
+  let loading
+  const load = () => {
     watcher.disconnect()
-    fetchNext()
-  }, {rootMargin: "600px", scrollMargin: "600px"})
+    return loading ??= fetchNext()
+  }
+  const watcher = new IntersectionObserver(entries => entries.some(entry => entry.isIntersecting) && load(), {rootMargin: "600px", scrollMargin: "600px"})
+  nextPages.set(list, load)
   if (page.items.length) watcher.observe(page.items.at(-1))
-  else fetchNext()
+  else load()
   return list
 }
 

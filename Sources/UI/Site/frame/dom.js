@@ -46,6 +46,10 @@ const ICONS = {
   subtitles: "M3 5h18v14H3zM7 12h3M13 12h4M7 15.5h6M16 15.5h1", inset: "M3 5h18v14H3zM12.5 12H18v4h-5.5z",
   settings: "M4 7h8M17 7h3M4 17h3M12 17h8" + circle(14.5, 7, 2.5) + circle(9.5, 17, 2.5),
   full: "M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", film: "M3 5h18v14H3zM7 5v14M17 5v14M3 10h4M3 14h4M17 10h4M17 14h4",
+  home: "M4 11l8-7 8 7v9h-5.5v-6h-5v6H4z", television: "M3 5h18v12H3zM8 20.5h8", bin: "M4.5 7h15M9.5 7V4h5v3M6.5 7l1 13h9l1-13",
+  download: "M12 4v11M7.5 11l4.5 4.5 4.5-4.5M5 20h14", downloaded: "M6.5 10.5l4 4L18 6M5 20h14",
+  erase: "M9 5h12v14H9l-6-7zM12 9.5l5 5M17 9.5l-5 5", airplay: "M6 17H3V5h18v12h-3M12 14l5 6H7z",
+  cast: "M3 8V5h18v14h-7M3 11.5a7.5 7.5 0 0 1 7.5 7.5M3 15a4 4 0 0 1 4 4M3 19h.1",
   cloud: "M7 18a4.5 4.5 0 0 1-.5-9A6 6 0 0 1 18 10.5 3.8 3.8 0 0 1 17.5 18zM4 3.5l17 17",
 }
 
@@ -63,7 +67,9 @@ export function iconButton(name, label, onclick, more = {}) {
 
 export function relabel(button, name, label) {
   if (button.title === label) return button
-  button.ariaLabel = button.title = label
+  button.title = label
+  button.setAttribute("aria-label", label)
+  button.dataset.icon = name
   return fill(button, icon(name))
 }
 

@@ -6,8 +6,8 @@ import {t} from "./texts.js"
 export const field = (label, name, more) => h("label.field", h("span", label), h("input", {name, required: true, dir: "auto", ...more}))
 export const passwordField = (label, more) => field(label, "password", {type: "password", autocomplete: "current-password", ...more})
 export const newPasswordField = (label, name) => field(label, name, {type: "password", autocomplete: "new-password", minlength: 8})
-export const pinField = more => field(t("PIN"), "pin", {type: "password", inputmode: "numeric", pattern: "[0-9]{4}", maxlength: 4, autocomplete: "off", class: "pin",
-  title: t("A PIN has four digits."), ...more})
+export const pinField = more => field(t("PIN"), "pin", {type: "password", inputmode: "numeric", pattern: "[0-9]{4,8}", maxlength: 8, autocomplete: "off", class: "pin",
+  title: t("A PIN has four to eight digits."), ...more})
 
 /** `options` are pairs of value and words. */
 export function select(label, name, options, chosen, onchange = () => {}) {
@@ -20,7 +20,7 @@ export function choices(label, options, chosen, choose) {
   const buttons = options.map(([value, words, name]) => h("button", {
     type: "button", "aria-pressed": String(value === chosen), "aria-label": name,
     onclick({currentTarget}) {
-      for (const button of buttons) button.ariaPressed = button === currentTarget
+      for (const button of buttons) button.setAttribute("aria-pressed", button === currentTarget)
       choose(value)
     },
   }, words))
@@ -34,8 +34,8 @@ export function form(fields, label, submit, {isDanger = false, describe = explai
   const made = h("form", {
     async onsubmit(event) {
       event.preventDefault()
-      if (button.ariaBusy) return
-      button.ariaBusy = true
+      if (button.hasAttribute("aria-busy")) return
+      button.setAttribute("aria-busy", true)
       fill(alert)
       try {
         await submit(Object.fromEntries(new FormData(made)))
@@ -44,7 +44,7 @@ export function form(fields, label, submit, {isDanger = false, describe = explai
         fill(alert, text, way && [" ", h("a", {href: way.href}, way.label)])
         made.elements[problem.pointer?.slice(1) ?? "password"]?.select?.()
       }
-      button.ariaBusy = null
+      button.removeAttribute("aria-busy")
     },
   }, fields, alert, button)
   return made
@@ -53,9 +53,14 @@ export function form(fields, label, submit, {isDanger = false, describe = explai
 /** It is open, and gone when it is closed: by Escape, its button, or a click beside it. */
 export function dialog(kind, heading, ...content) {
   document.querySelector("dialog[open]")?.close()
-  const title = h("h2", heading)
+  const title = h("h2", heading), opener = document.activeElement
+  const onclose = () => {
+    made.remove()
+    // Chromium 87 does not give the focus back.
+    if (document.activeElement === document.body) opener?.focus({preventScroll: true})
+  }
   const made = h(`dialog.${kind}`, {
-    "aria-label": title.textContent, onclose: () => made.remove(), onmousedown: event => event.target === made && made.close(),
+    "aria-label": title.textContent, onclose, onmousedown: event => event.target === made && made.close(),
   }, h("div", title, content, iconButton("close", t("Close"), () => made.close())))
   document.body.append(made)
   made.showModal()

@@ -1,3 +1,5 @@
+import {canDownload} from "../offline/queue.js"
+import {isTelevision} from "../tv/layout.js"
 import {avatar} from "./avatars.js"
 import {fill, h, icon, said} from "./dom.js"
 import {dialog} from "./forms.js"
@@ -7,13 +9,14 @@ import {t} from "./texts.js"
 
 /** Without a profile it is the name alone. */
 export function drawHeader(profile) {
-  const link = (href, label) => h("a", {href, "aria-current": href === location.pathname + location.search && "page"}, label)
+  const link = (href, picture, label) => h("a", {href, "aria-current": href === location.pathname + location.search && "page"}, icon(picture), label)
   fill(document.querySelector("header"),
-    h("a.brand", {href: "/"}, "Marquee"),
+    h("a.brand", {href: "/", tabindex: isTelevision && -1}, "Marquee"),
     profile && [
       profile.maturity_level === "kids" && h("span.badge", t("Kids")),
-      h("nav", {"aria-label": t("Main")},
-        link("/", t("Home")), link("/browse?type=series", t("Series")), link("/browse?type=movie", t("Films")), link("/my-list", t("My List"))),
+      h("nav.tabs", {"aria-label": t("Main")},
+        link("/", "home", t("Home")), link("/browse?type=series", "television", t("Series")), link("/browse?type=movie", "film", t("Films")),
+        link("/my-list", "plus", t("My List")), canDownload && link("/downloads", "download", t("Downloads"))),
       h("a.round", {href: "/browse", "aria-label": t("Search")}, icon("search")),
       h("button.who", {"aria-label": t("Profile and account"), "aria-haspopup": "dialog", onclick: () => menu(profile)}, avatar(profile)),
     ])
@@ -23,5 +26,6 @@ function menu(profile) {
   dialog("menu", said(profile.name),
     h("a", {href: "/profiles"}, t("Switch profile")),
     h("a", {href: "/history"}, t("History")),
-    profile.maturity_level !== "kids" && [h("a", {href: "/account"}, t("Account")), h("button", {onclick: orSay(signOut)}, t("Sign out"))])
+    profile.maturity_level !== "kids" && [h("a", {href: "/account"}, t("Account")),
+      !isTelevision && h("a", {href: "/activate"}, t("Sign in a TV")), h("button", {onclick: orSay(signOut)}, t("Sign out"))])
 }

@@ -23,7 +23,8 @@ export class Problem extends Error {
 }
 
 /** Gives `{value, isStale}`: the answer's JSON, and whether a single replica was left to ask. Throws a `Problem`. */
-export async function send(origin, method, path, {body, headers, seconds = 8} = {}) {
+export async function send(origin, method, path, options = {}) {
+  const {body, headers, seconds = 8} = options
   let answer, text
   try {
     answer = await fetch(`${origin}/api/v1${path}`, {

@@ -1,5 +1,6 @@
 // Who rests on a title, with the pointer or the focus, is shown some of its moments.
 import {Thumbnails} from "../player/thumbnails.js"
+import {isTelevision} from "../tv/layout.js"
 import {askFor, path} from "./api.js"
 import {h, isCalm, pause, said} from "./dom.js"
 
@@ -7,6 +8,8 @@ const REST_MILLISECONDS = 600, FRAME_MILLISECONDS = 900, MOMENTS = 8
 let resting
 
 export function peekAt(link, video) {
+  // From a sofa it would hide which card has the focus.
+  if (isTelevision) return
   const begin = event => {
     if (event.pointerType === "touch" || event.type === "focus" && !link.matches(":focus-visible")) return
     resting?.abort()

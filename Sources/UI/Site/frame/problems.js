@@ -1,4 +1,5 @@
 // Each problem in a viewer's words, and the way on from it.
+import {usesDownloads} from "../offline/storage.js"
 import {apiNode} from "./api.js"
 import {h, icon, pause} from "./dom.js"
 import {notice} from "./notice.js"
@@ -11,15 +12,16 @@ const profiles = () => ({label: t("Choose a profile"), href: `/profiles?next=${h
 const account = () => ({label: t("Go to your account"), href: "/account"})
 const plans = () => ({label: t("Choose a plan"), href: `/membership?next=${here()}`})
 const membership = () => ({label: t("Plan and payment"), href: "/membership"})
+const downloads = () => ({label: t("Go to Downloads"), href: "/downloads"})
 const list = () => ({label: t("Go to My List"), href: "/my-list"})
 
 /** Kinds, their sentence, and where to go; without a place the way on is to try again. */
 const WORDS = [
   ["network", () => navigator.onLine ? t("We can’t reach Marquee right now. Check your connection.") : t("You’re offline. We’ll go on as soon as you’re back.")],
   ["busy rate unavailable catalog injected", () => t("A lot is going on at our end. Please try again in a moment.")],
-  ["blocked no-keyspace no-secret restoring", () => t("This part of Marquee is closed for a little while. Please try again later.")],
+  ["blocked no-keyspace no-secret restoring upgrading", () => t("This part of Marquee is closed for a little while. Please try again later.")],
   ["no-holder damaged drm-server", () => t("We can’t get to this title just now. Please try again in a moment.")],
-  ["address address-ended", () => t("This has been paused for a while, and needs a fresh start.")],
+  ["address address-ended stream-budget", () => t("This has been paused for a while, and needs a fresh start.")],
   ["token signed-out", () => t("You’ve been signed out on this device."), signIn],
   ["origin", () => t("Open Marquee in a tab of its own, and sign in there."), signIn],
   ["password", () => t("That email or password isn’t right.")],
@@ -59,7 +61,16 @@ const WORDS = [
   ["streams", () => t("Your plan’s screens are all in use.")],
   ["stream-ended", () => t("Playback was stopped from another device or tab.")],
   ["list-full marks-full", () => t("There’s no room for more. Remove a few titles first."), list],
-  ["downloads downloads-returned no-download", () => t("This can’t be downloaded right now."), home],
+  ["downloads", () => t("Your plan has no room for more downloads. Remove one first."), downloads],
+  ["downloads-returned", () => t("You’ve swapped a lot of downloads today. Please try again tomorrow."), downloads],
+  ["no-download", () => t("This download is no longer on this device."), downloads],
+  ["download-expired", () => t("This download has expired. Go online to renew it."), downloads],
+  ["not-downloadable", () => t("This title can’t be downloaded in this browser."), home],
+  ["storage-full", () => t("This device is out of space. Free some up, then resume the download."), downloads],
+  ["user-code", () => t("That code is wrong, has expired or was already used. Check your TV.")],
+  ["code-rate", () => t("Too many codes were tried. Wait a few minutes, then try again.")],
+  ["expired-token invalid-grant", () => t("This code has expired.")],
+  ["access-denied", () => t("The sign-in was declined on the other device.")],
   ["drm", () => t("This browser can’t get a licence for this title. Try another browser, or try again.")],
   ["format device", () => t("This browser can’t play this title. Try a newer one."), home],
   ["decode", () => t("The picture broke up. We can pick up where you were.")],
@@ -70,7 +81,7 @@ function ofField(pointer) {
   if (pointer === "/email") return t("Enter an email address, like name@example.com.")
   if (pointer?.endsWith("password")) return t("Choose a password of at least 8 characters that isn’t your email.")
   if (pointer === "/name") return t("Choose a shorter name.")
-  if (pointer === "/pin") return t("A PIN has four digits.")
+  if (pointer === "/pin") return t("A PIN has four to eight digits.")
   if (pointer === "/q") return t("Try a shorter search.")
 }
 
@@ -93,8 +104,9 @@ export function failure(problem, retry) {
   const shown = state(problem.kind === "network" ? "cloud" : "film", text, h(".actions",
     way ? h("a.button.primary", {href: way.href, autofocus: true}, way.label)
       : h("button.button.primary", {onclick: retry, autofocus: true}, t("Try again")),
+    problem.isPassing && usesDownloads() && h("a.button", {href: "/downloads"}, t("Go to Downloads")),
     way?.href !== "/" && location.pathname !== "/" && h("a.button", {href: "/"}, t("Back to Home"))))
-  shown.role = "alert"
+  shown.setAttribute("role", "alert")
   if (problem.kind === "network") whenBack(shown, retry)
   return shown
 }

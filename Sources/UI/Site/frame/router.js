@@ -1,24 +1,33 @@
 // Shows the page that the address names, without loading the document anew.
+import {leaveFullscreen} from "../player/fullscreen.js"
+import {isTelevision} from "../tv/layout.js"
+import {exitApp, keyName, registerMediaKeys} from "../tv/remote.js"
 import {ask} from "./api.js"
 import {fill, h, kept} from "./dom.js"
-import {steerByArrows} from "./focus.js"
+import {rememberFocus, restoreFocus} from "./focus-memory.js"
+import {firstStop, steerByArrows} from "./focus.js"
 import {drawHeader} from "./header.js"
 import {Problem} from "./net.js"
 import {failure} from "./problems.js"
-import {renew, session, watchAs} from "./session.js"
+import {continueOffline, renew, session, watchAs} from "./session.js"
 import {speak, t} from "./texts.js"
 
 /** What comes sooner would only flash. */
 const SKELETON_MILLISECONDS = 150
 const main = document.querySelector("main")
-let pages, visit
+/** Televisions and installed apps stay open for weeks. After this long, going home loads the current release. */
+const MAX_AGE_MILLISECONDS = 86_400_000
+const loadedAt = Date.now()
+const historyDepth = () => history.state?.depth ?? 0
+let pages, visit, shownDepth, isUndoingBack = false
 
 export function start(list) {
   pages = list
   speak()
   paint(kept.get("theme"))
   history.scrollRestoration = "manual"
-  addEventListener("popstate", reload)
+  addEventListener("popstate", followHistory)
+  addEventListener("keydown", followBackKey)
   addEventListener("pageshow", event => event.persisted && location.reload())
   addEventListener("click", event => {
     const link = event.target.closest("a[href^='/']")
@@ -27,32 +36,60 @@ export function start(list) {
     go(link.href)
   })
   steerByArrows()
-  reload()
+  registerMediaKeys()
+  return reload()
+}
+
+function followBackKey(event) {
+  if (keyName(event) !== "GoBack") return
+  event.preventDefault()
+  const dialog = document.querySelector("dialog[open]")
+  if (dialog) dialog.close()
+  else if (historyDepth() || session.profile && location.pathname !== "/") back("/")
+  else exitApp()
+}
+
+/** Some televisions and phones go back in the history without sending a key. That too only closes an open dialog. */
+function followHistory() {
+  const dialog = document.querySelector("dialog[open]")
+  const wasUndone = isUndoingBack && historyDepth() === shownDepth
+  isUndoingBack = dialog !== null && historyDepth() === shownDepth - 1
+  if (isUndoingBack) {
+    dialog.close()
+    history.forward()
+  } else if (!wasUndone) {
+    reload()
+  }
+}
+
+function parseURL(address) {
+  try { return new URL(address, location.origin) } catch { return null }
 }
 
 export function paint(theme) {
   kept.set("theme", theme)
-  document.documentElement.dataset.theme = theme ?? ""
+  document.documentElement.dataset.theme = isTelevision ? "dark" : theme ?? ""
 }
 
 /** An address of another site leads home. */
 export function go(address, {replace = false} = {}) {
-  const wanted = URL.parse(address, location.origin)
+  const wanted = parseURL(address)
   const url = wanted?.origin === location.origin && wanted.protocol === location.protocol ? wanted.origin + wanted.pathname + wanted.search : "/"
-  const depth = history.state?.depth ?? 0
-  history.replaceState({depth, top: scrollY}, "")
+  const depth = historyDepth()
+  history.replaceState({...history.state, depth, top: scrollY, focus: rememberFocus()}, "")
   if (replace) history.replaceState({depth}, "", url)
   else history.pushState({depth: depth + 1}, "", url)
   reload()
 }
 
 export function back(otherwise) {
-  if (history.state?.depth) history.back()
+  if (historyDepth()) history.back()
   else go(otherwise, {replace: true})
 }
 
 export async function reload() {
   visit?.abort()
+  shownDepth = historyDepth()
   const {signal} = visit = new AbortController()
   const [, first, id] = location.pathname.split("/")
   const page = pages[`/${first}${id ? "/" : ""}`]
@@ -60,11 +97,16 @@ export async function reload() {
   let content
   try {
     if (!page) throw new Problem("not-found")
-    const door = await doorBefore(page)
+    const door = await doorBefore(page).catch(problem => {
+      if (!(page.worksOffline && problem.isPassing && continueOffline())) throw problem
+    })
     if (signal.aborted) return
     if (door) return go(`${door}?next=${encodeURIComponent(location.pathname + location.search)}`, {replace: true})
     content = await page.show({id: decodeURIComponent(id ?? ""), query: new URLSearchParams(location.search), signal})
+    if (page === pages["/"] && !signal.aborted && Date.now() - loadedAt > MAX_AGE_MILLISECONDS) location.reload()
   } catch (problem) {
+    const isLaunch = page === pages["/"] && !historyDepth() && !signal.aborted
+    if (isLaunch && problem.isPassing && continueOffline()) return go("/downloads", {replace: true})
     content = [h("h1.unseen", "Marquee"), failure(problem, reload)]
   } finally {
     clearTimeout(timer)
@@ -75,12 +117,14 @@ export async function reload() {
   document.title = [...new Set([heading?.textContent.slice(0, 80), "Marquee"])].filter(Boolean).join(" · ")
   if (heading) heading.tabIndex = -1
   scrollTo(0, history.state?.top ?? 0)
-  ;(main.querySelector("[autofocus]") ?? heading)?.focus({preventScroll: true})
+  const usual = isTelevision && !page?.isScreen ? firstStop() : heading
+  ;(main.querySelector("[autofocus]") ?? usual)?.focus({preventScroll: true})
+  if (history.state?.focus) await restoreFocus(history.state.focus)
 }
 
 /** The page that somebody has to pass first, if there is one. */
 async function doorBefore(page) {
-  if (!page.needs) return
+  if (!page.needs || page.worksOffline && session.profile) return
   try {
     if (!session.token) await renew()
   } catch (problem) {
@@ -96,7 +140,7 @@ async function doorBefore(page) {
 function frame(page, content) {
   for (const dialog of document.querySelectorAll("dialog")) dialog.close()
   document.body.classList.toggle("screen", page?.isScreen === true)
-  if (!page?.isScreen && document.fullscreenElement) document.exitFullscreen()
+  if (!page?.isScreen) leaveFullscreen()
   drawHeader(page?.needs === "profile" && session.profile)
   fill(main, content)
 }

@@ -1,4 +1,5 @@
 // Who is signed in, and who is watching. The access token is in memory alone; the next comes for a cookie that no script reads.
+import {eraseAll, usesDownloads} from "../offline/storage.js"
 import {kept, pause} from "./dom.js"
 import {send} from "./net.js"
 import {speak} from "./texts.js"
@@ -33,17 +34,39 @@ async function enter(path, body) {
 }
 
 /** `way` is "sessions" or "accounts". */
-export async function signIn(way, fields) {
-  await enter(way, {...fields, device: deviceName()})
-  kept.set("profile", null)
+export const signIn = (way, fields) => begin(way, {...fields, device: deviceName()})
+
+export const signInByCode = device_code => begin("device-sessions", {device_code})
+
+async function begin(way, body) {
+  await enter(way, body)
+  await forgetViewer()
   tabs.postMessage("in")
 }
+
+/** Downloads are licensed to one session. Broken storage must not keep anybody from signing in or out. */
+async function forgetViewer() {
+  kept.set("profile", null)
+  kept.remove("last viewer")
+  await eraseAll().catch(console.error)
+}
+
+/** Without a network, continues as the profile that watched last. False if it can have no downloads. */
+export function continueOffline() {
+  const last = kept.get("last viewer")
+  if (!last?.profile || !usesDownloads()) return false
+  Object.assign(session, last)
+  return true
+}
+
+export const profileID = () => session.profile?.profile_id ?? ""
 
 /** Behind a load balancer, the next try goes to another node. */
 async function refresh(tries) {
   try {
     await enter("refresh", {})
   } catch (problem) {
+    if (problem.kind === "signed-out") await forgetViewer()
     if (![502, 503, 504].includes(problem.status) || tries === 1) throw problem
     await pause(400)
     await refresh(tries - 1)
@@ -64,7 +87,7 @@ export function renewSoon() {
 /** The page is loaded anew, so that nothing of the account stays in it. */
 export async function signOut() {
   await send(location.origin, "DELETE", "/browser/sessions")
-  kept.set("profile", null)
+  await forgetViewer()
   tabs.postMessage("out")
   location.assign("/sign-in")
 }
@@ -72,11 +95,14 @@ export async function signOut() {
 export function watchAs(profile) {
   session.profile = profile
   kept.set("profile", profile?.profile_id ?? null)
+  kept.set("last viewer", {user: session.user, profile})
   speak(profile?.language)
 }
 
-function deviceName() {
+export function deviceName() {
   const first = pairs => pairs.find(([word]) => navigator.userAgent.includes(word))?.[1]
+  const television = first([["Tizen", "Samsung TV"], ["Web0S", "LG TV"]])
+  if (television) return television
   const browser = first([["Edg/", "Edge"], ["Firefox", "Firefox"], ["Chrom", "Chrome"], ["Safari", "Safari"]]) ?? "Browser"
   const system = first([["Android", "Android"], ["iPhone", "iPhone"], ["iPad", "iPad"], ["Windows", "Windows"], ["Mac", "Mac"], ["Linux", "Linux"]])
   return system ? `${browser} (${system})` : browser

@@ -9,7 +9,7 @@ export let language = "en"
 /** The first of these that there is: the one that is named, the last one here, the browser's. */
 export function speak(wanted) {
   const tags = [wanted, kept.get("language"), ...navigator.languages, "en"].map(tag => tag?.slice(0, 2))
-  document.documentElement.lang = language = tags.find(tag => Object.hasOwn(LANGUAGES, tag))
+  document.documentElement.lang = language = tags.find(tag => Object.keys(LANGUAGES).includes(tag))
   kept.set("language", language)
 }
 

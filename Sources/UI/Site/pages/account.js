@@ -7,6 +7,7 @@ import {orSay, state} from "../frame/problems.js"
 import {paint, reload} from "../frame/router.js"
 import {session, signOut, watchAs} from "../frame/session.js"
 import {LANGUAGES, date, language, nameOf, t} from "../frame/texts.js"
+import {isTelevision} from "../tv/layout.js"
 
 export const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
 export const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
@@ -84,7 +85,7 @@ function preferences({country}) {
         await ask("PUT", "/account/country", {country: chosen})
         notice(t("Saved"))
       }))),
-    choices(t("Appearance"), [[null, t("Like this device")], ["light", t("Light")], ["dark", t("Dark")]], kept.get("theme"), paint),
+    !isTelevision && choices(t("Appearance"), [[null, t("Like this device")], ["light", t("Light")], ["dark", t("Dark")]], kept.get("theme"), paint),
     h(".actions", h("a.button", {href: "/profiles?manage"}, t("Manage profiles")), h("a.button", {href: "/history"}, t("History"))))
 }
 

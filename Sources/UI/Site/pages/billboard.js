@@ -21,8 +21,10 @@ export function billboard(title, {level, eyebrow, actions, aside, begun}) {
   const id = title.video_id, name = title.title ?? id, seasons = new Set(title.episodes?.map(one => one.season_number)).size
   const extent = seasons > 1 ? t("{0} seasons", seasons) : title.episodes?.length > 1 ? t("{0} episodes", title.episodes.length)
     : title.duration_ms && length(title.duration_ms)
+  const backdrop = artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})
+  backdrop.addEventListener("load", () => backdrop.parentElement.dataset.kind = backdrop.dataset.kind)
   return h("section.billboard",
-    h(".backdrop", artwork(id, ["backdrop", "poster"], innerWidth, {isEager: true})),
+    h(".backdrop", backdrop),
     h(".cover.art", artwork(id, ["poster"], 400, {isEager: true})),
     h(".words", eyebrow && h("p.eyebrow", eyebrow), h(level + (name.length > 28 ? ".long" : ""), said(name)),
       h("p.facts", [title.release_year, extent, title.genres?.slice(0, 3).map(genre).join(" · ")].filter(Boolean).map(fact => h("span", said(fact))),
@@ -31,7 +33,7 @@ export function billboard(title, {level, eyebrow, actions, aside, begun}) {
       begun && h("p.facts", h("span.progress", {"--done": `${begun.progress_percent}%`}),
         begun.episode && h("span.brief", begun.episode), t("{0}% watched", begun.progress_percent)),
       h(".offers",
-        h(".actions", title.is_available ? playButtons(id, begun) : h("span.button.still", h("span", t("Coming soon"))), actions),
+        h(begun ? ".actions.begun" : ".actions", title.is_available ? playButtons(id, begun) : h("span.button.still", h("span", t("Coming soon"))), actions),
         aside)))
 }
 
@@ -52,7 +54,7 @@ export function thumbButtons(title) {
     const address = path`/ratings/${title.video_id}`, isBack = title.thumb === thumb
     await (isBack ? askFor("DELETE", address) : tellFor("PUT", address, {thumb}))
     title.thumb = isBack ? undefined : thumb
-    for (const button of buttons) button.ariaPressed = button.value === title.thumb
+    for (const button of buttons) button.setAttribute("aria-pressed", button.value === title.thumb)
   }), {value: thumb, "aria-pressed": String(title.thumb === thumb)}))
   return buttons
 }

@@ -4,18 +4,21 @@ import {card, listOr} from "../frame/cards.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {failure, state} from "../frame/problems.js"
 import {genre, number, t} from "../frame/texts.js"
+import {searchKeyboard} from "../tv/keyboard.js"
+import {isTelevision} from "../tv/layout.js"
 
 const PAGE = 36, TYPING_MILLISECONDS = 80
 
 export async function browse({query, signal}) {
   const wish = Object.fromEntries(["q", "type", "genre", "decade", "person", "available"].map(name => [name, query.get(name)]))
   const results = h("div"), count = h("p.facts", {role: "status"})
+  const isSearch = String(query) === "" || query.has("q") || history.state?.isSearch === true
   let latest = 0, timer, genres
 
   async function change(changes = {}) {
     Object.assign(wish, changes)
     if (signal.aborted) return
-    history.replaceState(history.state, "", `/browse?${queryOf(wish)}`)
+    history.replaceState({...history.state, isSearch}, "", `/browse?${queryOf(wish)}`)
     const turn = ++latest, asked = {...wish}
     const found = await search(asked, {facets: true}).catch(problem => ({problem}))
     // Who types a genre's name means the genre.
@@ -31,20 +34,22 @@ export async function browse({query, signal}) {
 
   function set(changes) {
     input.value = changes.q ?? ""
-    input.focus()
+    ;(keyboard?.firstChild ?? input).focus()
     change(changes)
   }
 
   const input = h("input", {
     type: "search", value: wish.q, maxlength: 80, dir: "auto", placeholder: t("Titles, people, stories"), "aria-label": t("Search"),
-    autofocus: query.size === 0 || query.has("q"),
+    autofocus: isSearch,
     oninput() {
       clearTimeout(timer)
       timer = setTimeout(() => change({q: input.value.trimStart()}), TYPING_MILLISECONDS)
     },
   })
+  const keyboard = isTelevision && isSearch ? searchKeyboard(input) : null
   await change()
-  return h(".page", h("h1.unseen", t("Search")), h(".search", icon("search"), input, count), results)
+  return h(keyboard ? ".page.with-keyboard" : ".page", h("h1.unseen", t("Search")), keyboard,
+    (keyboard || !isTelevision) && h(".search", icon("search"), input, count), results)
 }
 
 function search({decade, ...wish}, more) {

@@ -6,9 +6,11 @@ import {notice} from "../frame/notice.js"
 import {go, reload} from "../frame/router.js"
 import {signIn as enter, watchAs} from "../frame/session.js"
 import {LANGUAGES, language, speak, t} from "../frame/texts.js"
+import {isTelevision} from "../tv/layout.js"
+import {codeScreen} from "./device-code.js"
 
 const emailField = more => field(t("Email"), "email", {type: "email", autocomplete: "username", ...more})
-const keeping = (address, query) => `${address}?${queryOf({next: query.get("next")})}`
+const keeping = (address, query, by) => `${address}?${queryOf({next: query.get("next"), by})}`
 
 function door(heading, ...content) {
   const languages = select(t("Language"), "language", Object.entries(LANGUAGES), language, chosen => {
@@ -20,19 +22,25 @@ function door(heading, ...content) {
     h(".panel", h("h1", heading), content, languages))
 }
 
-/** An account with one open profile needs no choosing. */
 async function comeIn(way, fields, query) {
   await enter(way, fields)
+  await goOn(query, way === "accounts")
+}
+
+/** An account with one open profile needs no choosing. */
+async function goOn(query, isNew) {
   const {profiles} = await ask("GET", "/profiles")
   watchAs(profiles.length === 1 && !profiles[0].is_locked ? profiles[0] : null)
-  const next = query.get("next") ?? "/", {has_billing, plan} = way === "accounts" ? await ask("GET", "/account") : {}
+  const next = query.get("next") ?? "/", {has_billing, plan} = isNew ? await ask("GET", "/account") : {}
   go(has_billing && !plan ? `/membership?${queryOf({next})}` : next, {replace: true})
 }
 
-export function signIn({query}) {
+export function signIn({query, signal}) {
+  const by = query.get("by") ?? (isTelevision ? "code" : "password")
+  if (by === "code") return codeScreen(keeping("/sign-in", query, "password"), signal, () => goOn(query, false))
   return door(t("Sign in"),
     form([emailField({autofocus: true}), passwordField(t("Password"))], t("Sign in"), fields => comeIn("sessions", fields, query)),
-    h("p", h("a", {href: "/forgotten"}, t("Forgot your password?"))),
+    h("p.ways", h("a", {href: "/forgotten"}, t("Forgot your password?")), h("a", {href: keeping("/sign-in", query, "code")}, t("Use a code"))),
     h("p", t("New to Marquee?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))))
 }
 

@@ -7,6 +7,8 @@ import {orSay} from "../frame/problems.js"
 import {go, reload} from "../frame/router.js"
 import {session, signOut, takeLock, watchAs} from "../frame/session.js"
 import {LANGUAGES, language, t} from "../frame/texts.js"
+import {numberPad} from "../tv/keyboard.js"
+import {isTelevision} from "../tv/layout.js"
 
 const MAX_PROFILES = 5
 
@@ -31,9 +33,10 @@ async function choose(profile, all, next) {
     go(next)
   }
   if (profile.is_locked) {
-    const pin = pinField({autofocus: true, oninput: ({target}) => target.validity.valid && target.form.requestSubmit()})
-    const fields = [pin, h("p.hint", h("a", {href: "/profiles?manage"}, t("Forgot it? Set another with the account’s password.")))]
+    const pin = pinField({autofocus: true})
+    const fields = [pin, isTelevision && numberPad(pin.control), h("p.hint", h("a", {href: "/profiles?manage"}, t("Forgot it? Set another with the account’s password.")))]
     return formDialog(t("Enter the PIN for {0}", profile.name), fields, t("Unlock"), async values => {
+      pin.control.value = ""
       takeLock(await ask("POST", `/profiles/${profile.profile_id}/unlock`, values))
       open()
     })
@@ -76,7 +79,7 @@ function edit(known, all) {
 function lock(profile) {
   const fields = [
     pinField({autofocus: true, required: !profile.is_locked}),
-    h("p.hint", t("A PIN has four digits."), " ", profile.is_locked && t("Leave it empty to remove the PIN.")),
+    h("p.hint", t("A PIN has four to eight digits."), " ", profile.is_locked && t("Leave it empty to remove the PIN.")),
     passwordField(t("Account password")),
   ]
   formDialog(t("PIN for {0}", profile.name), fields, t("Save PIN"), async ({pin, password}) => {

@@ -5,29 +5,38 @@ import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {genre, language, length, t} from "../frame/texts.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
+import {downloadButton} from "./download-button.js"
 
-export async function title({id}) {
+export async function title({id, signal}) {
   const [found, similar, begun] = await Promise.all([
     askFor("GET", path`/titles/${id}`, {language}), askFor("GET", path`/titles/${id}/similar`).catch(() => ({videos: []})), begunTitles(),
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
+  const download = found.is_available && !found.episodes?.length && downloadButton({video_id: id, name: found.title ?? id}, signal)
   return [
-    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: why}),
-    h(".rows", found.episodes?.length > 0 && episodes(found), about(found),
+    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [download, why]}),
+    h(".rows", found.episodes?.length > 0 && episodes(found, signal), about(found),
       similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
 }
 
-function episodes(series) {
-  const seasons = Map.groupBy(series.episodes, one => one.season_number), [first] = seasons.keys()
+function episodes(series, signal) {
+  const seasons = [...new Set(series.episodes.map(one => one.season_number))]
+  const first = seasons.find(season => season === history.state?.season) ?? seasons[0]
   const item = one => h("li", h(one.is_available ? "a.episode" : ".episode", {href: one.is_available && watchPath(series.video_id, one.episode_id)},
     h("span.count", one.episode_number),
     h("span.art", artwork(series.video_id, ["thumbnail", "poster"], 320), one.is_available && h("span.disc", icon("play"))),
     h("span.text", h("span.name", said(one.title)), one.synopsis && h("span.synopsis", {dir: "auto"}, one.synopsis)),
-    h("span.facts", one.is_available ? one.duration_ms && length(one.duration_ms) : t("Coming soon"))))
-  const list = h("ol.episodes"), show = season => fill(list, seasons.get(season).map(item))
+    h("span.facts", one.is_available ? one.duration_ms && length(one.duration_ms) : t("Coming soon"))),
+  one.is_available && downloadButton({video_id: series.video_id, episode_id: one.episode_id, name: series.title}, signal, one.title ?? ""))
+  const list = h("ol.episodes"), show = season => fill(list, series.episodes.filter(one => one.season_number === season).map(item))
+  // Back from an episode returns to its season.
+  const choose = season => {
+    history.replaceState({...history.state, season}, "")
+    show(season)
+  }
   return h("section.part", h("h2", t("Episodes")),
-    seasons.size > 1 && choices(t("Season"), [...seasons.keys()].map(season => [season, t("Season {0}", season)]), first, show), show(first))
+    seasons.length > 1 && choices(t("Season"), seasons.map(season => [season, t("Season {0}", season)]), first, choose), show(first))
 }
 
 function about({cast = [], genres = [], synopsis = ""}) {

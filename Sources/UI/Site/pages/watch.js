@@ -5,19 +5,25 @@ import {fill, h, iconButton, said} from "../frame/dom.js"
 import {explain, failure, state} from "../frame/problems.js"
 import {back, go} from "../frame/router.js"
 import {language, t} from "../frame/texts.js"
+import {StoredPlayback, finishedDownload} from "../offline/stored-playback.js"
+import {castButton} from "../player/casting.js"
 import {actions, controls, listenToKeys} from "../player/controls.js"
 import {Engine} from "../player/engine.js"
 import {statistics, usualSound, usualSubtitles} from "../player/menus.js"
+import {NativeEngine, needsNativeHLS} from "../player/native-engine.js"
 import {Playback} from "../player/playback.js"
 import {prompts} from "../player/prompts.js"
 import {Subtitles} from "../player/subtitles.js"
 import {Thumbnails} from "../player/thumbnails.js"
+import {keyName} from "../tv/remote.js"
 import {stream} from "./account.js"
 
 const IDLE_MILLISECONDS = 3000
+/** A viewer who moves between the controls by keys gets longer. */
+const FOCUSED_IDLE_MILLISECONDS = 6000
 
 export function watch({id, query, signal}) {
-  const screen = new Screen(id, query.get("episode") ?? undefined, signal)
+  const screen = new Screen(id, query.get("episode") ?? undefined, query.has("download"), signal)
   // Only once: who loads the page again goes on where he is.
   if (query.has("anew")) history.replaceState(history.state, "", location.pathname)
   screen.play(query.has("anew") ? 0 : undefined)
@@ -28,47 +34,66 @@ class Screen {
   heading = h("h1", "Marquee")
   #stage = h(".stage")
   #cover = h(".over")
+  #castVideo
   #idle
   #sitting
 
-  constructor(id, episode, signal) {
-    Object.assign(this, {id, episode, signal})
+  constructor(id, episode, isDownload, signal) {
+    Object.assign(this, {id, episode, isDownload, signal})
     this.element = h(".player.waits", this.#stage, h(".spinner", {role: "progressbar", "aria-label": t("Loading")}), this.#cover,
       h(".top", iconButton("back", t("Back"), this.leave), this.heading))
     for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, this.#wake, {signal})
-    addEventListener("keydown", ({key}) => key === "Escape" && !document.querySelector("dialog[open]") && this.leave(), {signal})
-    this.name = askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, () => "Marquee")
+    addEventListener("keydown", event => ["Escape", "MediaStop"].includes(keyName(event)) && !document.querySelector("dialog[open]") && this.leave(), {signal})
+    const stored = () => finishedDownload(episode ?? id).then(download => download.name)
+    const asked = () => askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, stored)
+    this.name = (isDownload ? stored() : asked()).catch(() => "Marquee")
     this.name.then(name => {
       fill(this.heading, said(name))
       if (!signal.aborted) document.title = `${name.slice(0, 80)} · Marquee`
     })
   }
 
-  leave = () => back(path`/title/${this.id}`)
+  leave = () => back(this.isDownload ? "/downloads" : path`/title/${this.id}`)
 
   #wake = () => {
     this.element.classList.remove("idle")
     clearTimeout(this.#idle)
+    const isOnControl = () => document.activeElement.matches(".bar *, .top button")
+    const wait = isOnControl() ? FOCUSED_IDLE_MILLISECONDS : IDLE_MILLISECONDS
     this.#idle = setTimeout(() => {
-      if (document.querySelector("dialog[open], .bar :focus-visible, .top button:focus-visible")) return this.#wake()
+      if (this.signal.aborted) return
+      if (document.querySelector("dialog[open]")) return this.#wake()
       this.element.classList.add("idle")
       // The arrows are to seek again.
-      if (document.activeElement.closest(".bar")) this.heading.focus()
-    }, this.signal.aborted ? 1e9 : IDLE_MILLISECONDS)
+      if (isOnControl() && !this.element.classList.contains("paused")) this.heading.focus()
+    }, wait)
   }
 
   cover = content => {
-    this.#stage.inert = Boolean(content)
+    this.element.classList.toggle("covered", Boolean(content))
     this.element.classList.toggle("waits", !content)
     this.element.classList.toggle("paused", Boolean(content))
     fill(this.#cover, content).querySelector("[autofocus], button")?.focus()
   }
 
-  /** From that second; else from where the profile has left it. */
-  async play(seconds) {
+  /** A title that cannot be streamed for want of a network plays from its download, if it has one. */
+  async #begin(isRemote) {
+    const key = this.episode ?? this.id
+    try {
+      if (!this.isDownload) return await Playback.begin(this.id, this.episode, isRemote)
+    } catch (problem) {
+      if (isRemote || !problem.isPassing || !await finishedDownload(key)) throw problem
+      this.isDownload = true
+    }
+    return StoredPlayback.begin(key)
+  }
+
+  /** From that second; else from where the profile has left it. `castVideo` is an element to keep, for a receiver. */
+  async play(seconds, castVideo) {
+    this.#castVideo = castVideo
     this.#sitting?.abort()
     const sitting = this.#sitting = new AbortController(), signal = AbortSignal.any([this.signal, sitting.signal]), began = performance.now()
-    const video = h("video", {playsinline: true})
+    const video = castVideo ?? h("video", {playsinline: true})
     let playback
     const fail = problem => {
       if (signal.aborted) return
@@ -82,13 +107,16 @@ class Screen {
     this.cover(null)
     addEventListener("pagehide", () => sitting.abort(), {signal})
     try {
-      playback = await Playback.begin(this.id, this.episode)
+      playback = await this.#begin(Boolean(castVideo))
+      const {manifest} = playback, isNative = castVideo || !this.isDownload && await needsNativeHLS(manifest)
       if (signal.aborted) return playback.end()
-      const {manifest} = playback, engine = new Engine(video, playback.link, signal, fail)
+      const engine = new (isNative ? NativeEngine : Engine)(video, playback.link, signal, fail)
       this.episode = manifest.episode?.episode_id
       playback.follow(engine, began)
       signal.addEventListener("abort", () => {
         playback.end()
+        // Emptying the element would disconnect its receiver.
+        if (!castVideo && video === this.#castVideo) return fill(video)
         video.removeAttribute("src")
         video.load()
       })
@@ -104,16 +132,19 @@ class Screen {
 
   async #furnish(engine, playback) {
     const {video, link, signal} = engine, {episode, next_episode, trick_play: {webvtt}} = playback.manifest
-    const next = next_episode && (() => go(watchPath(this.id, next_episode.episode_id), {replace: true}))
-    const thumbnails = link.text(webvtt, signal).then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
+    const next = next_episode && (() => go(watchPath(this.id, next_episode.episode_id, this.isDownload), {replace: true}))
+    const thumbnails = webvtt && link.text(webvtt, signal).then(text => new Thumbnails(text, webvtt, url => link.address(url))).catch(() => null)
     const subtitles = new Subtitles(engine), stats = statistics(engine), act = actions(engine)
     subtitles.show(usualSubtitles(engine.tracks.subtitles)).catch(() => {})
     const marks = {waiting: ["waits", true], canplay: ["waits", false], pause: ["paused", true], play: ["paused", false]}
     for (const [type, mark] of Object.entries(marks)) video.addEventListener(type, () => this.element.classList.toggle(...mark), {signal})
     this.element.classList.toggle("paused", video.paused)
-    video.addEventListener("click", event => event.pointerType === "touch" || act.toggle())
-    video.addEventListener("dblclick", act.fill)
-    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next}),
+    video.addEventListener("pointerup", event => event.pointerType === "touch" || event.button || act.toggle(), {signal})
+    video.addEventListener("dblclick", act.fill, {signal})
+    video.addEventListener("play", this.#wake, {signal})
+    const prepare = () => this.#castVideo ?? this.play(video.played.length ? video.currentTime : undefined, video)
+    const cast = !this.isDownload && castButton(engine, Boolean(playback.manifest.drm), prepare)
+    this.#stage.append(subtitles.element, stats, controls(engine, {subtitles, stats, thumbnails, next, cast}),
       prompts(engine, playback, {next, cover: this.cover, leave: this.leave, again: () => this.play(0)}))
     this.#wake()
     const name = await this.name, part = episode && `${episode.episode} · ${episode.title}`

@@ -24,17 +24,21 @@ export class Engine {
   /** `soundOf` picks among the tracks. Returns when the first segments are asked for. */
   async load(manifest, seconds, soundOf) {
     const {video, link, signal} = this, url = manifest.manifests.dash
-    const tracks = this.tracks = await readTracks(await link.text(url, signal), url)
+    const tracks = this.tracks = link.storedTracks ?? await readTracks(await link.text(url, signal), url, manifest.drm)
     this.sound = soundOf(tracks.sounds)
     const source = new Source(), opened = new Promise(resolve => source.addEventListener("sourceopen", resolve, {once: true}))
-    video.disableRemotePlayback = true
+    video.setAttribute("disableremoteplayback", "")
     video.src = URL.createObjectURL(source)
     await Promise.all([
       opened.then(() => URL.revokeObjectURL(video.src)), manifest.drm && unlock(video, manifest.drm, tracks, link, signal, this.fail),
       ...[...tracks.rungs, this.sound].map(track => track && readIndex(track, link, signal)),
     ])
     source.duration = this.seconds = tracks.rungs[0].seconds
-    video.currentTime = seconds < this.seconds - 1 ? seconds : 0
+    const start = video.currentTime = seconds < this.seconds - 1 ? seconds : 0
+    // An older browser may ignore a position that was set before the metadata.
+    video.addEventListener("loadedmetadata", () => {
+      if (start > 0 && video.currentTime === 0) video.currentTime = start
+    }, {signal, once: true})
     this.#feed(source)
     video.addEventListener("seeking", () => this.feeds.forEach(feed => feed.restart()), {signal})
     video.addEventListener("error", () => this.fail(new Problem("decode")), {signal})
@@ -87,6 +91,8 @@ export class Engine {
   #picture = async (number, feed, signal) => {
     const rung = this.#last = this.fixed ?? this.#rung(number, feed)
     const track = this.tracks.rungs[rung], {range, bytes: size} = track.segments[number], hopeless = new AbortController()
+    // Reading a download says nothing about the network.
+    if (this.link.storedTracks) return {track, bytes: await this.link.bytes(track.url, {range})}
     let began, got = 0
     const seconds = () => (performance.now() - began) / 1000
     const timer = setInterval(() => {

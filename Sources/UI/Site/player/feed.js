@@ -42,6 +42,8 @@ export class Feed {
   /** Until the signal ends it. `filled` is called while it has all that is left. */
   async run(signal, filled) {
     while (!signal.aborted) {
+      // Frees the listeners of the last turn where AbortSignal.any is a polyfill.
+      this.#turn.abort()
       this.#turn = new AbortController()
       const turn = AbortSignal.any([signal, this.#turn.signal])
       try {

@@ -55,8 +55,8 @@ export class Link {
     if (nodes.includes(this.origins[0]) && performance.now() - this.#failedAt.get(cdn) > EDGE_REST_MILLISECONDS) {
       this.origins = [...new Set([cdn, ...this.origins])]
     }
-    // Only nodes give out licences.
-    const usable = () => this.origins.filter(origin => !options.body || nodes.includes(origin))
+    // Only nodes give out licences and certificates.
+    const usable = () => this.origins.filter(origin => !(options.body || options.needsNode) || nodes.includes(origin))
     const spare = usable().filter(origin => !nodes.includes(origin)).length
     for (let tries = 0; ; tries++) {
       const [origin] = usable(), isEdge = !nodes.includes(origin), late = Math.max(0, tries - spare)

@@ -8,7 +8,8 @@ import {estimate} from "./abr.js"
 
 const SPEEDS = [0.5, 0.75, 1, 1.25, 1.5, 2]
 
-function trackName({language, label, role, channels}) {
+function trackName({name, language, label, role, channels}) {
+  if (name) return name
   const kind = {commentary: t("commentary"), description: t("audio description"), caption: t("for the hard of hearing")}[role]
   const notes = [label, !label && kind, channels > 2 && "5.1"].filter(Boolean).join(", ")
   return (language === "und" ? t("Original") : nameOf("language", language)) + (notes && ` (${notes})`)
@@ -49,7 +50,7 @@ export function settingsMenu(engine, stats) {
   const rungs = tracks.rungs.map((rung, place) => [place, `${lines(rung)}p${rate(rung)}`]).reverse()
   dialog("menus", t("Settings"), h(".columns",
     choices(t("Speed"), SPEEDS.map(speed => [speed, speed === 1 ? t("Normal") : `${number(speed)}×`]), video.playbackRate, speed => video.playbackRate = speed),
-    choices(t("Quality"), [[null, t("Automatic")], ...rungs], engine.fixed, rung => engine.fix(rung)),
+    !engine.isNative && !engine.link.storedTracks && choices(t("Quality"), [[null, t("Automatic")], ...rungs], engine.fixed, rung => engine.fix(rung)),
     choices(t("Stats for nerds"), [[false, t("Hide")], [true, t("Show")]], !stats.hidden, isShown => stats.hidden = !isShown)))
 }
 
@@ -59,10 +60,10 @@ export function statistics(engine) {
     if (made.hidden) return
     const {shown, samples} = engine, frames = video.getVideoPlaybackQuality(), kbps = value => value ? `${number(Math.round(value))} kbit/s` : "–"
     fill(made, [
-      [t("Picture"), `${video.videoWidth}×${video.videoHeight}`], [t("Codec"), shown?.type.split('"')[1] ?? "–"],
+      [t("Picture"), `${video.videoWidth}×${video.videoHeight}`], [t("Codec"), shown?.type?.split('"')[1] ?? "–"],
       [t("Bitrate"), kbps(shown?.kbps)], [t("Connection"), kbps(samples.length && estimate(samples))],
       [t("Buffer"), `${number(Math.round(engine.secondsAhead))} s`], [t("Dropped frames"), `${frames.droppedVideoFrames} / ${frames.totalVideoFrames}`],
-      [t("Media from"), new URL(link.origins[0]).host], [t("API at"), new URL(apiNode()).host],
+      [t("Media from"), link.storedTracks ? t("This device") : new URL(link.origins[0]).host], [t("API at"), new URL(apiNode()).host],
     ].map(([name, value]) => [h("dt", name), h("dd", value)]))
   })
   return made

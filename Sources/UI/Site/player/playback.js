@@ -7,6 +7,18 @@ import {Link} from "./link.js"
 
 const HEARTBEAT_SECONDS = 20, BEATS_PER_EVENTS = 3, MAX_EVENTS = 100
 
+/** Seconds from which on it counts as watched. */
+export function creditsAt({markers}, seconds) {
+  const marker = markers?.find(one => one.kind === "credits" && one.from_ms < seconds * 1000)
+  return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
+}
+
+/** How far the node's clock is ahead, in milliseconds. A fresh manifest's ID is a UUID of version 1, which tells the time. */
+export function clockSkew({playback_session_id}) {
+  const [low, middle, high] = playback_session_id.split("-")
+  return Number(BigInt(`0x${high.slice(1)}${middle}${low}`) / 10_000n) - 12_219_292_800_000 - Date.now()
+}
+
 export class Playback {
   #events = []
   #sequence = 0
@@ -20,41 +32,37 @@ export class Playback {
   static #latest
 
   /** One after the other: a device has one stream, and a request that came late would take the newer one's. */
-  static begin(video_id, episode_id) {
-    const begin = () => Playback.#begin(video_id, episode_id)
+  static begin(video_id, episode_id, isRemote) {
+    const begin = () => Playback.#begin({video_id, episode_id, keep_alive: isRemote ? "media" : undefined})
     return Playback.#latest = Promise.resolve(Playback.#latest).then(begin, begin)
   }
 
-  static async #begin(video_id, episode_id) {
-    const manifest = drm_capabilities => tellFor("POST", "/playback/manifest", {video_id, episode_id, device: {type: "web", drm_capabilities}})
-    return new Playback(await manifest(["clearkey"]).catch(async problem => {
-      if (problem.kind !== "drm") throw problem
-      return manifest(await keySystems())
-    }))
+  static async #begin(wish, systems) {
+    try {
+      return new Playback(await tellFor("POST", "/playback/manifest", {...wish, device: {type: "web", drm_capabilities: systems ?? ["clearkey"]}}))
+    } catch (problem) {
+      if (problem.kind === "drm" && !systems) return Playback.#begin(wish, await keySystems())
+      // Until an upgrade is complete, only heartbeats keep a stream alive.
+      const isTooNew = problem.status === 400 || problem.kind === "feature-level"
+      if (wish.keep_alive && isTooNew) return Playback.#begin({...wish, keep_alive: undefined}, systems)
+      throw problem
+    }
   }
 
   constructor(manifest) {
     this.manifest = manifest
     this.stream = `/streams/${manifest.playback_session_id}`
     this.link = new Link(manifest, () => this.#renew())
-    // The id is a UUID of version 1, which tells the time.
-    const [low, middle, high] = manifest.playback_session_id.split("-")
-    this.#skew = Number(BigInt(`0x${high.slice(1)}${middle}${low}`) / 10_000n) - 12_219_292_800_000 - Date.now()
+    this.#skew = clockSkew(manifest)
   }
 
   get #now() { return Date.now() + this.#skew }
-
-  /** Seconds from which on it counts as watched. */
-  creditsAt(seconds) {
-    const marker = this.manifest.markers?.find(one => one.kind === "credits")
-    return marker ? marker.from_ms / 1000 : seconds - Math.min(15, seconds * 0.02)
-  }
 
   /** `more` is the position and events, if there are any. */
   async #renew(more) {
     const answer = await tellFor("PUT", "/playback/heartbeat", {...this.#names, lease: this.#lease, ...more})
     this.#lease = answer.lease
-    this.link.pass = answer.media_pass
+    if (!this.manifest.stream_limits) this.link.pass = answer.media_pass
     if (answer.is_plan_larger) throw new Problem("plan-changed", {status: 409})
     return answer
   }
@@ -121,7 +129,7 @@ export class Playback {
     if (this.#place?.seconds !== video.currentTime) this.#place = {seconds: video.currentTime, since: this.#now}
     return {
       episode_id: this.manifest.episode?.episode_id, position_ms: Math.floor(Math.min(video.currentTime, seconds) * 1000),
-      completed: video.currentTime >= this.creditsAt(seconds), reported_at_ms: this.#place.since,
+      completed: video.currentTime >= creditsAt(this.manifest, seconds), reported_at_ms: this.#place.since,
     }
   }
 

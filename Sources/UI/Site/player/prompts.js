@@ -2,6 +2,7 @@
 import {path} from "../frame/api.js"
 import {fill, h, icon, said} from "../frame/dom.js"
 import {t} from "../frame/texts.js"
+import {creditsAt} from "./playback.js"
 
 const COUNTDOWN_SECONDS = 10, MAX_UNATTENDED = 2
 /** Episodes that have begun by themselves since anybody last did anything. */
@@ -12,7 +13,7 @@ for (const type of ["keydown", "pointerdown"]) addEventListener(type, () => unat
 /** `next` goes to the next episode, where there is one; `cover` lays something over the whole picture. */
 export function prompts(engine, playback, {next, cover, leave, again}) {
   const {video, seconds} = engine, {markers = [], next_episode} = playback.manifest
-  const place = h(".prompt"), count = h("span.count"), creditsAt = playback.creditsAt(seconds)
+  const place = h(".prompt"), count = h("span.count"), creditsFrom = creditsAt(playback.manifest, seconds)
   let shown, countsFrom, wantsCredits = false, isOver = false
 
   const skips = markers.filter(one => one.kind !== "credits").map(marker => ({marker, element: h("button.button", {
@@ -26,7 +27,8 @@ export function prompts(engine, playback, {next, cover, leave, again}) {
     }}, t("Watch credits"))))
 
   const ending = () => h(".state", h("h2", t("The End")), h(".actions",
-    h("a.button.primary", {href: path`/title/${playback.manifest.video_id}`, autofocus: true}, t("Rate it, or find more like it")),
+    playback.download ? h("a.button.primary", {href: "/downloads", autofocus: true}, t("Go to Downloads"))
+      : h("a.button.primary", {href: path`/title/${playback.manifest.video_id}`, autofocus: true}, t("Rate it, or find more like it")),
     h("button.button", {onclick: again}, t("Watch again"))))
 
   function goOn() {
@@ -40,12 +42,13 @@ export function prompts(engine, playback, {next, cover, leave, again}) {
 
   /** The countdown goes by the film's clock, so a pause stops it. */
   function mind() {
-    const now = video.currentTime, isNext = next && now >= creditsAt && !wantsCredits
+    const now = video.currentTime, isNext = next && now >= creditsFrom && !wantsCredits
     const wanted = isNext ? upNext : skips.find(({marker}) => marker.from_ms <= now * 1000 && now * 1000 < marker.to_ms - 1000)?.element
     if (wanted !== shown) {
       const hadFocus = place.contains(document.activeElement) || !document.activeElement.matches("a, button, input")
       fill(place, shown = wanted)
       countsFrom = now
+      // compat focus.focusVisible: ignored where unknown
       if (hadFocus) (place.querySelector("button") ?? document.querySelector("h1"))?.focus({focusVisible: false})
     }
     if (!isNext) return

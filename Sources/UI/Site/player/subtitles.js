@@ -1,5 +1,6 @@
 // Subtitles: the browser reads the cues, and we draw them, so that they stand clear of the controls and look as the viewer likes.
 import {fill, h, kept} from "../frame/dom.js"
+import {isCasting, onCastingChange} from "./casting.js"
 
 export class Subtitles {
   element = h(".cues")
@@ -11,7 +12,11 @@ export class Subtitles {
     this.engine = engine
     this.restyle()
     // There the browser has to draw them.
-    for (const type of ["enterpictureinpicture", "leavepictureinpicture"]) engine.video.addEventListener(type, () => this.#setMode())
+    const {video, signal} = engine, setMode = () => this.#setMode()
+    for (const type of ["enterpictureinpicture", "leavepictureinpicture", "webkitbeginfullscreen", "webkitendfullscreen", "loadeddata"]) {
+      video.addEventListener(type, setMode, {signal})
+    }
+    if (engine.isNative) onCastingChange(video, signal, setMode)
   }
 
   get style() { return {size: "medium", look: "shadow", ...kept.get("subtitle style")} }
@@ -29,7 +34,7 @@ export class Subtitles {
     this.#reader?.remove()
     fill(this.element)
     const shown = track ?? tracks.subtitles.find(one => one.role === "forced-subtitle" && one.language === sound?.language)
-    if (!shown) return
+    if (!shown) return this.#setMode()
     const bytes = await link.bytes(shown.url, {signal})
     if (track !== this.chosen) return
     const src = URL.createObjectURL(new Blob([bytes], {type: "text/vtt"}))
@@ -41,7 +46,14 @@ export class Subtitles {
   }
 
   #setMode() {
-    if (this.#reader) this.#reader.track.mode = document.pictureInPictureElement ? "showing" : "hidden"
+    const {video, isNative} = this.engine, own = this.#reader?.track
+    // compat document.pictureInPictureElement, webkitDisplayingFullscreen: used only where the browser offers it
+    if (own) own.mode = document.pictureInPictureElement || video.webkitDisplayingFullscreen ? "showing" : "hidden"
+    if (!isNative) return
+    // A receiver can show only the playlist's own subtitles. On this device they would double ours.
+    const listed = [...video.textTracks].filter(track => track !== own)
+    const sent = isCasting(video) && listed.find(track => track.language === this.chosen?.language && track.kind !== "forced")
+    for (const track of listed) track.mode = track === sent ? "showing" : "disabled"
   }
 
   #draw() {

@@ -24,8 +24,9 @@ export class Thumbnails {
     }
     const {src, naturalWidth, naturalHeight} = await this.#sheets.get(cue.sheet), [x, y, width, height] = cue.box
     if (cue !== this.latest) return
+    element.style.setProperty("--shape", width / height)
     Object.assign(element.style, {
-      backgroundImage: `url("${src}")`, aspectRatio: `${width} / ${height}`, backgroundSize: `${100 * naturalWidth / width}% auto`,
+      backgroundImage: `url("${src}")`, backgroundSize: `${100 * naturalWidth / width}% auto`,
       backgroundPosition: `${100 * x / (naturalWidth - width || 1)}% ${100 * y / (naturalHeight - height || 1)}%`,
     })
   }

@@ -1,24 +1,43 @@
 // A title's tracks, from its MPD (on-demand profile, as Marquee writes it) and each file's index (sidx).
 import {Problem} from "../frame/net.js"
+import {SYSTEMS, decryptable} from "./keys.js"
 
 /** It is read as XML, and nothing of it comes into the page. */
+// compat trustedTypes, createPolicy: without Trusted Types, plain text is accepted
 const xml = globalThis.trustedTypes?.createPolicy("manifest", {createHTML: text => text}) ?? {createHTML: text => text}
+// compat ManagedMediaSource: the iPhone's only form
 export const Source = globalThis.MediaSource ?? globalThis.ManagedMediaSource
 
-/** `{rungs, sounds, subtitles, protection}` of what this browser plays; rungs are of one ladder, the lowest first. */
-export async function readTracks(text, url) {
-  const sets = [...new DOMParser().parseFromString(xml.createHTML(text), "application/xml").querySelectorAll("AdaptationSet")]
+function parse(text, url) {
+  const root = new DOMParser().parseFromString(xml.createHTML(text), "application/xml").documentElement
+  const sets = [...root.querySelectorAll("AdaptationSet")]
   const of = kind => sets.filter(set => set.getAttribute("contentType") === kind)
     .map(set => [...set.querySelectorAll("Representation")].map(one => track(set, one, url)))
+  return {root, sets, of}
+}
+
+/** `{seconds, subtitles}`: all that native HLS needs of the MPD. */
+export function readOutline(text, url) {
+  const {root, of} = parse(text, url)
+  return {seconds: parseFloat(root.getAttribute("mediaPresentationDuration").slice("PT".length)), subtitles: of("text").flat()}
+}
+
+/** `{rungs, sounds, subtitles, protection}` of what this browser plays and decrypts; rungs are of one ladder, the lowest first. */
+export async function readTracks(text, url, drm) {
+  const {sets, of} = parse(text, url)
   const plays = one => Source?.isTypeSupported(one.type)
   const ladders = of("video").map(ladder => ladder.filter(plays).reverse())
+    // compat dynamic-range: where unknown, it does not match and SDR plays
     .filter(ladder => ladder.length && (!ladder[0].isHDR || matchMedia("(dynamic-range: high)").matches))
-  if (!ladders.length) throw new Problem("format")
+  if (!ladders.length) throw new Problem(drm && !Source ? "drm" : "format")
   const protections = [...sets[0].querySelectorAll("ContentProtection")]
+  const [usable, audible] = await Promise.all([
+    decryptable(drm, "video", ladders, ladder => ladder.at(-1).type), decryptable(drm, "audio", of("audio").flat().filter(plays), one => one.type),
+  ])
   // A programme's E-AC-3 follows its 5.1 in AAC. The menu has one entry for both.
-  const sounds = of("audio").flat().filter(plays).filter((one, at, all) => one.channels <= 2 || !all[at + 1]?.type.includes("ec-3"))
+  const sounds = audible.filter((one, at, all) => one.channels <= 2 || !all[at + 1]?.type.includes("ec-3"))
   return {
-    rungs: await thriftiest(ladders), sounds, subtitles: of("text").flat(),
+    rungs: await thriftiest(usable, drm), sounds, subtitles: of("text").flat(),
     protection: {
       keyID: protections[0]?.getAttribute("cenc:default_KID"),
       boxes: protections.map(one => atob(one.textContent)).join(""),
@@ -39,11 +58,12 @@ function track(set, one, url) {
 }
 
 /** Newer codecs stand later, and need fewer bits; they are taken where the device has hardware for them. */
-async function thriftiest(ladders) {
+async function thriftiest(ladders, drm) {
+  const keySystemConfiguration = drm ? {keySystem: SYSTEMS[drm.type]} : undefined
   for (const ladder of ladders.slice(1).reverse()) {
     const {type, width, height, peak} = ladder.at(-1)
     const video = {contentType: type, width, height, bitrate: peak, framerate: 30}
-    const known = await navigator.mediaCapabilities?.decodingInfo({type: "media-source", video}).catch(() => null)
+    const known = await navigator.mediaCapabilities?.decodingInfo({type: "media-source", video, keySystemConfiguration}).catch(() => null)
     if (known?.powerEfficient) return ladder
   }
   return ladders[0]

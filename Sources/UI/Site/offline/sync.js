@@ -1,0 +1,67 @@
+// @ts-check
+// Catches up while the app is open and has a network: positions, interrupted downloads, licences and the cached app.
+import {ask} from "../frame/api.js"
+import {profileID, renew as renewSession, session} from "../frame/session.js"
+import {cacheApp} from "./app-cache.js"
+import {checkExpiry, release, renew} from "./licences.js"
+import {flush} from "./outbox.js"
+import {ownDownloads, resumeInterrupted} from "./queue.js"
+import {announce, erase, readAll, usesDownloads} from "./storage.js"
+
+const RETRY_MILLISECONDS = 15_000
+const REVIEW_MILLISECONDS = 3_600_000
+const RENEW_MILLISECONDS = 86_400_000
+/** When each task has last succeeded. @type {Map<string, number>} */
+const doneAt = new Map()
+let isSyncing = false
+
+export function keepInSync() {
+  if (!("serviceWorker" in navigator)) return
+  addEventListener("online", sync)
+  setInterval(sync, RETRY_MILLISECONDS)
+  sync()
+}
+
+async function sync() {
+  if (isSyncing) return
+  isSyncing = true
+  const isInstalled = matchMedia("(display-mode: standalone)").matches
+  // Other viewers get no service worker, which would only slow their requests.
+  const needsApp = usesDownloads() || navigator.serviceWorker.controller || isInstalled
+  await Promise.allSettled([needsApp && hourly("app", cacheApp), usesDownloads() && syncDownloads()])
+  isSyncing = false
+}
+
+/** @param {string} name @param {() => Promise<unknown>} task */
+async function hourly(name, task) {
+  if (Date.now() - (doneAt.get(name) ?? 0) < REVIEW_MILLISECONDS) return
+  await task()
+  doneAt.set(name, Date.now())
+}
+
+async function syncDownloads() {
+  await hourly("expiry", async () => Promise.all((await readAll()).map(checkExpiry)))
+  if (!session.token) await renewSession().then(announce, () => {})
+  if (session.token) await flush()
+  await resumeInterrupted()
+  if (session.token && profileID()) await hourly(`licences ${profileID()}`, reviewLicences)
+}
+
+async function reviewLicences() {
+  const profile = profileID()
+  const all = await readAll()
+  const own = await ownDownloads()
+  if (!all.length) return
+  /** @type {[{downloads: {download_id: string}[]}, {profiles: {profile_id: string}[]}]} */
+  const [{downloads}, {profiles}] = await Promise.all([ask("GET", "/downloads"), ask("GET", "/profiles")])
+  for (const download of own.filter(one => one.state === "ready")) {
+    const isListed = downloads.some(one => one.download_id === download.id)
+    if (!isListed || Date.now() - download.renewedAt > RENEW_MILLISECONDS) await renew(download, profile)
+  }
+  // Nobody could remove the downloads of a deleted profile.
+  for (const {key, id, positions} of all) {
+    if (profiles.some(one => one.profile_id in positions)) continue
+    await erase(key)
+    release(id)
+  }
+}

@@ -1,0 +1,54 @@
+// @ts-check
+// The button beside a film or an episode. It starts the download, shows its progress, and then leads to Downloads.
+import {fill, h, icon} from "../frame/dom.js"
+import {orSay} from "../frame/problems.js"
+import {go} from "../frame/router.js"
+import {profileID} from "../frame/session.js"
+import {t} from "../frame/texts.js"
+import {isExpired} from "../offline/licences.js"
+import {canDownload, failures, startDownload} from "../offline/queue.js"
+import {changes, read} from "../offline/storage.js"
+
+/** @typedef {import("../offline/storage.js").Download} Download */
+
+/** @param {Download} download */
+export const percentOf = ({storedBytes, totalBytes}) => Math.floor(100 * storedBytes / (totalBytes || 1))
+
+/** @param {Download | undefined} download */
+function lookOf(download) {
+  if (!download || !(profileID() in download.positions)) return {mark: icon("download"), text: t("Download")}
+  if (isExpired(download)) return {mark: icon("again"), text: t("Renew")}
+  if (download.state === "ready") return {mark: icon("downloaded"), text: t("Downloaded"), isStarted: true}
+  const isStopped = download.state === "paused" || failures.has(download.key)
+  if (isStopped) return {mark: icon("download"), text: t("Resume download")}
+  const percent = percentOf(download)
+  return {mark: h("span.ring", {"--done": `${percent}%`}), text: t("Downloading, {0}%", percent), isStarted: true}
+}
+
+/**
+ * @param {import("../offline/licences.js").Wanted} wanted
+ * @param {AbortSignal} signal
+ * @param {string} [episodeName] An episode's button has no text.
+ */
+export function downloadButton(wanted, signal, episodeName) {
+  if (!canDownload) return null
+  let look = lookOf(undefined)
+  const button = h(episodeName === undefined ? "button.button" : "button.round", {onclick: orSay(async () => {
+    if (look.isStarted) return go("/downloads")
+    // Otherwise the browser may evict downloads when space runs low.
+    navigator.storage.persist().catch(() => {})
+    await startDownload(wanted)
+  })})
+  const draw = () => {
+    if (episodeName === undefined) return fill(button, look.mark, h("span", look.text))
+    button.setAttribute("aria-label", button.title = `${look.text}: ${episodeName}`)
+    return fill(button, look.mark)
+  }
+  const refresh = orSay(async () => {
+    look = lookOf(await read(wanted.episode_id ?? wanted.video_id))
+    draw()
+  })
+  changes.addEventListener("change", refresh, {signal})
+  refresh(null)
+  return draw()
+}

@@ -1,0 +1,103 @@
+// @ts-check
+// Plays a manifest's HLS in the browser's own player, which chooses the renditions. It has the interface of `Engine`.
+import {Problem} from "../frame/net.js"
+import {hasClearKey, unlockFairPlay} from "./keys.js"
+import {Source, readOutline} from "./tracks.js"
+
+/** @typedef {{language: string, name: string, role: string, channels: number, isDefault: boolean, own: any}} Sound */
+
+export const playsHLS = () => document.createElement("video").canPlayType("application/vnd.apple.mpegurl") !== ""
+
+/** @param {{drm: {type: string, scheme: string} | null}} manifest */
+export async function needsNativeHLS({drm}) {
+  // AirPlay cannot send what Media Source plays.
+  const isPreferred = !Source || "WebKitPlaybackTargetAvailabilityEvent" in window
+  if (!drm) return isPreferred && playsHLS()
+  if (drm.type !== "clearkey") return drm.type === "fairplay"
+  // The playlists also have an identity key, which Apple's player takes only for cbcs.
+  return drm.scheme === "cbcs" && playsHLS() && (isPreferred || !await hasClearKey())
+}
+
+export class NativeEngine {
+  isNative = true
+  seconds = 0
+  /** @type {number[]} */
+  samples = []
+  /** @type {{rungs: never[], sounds: Sound[], subtitles: object[]}} */
+  tracks = {rungs: [], sounds: [], subtitles: []}
+  /** @type {Sound | undefined} */
+  sound
+  /** @type {{kbps: number, height: number}[]} */
+  #renditions = []
+
+  /**
+   * @param {HTMLVideoElement} video
+   * @param {import("./link.js").Link} link
+   * @param {AbortSignal} signal
+   * @param {(problem: unknown) => void} fail
+   */
+  constructor(video, link, signal, fail) {
+    this.video = video
+    this.link = link
+    this.signal = signal
+    this.fail = fail
+  }
+
+  /** @param {any} manifest @param {number} seconds @param {(sounds: Sound[]) => Sound | undefined} soundOf */
+  async load({drm, manifests, available_tracks}, seconds, soundOf) {
+    const {video, link, signal} = this
+    if (drm?.type === "fairplay") await unlockFairPlay(video, drm, link, signal, this.fail)
+    signal.throwIfAborted()
+    video.addEventListener("loadedmetadata", () => {
+      if (seconds > 0 && seconds < video.duration - 1) video.currentTime = seconds
+      this.#listSounds(soundOf)
+    }, {signal, once: true})
+    this.#audioTracks?.addEventListener("addtrack", () => this.#listSounds(soundOf), {signal})
+    // The element does not say why a request was refused. A heartbeat does.
+    video.addEventListener("error", () => {
+      const kind = drm && !video.played.length ? "drm" : "decode"
+      link.renew().then(() => this.fail(new Problem(kind)), this.fail)
+    }, {signal})
+    video.removeAttribute("disableremoteplayback")
+    video.src = manifests.hls
+    // An iPhone may load nothing before a tap, so the controls get their facts from the MPD.
+    const outline = readOutline(await link.text(manifests.dash, signal), manifests.dash)
+    this.seconds = outline.seconds
+    this.tracks.subtitles = outline.subtitles
+    this.#renditions = available_tracks.video.map((/** @type {{bitrate: number, resolution: string}} */ one) =>
+      ({kbps: one.bitrate, height: parseInt(one.resolution.replace(/.*x/, ""))}))
+  }
+
+  /** An estimate: the browser tells only the size of the video. */
+  get shown() {
+    return this.#renditions.find(one => one.height === this.video.videoHeight) ?? this.#renditions[0]
+  }
+
+  get secondsAhead() {
+    const {buffered, currentTime} = this.video
+    for (let index = buffered.length - 1; index >= 0; index--) {
+      if (buffered.start(index) <= currentTime) return Math.max(0, buffered.end(index) - currentTime)
+    }
+    return 0
+  }
+
+  /** @param {Sound | undefined} sound */
+  hear(sound) {
+    this.sound = sound
+    for (const one of this.tracks.sounds) one.own.enabled = one === sound
+  }
+
+  get #audioTracks() {
+    // compat audioTracks: without it, the default audio plays
+    return /** @type {any} */ (this.video).audioTracks
+  }
+
+  /** @param {(sounds: Sound[]) => Sound | undefined} soundOf */
+  #listSounds(soundOf) {
+    this.tracks.sounds = Array.from(this.#audioTracks ?? [], (/** @type {any} */ own) => ({
+      own, language: own.language || "und", name: own.label, channels: 2, isDefault: own.enabled,
+      role: own.kind.includes("desc") ? "description" : "main",
+    }))
+    this.hear(soundOf(this.tracks.sounds))
+  }
+}
