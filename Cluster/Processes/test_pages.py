@@ -185,6 +185,7 @@ def keeps_children_out(device):
     device.click("button", "Ada")
     for pin, words in (("1852", "That PIN isn’t right."), ("1815", "Short Rides")):
         device.type("PIN", pin)
+        device.press("Enter")
         device.sees(words)
 
 
