@@ -40,7 +40,8 @@ offset outdated overtaken precondition quota range request schema scope staff su
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder totp-code totp-pause totp-required totp-unstarted
 edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
-index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot""".split())
+index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
+authorization-pending slow-down grant-type feature-level""".split())
 
 
 def rides(directory):
@@ -366,12 +367,26 @@ def buys(device):
     device.click("button", "Pay €6.49")
     device.sees("nothing was charged")
     look(device, "checkout")
+    shows_the_cards_digits_in_german(device)
     device.click("button", "Change card")
     device.click("button", "A card whose bank asks for a second factor")
     for answer in ("No, it is not", "Yes, it is me"):
         device.click("button", "Pay €6.49")
         device.click("button", answer)
     device.find("heading", "Home")
+
+
+def shows_the_cards_digits_in_german(device):
+    def speak(language):
+        device.run(f"""Promise.all([{module("texts")}, {module("router")}]).then(([{{speak}}, {{reload}}]) => (speak("{language}"), reload()))""")
+
+    device.resize(*SCREENS[0])
+    speak("de")
+    cut = device.run("""[...document.querySelectorAll(".name")].filter(one => /Endziffern \\d{4}/.test(one.textContent))
+      .map(one => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight)""")
+    expect(cut == [False], f"the card's digits are cut off: {cut}")
+    speak("en")
+    device.resize(*SCREENS[1])
 
 
 def pauses_and_cancels(device):
