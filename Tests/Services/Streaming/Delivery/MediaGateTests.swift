@@ -88,8 +88,8 @@ final class ScriptedAuthority: StreamAuthority {
 
   @Test func anExpiredURLCannotFloodTheStoreAndNoOutageRevivesIt() {
     authority.failure = .busy("")
-    #expect([fetch(ordinary, after: 599), fetch(ordinary, after: 1)] == ["served", "address-ended"])
-    for _ in 0..<100 { #expect(fetch(ordinary) == "address-ended") }
+    #expect([fetch(ordinary, after: 599), fetch(ordinary, after: 1)] == ["served", "unavailable"])
+    for _ in 0..<100 { #expect(fetch(ordinary) == "unavailable") }
     #expect(authority.checks == 6)
   }
 
