@@ -27,10 +27,15 @@ struct Marquee {
     exit(max(status, 1))
   }
 
-  /// Nil if tzdata is not installed.
-  static func systemZoneRules() -> [UInt8]? {
-    let rules = try? Files.read("/usr/share/zoneinfo/tzdata.zi", maxBytes: 4 << 20)
-    return rules?.isEmpty == false ? rules : nil
+  /// Nil if tzdata is not installed, or is visibly damaged. The file has no checksum, but it ends with its links, and
+  /// a crash leaves it short or with blocks of zeros.
+  static func systemZoneRules(at path: String = "/usr/share/zoneinfo/tzdata.zi") -> [UInt8]? {
+    let newline = UInt8(ascii: "\n")
+    guard let rules = try? Files.read(path, maxBytes: 4 << 20), rules.last == newline,
+      let lastBreak = rules.dropLast().lastIndex(of: newline), rules[lastBreak...].starts(with: "\nL ".utf8),
+      unsafe strnlen(rules, rules.count) == rules.count
+    else { return nil }
+    return rules
   }
 
   /// Runs a command by its words and returns the exit status.

@@ -271,7 +271,7 @@ enum NodeProcess {
       log.warning("other users can access the data directory: chmod 700", ["path": configuration.dataDirectory])
     }
     if Marquee.systemZoneRules() == nil {
-      log.warning("using built-in time zone rules, which may be outdated", ["remedy": "Install the tzdata package"])
+      log.warning("using built-in time zone rules, which may be outdated", ["remedy": "Install or reinstall tzdata"])
     }
     if let countryProblem {
       log.warning("viewers' countries may be wrong", ["why": countryProblem, "remedy": CountryDatabase.remedy])
