@@ -126,9 +126,11 @@ final class EdgeMedia {
       let endsAt = try await gate.admit(url.grant, passEndsAt: url.endsAt)
       if endsAt <= control.nowSeconds { health.graceRequests += 1 }
     } catch {
-      guard error.status == 403 else { throw refusal(of: error) }
+      let isRefused = error.status == 403
+      guard isRefused || url.grant.meteredUserID == nil else { throw refusal(of: error) }
       health.refusals[.expired, default: 0] += 1
-      throw error
+      // Even if no node answers, a newer pass would be served.
+      throw isRefused ? error : MediaAddresses.Refusal.expired.problem
     }
     return url
   }

@@ -102,7 +102,10 @@ public final class DeliveryService: Service {
     Route(
       .get, "/api/v1/media-access/{path...}", access: .open, importance: .playback, operation: "mediaAccess",
       summary: "Tells a CDN whether a media URL is valid now. path is what follows /media/ in it.",
-      answers: [(204, "The URL is valid."), (403, "The URL is invalid, has expired, or is not for a cache.")],
+      answers: [
+        (204, "The URL is valid."), (403, "The URL is invalid, has expired, or is not for a cache."),
+        (503, "The stream cannot be checked."),
+      ],
       result: .binary
     ) { request in
       let (grant, passEndsAt) = try self.addresses.verified(request.parameters["path"] ?? "")

@@ -22,7 +22,7 @@ public final class MediaGate {
   }
 
   /// - Returns: when the URL expires. That is in the past if it is served only because of an outage.
-  /// - Throws: 403; or 503 if a metered stream cannot be checked.
+  /// - Throws: 403; or 503 if the stream cannot be checked.
   public func admit(_ grant: MediaAddresses.Grant, passEndsAt: Int64) async throws(Problem) -> Int64 {
     guard let userID = grant.meteredUserID else {
       return try await expiries.admit(grant.playback, passEndsAt: passEndsAt)

@@ -25,7 +25,7 @@ final class StreamMeters {
   /// Concurrent requests may use up what a check has reserved.
   private static let maxChecksPerRequest = 16
   private static let retrySeconds: Int64 = 2
-  private static let unavailable = Problem(
+  static let unavailable = Problem(
     503, "unavailable", "The stream cannot be checked now", "Retry shortly.", retryAfterSeconds: Int(retrySeconds))
 
   private let authority: any StreamAuthority

@@ -14,9 +14,12 @@ final class URLExpiries {
   private struct Expiry {
     var endsAt: Int64 = 0
     var nextLookupAt: Int64 = 0
+    /// When a lookup last succeeded.
+    var confirmedAt: Int64 = 0
+    var didLastLookupFail = false
   }
 
-  /// About 7 MiB. An evicted stream is looked up again.
+  /// About 8 MiB. An evicted stream is looked up again.
   private static let maxStreams = 65_536
 
   private let authority: any StreamAuthority
@@ -47,22 +50,30 @@ final class URLExpiries {
   }
 
   /// - Returns: when the URL expires.
+  /// - Throws: 403, which ends a native player's playback; or 503 if the stream may have been renewed.
   func admit(_ stream: UUID, passEndsAt: Int64) async throws(Problem) -> Int64 {
     var end = knownEnd(of: stream, passEndsAt: passEndsAt)
     if authority.honours(end) { return end }
     if stream != MediaAddresses.fillPlayback { await lookUp(stream) }
     end = knownEnd(of: stream, passEndsAt: passEndsAt)
-    guard authority.honours(end) else { throw MediaAddresses.Refusal.expired.problem }
-    return end
+    if authority.honours(end) { return end }
+    if let expiry = expiries.get(stream), expiry.didLastLookupFail, expiry.confirmedAt < end {
+      throw StreamMeters.unavailable
+    }
+    throw MediaAddresses.Refusal.expired.problem
   }
 
   /// A failure leaves the known expiry as it is.
   private func lookUp(_ stream: UUID) async {
     try? await lookups.value(for: stream) { [self] in
       guard rates.take(stream.description, now: world.clock.now) else { return }
-      let allowance = try await authority.check(StreamCheck(streamID: stream))
+      let allowance = try? await authority.check(StreamCheck(streamID: stream))
       var expiry = expiries.get(stream) ?? Expiry()
-      expiry.endsAt = max(expiry.endsAt, allowance.endsAt)
+      expiry.didLastLookupFail = allowance == nil
+      if let allowance {
+        expiry.endsAt = max(expiry.endsAt, allowance.endsAt)
+        expiry.confirmedAt = authority.nowSeconds
+      }
       expiries.set(stream, expiry)
     }
   }

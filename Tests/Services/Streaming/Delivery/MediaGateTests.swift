@@ -93,6 +93,16 @@ final class ScriptedAuthority: StreamAuthority {
     #expect(authority.checks == 6)
   }
 
+  @Test func aFailedLookupIsRetryableUnlessTheURLWasSeenToExpire() {
+    authority.renewedAt = authority.nowSeconds + 700
+    authority.failure = .busy("")
+    #expect(fetch(ordinary, after: 700) == "unavailable")
+    authority.failure = nil
+    #expect([fetch(ordinary), fetch(ordinary, after: 600)] == ["served", "address-ended"])
+    authority.failure = .busy("")
+    #expect(fetch(ordinary, after: 1) == "address-ended")
+  }
+
   @Test func serversShareOneByteBudget() {
     let gates = [gate, MediaGate(authority: authority, world: loop.world)]
     let answers = (0..<200).map { fetch(metered, bytes: 10, at: gates[$0 % 2]) }
