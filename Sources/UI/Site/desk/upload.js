@@ -76,7 +76,8 @@ function orderForm(transfer, videoID) {
     videoID: values.id, name: values.name ?? name, replaces: !!(videoID || values.replaces),
     recipe: {
       preset: values.preset || undefined, quick_first: values.quick_first ? true : undefined,
-      protection: values.protection ? "cenc" : undefined, audio_map: values.audio_map?.trim() || undefined,
+      // Safari cannot decrypt cenc.
+      protection: values.protection ? "cbcs" : undefined, audio_map: values.audio_map?.trim() || undefined,
       burn_subtitles: values.burn_subtitles ? Number(values.burn_subtitles) : undefined,
     },
   }), {describe})
