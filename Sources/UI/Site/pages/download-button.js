@@ -22,7 +22,8 @@ function lookOf(download) {
   const isStopped = download.state === "paused" || failures.has(download.key)
   if (isStopped) return {mark: icon("download"), text: t("Resume download")}
   const percent = percentOf(download)
-  return {mark: h("span.ring", {"--done": `${percent}%`}), text: t("Downloading, {0}%", percent), isStarted: true}
+  const mark = h("span.download-ring", {"--done": `${percent}%`})
+  return {mark, text: t("Downloading, {0}%", percent), isStarted: true}
 }
 
 /**
