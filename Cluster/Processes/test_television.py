@@ -101,6 +101,9 @@ def test_an_evening_on_the_sofa(directory):
         searches_and_plays(tv)
         steers_the_player(tv)
         returns_to_a_card_of_a_later_page(tv)
+        removes_a_card(tv)
+        has_no_faults(tv)
+        signs_in_by_password(tv, OtherDevice("Bo"))
         has_no_faults(tv)
 
 
@@ -211,3 +214,31 @@ def returns_to_a_card_of_a_later_page(tv):
     has_focus(tv, "Ready to play")
     tv.wait(lambda: tv.press("ArrowDown") or tv.run(f"{FOCUS}.matches('.card:nth-child(n + 37) a')"), "page two")
     opens_and_returns(tv)
+
+
+def removes_a_card(tv):
+    tv.open(f"{SITE}/title/bunny")
+    has_focus(tv, "Resume")
+    move(tv, "Right", "Add to My List")
+    tv.press("Enter")
+    tv.until("performance.getEntriesByType('resource').some(one => one.name.includes('/my-list'))")
+    tv.open(f"{SITE}/my-list")
+    has_focus(tv, "Big Buck Bunny")
+    move(tv, "Up", "Home")
+    move(tv, "Down", "Big Buck Bunny")
+    move(tv, "Up", "Remove Big Buck Bunny")
+    move(tv, "Down", "Big Buck Bunny")
+    tv.press("ArrowUp", "Enter")
+    tv.until("!document.querySelector('.card')")
+
+
+def signs_in_by_password(tv, account):
+    """Afterwards Back does not lead to the code."""
+    tv.open(f"{SITE}/sign-in")
+    has_focus(tv, "Use a password")
+    tv.press("Enter")
+    sign_in(tv, account.name)
+    has_focus(tv, "Play")
+    tv.press("GoBack")
+    tv.until("history.state.depth == 0 && location.pathname == '/'")
+    has_focus(tv, "Play")

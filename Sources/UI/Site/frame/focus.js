@@ -10,7 +10,7 @@ export function steerByArrows() {
   addEventListener("keydown", event => {
     const direction = DIRECTIONS[event.key]
     if (!direction || event.defaultPrevented || event.altKey || event.metaKey || event.shiftKey || keeps(event.target, direction)) return
-    const next = nearest(event.target, direction)
+    const next = withinCard(event.target, direction) ?? nearest(event.target, direction)
     if (next || isTelevision) event.preventDefault()
     if (!next) return
     next.focus({preventScroll: true})
@@ -29,6 +29,17 @@ function keeps(element, [across]) {
   if (element.type === "range") return true
   if (!element.matches("input:not([type=radio]):not([type=checkbox])") || !element.value) return false
   return element.selectionStart !== (across < 0 ? 0 : element.value.length)
+}
+
+/**
+ * A card's button overlaps its link, so it lies in no direction from it. On a television it counts as above.
+ * @param {Element} from
+ * @param {number[]} direction
+ */
+function withinCard(from, [, down]) {
+  if (!isTelevision || !down) return null
+  const other = from.closest(".card")?.querySelector(down < 0 ? "button" : "a")
+  return other === from ? null : other
 }
 
 function nearest(from, [across, down]) {

@@ -57,6 +57,9 @@ function followHistory() {
   if (isUndoingBack) {
     dialog.close()
     history.forward()
+  } else if (isTelevision && session.token && location.pathname === "/sign-in") {
+    // After a sign-in by password, the code screen is still in the history.
+    go("/", {replace: true})
   } else if (!wasUndone) {
     reload()
   }
