@@ -49,6 +49,31 @@ LADDERS = """({readTracks}) => {
   return Promise.all([null, {type: "widevine"}, {type: "playready"}].map(async drm =>
     (await readTracks(`<MPD>${sets.join("")}</MPD>`, location.href, drm)).rungs[0].type.split('"')[1]))
 }"""
+# Safari lists its tracks only after the player has started. `sent` is the kind of each track that a receiver shows.
+LATE_TRACKS = """async ([{NativeEngine}, {Subtitles}, {languageMenu}]) => {
+  const list = () => Object.assign(new EventTarget(), {length: 0, push: [].push, [Symbol.iterator]: [].values})
+  const video = Object.assign(new EventTarget(), {
+    audioTracks: list(), textTracks: list(), webkitCurrentPlaybackTargetIsWireless: true,
+    append() {}, removeAttribute() {},
+  })
+  const link = {text: () => '<MPD mediaPresentationDuration="PT9S"/>', bytes: url => window.drawn = url}
+  const engine = new NativeEngine(video, link, new AbortController().signal)
+  await engine.load({manifests: {}, available_tracks: {video: []}}, 0, sounds => sounds[0])
+  engine.tracks.subtitles = [
+    {url: "forced en", language: "en", role: "forced-subtitle"},
+    {url: "forced de", language: "de", role: "forced-subtitle"},
+    {url: "captions", language: "en", role: "caption", name: "Captions"},
+  ]
+  const subtitles = new Subtitles(engine)
+  await subtitles.show(null)
+  video.audioTracks.push({language: "en", kind: "main"}, {language: "de", kind: "alternative"})
+  video.audioTracks.dispatchEvent(new Event("addtrack"))
+  await new Promise(resolve => setTimeout(resolve))
+  video.textTracks.push(...["subtitles", "captions", "forced"].map(kind => ({kind, language: "en", mode: "showing"})))
+  video.textTracks.dispatchEvent(new Event("addtrack"))
+  window.sent = () => [...video.textTracks].filter(one => one.mode == "showing").map(one => one.kind).join()
+  languageMenu(engine, subtitles)
+}"""
 
 
 @contextmanager
@@ -85,6 +110,18 @@ def test_the_app_is_installable_and_follows_each_key_system(directory):
         manifests = json.dumps([{"drm": {"type": system, "scheme": scheme}} for system, scheme in cases])
         choices = device.run(f"{module('native-engine')}.then(one => Promise.all({manifests}.map(one.needsNativeHLS)))")
         assert choices == [True, False, True, False]
+        follows_late_tracks(device)
+
+
+def follows_late_tracks(device):
+    device.find("heading", "Sign in")
+    modules = ", ".join(module(name) for name in ("native-engine", "subtitles", "menus"))
+    device.run(f"Promise.all([{modules}]).then({LATE_TRACKS})")
+    assert device.run("[window.drawn, sent()]") == ["forced en", "forced"]
+    device.click("button", "German")
+    device.until("drawn == 'forced de' && sent() == ''")
+    device.click("button", "Captions")
+    device.until("drawn == 'captions' && sent() == 'captions'")
 
 
 @pytest.mark.slow

@@ -31,6 +31,7 @@ export function languageMenu(engine, subtitles) {
     engine.sound && choices(t("Audio"), named(engine.tracks.sounds), engine.sound, orSay(async track => {
       kept.set("sound", {language: track.language, role: track.role})
       await engine.hear(track)
+      await subtitles.followAudio()
     })),
     choices(t("Subtitles"), [[null, t("Off")], ...named(offered)], subtitles.chosen, orSay(async track => {
       kept.set("subtitles", track?.language ?? null)

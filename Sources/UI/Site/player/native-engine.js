@@ -27,6 +27,7 @@ export class NativeEngine {
   tracks = {rungs: [], sounds: [], subtitles: []}
   /** @type {Sound | undefined} */
   sound
+  onSoundsListed = () => {}
   /** @type {{kbps: number, height: number}[]} */
   #renditions = []
 
@@ -99,5 +100,6 @@ export class NativeEngine {
       role: own.kind.includes("desc") ? "description" : "main",
     }))
     this.hear(soundOf(this.tracks.sounds))
+    this.onSoundsListed()
   }
 }

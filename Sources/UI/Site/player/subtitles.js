@@ -6,6 +6,8 @@ export class Subtitles {
   element = h(".cues")
   /** The track that is chosen; null: none. */
   chosen = null
+  /** The chosen track, or else a forced one. */
+  #shown
   #reader
 
   constructor(engine) {
@@ -16,7 +18,16 @@ export class Subtitles {
     for (const type of ["enterpictureinpicture", "leavepictureinpicture", "webkitbeginfullscreen", "webkitendfullscreen", "loadeddata"]) {
       video.addEventListener(type, setMode, {signal})
     }
-    if (engine.isNative) onCastingChange(video, signal, setMode)
+    if (!engine.isNative) return
+    onCastingChange(video, signal, setMode)
+    // The browser lists the playlist's tracks late.
+    video.textTracks.addEventListener("addtrack", setMode, {signal})
+    engine.onSoundsListed = () => this.followAudio().catch(() => {})
+  }
+
+  /** Forced subtitles depend on the audio's language. */
+  async followAudio() {
+    if (!this.chosen) await this.show(null)
   }
 
   get style() { return {size: "medium", look: "shadow", ...kept.get("subtitle style")} }
@@ -34,9 +45,10 @@ export class Subtitles {
     this.#reader?.remove()
     fill(this.element)
     const shown = track ?? tracks.subtitles.find(one => one.role === "forced-subtitle" && one.language === sound?.language)
+    this.#shown = shown
     if (!shown) return this.#setMode()
     const bytes = await link.bytes(shown.url, {signal})
-    if (track !== this.chosen) return
+    if (shown !== this.#shown) return
     const src = URL.createObjectURL(new Blob([bytes], {type: "text/vtt"}))
     const reader = h("track", {src, kind: "subtitles", srclang: shown.language, onload: () => URL.revokeObjectURL(src), oncuechange: () => this.#draw()})
     this.#reader?.remove()
@@ -52,7 +64,10 @@ export class Subtitles {
     if (!isNative) return
     // A receiver can show only the playlist's own subtitles. On this device they would double ours.
     const listed = [...video.textTracks].filter(track => track !== own)
-    const sent = isCasting(video) && listed.find(track => track.language === this.chosen?.language && track.kind !== "forced")
+    const kind = {"forced-subtitle": "forced", caption: "captions"}[this.#shown?.role] ?? "subtitles"
+    const inLanguage = listed.filter(track => track.language === this.#shown?.language)
+    const fallback = this.chosen && inLanguage.find(track => track.kind !== "forced")
+    const sent = isCasting(video) && (inLanguage.find(track => track.kind === kind) ?? fallback)
     for (const track of listed) track.mode = track === sent ? "showing" : "disabled"
   }
 
