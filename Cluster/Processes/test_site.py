@@ -36,3 +36,9 @@ def test_pages_come_packed_under_a_policy_and_their_cookie_is_theirs_alone(direc
         later = ask("POST", "refresh", cookie, {})[1]["Set-Cookie"].partition(";")[0]
         steps = [ask("POST", "refresh", later, {}), ask("POST", "refresh", cookie, {}), ask("DELETE", "sessions", cookie), ask("POST", "refresh", cookie, {})]
         expect([status for status, _, _ in steps] == [200, 200, 204, 403], steps)
+        credentials = {"email": "ada@example.org", "password": "analytical engine"}
+        first = ask("POST", "sessions", body=credentials)[1]["Set-Cookie"].partition(";")[0]
+        refused = ask("POST", "sessions", first, credentials | {"password": "difference engine"})
+        expect([refused[0], ask("POST", "refresh", first, {})[0]] == [403, 200], "a failed sign-in ended the session")
+        second = ask("POST", "sessions", first, credentials)[1]["Set-Cookie"].partition(";")[0]
+        expect([ask("POST", "refresh", one, {})[0] for one in (first, second)] == [403, 200], "the replaced session is still open")

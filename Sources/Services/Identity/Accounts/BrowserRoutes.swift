@@ -77,6 +77,12 @@ struct BrowserRoutes {
     ) { request in
       try request.checkOrigin()
       let entered = try await enter(request)
+      // The session of a replaced cookie would keep its downloads, although the browser can no longer use it.
+      if let replaced = sessions.tokens?.read(Self.cookie.value(in: request), nowSeconds: sessions.clock.wallSeconds),
+        replaced.sessionID != entered.session.sessionID
+      {
+        try? await sessions.signOut(replaced.sessionID, of: replaced.userID)
+      }
       var response = WebResponse(entered.session)
       Self.cookie.set(entered.refreshToken, seconds: SessionTokens.refreshSeconds, in: &response, to: request)
       return response
