@@ -4,7 +4,7 @@ import Web
 
 public struct StreamBudget: Equatable, Sendable, APIObject {
   public static let blank = StreamBudget(endsAtMilliseconds: 0, bytes: 0)
-  /// Of any stream. It keeps the renditions of the plan that it began with, so it must end some day.
+  /// Every stream has this limit, because it keeps the renditions of the plan that it began with.
   public static let maxLifetimeSeconds: Int64 = 24 * 3600
   /// Leaves room for seeking back and for switching renditions.
   private static let viewings: Int64 = 3
