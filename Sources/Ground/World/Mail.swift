@@ -5,9 +5,12 @@ import Base
 public struct Letter: Equatable, Sendable {
   /// An e-mail address in ASCII.
   public var recipient: String
-  /// ASCII, without line ends.
   public var subject: String
   public var text: String
+  /// The display name of the sender; may be empty.
+  public var senderName = ""
+  /// An alternative to `text`.
+  public var html: String?
 
   public init(recipient: String, subject: String, text: String) {
     self.recipient = recipient
