@@ -63,12 +63,11 @@ def begin(cluster: Cluster, source: Path, **recipe: object) -> str:
     )
 
 
-def follow(cluster: Cluster, job: str, look: Callable[[dict[str, Any]], None], pause: float) -> None:
+def follow(cluster: Cluster, job: str, look: Callable[[dict[str, Any]], None]) -> None:
     deadline = time.monotonic() + 6 * 3600
     while (found := ask(cluster, "GET", f"encodes/{job}"))["state"] != "published":
         expect(found["state"] not in ("failed", "held") and time.monotonic() < deadline, found)
         look(found)
-        time.sleep(pause)
 
 
 def seconds(task: Task) -> float:
@@ -115,6 +114,16 @@ def resident_peak(cluster: Cluster, node: int) -> int:
     return 1024 * int(re.findall(r"VmHWM:\s*(\d+)", status)[0])
 
 
+def anonymous_peak(cluster: Cluster, nodes: list[int], duration: float) -> int:
+    """Linux keeps no high-water mark of anonymous memory, and a short title's tasks last under a second."""
+    peak = 0
+    end = time.monotonic() + duration
+    while time.monotonic() < end:
+        time.sleep(0.1)
+        peak = max(peak, *map(cluster.anonymous_bytes, nodes))
+    return peak
+
+
 def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
     run = Run(begin(cluster, source))
     nodes = [1, 2, 3]
@@ -122,15 +131,15 @@ def encode_losing_a_node(cluster: Cluster, source: Path) -> Run:
     forecasts: list[tuple[float, float]] = []
 
     def look(job: dict[str, Any]) -> None:
-        stage = job.get("stage", "source")
-        run.peaks[stage] = max(run.peaks.get(stage, 0), *map(cluster.anonymous_bytes, nodes))
         if 3 in nodes and job["progress_percent"] >= 50:
             run.cpu_seconds += cluster.cpu_seconds([nodes.pop()], with_tools=True)
             cluster.kill(3)
         if job["progress_percent"] >= 25 * (len(forecasts) + 1) and "seconds_left" in job:
             forecasts.append((time.monotonic(), job["seconds_left"]))
+        stage = job.get("stage", "source")
+        run.peaks[stage] = max(run.peaks.get(stage, 0), anonymous_peak(cluster, nodes, duration=3))
 
-    follow(cluster, run.job, look, 3)
+    follow(cluster, run.job, look)
     expect(3 not in nodes, "the job ended before a node was killed")
     run.cpu_seconds += cluster.cpu_seconds(nodes, with_tools=True)
     run.resident_peak = max(resident_peak(cluster, node) for node in nodes)
