@@ -14,7 +14,7 @@ extension SearchQuery {
     RouteField("genre", .string, isRequired: false), RouteField("type", .oneOf(Title.types), isRequired: false),
     RouteField("language", .string, isRequired: false, "Only titles translated into this language, such as de."),
     RouteField("from_year", .integer, isRequired: false), RouteField("to_year", .integer, isRequired: false),
-    RouteField("person", .string, isRequired: false, "Only titles with this cast member (full name)."),
+    RouteField("person", .string, isRequired: false, "Only titles with this cast member or director (full name)."),
     RouteField(
       "available", .boolean, isRequired: false, "true: only playable titles. false: only titles not yet playable."),
     Cursors.field,
@@ -64,7 +64,7 @@ extension CatalogService: Service {
       Route(
         .get, "/api/v1/titles", access: .profile, lookup: .withAccount, importance: .browsing,
         operation: "searchTitles",
-        summary: "Searches titles and cast, allowing typos and partial words. Without q, lists titles by popularity.",
+        summary: "Searches titles and people, allowing typos and partial words. Without q, lists titles by popularity.",
         query: [Profile.field] + SearchQuery.fields,
         answers: [(200, "A page of titles, best match first."), Self.notModified] + Profile.refusals,
         result: .response(SearchPage.self)

@@ -131,9 +131,7 @@ struct CatalogStore {
   func keepingState(_ titles: [Title]) async throws -> [Title] {
     zip(titles, try await completing(titles.map { Title(id: $0.id, title: "") })).map { title, known in
       var title = title
-      (title.state, title.liveFromMilliseconds) = (
-        known.state, title.liveFromMilliseconds ?? known.liveFromMilliseconds
-      )
+      title.keepState(of: known)
       return title
     }
   }
@@ -184,6 +182,13 @@ struct CatalogStore {
     let rows = try await session.execute(
       "SELECT title FROM marquee.title_versions WHERE video_id = ? AND version = ?", [.text(id), .text(version)])
     return try rows.first.map { try JSON(parsing: $0.required("title") as String) }
+  }
+}
+
+extension Title {
+  mutating func keepState(of stored: Title) {
+    state = stored.state
+    liveFromMilliseconds = liveFromMilliseconds ?? stored.liveFromMilliseconds
   }
 }
 

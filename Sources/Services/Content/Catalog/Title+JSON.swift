@@ -53,7 +53,14 @@ extension Title: APIObject {
     }
   }
 
-  /// What `publications` keeps as JSON, besides the markers.
+  private mutating func listCredits(_ field: inout APIFields) {
+    field("directors", &directors.unlessEmpty) { try $0.texts(max: Self.maxNames) }
+    field("trailer_id", &trailerID, "The video_id of the trailer, which is usually a draft title.") {
+      try $0.identifier(maxBytes: Self.maxIDBytes)
+    }
+  }
+
+  /// What `publications` keeps as JSON, besides the markers and credits.
   private mutating func listPublication(_ field: inout APIFields) {
     field("popularity", &popularity, "0 to 1000, relative to the most watched title.", presence: .defaulted) {
       try $0.integer(in: 0...1000)
@@ -66,6 +73,8 @@ extension Title: APIObject {
       try $0.textsByName()
     }
     field("translations", &translations, "The title and synopsis, by language.", presence: .defaulted)
+    field("licensor", &licensor, "Whom the reports credit with the title's viewing.")
+    field("other_licensors", &otherLicensors.unlessEmpty, "The first that applies takes the place of licensor.")
   }
 
   public mutating func validate(_ json: RequestValue) throws(Problem) {
@@ -81,6 +90,9 @@ extension Title: APIObject {
     }
     if episodes.contains(where: { $0.id == self.id }) {
       throw json["episodes"].refused("A series cannot be an episode of itself.")
+    }
+    if trailerID == id || episode(trailerID) != nil {
+      throw json["trailer_id"].refused("A trailer is public, so it cannot be the title itself or one of its episodes.")
     }
   }
 
@@ -106,6 +118,14 @@ extension Title: APIObject {
     else {
       throw .badRequest("An artwork URL must be a path or start with https:// or http://.", pointer: "/artwork")
     }
+  }
+}
+
+extension Array {
+  /// A title without the newer lists keeps the JSON, and so the version, that earlier releases gave it.
+  fileprivate var unlessEmpty: Self? {
+    get { isEmpty ? nil : self }
+    set { self = newValue ?? [] }
   }
 }
 
@@ -147,6 +167,7 @@ extension Title {
   mutating func listShown(_ field: inout APIFields) {
     listDetails(&field)
     listMarkers(&field)
+    listCredits(&field)
   }
 
   var publicationText: String {
@@ -154,6 +175,7 @@ extension Title {
     let members = APIFields.members {
       copy.listPublication(&$0)
       copy.listMarkers(&$0)
+      copy.listCredits(&$0)
     }
     return JSON.object(members).text
   }
@@ -177,5 +199,9 @@ extension Title {
     translations = known.translations
     ratings = known.ratings
     markers = known.markers
+    directors = known.directors
+    trailerID = known.trailerID
+    licensor = known.licensor
+    otherLicensors = known.otherLicensors
   }
 }

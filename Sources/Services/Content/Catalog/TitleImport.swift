@@ -97,10 +97,20 @@ struct TitleImport {
     guard !titles.isEmpty else { return }
     // Where two lines are about one title the last counts.
     let last = Dictionary(titles.map { ($0.title.id, $0) }) { $1 }.values.sorted { $0.title.id < $1.title.id }
-    let unstated = try await store.keepingState(last.filter { !$0.hasState }.map(\.title))
-    try await store.put(last.filter(\.hasState).map(\.title) + unstated, .imported, by: editor)
+    let stored = try await store.completing(last.map { Title(id: $0.title.id, title: "") })
+    try await store.put(zip(last, stored).map(Self.merged), .imported, by: editor)
     report.importedCount += titles.count
     titles = []
+  }
+
+  /// A file of metadata must neither publish a title nor take its viewing from its licensor.
+  private static func merged(_ line: Line, _ stored: Title) -> Title {
+    var title = line.title
+    if !line.hasState { title.keepState(of: stored) }
+    title.licensor = title.licensor ?? stored.licensor
+    if title.otherLicensors.isEmpty { title.otherLicensors = stored.otherLicensors }
+    if title.trailerID == nil, title.episode(stored.trailerID) == nil { title.trailerID = stored.trailerID }
+    return title
   }
 
   private static func title(_ line: ArraySlice<UInt8>) throws(Problem) -> Line {

@@ -109,7 +109,7 @@ extension SearchDocument {
     self.init(
       id: title.id, title: title.title,
       // Its other names are found as people's are.
-      people: title.cast + title.translations.values.map(\.title).sorted(), synopsis: title.synopsis ?? "",
+      people: title.people + title.translations.values.map(\.title).sorted(), synopsis: title.synopsis ?? "",
       genres: title.genres, languages: title.translations.keys.sorted(), year: Int(title.year ?? 0),
       kind: title.isSeries ? .series : .movie, maturity: UInt8(mildest.rawValue), popularity: told + (1 - told) * played
     )

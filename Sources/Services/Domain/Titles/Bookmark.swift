@@ -24,7 +24,7 @@ public struct Resumption: Equatable, Sendable {
 
 extension Title {
   /// Who has seen so much has seen it all, where no marker says when the credits begin.
-  private static let finishedProgress = 0.97
+  public static let finishedProgress = 0.97
 
   /// - Parameter regular: the latest viewing of a regular episode, if the bookmark is in a special.
   /// - Returns: nil where it is watched to its end, a series to the end of its last episode.

@@ -49,7 +49,7 @@ public final class Shelf {
   /// Whether any title has had rights or ratings by country.
   public private(set) var hasTerms = false
   private var numbers: [String: Int] = [:]
-  /// Titles by the names of their cast, in lower case.
+  /// Titles by the names of their cast and directors, in lower case.
   private var roles: [String: [Int]] = [:]
   private var nextWindowEdge = Int64.max
   private let clock: any Clock
@@ -70,7 +70,7 @@ public final class Shelf {
   /// The id of the series whose episode this is.
   public func series(of id: String) -> String? { numbers[id].flatMap { slots[$0].series }.map { slots[$0].id } }
 
-  /// The numbers of the titles in which somebody plays.
+  /// The numbers of the titles that somebody acts in or has directed.
   public func titles(with person: String) -> [Int] { roles[person.lowercased()] ?? [] }
 
   /// Who asks, on a route that looks its profile up with the account.
@@ -121,11 +121,11 @@ public final class Shelf {
     slots[number].hasEpisodes = title?.episodes.isEmpty == false
     slots[number].maturity = title?.ratings.isEmpty == false ? nil : Maturity(rating: title?.rating)
     if slots[number].maturity == nil { hasTerms = true }
-    for name in old?.title.cast ?? [] {
+    for name in old?.title.people ?? [] {
       let rest = titles(with: name).filter { $0 != number }
       roles[name.lowercased()] = rest.isEmpty ? nil : rest
     }
-    for name in title?.cast ?? [] { roles[name.lowercased(), default: []].append(number) }
+    for name in title?.people ?? [] { roles[name.lowercased(), default: []].append(number) }
     let (before, after) = (old?.title.episodes.map(\.id) ?? [], title?.episodes.map(\.id) ?? [])
     for episode in before where series(of: episode) == id { link(episode, to: nil) }
     for episode in after { link(episode, to: id) }

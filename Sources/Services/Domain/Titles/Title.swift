@@ -50,6 +50,12 @@ public struct Title: Hashable, Sendable {
   /// In order, as the store's set has them.
   public var genres: [String] = []
   public var cast: [String] = []
+  public var directors: [String] = []
+  /// The video ID of another encode.
+  public var trailerID: String?
+  /// Where none of `otherLicensors` applies.
+  public var licensor: String?
+  public var otherLicensors: [LicensorTerm] = []
   public var synopsis: String?
   public var durationMilliseconds: Int64?
   /// Addresses by kind, such as `poster`.
@@ -73,6 +79,9 @@ public struct Title: Hashable, Sendable {
   }
 
   public var isSeries: Bool { type == "series" }
+
+  /// The cast, then the directors who are not in it.
+  public var people: [String] { cast + directors.filter { !cast.contains($0) } }
 
   /// Its address: the editors', or the one at which nodes have a poster for every title.
   public var poster: String { artwork["poster"] ?? "/api/v1/titles/\(id.percentEncoded)/poster" }
