@@ -136,6 +136,9 @@ let modules: [Module] = [
   Module("Sources/Services/Domain/Titles", imports: ["Base", "HTTP", "Media", "Query", "Viewers", "Web", "World"]),
   Module(
     "Sources/Services/Domain/Media", imports: ["Base", "Crypto", "World"], system: ["Glibc"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Services/Domain/Branding", imports: ["Base", "CSite", "Crypto", "HTTP", "Query", "Web"], system: ["Glibc"],
+    tests: nil),
   Module("Sources/Services/Domain/KeyServer", imports: ["Base", "Crypto", "Media", "World", "XML"]),
   Module(
     "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
@@ -242,6 +245,7 @@ let modules: [Module] = [
     "Sources/Platform",
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
+      "Branding",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
       "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Viewers", "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),

@@ -96,6 +96,12 @@ CREATE TABLE IF NOT EXISTS billing_codes (digest TEXT PRIMARY KEY, promotion TEX
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));
 
+-- Settings that staff change at run time, as JSON. version grows with each change.
+CREATE TABLE IF NOT EXISTS site_settings (name TEXT PRIMARY KEY, version BIGINT, body TEXT);
+
+-- The logo, the icons, the translations and every version of the legal pages.
+CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
+
 -- The response to a request with an Idempotency-Key, for a day: stored under the key's digest, and encrypted with the
 -- key.
 CREATE TABLE IF NOT EXISTS requests (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB) WITH

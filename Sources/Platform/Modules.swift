@@ -6,6 +6,7 @@ import Artwork
 import Backup
 import Base
 import Billing
+import Branding
 import Canary
 import Catalog
 import CatalogFiles
@@ -81,6 +82,7 @@ final class Assembly {
   let world: World
   let session: AvailableSession
   fileprivate let shelf: Shelf
+  fileprivate let brand: Brand
   fileprivate let billing: BillingService?
   fileprivate let backup: BackupService?
   private let outside: Platform.Outside
@@ -95,6 +97,7 @@ final class Assembly {
     world = host.world
     session = host.availableSession
     shelf = Shelf(clock: world.clock, country: outside.country)
+    brand = Brand(session: session.acting(for: .service("brand")))
     bearerTokens = BearerTokens(host.secrets)
     directory = HostDirectory(host)
     encodingOptions = EncodingOptions(host.settings, tools: outside.tools)
