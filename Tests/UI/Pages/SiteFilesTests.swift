@@ -1,3 +1,5 @@
+import Branding
+import Foundation
 import Testing
 
 @testable import Pages
@@ -52,10 +54,26 @@ import Testing
     }
   }
 
+  private func serverTexts() throws -> [Substring] {
+    let sources = #filePath.replacing("Tests/UI/Pages/SiteFilesTests.swift", with: "Sources/")
+    let call = try NSRegularExpression(pattern: #"(?<!\w)t\(\s*"(.*?)""#)
+    return try FileManager.default.subpathsOfDirectory(atPath: sources).filter {
+      $0.hasSuffix(".swift") && ($0.hasPrefix("Services/") || $0.hasPrefix("UI/"))
+    }.flatMap { path -> [Substring] in
+      let code = try String(contentsOfFile: sources + path, encoding: .utf8)
+      return call.matches(in: code, range: NSRange(code.startIndex..., in: code)).compactMap {
+        Range($0.range(at: 1), in: code).map { code[$0] }
+      }
+    }
+  }
+
+  @Test func noTextNamesTheProduct() { #expect(texts["frame/german.js"]?.contains("Marquee") == false) }
+
   @Test func everyTextHasItsGermanWithTheSameValues() throws {
-    let used = Set(texts.values.flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) })
+    let used = Set(texts.values.flatMap { $0.matches(of: /[^\w]t\("(.*?)"/).map(\.1) }).union(try serverTexts())
     let table = try #require(texts["frame/german.js"]).matches(of: /"(.*)": "(.*)",/)
     #expect(used.symmetricDifference(table.map(\.1)) == [] && used.count > 200)
+    #expect(BuiltInTexts.english.count == table.count, "a text is listed twice, or the server cannot read its line")
     for entry in table { #expect(entry.1.filter { $0 == "{" } == entry.2.filter { $0 == "{" }, "\(entry.1)") }
   }
 }
