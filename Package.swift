@@ -156,15 +156,17 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Commerce/Ledger", imports: ["Base", "Data", "Text", "Viewers", "Web"], tests: ["ServicesSchema"]),
   Module(
-    "Sources/Services/Commerce/Payments", imports: ["Base", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
+    "Sources/Services/Commerce/Payments",
+    imports: ["Base", "Branding", "Crypto", "HTTP", "Ledger", "Query", "Web", "World"],
     tests: ["TestWorld"]),
   Module(
-    "Sources/Services/Commerce/Receipts", imports: ["Base", "CPDF", "Ledger", "Web", "World"],
+    "Sources/Services/Commerce/Receipts", imports: ["Base", "Branding", "CPDF", "Ledger", "Web", "World"],
     tests: ["CZ", "TestWorld"]),
   Module(
     "Sources/Services/Commerce/Billing",
     imports: [
-      "Base", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Viewers", "Web", "World",
+      "Base", "Branding", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Viewers",
+      "Web", "World",
     ],
     tests: ["Access", "Checkers", "TestStore", "TestWeb", "TestWorld"]),
   Module(
@@ -232,7 +234,7 @@ let modules: [Module] = [
     "Sources/Services/Operations/Backup",
     imports: ["Archive", "Base", "Codec", "Crypto", "Data", "Metadata", "Query", "Restoring", "Ring", "Web", "World"],
     tests: nil),
-  Module("Sources/UI/Pages", imports: ["Base", "CSite", "Codec", "HTTP", "Web"]),
+  Module("Sources/UI/Pages", imports: ["Base", "Branding", "CSite", "Codec", "HTTP", "Web"]),
   Module("Sources/Importers/Migration", imports: ["Base", "Client", "Data", "Frames", "Ring", "World"]),
   Module(
     "Sources/Importers/MediaLibrary",

@@ -68,7 +68,9 @@ struct Module {
       Module(AuditService.self) { AuditService(session: $0.session, world: $0.world, logger: $0.host.log) },
       Module(JobService.self) { JobService(host: $0.host) },
       Module(PageService.self) { made in
-        PageService(nodes: { [host = made.host] in host.members.map(\.httpAddress) }, edges: made.fleet.origins)
+        PageService(
+          brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
+          edges: made.fleet.origins, publicPage: { _ in nil })
       },
       Module(CanaryService.self) { $0.canary },
       Module(BackupService.self) { $0.backup },
@@ -105,7 +107,7 @@ final class Assembly {
     emailSite = site.isEmpty ? (host.settings[ProxySettings.self].publicOrigin ?? "") : site
     backup = try BackupService(host: host, stores: outside.backupStores)
     billing = try BillingService.make(
-      host: host, machine: outside.machine, mailer: outside.mailer, site: emailSite)
+      host: host, machine: outside.machine, mailer: outside.mailer, site: emailSite, brand: brand)
   }
 
   var authorization: Authorization {

@@ -25,7 +25,7 @@ struct SiteFiles: Sendable {
 
   let version: String
   let files: [String: File]
-  /// With `{nodes}` still to be filled in.
+  /// `ViewerDocument` fills in its placeholders.
   let shell: String
   let consoleShell: String
   let deskShell: String

@@ -2,7 +2,7 @@
 // scripts sign in, and use the routes that the command line does.
 //
 // The desk is on both listeners, and shows the screens whose routes that listener has: titles on the public one, and
-// customers on the admin one.
+// customers and the business on the admin one.
 
 import HTTP
 import Web
@@ -14,6 +14,7 @@ enum StaffPages {
       SiteFiles.route(listener: .admin, operation: "consoleAsset"),
       desk("/desk", on: .admin, operation: "supportDesk"), desk("/desk", on: .api, operation: "desk"),
       desk("/desk/{screen}", on: .api, operation: "deskScreen"),
+      desk("/desk/{screen}", on: .admin, operation: "supportDeskScreen"),
     ]
   }
 

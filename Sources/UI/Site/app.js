@@ -1,7 +1,7 @@
 // The list of pages. A page is a function from its address to its elements; `needs` says who may see it.
 // The server reads its routes from these lines too (Pages/SiteFiles.swift).
 import "./frame/polyfills.js"
-import {start} from "./frame/router.js"
+import {start, startArticle} from "./frame/router.js"
 import {keepInSync} from "./offline/sync.js"
 import {account} from "./pages/account.js"
 import {browse} from "./pages/browse.js"
@@ -35,4 +35,6 @@ const PAGES = {
 }
 
 // support.js has already told a browser that is too old.
-if (!document.documentElement.hasAttribute("data-unsupported")) start(PAGES).then(keepInSync)
+const {unsupported, kind} = document.documentElement.dataset
+if (kind === "article") startArticle()
+else if (unsupported === undefined) start(PAGES).then(keepInSync)

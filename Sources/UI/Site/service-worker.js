@@ -22,7 +22,7 @@ worker.addEventListener("fetch", (/** @type {any} */ event) => {
   const url = new URL(request.url)
   if (request.method !== "GET" || url.origin !== location.origin) return
   const segment = `/${url.pathname.split("/")[1]}`
-  if (segment === "/assets") event.respondWith(asset(request))
+  if (segment === "/assets" || segment === "/brand") event.respondWith(asset(request))
   else if (request.mode === "navigate" && PAGES.includes(segment)) event.respondWith(page(request))
 })
 

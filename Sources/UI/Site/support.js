@@ -4,11 +4,13 @@
 (function () {
   var RELOAD_MILLISECONDS = 5000
 
-  /** @param {string} english @param {string} german */
-  function say(english, german) {
+  /** @param {string} attribute The one of this script that has the translated text. */
+  function say(attribute) {
+    var script = document.getElementById("support")
+    document.documentElement.classList.remove("returning")
     var message = document.createElement("p")
     message.className = "state"
-    message.textContent = /^de/.test(navigator.language) ? german : english
+    message.textContent = script && script.getAttribute(attribute)
     document.getElementsByTagName("main")[0].appendChild(message)
   }
 
@@ -17,15 +19,14 @@
   var hasFeatures = "inset" in document.documentElement.style && "HTMLDialogElement" in window
   if (!hasFeatures || (firefox && Number(firefox[1]) < 115)) {
     document.documentElement.setAttribute("data-unsupported", "")
-    say("This browser is too old for Marquee. Use Chrome 87, Safari 15.4, Firefox 115 or a later version.",
-      "Dieser Browser ist zu alt für Marquee. Nutze Chrome 87, Safari 15.4, Firefox 115 oder eine neuere Version.")
+    say("data-too-old")
     return
   }
 
   // A television has no reload button.
   addEventListener("error", function (event) {
     if (!(event.target instanceof HTMLScriptElement) || event.target.id !== "app") return
-    say("Marquee didn’t load. Trying again…", "Marquee wurde nicht geladen. Wir versuchen es noch einmal …")
+    say("data-not-loaded")
     setTimeout(function () { location.reload() }, RELOAD_MILLISECONDS)
   }, true)
 })()

@@ -106,6 +106,9 @@ static const unsigned char frame_api_js[] = {
 static const unsigned char frame_avatars_js[] = {
 #embed "../../../UI/Site/frame/avatars.js"
 };
+static const unsigned char frame_brand_js[] = {
+#embed "../../../UI/Site/frame/brand.js"
+};
 static const unsigned char frame_cards_js[] = {
 #embed "../../../UI/Site/frame/cards.js"
 };
@@ -126,6 +129,9 @@ static const unsigned char frame_german_js[] = {
 };
 static const unsigned char frame_header_js[] = {
 #embed "../../../UI/Site/frame/header.js"
+};
+static const unsigned char frame_legal_js[] = {
+#embed "../../../UI/Site/frame/legal.js"
 };
 static const unsigned char frame_net_js[] = {
 #embed "../../../UI/Site/frame/net.js"
@@ -271,6 +277,9 @@ static const unsigned char player_thumbnails_js[] = {
 static const unsigned char player_tracks_js[] = {
 #embed "../../../UI/Site/player/tracks.js"
 };
+static const unsigned char returning_js[] = {
+#embed "../../../UI/Site/returning.js"
+};
 static const unsigned char service_worker_js[] = {
 #embed "../../../UI/Site/service-worker.js"
 };
@@ -350,6 +359,7 @@ static const csite_file files[] = {
   {"desk/upload.js", desk_upload_js, sizeof desk_upload_js},
   {"frame/api.js", frame_api_js, sizeof frame_api_js},
   {"frame/avatars.js", frame_avatars_js, sizeof frame_avatars_js},
+  {"frame/brand.js", frame_brand_js, sizeof frame_brand_js},
   {"frame/cards.js", frame_cards_js, sizeof frame_cards_js},
   {"frame/dom.js", frame_dom_js, sizeof frame_dom_js},
   {"frame/focus-memory.js", frame_focus_memory_js, sizeof frame_focus_memory_js},
@@ -357,6 +367,7 @@ static const csite_file files[] = {
   {"frame/forms.js", frame_forms_js, sizeof frame_forms_js},
   {"frame/german.js", frame_german_js, sizeof frame_german_js},
   {"frame/header.js", frame_header_js, sizeof frame_header_js},
+  {"frame/legal.js", frame_legal_js, sizeof frame_legal_js},
   {"frame/net.js", frame_net_js, sizeof frame_net_js},
   {"frame/notice.js", frame_notice_js, sizeof frame_notice_js},
   {"frame/peek.js", frame_peek_js, sizeof frame_peek_js},
@@ -405,6 +416,7 @@ static const csite_file files[] = {
   {"player/subtitles.js", player_subtitles_js, sizeof player_subtitles_js},
   {"player/thumbnails.js", player_thumbnails_js, sizeof player_thumbnails_js},
   {"player/tracks.js", player_tracks_js, sizeof player_tracks_js},
+  {"returning.js", returning_js, sizeof returning_js},
   {"service-worker.js", service_worker_js, sizeof service_worker_js},
   {"staff/api.js", staff_api_js, sizeof staff_api_js},
   {"staff/format.js", staff_format_js, sizeof staff_format_js},

@@ -3,6 +3,7 @@
 #include <cairo-pdf.h>
 #include <fontconfig/fontconfig.h>
 #include <pango/pangocairo.h>
+#include <string.h>
 
 struct pdf_page {
   GByteArray *bytes;
@@ -72,6 +73,10 @@ static uint32_t first_missing(PangoLayout *layout) {
   return 0;
 }
 
+static void set_color(pdf_page *page, uint32_t rgb) {
+  cairo_set_source_rgb(page->cairo, (rgb >> 16 & 255) / 255.0, (rgb >> 8 & 255) / 255.0, (rgb & 255) / 255.0);
+}
+
 double pdf_page_write(pdf_page *page, const char *text, double x, double y, double width, pdf_style style) {
   PangoLayout *layout = pango_layout_new(page->context);
   PangoFontDescription *font = pango_font_description_from_string("sans-serif");
@@ -94,13 +99,49 @@ double pdf_page_write(pdf_page *page, const char *text, double x, double y, doub
   pango_layout_set_alignment(layout, style.is_flush_right != is_mirrored ? PANGO_ALIGN_RIGHT : PANGO_ALIGN_LEFT);
 
   if (!page->missing) page->missing = first_missing(layout);
-  cairo_set_source_rgb(page->cairo, 0, 0, 0);
+  set_color(page, style.rgb);
   cairo_move_to(page->cairo, x, y);
   pango_cairo_show_layout(page->cairo, layout);
   int height;
   pango_layout_get_size(layout, NULL, &height);
   g_object_unref(layout);
   return pango_units_to_double(height);
+}
+
+typedef struct {
+  const uint8_t *next;
+  size_t left;
+} byte_source;
+
+static cairo_status_t take(void *context, unsigned char *data, unsigned int count) {
+  byte_source *source = context;
+  if (count > source->left) return CAIRO_STATUS_READ_ERROR;
+  memcpy(data, source->next, count);
+  source->next += count;
+  source->left -= count;
+  return CAIRO_STATUS_SUCCESS;
+}
+
+void pdf_page_logo(pdf_page *page, const uint8_t *png, size_t count, double x, double y, double height, uint32_t rgb) {
+  byte_source source = {png, count};
+  cairo_surface_t *image = cairo_image_surface_create_from_png_stream(take, &source);
+  if (cairo_surface_status(image) == CAIRO_STATUS_SUCCESS) {
+    double margin = height / 6;
+    double image_width = cairo_image_surface_get_width(image);
+    double image_height = cairo_image_surface_get_height(image);
+    double scale = MIN((height - 2 * margin) / image_height, 5 * height / image_width);
+    cairo_save(page->cairo);
+    cairo_new_path(page->cairo);
+    set_color(page, rgb);
+    cairo_rectangle(page->cairo, x, y, image_width * scale + 2 * margin, height);
+    cairo_fill(page->cairo);
+    cairo_translate(page->cairo, x + margin, y + (height - image_height * scale) / 2);
+    cairo_scale(page->cairo, scale, scale);
+    cairo_set_source_surface(page->cairo, image, 0, 0);
+    cairo_paint(page->cairo);
+    cairo_restore(page->cairo);
+  }
+  cairo_surface_destroy(image);
 }
 
 void pdf_page_rule(pdf_page *page, double x, double y, double width, double thickness, double gray) {

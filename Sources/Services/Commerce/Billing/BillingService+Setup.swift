@@ -1,6 +1,7 @@
 // Makes the service from its settings, and what it is to the other services.
 
 import Base
+import Branding
 import Crypto
 import Payments
 import Query
@@ -12,13 +13,14 @@ import World
 extension BillingService {
   /// Nil if plans are free.
   /// - Parameter site: the base of links in emails.
-  public static func make(host: any ServiceHost, machine: Machine, mailer: (any Mailer)?, site: String) throws
-    -> BillingService?
+  public static func make(host: any ServiceHost, machine: Machine, mailer: (any Mailer)?, site: String, brand: Brand)
+    throws -> BillingService?
   {
     let settings = host.settings[BillingSettings.self]
     guard settings.provider != .none else { return nil }
     var options = BillingOptions(
-      provider: try provider(settings, host, machine), featureLevel: { host.featureLevel }, mailer: mailer, site: site)
+      provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel }, mailer: mailer,
+      site: site, brand: brand)
     // A restore changes the schema when it begins and when it ends.
     options.restoreEpoch = { host.isRestoring ? nil : host.upheavals }
     if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }
@@ -31,11 +33,12 @@ extension BillingService {
       logger: host.log)
   }
 
-  private static func provider(_ settings: BillingSettings, _ host: any ServiceHost, _ machine: Machine) throws
-    -> any PaymentProvider
+  private static func provider(_ settings: BillingSettings, _ host: any ServiceHost, _ machine: Machine, _ brand: Brand)
+    throws -> any PaymentProvider
   {
     guard settings.provider == .stripe else {
-      return TestProvider(session: host.availableSession.acting(for: .service("payments")), world: host.world)
+      return TestProvider(
+        session: host.availableSession.acting(for: .service("payments")), world: host.world, brand: brand)
     }
     return Stripe(
       url: settings.url, key: try machine.secretLine(settings.keyFile),

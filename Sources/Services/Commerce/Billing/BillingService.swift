@@ -3,6 +3,7 @@
 // without harm, and is done by whoever comes next: the request, a webhook, or the schedule (Schedule.swift).
 
 import Base
+import Branding
 import Crypto
 import Ledger
 import Payments
@@ -24,6 +25,7 @@ struct BillingOptions {
   var mailer: (any Mailer)?
   /// The base of links in emails.
   var site = ""
+  var brand = Brand()
   /// As `RestoreLog` takes it.
   var restoreEpoch: () -> UInt64? = { 0 }
 }
@@ -46,6 +48,7 @@ public final class BillingService {
   let logger: Logger
   let featureLevel: () -> FeatureLevel
   let printer = ReceiptPrinter()
+  let brand: Brand
   private let numbers: InvoiceNumbers
   private let subscribers: [Subscriber]
   private(set) var schedule: Schedule?
@@ -60,6 +63,7 @@ public final class BillingService {
     session: QuorumSession, options: BillingOptions, world: World, bearerTokens: BearerTokens?, holder: String,
     logger: Logger = .silent
   ) {
+    brand = options.brand
     let (strong, clock) = (session.strong, world.clock)
     (provider, self.world, self.bearerTokens, self.logger) = (options.provider, world, bearerTokens, logger)
     (codes, numbers) = (Codes(session: strong), InvoiceNumbers(session: strong))

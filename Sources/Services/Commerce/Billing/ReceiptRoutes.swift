@@ -2,6 +2,7 @@
 // opens them without a token.
 
 import Base
+import Branding
 import Crypto
 import Ledger
 import Receipts
@@ -53,13 +54,15 @@ extension BillingService {
   }
 
   private func receipt(_ request: WebRequest) async throws -> WebResponse {
+    try await brand.load()
     let (code, format) = (request.parameters["code"] ?? "", request.parameters["format"])
     guard let claims = try? bearerTokens?.verify(code, audiences: [Self.audience], nowSeconds: world.clock.wallSeconds),
       let id = UUID(claims.subject), let place = claims.id.flatMap({ Int64($0) }), format == "html" || format == "pdf",
       let receipt = Receipt(
-        of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id))
+        of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id),
+        identity: brand.identity, t: brand.translator(for: request.head))
     else { throw Problem.notFound("The link is invalid or has expired. Open it again from your account.") }
-    guard format == "pdf" else { return WebResponse(page: receipt.html) }
+    guard format == "pdf" else { return WebResponse(brandedPage: receipt.html) }
     let bytes = try await printer.pdf(of: receipt, on: world.workers)
     var response = WebResponse(200, contentType: "application/pdf", bytes: bytes)
     response.head.add("Content-Disposition", "inline; filename=\"\(receipt.fileName).pdf\"")

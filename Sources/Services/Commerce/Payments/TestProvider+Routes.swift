@@ -1,6 +1,7 @@
 // The test provider's own site: its page for cards, its bank's page, and a way to have a bank dispute a payment.
 
 import Base
+import Branding
 import Ledger
 import Web
 
@@ -20,7 +21,7 @@ extension TestProvider: Service {
         .get, "/test-payments/{id}", access: .open, operation: "testPaymentPage",
         summary: "Returns the test provider's page for choosing a card or authenticating a payment.",
         answers: [(200, "The page."), Self.absent, Self.away], result: .binary
-      ) { request in Self.response(try await self.visited(request)) },
+      ) { request in self.response(try await self.visited(request)) },
       Route(
         .post, "/test-payments/{id}/{choice}", access: .open, operation: "testPaymentChoice",
         summary: "Submits a choice on the test provider's page.", body: .binary,
@@ -51,7 +52,7 @@ extension TestProvider: Service {
 
   private func choose(_ request: WebRequest) async throws -> WebResponse {
     let (record, choice) = (try await visited(request), request.parameters["choice"] ?? "")
-    guard Self.choices(of: record).contains(where: { $0.name == choice }) else { throw Problem.notFound() }
+    guard choices(of: record).contains(where: { $0.name == choice }) else { throw Problem.notFound() }
     if choice != "back" {
       let decided = try await decide(record, choice == "deny" ? "failed" : "succeeded") {
         if choice == "deny" { $0.failure = "authentication_failed" }
@@ -76,14 +77,17 @@ extension TestProvider: Service {
     return WebResponse(204)
   }
 
-  private static func choices(of record: TestRecord) -> [(name: String, words: String)] {
+  private func choices(of record: TestRecord) -> [(name: String, words: String)] {
     let own =
       record.id.hasPrefix("cs_")
       ? TestCard.allCases.map { ($0.rawValue, $0.words) } : [("approve", "Yes, it is me"), ("deny", "No, it is not")]
-    return own + [("back", "Back to Marquee")]
+    return own + [("back", "Back to \(brand.identity.name.escapedForMarkup)")]
   }
 
-  private static func response(_ record: TestRecord) -> WebResponse {
+  private func response(_ record: TestRecord) -> WebResponse {
+    let palette = brand.identity.palette
+    let accent = palette.isStandard ? "#3552c9" : palette.accentOnWhite.hex
+    let letterhead = brand.identity.isNamed ? "<header>\(brand.identity.letterhead)</header>" : ""
     let heading =
       record.id.hasPrefix("cs_")
       ? "Choose a card" : "Do you want to pay \(Currency.text(record.amount, in: record.currency))?"
@@ -98,12 +102,12 @@ extension TestProvider: Service {
       p{margin:0;color:#8a4b00;font-weight:600}h1{margin:.3rem 0 1.2rem;font-size:1.5rem}form{display:grid;gap:.6rem}
       button{padding:.8rem 1rem;border:1px solid #c3cad8;border-radius:8px;background:#fff;color:inherit;
       font:inherit;text-align:left;cursor:pointer}
-      button:hover{border-color:#3552c9}.good,.approve{background:#3552c9;color:#fff;font-weight:600}
-      .back{border:0;text-decoration:underline}
-      </style><main><p>Test provider: no money moves</p><h1>\(heading)</h1>
+      button:hover{border-color:\(accent)}.good,.approve{background:\(accent);color:#fff;font-weight:600}
+      .back{border:0;text-decoration:underline}header{margin-bottom:1rem}
+      </style><main>\(letterhead)<p>Test provider: no money moves</p><h1>\(heading)</h1>
       <form method=post>\(buttons.joined())</form></main>
       """
-    return WebResponse(page: page)
+    return WebResponse(brandedPage: page)
   }
 }
 

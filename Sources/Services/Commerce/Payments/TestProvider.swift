@@ -3,6 +3,7 @@
 // webhooks come twice and in any order. What it knows stands in a table of its own, which billing never reads.
 
 import Base
+import Branding
 import Crypto
 import Ledger
 import Query
@@ -72,7 +73,10 @@ public final class TestProvider: PaymentProvider {
   private let session: StrongSession
   let world: World
 
-  public init(session: AvailableSession, world: World) {
+  let brand: Brand
+
+  public init(session: AvailableSession, world: World, brand: Brand = Brand()) {
+    self.brand = brand
     available = session
     self.session = session.strong
     self.world = world

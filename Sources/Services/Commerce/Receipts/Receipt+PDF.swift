@@ -1,5 +1,6 @@
 // A receipt as one A4 page, in any script that an installed font has.
 
+import Branding
 import CPDF
 
 enum PDFFailure: Error, Equatable {
@@ -23,11 +24,11 @@ extension Receipt {
   }
 
   private func draw(on sheet: Sheet) {
-    sheet.write("M A R Q U E E", x: Self.left, y: 57, width: Self.width, size: 11, isBold: true)
+    drawLetterhead(on: sheet)
     var y = sheet.write("\(title) \(number)", x: Self.left, y: 93, width: Self.width, size: 20, isBold: true)
     y = sheet.write(facts.joined(separator: ". "), x: Self.left, y: y + 6, width: Self.width) + 35
-    let sellerEnd = drawParty("From", seller, on: sheet, x: Self.left, y: y)
-    let buyerEnd = drawParty("To", buyer, on: sheet, x: Self.left + Self.width - Self.columnWidth, y: y)
+    let sellerEnd = drawParty(t("From"), seller, on: sheet, x: Self.left, y: y)
+    let buyerEnd = drawParty(t("To"), buyer, on: sheet, x: Self.left + Self.width - Self.columnWidth, y: y)
     y = max(sellerEnd, buyerEnd) + 35
     let textWidth = Self.width - Self.amountWidth
     for row in rows {
@@ -39,6 +40,18 @@ extension Receipt {
       y = max(textEnd, amountEnd) + 7
     }
     sheet.write(notes.joined(separator: " "), x: Self.left, y: y + 22, width: Self.width, size: 8)
+  }
+
+  private func drawLetterhead(on sheet: Sheet) {
+    let palette = identity.palette
+    if let logo = identity.logo {
+      return sheet.draw(png: logo, on: palette.background, x: Self.left, y: 44, height: 34)
+    }
+    // Few servers have a font for emoji, and the invoice is complete without them.
+    let name = identity.name.filter { $0.unicodeScalars.first?.properties.isEmojiPresentation != true }
+    sheet.write(
+      identity.isNamed ? name : "M A R Q U E E", x: Self.left, y: 57, width: Self.width, size: 11, isBold: true,
+      color: palette.isStandard ? nil : palette.accentOnWhite)
   }
 
   /// - Returns: its lower edge.
@@ -65,13 +78,17 @@ extension Receipt {
   @discardableResult
   func write(
     _ text: String, x: Double, y: Double, width: Double, size: Double = 10, isBold: Bool = false,
-    isFlushRight: Bool = false
+    isFlushRight: Bool = false, color: Color? = nil
   ) -> Double {
     let breaks: [Unicode.GeneralCategory] = [.control, .lineSeparator, .paragraphSeparator]
     let scalars = text.unicodeScalars.map { breaks.contains($0.properties.generalCategory) ? " " : $0 }
-    let style = pdf_style(size: size, is_bold: isBold, is_flush_right: isFlushRight)
+    let style = pdf_style(size: size, is_bold: isBold, is_flush_right: isFlushRight, rgb: color?.rgb ?? 0)
     let height = unsafe pdf_page_write(page, String(String.UnicodeScalarView(scalars)), x, y, width, style)
     return y + height
+  }
+
+  func draw(png: [UInt8], on background: Color, x: Double, y: Double, height: Double) {
+    unsafe pdf_page_logo(page, png, png.count, x, y, height, background.rgb)
   }
 
   func rule(x: Double, y: Double, width: Double, isHeavy: Bool) {

@@ -1,5 +1,6 @@
 // @ts-check
-// The desk. The public listener serves the editors' screens, and the admin listener support's.
+// The desk. The public listener serves the editors' screens, and the admin listener those of support and
+// operators.
 import {h} from "../frame/dom.js"
 import {may, session} from "../staff/api.js"
 import {start} from "../staff/frame.js"
@@ -22,9 +23,15 @@ const EDITORS = [
   {path: "/desk/encode", name: "Encode", show: encodeScreen, under: "/desk"},
 ]
 
+const BUSINESS = [
+  {path: "/desk", name: "Support", show: supportScreen},
+]
+
+const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]
+const places = (isSupport ? BUSINESS : EDITORS).map(place => ({roles: [role], ...place}))
+
 function refusal() {
-  const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]
-  if (may(role)) return undefined
+  if (places.some(place => place.roles.some(may))) return undefined
   const elsewhere = isSupport ? "Editors use /desk on the viewers’ address, port 8080 by default."
     : "Support uses /desk on the admin listener, port 10000 by default."
   return [h("h1", `This desk is for ${users}`),
@@ -39,4 +46,4 @@ for (const type of ["dragover", "drop"]) {
   })
 }
 
-start({name: "Desk", refusal, places: isSupport ? [{path: "/desk", name: "Support", show: supportScreen}] : EDITORS})
+start({name: "Desk", refusal, places})

@@ -10,8 +10,10 @@ import {t} from "./texts.js"
 /** Without a profile it is the name alone. */
 export function drawHeader(profile) {
   const link = (href, picture, label) => h("a", {href, "aria-current": href === location.pathname + location.search && "page"}, icon(picture), label)
-  fill(document.querySelector("header"),
-    h("a.brand", {href: "/", tabindex: isTelevision && -1}, "Marquee"),
+  // The server has written the name or the logo.
+  const home = document.querySelector("header .brand")
+  if (isTelevision) home.tabIndex = -1
+  fill(document.querySelector("header"), home,
     profile && [
       profile.maturity_level === "kids" && h("span.badge", t("Kids")),
       h("nav.tabs", {"aria-label": t("Main")},

@@ -3,14 +3,16 @@ import {leaveFullscreen} from "../player/fullscreen.js"
 import {isTelevision} from "../tv/layout.js"
 import {exitApp, keyName, registerMediaKeys} from "../tv/remote.js"
 import {ask} from "./api.js"
+import {brand} from "./brand.js"
 import {fill, h, kept} from "./dom.js"
 import {rememberFocus, restoreFocus} from "./focus-memory.js"
 import {firstStop, steerByArrows} from "./focus.js"
 import {drawHeader} from "./header.js"
+import {drawFooter} from "./legal.js"
 import {Problem} from "./net.js"
 import {failure} from "./problems.js"
 import {continueOffline, renew, session, watchAs} from "./session.js"
-import {speak, t} from "./texts.js"
+import {loadTexts, speak, t} from "./texts.js"
 
 /** What comes sooner would only flash. */
 const SKELETON_MILLISECONDS = 150
@@ -19,25 +21,44 @@ const main = document.querySelector("main")
 const MAX_AGE_MILLISECONDS = 86_400_000
 const loadedAt = Date.now()
 const historyDepth = () => history.state?.depth ?? 0
+const root = document.documentElement
+/** Whether `main` shows the server's storefront. It stays until the visitor turns out to be signed in. */
+const showsStorefront = () => root.dataset.kind === "public" && !isTelevision
 let pages, visit, shownDepth, isUndoingBack = false
 
 export function start(list) {
   pages = list
   speak()
   paint(kept.get("theme"))
-  history.scrollRestoration = "manual"
+  if (!showsStorefront()) history.scrollRestoration = "manual"
   addEventListener("popstate", followHistory)
   addEventListener("keydown", followBackKey)
   addEventListener("pageshow", event => event.persisted && location.reload())
   addEventListener("click", event => {
     const link = event.target.closest("a[href^='/']")
-    if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return
+    if (!link || event.ctrlKey || event.metaKey || event.shiftKey || needsDocument(link)) return
     event.preventDefault()
     go(link.href)
   })
   steerByArrows()
   registerMediaKeys()
   return reload()
+}
+
+/** A legal page scrolls as any document does. */
+export function startArticle() {
+  paint(kept.get("theme"))
+  addEventListener("keydown", event => {
+    if (keyName(event) !== "GoBack") return
+    event.preventDefault()
+    history.back()
+  })
+}
+
+/** The server writes the legal pages and the storefront. */
+function needsDocument({pathname}) {
+  const isSignedOut = !session.token && !session.profile
+  return showsStorefront() || pathname.startsWith("/legal/") || isSignedOut && /^\/($|title\/)/.test(pathname)
 }
 
 function followBackKey(event) {
@@ -96,6 +117,8 @@ export async function reload() {
   const {signal} = visit = new AbortController()
   const [, first, id] = location.pathname.split("/")
   const page = pages[`/${first}${id ? "/" : ""}`]
+  if (showsStorefront() && await isVisitor()) return root.classList.remove("returning")
+  await loadTexts()
   const timer = setTimeout(() => signal.aborted || frame(page, skeleton(page?.skeleton)), SKELETON_MILLISECONDS)
   let content
   try {
@@ -103,6 +126,8 @@ export async function reload() {
     const door = await doorBefore(page).catch(problem => {
       if (!(page.worksOffline && problem.isPassing && continueOffline())) throw problem
     })
+    // The profile may have another language.
+    await loadTexts()
     if (signal.aborted) return
     if (door) return go(`${door}?next=${encodeURIComponent(location.pathname + location.search)}`, {replace: true})
     content = await page.show({id: decodeURIComponent(id ?? ""), query: new URLSearchParams(location.search), signal})
@@ -110,20 +135,23 @@ export async function reload() {
   } catch (problem) {
     const isLaunch = page === pages["/"] && !historyDepth() && !signal.aborted
     if (isLaunch && problem.isPassing && continueOffline()) return go("/downloads", {replace: true})
-    content = [h("h1.unseen", "Marquee"), failure(problem, reload)]
+    content = [h("h1.unseen", brand.name), failure(problem, reload)]
   } finally {
     clearTimeout(timer)
   }
   if (signal.aborted) return
   frame(page, content)
   const heading = main.querySelector("h1")
-  document.title = [...new Set([heading?.textContent.slice(0, 80), "Marquee"])].filter(Boolean).join(" · ")
+  document.title = [...new Set([heading?.textContent.slice(0, 80), brand.name])].filter(Boolean).join(" · ")
   if (heading) heading.tabIndex = -1
   scrollTo(0, history.state?.top ?? 0)
   const usual = isTelevision && !page?.isScreen ? firstStop() : heading
   ;(main.querySelector("[autofocus]") ?? usual)?.focus({preventScroll: true})
   if (history.state?.focus) await restoreFocus(history.state.focus)
 }
+
+/** If no node can tell, it goes by whether somebody has watched in this browser. */
+const isVisitor = () => !session.token && renew().then(() => false, () => !kept.get("last viewer"))
 
 /** The page that somebody has to pass first, if there is one. */
 async function doorBefore(page) {
@@ -145,7 +173,10 @@ function frame(page, content) {
   document.body.classList.toggle("screen", page?.isScreen === true)
   if (!page?.isScreen) leaveFullscreen()
   drawHeader(page?.needs === "profile" && session.profile)
+  drawFooter()
   fill(main, content)
+  root.dataset.kind = ""
+  history.scrollRestoration = "manual"
 }
 
 function skeleton(kind) {

@@ -1,29 +1,62 @@
 // Every text is written in English where it is used, and looked up by that in another language's table.
+import {brand} from "./brand.js"
 import {kept} from "./dom.js"
 import {GERMAN} from "./german.js"
 
-export const LANGUAGES = {en: "English", de: "Deutsch"}
+const TAGS = brand.languages.map(({tag}) => tag)
 const TABLES = {de: GERMAN}
+const YEAR_SECONDS = 31_536_000
+const loaded = new Set()
+export const LANGUAGES = Object.fromEntries(TAGS.map(tag => [tag, ownName(tag)]))
 export let language = "en"
 
-/** The first of these that there is: the one that is named, the last one here, the browser's. */
+function ownName(tag) {
+  const name = {en: "English", de: "Deutsch"}[tag] ?? nameOf("language", tag, tag)
+  return name.charAt(0).toLocaleUpperCase(tag) + name.slice(1)
+}
+
+/** The same choice as in Branding/Languages.swift. */
+function best(wishes) {
+  const primary = tag => tag.split(/[-_]/)[0]
+  const met = wish => TAGS.find(tag => tag.toLowerCase() === wish) ?? TAGS.find(tag => primary(tag) === primary(wish))
+  return wishes.map(wish => wish && met(wish.toLowerCase())).find(Boolean) ?? "en"
+}
+
+const current = () => brand.languages.find(({tag}) => tag === language)
+
+/** The first of these that there is: the one that is named, the last one that was, the browser's. */
 export function speak(wanted) {
-  const tags = [wanted, kept.get("language"), ...navigator.languages, "en"].map(tag => tag?.slice(0, 2))
-  document.documentElement.lang = language = tags.find(tag => Object.keys(LANGUAGES).includes(tag))
-  kept.set("language", language)
+  document.documentElement.lang = language = best([wanted, kept.get("language"), ...navigator.languages])
+  document.documentElement.dir = current().isRightToLeft ? "rtl" : "ltr"
+  if (wanted) kept.set("language", language)
+  // The server's own pages and invoices need a cookie only where Accept-Language would mislead them.
+  const seconds = language === best(navigator.languages) ? 0 : YEAR_SECONDS
+  document.cookie = `language=${language}; path=/; max-age=${seconds}; samesite=lax`
+}
+
+/** Fetches an uploaded language's table. If that fails, this page is in English and the next one tries again. */
+export async function loadTexts() {
+  const {tag, texts} = current()
+  if (!texts || loaded.has(tag)) return
+  const response = await fetch(texts, {signal: AbortSignal.timeout(8000)}).catch(() => null)
+  const table = response?.ok && await response.json().catch(() => null)
+  if (!table) return
+  TABLES[tag] = table
+  loaded.add(tag)
 }
 
 /** `t("Edit {0}", name)`. Values are set apart, so that one which runs from right to left does not turn the sentence. */
 export function t(text, ...values) {
   const isolated = value => /[\u0590-\u08ff\u202a-\u202e]/.test(value) ? `\u2068${value}\u2069` : value
-  return (TABLES[language]?.[text] ?? text).replace(/\{(\d)\}/g, (_, place) => isolated(values[place]))
+  return (TABLES[language]?.[text] ?? text)
+    .replace(/\{(\d|service)\}/g, (_, place) => isolated(place === "service" ? brand.name : values[place]))
 }
 
 export const number = value => value.toLocaleString(language)
 export const date = milliseconds => new Date(milliseconds).toLocaleDateString(language, {dateStyle: "long"})
 
-export function nameOf(type, code) {
-  try { return new Intl.DisplayNames(language, {type}).of(code) } catch { return code }
+export function nameOf(type, code, inLanguage = language) {
+  try { return new Intl.DisplayNames(inLanguage, {type}).of(code) } catch { return code }
 }
 
 /** Genres are editors' words; the usual ones are known. */

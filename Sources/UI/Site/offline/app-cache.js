@@ -23,8 +23,9 @@ async function retried(attempt) {
 const request = url => new Request(url, {signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS)})
 
 async function fetchDocument() {
-  const response = await fetch(request("/"))
-  const assets = new Set((await response.clone().text()).match(/\/assets\/[^"]+/g))
+  // The home page may have the storefront in it.
+  const response = await fetch(request("/downloads"))
+  const assets = new Set((await response.clone().text()).match(/\/(assets|brand)\/\w{8,}\/[^"&]+/g))
   if (![...assets].some(url => url.includes("/offline/"))) throw new Error("This node's app cannot run offline.")
   return {response, assets}
 }

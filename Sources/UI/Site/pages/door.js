@@ -1,7 +1,9 @@
 // The ways in: signing in and up, and what letters lead to.
 import {ask, query as queryOf} from "../frame/api.js"
+import {brand} from "../frame/brand.js"
 import {fill, h} from "../frame/dom.js"
 import {field, form, newPasswordField, passwordField, select} from "../frame/forms.js"
+import {consent} from "../frame/legal.js"
 import {notice} from "../frame/notice.js"
 import {go, reload} from "../frame/router.js"
 import {signIn as enter, watchAs} from "../frame/session.js"
@@ -10,15 +12,15 @@ import {isTelevision} from "../tv/layout.js"
 import {codeScreen} from "./device-code.js"
 
 const emailField = more => field(t("Email"), "email", {type: "email", autocomplete: "username", ...more})
-const keeping = (address, query, by) => `${address}?${queryOf({next: query.get("next"), by})}`
+const keeping = (address, query, by) => `${address}?${queryOf({next: query.get("next"), plan: query.get("plan"), by})}`
 
-function door(heading, ...content) {
+export function door(heading, ...content) {
   const languages = select(t("Language"), "language", Object.entries(LANGUAGES), language, chosen => {
     speak(chosen)
     reload()
   })
   return h(".door",
-    h(".pitch", h("p.lights", t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Stop on one, go on on another."))),
+    h(".pitch", h("p.lights", brand.tagline ?? t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Stop on one, go on on another."))),
     h(".panel", h("h1", heading), content, languages))
 }
 
@@ -32,7 +34,7 @@ async function goOn(query, isNew) {
   const {profiles} = await ask("GET", "/profiles")
   watchAs(profiles.length === 1 && !profiles[0].is_locked ? profiles[0] : null)
   const next = query.get("next") ?? "/", {has_billing, plan} = isNew ? await ask("GET", "/account") : {}
-  go(has_billing && !plan ? `/membership?${queryOf({next})}` : next, {replace: true})
+  go(has_billing && !plan ? `/membership?${queryOf({next, plan: query.get("plan")})}` : next, {replace: true})
 }
 
 export function signIn({query, signal}) {
@@ -41,16 +43,17 @@ export function signIn({query, signal}) {
   return door(t("Sign in"),
     form([emailField({autofocus: true}), passwordField(t("Password"))], t("Sign in"), fields => comeIn("sessions", fields, query)),
     h("p.ways", h("a", {href: "/forgotten"}, t("Forgot your password?")), h("a", {href: keeping("/sign-in", query, "code")}, t("Use a code"))),
-    h("p", t("New to Marquee?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))))
+    h("p", t("New to {service}?"), " ", h("a", {href: keeping("/sign-up", query)}, t("Create an account"))))
 }
 
 export function signUp({query}) {
+  const {accepted, sentence} = consent()
   const fields = [
     field(t("Your name"), "name", {autocomplete: "given-name", maxlength: 32, autofocus: true}), emailField(),
-    newPasswordField(t("Password"), "password"), h("p.hint", t("At least 8 characters. A few words work well.")),
+    newPasswordField(t("Password"), "password"), h("p.hint", t("At least 8 characters. A few words work well.")), sentence,
   ]
   return door(t("Create an account"),
-    form(fields, t("Start watching"), values => comeIn("accounts", values, query)),
+    form(fields, t("Start watching"), values => comeIn("accounts", {...values, language, accepted}, query)),
     h("p", t("Already a member?"), " ", h("a", {href: keeping("/sign-in", query)}, t("Sign in"))))
 }
 

@@ -136,7 +136,7 @@ class Row {
 }
 
 function installBanner() {
-  const banner = h(".banner.install", h("p", t("Install Marquee to open your downloads from the home screen.")),
+  const banner = h(".banner.install", h("p", t("Install {service} to open your downloads from the home screen.")),
     button(t("Install"), async () => {
       banner.remove()
       await installOffer.prompt()

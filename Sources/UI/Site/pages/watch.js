@@ -1,5 +1,6 @@
 // The screen. It is there at once, and a sitting fills it: from the manifest until the film ends, fails or is left.
 import {apiNode, askFor, path} from "../frame/api.js"
+import {brand} from "../frame/brand.js"
 import {watchPath} from "../frame/cards.js"
 import {fill, h, iconButton, said} from "../frame/dom.js"
 import {explain, failure, state} from "../frame/problems.js"
@@ -31,7 +32,7 @@ export function watch({id, query, signal}) {
 }
 
 class Screen {
-  heading = h("h1", "Marquee")
+  heading = h("h1", brand.name)
   #stage = h(".stage")
   #cover = h(".over")
   #castVideo
@@ -46,10 +47,10 @@ class Screen {
     addEventListener("keydown", event => ["Escape", "MediaStop"].includes(keyName(event)) && !document.querySelector("dialog[open]") && this.leave(), {signal})
     const stored = () => finishedDownload(episode ?? id).then(download => download.name)
     const asked = () => askFor("GET", path`/titles/${id}`, {fields: "title", language}).then(found => found.title ?? id, stored)
-    this.name = (isDownload ? stored() : asked()).catch(() => "Marquee")
+    this.name = (isDownload ? stored() : asked()).catch(() => brand.name)
     this.name.then(name => {
       fill(this.heading, said(name))
-      if (!signal.aborted) document.title = `${name.slice(0, 80)} · Marquee`
+      if (!signal.aborted) document.title = `${name.slice(0, 80)} · ${brand.name}`
     })
   }
 

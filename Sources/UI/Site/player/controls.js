@@ -1,4 +1,5 @@
 // What lies over the picture: the seek bar and the buttons, and the keys that do the same.
+import {brand} from "../frame/brand.js"
 import {h, iconButton, kept, relabel} from "../frame/dom.js"
 import {clock, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
@@ -109,7 +110,7 @@ export function listenToKeys(engine, {name, episode, poster, next}) {
   }, {signal, capture: true})
   const session = navigator.mediaSession
   if (!session) return
-  session.metadata = new MediaMetadata({title: episode ?? name, artist: episode ? name : "Marquee", artwork: [{src: poster}]})
+  session.metadata = new MediaMetadata({title: episode ?? name, artist: episode ? name : brand.name, artwork: [{src: poster}]})
   const handlers = {play: act.play, pause: () => engine.video.pause(), seekbackward: act.back, seekforward: act.forward, seekto: ({seekTime}) => act.seek(seekTime), nexttrack: next}
   for (const [action, handler] of Object.entries(handlers)) session.setActionHandler(action, handler ?? null)
   signal.addEventListener("abort", () => {

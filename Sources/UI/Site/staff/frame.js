@@ -3,7 +3,7 @@
 import {fill, h} from "../frame/dom.js"
 import {field, form} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
-import {describe, resume, session, signIn, signOut, useToken} from "./api.js"
+import {describe, may, resume, session, signIn, signOut, useToken} from "./api.js"
 import {hint} from "./parts.js"
 import {credentials, ENROL, enrol} from "./totp.js"
 
@@ -13,6 +13,7 @@ import {credentials, ENROL, enrol} from "./totp.js"
  * @property {string} path
  * @property {string} name
  * @property {(signal: AbortSignal) => HTMLElement} show The signal ends when the screen is left.
+ * @property {string[]} [roles] The scopes of which a member needs one to see it.
  * @property {string} [under] For a screen that the navigation does not list, the path of the one that leads to it.
  */
 /**
@@ -56,12 +57,15 @@ export function go(url, {isRedirect = false} = {}) {
   show()
 }
 
+const openPlaces = () => app.places.filter(({roles}) => roles?.some(may) ?? true)
+
 /** @param {string} [reason] Why the session has ended. */
 function show(reason = "") {
   visit.abort()
   visit = new AbortController()
   for (const dialog of document.querySelectorAll("dialog")) dialog.close()
-  const place = app.places.find(({path}) => path === location.pathname) ?? app.places[0]
+  const open = openPlaces()
+  const place = open.find(({path}) => path === location.pathname) ?? open[0] ?? app.places[0]
   const refusal = session.token ? app.refusal() : undefined
   document.title = `${session.token ? place.name : "Sign in"} · Marquee ${app.name.toLowerCase()}`
   drawHeader(session.token && !refusal ? place : undefined)
@@ -79,7 +83,7 @@ function drawHeader(current) {
     signOut().catch(error => notice(`The session may still be open. ${error.message}`))
     show()
   }
-  const links = app.places.filter(place => !place.under).map(({path, name}) =>
+  const links = openPlaces().filter(place => !place.under).map(({path, name}) =>
     h("a", {href: path, "aria-current": path === (current?.under ?? current?.path) && "page"}, name))
   fill(header, h("a.brand", {href: app.places[0].path}, "Marquee"),
     current && links.length > 1 && h("nav", {"aria-label": "Main"}, links),

@@ -13,6 +13,7 @@ typedef struct {
   double size;
   bool is_bold;
   bool is_flush_right;
+  uint32_t rgb;
 } pdf_style;
 
 // Pages share one font cache, so this blocks while another page is open. It reads the disk. Call it on a worker
@@ -22,6 +23,8 @@ void pdf_page_close(pdf_page *page);
 
 // Draws a paragraph of UTF-8, wrapped at `width`. Returns its height.
 double pdf_page_write(pdf_page *page, const char *text, double x, double y, double width, pdf_style style);
+// Draws a PNG on a box of this height and colour (0xRRGGBB). An unreadable one is left out.
+void pdf_page_logo(pdf_page *page, const uint8_t *png, size_t count, double x, double y, double height, uint32_t rgb);
 // gray: 0 is black, 1 is white.
 void pdf_page_rule(pdf_page *page, double x, double y, double width, double thickness, double gray);
 
