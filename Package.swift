@@ -242,7 +242,7 @@ let modules: [Module] = [
     system: ["Glibc"], tests: ["Encoding"]),
   Module(
     "Sources/Importers/CatalogFiles",
-    imports: ["Base", "Catalog", "Data", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
+    imports: ["Base", "Catalog", "Codec", "Data", "ICU", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
   Module(
     "Sources/Platform",
     imports: [

@@ -1,50 +1,25 @@
-// A file or a pipe, read once from start to end in blocks.
+// One reading of a file or a pipe, from start to end in blocks.
 
 import Glibc
 
 final class InputFile {
   static let blockBytes = 1 << 20
 
-  private let descriptor: Int32
-  private var total = 0
+  private let source: InputSource
+  private var offset = 0
 
-  init(_ path: String) throws(RecordFailure) {
-    descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw Self.failure("open") }
-    guard size <= Limits.fileBytes else { throw Self.tooLarge }
-  }
+  init(_ source: InputSource) { self.source = source }
 
-  deinit { if descriptor >= 0 { close(descriptor) } }
+  convenience init(_ path: String) throws(RecordFailure) { self.init(try InputSource(path, isRereadable: false)) }
 
   /// Zero for a pipe.
-  var size: Int {
-    var status = stat()
-    return unsafe fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? status.st_size : 0
-  }
+  var size: Int { source.size ?? 0 }
 
   /// Shorter than `blockBytes` only at the end.
   func block() throws(RecordFailure) -> [UInt8] {
-    var bytes = [UInt8](repeating: 0, count: Self.blockBytes)
-    var filled = 0
-    while filled < bytes.count {
-      let count = unsafe bytes.withUnsafeMutableBytes { buffer in
-        unsafe read(descriptor, buffer.baseAddress?.advanced(by: filled), buffer.count - filled)
-      }
-      if count < 0, errno == EINTR { continue }
-      guard count >= 0 else { throw Self.failure("read") }
-      if count == 0 { break }
-      filled += count
-    }
-    total += filled
-    guard total <= Limits.fileBytes else { throw Self.tooLarge }
-    return filled == bytes.count ? bytes : Array(bytes[..<filled])
-  }
-
-  private static let tooLarge = RecordFailure(
-    "The file is larger than the limit of \(Limits.text(Limits.fileBytes)). Split it.")
-
-  private static func failure(_ verb: String) -> RecordFailure {
-    RecordFailure("Cannot \(verb) the file: \(unsafe String(cString: strerror(errno))).")
+    let bytes = try source.block(at: offset)
+    offset += bytes.count
+    return bytes
   }
 }
 

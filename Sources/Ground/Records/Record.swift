@@ -35,6 +35,7 @@ public struct Record: Equatable, Sendable {
 public struct RecordFailure: Error, Equatable {
   public var line: Int?
   public var message: String
+  public internal(set) var isMissingHeader = false
 
   public init(_ message: String, line: Int? = nil) {
     self.message = message

@@ -32,6 +32,7 @@ public struct RecordFile {
   private let path: String
   private let encoding: String?
   private let sheet: String?
+  private var source: InputSource?
 
   /// - Parameters:
   ///   - encoding: for text without a byte order mark. Nil: it is detected.
@@ -42,10 +43,17 @@ public struct RecordFile {
     self.sheet = sheet
   }
 
+  /// Opens the file so that `read` may be called again, also while it runs and also on a pipe.
+  public func rereadable() throws(RecordFailure) -> RecordFile {
+    var file = self
+    file.source = try InputSource(path, isRereadable: true)
+    return file
+  }
+
   /// - Returns: how the file was read, such as "JSON Lines (UTF-8)".
   /// - Throws: `RecordFailure`, or what `each` throws.
   public func read(_ layout: RecordLayout, warnings: Findings, each: (Record) throws -> Void) throws -> String {
-    let file = try InputFile(path)
+    let file = try source.map { InputFile($0) } ?? InputFile(path)
     let block = try file.block()
     if block.starts(with: [0x50, 0x4B, 0x03, 0x04]) {
       let workbook = try Workbook(ZipArchive(path, size: file.size))

@@ -52,9 +52,11 @@ struct Table {
   static func missingHeader(widest: Row?, _ layout: RecordLayout) -> RecordFailure {
     let names = widest?.texts.filter { !$0.isEmpty }.prefix(12).map { "\"\($0.shortened)\"" } ?? []
     let seen = names.isEmpty ? "" : " This row has \(names.joined(separator: ", "))."
-    return RecordFailure(
+    var failure = RecordFailure(
       "No header was found in the first \(Limits.headRows) rows.\(seen) \(layout.headerAdvice)",
       line: names.isEmpty ? nil : widest?.line)
+    failure.isMissingHeader = true
+    return failure
   }
 
   private static func placeholder(_ index: Int) -> String { "(column \(index + 1))" }

@@ -4,7 +4,7 @@ import Base
 import Records
 
 public enum CatalogCSV {
-  private static let fields = Field.allCases.filter { $0.member == $0.rawValue }
+  private static let fields = Field.allCases.filter { $0.member == $0.rawValue && $0 != .adult }
 
   public static var header: String { CSVWriter.header(fields.map(\.member)) }
 

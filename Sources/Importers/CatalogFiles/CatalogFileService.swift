@@ -102,6 +102,7 @@ private struct FileConversion: Sendable {
     RouteField("sheet", .string, isRequired: false, "A workbook's sheet. Default: the first that has titles."),
     RouteField("encoding", .string, isRequired: false, "Such as WINDOWS-1252. Default: detected."),
     RouteField("date_order", .oneOf(["dmy", "mdy"]), isRequired: false, "How dates such as 03/04/2027 are written."),
+    RouteField("make_ids", .boolean, isRequired: false, "Gives titles without an ID one from their name and year."),
   ]
 
   private static let maxTitlesBytes = 64 << 20
@@ -110,12 +111,14 @@ private struct FileConversion: Sendable {
   private let sheet: String?
   private let encoding: String?
   private let dateOrder: String
+  private let makesIDs: Bool
 
   init(_ query: RequestValue) throws(Problem) {
     columns = try query.optional("columns")?.text(maxBytes: 4096) ?? ""
     sheet = try query.optional("sheet")?.text()
     encoding = try query.optional("encoding")?.text(maxBytes: 40)
     dateOrder = try query.optional("date_order")?.oneOf(["dmy", "mdy"]) ?? ""
+    makesIDs = try query.optional("make_ids")?.boolean() ?? false
   }
 
   /// It blocks while it reads.
@@ -123,7 +126,8 @@ private struct FileConversion: Sendable {
     var writer = ByteWriter()
     writer.append(#"{"titles":["# as StaticString)
     do {
-      let reader = CatalogReader(try ColumnMapping(columns), dateOrder: TypedDate.Order(rawValue: dateOrder))
+      let reader = CatalogReader(
+        try ColumnMapping(columns), dateOrder: TypedDate.Order(rawValue: dateOrder), makesIDs: makesIDs)
       let format = try reader.read(RecordFile(path, encoding: encoding, sheet: sheet)) { entry in
         let comma = writer.bytes.last == UInt8(ascii: "[") ? "" : ","
         writer.append(Array(#"\#(comma){"line":\#(entry.line),"title":"#.utf8) + entry.utf8 + [UInt8(ascii: "}")])

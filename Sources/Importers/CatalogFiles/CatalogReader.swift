@@ -35,9 +35,10 @@ public final class CatalogReader {
   private(set) var ids: Set<String> = []
   private var recordCount = 0
 
-  public init(_ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil) {
+  /// - Parameter makesIDs: whether a title without an ID gets one from its name and year.
+  public init(_ mapping: ColumnMapping, dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false) {
     self.mapping = mapping
-    conventions = CellReader.Conventions(dateOrder: dateOrder)
+    conventions = CellReader.Conventions(dateOrder: dateOrder, makesIDs: makesIDs)
     columns = Columns(mapping, warnings: warnings)
     genres = GenreSpellings(warnings: warnings)
   }
@@ -47,18 +48,49 @@ public final class CatalogReader {
   /// - Returns: how the file was read.
   /// - Throws: `RecordFailure`, or what `each` throws.
   public func read(_ file: RecordFile, each: (Entry) throws -> Void) throws -> String {
+    var hasTitleColumn = false
     let layout = RecordLayout(
       headerAdvice: "The header needs a column video_id (or id) and a column title. For other names, pass"
-        + " --columns NAME=video_id,NAME=title.", listNames: Self.listNames, isHeader: mapping.isHeader)
-    let format = try file.read(layout, warnings: warnings) { record in
-      recordCount += 1
-      guard recordCount <= Self.maxRecords else {
-        throw RecordFailure("The file has more than the limit of \(Self.maxRecords) titles.", line: record.line)
+        + " --columns NAME=video_id,NAME=title.", listNames: Self.listNames
+    ) { [mapping, makesIDs = conventions.makesIDs] names in
+      let fields = mapping.fields(of: names)
+      guard fields.contains(.title) else { return false }
+      hasTitleColumn = true
+      // A JSON object with a name and a list of titles is not a title.
+      let isWrapper = fields.count == 1 && names.contains { Self.listNames.contains($0.lowercased()) }
+      return fields.contains(.id) || (makesIDs && !isWrapper)
+    }
+    do {
+      return try read(file.rereadable(), layout, each: each)
+    } catch let failure as RecordFailure where failure.isMissingHeader && hasTitleColumn && !conventions.makesIDs {
+      throw RecordFailure(
+        "The table has no ID column. \(TitleBuilder.idOffer) If a column has IDs, pass --columns NAME=video_id.",
+        line: failure.line)
+    }
+  }
+
+  private func read(_ file: RecordFile, _ layout: RecordLayout, each: (Entry) throws -> Void) throws -> String {
+    conventions.formats = ColumnFormats(mapping) { take in
+      var count = 0
+      _ = try file.read(layout, warnings: Findings()) { record in
+        try Self.count(record, in: &count)
+        try take(record)
       }
+    }
+    defer { conventions.formats = nil }
+    let format = try file.read(layout, warnings: warnings) { record in
+      try Self.count(record, in: &recordCount)
       if let entry = entry(record) { try each(entry) }
     }
     if recordCount == 0 { warnings.add("The file has no titles.") } else { columns.finish() }
     return format
+  }
+
+  private static func count(_ record: Record, in count: inout Int) throws(RecordFailure) {
+    count += 1
+    guard count <= maxRecords else {
+      throw RecordFailure("The file has more than the limit of \(maxRecords) titles.", line: record.line)
+    }
   }
 
   public func refuse(line: Int, _ message: String, example: String? = nil) {
@@ -68,7 +100,7 @@ public final class CatalogReader {
 
   private func entry(_ record: Record) -> Entry? {
     let plan = columns.plan(for: record.names)
-    let isTitleTable = [Field.id, .title].allSatisfy { field in plan.targets.contains { $0?.field == field } }
+    let isTitleTable = plan.has(.title) && (plan.has(.id) || conventions.makesIDs)
     if isTitleTable, let row = SummaryRow(record, targets: plan.targets, isFirst: recordCount == 1) {
       if case .units(let unit) = row {
         conventions.durationUnit = unit

@@ -31,8 +31,16 @@ struct CellReader {
     var dateOrder: TypedDate.Order?
     /// In milliseconds, from a row of units.
     var durationUnit: Double?
+    var formats: ColumnFormats?
+    /// Whether a title without an ID gets one from its name.
+    var makesIDs = false
   }
 
+  static let maxPopularity = 1000.0
+  private static let placeholders: Set = ["no genres listed", "none listed", "not available", "not given", "no data"]
+  private static let flags = [
+    "yes": "true t yes y x adult ja wahr oui vrai sí si verdadero", "no": "false f no n nein falsch non faux falso",
+  ]
   private static let missing: Set = ["n/a", "na", "nan", "null", "none", "unknown", "tbd", "tba", "-", "–", "—", "?"]
   private static let types = [
     "movie": "movie movies film films feature featurefilm short shortfilm tvmovie tvspecial video documentary",
@@ -51,14 +59,18 @@ struct CellReader {
   let warn: (String) -> Void
 
   /// Whether a text stands for no value, in a column that is not free text.
-  static func isMissing(_ text: String) -> Bool { text.utf8.count <= 7 && missing.contains(text.lowercased()) }
+  static func isMissing(_ text: String) -> Bool {
+    guard text.utf8.count <= 18 else { return false }
+    let bare = (text.hasPrefix("(") && text.hasSuffix(")") ? text.dropFirst().dropLast() : text[...]).lowercased()
+    return missing.contains(bare) || placeholders.contains(bare)
+  }
 
   /// - Returns: nil for an empty cell.
   func value() throws(Mismatch) -> JSON? {
     if case .unreadable(let what) = cell { throw Mismatch(message: "The cell has \(what).") }
     guard cell.shown != nil else { return nil }
     switch target.field {
-    case .id: return .string(try identifier())
+    case .id, .trailer: return .string(try identifier())
     case .title: return .string(Self.oneLine(try text()))
     case .synopsis: return .string(Self.prose(try text()))
     case .rating: return .string(try rating())
@@ -74,9 +86,11 @@ struct CellReader {
     case .milliseconds: return try duration(unit: 1)
     case .seconds: return try duration(unit: 1000)
     case .minutes: return try duration(unit: 60_000)
-    case .popularity: return try wholeNumber(number?.rounded(), "Expected a number from 0 to 1000.")
+    case .popularity: return try popularity()
+    case .licensor: return .string(Self.oneLine(try text()).withoutPadding)
+    case .adult: return .bool(try flag())
     case .liveFrom: return try time()
-    case .genres, .cast: return try list()
+    case .genres, .cast, .directors: return try list()
     case .artwork where !target.path.isEmpty: return .string(try address())
     default: return target.path.isEmpty ? try structure() : .string(try text().withoutPadding)
     }
@@ -89,6 +103,35 @@ struct CellReader {
 
   private var word: String? { json?.string?.withoutPadding }
   private var number: Double? { json?.number ?? word.flatMap(TypedNumber.value) }
+
+  /// Nil also for a number such as 1.000, unless its column shows which mark is the decimal one.
+  private var certainNumber: Double? {
+    guard let word, TypedNumber.isAmbiguous(word) else { return number }
+    return conventions.formats?[target.field].decimalMark.flatMap { TypedNumber.value(word, decimalMark: $0) }
+  }
+
+  /// The user's, or else the column's if this date needs one.
+  private var dateOrder: TypedDate.Order? {
+    guard conventions.dateOrder == nil, let word else { return conventions.dateOrder }
+    let isAmbiguous = TypedDate(word, order: .dayFirst) != TypedDate(word, order: .monthFirst)
+    return isAmbiguous ? conventions.formats?[target.field].dateOrder : nil
+  }
+
+  private func flag() throws(Mismatch) -> Bool {
+    if let flag = json?.bool { return flag }
+    if let number { return number != 0 }
+    return try keyword(Self.flags) == "yes"
+  }
+
+  private func popularity() throws(Mismatch) -> JSON {
+    let certain = certainNumber
+    guard let value = (certain ?? number)?.rounded(), value >= 0, certain != nil || value == Self.maxPopularity else {
+      throw Mismatch(message: "Expected a number from 0 to 1000.")
+    }
+    if certain == nil { warn("The column does not show whether this has decimals. It is read as 1000.") }
+    if value > Self.maxPopularity { warn("A popularity above 1000 is read as 1000.") }
+    return .integer(Int64(min(value, Self.maxPopularity)))
+  }
 
   private func text() throws(Mismatch) -> String {
     switch json {
@@ -185,8 +228,8 @@ struct CellReader {
   private func duration(unit: Double) throws(Mismatch) -> JSON? {
     if case .duration(let milliseconds) = cell { return milliseconds == 0 ? nil : .integer(milliseconds) }
     var milliseconds = word.flatMap(TypedNumber.milliseconds)
-    if milliseconds == nil, let number {
-      guard unit == 1 || word.map(TypedNumber.isAmbiguous) != true else {
+    if milliseconds == nil, number != nil {
+      guard let number = certainNumber ?? (unit == 1 ? number : nil) else {
         throw Mismatch(message: "The number may have decimals or thousands. Write it without a thousands separator.")
       }
       if let stated = conventions.durationUnit {
@@ -211,7 +254,7 @@ struct CellReader {
     if case .date(let milliseconds) = cell { return .integer(milliseconds) }
     let expectation = "Expected milliseconds since 1970, or a time such as 2026-12-24T18:00Z."
     guard let number else {
-      let date = TypedDate(word ?? "", order: conventions.dateOrder)
+      let date = TypedDate(word ?? "", order: dateOrder)
       if date == nil, conventions.dateOrder == nil, TypedDate(word ?? "", order: .dayFirst) != nil {
         throw Mismatch(message: "Day and month could be either way round. Pass --date-order dmy or mdy.")
       }
@@ -255,7 +298,7 @@ struct CellReader {
   }
 
   private func structure() throws(Mismatch) -> JSON {
-    let isList = target.field == .episodes || target.field == .markers
+    let isList = [.episodes, .markers, .otherLicensors].contains(target.field)
     let found = word.flatMap(TypedList.json) ?? json
     guard let found, isList ? found.array != nil : found.members != nil else {
       throw Mismatch(message: "Expected a JSON \(isList ? "array" : "object"), as `marquee export` writes it.")

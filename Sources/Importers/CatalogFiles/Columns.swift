@@ -34,10 +34,7 @@ public struct ColumnMapping {
 
   func target(of name: String) -> Target? { targets[Self.key(name)] ?? Target.guessed(from: name.withoutPadding) }
 
-  func isHeader(_ names: [String]) -> Bool {
-    let fields = names.compactMap { target(of: $0)?.field }
-    return fields.contains(.id) && fields.contains(.title)
-  }
+  func fields(of names: [String]) -> [Field] { names.compactMap { target(of: $0)?.field } }
 }
 
 final class Columns {
@@ -47,6 +44,8 @@ final class Columns {
     /// For each name, its index in `uses`.
     var uses: [Int?] = []
     var problem: String?
+
+    func has(_ field: Field) -> Bool { targets.contains { $0?.field == field } }
   }
 
   private static let maxUses = 1000
@@ -76,7 +75,8 @@ final class Columns {
     for (index, name) in names.enumerated() {
       var target = wanted[index]
       // Every rating column counts, unless the user has chosen one.
-      if let own = target, let other = best[own.slot], other != index, own.field != .rating || wanted[other]?.rank == 0
+      if let own = target, let other = best[own.slot], other != index,
+        ![.rating, .adult].contains(own.field) || wanted[other]?.rank == 0
       {
         if wanted[other]?.rank != own.rank {
           target = nil

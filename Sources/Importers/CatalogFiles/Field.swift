@@ -11,12 +11,17 @@ enum Field: String, CaseIterable {
   case minutes = "duration_minutes"
   case popularity, state
   case liveFrom = "live_from_ms"
-  case artwork, ratings, translations, markers, episodes
+  case artwork, ratings, translations, markers, episodes, directors
+  case trailer = "trailer_id"
+  case licensor
+  case otherLicensors = "other_licensors"
+  /// A flag, which becomes a maturity rating.
+  case adult
 
   /// The title's JSON field.
   var member: String { self == .seconds || self == .minutes ? Field.milliseconds.rawValue : rawValue }
 
-  var isList: Bool { self == .genres || self == .cast }
+  var isList: Bool { self == .genres || self == .cast || self == .directors }
 
   /// Other names, best first, as `Field.key` writes them.
   fileprivate var aliases: String {
@@ -45,7 +50,10 @@ enum Field: String, CaseIterable {
       "durationmin durationmins runtimeminutes runtimemin runtimemins runningtimemin runningtimeminutes lengthmin"
         + " lengthminutes minutes"
     case .liveFrom: "livefrom"
-    case .popularity, .state, .artwork, .ratings, .translations, .markers, .episodes: ""
+    case .directors: "director directedby regie regisseur réalisateur realisateur réalisation dirección diretor regia"
+    case .licensor: "licenser licencor rightsholder rightsowner lizenzgeber"
+    case .adult: "isadult adultonly adultsonly adultcontent"
+    case .popularity, .state, .artwork, .ratings, .translations, .markers, .episodes, .trailer, .otherLicensors: ""
     }
   }
 

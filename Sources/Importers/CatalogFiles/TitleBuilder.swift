@@ -5,6 +5,8 @@ import Records
 import Viewers
 
 struct TitleBuilder {
+  static let idOffer = "To make IDs from the names, pass --make-ids."
+  private static let adultRating: JSON = "18+"
   /// A larger object is passed on as it is, and refused by the title's checks.
   private static let maxMembers = 1000
   private static let nestedNumbers: Set = ["season_number", "episode_number", "duration_ms", "from_ms", "to_ms"]
@@ -34,6 +36,7 @@ struct TitleBuilder {
       }
       do {
         guard let value = try reader.value(), !Self.isMilderRating(value, target, in: title) else { continue }
+        if target.field == .adult, title[Field.adult.member] == .bool(true) { continue }
         title = Self.merging(
           target.path.isEmpty ? cleaned(value, of: target.field) : value, at: target.slot[...], title)
       } catch {
@@ -44,13 +47,46 @@ struct TitleBuilder {
         reader.warn("\(error.message) The value is left out.")
       }
     }
-    for field in [Field.id, .title] where title[field.member] == nil {
-      guard plan.targets.contains(where: { $0?.field == field }) else {
-        throw Refusal("\(field.member) is missing. If it has another name, pass --columns NAME=\(field.member).")
+    title = derivingFromName(Self.applyingAdultFlag(title), plan: plan, line: record.line)
+    for field in conventions.makesIDs ? [Field.title] : [.id, .title] where title[field.member] == nil {
+      let offer = field == .id && title[Field.title.member] != nil ? " \(Self.idOffer)" : ""
+      guard plan.has(field) else {
+        throw Refusal(
+          "\(field.member) is missing. If it has another name, pass --columns NAME=\(field.member).\(offer)")
       }
-      throw Refusal("\(field.member) is empty, but every title needs one.")
+      throw Refusal("\(field.member) is empty, but every title needs one.\(offer)")
     }
     return title
+  }
+
+  private func derivingFromName(_ title: JSON, plan: Columns.Plan, line: Int) -> JSON {
+    guard var name = title[Field.title.member]?.string else { return title }
+    var title = title
+    // An export has no year for a title without one, but always a state, and must import unchanged.
+    let isExport = plan.targets.contains { $0?.field == .state && $0?.isVague == false }
+    if !plan.has(.year), !isExport, let dated = CatalogName.splittingYear(name) {
+      warnings.add("The year is taken out of the name. To keep it there, add a year column.", line: line, example: name)
+      name = dated.name
+      title = Self.merging(.object(["title": .string(name), "release_year": .integer(dated.year)]), at: [], title)
+    }
+    guard conventions.makesIDs, title[Field.id.member] == nil else { return title }
+    let id = CatalogName.id(name: name, year: title[Field.year.member]?.integer)
+    return Self.merging(.string(id), at: [Field.id.member], title)
+  }
+
+  /// The flag overrides every milder rating, also those by country.
+  private static func applyingAdultFlag(_ title: JSON) -> JSON {
+    guard let isAdult = title[Field.adult.member]?.bool else { return title }
+    var result = JSON.object((title.members ?? []).filter { $0.key != Field.adult.member })
+    guard isAdult else { return result }
+    if Maturity(rating: title[Field.rating.member]?.string) < .adult {
+      result = merging(adultRating, at: [Field.rating.member], result)
+    }
+    for rating in (title[Field.ratings.member]?.members ?? []).prefix(maxMembers)
+    where Maturity(rating: rating.value.string, country: rating.key) < .adult {
+      result = merging(adultRating, at: [Field.ratings.member, rating.key], result)
+    }
+    return result
   }
 
   /// The strictest of several rating columns counts.
@@ -64,7 +100,7 @@ struct TitleBuilder {
     if target.field == .rating, case .unreadable = cell { return false }
     // Other catalogues use these names for counts: 24 episodes, 1,500 ratings.
     let isCount = [.episodes, .ratings].contains(target.field) && cell.shown.flatMap(TypedNumber.value) != nil
-    return target.isVague || isCount
+    return target.isVague || isCount || target.field == .popularity
   }
 
   /// Lists from several columns are joined, and so are the fields of objects.

@@ -23,7 +23,22 @@ enum TypedNumber {
     return Double(text.replacing(",", with: ".")).flatMap { $0.isFinite ? $0 : nil }
   }
 
+  /// For a text that `isAmbiguous`.
+  static func value(_ text: String, decimalMark: Character) -> Double? {
+    value(text).map { text.withoutFullWidthForms.contains(decimalMark) ? $0 / 1000 : $0 }
+  }
+
+  /// A point for 7.5 and for 1,000,000. Nil for 12 and for 1.000.
+  static func decimalMark(shownBy text: String) -> Character? {
+    guard value(text) != nil, !isAmbiguous(text) else { return nil }
+    let text = text.withoutFullWidthForms
+    guard let last = text.last(where: ".,".contains) else { return nil }
+    guard grouped(text[...]) != nil else { return last }
+    return last == "." ? "," : "."
+  }
+
   static func isAmbiguous(_ text: String) -> Bool {
+    guard text.utf8.count <= 100 else { return false }
     let text = text.withoutFullWidthForms
     return grouped(text[...]) != nil && text.count { $0 == "." || $0 == "," } == 1
   }

@@ -21,6 +21,7 @@ struct NFO {
   private var year: Int?
   private var genres: [String] = []
   private var cast: [String] = []
+  private var directors: [String] = []
 
   init() {}
 
@@ -42,6 +43,7 @@ struct NFO {
     cast = (element.all("actor") + element.all("actors/actor")).compactMap { actor in
       actor.children.isEmpty ? actor.text.singleLine : actor.lines("name").first
     }.filter { !$0.isEmpty }
+    directors = lines("director").flatMap { $0.split(separator: " / ").map(String.init) }
     synopsis = (element.all("plot") + element.all("outline")).map { Self.paragraphs($0.text) }.first { !$0.isEmpty }
     ratings = Self.ratings(of: element)
     // A video of several episodes has a root element for each.
@@ -86,7 +88,7 @@ struct NFO {
     JSON.present([
       "title": .string(title ?? (name.title.isEmpty ? name.source.singleLine : name.title)),
       "release_year": (year ?? name.year).map { .integer(Int64($0)) }, "synopsis": synopsis.map(JSON.string),
-      "genres": Self.list(genres), "cast": Self.list(cast),
+      "genres": Self.list(genres), "cast": Self.list(cast), "directors": Self.list(directors),
     ]).members ?? []
   }
 

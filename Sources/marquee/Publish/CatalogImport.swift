@@ -15,6 +15,7 @@ final class CatalogImport {
     OptionRule(name: "--sheet", value: "NAME", help: "The workbook's sheet (default: the first that has titles)."),
     OptionRule(name: "--encoding", value: "NAME", help: "FILE's encoding, such as WINDOWS-1252 (default: detected)."),
     OptionRule(name: "--date-order", value: "dmy|mdy", help: "How FILE writes dates such as 03/04/2027."),
+    OptionRule(name: "--make-ids", help: "Gives titles without an ID one from their name and year."),
   ]
   private static let batchBytes = 1 << 20
   private static let maxSamples = 3
@@ -41,7 +42,9 @@ final class CatalogImport {
       return order
     }
     do {
-      reader = CatalogReader(try ColumnMapping(arguments.text("--columns") ?? ""), dateOrder: dateOrder)
+      reader = CatalogReader(
+        try ColumnMapping(arguments.text("--columns") ?? ""), dateOrder: dateOrder,
+        makesIDs: arguments.has("--make-ids"))
     } catch {
       throw UsageFailure(message: "--columns: \(error.message)")
     }

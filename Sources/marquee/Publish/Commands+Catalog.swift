@@ -14,9 +14,10 @@ extension Command {
         return CommandResult(entry, entry.text)
       },
       .remote(
-        ["title", "edit"], "Changes a title, or adds one.", positions: ["VIDEO_ID"], options: editable,
+        ["title", "edit"], "Changes a title, or adds one.", positions: ["VIDEO_ID"],
+        options: editable + [OptionRule(name: "--draft", help: "Makes it a draft, which viewers do not see.")],
         notes: "Fields that are not given keep their values. A new title requires --title."
-      ) { try edit($0, adding: []) },
+      ) { try edit($0, adding: $0.has("--draft") ? [JSON.Member("state", "draft")] : []) },
       .remote(
         ["title", "publish"], "Makes a title visible to viewers, now or at a given time.", positions: ["VIDEO_ID"],
         options: [OptionRule(name: "--from", value: "TIME", help: "A time such as 2026-12-24T18:00Z (default: now).")]
@@ -128,9 +129,12 @@ extension Command {
     ("--title", "title", "TEXT", "The title's name."),
     ("--rating", "maturity_rating", "TEXT", "The maturity rating, such as PG-13 or FSK 12."),
     ("--synopsis", "synopsis", "TEXT", "The synopsis."), ("--type", "type", "TYPE", "Either movie or series."),
+    ("--trailer", "trailer_id", "VIDEO_ID", "The trailer, which must be a draft title."),
+    ("--licensor", "licensor", "NAME", "Whom the reports credit with the title's viewing."),
   ]
   private static let lists = [
     ("--genres", "genres", "A,B", "The genres."), ("--cast", "cast", "A,B", "The cast."),
+    ("--directors", "directors", "A,B", "The directors."),
   ]
   private static let numbers = [
     ("--year", "release_year", "YEAR", "The release year."),

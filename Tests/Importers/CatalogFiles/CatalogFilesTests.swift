@@ -10,14 +10,14 @@ import Titles
 
 @testable import CatalogFiles
 
-private struct Reading {
+struct Reading {
   let reader: CatalogReader
   var titles: [JSON] = []
 
   var warnings: [String] { reader.warnings.groups.map(\.message) }
   var refusals: [Findings.Group] { reader.refusals.groups }
 
-  init(_ lines: String..., columns: String = "", dateOrder: TypedDate.Order? = nil) throws {
+  init(_ lines: String..., columns: String = "", dateOrder: TypedDate.Order? = nil, makesIDs: Bool = false) throws {
     var template = Array("/tmp/marquee-catalog-XXXXXX".utf8CString)
     let descriptor = mkstemp(&template)
     defer { close(descriptor) }
@@ -25,7 +25,7 @@ private struct Reading {
     defer { unlink(path) }
     let bytes = Array(lines.joined(separator: "\n").utf8)
     try #require(write(descriptor, bytes, bytes.count) == bytes.count)
-    reader = CatalogReader(try ColumnMapping(columns), dateOrder: dateOrder)
+    reader = CatalogReader(try ColumnMapping(columns), dateOrder: dateOrder, makesIDs: makesIDs)
     var found: [JSON] = []
     _ = try reader.read(RecordFile(path)) { found.append(try JSON(parsing: $0.utf8)) }
     titles = found
@@ -181,6 +181,8 @@ private struct Reading {
       """#
     let series = #"""
       {"video_id":"s","title":"NULL","type":"series","genres":["War","@home"],"cast":["Davis, Sammy"],
+      "directors":["Lang, Fritz"],"trailer_id":"007","licensor":"=North",
+      "other_licensors":[{"name":"South","territories":["DE"],"last_day":"2027-01-31"}],
       "ratings":{"DE":"6"},"translations":{"de":{"title":"'S'"}},
       "markers":[{"kind":"intro","from_ms":0,"to_ms":9}],
       "episodes":[{"season_number":0,"episode_number":1,"episode_id":"e","title":"+1"}]}

@@ -55,7 +55,7 @@ extension Title: APIObject {
 
   private mutating func listCredits(_ field: inout APIFields) {
     field("directors", &directors.unlessEmpty) { try $0.texts(max: Self.maxNames) }
-    field("trailer_id", &trailerID, "The video_id of the trailer, which is usually a draft title.") {
+    field("trailer_id", &trailerID, "The video_id of the trailer, which must be a draft title.") {
       try $0.identifier(maxBytes: Self.maxIDBytes)
     }
   }
