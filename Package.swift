@@ -196,6 +196,10 @@ let modules: [Module] = [
     "Sources/Services/Discovery/Home",
     imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
     tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/ViewingReports",
+    imports: ["Base", "Codec", "Query", "Records", "Titles", "Viewers", "Web", "World"],
+    tests: ["Access", "HTTP", "Media", "Platform", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Subtitles", imports: ["Text", "XML"]),
   Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Report", imports: ["Base", "Crypto", "Media"], system: ["Glibc"]),
@@ -249,7 +253,8 @@ let modules: [Module] = [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
       "Branding",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
-      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Viewers", "Web", "World",
+      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Viewers", "ViewingReports", "Web",
+      "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",
@@ -285,7 +290,8 @@ let modules: [Module] = [
       "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
       "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
       "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",
-      "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles", "Training", "Web", "Workloads", "World",
+      "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles", "Training", "ViewingReports", "Web", "Workloads",
+      "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(

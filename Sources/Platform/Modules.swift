@@ -27,6 +27,7 @@ import Slots
 import Titles
 import Training
 import Viewers
+import ViewingReports
 import Web
 import World
 
@@ -60,6 +61,11 @@ struct Module {
         ListService(session: $0.session, shelf: $0.shelf, world: $0.world, titles: $0.catalog)
       },
       Module(EventService.self) { $0.events },
+      Module(ViewingReportService.self) {
+        ViewingReportService(
+          session: $0.session, shelf: $0.shelf, world: $0.world, log: $0.playbackLog, events: $0.events,
+          titles: $0.catalog)
+      },
       Module(TrainingService.self) { $0.training },
       Module(BillingService.self) { $0.billing },
       Module(DisabledBilling.self) { $0.billing == nil ? DisabledBilling(host: $0.host) : nil },
@@ -191,6 +197,7 @@ final class Assembly {
   }
 
   fileprivate var events: EventService { eventsAndFleet.events }
+  fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)
 
   // MARK: Encoding and streaming
 
@@ -213,7 +220,7 @@ final class Assembly {
     weak var edges: FleetService?
     let events = EventService(
       session: session, shelf: shelf, secrets: host.secrets, world: world, upheavals: { [host] in host.upheavals },
-      titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false })
+      titles: catalog, experiments: home, isEdge: { edges?.hasEdge(named: $0) ?? false }, recorder: playbackLog)
     let fleet = FleetService(
       host: host, addresses: addresses, streams: streamChecks, store: files, plays: events, shelf: shelf)
     edges = fleet
@@ -230,7 +237,7 @@ final class Assembly {
       session: session, world: world, directory: directory, localHostID: host.hostID.description, addresses: addresses,
       hasBucket: outside.bucket != nil, shelf: shelf, titles: catalog, streams: streams, downloads: downloads,
       plays: events, events: events, seller: billing, edges: fleet, heldEncode: encoding.heldEncode,
-      featureLevel: { [host] in host.featureLevel })
+      featureLevel: { [host] in host.featureLevel }, recorder: playbackLog)
   }
 
   fileprivate var delivery: DeliveryService {

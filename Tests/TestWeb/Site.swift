@@ -109,7 +109,7 @@ public struct SiteAnswer {
   public func header(_ name: String) -> String? { head.value(of: name) }
 
   /// - Throws: `NeverEnded` where the length is not what the parts have.
-  init(_ response: WebResponse) throws {
+  public init(_ response: WebResponse) throws {
     var bytes: [UInt8] = []
     for part in response.parts {
       switch part {

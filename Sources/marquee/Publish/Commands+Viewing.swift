@@ -24,7 +24,7 @@ extension Command {
         ["quality"], "Shows playback quality as reported by players.",
         options: [
           OptionRule(name: "--by", value: "WHAT", help: "Groups by title (default), region, device, edge or hour."),
-          OptionRule(name: "--hours", value: "N", help: "How many hours to look back (default: 24)."),
+          OptionRule(name: "--hours", value: "N", help: "How many hours to look back, up to 744 (default: 24)."),
           OptionRule(name: "--video-id", value: "ID", help: "Only this title."),
         ],
         notes: "The totals are stored in marquee.playback_quality, a few seconds after the events.", quality),
@@ -60,7 +60,7 @@ extension Command {
     guard ["title", "region", "device", "edge", "hour"].contains(group) else {
       throw UsageFailure(message: "--by must be title, region, device, edge or hour, not \(group)")
     }
-    let hours = try arguments.integer("--hours", in: 1...168, default: 24)
+    let hours = try arguments.integer("--hours", in: 1...(group == "edge" ? 168 : 744), default: 24)
     let title = arguments.text("--video-id").map { "&video_id=\(inPath($0))" } ?? ""
     let path = "/quality?by=\(group == "title" ? "video_id" : group)&hours=\(hours)\(title)"
     let totals = try operate(.get, path, arguments, "playback quality")

@@ -19,6 +19,8 @@ extension EventService: Service {
           + Profile.refusals
       ) { request in
         try await self.saveEvents(of: request)
+        // This may be the player's last request. If the write fails, a job retries it.
+        try? await self.recorder?.save(request.json["playback_session_id"].uuid())
         return WebResponse(204)
       },
       Route(
@@ -35,7 +37,7 @@ extension EventService: Service {
         summary: "Returns playback quality totals from player events.",
         query: [
           RouteField("by", .oneOf(Quality.groups + ["edge", "hour"])),
-          RouteField("hours", .integer, "Number of recent hours to include."),
+          RouteField("hours", .integer, "Number of recent hours to include: up to 744, or 168 by edge."),
           RouteField("video_id", .string, isRequired: false),
         ], answers: [(200, "The totals, most starts first, or in time order when grouped by hour.")],
         result: .response(APIList<QualityTotals>.self)
@@ -56,7 +58,8 @@ extension EventService: Service {
   private func sums(_ query: RequestValue) async throws -> [QualityTotals] {
     let group = try query["by"].oneOf(Quality.groups + ["edge", "hour"])
     let sums = try await quality.sums(
-      by: group, hours: query["hours"].integer(in: 1...168), of: query.optional("video_id")?.identifier())
+      by: group, hours: query["hours"].integer(in: 1...(group == "edge" ? 168 : 744)),
+      of: query.optional("video_id")?.identifier())
     let ordered = sums.sorted {
       group == "hour" ? $0.key < $1.key : ($1.value[.starts], $0.key) < ($0.value[.starts], $1.key)
     }

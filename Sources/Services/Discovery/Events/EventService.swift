@@ -9,11 +9,12 @@ import Web
 import World
 
 /// Loop-bound.
-public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
+public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, PlayerEventSink {
   /// An account's, at one node, in the long run; ten full batches may come at once.
   private static let eventsPerSecond = 10
 
   private let experiments: any PlayCounter
+  let recorder: (any PlaybackRecorder)?
   let popularity: Popularity
   let quality: Quality
   let shelf: Shelf
@@ -31,8 +32,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
   ///   - experiments: is told of each play too.
   public init(
     session: AvailableSession, shelf: Shelf, secrets: SecretRing, world: World, upheavals: @escaping () -> UInt64,
-    titles: any TitleSource, experiments: any PlayCounter, isEdge: @escaping (String) -> Bool
+    titles: any TitleSource, experiments: any PlayCounter, isEdge: @escaping (String) -> Bool,
+    recorder: (any PlaybackRecorder)? = nil
   ) {
+    self.recorder = recorder
     self.session = session
     self.shelf = shelf
     self.world = world
@@ -73,6 +76,10 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
     try await popularity.plays(inHours: hours)
   }
 
+  public func playedTimes(inHour hour: Int64, each: (PlayedTime) -> Void) async throws {
+    try await quality.playedTimes(in: Hour(number: hour), each: each)
+  }
+
   public func saveEvents(of request: WebRequest) async throws {
     var batch = try EventBatch(request.json, now: world.clock.wallMilliseconds)
     guard rates.take(request.bearer?.subject ?? "", count: batch.events.count, now: world.clock.now) else {
@@ -85,11 +92,23 @@ public final class EventService: PlayCounter, PlayArchive, PlayerEventSink {
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
     try await quality.keep(batch, region: viewer.region)
+    try record(batch, of: request)
     if batch.events.contains(where: { $0.kind == .start }) {
       try await count(
         Play(request.profile, videoID: batch.videoID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))
     }
     takenEvents += batch.events.count
+  }
+
+  private func record(_ batch: EventBatch, of request: WebRequest) throws {
+    for event in batch.events {
+      let isTimed = (event.kind == .heartbeat || event.kind == .stop) && event.durationMilliseconds > 0
+      guard isTimed || event.kind == .start else { continue }
+      recorder?.note(
+        PlaybackActivity(
+          isTimed ? .timed : .started, playbackID: batch.sessionID, profile: try request.profile,
+          videoID: batch.videoID, address: request.host, atMilliseconds: event.atMilliseconds))
+    }
   }
 
   private func title(holding id: String) async throws -> String {

@@ -48,6 +48,8 @@ final class Quality {
   /// What sums are kept by, besides the hour.
   static let groups = ["video_id", "region", "device"]
   private static let shards: UInt64 = 64
+  /// A day less than events are kept, so that no hour is counted again after some of its events have expired.
+  private static let backlogHours: Int64 = 6 * 24
   private static let pageRows = 200
   private static let insertSums = insert(into: "marquee.playback_quality", keys: groups)
   private static let insertEdgeSums = insert(
@@ -77,7 +79,7 @@ final class Quality {
 
   init(session: AvailableSession, world: World, upheavals: @escaping () -> UInt64) {
     (self.session, self.world) = (session, world)
-    recounts = Recounts("events", session: session, world: world, upheavals: upheavals)
+    recounts = Recounts("events", backlogHours: Self.backlogHours, session: session, world: world, upheavals: upheavals)
   }
 
   func keep(_ batch: EventBatch, region: String) async throws {
@@ -131,6 +133,21 @@ final class Quality {
       _ = try await session.execute(Array(all[start...].prefix(32)), timestampMicroseconds: timestamp)
     }
     return work + 4 * all.count
+  }
+
+  func playedTimes(in hour: Hour, each: (PlayedTime) -> Void) async throws {
+    try await session.scan(
+      "SELECT video_id, region, starts, played_ms FROM marquee.playback_quality WHERE hour = ?", [hour.value],
+      pageRows: Self.pageRows, spawner: world.spawner
+    ) { rows in
+      for row in rows {
+        each(
+          try PlayedTime(
+            videoID: row.required("video_id"), country: row.required("region"), starts: row.optional("starts") ?? 0,
+            milliseconds: row.optional("played_ms") ?? 0))
+      }
+      return true
+    }
   }
 
   /// The sums of the last hours, this one too.

@@ -49,6 +49,7 @@ final class Recounts {
   private static let pauseMicrosecondsPerRow = 150
 
   private let kind: String
+  private let backlogHours: Int64?
   private let session: AvailableSession
   private let world: World
   private let upheavals: () -> UInt64
@@ -60,9 +61,14 @@ final class Recounts {
   private var open: [Part: (marks: [Int64: Int64], since: Instant)] = [:]
   private var rounds: Int64 = 0
 
+  /// - Parameter backlogHours: how far back it looks for what was left uncounted during a pause or an outage.
   /// - Parameter upheavals: changes whenever rows that this node has written have reached their replicas late.
-  init(_ kind: String, session: AvailableSession, world: World, upheavals: @escaping () -> UInt64) {
+  init(
+    _ kind: String, backlogHours: Int64? = nil, session: AvailableSession, world: World,
+    upheavals: @escaping () -> UInt64
+  ) {
     self.kind = kind
+    self.backlogHours = backlogHours
     self.session = session
     self.world = world
     self.upheavals = upheavals
@@ -81,7 +87,8 @@ final class Recounts {
 
   private func mark(_ parts: [Part]) async throws {
     let (now, timestamp) = (world.clock.now, session.nextTimestamp())
-    let text = "UPDATE marquee.recounts SET at = ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
+    let text =
+      "UPDATE marquee.recounts USING TTL 604800 SET at = ? WHERE kind = ? AND hour = ? AND part = ? AND writer = ?"
     _ = try await session.execute(
       parts.map { SimpleStatement(text, [.int(timestamp)] + key($0, writer)) }, timestampMicroseconds: timestamp)
     for part in parts { marked[part] = now }
@@ -103,7 +110,8 @@ final class Recounts {
       knownHandedOver = handedOver
     }
     rounds += 1
-    let hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
+    var hours = Set([now, now - 1, now - (2 + rounds % (Hour.maxLate + 4))] + open.keys.map(\.hour))
+    if let backlogHours { hours.insert(now - rounds % backlogHours) }
     for hour in hours.sorted() {
       await round.each(try await openParts(of: hour, round)) { try await recount($0, count, round) }
     }

@@ -58,6 +58,7 @@ extension PlaybackService: Service {
         let stream = try StreamRequest(request: request.json)
         let manifest = try await self.manifest(
           stream.manifest, request.ids.time, for: client, of: request.account, keepAlive: stream.keepAlive)
+        if stream.keepAlive == .media { self.recordGrant(of: manifest, to: client) }
         return WebResponse(manifest)
       },
       Route(
@@ -100,11 +101,21 @@ extension PlaybackService: Service {
         let report = try PositionReport(request: request.json)
         let profile = try request.profile
         let resumeMilliseconds = try await self.store(report, for: profile, from: request.host)
+        if report.isCompleted, let id = report.sessionID { try? await self.recorder?.save(id) }
         let bookmarks = Manifest.Bookmarks(resumeMilliseconds: resumeMilliseconds)
         return WebResponse(SavedPosition(videoID: report.videoID, profileID: profile.id, bookmarks: bookmarks))
       },
       heartbeatRoute, decisionsRoute, previewRoute,
     ] + downloadRoutes + historyRoutes
+  }
+
+  /// A player without heartbeats may never be heard from again.
+  private func recordGrant(of manifest: Manifest, to client: PlaybackClient) {
+    recorder?.note(
+      PlaybackActivity(
+        .granted, playbackID: manifest.sessionID, profile: client.profile,
+        videoID: shelf.series(of: manifest.videoID) ?? manifest.videoID, address: client.address,
+        atMilliseconds: world.clock.wallMilliseconds))
   }
 }
 

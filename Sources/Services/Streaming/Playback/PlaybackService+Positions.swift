@@ -48,6 +48,14 @@ extension PlaybackService {
       settledPosition: report.positionMilliseconds)
     let length = try await checkPosition(report)
     (sitting.report.videoID, sitting.report.episodeID) = (length.title.videoID, length.title.episodeID)
+    if let id = report.sessionID {
+      let position = report.positionMilliseconds
+      let isCompleted = report.isCompleted || Double(position) >= Double(length.milliseconds) * Title.finishedProgress
+      recorder?.note(
+        PlaybackActivity(
+          .position(milliseconds: position, isCompleted: isCompleted), playbackID: id, profile: profile,
+          videoID: length.title.videoID, address: address, atMilliseconds: reportedAt))
+    }
     if let last = sittings.get(sitting.key), last.isFollowed(by: sitting.report, at: sitting.heardAt) {
       if !isLate { sitting.timestamp = max(sitting.timestamp, last.timestamp + 1) }
       sitting.watchedAt = last.watchedAt

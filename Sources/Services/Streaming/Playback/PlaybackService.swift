@@ -27,6 +27,7 @@ public final class PlaybackService {
   let titles: any TitleSource
   let plays: any PlayCounter
   let events: any PlayerEventSink
+  let recorder: (any PlaybackRecorder)?
   let seller: (any PlanSeller)?
   let edgeDirectory: (any EdgeDirectory)?
   let epochs: ProfileEpochs
@@ -49,8 +50,9 @@ public final class PlaybackService {
     addresses: MediaAddresses, hasBucket: Bool, shelf: Shelf, titles: any TitleSource, streams: any StreamSlots,
     downloads: any DownloadSlots, plays: any PlayCounter, events: any PlayerEventSink, seller: (any PlanSeller)?,
     edges: (any EdgeDirectory)?, heldEncode: @escaping (UUID) async throws -> (any PublishedEncode)?,
-    featureLevel: @escaping () -> FeatureLevel
+    featureLevel: @escaping () -> FeatureLevel, recorder: (any PlaybackRecorder)? = nil
   ) {
+    self.recorder = recorder
     edgeDirectory = edges
     self.session = session
     self.world = world
