@@ -46,6 +46,9 @@ static const unsigned char console_work_js[] = {
 static const unsigned char desk_app_js[] = {
 #embed "../../../UI/Site/desk/app.js"
 };
+static const unsigned char desk_bar_chart_js[] = {
+#embed "../../../UI/Site/desk/bar-chart.js"
+};
 static const unsigned char desk_billing_js[] = {
 #embed "../../../UI/Site/desk/billing.js"
 };
@@ -82,6 +85,15 @@ static const unsigned char desk_parts_js[] = {
 static const unsigned char desk_preview_js[] = {
 #embed "../../../UI/Site/desk/preview.js"
 };
+static const unsigned char desk_report_parts_js[] = {
+#embed "../../../UI/Site/desk/report-parts.js"
+};
+static const unsigned char desk_reports_js[] = {
+#embed "../../../UI/Site/desk/reports.js"
+};
+static const unsigned char desk_subscriber_report_js[] = {
+#embed "../../../UI/Site/desk/subscriber-report.js"
+};
 static const unsigned char desk_support_js[] = {
 #embed "../../../UI/Site/desk/support.js"
 };
@@ -99,6 +111,9 @@ static const unsigned char desk_transfer_js[] = {
 };
 static const unsigned char desk_upload_js[] = {
 #embed "../../../UI/Site/desk/upload.js"
+};
+static const unsigned char desk_viewing_report_js[] = {
+#embed "../../../UI/Site/desk/viewing-report.js"
 };
 static const unsigned char frame_api_js[] = {
 #embed "../../../UI/Site/frame/api.js"
@@ -157,6 +172,9 @@ static const unsigned char frame_session_js[] = {
 static const unsigned char frame_texts_js[] = {
 #embed "../../../UI/Site/frame/texts.js"
 };
+static const unsigned char frame_uuid_js[] = {
+#embed "../../../UI/Site/frame/uuid.js"
+};
 static const unsigned char icon_192_png[] = {
 #embed "../../../UI/Site/icon-192.png"
 };
@@ -192,6 +210,9 @@ static const unsigned char offline_sync_js[] = {
 };
 static const unsigned char offline_transfer_js[] = {
 #embed "../../../UI/Site/offline/transfer.js"
+};
+static const unsigned char offline_viewing_js[] = {
+#embed "../../../UI/Site/offline/viewing.js"
 };
 static const unsigned char pages_account_js[] = {
 #embed "../../../UI/Site/pages/account.js"
@@ -339,6 +360,7 @@ static const csite_file files[] = {
   {"console/warnings.js", console_warnings_js, sizeof console_warnings_js},
   {"console/work.js", console_work_js, sizeof console_work_js},
   {"desk/app.js", desk_app_js, sizeof desk_app_js},
+  {"desk/bar-chart.js", desk_bar_chart_js, sizeof desk_bar_chart_js},
   {"desk/billing.js", desk_billing_js, sizeof desk_billing_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
@@ -351,12 +373,16 @@ static const csite_file files[] = {
   {"desk/media.js", desk_media_js, sizeof desk_media_js},
   {"desk/parts.js", desk_parts_js, sizeof desk_parts_js},
   {"desk/preview.js", desk_preview_js, sizeof desk_preview_js},
+  {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
+  {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
+  {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
   {"desk/support.js", desk_support_js, sizeof desk_support_js},
   {"desk/title.js", desk_title_js, sizeof desk_title_js},
   {"desk/titles.js", desk_titles_js, sizeof desk_titles_js},
   {"desk/tracks.js", desk_tracks_js, sizeof desk_tracks_js},
   {"desk/transfer.js", desk_transfer_js, sizeof desk_transfer_js},
   {"desk/upload.js", desk_upload_js, sizeof desk_upload_js},
+  {"desk/viewing-report.js", desk_viewing_report_js, sizeof desk_viewing_report_js},
   {"frame/api.js", frame_api_js, sizeof frame_api_js},
   {"frame/avatars.js", frame_avatars_js, sizeof frame_avatars_js},
   {"frame/brand.js", frame_brand_js, sizeof frame_brand_js},
@@ -376,6 +402,7 @@ static const csite_file files[] = {
   {"frame/router.js", frame_router_js, sizeof frame_router_js},
   {"frame/session.js", frame_session_js, sizeof frame_session_js},
   {"frame/texts.js", frame_texts_js, sizeof frame_texts_js},
+  {"frame/uuid.js", frame_uuid_js, sizeof frame_uuid_js},
   {"icon-192.png", icon_192_png, sizeof icon_192_png},
   {"icon-512.png", icon_512_png, sizeof icon_512_png},
   {"icon.svg", icon_svg, sizeof icon_svg},
@@ -388,6 +415,7 @@ static const csite_file files[] = {
   {"offline/stored-playback.js", offline_stored_playback_js, sizeof offline_stored_playback_js},
   {"offline/sync.js", offline_sync_js, sizeof offline_sync_js},
   {"offline/transfer.js", offline_transfer_js, sizeof offline_transfer_js},
+  {"offline/viewing.js", offline_viewing_js, sizeof offline_viewing_js},
   {"pages/account.js", pages_account_js, sizeof pages_account_js},
   {"pages/billboard.js", pages_billboard_js, sizeof pages_billboard_js},
   {"pages/browse.js", pages_browse_js, sizeof pages_browse_js},

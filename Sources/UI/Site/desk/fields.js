@@ -1,6 +1,7 @@
 // @ts-check
 // A title's metadata as form fields, which write into a draft.
 import {fill, h, iconButton} from "../frame/dom.js"
+import {hint} from "../staff/parts.js"
 import {button, items, path, section} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -21,7 +22,8 @@ export const LABELS = {
   title: "Name", type: "Type", release_year: "Year", maturity_rating: "Maturity rating", genres: "Genres",
   cast: "Cast", synopsis: "Synopsis", popularity: "Popularity", episodes: "Episodes", markers: "Markers",
   translations: "Translations", ratings: "Ratings by country", duration_ms: "Length", artwork: "Artwork URLs",
-  live_from_ms: "Go live at", state: "State", video_id: "ID",
+  live_from_ms: "Go live at", state: "State", video_id: "ID", directors: "Directors", trailer_id: "Trailer ID",
+  licensor: "Licensor", other_licensors: "Other licensors",
 }
 
 /** What is not a number is sent as it is, for the node to refuse. @param {number} scale @returns {Kind} */
@@ -39,10 +41,13 @@ const numeric = scale => ({
 const TEXT = {show: value => value ?? "", read: text => text.trim() || undefined}
 const PROSE = {...TEXT, tag: "textarea"}
 const CODE = {...TEXT, attributes: {class: "short"}}
+const DAY = {...TEXT, attributes: {placeholder: "YYYY-MM-DD"}}
 const NUMBER = numeric(1)
 const SECONDS = numeric(1000)
 /** @type {Kind} */
 const LIST = {show: value => (value ?? []).join(", "), read: items}
+/** @type {Kind} */
+const COUNTRIES = {...LIST, read: text => items(text.toUpperCase()), attributes: {class: "short", placeholder: "All"}}
 /** A name may have a comma. @type {Kind} */
 const LINES = {
   tag: "textarea", show: value => (value ?? []).join("\n"),
@@ -71,7 +76,13 @@ export function details(draft, onTypeChange) {
   return section("Details", field("title", TEXT),
     h(".pair", field("type", oneOf([["movie", "Film"], ["series", "Series"]])), field("release_year", NUMBER)),
     h(".pair", field("maturity_rating", TEXT), field("popularity", NUMBER, ", 0 to 1000")),
-    field("genres", LIST, ", with commas between"), field("synopsis", PROSE), field("cast", LINES, ", one name a line"))
+    field("genres", LIST, ", with commas between"), field("synopsis", PROSE), field("cast", LINES, ", one name a line"),
+    field("directors", LINES, ", one name a line"), field("trailer_id", TEXT),
+    hint("Upload the trailer as a title of its own, and leave it a draft. It must be unencrypted, and last at most",
+      " 10 minutes."),
+    field("licensor", TEXT),
+    hint("A change applies to every month whose report is not final. If the rights have moved, list the former owner",
+      " under “Other licensors”, with its last day."))
 }
 
 /**
@@ -159,3 +170,9 @@ export const ratings = draft => rowsField(draft, "ratings", "rating", [
   value: rows => Object.fromEntries(rows.map(({country = "", rating = ""}) => [country.toUpperCase(), rating])),
   blank: () => ({}),
 })
+
+/** @param {Draft} draft */
+export const otherLicensors = draft => rowsField(draft, "other_licensors", "licensor", [
+  {name: "Name", key: "name", kind: TEXT}, {name: "Countries", key: "territories", kind: COUNTRIES},
+  {name: "First day", key: "first_day", kind: DAY}, {name: "Last day", key: "last_day", kind: DAY},
+], {rows: structuredClone(draft.get("other_licensors") ?? []), blank: () => ({})})

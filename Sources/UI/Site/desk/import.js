@@ -14,12 +14,13 @@ const BATCH_CHARACTERS = 500_000
 const REQUEST_SECONDS = 180
 const SHOWN_TITLES = 5
 const SHOWN_PROBLEMS = 200
-const DATE_ORDERS = [["", "Not known"], ["dmy", "Day first"], ["mdy", "Month first"]]
+const DATE_ORDERS = [["", "Detected"], ["dmy", "Day first"], ["mdy", "Month first"]]
+const ID_SOURCES = [["", "From the file"], ["true", "Made from names"]]
 
 /** The node's advice names the command's flags. @param {string} text */
 function inOwnWords(text) {
   const flags = /(pass )?--(columns|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
-  return text.replace(flags, (_, verb, flag, value) =>
+  return text.replace("pass --make-ids", "set “IDs” to “Made from names”").replace(flags, (_, verb, flag, value) =>
     `${verb ? "set " : ""}“${capitalized(flag.replace("-", " "))}”${value ? " to " : ""}`)
 }
 
@@ -44,7 +45,8 @@ function filePanels(file) {
   }
   const options = form(h(".pair", field("Columns", "columns", {required: false, placeholder: "Nr=video_id,Name=title"}),
     field("Sheet", "sheet", optional), field("Encoding", "encoding", optional),
-    select("Date order", "date_order", DATE_ORDERS, "")), "Read the file", async (/** @type {Json} */ values) => {
+    select("Date order", "date_order", DATE_ORDERS, ""),
+    select("IDs", "make_ids", ID_SOURCES, "")), "Read the file", async (/** @type {Json} */ values) => {
     if (file.size > MAX_FILE_BYTES) throw new Refusal(413, "The file is over 32 MiB. Split it, or use marquee import.")
     fill(preview, hint("Reading…"))
     const report = await ask("POST", `/api/v1/catalog-conversions?${query(values)}`, file, {seconds: REQUEST_SECONDS})
@@ -75,6 +77,7 @@ const samples = report => section("The first titles", table("First titles", [
   column("ID", ({title}) => h("code.clipped", title.video_id)),
   column("Name", ({title}) => h("bdi.clipped", title.title)),
   column("Year", ({title}) => title.release_year), column("Rating", ({title}) => title.maturity_rating),
+  numberColumn("Popularity", ({title}) => title.popularity),
 ], report.titles.slice(0, SHOWN_TITLES), "None."))
 
 /** @param {Json[]} problems @param {number} count */

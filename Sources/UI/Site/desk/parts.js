@@ -3,6 +3,7 @@
 import {fill, h} from "../frame/dom.js"
 import {formDialog} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
+import {uuid} from "../frame/uuid.js"
 import {ask, describe} from "../staff/api.js"
 import {Feed, patch} from "../staff/live.js"
 import {hint, status} from "../staff/parts.js"
@@ -24,11 +25,7 @@ export const query = values => String(new URLSearchParams(Object.entries(values)
 /** From the page's URL. @param {string} name */
 export const parameter = name => new URLSearchParams(location.search).get(name) ?? ""
 
-/** A version 4 UUID. `crypto.randomUUID` exists only under HTTPS. */
-export function uuid() {
-  const digits = () => (crypto.getRandomValues(new Uint8Array(1))[0] & 15).toString(16)
-  return "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replaceAll("x", digits)
-}
+export {uuid}
 
 /** @param {string} text */
 export const capitalized = text => text.charAt(0).toUpperCase() + text.slice(1)

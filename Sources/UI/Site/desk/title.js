@@ -7,7 +7,7 @@ import {ask, Refusal, unlessMissing} from "../staff/api.js"
 import {go} from "../staff/frame.js"
 import {column, hint, numberColumn, status, table} from "../staff/parts.js"
 import {Conflict, Draft} from "./draft.js"
-import {details, episodes, LABELS, markers, ratings, translations} from "./fields.js"
+import {details, episodes, LABELS, markers, otherLicensors, ratings, translations} from "./fields.js"
 import {licences} from "./licences.js"
 import {artwork, Video} from "./media.js"
 import {
@@ -95,7 +95,8 @@ class Editor {
   #drawLists() {
     const {draft} = this
     fill(this.#episodes, (draft.get("type") === "series" || draft.get("episodes")?.length > 0) && episodes(draft))
-    fill(this.#lists, markers(draft, () => this.#video?.preview.milliseconds ?? 0), translations(draft), ratings(draft))
+    fill(this.#lists, markers(draft, () => this.#video?.preview.milliseconds ?? 0), translations(draft), ratings(draft),
+      otherLicensors(draft))
   }
 
   #drawSide() {

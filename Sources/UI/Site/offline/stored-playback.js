@@ -8,6 +8,7 @@ import {checkExpiry, isExpired, positionName, renew} from "./licences.js"
 import {enqueue, flush} from "./outbox.js"
 import {ownDownloads} from "./queue.js"
 import {pieceName, readPiece, update, usesDownloads} from "./storage.js"
+import {OfflineViewing} from "./viewing.js"
 
 /** @typedef {import("./storage.js").Download} Download */
 /** @typedef {{video: HTMLVideoElement, signal: AbortSignal, fail: (problem: Problem) => void}} Engine */
@@ -42,6 +43,7 @@ class StoredLink {
 export class StoredPlayback {
   #profile = profileID()
   #savedSeconds = -1
+  #viewing = new OfflineViewing()
 
   /** @param {string} key */
   static async begin(key) {
@@ -69,6 +71,7 @@ export class StoredPlayback {
 
   /** @param {Engine} engine */
   follow({video, signal, fail}) {
+    this.#viewing.follow(video, signal)
     const save = () => this.#save(video)
     const send = () => {
       save()
@@ -100,6 +103,7 @@ export class StoredPlayback {
       completed: currentTime >= creditsAt(manifest, seconds), reported_at_ms: Date.now() + skew,
     }
     enqueue(positionName(this.#profile, key), {method: "PUT", path: "/playback/position", body})
+    this.#viewing.save(body)
     const resume = body.completed ? 0 : body.position_ms
     update(key, ({positions}) => ({positions: {...positions, [this.#profile]: resume}})).catch(() => {})
   }
