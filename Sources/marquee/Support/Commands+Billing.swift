@@ -118,9 +118,9 @@ private struct Customer {
         one.state == .pastDue
         ? "payment is retried"
         : one.isEnding || one.state == .paused && one.isUnpaid ? "ends" : one.pauseMonths > 0 ? "pauses" : "renews"
-      let smaller = one.nextPlan.map { " as \($0.rawValue)" } ?? ""
+      let smaller = one.nextTerms.map { " as \($0.id)" } ?? ""
       words = [
-        "\(id) in \(standing.country ?? ""): \(one.plan.rawValue), \(one.state.rawValue)",
+        "\(id) in \(standing.country ?? ""): \(one.terms.id), \(one.state.rawValue)",
         "\(next) on \(one.nextDay)\(smaller)",
       ]
     }

@@ -19,13 +19,25 @@ extension Command {
         ["billing", "prices"], "Prints the newest price book, or publishes the one in FILE.", positions: ["[FILE]"],
         options: [
           OptionRule(name: "--dry-run", help: "Shows how FILE is understood, without publishing it."),
+          OptionRule(name: "--now", help: "Makes FILE take effect at once, whatever its `from` says."),
           OptionRule(name: "--encoding", value: "NAME", help: "The encoding of FILE (default: detected)."),
         ],
         notes:
-          "Amounts are in minor units, such as cents. A price book takes effect on its `from` day, which must be at"
-          + " least two days ahead, and also applies to renewals. With the test provider, this command prints an"
-          + " example.",
+          "FILE lists the plans and their prices, in minor units such as cents. It takes effect on its `from`, which is"
+          + " `now` or a day at least two days ahead, and also applies to renewals. With the test provider, this"
+          + " command prints an example.",
         prices),
+      .remote(["billing", "plans"], "Lists the plans of the newest price book, with their limits and prices.") {
+        let book = try newestPrices($0)
+        let version = try PriceBook.Version(checking: book)
+        let tables = TextTable.lines(version.planSummary) + [""] + TextTable.lines(version.summary)
+        return CommandResult(book, lines: tables + ["these prices apply from \(version.from)"])
+      },
+      .remote(["billing", "withdraw"], "Withdraws a price book that is at least two days ahead.", positions: ["DAY"]) {
+        guard let day = Day($0.words[0].json) else { throw UsageFailure(message: "DAY must be like 2027-04-03") }
+        _ = try billing(.delete, "/prices/\(day)", $0, nil)
+        return CommandResult(.object(["from": day.json]), "the prices of \(day) were withdrawn")
+      },
       .remote(
         ["billing", "promotion"], "Creates a code for a percentage off the first months.",
         positions: ["CODE", "PERCENT", "MONTHS"],
@@ -85,17 +97,22 @@ extension Command {
       throw UsageFailure(message: "unknown currency \(code); use an ISO 4217 code such as EUR")
     }
     guard let amount = currency.amount(text), amount > 0 else {
-      let example = Currency.text(1299, in: code).dropFirst(code.count + 1).filter { $0 != "," }
+      let example = Currency.decimal(1299, in: code)
       throw UsageFailure(message: "AMOUNT must be a positive number of \(code), written like \(example); not \(text)")
     }
     return amount
   }
 
+  private static func newestPrices(_ arguments: Arguments) throws -> JSON {
+    guard let newest = PriceBookVersions(response: try billing(.get, "/prices", arguments, nil)).versions.last else {
+      throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
+    }
+    return newest
+  }
+
   private static func prices(_ arguments: Arguments) throws -> CommandResult {
     guard let path = arguments.words.first else {
-      guard let newest = PriceBookVersions(response: try billing(.get, "/prices", arguments, nil)).versions.last else {
-        throw CommandFailure("no price book is published; publish one with `marquee billing prices FILE`")
-      }
+      let newest = try newestPrices(arguments)
       return CommandResult(newest, newest.text)
     }
     let file = try PriceBookFile(path: path, encoding: arguments.text("--encoding"))
@@ -105,13 +122,17 @@ extension Command {
     for warning in file.version.warnings { Console.error("warning: \(warning)\n") }
     let isDryRun = arguments.has("--dry-run")
     let earliest = Day(atMilliseconds: try RealLoop.run { $0.clock.wallMilliseconds }) + 2
-    if isDryRun, file.version.from < earliest {
+    let isNow = arguments.has("--now") || file.version.isImmediate
+    let book = isNow ? PriceBook.dated(file.json, from: "now") : file.json
+    if isDryRun, !isNow, file.version.from < earliest {
       Console.error("warning: only a cluster's first price book may take effect before \(earliest)\n")
     }
-    if !isDryRun { _ = try billing(.post, "/prices", arguments, file.json) }
+    if !isDryRun { _ = try billing(.post, "/prices", arguments, book) }
     let verb = isDryRun ? "would take" : "take"
+    let plans = file.version.hasOwnPlans ? TextTable.lines(file.version.planSummary) + [""] : []
+    let when = isNow ? "now" : "on \(file.version.from)"
     return CommandResult(
-      file.json, lines: TextTable.lines(file.version.summary) + ["these prices \(verb) effect on \(file.version.from)"])
+      book, lines: plans + TextTable.lines(file.version.summary) + ["these prices \(verb) effect \(when)"])
   }
 
   // MARK: Over CQL

@@ -70,5 +70,8 @@ extension BillingService {
     return WebResponse(started.report, status: 202)
   }
 
-  public func stop() { reconciliationTask?.cancel() }
+  public func stop() {
+    reconciliationTask?.cancel()
+    reports.stop()
+  }
 }

@@ -1,4 +1,4 @@
-// Makes the service from its settings, and what it is to the other services.
+// Makes the service from its settings.
 
 import Base
 import Branding
@@ -6,7 +6,6 @@ import Crypto
 import Payments
 import Query
 import ServicesSchema
-import Viewers
 import Web
 import World
 
@@ -44,17 +43,5 @@ extension BillingService {
       url: settings.url, key: try machine.secretLine(settings.keyFile),
       webhookSecret: Array(try machine.secretLine(settings.webhookSecretFile).utf8), fetch: machine.makeFetch(32),
       clock: host.world.clock)
-  }
-}
-
-extension BillingService: PlanSeller {
-  public var noPlan: Problem {
-    Problem(402, "no-plan", "The account has no plan", "Choose one with PUT /api/v1/billing/subscription.")
-  }
-
-  public var planIsBought: Problem {
-    Problem(
-      409, "plans-are-sold", "Plans cannot be set directly while billing is enabled",
-      "Use marquee billing credit, extend or gift instead.")
   }
 }

@@ -40,6 +40,7 @@ public final class BillingService {
 
   let store: BillingStore
   let codes: Codes
+  private(set) lazy var reports = ReportRoute(store: store, world: world)
   let provider: any PaymentProvider
   /// Whether other systems are sent its events.
   let hasSystems: Bool
@@ -132,6 +133,7 @@ public final class BillingService {
       let gift = try await codes.claim(digest, for: record.id)
       return try await store.change(&record) { $0.books.take(gift: gift, claimedAs: digest) }
     }
+    if books.awaitsSavedCard { return try await takeSavedCard(&record) }
     if let place = books.pending, let payment = books.payments.last {
       let outcome = try await outcome(of: payment, Reference(record.id, payment: place), books.standing)
       if let message = outcome.providerMessage { report(ProviderFailure(message), of: record.id) }
@@ -180,8 +182,19 @@ public final class BillingService {
 
   /// Takes the card that was given on the provider's page, if one was.
   func takeCard(_ record: inout BillingRecord) async throws {
-    guard let setup = record.books.standing.setupID, let card = try await provider.card(ofSetup: setup) else { return }
-    try await store.change(&record) { $0.books.take(card, of: setup) }
+    if let setup = record.books.standing.setupID, var card = try await provider.card(ofSetup: setup) {
+      // An older node would confirm the same payment without the mandate.
+      if featureLevel() < .four { card.needsMandate = nil }
+      try await store.change(&record) { $0.books.take(card, of: setup) }
+    }
+    _ = try await takeSavedCard(&record)
+  }
+
+  /// An imported customer's card is looked up when it is first needed, so an import makes no call to the provider.
+  private func takeSavedCard(_ record: inout BillingRecord) async throws -> Bool {
+    guard let customer = record.books.standing.customerWithSavedCard else { return false }
+    let card = try await provider.savedCard(of: customer)
+    return try await store.change(&record) { $0.books.take(savedCard: card, of: customer) }
   }
 
   // MARK: Telling others
@@ -271,13 +284,13 @@ extension BillingService: Service {
 
   public static var tables: [ServiceTable] {
     let own = BillingStore.tables + [Schedule.shardLeases, RestoreLog.table] + InvoiceNumbers.tables + Prices.tables
-    return own + TestProvider.tables
+    return own + [LedgerSummary.table] + TestProvider.tables
   }
 
   /// The test provider has pages of its own.
   public var routes: [Route] {
     let own = customerRoutes + receiptRoutes + [webhookRoute] + supportRoutes + priceRoutes + resumeRoutes
-    return own + ((provider as? TestProvider)?.routes ?? [])
+    return own + [reports.route, importRoute] + ((provider as? TestProvider)?.routes ?? [])
   }
 
   public var jobs: [BackgroundJob] { schedule.map { [$0.job, pauseJob] } ?? [] }

@@ -36,6 +36,11 @@ struct Tasks: StoredObject {
   }
 }
 
+struct AccountVersion {
+  let id: UUID
+  let version: Int64
+}
+
 struct BillingRecord {
   let id: UUID
   /// 0 where nothing is written yet.
@@ -109,11 +114,36 @@ final class BillingStore {
     }
     if record.books.standing.daysAhead == 0 {
       record.books.delayMilliseconds = Int64(id.low % Self.spreadMilliseconds)
-    } else {
-      // For it the day of prices that were published a moment ago may have come.
-      record.books.prices = try await prices.book(isFresh: true)
+    }
+    // Prices that were published a moment ago may already apply to it.
+    if record.books.standing.daysAhead > 0 || !record.books.hasPricesOfOwnPlans {
+      record.books.prices = try await prices.book(maxAge: .zero)
     }
     return record
+  }
+
+  func standing(of id: UUID) async throws -> Standing? {
+    let select = "SELECT body FROM \(Self.table) WHERE user_id = ? AND kind = 'account' AND n = 0"
+    return try await strong.readCommitted(SimpleStatement(select, [.uuid(id)])).first?.body()
+  }
+
+  /// Reads the account's whole history.
+  func figures(of id: UUID) async throws -> MonthlyFigures {
+    let select = "SELECT kind, body FROM \(Self.table) WHERE user_id = ? AND kind IN ('document', 'entry', 'event')"
+    var figures = MonthlyFigures()
+    var documents: [Document] = []
+    var events: [Event] = []
+    try await session.scan(TableRead(select, [.uuid(id)]) { $0 }, pageRows: 500) { rows in
+      for row in rows {
+        switch try row.required("kind") as String {
+        case "document": documents.append(try row.body())
+        case "entry": figures.add(try row.body() as Entry)
+        default: events.append(try row.body())
+        }
+      }
+    }
+    figures.add(SubscriberHistory(events: events, documents: documents).figures)
+    return figures
   }
 
   /// The next hundred.
@@ -142,7 +172,7 @@ final class BillingStore {
       guard !rows.isEmpty || next.tasks != record.tasks || next.isLookedAt else { return false }
       next.version += 1
       next.tasks.version = next.version
-      if next.books.standing.plan != record.books.standing.plan {
+      if next.books.standing.terms != record.books.standing.terms {
         next.tasks.planStamp = max(clock.wallMicroseconds, record.tasks.planStamp + 1)
       }
       try await schedule(&next)
@@ -187,7 +217,7 @@ final class BillingStore {
     let (books, standing) = (record.books, record.books.standing)
     return books.pending != nil || !books.pendingRefunds.isEmpty || standing.claim != nil || standing.mustEnd != nil
       || books.documents.contains { $0.serial == nil } || record.tasks.mirroredStamp < record.tasks.planStamp
-      || standing.isErased && standing.customerID != nil
+      || standing.isErased && standing.customerID != nil || books.awaitsSavedCard
       || subscribers.contains { record.tasks.told[$0, default: 0] < standing.events }
   }
 
@@ -195,10 +225,10 @@ final class BillingStore {
   private func schedule(_ record: inout BillingRecord) async throws {
     let (now, isBusy) = (clock.wallMilliseconds, hasTasks(record))
     record.tasks.stalls = record.isLookedAt && isBusy ? min(record.tasks.stalls + 1, Self.maxDoublings) : 0
-    // While a payment is pending its calendar waits.
+    // While a payment is pending or its card is looked up, its calendar waits.
     let moments = [
       isBusy ? now + Self.taskMilliseconds << record.tasks.stalls : nil,
-      record.books.pending == nil ? record.books.nextMoment.map { max(now, $0) } : nil,
+      record.books.pending == nil && !record.books.awaitsSavedCard ? record.books.nextMoment.map { max(now, $0) } : nil,
     ]
     let due = moments.compactMap(\.self).min()
     guard record.isLookedAt || due ?? .max < record.tasks.dueMilliseconds ?? .max else { return }
@@ -228,6 +258,15 @@ extension ResultRow {
 extension BillingStore {
   static var hasAccounts: TableRead<Bool> {
     TableRead("SELECT user_id FROM marquee_strong.billing LIMIT 1") { $0.first != nil }
+  }
+
+  /// Of every account, in token order.
+  static var versions: TableRead<[AccountVersion]> {
+    TableRead("SELECT DISTINCT user_id, version FROM marquee_strong.billing") { rows throws(QueryFailure) in
+      try rows.map { row throws(QueryFailure) in
+        AccountVersion(id: try row.required("user_id"), version: try row.required("version"))
+      }
+    }
   }
 
   /// The longest due first.

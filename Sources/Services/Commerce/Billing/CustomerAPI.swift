@@ -26,17 +26,24 @@ struct ReturnPath: APIObject {
 
 struct PlanChoice: APIObject {
   static var blank: Self { Self() }
-  var plan = Plan.basic
+  var planID: String?
+  var tier: Plan?
   var code: String?
   var returnPath = ReturnPath()
   var expectedTotal: Int64?
 
   mutating func list(_ field: inout APIFields) {
-    field("plan", &plan)
+    field("plan_id", &planID, "The plan_id of an offer.") { try $0.identifier(maxBytes: 32) }
+    field(
+      "plan", &tier, "Without plan_id: the account's paid plan if it has this tier, or else the tier's first offer.")
     field("code", &code, "A promotion code.") { try $0.text(maxBytes: 64) }
     returnPath.list(&field)
     field("expected_total", &expectedTotal, "The total shown in the offer. The request fails if the total has changed.")
     { try $0.integer(in: 0...Currency.maxAmount) }
+  }
+
+  func validate(_ request: RequestValue) throws(Problem) {
+    if planID == nil, tier == nil { throw request["plan"].refused("Name a plan with plan_id, or a tier with plan.") }
   }
 }
 

@@ -117,11 +117,14 @@ extension BillingService {
     }
   }
 
-  /// Until its first change it is where its account says.
+  /// Until its first change it is where its account says, and again once nothing is sold where it was.
   private func own(_ request: WebRequest) async throws -> BillingRecord {
     var record = try await store.read(request.account.userID)
     guard !record.books.standing.isErased else { throw Problem(403, "signed-out", "The account is deleted") }
     if record.books.standing.country == nil { record.books.standing.country = try await country(of: record.id) }
+    if record.version > 0, record.books.choices.isEmpty, let country = try await country(of: record.id) {
+      try await store.change(&record) { $0.books.move(to: country) }
+    }
     return record
   }
 
@@ -139,7 +142,8 @@ extension BillingService {
     let promotion = try await promotion(choice.code)
     let url = try choice.returnPath.url(for: request)
     try await act(on: &record) {
-      try $0.choose(choice.plan, with: promotion, expectedTotal: choice.expectedTotal, returnURL: url)
+      let planID = try choice.planID ?? $0.planID(of: choice.tier ?? .basic)
+      try $0.choose(planID, with: promotion, expectedTotal: choice.expectedTotal, returnURL: url)
     }
   }
 

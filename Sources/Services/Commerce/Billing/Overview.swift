@@ -7,10 +7,11 @@ import Web
 struct Overview: APIObject {
   struct Offer: APIObject {
     static var blank: Self { Self() }
-    var plan = Plan.basic
+    var terms = PlanTerms()
+    var isRetired = false
     var price: Int64 = 0
-    var maxStreams = 0
-    var maxLines = 0
+    var currency = ""
+    var unit: Int64 = 1
     var total: Int64 = 0
     var toPay: Int64 = 0
     var renewsOn = ""
@@ -19,10 +20,17 @@ struct Overview: APIObject {
     var isLater = false
 
     mutating func list(_ field: inout APIFields) {
-      field("plan", &plan)
-      field("price", &price, "Monthly price, in minor units.")
-      field("max_streams", &maxStreams)
-      field("max_lines", &maxLines)
+      field("plan", &terms.limits.tier, "The plan's tier.")
+      field("plan_id", &terms.id)
+      field("plan_name", &terms.name)
+      field("interval", &terms.interval)
+      field("is_retired", &isRetired, "Whether only its subscribers can have it.")
+      field("price", &price, "For one interval, in minor units.")
+      field("currency", &currency, "A retired plan keeps its currency if the country gets another.")
+      field("unit", &unit)
+      field("max_streams", &terms.limits.maxStreams)
+      field("max_downloads", &terms.limits.maxDownloads)
+      field("max_lines", &terms.limits.maxLines)
       field("total", &total, "Total of today's invoice for this plan, including tax.")
       field("to_pay", &toPay, "The part of the total that would be charged to the card.")
       field("renews_on", &renewsOn, format: "date")
@@ -61,11 +69,13 @@ struct Overview: APIObject {
   struct LastPayment: APIObject {
     static var blank: Self { Self() }
     var payment = Payment()
+    var isRenewal = false
 
     mutating func list(_ field: inout APIFields) {
       field("state", &payment.state)
       field("action_url", &payment.actionURL)
       field("failure", &payment.failure)
+      field("is_renewal", &isRenewal, "Whether it was made without the customer.")
     }
   }
 
@@ -73,6 +83,11 @@ struct Overview: APIObject {
   var state = "none"
   var plan: Plan?
   var nextPlan: Plan?
+  var planID: String?
+  var planName: String?
+  var interval: PlanTerms.Interval?
+  var nextPlanID: String?
+  var isImported: Bool?
   var nextDay: String?
   var nextTotal: Int64?
   var isEnding: Bool?
@@ -93,6 +108,11 @@ struct Overview: APIObject {
     field("state", &state, kind: .oneOf(["none"] + Subscription.State.allCases.map(\.rawValue)))
     field("plan", &plan)
     field("next_plan", &nextPlan)
+    field("plan_id", &planID)
+    field("plan_name", &planName)
+    field("interval", &interval)
+    field("next_plan_id", &nextPlanID)
+    field("is_imported", &isImported, "Whether this period was paid elsewhere, so that its days cannot become credit.")
     field("next_day", &nextDay, "Date of the next renewal, end, pause, resumption or payment retry.")
     field("next_total", &nextTotal, "Total of the past-due invoice, or else of the next invoice.")
     field("is_ending", &isEnding)
@@ -117,24 +137,30 @@ extension Overview {
     let standing = books.standing
     state = standing.subscription?.state.rawValue ?? "none"
     country = standing.country
-    countries = books.prices.countries
+    countries = books.countriesOnSale.sorted()
     if let subscription = standing.subscription, subscription.state != .cancelled {
-      plan = subscription.plan
-      nextPlan = subscription.nextPlan
+      plan = subscription.terms.limits.tier
+      planID = subscription.terms.id
+      planName = subscription.terms.name
+      interval = subscription.terms.interval
+      nextPlan = subscription.nextTerms?.limits.tier
+      nextPlanID = subscription.nextTerms?.id
+      isImported = subscription.isImported
       nextDay = "\(subscription.nextDay)"
       nextTotal = books.nextTotal(of: subscription)
       isEnding = subscription.isEnding
       pauseMonths = Int(subscription.pauseMonths)
       isUnpaid = subscription.isUnpaid
     }
-    if let market = books.market {
+    let choices = books.choices
+    if let market = books.market, !choices.isEmpty {
       currency = market.currency.code
       unit = Int(market.currency.unit)
       isTaxAdded = !market.tax.isIncluded
       credit = standing.credit[market.currency.code, default: 0]
       // An account that is past due cannot choose a plan.
-      let plans = standing.subscription?.state == .pastDue ? [] : Plan.allCases
-      offers = try plans.map { try Self.offer($0, promotion, books, market) }
+      let plans = standing.subscription?.state == .pastDue ? [] : choices
+      offers = try plans.map { try Self.offer($0, promotion, books) }
     }
     discount = promotion.map { Discount(percent: Int($0.percent), months: Int($0.months)) }
     card = standing.card.map {
@@ -142,16 +168,18 @@ extension Overview {
     }
     // An amount that was too small to charge is carried over, which is no failure to the customer.
     if let last = books.payments.last, last.failure != FailureCode.tooSmall {
-      payment = LastPayment(payment: last.forCustomer)
+      payment = LastPayment(payment: last.forCustomer, isRenewal: last.returnURL == nil)
     }
   }
 
-  private static func offer(_ plan: Plan, _ promotion: Promotion?, _ books: Books, _ market: Market) throws -> Offer {
-    let order = try books.order(plan, with: promotion)
+  private static func offer(_ choice: Listing, _ promotion: Promotion?, _ books: Books) throws -> Offer {
+    let order = try books.order(choice.plan.terms.id, with: promotion)
+    let terms = order.subscription.nextTerms ?? order.subscription.terms
     return Offer(
-      plan: plan, price: market.price(of: plan), maxStreams: plan.maxStreams, maxLines: plan.maxLines,
+      terms: terms, isRetired: !books.isOnSale(terms.id), price: choice.plan.price,
+      currency: choice.market.currency.code, unit: choice.market.currency.unit,
       total: order.invoice?.total ?? 0, toPay: order.invoice.map(books.toCharge) ?? 0,
       renewsOn: "\(order.subscription.nextDay)", nextTotal: books.nextTotal(of: order.subscription),
-      isTrial: order.subscription.state == .trial, isLater: order.subscription.nextPlan == plan)
+      isTrial: order.subscription.state == .trial, isLater: order.subscription.nextTerms != nil)
   }
 }

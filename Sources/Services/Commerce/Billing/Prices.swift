@@ -9,65 +9,147 @@ import World
 
 /// Loop-bound.
 final class Prices {
-  private static let select = "SELECT body FROM marquee_strong.price_books WHERE book = 'all'"
-  /// A version is announced a day ahead, so nodes need not ask often.
-  private static let maxAge = Duration.seconds(600)
-  private static let maxVersions = 200
+  private struct Published {
+    /// Its day. A version that took effect at once has a slash and a sequence number after that.
+    let key: String
+    let json: JSON
+
+    var isImmediate: Bool { key.contains("/") }
+    var day: Day { Day(json["from"] ?? .null) ?? Day() }
+  }
+
+  private struct Cached {
+    let book: PriceBook
+    /// The write times of its versions.
+    let stamps: [Int64]
+    var checkedAt: Instant
+  }
+
+  private static let rows = "FROM marquee_strong.price_books WHERE book = 'all'"
+  private static let maxVersions = 1000
+  private static let maxTotalBytes = 200 * PriceBook.maxBytes
 
   private let session: StrongSession
   private let clock: any Clock
   private let example: JSON?
-  private var known: (book: PriceBook, until: Instant)?
+  private var cached: Cached?
+  private var nextDisplayCheck = Instant(nanoseconds: 0)
 
   /// - Parameter example: a version that is there without being published.
   init(session: StrongSession, clock: any Clock, example: JSON?) {
     (self.session, self.clock, self.example) = (session, clock, example)
   }
 
-  /// As they were published, the oldest first.
-  func versions() async throws -> [JSON] {
-    try await [example].compactMap(\.self)
-      + session.read(Self.select).map { try JSON(parsing: $0.required("body") as String) }
+  private var today: Day { Day(atMilliseconds: clock.wallMilliseconds) }
+  /// The day after tomorrow in UTC has begun nowhere yet.
+  private var earliestDay: Day { today + 2 }
+
+  /// The oldest first.
+  private func published() async throws -> [Published] {
+    let stored = try await session.read("SELECT from_day, body \(Self.rows)").map {
+      Published(key: try $0.required("from_day"), json: try JSON(parsing: $0.required("body") as String))
+    }
+    return (example.map { [Published(key: "", json: $0)] } ?? []) + stored
   }
 
-  func book(isFresh: Bool = false) async throws -> PriceBook {
-    if !isFresh, let known, clock.now < known.until { return known.book }
-    let versions = try await versions().map { json in
-      guard let version = try? PriceBook.Version(RequestValue(json)) else {
-        throw Problem.inside("A stored price book is corrupt.")
-      }
-      return version
-    }
-    let book = PriceBook(versions)
-    if !versions.isEmpty { known = (book, clock.now + Self.maxAge) }
+  func versions() async throws -> PriceBookVersions {
+    let all = try await published()
+    return PriceBookVersions(
+      versions: all.map(\.json), isExample: all.last?.key == "", today: "\(today)", countries: Countries.codes.sorted(),
+      currencies: Currency.byCode.mapValues { .init(unit: $0.unit, minPrice: $0.minPrice) })
+  }
+
+  func isPublished() async throws -> Bool { try await book().versions.count > (example == nil ? 0 : 1) }
+
+  /// - Parameter maxAge: after this long, one short read checks whether the cached book is still current.
+  func book(maxAge: Duration = .seconds(5)) async throws -> PriceBook {
+    let now = clock.now
+    if let cached, now < cached.checkedAt + maxAge { return cached.book }
+    let select = SimpleStatement("SELECT WRITETIME(body) AS written_at \(Self.rows)", [])
+    let stamps: [Int64] = try await session.readCommitted(select).map { try $0.required("written_at") }
+    var book = cached?.book ?? PriceBook([])
+    if cached?.stamps != stamps { book = try await Self.book(of: published()) }
+    cached = Cached(book: book, stamps: stamps, checkedAt: now)
     return book
   }
 
-  /// - Throws: 400 where it is no price book; 409 where it would change what somebody may have been told, or a node of
-  ///   the cluster's level could not read it.
+  /// For public pages, which prefer old prices to none: only one request in five seconds waits for the store.
+  func displayedBook() async throws -> PriceBook {
+    guard let known = cached?.book else { return try await book() }
+    guard clock.now >= nextDisplayCheck else { return known }
+    nextDisplayCheck = clock.now + .seconds(5)
+    return (try? await book(maxAge: .zero)) ?? known
+  }
+
+  private static func book(of published: [Published]) throws -> PriceBook {
+    PriceBook(
+      try published.map { one in
+        guard var version = try? PriceBook.Version(RequestValue(one.json)) else {
+          throw Problem.inside("A stored price book is corrupt.")
+        }
+        version.isImmediate = one.isImmediate
+        return version
+      })
+  }
+
+  /// - Throws: 400 where it is no price book; 409 where its day is taken or too near, or a node of the cluster's level
+  ///   could not read it.
   func publish(_ book: JSON, at level: FeatureLevel) async throws {
-    let value = RequestValue(PriceBook.normalized(book))
-    let version = try PriceBook.Version(value)
-    if level < .three, let feature = version.level3Feature {
-      let refusal = FeatureLevel.three.refusal(of: feature, at: level)
-      throw Problem(409, "level", "The cluster's feature level is too low", "\(refusal).")
-    }
-    let from = version.from
-    let published = try await versions()
-    guard !published.contains(where: { PriceBook.normalized($0) == value.json }) else { return }
-    // The day after tomorrow by Greenwich has begun nowhere yet.
-    let first = Day(atMilliseconds: clock.wallMilliseconds) + 2
-    guard published.isEmpty || from >= first, published.count < Self.maxVersions,
-      try await session.settle(
-        "INSERT INTO marquee_strong.price_books (book, from_day, body) VALUES ('all', ?, ?) IF NOT EXISTS",
-        [.text("\(from)"), .text(value.json.text)])
+    let published = try await published()
+    var json = PriceBook.normalized(book)
+    let isImmediate = json["from"] == "now"
+    // Another node's clock may be ahead.
+    let day = max(today, published.last(where: \.isImmediate)?.day ?? today)
+    if isImmediate { json = PriceBook.dated(json, from: day.json) }
+    var version = try PriceBook.Version(RequestValue(json))
+    version.isImmediate = isImmediate
+    if let feature = version.level3Feature { try FeatureLevel.three.require(for: feature, at: level) }
+    if let feature = version.level4Feature { try FeatureLevel.four.require(for: feature, at: level) }
+    try version.checkIntervals(against: Self.book(of: published))
+    let sameDay = published.last { $0.day == version.from }
+    guard sameDay.map({ PriceBook.normalized($0.json) }) != json else { return }
+    guard published.count < Self.maxVersions, published.reduce(0, { $0 + $1.json.utf8.count }) < Self.maxTotalBytes
     else {
+      throw Problem(409, "price-book", "The price book is full", "It holds \(Self.maxVersions) versions or 100 MiB.")
+    }
+    if isImmediate {
+      guard try await insert(json, key: "\(day)/\(Self.maxVersions + published.count(where: \.isImmediate))") else {
+        throw Problem.busy("Other prices were published at the same time. Check them, and try again.")
+      }
+      return
+    }
+    guard published.isEmpty || version.from >= earliestDay, try await insert(json, key: "\(version.from)") else {
       throw Problem(
         409, "price-book", "The prices cannot take effect on that day",
-        "A new version needs a date that no other version has, on or after \(first).",
+        "A new version needs \"now\", or a date that no other version has, on or after \(earliestDay).",
         pointer: "/from")
     }
-    known = nil
+  }
+
+  private func insert(_ json: JSON, key: String) async throws -> Bool {
+    defer { cached = nil }
+    return try await session.settle(
+      "INSERT INTO marquee_strong.price_books (book, from_day, body) VALUES ('all', ?, ?) IF NOT EXISTS",
+      [.text(key), .text(json.text)])
+  }
+
+  /// Removes a version whose day has begun nowhere.
+  func withdraw(_ day: Day) async throws {
+    defer { cached = nil }
+    guard day >= earliestDay,
+      try await session.settle("DELETE \(Self.rows) AND from_day = ? IF EXISTS", [.text("\(day)")])
+    else {
+      throw Problem(
+        409, "price-book", "No version of that day can be withdrawn",
+        "Name the day of a version that takes effect on or after \(earliestDay).")
+    }
+  }
+}
+
+extension FeatureLevel {
+  func require(for feature: String, at level: FeatureLevel) throws(Problem) {
+    guard level < self else { return }
+    throw Problem(409, "level", "The cluster's feature level is too low", "\(refusal(of: feature, at: level)).")
   }
 }
 

@@ -1,6 +1,7 @@
 // Plain statements that any later one has to see, in whichever datacenter. Without a quorum they are refused.
 
 import Query
+import Web
 
 /// Loop-bound.
 public struct QuorumSession {
@@ -21,5 +22,15 @@ public struct QuorumSession {
     var options = options
     options.consistency = isAlone() ? .one : .quorum
     return try await session.execute(text, values, options: options)
+  }
+
+  func scan<Page>(_ read: TableRead<Page>, pageRows: Int, take: (Page) async throws -> Void) async throws {
+    var options = SessionOptions(pageSize: pageRows)
+    repeat {
+      try Task.checkCancellation()
+      let rows = try await execute(read.statement.text, read.statement.values, options: options)
+      try await take(read.decode(rows))
+      options.pagingState = rows.pagingState
+    } while options.pagingState != nil
   }
 }

@@ -2,6 +2,7 @@
 
 import Base
 import Ledger
+import Viewers
 import Web
 
 public struct CustomerBilling: APIObject {
@@ -100,21 +101,57 @@ public struct TestClockDate: APIObject {
 }
 
 public struct PriceBookVersions: APIObject {
+  struct CurrencyRule: APIObject {
+    static var blank: Self { Self() }
+    var unit: Int64 = 1
+    var minPrice: Int64 = 0
+
+    mutating func list(_ field: inout APIFields) {
+      field("unit", &unit, "Minor units in one of the currency.")
+      field("min_price", &minPrice, "In minor units.")
+    }
+  }
+
   public static var blank: Self { Self() }
   public var versions: [JSON] = []
+  var isExample = false
+  var today = ""
+  var countries: [String] = []
+  var currencies: [String: CurrencyRule] = [:]
 
-  public mutating func list(_ field: inout APIFields) { field("versions", &versions) }
+  public mutating func list(_ field: inout APIFields) {
+    field("versions", &versions)
+    field("is_example", &isExample, "Whether the only version is the test provider's example.")
+    field("today", &today, "In UTC.", format: "date")
+    field("countries", &countries, "The country codes that a market may have.")
+    field("currencies", &currencies, "The currencies that prices may have, by code.")
+  }
+}
+
+struct SubscriptionImportRequest: APIObject {
+  static var blank: Self { Self() }
+  var imported = ImportedSubscription(plan: "", country: nil, paidUntil: nil, customerID: nil)
+  var result = ImportedSubscription.Result.unchanged
+
+  mutating func list(_ field: inout APIFields) {
+    field("plan", &imported.plan, "A plan's ID or name. It may be retired.")
+    field("paid_until", &imported.paidUntil, "The last paid day. A free plan needs none.", format: "date")
+    field("stripe_customer", &imported.customerID, "The customer whose saved card pays the renewals.")
+    field("result", &result, presence: .responseOnly)
+  }
 }
 
 /// The outline of a price book. `PriceBook.Version` reads it.
 struct PriceBookRequest: APIObject {
   static var blank: Self { Self() }
   var from = ""
+  var plans: [JSON]?
   var sellers = JSON.null
   var markets: [JSON] = []
 
   mutating func list(_ field: inout APIFields) {
-    field("from", &from, format: "date")
+    field("from", &from, "A date at least two days ahead, or now.")
+    field("plans", &plans, "Default: the built-in basic, standard and premium.")
     field("sellers", &sellers)
     field("markets", &markets)
   }

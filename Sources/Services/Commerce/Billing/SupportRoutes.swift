@@ -6,6 +6,7 @@ import HTTP
 import Ledger
 import Payments
 import Query
+import Viewers
 import Web
 
 extension BillingService {
@@ -118,12 +119,37 @@ extension BillingService {
     return made
   }
 
+  var importRoute: Route {
+    Route(
+      .put, Self.account + "/import", access: .operations, listener: .admin, operation: "importSubscription",
+      summary: "Gives an account a subscription that was paid for elsewhere. Nothing is charged until it renews.",
+      body: .request(SubscriptionImportRequest.self),
+      answers: [(200, "What was done."), Self.malformed, (404, "No such account."), Self.unsuited, Self.unavailable],
+      result: .response(SubscriptionImportRequest.self)
+    ) { request in
+      var body = try SubscriptionImportRequest(request: request.json)
+      let id = try request.parameter("user_id").uuid()
+      guard let user = try await self.store.strong.read(UserTable.terms(of: id)) else {
+        throw Problem(404, "no-customer", "No account has this ID")
+      }
+      body.imported.country = try user.country
+      body.result = try await self.adopt(body.imported, for: id)
+      return WebResponse(body)
+    }
+  }
+
   // MARK: Prices and codes
 
   var priceRoutes: [Route] {
     [
       operate(.get, "/prices", "priceBook", "Lists the versions of the price book, oldest first.", .none) { _ in
-        PriceBookVersions(versions: try await self.store.prices.versions())
+        try await self.store.prices.versions()
+      },
+      operate(
+        .delete, "/prices/{from}", "withdrawPrices", "Withdraws a version that is at least two days ahead.", .none
+      ) {
+        try await self.store.prices.withdraw($0.parameter("from").day())
+        return EmptyObject.blank
       },
       operate(
         .post, "/prices", "publishPrices", "Publishes a price book version, which takes effect on its from date.",

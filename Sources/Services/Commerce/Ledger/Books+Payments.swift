@@ -14,6 +14,8 @@ public struct Outcome: Equatable, Sendable {
   public var providerMessage: String?
   /// What it has kept; it may settle in another currency.
   public var fee: Fee?
+  /// The e-mandate that a successful payment has registered or used.
+  public var mandateID: String?
 
   public init(_ state: Payment.State, id: String?, failure: String? = nil) {
     (self.state, self.id, self.failure) = (state, id, failure)
@@ -83,6 +85,15 @@ extension Books {
     (payment.invoice, payment.currency, payment.amount) = (place, invoice.currency, toCharge(for: invoice))
     (payment.fromCredit, payment.cardID) = (invoice.total - payment.amount, standing.card?.id ?? "")
     (payment.returnURL, payment.beganMilliseconds) = (returnURL, nowMilliseconds)
+    if let card = standing.card, card.needsMandate == true {
+      if returnURL == nil {
+        payment.mandateID = card.mandateID
+      } else if card.mandateID == nil {
+        // Leaves room for tax, a change of plan and higher prices.
+        let dearest = max(invoice.total, market?.plans.map(\.price).max() ?? 0)
+        payment.mandateLimit = min(2 * dearest, Currency.maxAmount)
+      }
+    }
     payments.append(payment)
   }
 
@@ -106,6 +117,7 @@ extension Books {
     payments[Int(place) - 1] = payment
     guard outcome.state != .pending else { return }
     standing.order = nil
+    noteMandate(of: outcome, payment)
     if outcome.state == .succeeded, let invoice = payment.invoice {
       markPaid(invoice, by: place)
       if let fee = outcome.fee { book("payment \(place)", in: fee.currency, (.fees, .provider, fee.amount)) }
@@ -122,6 +134,12 @@ extension Books {
     } else {
       missed(payment.failureText, payment: place)
     }
+  }
+
+  private mutating func noteMandate(of outcome: Outcome, _ payment: Payment) {
+    guard payment.cardID == standing.card?.id else { return }
+    if let mandate = outcome.mandateID { standing.card?.mandateID = mandate }
+    if payment.mandateID != nil, outcome.failure == FailureCode.needsAuthentication { standing.card?.mandateID = nil }
   }
 
   /// - Parameter place: the payment's; nil where credit has paid all.
@@ -148,6 +166,13 @@ extension Books {
     guard standing.setupID == setupID else { return }
     (standing.card, standing.setupID, standing.isCardWarned) = (card, nil, false)
     tell("card.changed", "The account has a new card.")
+  }
+
+  /// Takes the provider's answer about an imported customer's saved card.
+  public mutating func take(savedCard card: Card?, of customerID: String) {
+    guard standing.customerWithSavedCard == customerID else { return }
+    standing.card = card
+    standing.isCardAtProvider = nil
   }
 
   /// - Parameter digest: names the gift.
@@ -204,7 +229,7 @@ extension Books {
     let text =
       isBack
       ? "\(amount) was refunded to the card." : "\(amount) could not be refunded to the card and was credited instead."
-    tell(isBack ? "refund.succeeded" : "refund.failed", text, payment: place)
+    tell(isBack ? "refund.succeeded" : "refund.failed", text, payment: place) { $0.amount = refund.amount }
     reclaimCredit(of: place)
   }
 

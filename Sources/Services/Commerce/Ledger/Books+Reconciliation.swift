@@ -154,10 +154,10 @@ extension Books {
   /// The renewal or retry that is due, and the renewals after a change of plan that the ledger has missed.
   private func renewals() -> [Books] {
     guard let own = standing.subscription else { return [] }
-    let plans = [own.nextPlan] + Plan.allCases.map(Optional.some)
+    let plans = [own.nextTerms] + choices.map { Optional($0.plan.terms) }
     return plans.map { plan in
       var books = self
-      books.standing.subscription?.nextPlan = plan
+      books.standing.subscription?.nextTerms = plan
       // If it was charged on its last day, it renewed. It then ends or pauses after the period that was paid for.
       guard own.nextDay + 1 >= today, own.isEnding || own.pauseMonths > 0 else { return books.caughtUp() }
       books.standing.subscription?.isEnding = false
@@ -177,9 +177,9 @@ extension Books {
     // A step that is refused leaves no pending payment, and so matches no charge.
     try? paying.pay(returnURL: "")
     return [paying]
-      + Plan.allCases.map { plan in
+      + start.choices.map { choice in
         var books = start
-        try? books.choose(plan, with: nil, expectedTotal: nil, returnURL: "")
+        try? books.choose(choice.plan.terms.id, with: nil, expectedTotal: nil, returnURL: "")
         return books
       }
   }

@@ -9,55 +9,112 @@ extension Books {
 
   // MARK: Choosing a plan
 
-  /// What choosing a plan would come to today: a trial or a first month; for a larger plan the difference for the days
-  /// that are left; a smaller one from the next period on.
-  /// - Parameter promotion: counts where a subscription begins.
-  /// - Throws: where nothing is sold to the account, or the promotion is not for it.
-  public func order(_ plan: Plan, with promotion: Promotion? = nil) throws(Problem) -> Order {
-    let (market, today) = (try requireMarket(), today)
+  /// The plans on sale, and the account's own even if they are retired.
+  public var choices: [Listing] {
+    guard let market else { return [] }
+    let retired = ownPlanIDs.filter { id in !market.onSale.contains { $0.terms.id == id } }
+    return retired.compactMap { listing(of: $0, on: today) } + market.onSale.map { Listing(plan: $0, market: market) }
+  }
+
+  public func isOnSale(_ id: String) -> Bool { market?.onSale.contains { $0.terms.id == id } == true }
+
+  /// False if another node has sold it a plan that this copy of the price book lacks.
+  public var hasPricesOfOwnPlans: Bool { ownPlanIDs.allSatisfy { listing(of: $0, on: today) != nil } }
+
+  private var ownPlanIDs: [String] {
+    guard let subscription = standing.subscription, subscription.state != .cancelled else { return [] }
+    return [subscription.terms.id, subscription.nextTerms?.id].compactMap(\.self)
+  }
+
+  private func listing(of id: String, on day: Day) -> Listing? {
+    standing.country.flatMap { prices.listing(of: id, in: $0, on: day) }
+  }
+
+  /// The plan that a client means which knows only tiers, and so expects monthly prices.
+  public func planID(of tier: Plan) throws(Problem) -> String {
+    _ = try requireMarket()
+    if let own = standing.terms, own.limits.tier == tier, !own.isFree { return own.id }
+    let plans = choices.map(\.plan.terms).filter { $0.limits.tier == tier }
+    guard let plan = plans.first(where: { $0.interval == .month }) ?? plans.first else { throw .notOnSale }
+    return plan.id
+  }
+
+  /// What choosing a plan would come to today: a trial or a first period; for an upgrade the difference for the days
+  /// that are left; for any other change nothing, until the next period.
+  /// - Parameter promotion: counts where a paid subscription begins.
+  /// - Throws: where the plan is not sold to the account, or the promotion is not for it.
+  public func order(_ planID: String, with promotion: Promotion? = nil) throws(Problem) -> Order {
+    _ = try requireMarket()
+    guard let choice = choices.first(where: { $0.plan.terms.id == planID }) else { throw .notOnSale }
+    guard let current = standing.subscription, current.isLive, !current.terms.isFree || current.terms.id == planID
+    else { return try firstOrder(of: choice, with: promotion) }
     var order = Order()
-    guard let current = standing.subscription, current.isLive else {
-      if let promotion, standing.redeemed.contains(promotion.code) { throw .codeUsed }
-      if let until = promotion?.until, until <= today { throw .noCode }
-      // Who comes back early from a pause keeps the months of a promotion that are left.
-      let left = standing.subscription.flatMap { $0.state == .paused ? $0.nextPromotion : nil }
-      (order.subscription.plan, order.subscription.promotion) = (plan, promotion ?? left)
-      if standing.subscription == nil, market.trialDays > 0 {
-        order.subscription.state = .trial
-        order.subscription.move(to: today + market.trialDays)
-      } else {
-        order.subscription.move(to: today)
-        order.invoice = nextPeriod(of: &order.subscription, market, why: "The plan was chosen")
-      }
-      return order
-    }
     order.subscription = current
-    order.subscription.nextPlan = current.state != .trial && plan.rank < current.plan.rank ? plan : nil
-    if order.subscription.nextPlan == nil { order.subscription.plan = plan }
-    // Who chooses another plan wants to go on.
-    if plan != current.plan { (order.subscription.isEnding, order.subscription.pauseMonths) = (false, 0) }
-    if current.state != .trial, plan.rank > current.plan.rank {
-      // A period keeps the prices that it began with.
-      order.invoice = upgrade(&order.subscription, prices.market(standing.country ?? "", on: current.from) ?? market)
+    order.subscription.nextTerms = nil
+    guard planID != current.terms.id else { return order }
+    // A customer who chooses another plan wants to go on.
+    order.subscription.isEnding = false
+    order.subscription.pauseMonths = 0
+    if current.state == .trial, !choice.plan.terms.isFree {
+      order.subscription.terms = choice.plan.terms
+    } else if let listing = upgradeListing(of: choice, from: current) {
+      order.subscription.terms = choice.plan.terms
+      order.invoice = upgrade(&order.subscription, to: listing)
+    } else {
+      order.subscription.nextTerms = choice.plan.terms
     }
     return order
+  }
+
+  private func firstOrder(of choice: Listing, with promotion: Promotion?) throws(Problem) -> Order {
+    if let promotion, standing.redeemed.contains(promotion.code) { throw .codeUsed }
+    if let until = promotion?.until, until <= today { throw .noCode }
+    let before = standing.subscription
+    let isTrialUnused = before == nil || before?.isTrialUnused == true
+    let isFree = choice.plan.terms.isFree
+    var order = Order()
+    order.subscription.terms = choice.plan.terms
+    // A customer who comes back early from a pause keeps the months of a promotion that are left.
+    order.subscription.promotion = promotion ?? (before?.state == .paused ? before?.nextPromotion : nil)
+    if isTrialUnused, isFree { order.subscription.isTrialUnused = true }
+    if isTrialUnused, !isFree, choice.market.trialDays > 0 {
+      order.subscription.state = .trial
+      order.subscription.move(to: today + choice.market.trialDays)
+    } else {
+      order.subscription.move(to: today)
+      order.invoice = nextPeriod(of: &order.subscription, choice, why: "The plan was chosen")
+    }
+    return order
+  }
+
+  /// Nil unless the change applies at once. A period keeps the prices and the currency that it began with.
+  private func upgradeListing(of choice: Listing, from current: Subscription) -> Listing? {
+    let day = current.isImported == true ? today : current.from
+    guard let own = listing(of: current.terms.id, on: day) else { return nil }
+    let then = own.market.plan(choice.plan.terms.id).map {
+      Listing(plan: PricedPlan(choice.plan.terms, price: $0.price), market: own.market)
+    }
+    let next = then ?? choice
+    let isUpgrade = next.plan.isUpgrade(from: PricedPlan(current.terms, price: own.plan.price))
+    return isUpgrade && next.market.currency == own.market.currency ? next : nil
   }
 
   /// - Parameters:
   ///   - expectedTotal: what the customer was told that the invoice would be.
   ///   - returnURL: see `Payment`.
   public mutating func choose(
-    _ plan: Plan, with promotion: Promotion?, expectedTotal: Int64?, returnURL: String
+    _ planID: String, with promotion: Promotion?, expectedTotal: Int64?, returnURL: String
   ) throws(Problem) {
-    if standing.order?.subscription.plan == plan { return }
-    let order = try order(plan, with: promotion)
+    if standing.order?.subscription.terms.id == planID { return }
+    let order = try order(planID, with: promotion)
     guard order.subscription != standing.subscription else { return }
     guard pending == nil else { throw .paymentPending }
     guard standing.subscription?.state != .pastDue else { throw .pastDue }
     if let expectedTotal, expectedTotal != order.invoice?.total ?? 0 { throw .priceChanged }
     try countWish()
     guard let invoice = order.invoice else {
-      guard standing.card != nil || standing.plan != nil else { throw .noCard }
+      let beginsTrial = order.subscription.state == .trial && standing.subscription?.state != .trial
+      guard standing.card != nil || !beginsTrial else { throw .noCard }
       return fulfil(order)
     }
     try checkRoom()
@@ -71,50 +128,71 @@ extension Books {
   }
 
   mutating func fulfil(_ order: Order) {
-    let (before, next) = (standing.plan, order.subscription)
+    let before = standing.terms
+    let next = order.subscription
     standing.subscription = next
-    guard before != nil else {
+    guard before?.isFree == false else {
       if let code = next.promotion?.code, !standing.redeemed.contains(code) { standing.redeemed.append(code) }
       standing.subscription?.firstDocument = Int64(documents.count) + 1
       let how = next.state == .trial ? " as a trial" : ""
-      return tell("subscription.started", "\(next.plan.title) has started\(how) and renews on \(next.nextDay).")
+      let renewal = next.terms.isFree ? "" : " and renews on \(next.nextDay)"
+      let type = before == nil ? "subscription.started" : "subscription.changed"
+      return tell(type, "\(next.terms.name) has started\(how)\(renewal).")
     }
-    let later = next.nextPlan.map { " and changes to \($0.title) on \(next.nextDay)" } ?? ""
-    tell("subscription.changed", "The plan is \(next.plan.title)\(later).")
+    let later = next.nextTerms.map { " and changes to \($0.name) on \(next.nextDay)" } ?? ""
+    tell("subscription.changed", "The plan is \(next.terms.name)\(later).")
   }
 
-  private func rate(of subscription: Subscription, _ market: Market) -> Int64 {
-    let percent = min(max(0, subscription.promotion?.percent ?? 0), 100)
-    return market.currency.share(of: market.price(of: subscription.plan), 100 - percent, in: 100)
+  /// What a plan costs for the subscription's period. A promotion covers only as many of its months as it has left.
+  private func rate(of listing: Listing, for subscription: Subscription) -> Int64 {
+    let months = subscription.periodMonths
+    let discount = subscription.promotion.map { min(max(0, $0.percent), 100) * min(max(1, $0.months), months) } ?? 0
+    return listing.market.currency.share(of: listing.plan.yearlyPrice, 100 * months - discount, in: 1200)
   }
 
-  /// Moves a subscription into the month that begins on its next day.
-  /// - Returns: the invoice for it.
-  private func nextPeriod(of subscription: inout Subscription, _ market: Market, why: String) -> Document {
-    let (from, price) = (subscription.nextDay, market.price(of: subscription.plan))
-    let until = from.adding(months: 1, onDay: subscription.anchor)
-    (subscription.state, subscription.from, subscription.until, subscription.nextDay) = (.active, from, until, until)
-    subscription.rate = rate(of: subscription, market)
-    var lines = [Document.Line("\(subscription.plan.title), \(from) to \(until + -1)", price)]
+  /// Moves a subscription into the period that begins on its next day.
+  /// - Returns: the invoice for it; nil for a free plan.
+  private func nextPeriod(of subscription: inout Subscription, _ listing: Listing, why: String) -> Document? {
+    let terms = listing.plan.terms
+    let from = subscription.nextDay
+    let until = from.adding(months: terms.interval.months, onDay: subscription.anchor)
+    subscription.terms = terms
+    subscription.state = .active
+    subscription.isImported = nil
+    subscription.from = from
+    subscription.until = until
+    subscription.nextDay = until
+    subscription.rate = rate(of: listing, for: subscription)
+    guard !terms.isFree else {
+      subscription.promotion = nil
+      return nil
+    }
+    var lines = [Document.Line("\(terms.name), \(from) to \(until + -1)", listing.plan.price)]
+    var why = why
     if let promotion = subscription.promotion {
-      lines.append(Document.Line("\(promotion.percent)% off (\(promotion.code))", subscription.rate - price))
+      let part = promotion.months < terms.interval.months ? " \(promotion.months) of 12 months" : ""
+      let discount = "\(promotion.percent)% off\(part)"
+      lines.append(Document.Line("\(discount) (\(promotion.code))", subscription.rate - listing.plan.price))
+      why += ", with \(discount)"
     }
-    let discount = subscription.promotion.map { ", with \($0.percent)% off" } ?? ""
-    return invoice(lines, market, from: from, until: until, why: why + discount)
+    return invoice(lines, listing.market, from: from, until: until, why: why)
   }
 
-  /// - Returns: nil where no paid day is left.
-  private func upgrade(_ subscription: inout Subscription, _ market: Market) -> Document? {
-    let (from, until) = (max(today, subscription.from), subscription.until)
-    let (before, days) = (subscription.rate, until - subscription.from)
-    subscription.rate = max(before, rate(of: subscription, market))
+  /// - Returns: nil where no paid day is left, or the plan costs no more.
+  private func upgrade(_ subscription: inout Subscription, to listing: Listing) -> Document? {
+    let market = listing.market
+    // An import may be paid for more than one period.
+    let from = subscription.isImported == true ? today : max(today, subscription.from)
+    let until = subscription.until
+    let days = until - subscription.from
+    let before = subscription.rate
+    subscription.rate = max(before, rate(of: listing, for: subscription))
     let amount = market.currency.share(of: subscription.rate - before, until - from, in: days)
     guard amount > 0 else { return nil }
-    let monthly = [subscription.rate, before].map { Currency.text($0, in: market.currency.code) }
+    let rates = [subscription.rate, before].map { Currency.text($0, in: market.currency.code) }
     var invoice = invoice(
-      [Document.Line("Upgrade to \(subscription.plan.title), \(from) to \(until + -1)", amount)], market, from: from,
-      until: until,
-      why: "The plan was upgraded: \(monthly[0]) less \(monthly[1]), for \(until - from) of \(days) days")
+      [Document.Line("Upgrade to \(subscription.terms.name), \(from) to \(until + -1)", amount)], market, from: from,
+      until: until, why: "The plan was upgraded: \(rates[0]) less \(rates[1]), for \(until - from) of \(days) days")
     invoice.share = Document.Share(of: subscription.rate - before, days: until - from, inDays: days)
     return invoice
   }
@@ -138,7 +216,8 @@ extension Books {
     }
     guard (subscription.isEnding, subscription.pauseMonths) != (isEnding, pauseMonths) else { return }
     // No paid day is left to wait for.
-    if isEnding, [.paused, .pastDue].contains(subscription.state) { return try endNow() }
+    if isEnding, [.paused, .pastDue].contains(subscription.state) || subscription.terms.isFree { return try endNow() }
+    guard !subscription.terms.isFree else { throw .freePlan }
     guard subscription.state != .pastDue else { throw .pastDue }
     guard subscription.isLive else { throw .notSubscribed }
     // Whatever it has asked for, it can cancel.
@@ -146,7 +225,9 @@ extension Books {
     (subscription.isEnding, subscription.pauseMonths) = (isEnding, pauseMonths)
     standing.subscription = subscription
     let verb = isEnding ? "ends" : pauseMonths > 0 ? "pauses" : "renews"
-    tell("subscription.changed", "The subscription \(verb) on \(subscription.nextDay).")
+    tell("subscription.changed", "The subscription \(verb) on \(subscription.nextDay).") {
+      if isEnding { $0.lastDay = subscription.nextDay + -1 }
+    }
   }
 
   /// The days after today that were paid for become credit.
@@ -189,7 +270,13 @@ extension Books {
 
   // MARK: Time
 
-  var cardWarning: Day? { standing.isCardWarned || standing.plan == nil ? nil : standing.card?.lastMonth }
+  var cardWarning: Day? { standing.isCardWarned || standing.terms?.isFree != false ? nil : standing.card?.lastMonth }
+
+  /// Whether a renewal is due that must wait for an imported customer's saved card.
+  public var awaitsSavedCard: Bool {
+    guard standing.customerWithSavedCard != nil, let own = standing.subscription else { return false }
+    return own.state != .cancelled && !own.isEnding && !own.terms.isFree && own.nextDay <= dueDay
+  }
 
   /// Does the next thing that is due, if there is one. After an outage it is asked again and again.
   public mutating func catchUp() {
@@ -202,7 +289,7 @@ extension Books {
       standing.isCardWarned = true
       tell("card.expiring", "The card expires at the end of \(card.month)/\(card.year).")
     }
-    guard subscription.nextDay <= today else { return }
+    guard subscription.nextDay <= today, !awaitsSavedCard else { return }
     if subscription.state == .pastDue { return collect(returnURL: nil) }
     if subscription.isEnding { return end("It was cancelled.") }
     if subscription.isUnpaid { return end("It was not paid.") }
@@ -217,15 +304,18 @@ extension Books {
   }
 
   /// The period after a subscription's own; nil where nothing is sold there.
-  private func renewal(of before: Subscription) -> (next: Subscription, invoice: Document)? {
+  private func renewal(of before: Subscription) -> Order? {
     var next = before
     // Nobody pays for the days of an outage on which he could not watch.
     if before.state == .paused, next.nextDay < dueDay { next.move(to: today) }
-    guard let market = standing.country.flatMap({ prices.market($0, on: next.nextDay) }) else { return nil }
-    (next.plan, next.nextPlan, next.promotion) = (next.nextPlan ?? next.plan, nil, before.nextPromotion)
-    let invoice = nextPeriod(
-      of: &next, market, why: before.state == .trial ? "The trial ended" : "The subscription renewed")
-    return (next, invoice)
+    guard let listing = listing(of: (next.nextTerms ?? next.terms).id, on: next.nextDay) else { return nil }
+    next.nextTerms = nil
+    next.promotion = before.nextPromotion
+    let why = before.state == .trial ? "The trial ended" : "The subscription renewed"
+    var order = Order()
+    order.invoice = nextPeriod(of: &next, listing, why: why)
+    order.subscription = next
+    return order
   }
 
   /// What a subscription has to pay next, before credit: the invoice that is past due, else its renewal.
@@ -236,11 +326,16 @@ extension Books {
   }
 
   private mutating func renew(_ before: Subscription) {
-    guard case (var next, let invoice)? = renewal(of: before) else {
-      return end("The plan is no longer sold in this country.")
-    }
-    (next.firstDocument, next.isUnpaid, next.failures) = (Int64(documents.count) + 1, true, 0)
+    guard let order = renewal(of: before) else { return end("The plan is no longer sold in this country.") }
+    var next = order.subscription
+    next.firstDocument = Int64(documents.count) + 1
+    next.isUnpaid = order.invoice != nil
+    next.failures = 0
     standing.subscription = next
+    guard let invoice = order.invoice else {
+      if next.terms != before.terms { tell("subscription.changed", "The plan is \(next.terms.name).") }
+      return
+    }
     _ = issue(invoice)
     collect(returnURL: nil)
   }
@@ -250,14 +345,10 @@ extension Subscription {
   /// What is left of it for the next period; a trial uses none.
   fileprivate var nextPromotion: Promotion? {
     var left = promotion
-    if state != .trial { left?.months -= 1 }
-    return left?.months == 0 ? nil : left
+    if state != .trial { left?.months -= periodMonths }
+    return (left?.months ?? 0) <= 0 ? nil : left
   }
 
   /// It renews on that day, and on that day of each month from then on.
   mutating func move(to day: Day) { (nextDay, anchor) = (day, day.ofMonth) }
-}
-
-extension Plan {
-  fileprivate var title: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
 }

@@ -33,6 +33,8 @@ public struct Books {
     standing.country.flatMap { prices.market($0, atMilliseconds: nowMilliseconds + aheadMilliseconds) }
   }
 
+  public var countriesOnSale: [String] { prices.countriesOnSale(atMilliseconds: nowMilliseconds + aheadMilliseconds) }
+
   public var today: Day { Day(atMilliseconds: nowMilliseconds + aheadMilliseconds, in: market?.zone) }
 
   /// The last day whose things are due.
@@ -84,11 +86,21 @@ public struct Books {
     standing.entries += 1
   }
 
-  mutating func tell(_ type: String, _ text: String, document: Int64? = nil, payment: Int64? = nil) {
+  mutating func tell(
+    _ type: String, _ text: String, document: Int64? = nil, payment: Int64? = nil,
+    details: (inout Event) -> Void = { _ in }
+  ) {
     var event = Event()
     (event.type, event.text, event.document, event.payment) = (type, text, document, payment)
     (event.atMilliseconds, event.plan) = (nowMilliseconds + aheadMilliseconds, standing.plan)
     event.day = today
+    event.planID = standing.terms?.id
+    event.planName = standing.terms?.name
+    event.interval = standing.terms?.interval
+    event.amount = documents[place: document]?.total ?? payments[place: payment]?.amount
+    event.currency = documents[place: document]?.currency ?? payments[place: payment]?.currency
+    if standing.subscription?.state != .cancelled { event.nextDay = standing.subscription?.nextDay }
+    details(&event)
     newEvents.append(event)
     standing.events += 1
   }

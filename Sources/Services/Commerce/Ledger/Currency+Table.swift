@@ -2,7 +2,7 @@
 // must read a stored price book alike. Never remove a code, change its decimals or raise its `minPrice`.
 
 extension Currency {
-  static let byCode: [String: Currency] = {
+  public static let byCode: [String: Currency] = {
     var all: [String: Currency] = [:]
     func each(_ codes: String, _ change: (String) -> Void) {
       codes.split(separator: " ").map(String.init).forEach(change)

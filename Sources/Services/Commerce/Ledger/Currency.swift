@@ -13,7 +13,7 @@ public struct Currency: Equatable, Sendable {
   /// A smaller amount is not charged, but carried over. The provider may refuse more: see `FailureCode.tooSmall`.
   var least: Int64
   /// A lower price is taken for a mistake.
-  var minPrice: Int64
+  public internal(set) var minPrice: Int64
 
   /// Nil for a code that is not a currency of ISO 4217.
   public init?(_ code: String) {
@@ -49,6 +49,11 @@ public struct Currency: Equatable, Sendable {
     let whole = all.dropLast(digits)
     let grouped = whole.indices.map { ($0 > 0 && (whole.count - $0) % 3 == 0 ? "," : "") + whole[$0] }.joined()
     return "\(code) \(amount < 0 ? "-" : "")\(grouped)\(digits == 0 ? "" : ".")\(all.suffix(digits).joined())"
+  }
+
+  /// `1234.50`.
+  public static func decimal(_ amount: Int64, in code: String) -> String {
+    text(amount, in: code).dropFirst(code.count + 1).filter { $0 != "," }
   }
 
   /// The minor units of what a person writes, such as `7.99`; nil for more decimals than it has.

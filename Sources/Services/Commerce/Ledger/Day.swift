@@ -21,6 +21,9 @@ public struct Day: Comparable, Hashable, Sendable, StoredValue, CustomStringConv
     number = CivilTime.days(year: year + (month - 1) / 12, month: (month - 1) % 12 + 1, day: 1)
   }
 
+  /// The first day of a month.
+  public init(monthNumber: Int64) { self.init(year: 0, month: monthNumber + 1) }
+
   public init?(_ json: JSON) {
     let parts = (json.string ?? "").split(separator: "-", omittingEmptySubsequences: false).map { Int64($0) ?? 0 }
     guard parts.count == 3, (1970...9999).contains(parts[0]),
@@ -34,10 +37,19 @@ public struct Day: Comparable, Hashable, Sendable, StoredValue, CustomStringConv
   public var year: Int64 { CivilTime.date(days: number).year }
   var ofMonth: Int64 { CivilTime.date(days: number).day }
 
-  /// That day of a later month, or its last: who began on 31 January pays on 28 February, and on 31 March.
+  /// Months since January of the year 0.
+  public var monthNumber: Int64 {
+    let date = CivilTime.date(days: number)
+    return date.year * 12 + date.month - 1
+  }
+
+  /// A billing period is a month or a year.
+  static func months(inPeriodOf days: Int64) -> Int64 { days > 62 ? 12 : 1 }
+
+  /// That day of another month, or its last: who began on 31 January pays on 28 February, and on 31 March.
   func adding(months: Int64, onDay anchor: Int64) -> Day {
-    let (year, month, _) = CivilTime.date(days: number)
-    return min(Day(year: year, month: month + months) + (anchor - 1), Day(year: year, month: month + months + 1) + -1)
+    let month = monthNumber + months
+    return min(Day(monthNumber: month) + (anchor - 1), Day(monthNumber: month + 1) + -1)
   }
 
   /// When it begins, milliseconds since 1970.

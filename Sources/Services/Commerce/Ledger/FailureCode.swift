@@ -9,7 +9,7 @@ public enum FailureCode {
   public static let tooSmall = "amount_too_small"
   /// The customer and their cards were deleted at the provider.
   public static let cardRemoved = "card_removed"
-  static let needsAuthentication = "authentication_required"
+  public static let needsAuthentication = "authentication_required"
 
   /// These would tell somebody who tries stolen cards which of them are known.
   static let confidential: Set = [

@@ -2,7 +2,6 @@
 
 import Base
 import Text
-import Viewers
 import Web
 
 extension PriceBook {
@@ -23,7 +22,13 @@ extension PriceBook {
       json.integer != nil || (json.array ?? json.members?.map(\.value) ?? []).contains(where: hasInteger)
     }
     let rates = (book["markets"]?.array ?? []).compactMap { $0["tax"]?["basis_points"]?.number }
-    return !hasInteger(book) && rates.contains { $0 == $0.rounded() }
+    let limits = (book["plans"]?.array ?? []).compactMap { $0["max_streams"]?.number }
+    return !hasInteger(book) && (rates + limits).contains { $0 == $0.rounded() }
+  }
+
+  /// The book with another `from`.
+  public static func dated(_ book: JSON, from: JSON) -> JSON {
+    book.members.map { .object([JSON.Member("from", from)] + $0.filter { $0.key != "from" }) } ?? book
   }
 
   private static func normalized(_ json: JSON, key: String, hasOnlyDecimals: Bool) -> JSON {
@@ -32,7 +37,11 @@ extension PriceBook {
     }
     if let members = json.members {
       return .object(
-        members.map { JSON.Member($0.key, normalized($0.value, key: $0.key, hasOnlyDecimals: hasOnlyDecimals)) })
+        members.map { member in
+          // A plan's ID may be any word, also one that names a field.
+          let meaning = key == "prices" ? "price" : member.key
+          return JSON.Member(member.key, normalized(member.value, key: meaning, hasOnlyDecimals: hasOnlyDecimals))
+        })
     }
     var text = json.string?.drop(while: \.isWhitespace)
     while text?.last?.isWhitespace == true { text?.removeLast() }
@@ -44,9 +53,10 @@ extension PriceBook {
     case "from":
       guard let date = text.flatMap({ TypedDate(String($0)) }), date.rest.isEmpty else { return plain }
       return .string(date.iso)
-    case "basis_points", "trial_days": return whole
+    case "basis_points", "trial_days", "max_streams", "max_downloads", "max_lines": return whole
+    case "tier", "interval": return text.map { .string($0.lowercased()) } ?? json
     default:
-      guard key == "approval_above" || Plan.names.contains(key) else { return plain }
+      guard key == "approval_above" || key == "price" else { return plain }
       // An amount that was typed with a decimal point is not made whole: 149.00 is more likely 14900 than 149.
       return hasOnlyDecimals ? whole : number
     }
@@ -64,7 +74,11 @@ extension PriceBook {
 
 extension PriceBook.Version {
   public init(checking json: JSON) throws(PriceBook.Mistake) {
-    do { try self.init(RequestValue(json)) } catch {
+    let isNow = json["from"] == "now"
+    do {
+      try self.init(RequestValue(isNow ? PriceBook.dated(json, from: Day().json) : json))
+      isImmediate = isNow
+    } catch {
       throw PriceBook.Mistake(
         description: [error.pointer ?? "", error.detail].filter { !$0.isEmpty }.joined(separator: ": "))
     }
@@ -77,14 +91,32 @@ extension PriceBook.Version {
     }
   }
 
+  public var hasOwnPlans: Bool { planList.isOwn }
+
+  /// A table with a heading and one row for each plan.
+  public var planSummary: [[String]] {
+    let rows = planList.plans.map { plan -> [String] in
+      let limits = plan.limits
+      let isSold = listed.contains { $0.market.plan(plan.id) != nil }
+      let state = isSold ? "on sale" : "no price"
+      return [
+        plan.id, plan.name, plan.interval.rawValue, limits.tier.rawValue, "\(limits.maxStreams)",
+        "\(limits.maxDownloads)", "\(limits.maxLines)p", planList.retiredIDs.contains(plan.id) ? "retired" : state,
+      ]
+    }
+    return [["PLAN", "NAME", "INTERVAL", "TIER", "STREAMS", "DOWNLOADS", "RESOLUTION", "STATE"]] + rows
+  }
+
   /// A table with a heading and one row for each market.
   public var summary: [[String]] {
     let rows = listed.map { countries, market -> [String] in
-      let prices = market.prices.map { Currency.text($0, in: market.currency.code) }
+      let prices = planList.plans.map { plan in
+        market.plan(plan.id).map { Currency.text($0.price, in: market.currency.code) } ?? "-"
+      }
       let tax = market.tax
       let taxText = tax.rate.isZero ? "none" : "\(tax.name) \(tax.rate) \(tax.isIncluded ? "included" : "added")"
       return [countries.joined(separator: " ")] + prices + [taxText, market.seller.name]
     }
-    return [["COUNTRIES"] + Plan.names.map { $0.uppercased() } + ["TAX", "SELLER"]] + rows
+    return [["COUNTRIES"] + planList.plans.map { $0.id.uppercased() } + ["TAX", "SELLER"]] + rows
   }
 }

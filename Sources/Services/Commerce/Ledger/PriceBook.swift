@@ -1,5 +1,6 @@
 // What plans cost where. A version never changes, and holds from its day on: for who buys, and for who renews. A
-// country that a later version leaves out keeps its prices.
+// plan or a country that a later version leaves out keeps its prices for its subscribers. New customers in such a
+// country can still buy, unless the later version has the operator's own plans.
 
 import Base
 import Data
@@ -50,12 +51,14 @@ public struct Market {
   let approvalAbove: Int64
   /// The day from which its version holds.
   let version: Day
-  let prices: [Int64]
+  /// Those with a price here, in the book's order.
+  let plans: [PricedPlan]
+  /// Those that a new customer can choose.
+  fileprivate(set) var onSale: [PricedPlan]
 
-  /// For a month.
-  public func price(of plan: Plan) -> Int64 { prices[plan.rank] }
+  func plan(_ id: String) -> PricedPlan? { plans.first { $0.terms.id == id } }
 
-  fileprivate init(_ value: RequestValue, sellers: [Seller], version: Day) throws(Problem) {
+  fileprivate init(_ value: RequestValue, sellers: [Seller], list: PlanList, version: Day) throws(Problem) {
     guard let currency = Currency(try value["currency"].text()) else {
       throw value["currency"].refused("Unknown currency. Use an ISO 4217 code, such as EUR.")
     }
@@ -72,22 +75,27 @@ public struct Market {
       tax.rate = try named["basis_points"].taxRate()
     }
     self.tax = tax
-    var prices: [Int64] = []
-    for name in Plan.names {
-      // With its tax it stays within what a card can be charged; a larger plan costs more.
-      let least = min(prices.last.map { $0 + 1 } ?? currency.minPrice, Currency.maxAmount / 2)
-      prices.append(try value["prices"].object(of: Plan.names)[name].price(in: currency, atLeast: least))
-    }
-    self.prices = prices
+    plans = try list.priced(by: value["prices"], in: currency)
+    onSale = plans.filter { !list.retiredIDs.contains($0.terms.id) }
+    let dearestMonth = (plans.map(\.yearlyPrice).max() ?? 0) / 12
     trialDays = try value.optional("trial_days")?.integer(in: 0...90) ?? 0
     approvalAbove =
-      try value.optional("approval_above")?.integer(in: 0...Currency.maxAmount) ?? prices[prices.count - 1]
+      try value.optional("approval_above")?.integer(in: 0...Currency.maxAmount) ?? dearestMonth
   }
+}
+
+/// A plan, and the market whose currency, tax and seller go with its price.
+public struct Listing {
+  public let plan: PricedPlan
+  public let market: Market
 }
 
 public struct PriceBook {
   public struct Version {
     public let from: Day
+    /// Whether it took effect when it was published, even where its day had not begun.
+    public var isImmediate = false
+    let planList: PlanList
     /// By country.
     fileprivate var markets: [String: Market] = [:]
     /// In the book's order.
@@ -97,7 +105,8 @@ public struct PriceBook {
     /// - Parameter value: as `Cluster/schema/prices.json` shows it.
     /// - Throws: 400, with the member that is wrong.
     public init(_ value: RequestValue) throws(Problem) {
-      from = try value.object(of: ["from", "sellers", "markets"])["from"].day()
+      from = try value.object(of: ["from", "plans", "sellers", "markets"])["from"].day()
+      planList = try PlanList(value.optional("plans"))
       for (id, named) in try value["sellers"].members() {
         guard id.utf8.count <= 8, id.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
           throw named.refused("A seller ID must be at most 8 capital letters. It is the prefix of its invoice numbers.")
@@ -111,13 +120,31 @@ public struct PriceBook {
       }
       let names = ["countries", "currency", "zone", "seller", "tax", "prices", "trial_days", "approval_above"]
       for item in try value["markets"].items(max: 300) {
-        let market = try Market(item.object(of: names), sellers: sellers, version: from)
+        let market = try Market(item.object(of: names), sellers: sellers, list: planList, version: from)
         for country in try item["countries"].items(max: 300)
         where markets.updateValue(market, forKey: try country.country()) != nil {
           throw country.refused("This country is listed twice.")
         }
         listed.append((try item["countries"].texts(max: 300), market))
       }
+      if planList.isOwn, markets.values.allSatisfy(\.onSale.isEmpty) {
+        throw value["markets"].refused("Nothing would be on sale. Give a plan a price in at least one country.")
+      }
+    }
+
+    /// Subscribers have agreed to an interval, so a plan keeps its own.
+    public func checkIntervals(against book: PriceBook) throws(Problem) {
+      let earlier = book.versions.flatMap(\.planList.plans)
+      for (index, plan) in planList.plans.enumerated() {
+        guard let other = earlier.first(where: { $0.id == plan.id && $0.interval != plan.interval }) else { continue }
+        throw .badRequest(
+          "The plan \(plan.id) was published with the interval \(other.interval.rawValue), which cannot change. Give the"
+            + " new plan another ID.", pointer: "/plans/\(index)/interval")
+      }
+    }
+
+    fileprivate func isInEffect(atMilliseconds moment: Int64, in zone: TimeZone) -> Bool {
+      isImmediate || from <= Day(atMilliseconds: moment, in: zone)
     }
   }
 
@@ -126,14 +153,57 @@ public struct PriceBook {
 
   /// The oldest first.
   public let versions: [Version]
+  private let listedCountries: [String]
 
-  public init(_ versions: [Version]) { self.versions = versions.sorted { $0.from < $1.from } }
+  /// Of versions with the same day, the last one counts.
+  public init(_ versions: [Version]) {
+    self.versions = versions.sorted { $0.from < $1.from }
+    var seen: Set<String> = []
+    listedCountries = self.versions.reversed().flatMap { $0.listed.flatMap(\.countries) }.filter {
+      seen.insert($0).inserted
+    }
+  }
 
   /// Nil where nothing is sold there at that moment, by its own calendar.
   func market(_ country: String, atMilliseconds moment: Int64) -> Market? {
-    versions.reversed().lazy.compactMap { $0.markets[country] }.first {
-      $0.version <= Day(atMilliseconds: moment, in: $0.zone)
+    for index in versions.indices.reversed() {
+      let version = versions[index]
+      guard var market = version.markets[country], version.isInEffect(atMilliseconds: moment, in: market.zone) else {
+        continue
+      }
+      let isClosed = versions[(index + 1)...].contains {
+        $0.planList.isOwn && $0.isInEffect(atMilliseconds: moment, in: market.zone)
+      }
+      if isClosed { market.onSale = [] }
+      return market
     }
+    return nil
+  }
+
+  /// What a subscriber pays for a plan on a day, whether or not it is still on sale.
+  func listing(of id: String, in country: String, on day: Day) -> Listing? {
+    let listings = versions.lazy.compactMap { version in
+      version.markets[country].flatMap { market in market.plan(id).map { Listing(plan: $0, market: market) } }
+    }
+    guard let last = listings.last(where: { $0.market.version <= day }) else { return listings.first }
+    guard let current = market(country, on: day), current.currency == last.market.currency else { return last }
+    return Listing(plan: last.plan, market: current)
+  }
+
+  public func offers(in country: String, atMilliseconds moment: Int64) -> PlanOffers? {
+    guard let market = market(country, atMilliseconds: moment), !market.onSale.isEmpty else { return nil }
+    var offers = PlanOffers()
+    offers.currency = market.currency.code
+    offers.unit = market.currency.unit
+    offers.isTaxAdded = !market.tax.isIncluded
+    offers.trialDays = market.trialDays
+    offers.plans = market.onSale
+    return offers
+  }
+
+  /// Those of the newest version first, in its order.
+  public func countriesOnSale(atMilliseconds moment: Int64) -> [String] {
+    listedCountries.filter { market($0, atMilliseconds: moment)?.onSale.isEmpty == false }
   }
 
   func market(_ country: String, on day: Day) -> Market? {
@@ -143,11 +213,11 @@ public struct PriceBook {
   /// The most that is given away at once: two years of the dearest plan. Nil for a currency without a price.
   public func largestCredit(in code: String) -> (Currency, Int64)? {
     let markets = versions.flatMap(\.markets.values).filter { $0.currency.code == code }
-    return markets.map { ($0.currency, min(24 * $0.price(of: .premium), Currency.maxAmount)) }.max { $0.1 < $1.1 }
+    guard let currency = Currency(code), let year = markets.flatMap(\.plans).map(\.yearlyPrice).max(), year > 0 else {
+      return nil
+    }
+    return (currency, min(2 * year, Currency.maxAmount))
   }
-
-  /// Where something is sold, or will be.
-  public var countries: [String] { Set(versions.flatMap(\.markets.keys)).sorted() }
 }
 
 extension RequestValue {
@@ -166,16 +236,6 @@ extension RequestValue {
           + " may have two decimals.")
     }
     return rate
-  }
-
-  fileprivate func price(in currency: Currency, atLeast least: Int64) throws(Problem) -> Int64 {
-    let range = least...Currency.maxAmount / 2
-    guard let price = json.integer, range.contains(price) else {
-      throw refused(
-        "Expected an integer from \(least) to \(range.upperBound), without a decimal point. Prices are in minor units"
-          + " (\(least) is \(Currency.text(least, in: currency.code))), and a larger plan must cost more.")
-    }
-    return try amount(in: currency, range)
   }
 
   /// Minor units that can be paid in a currency.

@@ -17,7 +17,7 @@ public struct Document: StoredObject, Sendable {
     }
   }
 
-  /// What an upgrade's amount is made of: so many days' share of what a month costs more.
+  /// What an upgrade's amount is made of: so many days' share of what a period costs more.
   struct Share: StoredObject, Sendable {
     var of: Int64 = 0, days: Int64 = 0, inDays: Int64 = 0
 
@@ -99,6 +99,9 @@ public struct Payment: StoredObject, Sendable {
   /// `fromCredit` is the negative of its amount.
   public var invoice: Int64?
   public var cardID = ""
+  /// The e-mandate that it is made under, or the largest amount of the one that it registers.
+  public var mandateID: String?
+  public var mandateLimit: Int64?
   /// Where the customer comes back from the bank's page; nil: nobody is there.
   public var returnURL: String?
   public var beganMilliseconds: Int64 = 0
@@ -122,6 +125,8 @@ public struct Payment: StoredObject, Sendable {
     member("from_credit", &fromCredit)
     member("invoice", &invoice)
     member("card_id", &cardID)
+    member("mandate_id", &mandateID)
+    member("mandate_limit", &mandateLimit)
     member("return_url", &returnURL)
     member("began_ms", &beganMilliseconds)
     member("provider_id", &providerID)
@@ -181,6 +186,18 @@ public struct Event: StoredObject, Sendable {
   public var text = ""
   /// What the account may watch after it.
   public var plan: Plan?
+  public var planID: String?
+  public var planName: String?
+  var interval: PlanTerms.Interval?
+  /// Of the invoice, payment or refund that it is about, in minor units.
+  public var amount: Int64?
+  public var currency: String?
+  /// The subscription's next renewal, retry, resumption or end.
+  public var nextDay: Day?
+  /// The last day of access, if this is a cancellation for the end of the period.
+  public var lastDay: Day?
+  /// The price without tax, if this is the start of an imported subscription.
+  var importedNetPrice: Int64?
   var document: Int64?, payment: Int64?
   /// True if it was recorded after a restore, for something that the old cluster did.
   public var isReconciled: Bool?
@@ -192,6 +209,14 @@ public struct Event: StoredObject, Sendable {
     member("day", &day)
     member("text", &text)
     member("plan", &plan)
+    member("plan_id", &planID)
+    member("plan_name", &planName)
+    member("interval", &interval)
+    member("amount", &amount)
+    member("currency", &currency)
+    member("next_day", &nextDay)
+    member("last_day", &lastDay)
+    member("imported_net_price", &importedNetPrice)
     member("document", &document)
     member("payment", &payment)
     member("is_reconciled", &isReconciled)
@@ -202,6 +227,9 @@ public struct Event: StoredObject, Sendable {
 public struct Card: StoredObject, Sendable {
   public var id = "", brand = "", lastDigits = ""
   public var year: Int64 = 0, month: Int64 = 0
+  /// True if it pays without its holder only under an e-mandate.
+  public var needsMandate: Bool?
+  var mandateID: String?
 
   /// The first day of its last month.
   var lastMonth: Day { Day(year: min(max(1970, year), 9999), month: min(max(1, month), 12)) }
@@ -213,6 +241,8 @@ public struct Card: StoredObject, Sendable {
     member("last_digits", &lastDigits)
     member("year", &year)
     member("month", &month)
+    member("needs_mandate", &needsMandate)
+    member("mandate_id", &mandateID)
   }
 }
 

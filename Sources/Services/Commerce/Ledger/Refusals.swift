@@ -10,6 +10,10 @@ extension Problem {
     return Problem(422, "no-price", "No plans are sold in the account's country", detail)
   }
 
+  static let notOnSale = Problem(
+    409, "not-on-sale", "The plan is not on sale in the account's country",
+    "Choose one of the offers of GET /api/v1/billing.")
+  static let freePlan = Problem(409, "not-subscribed", "The account has no paid plan", "A free plan cannot be paused.")
   static let paymentPending = Problem(
     409, "payment-pending", "A payment is in progress",
     "Wait for it to finish, or cancel it with DELETE /api/v1/billing/payments.")

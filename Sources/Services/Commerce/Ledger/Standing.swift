@@ -10,16 +10,22 @@ public struct Subscription: StoredObject, Sendable {
   }
 
   public var state = State.cancelled
-  public var plan = Plan.basic
-  /// A smaller one that it renews with.
-  public var nextPlan: Plan?
+  /// The tiers of `terms` and `nextTerms`. Nothing more is stored of a built-in plan, as in earlier releases.
+  private var tier = Plan.basic
+  private var nextTier: Plan?
+  private var ownTerms: PlanTerms?
+  private var nextOwnTerms: PlanTerms?
+  /// True while its period is one that another system has sold.
+  public internal(set) var isImported: Bool?
+  /// True on a free plan, if the account has had no other.
+  var isTrialUnused: Bool?
   /// The day of the month on which it renews, where the month has it.
   var anchor: Int64 = 1
   /// The period that was billed, and the day behind it.
   var from = Day(), until = Day()
   /// When the next thing happens: it renews or ends, its payment is tried again, its pause is over.
   public var nextDay = Day()
-  /// What a month of its plan has cost in this period.
+  /// What its plan costs for the whole of this period.
   var rate: Int64 = 0
   /// `months` are those left, with this one.
   var promotion: Promotion?
@@ -33,14 +39,39 @@ public struct Subscription: StoredObject, Sendable {
   /// Tries of the schedule to have it paid that have failed.
   var failures: Int64 = 0
 
+  /// Its plan, as it was when it was chosen or last renewed.
+  public var terms: PlanTerms {
+    get { ownTerms ?? PlanTerms(tier) }
+    set {
+      tier = newValue.limits.tier
+      ownTerms = newValue.isBuiltIn ? nil : newValue
+    }
+  }
+
+  /// Another plan that it renews with.
+  public var nextTerms: PlanTerms? {
+    get { nextOwnTerms ?? nextTier.map { PlanTerms($0) } }
+    set {
+      nextTier = newValue?.limits.tier
+      nextOwnTerms = newValue?.isBuiltIn == true ? nil : newValue
+    }
+  }
+
+  /// After an upgrade this may differ from its plan's interval, which begins with the next period.
+  var periodMonths: Int64 { Day.months(inPeriodOf: until - from) }
+
   /// Whether its people may watch.
   public var isLive: Bool { [.trial, .active, .pastDue].contains(state) }
 
   public init() {}
   public mutating func list(_ member: inout Members) {
     member("state", &state)
-    member("plan", &plan)
-    member("next_plan", &nextPlan)
+    member("plan", &tier)
+    member("next_plan", &nextTier)
+    member("terms", &ownTerms)
+    member("next_terms", &nextOwnTerms)
+    member("is_imported", &isImported)
+    member("is_trial_unused", &isTrialUnused)
     member("anchor", &anchor)
     member("from", &from)
     member("until", &until)
@@ -83,6 +114,8 @@ public struct Standing: StoredObject, Sendable {
   /// The provider's names for it, and for the page on which it was last asked for a card.
   public var customerID: String?, setupID: String?
   public var card: Card?
+  /// True until the provider has been asked for the saved card of an imported customer.
+  var isCardAtProvider: Bool?
   var isCardWarned = false
   /// Why the subscription has to end as soon as no payment is pending.
   public var mustEnd: String?
@@ -98,7 +131,24 @@ public struct Standing: StoredObject, Sendable {
   public var entries: Int64 = 0, events: Int64 = 0
 
   /// What its people may watch.
-  public var plan: Plan? { subscription?.isLive == true ? subscription?.plan : nil }
+  public var terms: PlanTerms? { subscription?.isLive == true ? subscription?.terms : nil }
+  public var plan: Plan? { terms?.limits.tier }
+
+  /// The imported customer whose saved card has yet to be looked up.
+  public var customerWithSavedCard: String? { isCardAtProvider == true && card == nil && !isErased ? customerID : nil }
+
+  public var summary: SubscriptionSummary? {
+    guard let subscription else { return nil }
+    var summary = SubscriptionSummary()
+    summary.terms = subscription.terms
+    summary.state = subscription.state.rawValue
+    summary.isEnding = subscription.isEnding
+    summary.customerID = customerID
+    if terms?.isFree == false {
+      summary.paidUntil = "\((subscription.isUnpaid ? subscription.from : subscription.nextDay) + -1)"
+    }
+    return summary
+  }
 
   public init() {}
   public mutating func list(_ member: inout Members) {
@@ -111,6 +161,7 @@ public struct Standing: StoredObject, Sendable {
     member("customer_id", &customerID)
     member("setup_id", &setupID)
     member("card", &card)
+    member("is_card_at_provider", &isCardAtProvider)
     member("is_card_warned", &isCardWarned)
     member("must_end", &mustEnd)
     member("is_erased", &isErased)

@@ -70,6 +70,14 @@ extension Int64: StoredValue {
   }
 }
 
+extension Int: StoredValue {
+  public var json: JSON { .integer(Int64(self)) }
+  public init?(_ json: JSON) {
+    guard let value = Int64(json) else { return nil }
+    self.init(value)
+  }
+}
+
 extension String: StoredValue {
   public var json: JSON { .string(self) }
   public init?(_ json: JSON) { if let text = json.string { self = text } else { return nil } }

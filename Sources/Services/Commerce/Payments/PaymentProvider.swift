@@ -64,6 +64,8 @@ public protocol PaymentProvider: AnyObject {
   ) async throws(ProviderFailure) -> CardSetup
   /// Nil while none was given there.
   func card(ofSetup id: String) async throws(ProviderFailure) -> Card?
+  /// The card that a customer gave to another system. Nil if there is none, or no such customer.
+  func savedCard(of customer: String) async throws(ProviderFailure) -> Card?
   /// Begins a payment. Under one reference it charges once, for a day at least; after that `find` has to be asked
   /// first.
   func charge(_ payment: Payment, _ reference: Reference, customer: String) async throws(ProviderFailure) -> Outcome

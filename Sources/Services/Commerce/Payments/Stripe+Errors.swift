@@ -16,6 +16,7 @@ extension Stripe {
   /// The outcome of a payment that is known to have charged nothing.
   static func failure(_ error: JSON?, id: String?) -> Outcome {
     let code = code(of: error)
+    if mandateErrors.contains(code) { return Outcome(.failed, id: id, failure: FailureCode.needsAuthentication) }
     let isDecline = error?["type"] == "card_error" || declines.contains(error?["code"]?.string ?? "")
     if (isDecline && code != wrongMode) || code == FailureCode.tooSmall {
       return Outcome(.failed, id: id, failure: code)

@@ -69,11 +69,27 @@ public final class Stripe: PaymentProvider {
     return try Self.card(ofMethod: session["setup_intent"]?["payment_method"])
   }
 
+  /// The default card, or else the newest.
+  public func savedCard(of customer: String) async throws(ProviderFailure) -> Card? {
+    let found = try await client.ask(.get, "customers/\(customer.percentEncoded)", bearing: [400, 404])
+    if let error = found["error"] {
+      if error["code"] == "resource_missing", !Self.existsInLiveMode(error) { return nil }
+      throw ProviderFailure(Self.describe(error))
+    }
+    guard found["deleted"] != true else { return nil }
+    let preferred = found["invoice_settings"]?["default_payment_method"]?.string ?? found["default_source"]?.string
+    let list = try await client.ask(
+      .get, "customers/\(customer.percentEncoded)/payment_methods", [("type", "card"), ("limit", "100")])
+    guard let methods = list["data"]?.array else { throw ProviderFailure("Stripe's response is not a list") }
+    return try Self.card(ofMethod: methods.first { $0["id"]?.string == preferred } ?? methods.first)
+  }
+
   static func card(ofMethod method: JSON?) throws(ProviderFailure) -> Card? {
     guard let method, let details = method["card"] else { return nil }
     var card = Card()
     (card.id, card.brand, card.lastDigits) = try (method.text("id"), details.text("brand"), details.text("last4"))
     (card.year, card.month) = try (details.amount("exp_year"), details.amount("exp_month"))
+    if details["country"] == "IN" { card.needsMandate = true }
     return card
   }
 
@@ -107,14 +123,24 @@ public final class Stripe: PaymentProvider {
     let intent = try await intent(id)
     guard intent["status"] == "requires_confirmation" else { return try Self.outcome(ofIntent: intent) }
     let presence = payment.returnURL.map { ("return_url", $0) } ?? ("off_session", "true")
-    let answer = try await client.ask(
-      .post, "payment_intents/\(id.percentEncoded)/confirm", [presence] + Self.withFee, once: "\(reference)/confirm",
+    let path = "payment_intents/\(id.percentEncoded)/confirm"
+    let fields = [presence] + Self.withFee
+    var answer = try await client.ask(
+      .post, path, fields + Self.mandateFields(of: payment, reference), once: "\(reference)/confirm",
       bearing: Self.lastingErrors)
+    // Stripe offers no mandates for some currencies and merchants. The customer can still make this one payment.
+    if payment.mandateLimit != nil, answer["error"]?["type"] == "invalid_request_error" {
+      answer = try await client.ask(.post, path, fields, once: "\(reference)/confirm/once", bearing: Self.lastingErrors)
+    }
     guard let error = answer["error"] else { return try Self.outcome(ofIntent: answer) }
     if error["type"] == "card_error" { return Self.failure(error, id: id) }
     // It may have been charged all the same. Cancelling settles that.
     let outcome = try await cancel(payment: id)
-    return outcome.state == .failed ? Self.failure(error, id: id) : outcome
+    guard outcome.state == .failed else { return outcome }
+    // An inactive or missing mandate is for the customer to replace, whatever Stripe calls the error.
+    let isAboutMandate = error["message"]?.string?.lowercased().contains("mandate") == true
+    return isAboutMandate
+      ? Outcome(.failed, id: id, failure: FailureCode.needsAuthentication) : Self.failure(error, id: id)
   }
 
   public func cancel(payment id: String) async throws(ProviderFailure) -> Outcome {
@@ -138,6 +164,7 @@ public final class Stripe: PaymentProvider {
     case "succeeded":
       var outcome = Outcome(.succeeded, id: id)
       outcome.fee = fee(of: intent["latest_charge"]?["balance_transaction"])
+      outcome.mandateID = intent["latest_charge"]?["payment_method_details"]?["card"]?["mandate"]?.string
       return outcome
     case "requires_payment_method": return failure(intent["last_payment_error"], id: id)
     case "canceled": return Outcome(.failed, id: id, failure: FailureCode.abandoned)
@@ -156,7 +183,7 @@ public final class Stripe: PaymentProvider {
     "ISK": (100, 1), "UGX": (100, 1), "MGA": (1, 100),
   ]
 
-  private static func stripeAmount(_ amount: Int64, in currency: String) -> Int64 {
+  static func stripeAmount(_ amount: Int64, in currency: String) -> Int64 {
     scales[currency].map { amount * $0.stripe / $0.iso } ?? amount
   }
 

@@ -97,6 +97,14 @@ public final class TestProvider: PaymentProvider {
     card(of: try await record(id))
   }
 
+  /// `cus_lapsing_7` has the card `lapsing`, `cus_none_7` has none, and any other customer a good one.
+  public func savedCard(of customer: String) -> Card? {
+    let word = String(customer.split(separator: "_").dropFirst().first ?? "")
+    var record = TestRecord()
+    if word != "none" { record.card = (TestCard(rawValue: word) ?? .good).rawValue }
+    return card(of: record)
+  }
+
   private func card(of record: TestRecord) -> Card? {
     guard let kind = record.card.flatMap(TestCard.init) else { return nil }
     var card = Card()

@@ -136,7 +136,7 @@ extension AccountStore {
         + " VALUES (?, 'stream', ?, ?, ?, ?, ?, ?)",
       [
         .uuid(userID), .uuid(stream.id), .uuid(stream.sessionID), .text(stream.device), .text(stream.videoID),
-        .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.rawValue),
+        .timestamp(stream.heldUntilMilliseconds), .text(stream.plan?.stored),
       ])
   }
 
@@ -210,7 +210,7 @@ extension PlayingStream {
       id: try row.required("id"), sessionID: try row.optional("session_id"), device: try row.optional("device") ?? "",
       videoID: try row.optional("video_id") ?? "")
     heldUntilMilliseconds = try row.required("held_until")
-    plan = try row.optional("plan").flatMap(Plan.init(rawValue:))
+    plan = try row.optional("plan").flatMap(Entitlement.init(stored:))
     if let bytes: Int64 = try row.optional("turn") {
       budget = StreamBudget(endsAtMilliseconds: try row.required("used_at"), bytes: bytes)
     }

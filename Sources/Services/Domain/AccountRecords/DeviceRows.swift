@@ -70,7 +70,7 @@ public struct PlayingStream: Equatable, Sendable, OnDevice, APIListItem {
   public var device: String
   public var videoID: String
   /// The plan that its manifest was cut to.
-  public var plan: Plan?
+  public var plan: Entitlement?
   public var heldUntilMilliseconds: Int64 = 0
   /// Nil unless the stream is metered.
   public var budget: StreamBudget?

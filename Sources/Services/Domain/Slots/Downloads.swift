@@ -37,6 +37,7 @@ public final class Downloads: DownloadSlots {
   /// - Returns: the download as it stands.
   /// - Throws: `DownloadRefusal`; `StreamRefusal.signedOut`; `request` where no quorum answers.
   public func keep(_ download: Download, of userID: UUID, limit: Int) async throws -> Download {
+    guard limit > 0 else { throw DownloadRefusal.notInPlan }
     let until = clock.wallMilliseconds + Self.lifetimeMilliseconds
     return try await store.change(userID) { record in
       try record.check(download.sessionID)

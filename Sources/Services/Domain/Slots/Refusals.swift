@@ -35,6 +35,7 @@ enum StreamRefusal: ProblemConvertible, Equatable {
 enum DownloadRefusal: ProblemConvertible, Equatable {
   /// The account has as many as the plan has.
   case full([Download])
+  case notInPlan
   /// This device has none by this id (any more).
   case gone
   /// So many were given back lately that their addresses would do for more than the plan has; milliseconds until the
@@ -48,6 +49,8 @@ enum DownloadRefusal: ProblemConvertible, Equatable {
         409, "downloads", "Too many downloads",
         "The plan's limit is reached. Remove one of those listed with DELETE /api/v1/downloads/{download_id}.",
         members: [JSON.Member("downloads", .array(downloads.map(\.json)))])
+    case .notInPlan:
+      Problem(403, "plan-downloads", "The plan does not include downloads", "Choose a plan that does.")
     case .tooMany(let milliseconds):
       Problem(
         429, "downloads-returned", "Too many downloads were removed recently",

@@ -118,21 +118,20 @@ public final class Streams: StreamSlots {
   func renew(_ id: UUID, of userID: UUID, sessionID: UUID?, lease: String?) async throws -> StreamRenewal {
     // The pass counts from before the take-down is checked, however long the writes take.
     let beganAt = clock.wallSeconds
-    let plan = seller == nil ? nil : try await currentPlan(of: userID)
-    let stream = try await extend(id, of: userID, sessionID: sessionID, on: plan, lease: lease)
-    let isPlanLarger = (plan?.rank ?? 0) > (stream.plan?.rank ?? .max)
+    let cell = seller == nil ? nil : try await planCell(of: userID)
+    let stream = try await extend(id, of: userID, sessionID: sessionID, on: cell, lease: lease)
+    let isPlanLarger = try await stream.compared(with: cell) == .larger
     return StreamRenewal(
       isPlanLarger: isPlanLarger ? true : nil, heldUntilMilliseconds: stream.heldUntilMilliseconds,
       mediaPass: addresses.pass(for: stream.id, nowSeconds: beganAt), lease: leases.token(for: stream))
   }
 
-  private func currentPlan(of userID: UUID) async throws -> Plan {
-    let user = try await session.acting(for: .user(userID)).readCommitted(UserTable.terms(of: userID))
-    return try Payer(user, seller: seller).plan
+  private func planCell(of userID: UUID) async throws -> PlanCell {
+    try await PlanCell(userID, session, isSerial: false, seller: seller)
   }
 
   private func extend(
-    _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, lease: String?
+    _ id: UUID, of userID: UUID, sessionID: UUID?, on cell: PlanCell?, lease: String?
   ) async throws -> PlayingStream {
     let now = clock.wallMilliseconds
     if let began = TimeUUIDs.milliseconds(of: id), began + StreamBudget.maxLifetimeSeconds * 1000 < now {
@@ -142,7 +141,8 @@ public final class Streams: StreamSlots {
     var isTitleChecked = false
     // Whatever is in doubt is decided below, which also names the reason for a refusal.
     if let lease, var stream = try await store.committedStream(id, of: userID), stream.sessionID == sessionID,
-      stream.isCovered(by: plan), stream.budget == nil || stream.canResume(atMilliseconds: now)
+      try await [.same, .larger].contains(stream.compared(with: cell)),
+      stream.budget == nil || stream.canResume(atMilliseconds: now)
     {
       try await takeDowns.check(stream.videoID)
       isTitleChecked = true
@@ -152,7 +152,7 @@ public final class Streams: StreamSlots {
         return stream
       }
     }
-    let stream = try await extendInAccount(id, of: userID, sessionID: sessionID, on: plan, until: until)
+    let stream = try await extendInAccount(id, of: userID, sessionID: sessionID, on: cell, until: until)
     guard stream.budget == nil else { return stream }
     if !isTitleChecked { try await takeDowns.check(stream.videoID) }
     // The renewal is valid without this, and the next one tries again.
@@ -162,7 +162,7 @@ public final class Streams: StreamSlots {
   }
 
   private func extendInAccount(
-    _ id: UUID, of userID: UUID, sessionID: UUID?, on plan: Plan?, until: Int64
+    _ id: UUID, of userID: UUID, sessionID: UUID?, on cell: PlanCell?, until: Int64
   ) async throws -> PlayingStream {
     try await store.change(userID) { record in
       try record.check(sessionID)
@@ -170,7 +170,9 @@ public final class Streams: StreamSlots {
       guard var stream = record.streams.first(where: { $0.id == id && $0.sessionID == sessionID }) else {
         throw StreamRefusal.ended
       }
-      guard stream.isCovered(by: plan) else { throw StreamRefusal.planChanged }
+      let change = try await stream.compared(with: cell)
+      guard change != .smaller else { throw StreamRefusal.planChanged }
+      if case .equivalent(let current) = change { stream.plan = current }
       let displaced = stream.budget == nil ? [] : try await readmit(stream, to: record, of: userID)
       if stream.heldUntilMilliseconds >= until { return (stream, []) }
       stream.heldUntilMilliseconds = until
@@ -185,7 +187,7 @@ public final class Streams: StreamSlots {
   ) async throws -> [PlayingStream] {
     guard stream.canResume(atMilliseconds: clock.wallMilliseconds) else { throw StreamRefusal.ended }
     try await takeDowns.check(stream.videoID)
-    let limit = try await currentPlan(of: userID).maxStreams
+    let limit = try await planCell(of: userID).entitlement(known: stream.plan).limits.maxStreams
     let (live, silent) = try await sort(record.streams.filter { $0.id != stream.id })
     guard live.count < limit else { throw StreamRefusal.full(live) }
     return silent.filter { $0.budget == nil }.dropLast(limit - live.count - 1)
@@ -209,9 +211,17 @@ extension PlayingStream {
     budget.map { $0.bytes > 0 && now < $0.endsAtMilliseconds } ?? false
   }
 
-  /// Whether the account's plan is no smaller than the one that it began with.
-  fileprivate func isCovered(by current: Plan?) -> Bool {
-    guard let current, let plan else { return true }
-    return current.rank >= plan.rank
+  /// Reads nothing while the account's plan is the stream's.
+  fileprivate func compared(with cell: PlanCell?) async throws -> PlanChange {
+    guard let plan, let current = try await cell?.entitlement(known: plan), current != plan else { return .same }
+    guard current.limits.coversStreams(of: plan.limits) else { return .smaller }
+    return plan.limits.coversStreams(of: current.limits) ? .equivalent(current) : .larger
   }
+}
+
+/// The account's plan, compared with the one that a stream began with.
+private enum PlanChange: Equatable {
+  case same, larger, smaller
+  /// Another plan, which allows the same streams.
+  case equivalent(Entitlement)
 }

@@ -1,10 +1,8 @@
-// What an account may have paid for, as data: each service that asks looks here.
+// The three tiers, and the limits of their built-in plans. Each of an operator's own plans belongs to one tier.
 
-import Base
-import Query
 import Web
 
-/// Plans, the smallest first.
+/// The smallest first.
 public enum Plan: String, CaseIterable, Sendable, APIValue {
   case basic, standard, premium
 
@@ -17,7 +15,7 @@ public enum Plan: String, CaseIterable, Sendable, APIValue {
   public var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 
   /// Lines of the largest picture: HD ready, full HD, ultra HD.
-  public var maxLines: Int {
+  var maxLines: Int {
     switch self {
     case .basic: 720
     case .standard: 1080
@@ -26,7 +24,7 @@ public enum Plan: String, CaseIterable, Sendable, APIValue {
   }
 
   /// Devices that may play at once.
-  public var maxStreams: Int {
+  var maxStreams: Int {
     switch self {
     case .basic: 1
     case .standard: 2
@@ -35,31 +33,11 @@ public enum Plan: String, CaseIterable, Sendable, APIValue {
   }
 
   /// Titles that its devices may keep, in all.
-  public var maxDownloads: Int {
+  var maxDownloads: Int {
     switch self {
     case .basic: 5
     case .standard: 15
     case .premium: 50
     }
-  }
-}
-
-/// What an account is granted, by a serial read.
-public struct Payer {
-  public let plan: Plan
-  public let country: String?
-
-  /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
-  /// - Throws: 402 then; what the store throws.
-  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
-    try self.init(await session.acting(for: .user(userID)).read(UserTable.terms(of: userID)), seller: seller)
-  }
-
-  /// - Parameter user: with its terms.
-  public init(_ user: UserRow?, seller: (any PlanSeller)?) throws {
-    let stored = try user?.subscription
-    if let seller, user != nil, stored == nil { throw seller.noPlan }
-    plan = Plan(stored: stored)
-    country = try user?.country
   }
 }

@@ -1,5 +1,6 @@
 // All that other services know of billing. Where there is no seller, plans are free and support sets them.
 
+import Base
 import Web
 
 public protocol PlanSeller: AnyObject {
@@ -7,4 +8,82 @@ public protocol PlanSeller: AnyObject {
   var noPlan: Problem { get }
   /// For support, who wants to set a plan directly.
   var planIsBought: Problem { get }
+  /// False until every node can read the operator's own plans.
+  var supportsOwnPlans: Bool { get }
+
+  /// What a new customer can buy, from this node's cache. Nil if nothing is sold in the country.
+  func offers(in country: String) async throws -> PlanOffers?
+  /// Where plans are sold, in the price book's order, from this node's cache.
+  func countriesOnSale() async throws -> [String]
+  /// False while there is no price book, or only the test provider's example.
+  func hasPublishedPrices() async throws -> Bool
+
+  /// Reads one row. Nil if the account has never subscribed.
+  func subscription(of account: UUID) async throws -> SubscriptionSummary?
+  /// Says what `adopt` would do for an account that has never subscribed, and changes nothing.
+  /// - Throws: a `Problem` whose detail names the cause and the remedy.
+  func check(_ imported: ImportedSubscription) async throws -> ImportedSubscription.Result
+  /// Continues a subscription that another system has sold. It charges nothing, and can be repeated.
+  func adopt(_ imported: ImportedSubscription, for account: UUID) async throws -> ImportedSubscription.Result
+}
+
+public struct PlanOffers: Equatable, Sendable {
+  public var currency = ""
+  /// Minor units in one of the currency: 100 for the euro.
+  public var unit: Int64 = 1
+  public var isTaxAdded = false
+  public var trialDays: Int64 = 0
+  public var plans: [PricedPlan] = []
+
+  public init() {}
+}
+
+public struct PricedPlan: Equatable, Sendable {
+  public let terms: PlanTerms
+  /// For one interval, in minor units.
+  public let price: Int64
+
+  public init(_ terms: PlanTerms, price: Int64) {
+    self.terms = terms
+    self.price = price
+  }
+}
+
+public struct SubscriptionSummary: Sendable {
+  public var terms = PlanTerms()
+  /// `trial`, `active`, `past_due`, `paused` or `cancelled`.
+  public var state = ""
+  public var isEnding = false
+  /// The last day that needs no further payment, such as `2027-03-31`. Nil for a free plan, or without access.
+  public var paidUntil: String?
+  /// The payment provider's ID of the customer.
+  public var customerID: String?
+
+  public init() {}
+}
+
+public struct ImportedSubscription: Sendable {
+  public enum Result: String, Sendable, APIValue, CaseIterable {
+    case adopted
+    /// An earlier import had an earlier paid-until date.
+    case extended
+    /// The account has or had a subscription, which stays as it is.
+    case unchanged
+    /// The paid-until date has passed. The account gets no plan, and is not charged.
+    case expired
+  }
+
+  /// A plan's ID or name, in any case. It may be retired.
+  public var plan: String
+  public var country: String?
+  /// The last paid day, such as `2027-03-31`. A free plan needs none.
+  public var paidUntil: String?
+  public var customerID: String?
+
+  public init(plan: String, country: String?, paidUntil: String?, customerID: String?) {
+    self.plan = plan
+    self.country = country
+    self.paidUntil = paidUntil
+    self.customerID = customerID
+  }
 }

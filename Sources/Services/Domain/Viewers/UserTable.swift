@@ -12,6 +12,7 @@ public struct UserRow {
   public var email: String? { get throws(QueryFailure) { try row.optional("email") } }
   /// A plan's name, as it is stored.
   public var subscription: String? { get throws(QueryFailure) { try row.optional("subscription") } }
+  var subscriptionMicroseconds: Int64? { get throws(QueryFailure) { try row.optional("written_at") } }
   public var country: String? { get throws(QueryFailure) { try row.optional("country") } }
   public var createdAtMilliseconds: Int64? { get throws(QueryFailure) { try row.optional("created_at") } }
 }
@@ -29,6 +30,14 @@ public enum UserTable {
     TableRead("SELECT email, subscription, country, created_at FROM marquee.users WHERE user_id = ?", [.uuid(id)]) {
       $0.first.map(UserRow.init)
     }
+  }
+
+  /// As `terms`, with `subscriptionMicroseconds`.
+  static func stampedTerms(of id: UUID) -> TableRead<UserRow?> {
+    TableRead(
+      "SELECT subscription, country, WRITETIME(subscription) AS written_at FROM marquee.users WHERE user_id = ?",
+      [.uuid(id)]
+    ) { $0.first.map(UserRow.init) }
   }
 
   /// With `subscription` and `country`.

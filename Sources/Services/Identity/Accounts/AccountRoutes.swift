@@ -11,7 +11,10 @@ private struct AccountSummary: APIObject {
   var email: String?
   var country: String?
   var plan: String?
+  var planID: String?
+  var planName: String?
   var maxStreams: Int?
+  var maxDownloads: Int?
   var maxLines: Int?
   var hasBilling: Bool?
 
@@ -19,7 +22,10 @@ private struct AccountSummary: APIObject {
     field("email", &email)
     field("country", &country)
     field("plan", &plan, "Absent until the account subscribes.", kind: .oneOf(Plan.names))
+    field("plan_id", &planID)
+    field("plan_name", &planName)
     field("max_streams", &maxStreams)
+    field("max_downloads", &maxDownloads)
     field("max_lines", &maxLines, "Highest video resolution, in lines.")
     field("has_billing", &hasBilling, "Whether billing is enabled. See /api/v1/billing.")
   }
@@ -52,9 +58,18 @@ struct AccountRoutes {
     let user = try await available.acting(for: .user(userID)).read(UserTable.user(userID))
     let stored = try user?.subscription
     let plan = stored == nil && seller != nil ? nil : Plan(stored: stored)
-    return AccountSummary(
-      email: try user?.email, country: try user?.country, plan: plan?.rawValue, maxStreams: plan?.maxStreams,
-      maxLines: plan?.maxLines, hasBilling: seller == nil ? nil : true)
+    var summary = AccountSummary(email: try user?.email, country: try user?.country)
+    summary.hasBilling = seller == nil ? nil : true
+    summary.plan = plan?.rawValue
+    guard let plan else { return summary }
+    // Without a quorum the account is still shown, but not its limits.
+    let terms = seller?.supportsOwnPlans == true ? try? await seller?.terms(of: userID, tier: plan) : PlanTerms(plan)
+    summary.planID = terms?.id
+    summary.planName = terms?.name
+    summary.maxStreams = terms?.limits.maxStreams
+    summary.maxDownloads = terms?.limits.maxDownloads
+    summary.maxLines = terms?.limits.maxLines
+    return summary
   }
 
   var routes: [Route] {

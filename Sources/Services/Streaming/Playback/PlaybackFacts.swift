@@ -24,7 +24,8 @@ struct PlaybackFacts {
       throw PlaybackFailure.noTitle
     }
     let payer = try payer.get()
-    let viewer = Viewer(plan: payer.plan, countries: [payer.country, addressCountry], maturity: maturity)
+    let plan = payer.entitlement
+    let viewer = Viewer(plan: plan.limits.tier, countries: [payer.country, addressCountry], maturity: maturity)
     guard feature.title.suits(viewer) else { throw PlaybackFailure.notForProfile }
     if let episodeTitle {
       if episodeTitle.state == .withdrawn { throw PlaybackFailure.noTitle }
@@ -33,14 +34,14 @@ struct PlaybackFacts {
     for rights in rights {
       if let refusal = try rights.get().refusal(of: viewer, nowMilliseconds: nowMilliseconds) { throw refusal }
     }
-    return PlaybackGrant(feature: feature, plan: payer.plan, encode: encode, dashPath: dash, hlsPath: hls)
+    return PlaybackGrant(feature: feature, plan: plan, encode: encode, dashPath: dash, hlsPath: hls)
   }
 }
 
 /// What may be played or downloaded, once a slot is claimed.
 struct PlaybackGrant {
   let feature: Feature
-  let plan: Plan
+  let plan: Entitlement
   let encode: EncodeRow
   let dashPath: String
   let hlsPath: String

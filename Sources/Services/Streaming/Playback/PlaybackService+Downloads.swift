@@ -46,7 +46,7 @@ extension PlaybackService {
       let download = Download(
         id: id, sessionID: account.sessionID, device: wish.device.esn ?? wish.device.type,
         videoID: grant.feature.playedID, profileID: profile.id)
-      let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.maxDownloads)
+      let kept = try await downloads.keep(download, of: account.userID, limit: grant.plan.limits.maxDownloads)
       return DownloadAnswer(manifest: manifest, id: kept.id, expiresMilliseconds: kept.expiresMilliseconds)
     }
   }

@@ -36,7 +36,7 @@ extension PlaybackService {
         videoID: grant.feature.playedID)
       stream.plan = grant.plan
       stream.budget = manifest.budget
-      try await streams.begin(stream, of: account.userID, limit: grant.plan.maxStreams)
+      try await streams.begin(stream, of: account.userID, limit: grant.plan.limits.maxStreams)
       return manifest
     }
   }
@@ -124,7 +124,7 @@ extension PlaybackService {
     let variants = try variants(of: encode)
     let drm = try DRM(variants, of: grant.feature.playedID, for: request.device.drmCapabilities)
     let device = request.device.capabilities
-    let video = Self.videoTracks(variants, grant.plan, device)
+    let video = Self.videoTracks(variants, grant.plan.limits, device)
     if video.isEmpty, !device.queryItems.isEmpty { throw PlaybackFailure.noPlayableVideo }
     let pass =
       isMetered
@@ -134,7 +134,7 @@ extension PlaybackService {
       let isManifest = file == grant.dashPath || file == grant.hlsPath
       let query = isManifest ? Pathway.query(naming: edges, and: device.queryItems) : ""
       // The published manifests name all tracks; delivery cuts them to the plan and the device.
-      let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.maxLines, playback: sessionID)
+      let grant = MediaAddresses.Grant(file: file, maxLines: grant.plan.limits.maxLines, playback: sessionID)
       let isCached = reached.isBalanced && !isMetered && !file.hasSuffix(".\(PublishedFile.keyType)")
       return (isCached ? reached.mediaOrigin : origin) + addresses.path(grant, pass: pass).text + query
     }

@@ -95,7 +95,7 @@ public final class PlaybackService {
 
   /// The published variants that the plan includes and the device plays, the best first; without those whose twin is
   /// among them.
-  static func videoTracks(_ items: [JSON], _ plan: Plan, _ device: DeviceCapabilities) -> [Manifest.VideoTrack] {
+  static func videoTracks(_ items: [JSON], _ plan: PlanLimits, _ device: DeviceCapabilities) -> [Manifest.VideoTrack] {
     var isReplaced = false
     let tracks = items.compactMap { item -> Manifest.VideoTrack? in
       let isBehindTwin = isReplaced

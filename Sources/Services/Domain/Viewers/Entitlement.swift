@@ -1,0 +1,94 @@
+// An account's limits, and how to tell that they still apply.
+//
+// `marquee.users` has only the tier. Billing rewrites that cell whenever the plan changes, so limits that were looked
+// up once apply for as long as the cell keeps its write time. A stream stores both, and its heartbeats compare the time.
+
+import Base
+import Query
+
+public struct Entitlement: Equatable, Sendable {
+  public let limits: PlanLimits
+  /// The write time of `users.subscription`. Nil where only the built-in plans exist.
+  let stamp: Int64?
+
+  public init(_ tier: Plan) { self.init(PlanLimits(tier), stamp: nil) }
+
+  fileprivate init(_ limits: PlanLimits, stamp: Int64?) {
+    self.limits = limits
+    self.stamp = stamp
+  }
+
+  /// Without a stamp it is the tier's name, which every release reads.
+  public var stored: String {
+    guard let stamp else { return limits.tier.rawValue }
+    return "\(limits.tier.rawValue) \(limits.maxStreams) \(limits.maxDownloads) \(limits.maxLines) \(stamp)"
+  }
+
+  public init?(stored: String) {
+    let words = stored.utf8.split(separator: UInt8(ascii: " ")).map { String(Substring($0)) }
+    guard let tier = words.first.flatMap(Plan.init(rawValue:)) else { return nil }
+    let numbers = words.dropFirst().compactMap { Int($0) }
+    guard numbers.count == 4 else {
+      self.init(tier)
+      return
+    }
+    var limits = PlanLimits(tier)
+    limits.maxStreams = numbers[0]
+    limits.maxDownloads = numbers[1]
+    limits.maxLines = numbers[2]
+    self.init(limits, stamp: Int64(numbers[3]))
+  }
+}
+
+/// What `marquee.users` says about an account's plan.
+public struct PlanCell {
+  private let userID: UUID
+  private let tier: Plan
+  private let stamp: Int64?
+  private let seller: (any PlanSeller)?
+  fileprivate let country: String?
+
+  /// - Parameter seller: with one, a customer without a plan has none. A node's canary is no customer.
+  /// - Throws: 402 then; what the store throws.
+  public init(_ userID: UUID, _ session: StrongSession, isSerial: Bool, seller: (any PlanSeller)?) async throws {
+    let isStamped = seller?.supportsOwnPlans == true
+    let read = isStamped ? UserTable.stampedTerms(of: userID) : UserTable.terms(of: userID)
+    let session = session.acting(for: .user(userID))
+    let user = isSerial ? try await session.read(read) : try await session.readCommitted(read)
+    let stored = try user?.subscription
+    if let seller, user != nil, stored == nil { throw seller.noPlan }
+    self.userID = userID
+    self.seller = seller
+    tier = Plan(stored: stored)
+    stamp = isStamped ? try user?.subscriptionMicroseconds : nil
+    country = try user?.country
+  }
+
+  /// Asks billing, unless `known` still applies.
+  public func entitlement(known: Entitlement?) async throws -> Entitlement {
+    guard let stamp, let seller else { return Entitlement(tier) }
+    if let known, known.stamp == stamp { return known }
+    return Entitlement(try await seller.terms(of: userID, tier: tier).limits, stamp: stamp)
+  }
+}
+
+/// What an account is granted, by a serial read.
+public struct Payer {
+  public let entitlement: Entitlement
+  public let country: String?
+
+  /// - Throws: as `PlanCell`.
+  public init(_ userID: UUID, _ session: StrongSession, seller: (any PlanSeller)?) async throws {
+    let cell = try await PlanCell(userID, session, isSerial: true, seller: seller)
+    entitlement = try await cell.entitlement(known: nil)
+    country = cell.country
+  }
+}
+
+extension PlanSeller {
+  /// The plan of an account whose row in `marquee.users` has this tier.
+  public func terms(of account: UUID, tier: Plan) async throws -> PlanTerms {
+    guard let terms = try await subscription(of: account)?.terms, !terms.isBuiltIn else { return PlanTerms(tier) }
+    return terms
+  }
+}
