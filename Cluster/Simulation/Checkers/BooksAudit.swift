@@ -19,6 +19,12 @@ public struct BooksAudit {
   /// What has begun and not ended, in words. At rest there is none.
   public private(set) var underWay: [String] = []
 
+  /// What the ledger has earned, by month and currency, such as `2027-01 EUR`.
+  public private(set) var revenue: [String: Int64] = [:]
+  /// How many subscriptions are `free`, or else in each state.
+  private var states: [String: Int64] = [:]
+  private var priceBooks: [JSON] = []
+
   /// By series, its last number; and by account and document, series and number.
   private var lastNumbers: [String: Int64] = [:]
   private var numbers: [String: [Int64: (series: String, serial: Int64)]] = [:]
@@ -26,6 +32,7 @@ public struct BooksAudit {
   private var gifts: [String: [String: JSON]] = [:]
 
   public init(read: Read) async throws {
+    priceBooks = try await Self.priceBooks(read)
     take(numbers: try await read("SELECT JSON * FROM marquee_strong.invoice_numbers", false))
     for code in try await read("SELECT JSON * FROM marquee_strong.billing_codes", false)
     where code["redeemed_by"] != .null {
@@ -56,7 +63,48 @@ public struct BooksAudit {
       account.checkPayments(atProvider: atProvider)
       account.checkSubscription(plan: user?["subscription"]?.string)
       add(account, id)
+      try await checkPlans(of: account, id, read)
     }
+  }
+
+  /// Compares the subscriber report with the ledger. Billing must be at rest, and the report must cover all its months.
+  public func differences(from report: JSON) -> [String] {
+    let months = report["months"]?.array ?? []
+    var reported: [String: Int64] = [:]
+    for month in months {
+      for money in month["currencies"]?.array ?? [] {
+        reported["\(month.text("month")) \(money.text("currency"))"] = money.number("revenue")
+      }
+    }
+    var found: [String] = []
+    for key in Set(reported.keys).union(revenue.keys).sorted()
+    where reported[key, default: 0] != revenue[key, default: 0] {
+      found.append("the report has a revenue of \(reported[key] ?? 0) in \(key), and the ledger \(revenue[key] ?? 0)")
+    }
+    for (field, state) in [("subscribers", "active"), ("trials", "trial"), ("free", "free")] {
+      // An account that is past due counts as what it was before.
+      let least = states[state] ?? 0
+      let most = least + (state == "free" ? 0 : states["past_due", default: 0])
+      let count = months.last?.number(field) ?? 0
+      if !(least...most).contains(count) { found.append("the report has \(count) \(field), not \(least) to \(most)") }
+    }
+    return found
+  }
+
+  private static func priceBooks(_ read: Read) async throws -> [JSON] {
+    try await read("SELECT JSON body FROM marquee_strong.price_books WHERE book = 'all'", true).map(\.body)
+  }
+
+  private mutating func checkPlans(of account: AuditedAccount, _ id: String, _ read: Read) async throws {
+    var plans = account.planAudit(books: priceBooks)
+    if !plans.problems.isEmpty {
+      // Prices may have been published since the audit began.
+      priceBooks = try await Self.priceBooks(read)
+      plans = account.planAudit(books: priceBooks)
+    }
+    problems += plans.problems.map { "account \(id): \($0)" }
+    revenue.merge(plans.revenue, uniquingKeysWith: &+)
+    states[account.state, default: 0] += 1
   }
 
   /// A long partition comes in portions, which are of one version if it is still the first one's afterwards.
@@ -265,7 +313,7 @@ private struct AuditedAccount {
         "credit is withheld for payment \(place), which was not charged back")
     }
     // Another provider's record is out of reach.
-    guard records.contains(where: { $0.text("id").hasPrefix("cs_") }) else { return }
+    guard records.contains(where: { $0.text("id").hasPrefix("cs_") || $0.text("id").hasPrefix("pi_") }) else { return }
     var fees: Int64 = 0
     for (place, payment) in zip(Int64(1)..., payments) where payment["state"] != "pending" {
       let own = records.filter { $0.text("reference").split(separator: "/").dropFirst().first == "\(place)" }
@@ -299,6 +347,15 @@ private struct AuditedAccount {
 
   // MARK: The subscription
 
+  var state: String {
+    let own = standing["subscription"] ?? .null
+    return own["state"] == "active" && own["terms"]?["interval"] == "free" ? "free" : own.text("state")
+  }
+
+  func planAudit(books: [JSON]) -> PlanAudit {
+    PlanAudit(events: rows["event"] ?? [], documents: documents, entries: entries, books: books)
+  }
+
   /// - Parameter plan: as playback is told.
   mutating func checkSubscription(plan: String?) {
     var isLive = false
@@ -325,8 +382,8 @@ private struct AuditedAccount {
 }
 
 extension JSON {
-  fileprivate func text(_ name: String) -> String { self[name]?.string ?? "" }
-  fileprivate func number(_ name: String) -> Int64 { self[name]?.integer ?? 0 }
+  func text(_ name: String) -> String { self[name]?.string ?? "" }
+  func number(_ name: String) -> Int64 { self[name]?.integer ?? 0 }
   fileprivate var body: JSON { (try? JSON(parsing: text("body"))) ?? .null }
   fileprivate func refunded(_ state: JSON) -> Int64 {
     (self["refunds"]?.array ?? []).filter { $0["state"] == state }.reduce(0) { $0 &+ $1.number("amount") }

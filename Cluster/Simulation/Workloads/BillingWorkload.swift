@@ -1,6 +1,9 @@
 // Customers buy, change, pause, cancel and redeem, support refunds, banks dispute and calendars move on, on all nodes
 // at once and with the test provider's worst cards. What is not answered is asked again. In the end the audit finds
 // nothing astray and nothing under way, and every invoice that was ever shown is as it was.
+//
+// Meanwhile the operator replaces the built-in plans (SimulatedPlans.swift) and imports customers. The subscriber report
+// must equal the audit's own sums.
 
 import Base
 import Checkers
@@ -29,6 +32,13 @@ final class BillingWorkload: Workload {
   /// By payment, what its bank was last to say.
   private var disputes: [String: JSON] = [:]
   private var audit: BooksAudit?
+  private var priceBooks = 0
+  /// By account, the plan's interval when it was last shown.
+  private var intervals: [Int: JSON] = [:]
+  /// By account, the import that is sent again and again.
+  private var imports: [Int: JSON] = [:]
+  /// Acknowledged choices and imports, by what the figures call them.
+  private var counts: [String: Int] = [:]
 
   init(_ runner: WorkloadRunner) { self.runner = runner }
 
@@ -36,6 +46,7 @@ final class BillingWorkload: Workload {
   var bearsClockJumps: Bool { false }
   var figures: [(name: String, count: Int)] {
     [(Self.name, steps), ("payments", audit?.confirmed ?? 0), ("documents", audit?.documents ?? 0)]
+      + ["yearly plans", "free plans", "retired plans", "imports"].map { ($0, counts[$0] ?? 0) }
   }
   func suffered(_ damage: Damage, at time: Int64) {}
 
@@ -50,9 +61,13 @@ final class BillingWorkload: Workload {
     steps += 1
     let number = steps / Self.stepsPerAccount + runner.random.below(4)
     guard daysAhead[number] != nil else { return await open(number, client) }
-    switch runner.random.below(20) {
+    if runner.random.oneIn(priceBooks == 0 ? 10 : 60) { return await publishPrices(client) }
+    switch runner.random.below(21) {
     case 0..<7: await choose(number, client)
     case 7..<12:
+      if intervals[number] == "year", runner.random.oneIn(3), daysAhead[number, default: 0] < 1000 {
+        daysAhead[number, default: 0] += 330
+      }
       daysAhead[number, default: 0] += [1, 2, 9, 17, 31, 31, 65][runner.random.below(7)]
       await support(.put, number, "/clock", .object(["days_ahead": .integer(Int64(daysAhead[number] ?? 0))]), client)
     case 12:
@@ -64,6 +79,9 @@ final class BillingWorkload: Workload {
     case 14: await giveCard(number, client)
     case 15: await redeem(number, client)
     case 16: await note(customer(.get, number, "/documents", nil, client), of: number)
+    case 17 where imports[number] != nil: await adopt(number, client)
+    // Fills the report's cache with figures that will be outdated.
+    case 17: await operate(.get, "/report", nil, client)
     default: await help(number, client)
     }
   }
@@ -86,6 +104,15 @@ final class BillingWorkload: Workload {
   ) async -> ServiceAnswer? {
     let path = path.hasPrefix("/test") ? path : "/billing/accounts/\(Self.id(number))" + path
     return await twice { await client.ask(method, path, body, as: name, scopes: ["support"], node: client.anyNode) }
+  }
+
+  @discardableResult
+  private func operate(_ method: FetchMethod, _ path: String, _ body: JSON?, _ client: WorkloadClient) async
+    -> ServiceAnswer?
+  {
+    await twice {
+      await client.ask(method, "/billing" + path, body, as: "olga", scopes: ["operations"], node: client.anyNode)
+    }
   }
 
   /// - Returns: a good answer.
@@ -117,7 +144,24 @@ final class BillingWorkload: Workload {
         != nil
     else { return }
     daysAhead[number] = daysAhead[number] ?? 0
-    await giveCard(number, client)
+    guard number % 5 >= 3 else { return await giveCard(number, client) }
+    let paidUntil = runner.world.clock.wallSeconds / 86_400 + Int64(runner.random.below(100)) - 10
+    imports[number] = .object([
+      "plan": .string(any(priceBooks == 0 ? Self.plans : SimulatedPlans.ids)),
+      "paid_until": .string(CivilTime.dateText(days: paidUntil)),
+      "stripe_customer": .string("cus_\(any(Self.cards + ["none"]))_\(number)"),
+    ])
+    await adopt(number, client)
+  }
+
+  private func adopt(_ number: Int, _ client: WorkloadClient) async {
+    let answer = await operate(.put, "/accounts/\(Self.id(number))/import", imports[number], client)
+    if answer?.json["result"] == "adopted" { counts["imports", default: 0] += 1 }
+  }
+
+  private func publishPrices(_ client: WorkloadClient) async {
+    let book = SimulatedPlans.book { runner.random.below($0) }
+    if await operate(.post, "/prices", book, client) != nil { priceBooks += 1 }
   }
 
   private func giveCard(_ number: Int, _ client: WorkloadClient) async {
@@ -127,8 +171,22 @@ final class BillingWorkload: Workload {
   }
 
   private func choose(_ number: Int, _ client: WorkloadClient) async {
-    await finish(
-      customer(.put, number, "/subscription", .object(["plan": .string(any(Self.plans))]), client), number, client)
+    let isByTier = priceBooks == 0 || runner.random.oneIn(3)
+    let wish = JSON.Member(isByTier ? "plan" : "plan_id", .string(any(isByTier ? Self.plans : SimulatedPlans.ids)))
+    let answer = await customer(.put, number, "/subscription", .object([wish]), client)
+    if let overview = answer?.json { notePlan(in: overview, of: number) }
+    await finish(answer, number, client)
+  }
+
+  private func notePlan(in overview: JSON, of number: Int) {
+    intervals[number] = overview["interval"]
+    if overview["interval"] == "year" { counts["yearly plans", default: 0] += 1 }
+    if overview["interval"] == "free" { counts["free plans", default: 0] += 1 }
+    let retired = (overview["offers"]?.array ?? []).filter { $0["is_retired"] == true }
+    counts["retired plans", default: 0] += retired.count
+    if imports[number] == nil, retired.contains(where: { $0["plan_id"]?.string == SimulatedPlans.importOnly }) {
+      runner.fail("account \(number) has a plan that was never on sale")
+    }
   }
 
   /// The second factor is given, denied or given up, also at once.
@@ -210,7 +268,17 @@ final class BillingWorkload: Workload {
       }
       // What is astray does not mend.
       audit?.problems.forEach(runner.fail)
-      return audit.map { $0.problems.isEmpty ? $0.underWay : [] } ?? ["the audit is not answered"]
+      guard let audit else { return ["the audit is not answered"] }
+      guard audit.problems.isEmpty else { return [] }
+      return audit.underWay.isEmpty ? await compareReport(with: audit, client) : audit.underWay
     }
+  }
+
+  private func compareReport(with audit: BooksAudit, _ client: WorkloadClient) async -> [String] {
+    let year = CivilTime.date(days: runner.world.clock.wallSeconds / 86_400 - 7).year
+    let path = "/billing/report?from=\(year)-01&to=\(year + 9)-12"
+    let report = await client.ask(.get, path, nil, as: "olga", scopes: ["operations"], node: client.anyNode)
+    guard let report, report.status == 200 else { return ["the report is not answered"] }
+    return audit.differences(from: report.json)
   }
 }
