@@ -27,6 +27,7 @@ final class FakeStripe: Fetch, FetchTransfer {
     var created: Int64 = 0
     var status = "requires_confirmation"
     var error = JSON.null
+    var charge = JSON.null
   }
 
   private let loop: TestLoop
@@ -37,6 +38,10 @@ final class FakeStripe: Fetch, FetchTransfer {
   var instead: [String: Answer] = [:]
   var after: [String: Answer] = [:]
   var isDown = false
+  var cardCountry = "DE"
+  var offersMandates = true
+  /// The active ones.
+  var mandates: Set<String> = []
   /// The decline code for every charge.
   var decline: String?
   /// By ID, whether the customer is deleted.
@@ -95,8 +100,11 @@ final class FakeStripe: Fetch, FetchTransfer {
       customers["cus_\(made)"] = false
       return Answer(body: .object(["id": .string("cus_\(made)")]))
     case "GET customers/ID":
-      return customers[id].map { Answer(body: .object(["deleted": .bool($0)])) }
+      let settings = JSON.object(["default_payment_method": "pm_default"])
+      return customers[id].map { Answer(body: .object(["deleted": .bool($0), "invoice_settings": settings])) }
         ?? .error(404, "invalid_request_error", "resource_missing")
+    case "GET customers/ID/payment_methods":
+      return Answer(body: .object(["data": .array([method("pm_newest"), method("pm_default")])]))
     case "POST checkout/sessions": return Answer(body: .object(["id": .string("cs_\(made)"), "url": "https://page"]))
     case "GET checkout/sessions/ID":
       let setup = JSON.object(["payment_method": method("pm_\(number)")])
@@ -104,7 +112,7 @@ final class FakeStripe: Fetch, FetchTransfer {
     case "POST payment_intents":
       intents.append(Intent(fields: fields, created: loop.clock.wallSeconds))
       return fields["confirm"] == nil ? Answer(body: intent(intents.count - 1)) : confirm(intents.count - 1)
-    case "POST payment_intents/ID/confirm": return confirm(number)
+    case "POST payment_intents/ID/confirm": return mandateRefusal(number, fields) ?? confirm(number)
     case "POST payment_intents/ID/cancel":
       guard intents[number].status.hasPrefix("requires_") else { return .invalid("payment_intent_unexpected_state") }
       intents[number].status = "canceled"
@@ -143,8 +151,24 @@ final class FakeStripe: Fetch, FetchTransfer {
   }
 
   private func method(_ id: String) -> JSON {
-    let card = JSON.object(["brand": "visa", "last4": "4242", "exp_year": 2040, "exp_month": 1])
+    let card = JSON.object([
+      "brand": "visa", "last4": "4242", "exp_year": 2040, "exp_month": 1, "country": .string(cardCountry),
+    ])
     return .object(["id": .string(id), "card": card])
+  }
+
+  /// Registers the mandate that a confirmation asks for, or checks the one that it names.
+  private func mandateRefusal(_ number: Int, _ fields: [String: String]) -> Answer? {
+    if fields["payment_method_options[card][mandate_options][supported_types][]"] == "india" {
+      guard offersMandates, fields["setup_future_usage"] == "off_session" else { return .invalid("parameter_unknown") }
+      mandates.insert("mandate_\(number)")
+      let card = JSON.object(["mandate": .string("mandate_\(number)")])
+      intents[number].charge = .object(["payment_method_details": .object(["card": card])])
+    }
+    guard cardCountry == "IN", fields["off_session"] != nil, !mandates.contains(fields["mandate"] ?? "") else {
+      return nil
+    }
+    return .invalid("payment_intent_mandate_invalid")
   }
 
   private func confirm(_ number: Int) -> Answer {
@@ -167,6 +191,7 @@ final class FakeStripe: Fetch, FetchTransfer {
       "metadata": .object(["reference": .string(intent.fields["metadata[reference]"] ?? "")]),
       "created": .integer(intent.created), "amount": .integer(Int64(intent.fields["amount"] ?? "") ?? 0),
       "currency": .string(intent.fields["currency"] ?? ""), "customer": .string(intent.fields["customer"] ?? ""),
+      "latest_charge": intent.charge,
       "payment_method": method(intent.fields["payment_method"] ?? ""),
     ])
   }
