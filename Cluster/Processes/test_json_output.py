@@ -222,6 +222,9 @@ def customers(user):
         *("staff list", "staff remove sam"),
     ):
         user.check(line)
+    scheduled = user.check("billing plans") | {"from": "2099-01-01"}
+    user.check("billing prices /dev/stdin", typed=json.dumps(scheduled))
+    user.check("billing withdraw 2099-01-01")
     assert not user.check("billing resume")["is_paused"]
     assert user.check("billing audit")["accounts"] == 1
     accounts = user.check("billing statement 2020-01-01 2100-01-01")["accounts"]

@@ -43,7 +43,7 @@ enum SimulatedPlans {
       let prices = listed.map { JSON.Member($0.id, .integer($0.price == 0 ? 0 : $0.price + Int64(10 * below(9)))) }
       let tax = JSON.object(["name": "Tax", "basis_points": 1900, "is_included": .bool(market[0] != "US")])
       return .object([
-        "countries": .strings([market[0]]), "currency": .string(market[1]), "zone": .string(market[2]), "seller": "EU",
+        "countries": .array([.string(market[0])]), "currency": .string(market[1]), "zone": .string(market[2]), "seller": "EU",
         "tax": tax, "trial_days": .integer(market[0] == "FR" ? 14 : 0), "prices": .object(prices),
       ])
     }

@@ -55,7 +55,7 @@ final class Prices {
   func versions() async throws -> PriceBookVersions {
     let all = try await published()
     return PriceBookVersions(
-      versions: all.map(\.json), isExample: all.last?.key == "", today: "\(today)", countries: Countries.codes.sorted(),
+      versions: all.map(\.json), hasExample: example != nil, today: "\(today)", countries: Countries.codes.sorted(),
       currencies: Currency.byCode.mapValues { .init(unit: $0.unit, minPrice: $0.minPrice) })
   }
 

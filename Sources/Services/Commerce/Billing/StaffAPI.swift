@@ -114,14 +114,14 @@ public struct PriceBookVersions: APIObject {
 
   public static var blank: Self { Self() }
   public var versions: [JSON] = []
-  var isExample = false
+  var hasExample = false
   var today = ""
   var countries: [String] = []
   var currencies: [String: CurrencyRule] = [:]
 
   public mutating func list(_ field: inout APIFields) {
     field("versions", &versions)
-    field("is_example", &isExample, "Whether the only version is the test provider's example.")
+    field("has_example", &hasExample, "Whether the first version is the test provider's example.")
     field("today", &today, "In UTC.", format: "date")
     field("countries", &countries, "The country codes that a market may have.")
     field("currencies", &currencies, "The currencies that prices may have, by code.")
@@ -137,6 +137,7 @@ struct SubscriptionImportRequest: APIObject {
     field("plan", &imported.plan, "A plan's ID or name. It may be retired.")
     field("paid_until", &imported.paidUntil, "The last paid day. A free plan needs none.", format: "date")
     field("stripe_customer", &imported.customerID, "The customer whose saved card pays the renewals.")
+    field("is_ending", &imported.isEnding, "Whether it ends after its paid days.", presence: .defaulted)
     field("result", &result, presence: .responseOnly)
   }
 }

@@ -170,9 +170,9 @@ extension Books {
     var lines = [Document.Line("\(terms.name), \(from) to \(until + -1)", listing.plan.price)]
     var why = why
     if let promotion = subscription.promotion {
-      let part = promotion.months < terms.interval.months ? " \(promotion.months) of 12 months" : ""
-      let discount = "\(promotion.percent)% off\(part)"
-      lines.append(Document.Line("\(discount) (\(promotion.code))", subscription.rate - listing.plan.price))
+      let part = promotion.months < terms.interval.months ? ", \(promotion.months)/12" : ""
+      let discount = "\(promotion.percent)% off"
+      lines.append(Document.Line("\(discount) (\(promotion.code)\(part))", subscription.rate - listing.plan.price))
       why += ", with \(discount)"
     }
     return invoice(lines, listing.market, from: from, until: until, why: why)

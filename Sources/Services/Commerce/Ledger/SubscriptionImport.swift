@@ -9,6 +9,7 @@ public struct SubscriptionImport {
   private let country: String
   private let listing: Listing
   private let customerID: String?
+  private let isEnding: Bool
   /// The first day that is not paid for. Nil for a free plan.
   private let renewalDay: Day?
 
@@ -28,6 +29,7 @@ public struct SubscriptionImport {
       throw .badRequest("The plan has no price in \(country). Use one of: \(known).", pointer: "/plan")
     }
     self.country = country
+    isEnding = imported.isEnding
     listing = Listing(plan: named, market: market)
     customerID = try Self.checked(customerID: imported.customerID)
     renewalDay = named.terms.isFree ? nil : try Self.lastDay(imported.paidUntil, today: today) + 1
@@ -60,16 +62,17 @@ public struct SubscriptionImport {
     books.standing.country = country
     linkCustomer(to: &books.standing)
     let until = renewalDay ?? books.today.adding(months: 1, onDay: books.today.ofMonth)
-    guard until >= books.today else { return .expired }
+    guard until >= books.today, !isEnding || renewalDay != nil else { return .expired }
     var subscription = Subscription()
     subscription.state = .active
     subscription.terms = listing.plan.terms
     subscription.rate = listing.plan.price
     subscription.isImported = true
+    subscription.isEnding = isEnding
     subscription.firstDocument = Int64(books.documents.count) + 1
     subscription.setPeriod(months: listing.plan.terms.interval.months, until: until)
     books.standing.subscription = subscription
-    let renewal = renewalDay.map { " and renews on \($0)" } ?? ""
+    let renewal = renewalDay.map { " and \(isEnding ? "ends" : "renews") on \($0)" } ?? ""
     books.tell("subscription.started", "\(listing.plan.terms.name) was imported\(renewal).") {
       let charge = listing.market.tax.on(listing.plan.price, listing.market.currency)
       $0.importedNetPrice = charge.total - charge.tax
@@ -78,12 +81,18 @@ public struct SubscriptionImport {
     return .adopted
   }
 
-  /// The other system may have renewed it since an earlier import.
+  /// The other system may have renewed or cancelled it since an earlier import.
   private func extend(_ known: Subscription, in books: inout Books) -> ImportedSubscription.Result {
-    guard let renewalDay, renewalDay > known.nextDay, !known.terms.isFree else { return .unchanged }
-    books.standing.subscription?.setPeriod(months: known.periodMonths, until: renewalDay)
-    books.tell("subscription.extended", "An import has moved the renewal to \(renewalDay).")
-    return .extended
+    guard let renewalDay, !known.terms.isFree else { return .unchanged }
+    if renewalDay > known.nextDay {
+      books.standing.subscription?.setPeriod(months: known.periodMonths, until: renewalDay)
+      books.tell("subscription.extended", "An import has moved the renewal to \(renewalDay).")
+    }
+    if isEnding, !known.isEnding {
+      books.standing.subscription?.isEnding = true
+      books.tell("subscription.changed", "An import has cancelled the renewal.")
+    }
+    return books.standing.subscription == known ? .unchanged : .extended
   }
 
   private func linkCustomer(to standing: inout Standing) {

@@ -65,7 +65,7 @@ public struct SubscriptionSummary: Sendable {
 public struct ImportedSubscription: Sendable {
   public enum Result: String, Sendable, APIValue, CaseIterable {
     case adopted
-    /// An earlier import had an earlier paid-until date.
+    /// An earlier import had an earlier paid-until date, or was not cancelled.
     case extended
     /// The account has or had a subscription, which stays as it is.
     case unchanged
@@ -79,6 +79,8 @@ public struct ImportedSubscription: Sendable {
   /// The last paid day, such as `2027-03-31`. A free plan needs none.
   public var paidUntil: String?
   public var customerID: String?
+  /// Whether it was cancelled, and so ends after its paid days.
+  public var isEnding = false
 
   public init(plan: String, country: String?, paidUntil: String?, customerID: String?) {
     self.plan = plan

@@ -227,6 +227,14 @@ extension BillingBed {
     #expect(try bed.adopt("solo", until: "2029-01-01") == "unchanged")
   }
 
+  @Test func aLaterImportCanCancelTheRenewal() throws {
+    #expect(try bed.adopt("solo", until: "2027-01-05") == "adopted")
+    let body = #"{"plan":"solo","paid_until":"2027-01-05","is_ending":true}"#
+    try bed.staff(.put, "/billing/accounts/\(BillingBed.id(1))/import", body)
+    try bed.jump(to: "2027-01-06")
+    #expect(try bed.check() == [:] && bed.plan() == "null")
+  }
+
   @Test func aDoubtfulImportChargesNothing() throws {
     #expect(
       try bed.adopt("gold", until: "2027-02-01") == "/plan" && bed.adopt("solo", until: "2207-01-01") == "/paid_until")
