@@ -43,6 +43,9 @@ static const unsigned char console_warnings_js[] = {
 static const unsigned char console_work_js[] = {
 #embed "../../../UI/Site/console/work.js"
 };
+static const unsigned char desk_amounts_js[] = {
+#embed "../../../UI/Site/desk/amounts.js"
+};
 static const unsigned char desk_app_js[] = {
 #embed "../../../UI/Site/desk/app.js"
 };
@@ -82,8 +85,17 @@ static const unsigned char desk_media_js[] = {
 static const unsigned char desk_parts_js[] = {
 #embed "../../../UI/Site/desk/parts.js"
 };
+static const unsigned char desk_plan_forms_js[] = {
+#embed "../../../UI/Site/desk/plan-forms.js"
+};
+static const unsigned char desk_plans_js[] = {
+#embed "../../../UI/Site/desk/plans.js"
+};
 static const unsigned char desk_preview_js[] = {
 #embed "../../../UI/Site/desk/preview.js"
+};
+static const unsigned char desk_price_book_js[] = {
+#embed "../../../UI/Site/desk/price-book.js"
 };
 static const unsigned char desk_report_parts_js[] = {
 #embed "../../../UI/Site/desk/report-parts.js"
@@ -359,6 +371,7 @@ static const csite_file files[] = {
   {"console/viewing.js", console_viewing_js, sizeof console_viewing_js},
   {"console/warnings.js", console_warnings_js, sizeof console_warnings_js},
   {"console/work.js", console_work_js, sizeof console_work_js},
+  {"desk/amounts.js", desk_amounts_js, sizeof desk_amounts_js},
   {"desk/app.js", desk_app_js, sizeof desk_app_js},
   {"desk/bar-chart.js", desk_bar_chart_js, sizeof desk_bar_chart_js},
   {"desk/billing.js", desk_billing_js, sizeof desk_billing_js},
@@ -372,7 +385,10 @@ static const csite_file files[] = {
   {"desk/licences.js", desk_licences_js, sizeof desk_licences_js},
   {"desk/media.js", desk_media_js, sizeof desk_media_js},
   {"desk/parts.js", desk_parts_js, sizeof desk_parts_js},
+  {"desk/plan-forms.js", desk_plan_forms_js, sizeof desk_plan_forms_js},
+  {"desk/plans.js", desk_plans_js, sizeof desk_plans_js},
   {"desk/preview.js", desk_preview_js, sizeof desk_preview_js},
+  {"desk/price-book.js", desk_price_book_js, sizeof desk_price_book_js},
   {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
   {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
   {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},

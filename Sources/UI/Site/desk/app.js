@@ -7,6 +7,7 @@ import {start} from "../staff/frame.js"
 import {encodeScreen} from "./encode.js"
 import {importScreen} from "./import.js"
 import {inboxScreen} from "./inbox.js"
+import {plansScreen} from "./plans.js"
 import {supportScreen} from "./support.js"
 import {titleScreen} from "./title.js"
 import {titlesScreen} from "./titles.js"
@@ -25,6 +26,7 @@ const EDITORS = [
 
 const BUSINESS = [
   {path: "/desk", name: "Support", show: supportScreen},
+  {path: "/desk/plans", name: "Plans", show: plansScreen, roles: ["operations"]},
 ]
 
 const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]

@@ -5,6 +5,7 @@ import {field} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {ask, Refusal, session} from "../staff/api.js"
 import {column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
+import {minorUnits} from "./amounts.js"
 import {badge, button, capitalized, moment, postOnce, prompt, section} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
@@ -37,7 +38,7 @@ export function billingPanels(userID, books, refresh) {
       field(`Amount in ${currency}, at most ${plain(most, currency)}`, "amount", {value: plain(most, currency)}),
       field("Reason", "reason"),
     ], "Refund", async ({amount, reason}) => {
-      const request = {kind: "refund", payment: place, amount: minorUnits(amount, decimals(currency)), reason}
+      const request = {kind: "refund", payment: place, amount: minorUnits(amount, decimals(currency), "amount"), reason}
       const made = await post(request)
       notice(made.state === "waiting" ? "It is above the limit, so a second person must approve it." : "Refunded.")
     })
@@ -84,15 +85,7 @@ function subscription({subscription, card}) {
   if (!subscription) return hint("No subscription.")
   const event = subscription.is_ending ? "ends" : "next due"
   const next = subscription.state === "cancelled" ? "" : `, ${event} on ${subscription.next_day}`
-  return h("p", `${capitalized(subscription.plan)}, ${subscription.state.replace("_", " ")}${next}.`,
+  const name = subscription.terms?.name ?? capitalized(subscription.plan)
+  return h("p", `${name}, ${subscription.state.replace("_", " ")}${next}.`,
     card && ` ${capitalized(card.brand)} ending in ${card.last_digits}.`)
-}
-
-/** A point or a comma comes before the decimals. @param {string} text @param {number} decimals */
-function minorUnits(text, decimals) {
-  const [, whole, fraction = ""] = text.trim().match(/^(\d{1,12})(?:[.,](\d+))?$/) ?? []
-  if (!whole || fraction.length > decimals) {
-    throw new Refusal(400, `Write the amount like ${(5).toFixed(decimals)}, without a thousands separator.`, "/amount")
-  }
-  return Number(whole + fraction.padEnd(decimals, "0"))
 }

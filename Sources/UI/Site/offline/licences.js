@@ -15,7 +15,7 @@ import {erase, insert, update} from "./storage.js"
 const MAX_SETBACK_MILLISECONDS = 2 * 3_600_000
 const GONE = ["taken-down", "no-title", "no-episode"]
 /** Other refusals, such as one for the territory on a journey, leave a download valid until its date. */
-const REVOKED = ["no-download", "no-plan", "plan", "ended", "maturity"]
+const REVOKED = ["no-download", "no-plan", "plan", "plan-downloads", "ended", "maturity"]
 
 /** @param {string} profileID @param {string} key */
 export const positionName = (profileID, key) => `position ${profileID} ${key}`

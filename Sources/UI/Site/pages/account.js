@@ -28,7 +28,11 @@ export async function account() {
     devices(sessions), preferences(own), privacy(own.has_billing))
 }
 
-export const planName = plan => ({basic: t("Basic plan"), standard: t("Standard plan"), premium: t("Premium plan")})[plan]
+/** The built-in plans' names are translated. */
+export function planName({plan, plan_name}) {
+  if (plan_name && plan_name.toLowerCase() !== plan) return plan_name
+  return {basic: t("Basic plan"), standard: t("Standard plan"), premium: t("Premium plan")}[plan]
+}
 
 export function planWords({max_streams, max_lines}) {
   const picture = max_lines >= 2160 ? "4K" : `${max_lines}p`
@@ -37,7 +41,7 @@ export function planWords({max_streams, max_lines}) {
 
 function membership({email, plan, has_billing, ...limits}) {
   return part(t("Membership"), h("ul.lines",
-    line(planName(plan) ?? t("No plan yet"), plan && planWords(limits), has_billing && h("a.button", {href: "/membership"}, plan ? t("Plan and payment") : t("Choose a plan"))),
+    line(planName({plan, ...limits}) ?? t("No plan yet"), limits.max_streams && planWords(limits), has_billing && h("a.button", {href: "/membership"}, plan ? t("Plan and payment") : t("Choose a plan"))),
     line(said(email), t("Email"), button(t("Change password"), changePassword))))
 }
 

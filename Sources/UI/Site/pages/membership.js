@@ -1,7 +1,7 @@
 // Plans, paying for them, and receipts. A card is given on the provider's page, which leads back to the same address:
 // whatever is under way stands in that, and nothing is charged by an address alone.
 import {ask, query as queryOf} from "../frame/api.js"
-import {h, icon, pause} from "../frame/dom.js"
+import {h, icon, pause, said} from "../frame/dom.js"
 import {field, form, formDialog, select} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
 import {explain, orSay, state} from "../frame/problems.js"
@@ -12,6 +12,8 @@ import {button, forGrownUps, line, part, planName, planWords} from "./account.js
 const address = values => `/membership?${queryOf(values)}`
 const day = text => date(`${text}T12:00`)
 const isLive = own => ["trial", "active", "past_due"].includes(own.state)
+const isPaying = own => isLive(own) && own.interval !== "free"
+const nextOffer = own => own.offers.find(offer => offer.plan_id === (own.next_plan_id ?? own.plan_id))
 
 function money(amount, {currency, unit}) {
   const digits = Math.log10(unit)
@@ -27,14 +29,17 @@ export async function membership({query, signal}) {
   })
   // Plans are not sold here.
   if (!own) return go("/account", {replace: true})
-  if (own.payment?.state === "pending") return page(t("Membership"), pending(own, signal))
+  // A renewal under a mandate takes more than a day, during which the customer may want to cancel.
+  const isWaiting = own.payment?.state === "pending" && (!own.payment.is_renewal || own.payment.action_url)
+  if (isWaiting) return page(t("Membership"), pending(own, signal))
   // Back from the bank's page, or done waiting for it.
   const hasFailed = query.has("paid") && own.payment?.state === "failed"
   if (query.has("paid") && !hasFailed) return done(own, wish)
   if (wish.code) own = await ask("GET", `/billing?${queryOf({code: wish.code})}`)
   const failure = hasFailed && h("p.banner", {role: "alert"}, explain({kind: "declined"}).text)
-  const offer = own.offers.find(one => one.plan === wish.plan)
-  if (offer) return page(planName(offer.plan), failure, checkout(own, offer, wish))
+  const offer = own.offers.find(one => one.plan_id === wish.plan)
+  if (offer && isLive(own) && offer.plan_id === own.plan_id) return go(wish.next ?? "/membership", {replace: true})
+  if (offer) return page(planName(offer), failure, checkout(own, offer, wish))
   const {documents, next_cursor} = await ask("GET", "/billing/documents")
   return page(isLive(own) ? t("Membership") : t("Choose your plan"), failure, standing(own), own.currency ? own.offers.length > 0 && plans(own, wish) : countries(own),
     own.currency && payment(own, wish), documents.length > 0 && receipts(documents, next_cursor), isLive(own) && leaving(own))
@@ -82,24 +87,42 @@ function standing(own) {
   if (own.is_ending || own.pause_months) {
     return banner(own.is_ending ? t("Your membership ends on {0}.", when) : t("Your membership pauses on {0}.", when), button(t("Keep my membership"), () => change("/ending", {when: "never"})))
   }
-  if (own.next_plan) return banner(t("On {0} you move to the {1}.", when, planName(own.next_plan)), button(t("Keep my plan"), () => change("", {plan: own.plan})))
-  return isLive(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}: {1}.", when, money(own.next_total, own)))
+  if (own.next_plan) {
+    return banner(t("On {0} your plan changes: {1}.", when, planName(nextOffer(own))),
+      button(t("Keep my plan"), () => change("", {plan_id: own.plan_id})))
+  }
+  return isPaying(own) && h("p.hint", own.state === "trial" ? t("Your free trial runs until {0}.", when) : t("Your next payment is on {0}: {1}.", when, money(own.next_total, nextOffer(own) ?? own)))
+}
+
+function priceTag(offer, {is_tax_added}) {
+  if (offer.interval === "free") return h("p.price", t("Free"))
+  const monthly = is_tax_added ? t("a month, plus tax") : t("a month")
+  const yearly = is_tax_added ? t("a year, plus tax") : t("a year")
+  return h("p.price", money(offer.price, offer), " ", h("span.facts", offer.interval === "year" ? yearly : monthly))
+}
+
+function features({max_downloads, is_retired, ...limits}) {
+  const downloads = max_downloads === 1 ? t("One download") : t("{0} downloads", max_downloads)
+  return h("div", h("p.facts", icon("check"), planWords(limits)),
+    max_downloads > 0 && h("p.facts", icon("check"), downloads),
+    is_retired && h("p.hint", t("No longer sold. You keep it until you change or cancel.")))
 }
 
 function plans(own, wish) {
   return [h("ul.plans", own.offers.map(offer => {
-    const isOwn = isLive(own) && offer.plan === own.plan
-    return h(`li.panel${isOwn ? ".own" : ""}`, h("h2", planName(offer.plan)),
-      h("p.price", money(offer.price, own), " ", h("span.facts", own.is_tax_added ? t("a month, plus tax") : t("a month"))),
-      h("p.facts", icon("check"), planWords(offer)),
+    const isOwn = isLive(own) && offer.plan_id === own.plan_id
+    const name = planName(offer)
+    const label = name === offer.plan_name ? t("Choose {0}", name) : t("Choose the {0}", name)
+    return h(`li.panel${isOwn ? ".own" : ""}`, h("h2", said(name)), priceTag(offer, own), features(offer),
       isOwn ? h("span.button.still", t("Your plan"))
-        : h("a.button.primary", {href: address({...wish, plan: offer.plan}), "aria-label": t("Choose the {0}", planName(offer.plan))}, offer.is_trial && !isLive(own) ? t("Try it free") : t("Choose")))
+        : h("a.button.primary", {href: address({...wish, plan: offer.plan_id}), "aria-label": label},
+          offer.is_trial && !isPaying(own) ? t("Try it free") : t("Choose")))
   })), h("p.hint", t("Prices for {0}. Change or cancel at any time.", nameOf("region", own.country)))]
 }
 
 function countries({country, countries}) {
   const options = countries.map(code => [code, nameOf("region", code)]).sort((a, b) => a[1].localeCompare(b[1], language))
-  return part(country ? t("Marquee isn’t sold in {0} yet.", nameOf("region", country)) : t("Where do you live?"),
+  return part(country ? t("{service} isn’t sold in {0} yet.", nameOf("region", country)) : t("Where do you live?"),
     select(t("Country"), "country", [["", "–"], ...options], "", orSay(chosen => ask("PUT", "/account/country", {country: chosen}).then(reload))))
 }
 
@@ -107,27 +130,44 @@ const cardName = card => t("Card ending in {0}", card.last_digits)
 
 const promised = ({percent, months}) => months === 1 ? t("{0}% off the first month", percent) : t("{0}% off the first {1} months", percent, months)
 
+function monthlyTerms(offer, isUpgrade, when, price) {
+  if (offer.is_later) return t("You keep your plan until {0}, and pay {1} a month from then on.", when, price)
+  if (offer.is_trial) return t("Free until {0}, then {1} a month. Cancel at any time.", when, price)
+  if (isUpgrade) return t("It starts at once. Today you pay the difference until {0}, then {1} a month.", when, price)
+  return t("It renews each month, next on {0} for {1}. Cancel at any time.", when, price)
+}
+
+function yearlyTerms(offer, isUpgrade, when, price) {
+  if (offer.is_later) return t("You keep your plan until {0}, and pay {1} a year from then on.", when, price)
+  if (offer.is_trial) return t("Free until {0}, then {1} a year. Cancel at any time.", when, price)
+  if (isUpgrade) return t("It starts at once. Today you pay the difference until {0}, then {1} a year.", when, price)
+  return t("It renews each year, next on {0} for {1}. Cancel at any time.", when, price)
+}
+
+function freeTerms(offer, _isUpgrade, when) {
+  if (offer.is_later) return t("You keep your plan until {0}, and pay nothing from then on.", when)
+  return t("This plan is free. You don’t need a card.")
+}
+
 function checkout(own, offer, wish) {
-  const when = day(offer.renews_on), price = money(offer.next_total, own), isUpgrade = isLive(own) && !offer.is_later
-  const terms = offer.is_later ? t("You keep your plan until {0}, and pay {1} a month from then on.", when, price)
-    : offer.is_trial ? t("Free until {0}, then {1} a month. Cancel at any time.", when, price)
-    : isUpgrade ? t("It starts at once. Today you pay the difference until {0}, then {1} a month.", when, price)
-    : t("It renews each month, next on {0} for {1}. Cancel at any time.", when, price)
-  const needsCard = !own.card && (offer.to_pay > 0 || offer.is_trial)
-  const sum = (name, amount, facts) => line(name, facts, h("strong", money(amount, own)))
+  const describe = {month: monthlyTerms, year: yearlyTerms, free: freeTerms}[offer.interval]
+  const terms = describe(offer, isPaying(own), day(offer.renews_on), money(offer.next_total, offer))
+  const isFree = offer.interval === "free"
+  const needsCard = !own.card && !isFree && (offer.to_pay > 0 || offer.is_trial)
+  const sum = (name, amount, facts) => line(name, facts, h("strong", money(amount, offer)))
   const confirm = async () => follow(await ask("PUT", "/billing/subscription",
-    {plan: offer.plan, code: wish.code ?? undefined, expected_total: offer.total, return_path: address({...wish, paid: 1})}), wish)
+    {plan_id: offer.plan_id, code: wish.code ?? undefined, expected_total: offer.total, return_path: address({...wish, paid: 1})}), wish)
   const useCode = () => formDialog(t("Promo code"), [field(t("Code"), "code", {maxlength: 64})], t("Apply"), async ({code}) => {
     await ask("GET", `/billing?${queryOf({code})}`)
     go(address({...wish, code}), {replace: true})
   })
-  return part(planWords(offer), h("ul.lines",
-    !isLive(own) && line(t("Promo code"), own.promotion && promised(own.promotion), button(wish.code ? t("Change") : t("Enter a code"), useCode)),
+  return part(planWords(offer), !isFree && h("ul.lines",
+    !isPaying(own) && line(t("Promo code"), own.promotion && promised(own.promotion), button(wish.code ? t("Change") : t("Enter a code"), useCode)),
     own.card && line(cardName(own.card), null, button(t("Change card"), () => giveCard(wish))),
     offer.total > offer.to_pay && sum(t("From your credit"), offer.total - offer.to_pay),
     sum(t("Due today"), offer.to_pay, t("Tax included"))),
   h("p.hint", terms),
-  needsCard ? form([], t("Add a card"), () => giveCard(wish)) : form([], offer.to_pay ? t("Pay {0}", money(offer.to_pay, own)) : t("Confirm"), confirm),
+  needsCard ? form([], t("Add a card"), () => giveCard(wish)) : form([], offer.to_pay ? t("Pay {0}", money(offer.to_pay, offer)) : t("Confirm"), confirm),
   h("p", h("a", {href: address({next: wish.next})}, t("See all plans"))))
 }
 
@@ -156,12 +196,13 @@ function receipts(documents, cursor) {
 }
 
 function leaving(own) {
-  const when = day(own.next_day), isDue = own.state === "past_due"
+  const when = day(own.next_day), hasDaysLeft = isPaying(own) && own.state !== "past_due"
   const rest = () => formDialog(t("Take a break"), [h("p", t("You can watch until {0}. After that you pay nothing while you’re away.", when)),
     select(t("For how long?"), "months", [1, 2, 3].map(months => [months, months === 1 ? t("One month") : t("{0} months", months)]))],
   t("Pause"), ({months}) => change("/pause", {months: Number(months)}))
-  const ways = [!isDue && ["period_end", t("On {0}", when)], ["now", isDue ? t("Now") : t("Now; days left become credit")]].filter(Boolean)
+  const ways = hasDaysLeft ? [["period_end", t("On {0}", when)]] : [["now", t("Now")]]
+  if (hasDaysLeft && !own.is_imported) ways.push(["now", t("Now; days left become credit")])
   const cancel = () => formDialog(t("Cancel your membership?"), [h("p", t("Your profiles, lists and history stay, in case you come back.")), select(t("When?"), "when", ways)],
     t("Yes, cancel"), values => change("/ending", values), {isDanger: true})
-  return !own.is_ending && h(".actions", !isDue && !own.pause_months && button(t("Take a break"), rest), button(t("Cancel membership"), cancel))
+  return !own.is_ending && h(".actions", hasDaysLeft && !own.pause_months && button(t("Take a break"), rest), button(t("Cancel membership"), cancel))
 }
