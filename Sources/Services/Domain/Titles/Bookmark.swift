@@ -22,12 +22,17 @@ public struct Resumption: Equatable, Sendable {
   public var progress: Double
 }
 
+extension Shelf.Slot {
+  /// Withdrawn or taken down.
+  public var isRemoved: Bool { card?.title.state == .withdrawn || rights?.takeDown != nil }
+}
+
 extension Title {
   /// Who has seen so much has seen it all, where no marker says when the credits begin.
   public static let finishedProgress = 0.97
 
   /// - Parameter regular: the latest viewing of a regular episode, if the bookmark is in a special.
-  /// - Returns: nil where it is watched to its end, a series to the end of its last episode.
+  /// - Returns: nil where it is watched to its end, a series to the end of its last published episode.
   public func resumption(after bookmark: Bookmark, regular: Bookmark?, _ shelf: Shelf) -> Resumption? {
     if bookmark.isCompleted, episodes.isEmpty { return nil }
     let episode = episode(bookmark.episodeID)
@@ -53,7 +58,14 @@ extension Title {
       if let regular, let resumed = resumption(after: regular, regular: nil, shelf) { return resumed }
       if next == nil, regular == nil, firstEpisode?.isSpecial == false { next = firstEpisode }
     }
-    return next.map { Resumption(episode: $0, positionMilliseconds: 0, progress: 0) }
+    // A removed episode is passed over. One that has no video yet is waited for, so that nobody misses it.
+    if let removed = next, shelf[removed.id]?.isRemoved == true {
+      next = episodes.drop { $0.id != removed.id }.first {
+        $0.isSpecial == removed.isSpecial && shelf[$0.id]?.isRemoved != true
+      }
+    }
+    guard let next, shelf[next.id]?.isEncoded == true || !shelf.isWhole else { return nil }
+    return Resumption(episode: next, positionMilliseconds: 0, progress: 0)
   }
 
   public func isInSpecial(_ bookmark: Bookmark) -> Bool { episode(bookmark.episodeID)?.isSpecial == true }
