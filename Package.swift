@@ -194,8 +194,12 @@ let modules: [Module] = [
     tests: ["TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/Home",
-    imports: ["Base", "Codec", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    imports: ["Base", "Branding", "Codec", "Query", "Recommend", "Titles", "Viewers", "Web", "World"],
+    tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+  Module(
+    "Sources/Services/Discovery/Storefront",
+    imports: ["Base", "Branding", "CLocale", "HTTP", "Media", "Query", "Titles", "Viewers", "Web", "World"],
+    tests: ["Crypto", "Home", "TestCompany", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Services/Discovery/ViewingReports",
     imports: ["Base", "Codec", "Query", "Records", "Titles", "Viewers", "Web", "World"],
@@ -253,8 +257,8 @@ let modules: [Module] = [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
       "Branding",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
-      "MediaStore", "Pages", "Playback", "Query", "Slots", "Titles", "Training", "Viewers", "ViewingReports", "Web",
-      "World",
+      "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports",
+      "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(
     "Sources/Node",
@@ -290,8 +294,8 @@ let modules: [Module] = [
       "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
       "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
       "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",
-      "Shots", "Simulator", "Sizing", "Storage", "Text", "Titles", "Training", "ViewingReports", "Web", "Workloads",
-      "World",
+      "Shots", "Simulator", "Sizing", "Storage", "Storefront", "Text", "Titles", "Training", "ViewingReports", "Web",
+      "Workloads", "World",
     ], system: ["Glibc", "Synchronization"]),
   Module("Tools/tidy", system: ["Foundation"]),
   Module(
@@ -353,6 +357,7 @@ let libraries: [Target] = [
   .target(
     name: "CCountries", path: "Sources/Libraries/System/CCountries",
     linkerSettings: [.linkedLibrary("maxminddb"), .linkedLibrary("GeoIP")]),
+  .systemLibrary(name: "CLocale", path: "Sources/Libraries/Formats/CLocale", providers: [.apt(["libicu-dev"])]),
   .systemLibrary(name: "CGMP", path: "Sources/Libraries/System/CGMP", providers: [.apt(["libgmp-dev"])]),
   .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),

@@ -196,6 +196,8 @@ def content(user, directory):
     window = user.check("licence add film --territories GB")["window_id"]
     for line in (
         *("title publish new", "title withdraw new", f"title restore new {version}", "export"),
+        *("collection set top --billboard --name Top --titles new", "collection list", "collection remove top"),
+        *("storefront on", "storefront show", "storefront off"),
         *("licence blackout film --territories IE", "licence show film", f"licence remove film {window}"),
         *("licence take-down film --why test", "licence restore film"),
     ):

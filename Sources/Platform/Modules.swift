@@ -24,6 +24,7 @@ import Pages
 import Playback
 import Query
 import Slots
+import Storefront
 import Titles
 import Training
 import Viewers
@@ -57,6 +58,7 @@ struct Module {
       Module(DeliveryService.self) { $0.delivery },
       Module(FleetService.self) { $0.fleet },
       Module(HomeService.self) { $0.home },
+      Module(StorefrontService.self) { $0.storefront },
       Module(ListService.self) {
         ListService(session: $0.session, shelf: $0.shelf, world: $0.world, titles: $0.catalog)
       },
@@ -76,7 +78,7 @@ struct Module {
       Module(PageService.self) { made in
         PageService(
           brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
-          edges: made.fleet.origins, publicPage: { _ in nil })
+          edges: made.fleet.origins, publicPage: made.storefront.page)
       },
       Module(CanaryService.self) { $0.canary },
       Module(BackupService.self) { $0.backup },
@@ -193,8 +195,18 @@ final class Assembly {
   fileprivate lazy var training = TrainingService(
     session: session, shelf: shelf, world: world, holder: host.hostID.description)
 
-  fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world) { [training] in training.current
+  fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world, brand: brand) {
+    [training] in training.current
   }
+
+  fileprivate lazy var storefront: StorefrontService = {
+    let sources = StorefrontSources(
+      titles: catalog, showcase: home, seller: billing,
+      trailers: Trailers(session: session, shelf: shelf, addresses: addresses, clock: world.clock),
+      hasBackdrop: artwork.hasBackdrop)
+    return StorefrontService(
+      sources, session: session, shelf: shelf, brand: brand, clock: world.clock, edges: fleet.origins)
+  }()
 
   fileprivate var events: EventService { eventsAndFleet.events }
   fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)

@@ -26,11 +26,12 @@ public final class Company {
   public var now: Int64 { loop.clock.wallMilliseconds }
 
   /// With person 1.
-  public init() throws {
+  /// - Parameter country: of an IP address.
+  public init(country: @escaping (String) -> String? = { _ in nil }) throws {
     bed = TestBed(keyspace: nil, clock: loop.clock)
     runner = EngineRunner(engine: bed.engine)
     session = AvailableSession(session: Session(runner: runner, principal: .service("test")), clock: loop.clock)
-    shelf = Shelf(clock: loop.clock)
+    shelf = Shelf(clock: loop.clock, country: country)
     shelf.isWhole = true
     site = Site(RouteTable([]), loop: loop)
     try ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}").forEach(cql)
@@ -88,6 +89,22 @@ public final class Company {
     let query = members != nil ? "" : (path.contains("?") ? "&" : "?") + "profile_id=\(id)"
     let body = members.map { #"{"profile_id":"\#(id)",\#($0)}"# } ?? ""
     return try site.ask(method, "/api/v1/" + path + query, token: site.token(subject: "\(id)"), json: body)
+  }
+
+  /// Gives an encoded title one licence window, or takes it down.
+  /// - Parameter terms: CQL, such as `territories = {'DE'}`.
+  public func license(_ id: String, _ terms: String) throws {
+    try cql(
+      "UPDATE marquee_strong.licences SET is_blackout = false, \(terms) WHERE video_id = '\(id)' AND id = \(Self.id(1))"
+    )
+    shelf.set(
+      rights: try loop.run { try await self.session.read(LicenceTable.rights(of: id)) }, isEncoded: true, of: id)
+  }
+
+  /// Asks as an editor.
+  @discardableResult
+  public func edit(_ method: HTTPMethod, _ path: String, _ json: String = "") throws -> SiteAnswer {
+    try site.ask(method, "/api/v1/" + path, token: site.token(scopes: ["content"]), json: json)
   }
 
   /// Asks as an operator.

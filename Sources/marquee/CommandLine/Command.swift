@@ -62,7 +62,7 @@ struct Command {
       + accountCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
-      + recommendCommands + viewingCommands + simulatorCommands
+      + recommendCommands + viewingCommands + collectionCommands + storefrontCommands + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + installCommands + otherCommands + helpCommands
   }

@@ -66,6 +66,7 @@ enum Help {
         Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
         Topic("licence", "Set where and when a title may be played"),
+        Topic("collection storefront", "Choose the home page's rows; show titles to visitors"),
       ]),
     Group(
       title: "Customers and viewing",

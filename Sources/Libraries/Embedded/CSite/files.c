@@ -55,6 +55,9 @@ static const unsigned char desk_bar_chart_js[] = {
 static const unsigned char desk_billing_js[] = {
 #embed "../../../UI/Site/desk/billing.js"
 };
+static const unsigned char desk_collections_js[] = {
+#embed "../../../UI/Site/desk/collections.js"
+};
 static const unsigned char desk_desk_css[] = {
 #embed "../../../UI/Site/desk/desk.css"
 };
@@ -103,11 +106,17 @@ static const unsigned char desk_report_parts_js[] = {
 static const unsigned char desk_reports_js[] = {
 #embed "../../../UI/Site/desk/reports.js"
 };
+static const unsigned char desk_storefront_js[] = {
+#embed "../../../UI/Site/desk/storefront.js"
+};
 static const unsigned char desk_subscriber_report_js[] = {
 #embed "../../../UI/Site/desk/subscriber-report.js"
 };
 static const unsigned char desk_support_js[] = {
 #embed "../../../UI/Site/desk/support.js"
+};
+static const unsigned char desk_title_picker_js[] = {
+#embed "../../../UI/Site/desk/title-picker.js"
 };
 static const unsigned char desk_title_js[] = {
 #embed "../../../UI/Site/desk/title.js"
@@ -310,6 +319,9 @@ static const unsigned char player_thumbnails_js[] = {
 static const unsigned char player_tracks_js[] = {
 #embed "../../../UI/Site/player/tracks.js"
 };
+static const unsigned char player_trailer_js[] = {
+#embed "../../../UI/Site/player/trailer.js"
+};
 static const unsigned char returning_js[] = {
 #embed "../../../UI/Site/returning.js"
 };
@@ -336,6 +348,12 @@ static const unsigned char staff_staff_css[] = {
 };
 static const unsigned char staff_totp_js[] = {
 #embed "../../../UI/Site/staff/totp.js"
+};
+static const unsigned char storefront_storefront_css[] = {
+#embed "../../../UI/Site/storefront/storefront.css"
+};
+static const unsigned char storefront_visit_js[] = {
+#embed "../../../UI/Site/storefront/visit.js"
 };
 static const unsigned char style_css[] = {
 #embed "../../../UI/Site/style.css"
@@ -375,6 +393,7 @@ static const csite_file files[] = {
   {"desk/app.js", desk_app_js, sizeof desk_app_js},
   {"desk/bar-chart.js", desk_bar_chart_js, sizeof desk_bar_chart_js},
   {"desk/billing.js", desk_billing_js, sizeof desk_billing_js},
+  {"desk/collections.js", desk_collections_js, sizeof desk_collections_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
   {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
@@ -391,8 +410,10 @@ static const csite_file files[] = {
   {"desk/price-book.js", desk_price_book_js, sizeof desk_price_book_js},
   {"desk/report-parts.js", desk_report_parts_js, sizeof desk_report_parts_js},
   {"desk/reports.js", desk_reports_js, sizeof desk_reports_js},
+  {"desk/storefront.js", desk_storefront_js, sizeof desk_storefront_js},
   {"desk/subscriber-report.js", desk_subscriber_report_js, sizeof desk_subscriber_report_js},
   {"desk/support.js", desk_support_js, sizeof desk_support_js},
+  {"desk/title-picker.js", desk_title_picker_js, sizeof desk_title_picker_js},
   {"desk/title.js", desk_title_js, sizeof desk_title_js},
   {"desk/titles.js", desk_titles_js, sizeof desk_titles_js},
   {"desk/tracks.js", desk_tracks_js, sizeof desk_tracks_js},
@@ -460,6 +481,7 @@ static const csite_file files[] = {
   {"player/subtitles.js", player_subtitles_js, sizeof player_subtitles_js},
   {"player/thumbnails.js", player_thumbnails_js, sizeof player_thumbnails_js},
   {"player/tracks.js", player_tracks_js, sizeof player_tracks_js},
+  {"player/trailer.js", player_trailer_js, sizeof player_trailer_js},
   {"returning.js", returning_js, sizeof returning_js},
   {"service-worker.js", service_worker_js, sizeof service_worker_js},
   {"staff/api.js", staff_api_js, sizeof staff_api_js},
@@ -469,6 +491,8 @@ static const csite_file files[] = {
   {"staff/parts.js", staff_parts_js, sizeof staff_parts_js},
   {"staff/staff.css", staff_staff_css, sizeof staff_staff_css},
   {"staff/totp.js", staff_totp_js, sizeof staff_totp_js},
+  {"storefront/storefront.css", storefront_storefront_css, sizeof storefront_storefront_css},
+  {"storefront/visit.js", storefront_visit_js, sizeof storefront_visit_js},
   {"style.css", style_css, sizeof style_css},
   {"support.js", support_js, sizeof support_js},
   {"tv/keyboard.js", tv_keyboard_js, sizeof tv_keyboard_js},

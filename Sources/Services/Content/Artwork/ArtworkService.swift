@@ -52,6 +52,9 @@ public final class ArtworkService {
     for kind in [ArtworkKind.poster, .backdrop, .thumbnail] { try await put(still, kind, of: videoID, from: .frame) }
   }
 
+  /// Whether any of these has a backdrop; nil if the store does not say so in time.
+  public func hasBackdrop(among videoIDs: [String]) async -> Bool? { await store.has(.backdrop, among: videoIDs) }
+
   func put(_ image: [UInt8], _ kind: ArtworkKind, of id: String, from origin: ArtworkOrigin) async throws {
     guard let conversion = Resizing.conversion(of: image, to: kind, from: origin) else {
       throw ArtworkFailure.notAnImage

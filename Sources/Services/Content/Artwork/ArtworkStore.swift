@@ -39,6 +39,15 @@ struct ArtworkStore {
     return StoredImage(tag: try row.required("tag"), bytes: image.bytes)
   }
 
+  /// Reads the smallest variant. Nil after a second without an answer.
+  func has(_ kind: ArtworkKind, among ids: [String]) async -> Bool? {
+    let variant = Variant(kind, atLeast: 1, format: .webp).name
+    let text = "SELECT tag FROM marquee.artwork WHERE video_id = ? AND variant = ? LIMIT 1"
+    let found = await session.attempt(
+      ids.map { SimpleStatement(text, [.text($0), .text(variant)]) }, within: .seconds(1))
+    return found.contains { $0 == nil } ? nil : found.contains { $0?.isEmpty == false }
+  }
+
   /// Live or not.
   func hasTitle(_ id: String) async throws(QueryFailure) -> Bool {
     try await session.read(TitleTable.exists(id))

@@ -6,11 +6,15 @@ import Titles
 
 /// Loop-bound.
 final class CommonRows {
+  /// So many playable titles fill a page only if rows share them. Fewer do not fill a single row.
+  private static let smallCatalogue = 4..<60
+
   private(set) var rows: [Row] = []
+  let choice: EditorsChoice
+  let isSmallCatalogue: Bool
   /// The largest first.
   var genres: [String] { rankings.genres }
   private var genreRows: [String: Row] = [:]
-  private var upcomingByGenre: [String: [Row.Pick]] = [:]
   /// Most played in the viewer's region, then in the world.
   private let played: [Int]
   private let viewer: Viewer
@@ -18,7 +22,10 @@ final class CommonRows {
   private let shelf: Shelf
 
   /// - Parameter now: milliseconds since 1970.
-  init(for viewer: Viewer, _ rankings: Rankings, _ shelf: Shelf, now: Int64) {
+  init(
+    for viewer: Viewer, _ rankings: Rankings, _ collections: [TitleCollection], _ shelf: Shelf, service: String,
+    now: Int64
+  ) {
     (self.viewer, self.rankings, self.shelf) = (viewer, rankings, shelf)
     let admits = shelf.filter(for: viewer)
     func shown(_ places: [Chart.Place]?) -> [Int] {
@@ -32,12 +39,14 @@ final class CommonRows {
     }
     let trending = (shown(here?.trending) + shown(world?.trending)).picks(where: admits)
     let popular = [played, rankings.popular].joined().picks(where: admits)
+    choice = EditorsChoice(collections, in: viewer.region, shelf, admits: admits)
+    isSmallCatalogue = Self.smallCatalogue.contains(popular.count)
     rows = [
       topTen(shown(here?.top), admits),
       Row(.trendingNow, "Trending Now", why: "It is being watched more than usual.", trending),
       Row(.newReleases, "New Releases", why: "It is among the newest titles.", rankings.newest.picks(where: admits)),
       Row(.leavingSoon, "Leaving Soon", why: "It leaves within 30 days.", leaving),
-      Row(.popular, "Popular on Marquee", why: "It is popular.", popular),
+      Row(.popular, "Popular on \(service)", why: "It is popular.", popular),
       Row(.comingSoon, "Coming Soon", why: "It is coming soon.", rankings.upcoming.picks(where: admits)),
     ]
   }
@@ -63,13 +72,5 @@ final class CommonRows {
     let row = Row(.genre, of: name, genre, why: "It is popular in \(genre).", picks)
     genreRows[genre] = row
     return row
-  }
-
-  /// A genre's titles that cannot be played yet, which its row leaves out.
-  func upcoming(in genre: String) -> [Row.Pick] {
-    if let picks = upcomingByGenre[genre] { return picks }
-    let picks = (rankings.upcomingByGenre[genre] ?? []).picks(where: shelf.filter(for: viewer))
-    upcomingByGenre[genre] = picks
-    return picks
   }
 }

@@ -8,6 +8,7 @@ struct HomePage: APIObject {
   var rows: [HomeRow] = []
   var nextCursor: String?
   var isPartial: Bool?
+  var billboard: ChosenBillboard?
 
   mutating func list(_ field: inout APIFields) {
     field("rows", &rows)
@@ -17,6 +18,18 @@ struct HomePage: APIObject {
   mutating func listAfterRows(_ field: inout APIFields) {
     field.nextCursor(&nextCursor)
     field("is_partial", &isPartial, "Some rows are stale or missing.")
+    field("billboard", &billboard, "The title that editors have chosen for the top of the page, if any.")
+  }
+}
+
+struct ChosenBillboard: APIObject {
+  static var blank: Self { Self() }
+  var videoID = ""
+  var label = ""
+
+  mutating func list(_ field: inout APIFields) {
+    field("video_id", &videoID)
+    field("label", &label, "The line above the title.")
   }
 }
 

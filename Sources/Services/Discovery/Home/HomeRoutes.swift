@@ -14,7 +14,7 @@ extension HomeService: Service {
     [
       Route(
         .get, "/api/v1/home", access: .profile, lookup: .withEpoch, importance: .browsing, operation: "home",
-        summary: "Returns a profile's home page: rows of titles, without duplicate titles or empty rows.",
+        summary: "Returns a profile's home page: its personal and editors' rows, without empty ones.",
         query: [
           Profile.field, RouteField("limit", .integer, isRequired: false, "Maximum number of rows. Default: all."),
           Cursors.field,
@@ -62,7 +62,7 @@ extension HomeService: Service {
         let maker = self.rowMaker(for: Visitor(viewer: try self.shelf.viewer(of: request)))
         return try self.videos(maker.picks(like: request.parameters["video_id"] ?? ""), request)
       },
-    ] + experiments.routes
+    ] + experiments.routes + collections.routes
   }
 
   private func home(_ request: WebRequest) async throws -> WebResponse {
@@ -81,6 +81,7 @@ extension HomeService: Service {
     writer.uint8(UInt8(ascii: "]"))
     let next = cursors.cursor(at: shown.endIndex < all.count ? "\(shown.endIndex)" : nil)
     var rest = HomePage(nextCursor: next, isPartial: isPartial ? true : nil)
+    rest.billboard = page.billboard.map { ChosenBillboard(videoID: shelf.slots[$0.title].id, label: $0.label) }
     writer.close(with: APIFields.members { rest.listAfterRows(&$0) })
     return WebResponse(200, json: writer.take())
   }

@@ -2,6 +2,7 @@
 // its epoch says whether what this node keeps of the profile still holds.
 
 import Base
+import Branding
 import Query
 import Recommend
 import Titles
@@ -24,7 +25,7 @@ struct Visitor {
 }
 
 /// Loop-bound.
-public final class HomeService: PlayCounter {
+public final class HomeService: PlayCounter, ShowcaseSource {
   private static let maxCacheBytes = 128 << 20
   /// Plain CQL changes no epoch, and is shown after so long.
   private static let maxTasteAge = Duration.seconds(600)
@@ -37,14 +38,17 @@ public final class HomeService: PlayCounter {
 
   let shelf: Shelf
   let experiments: Experiments
+  let collections: Collections
   let recommender: () -> (version: Int64, recommender: Recommender)?
   private let session: AvailableSession
   private let world: World
+  private let brand: Brand
   private var visitors = S3FIFO<UUID, Visitor>()
   private var rankings = Rankings()
   private var ranked: (shelf: Int, isWhole: Bool, at: Instant)?
   private var common = BoundedCache<Viewer, CommonRows>(capacity: 512)
-  private var commonEpoch = 0
+  private var commonEpoch = (charts: 0, collections: 0, brand: Int64(0))
+  private var rankingsEpoch = 0
   /// Who is expected, and has no rows by the newest recommender yet.
   private var expected: [UUID] = []
   private var expectedFor: Int64?
@@ -52,11 +56,13 @@ public final class HomeService: PlayCounter {
 
   /// - Parameter recommender: the one that stands; nil while there is none.
   public init(
-    session: AvailableSession, shelf: Shelf, world: World,
+    session: AvailableSession, shelf: Shelf, world: World, brand: Brand,
     recommender: @escaping () -> (version: Int64, recommender: Recommender)?
   ) {
     (self.session, self.shelf, self.world, self.recommender) = (session, shelf, world, recommender)
     experiments = Experiments(session: session, world: world)
+    collections = Collections(session: session, shelf: shelf, clock: world.clock)
+    self.brand = brand
   }
 
   public static var tables: [ServiceTable] { Experiments.tables }
@@ -66,6 +72,7 @@ public final class HomeService: PlayCounter {
       BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.rank() },
       BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
       BackgroundJob("read_experiments", every: .seconds(5)) { _ in try await self.experiments.read() },
+      BackgroundJob("read_collections", every: .seconds(2)) { _ in try await self.collections.refresh() },
     ]
   }
 
@@ -155,14 +162,27 @@ public final class HomeService: PlayCounter {
   private var shelfEpoch: Int { shelf.titlesEpoch + shelf.termsEpoch }
 
   func commonRows(_ viewer: Viewer) -> CommonRows {
-    if commonEpoch != shelf.chartsEpoch {
-      commonEpoch = shelf.chartsEpoch
+    let epoch = (shelf.chartsEpoch, collections.epoch, brand.version)
+    if commonEpoch != epoch {
+      commonEpoch = epoch
       common.removeAll()
     }
     if let known = common.get(viewer) { return known }
-    let made = CommonRows(for: viewer, rankings, shelf, now: world.clock.wallMilliseconds)
+    let made = CommonRows(
+      for: viewer, rankings, collections.current, shelf, service: brand.identity.name, now: world.clock.wallMilliseconds
+    )
     common.set(viewer, made)
     return made
+  }
+
+  // MARK: The storefront
+
+  public var showcaseEpoch: Int { rankingsEpoch + collections.epoch }
+  public var playableTitles: [Int] { rankings.popular }
+
+  public func showcase(in country: String?, language: String, admits: (Int) -> Bool) -> Showcase {
+    let choice = EditorsChoice(collections.current, in: country, shelf, admits: admits)
+    return Showcase(rankings, choice, language: language, admits: admits)
   }
 
   // MARK: Beside requests
@@ -177,6 +197,7 @@ public final class HomeService: PlayCounter {
     let available = slots.indices.map(shelf.isAvailable)
     if !slots.isEmpty { rankings = try await world.workers.run { Rankings(slots, available: available, now: now) } }
     ranked = state
+    rankingsEpoch += 1
     common.removeAll()
   }
 

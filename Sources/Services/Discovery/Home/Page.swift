@@ -1,5 +1,6 @@
-// A page as it is answered now: rows get their titles, each title once, and what the viewer may not see by now is left
-// out. It is made for each request, so that nothing kept can show a title that was taken down.
+// A page as it is answered now: rows get their titles, and what the viewer may not see by now is left out. It is made
+// for each request, so that nothing kept can show a title that was taken down. Each title appears once, except in
+// editors' rows and in a small catalogue.
 
 import Base
 import Titles
@@ -19,10 +20,13 @@ struct Page {
     var places: [Int] = []
     /// The first one that was not looked at.
     var next = 0
+
+    var titles: [Int32] { places.map { row.picks[$0].number } }
   }
 
   /// Empty ones too.
   private(set) var stretches: [Stretch]
+  let billboard: Showcase.Billboard?
   private var taken = Set<Int32>(minimumCapacity: 256)
   private let visitor: Visitor
   private let shelf: Shelf
@@ -32,6 +36,7 @@ struct Page {
   init(for visitor: Visitor, _ common: CommonRows, _ shelf: Shelf, withheld: [Row.Kind]) {
     (self.visitor, self.shelf) = (visitor, shelf)
     admits = shelf.filter(for: visitor.viewer)
+    billboard = common.choice.billboard(in: visitor.language, admits: admits)
     var genres = visitor.personal.genres
     for genre in common.genres.prefix(Self.minGenres) where genres.count < Self.minGenres && !genres.contains(genre) {
       genres.append(genre)
@@ -44,7 +49,8 @@ struct Page {
     stretches = []
     stretches.reserveCapacity(rows.count)
     // Until something has been played there is no top 10, and the popular titles take its place.
-    let hasTopTen = common.rows.contains { $0.kind == .top10 && !$0.picks.isEmpty }
+    let minTopTen = common.isSmallCatalogue ? Row.Kind.top10.minTitles : 1
+    let hasTopTen = common.rows.contains { $0.kind == .top10 && $0.picks.count >= minTopTen }
     var kinds = Row.Kind.allCases
     if !hasTopTen, let top = kinds.firstIndex(of: .top10), let popular = kinds.firstIndex(of: .popular) {
       kinds.swapAt(top, popular)
@@ -52,12 +58,38 @@ struct Page {
     for kind in kinds where !withheld.contains(kind) {
       for index in rows.indices where rows[index].kind == kind { stretches.append(Stretch(row: rows[index])) }
     }
-    deal(leading: hasTopTen ? .top10 : .popular)
+    let collections = withheld.contains(.collection) ? [] : common.choice.rows
+    let chosen = collections.map { filledAlone($0.row(in: visitor.language)) }
+    if common.isSmallCatalogue { fillEachAlone() } else { deal(leading: hasTopTen ? .top10 : .popular, beside: chosen) }
+    guard !chosen.isEmpty else { return }
+    // Positions count the rows that are shown below Continue Watching.
+    let isCounted = { (stretch: Stretch) in stretch.row.kind != .continueWatching && !stretch.places.isEmpty }
+    stretches = stretches.filter { !isCounted($0) } + common.choice.place(chosen, among: stretches.filter(isCounted))
+  }
+
+  /// With its first titles, whichever other rows show them; or empty, if they are too few.
+  private mutating func filledAlone(_ row: Row) -> Stretch {
+    var stretch = Stretch(row: row)
+    fill(&stretch, to: Self.rowTitles)
+    taken.removeAll(keepingCapacity: true)
+    return stretch.places.count < row.kind.minTitles ? Stretch(row: row) : stretch
+  }
+
+  /// A row that would only repeat another stays empty. Those that name their reason come first.
+  private mutating func fillEachAlone() {
+    var shown: Set<[Int32]> = []
+    let isGeneral = { (stretch: Stretch) in stretch.row.kind == .forYou }
+    let indices = stretches.indices
+    for index in indices.filter({ !isGeneral(stretches[$0]) }) + indices.filter({ isGeneral(stretches[$0]) }) {
+      let stretch = filledAlone(stretches[index].row)
+      let isAlwaysShown = [.continueWatching, .myList, .leavingSoon].contains(stretch.row.kind)
+      if isAlwaysShown || shown.insert(stretch.titles).inserted { stretches[index] = stretch }
+    }
   }
 
   /// Rows whose titles no others could replace take theirs. The others take turns, so that in a small catalogue each
   /// gets some.
-  private mutating func deal(leading: Row.Kind) {
+  private mutating func deal(leading: Row.Kind, beside chosen: [Stretch]) {
     var dealt = stretches
     func rows(_ kind: Row.Kind) -> [Int] { stretches.indices.filter { stretches[$0].row.kind == kind } }
     for index in rows(.continueWatching) + rows(.myList) { fill(&dealt[index], to: Self.rowTitles) }
@@ -70,6 +102,7 @@ struct Page {
       fill(&dealt[index], to: 1)
     }
     for index in top { fill(&dealt[index], to: Self.rowTitles) }
+    for stretch in chosen { taken.formUnion(stretch.titles) }
     for index in because { fill(&dealt[index], to: 1) }
     for count in [1, 3, 6, Self.rowTitles] {
       for index in dealt.indices { fill(&dealt[index], to: count) }
@@ -93,7 +126,7 @@ struct Page {
   /// - Parameter isWhole: with the titles that other rows show.
   mutating func stretch(of id: String, from place: Int, isWhole: Bool) -> Stretch? {
     guard let first = stretches.first(where: { $0.row.id == id }) else { return nil }
-    if isWhole { taken = [] } else { taken.subtract(first.places.map { first.row.picks[$0].number }) }
+    if isWhole || first.row.kind == .collection { taken = [] } else { taken.subtract(first.titles) }
     var stretch = Stretch(row: first.row, next: place)
     fill(&stretch, to: Self.rowTitles)
     return stretch

@@ -104,7 +104,7 @@ struct RowMaker {
   /// What those who watched these have watched besides; where too few have, what has their people or their genres.
   private func similar(to causes: [Liked], not seen: Set<Int32>) -> [Row.Pick] {
     guard !causes.isEmpty else { return [] }
-    let isNew = { (number: Int) in !seen.contains(Int32(number)) && admits(number) }
+    let isNew = { (number: Int) in !seen.contains(Int32(number)) && admits(number) && shelf.isAvailable(number) }
     var picks = recommended(after: causes, where: isNew)
     guard picks.count < Page.rowTitles else { return picks }
     let latest = causes.prefix(3)
@@ -150,9 +150,7 @@ struct RowMaker {
   /// Those that share most with it first.
   private func alike(_ title: Title) -> [Int] {
     let byPeople = title.cast.prefix(3).flatMap { shelf.titles(with: $0).prefix(Row.maxTitles) }
-    let byGenres = title.genres.prefix(3).flatMap { genre in
-      (common.row(of: genre).picks + common.upcoming(in: genre)).prefix(Row.maxTitles).map { Int($0.number) }
-    }
+    let byGenres = title.genres.prefix(3).flatMap { genre in common.row(of: genre).picks.map { Int($0.number) } }
     let all = byPeople.sorted { shelf.slots[$0].id < shelf.slots[$1].id } + byGenres
     let shared = all.reduce(into: [Int: Int]()) { $0[$1, default: 0] += 1 }
     return all.map { ($0, shared[$0] ?? 0) }.sorted { $0.1 > $1.1 }.map(\.0)

@@ -15,8 +15,6 @@ struct Rankings: Sendable {
   private(set) var newest: [Int] = []
   /// In the order of `popular`.
   private(set) var byGenre: [String: [Int]] = [:]
-  /// In the order of `upcoming`.
-  private(set) var upcomingByGenre: [String: [Int]] = [:]
   /// The genre with the most playable titles first.
   private(set) var genres: [String] = []
   /// Playable titles with a window that ends soon, the soonest first.
@@ -38,9 +36,6 @@ struct Rankings: Sendable {
     newest = popular.filter { since[$0] > .min && since[$0] <= now }.sorted { since[$0] > since[$1] }
     for number in popular {
       for genre in slots[number].card?.title.genres ?? [] { byGenre[genre, default: []].append(number) }
-    }
-    for number in upcoming {
-      for genre in slots[number].card?.title.genres ?? [] { upcomingByGenre[genre, default: []].append(number) }
     }
     genres = byGenre.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }.map(\.key)
     let ends = slots.map { $0.rights?.windows.compactMap(\.endsAt).filter { $0 > now }.min() ?? .max }

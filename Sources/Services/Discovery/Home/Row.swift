@@ -18,9 +18,25 @@ struct Row {
     case leavingSoon = "leaving_soon"
     case genre, popular
     case comingSoon = "coming_soon"
+    /// Editors choose its position.
+    case collection
 
     /// Whether it is to bring something that the profile has not seen.
-    var isDiscovery: Bool { self != .continueWatching && self != .myList && self != .top10 && self != .popular }
+    var isDiscovery: Bool {
+      switch self {
+      case .continueWatching, .myList, .top10, .popular, .collection: false
+      default: true
+      }
+    }
+
+    /// A small catalogue's page leaves out a shorter row.
+    var minTitles: Int {
+      switch self {
+      case .continueWatching, .myList, .popular: 1
+      case .collection, .becauseYouWatched, .leavingSoon, .comingSoon: 2
+      default: 3
+      }
+    }
   }
 
   /// Titles are named by their numbers on the shelf.

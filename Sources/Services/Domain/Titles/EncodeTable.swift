@@ -62,6 +62,7 @@ public enum EncodeTable {
     case length = "video_id, duration_ms"
     case origin = "job_id, encoding_profile, variants"
     case thumbnails = "trick_play_path, holders"
+    case trailer = "video_id, dash_path, hls_path, duration_ms, variants"
     case listing = "video_id, dash_path, hls_path, duration_ms, holders"
     case playback = "dash_path, hls_path, variants, audio_tracks, subtitle_tracks, trick_play_path, chapters, holders"
     case details = """

@@ -4,10 +4,12 @@
 import {h} from "../frame/dom.js"
 import {may, session} from "../staff/api.js"
 import {start} from "../staff/frame.js"
+import {collectionsScreen} from "./collections.js"
 import {encodeScreen} from "./encode.js"
 import {importScreen} from "./import.js"
 import {inboxScreen} from "./inbox.js"
 import {plansScreen} from "./plans.js"
+import {storefrontScreen} from "./storefront.js"
 import {supportScreen} from "./support.js"
 import {titleScreen} from "./title.js"
 import {titlesScreen} from "./titles.js"
@@ -18,6 +20,7 @@ const isSupport = document.querySelector("meta[name=listener]")?.getAttribute("c
 const EDITORS = [
   {path: "/desk", name: "Inbox", show: inboxScreen},
   {path: "/desk/titles", name: "Titles", show: titlesScreen},
+  {path: "/desk/collections", name: "Collections", show: collectionsScreen},
   {path: "/desk/upload", name: "Upload", show: uploadScreen},
   {path: "/desk/import", name: "Import", show: importScreen},
   {path: "/desk/title", name: "Title", show: titleScreen, under: "/desk/titles"},
@@ -27,6 +30,7 @@ const EDITORS = [
 const BUSINESS = [
   {path: "/desk", name: "Support", show: supportScreen},
   {path: "/desk/plans", name: "Plans", show: plansScreen, roles: ["operations"]},
+  {path: "/desk/storefront", name: "Storefront", show: storefrontScreen, roles: ["operations"]},
 ]
 
 const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]

@@ -6,21 +6,27 @@ import {genre, t} from "../frame/texts.js"
 import {billboard, listButton} from "./billboard.js"
 
 export async function home() {
-  const {rows} = await askFor("GET", "/home")
+  const {rows, billboard: chosen} = await askFor("GET", "/home")
   const heading = h("h1.unseen", t("Home"))
   if (!rows.length) return [heading, state("film", t("The lights aren’t on yet"), h("p", t("There’s nothing here for this profile so far. Come back soon.")),
     h("a.button", {href: "/profiles"}, t("Switch profile")))]
-  return [heading, await feature(rows), h(".rows", rows.map(shelf))]
+  return [heading, await feature(rows, chosen), h(".rows", rows.map(shelf))]
 }
 
-/** The first title that can be played and is not begun; the page does without where it cannot be had. */
-async function feature(rows) {
+/** The editors' choice, or else the first title that can be played and is not begun. */
+async function feature(rows, chosen) {
+  const details = id => askFor("GET", path`/titles/${id}`)
   const all = rows.flatMap(from => from.videos.map(video => ({video, from})))
+  const begun = rows.find(one => one.id === "continue_watching")?.videos ?? []
+  const progress = id => begun.find(video => video.id === id)
   const playable = all.filter(({video}) => video.is_available)
-  const {video, from} = playable.find(one => one.from.id !== "continue_watching") ?? playable[0] ?? all[0]
-  const title = await askFor("GET", path`/titles/${video.id}`).catch(() => ({...video, video_id: video.id}))
-  const more = h("a.button.more", {href: path`/title/${video.id}`, "aria-label": t("More info")}, icon("info"), h("span", t("More info")))
-  return billboard(title, {level: "h2", eyebrow: rowName(from), begun: from.id === "continue_watching" && video, actions: [more, listButton(title)]})
+  const {video, from} = playable.find(one => !progress(one.video.id)) ?? playable[0] ?? all[0]
+  const featured = chosen && await details(chosen.video_id).catch(() => null)
+  const title = featured ?? await details(video.id).catch(() => ({...video, video_id: video.id}))
+  const more = h("a.button.more", {href: path`/title/${title.video_id}`, "aria-label": t("More info")},
+    icon("info"), h("span", t("More info")))
+  const eyebrow = featured ? said(chosen.label) : rowName(from)
+  return billboard(title, {level: "h2", eyebrow, begun: progress(title.video_id), actions: [more, listButton(title)]})
 }
 
 function shelf(given) {
@@ -35,11 +41,12 @@ function shelf(given) {
 }
 
 function rowName({id, title}) {
+  if (id.startsWith("collection_")) return said(title)
   if (id.startsWith("because_you_watched_")) return t("Because You Watched: {0}", title.slice(title.indexOf(":") + 2))
   if (id === "top_10" && title === "Top 10 Worldwide") return t("Top 10 Worldwide")
   return {
     continue_watching: t("Continue Watching"), top_10: t("Top 10 in Your Country"), for_you: t("Top Picks for You"), my_list: t("My List"),
     trending_now: t("Trending Now"), new_releases: t("New Releases"), from_your_list: t("More Like Your List"),
-    leaving_soon: t("Leaving Soon"), popular: t("Popular on Marquee"), coming_soon: t("Coming Soon"),
+    leaving_soon: t("Leaving Soon"), popular: t("Popular on {service}"), coming_soon: t("Coming Soon"),
   }[id] ?? said(genre(title))
 }

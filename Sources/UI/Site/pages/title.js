@@ -4,6 +4,7 @@ import {fill, h, icon, said} from "../frame/dom.js"
 import {choices, dialog} from "../frame/forms.js"
 import {orSay} from "../frame/problems.js"
 import {genre, language, length, t} from "../frame/texts.js"
+import {showTrailer} from "../player/trailer.js"
 import {begunTitles, billboard, listButton, thumbButtons} from "./billboard.js"
 import {downloadButton} from "./download-button.js"
 
@@ -13,11 +14,19 @@ export async function title({id, signal}) {
   ])
   const why = h("button.link", {onclick: orSay(() => explain(found))}, t("Why is this here?"))
   const download = found.is_available && !found.episodes?.length && downloadButton({video_id: id, name: found.title ?? id}, signal)
+  const trailer = await trailerButton(found)
   return [
-    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [download, why]}),
+    billboard(found, {level: "h1", begun: begun.find(one => one.id === id), actions: [listButton(found), thumbButtons(found)], aside: [trailer, download, why]}),
     h(".rows", found.episodes?.length > 0 && episodes(found, signal), about(found),
       similar.videos.length > 0 && row(t("More like this"), {items: similar.videos.map(video => card(video))})),
   ]
+}
+
+/** Only if the trailer can be played. Its URLs expire, so a click asks for new ones. */
+async function trailerButton({video_id, title, trailer_id}) {
+  const request = () => askFor("GET", path`/titles/${video_id}/trailer`)
+  const isPlayable = trailer_id && await request().catch(() => false)
+  return isPlayable && h("button.button", {onclick: () => showTrailer(title, request)}, h("span", t("Trailer")))
 }
 
 function episodes(series, signal) {
@@ -39,13 +48,15 @@ function episodes(series, signal) {
     seasons.length > 1 && choices(t("Season"), seasons.map(season => [season, t("Season {0}", season)]), first, choose), show(first))
 }
 
-function about({cast = [], genres = [], synopsis = ""}) {
+function about({directors = [], cast = [], genres = [], synopsis = ""}) {
   const links = (label, names, address, words = same => same) => names.length > 0 && h("div", h("dt", label),
     h("dd", names.slice(0, 24).map(name => h("a.chip", {href: address(name)}, said(words(name))))))
+  const person = name => path`/browse?person=${name}`
   // The billboard shows a few lines of it.
   const story = synopsis.length > 200 && h("p.story", {dir: "auto"}, synopsis)
-  return (story || cast.length + genres.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
-    h("dl", links(t("Cast"), cast, name => path`/browse?person=${name}`), links(t("Genres"), genres, name => path`/browse?genre=${name}`, genre))))
+  return (story || directors.length + cast.length + genres.length > 0) && h("section.part", h("h2", t("About")), h(".about", story,
+    h("dl", links(t("Directed by"), directors, person), links(t("Cast"), cast, person),
+      links(t("Genres"), genres, name => path`/browse?genre=${name}`, genre))))
 }
 
 async function explain({video_id}) {
@@ -60,9 +71,10 @@ async function sentence({row, because_of}) {
     const {title} = await askFor("GET", path`/titles/${because_of}`, {fields: "title", language})
     return row === "from_your_list" ? t("Because “{0}” is on your list.", title) : t("Because you watched or liked “{0}”.", title)
   }
+  if (row.startsWith("collection_")) return t("Our editors chose it.")
   return {
     continue_watching: t("You haven’t finished it."), my_list: t("You put it on your list."), top_10: t("It’s among the most watched."),
     trending_now: t("It’s being watched more than usual."), new_releases: t("It’s among our newest titles."),
-    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on Marquee."), coming_soon: t("This title is coming soon."),
+    leaving_soon: t("It leaves within 30 days."), popular: t("It’s popular on {service}."), coming_soon: t("This title is coming soon."),
   }[row] ?? (row.startsWith("genre") ? t("It’s popular in its genre.") : t("It’s like what you’ve chosen before."))
 }

@@ -1,0 +1,72 @@
+// What all pages for one country and language share. It is made again when any of its sources changes.
+
+import Base
+import Branding
+import Titles
+import Viewers
+import World
+
+/// Loop-bound.
+final class Edition {
+  struct Key: Hashable {
+    var country: String?
+    var language: String
+  }
+
+  struct Sources: Equatable {
+    /// Of the titles, their rights, the rows, the brand and the settings.
+    var versions: [Int64]
+    var priceCountry: String?
+    var offers: PlanOffers?
+    /// Artwork has no version, so it is looked up again each minute.
+    var minute: Int64
+  }
+
+  struct Card {
+    var view: TitleView
+    var markup: Markup
+  }
+
+  struct Row {
+    var heading: String
+    var cards: [Card]
+
+    var markup: Markup {
+      """
+      <section class="row"><h2><bdi>\(heading)</bdi></h2><ul class="track">\(cards.map(\.markup))</ul></section>
+      """
+    }
+  }
+
+  let sources: Sources
+  let visitor: Visitor
+  let t: Translator
+  let prices: PriceList
+  let rows: [Row]
+  let billboard: Showcase.Billboard?
+  /// Each title of the rows once.
+  let cards: [Card]
+
+  init(_ sources: Sources, _ showcase: Showcase, _ shelf: Shelf, for visitor: Visitor, _ t: Translator) {
+    self.sources = sources
+    self.visitor = visitor
+    self.t = t
+    prices = PriceList(sources.offers, in: sources.priceCountry, t)
+    billboard = showcase.billboard
+    rows = showcase.rows.map { row in
+      let views = row.titles.compactMap { shelf.slots[$0].card }.map { TitleView($0.title, t) }
+      return Row(heading: Self.text(of: row.heading, t), cards: views.map { Card(view: $0, markup: $0.card) })
+    }
+    var known: Set<String> = []
+    cards = rows.flatMap(\.cards).filter { known.insert($0.view.title.id).inserted }
+  }
+
+  private static func text(of heading: Showcase.Heading, _ t: Translator) -> String {
+    switch heading {
+    case .popular: t("Popular on {service}")
+    case .newReleases: t("New Releases")
+    case .genre(let name): TitleView.genre(name, t)
+    case .collection(let name): name
+    }
+  }
+}

@@ -1,0 +1,86 @@
+// A title in one language: its card and its billboard. The class names are those of the web app.
+
+import Base
+import Branding
+import HTTP
+import Titles
+
+struct TitleView {
+  let title: Title
+  let t: Translator
+  let name: String
+  let synopsis: String?
+  var hasBackdrop = false
+
+  init(_ title: Title, _ t: Translator) {
+    self.title = title
+    self.t = t
+    let text = title.text(in: t.language)
+    name = text.title
+    synopsis = text.synopsis
+  }
+
+  static func path(of id: String) -> String { "/title/" + id.percentEncoded }
+  var path: String { Self.path(of: title.id) }
+
+  func image(_ kind: String, width: Int) -> String {
+    "/api/v1/titles/\(title.id.percentEncoded)/artwork/\(kind)?width=\(width)"
+  }
+
+  /// For link previews.
+  var previewImage: String { hasBackdrop ? image("backdrop", width: 1280) : image("poster", width: 640) }
+
+  var card: Markup {
+    """
+    <li class="card"><a href="\(path)"><span class="art"><img alt="" loading="lazy" \
+    src="\(image("poster", width: 320))"></span><span class="name"><bdi>\(name)</bdi></span></a></li>
+    """
+  }
+
+  /// The blurred poster stands in for a missing backdrop.
+  func billboard(_ words: Markup) -> Markup {
+    let kind = hasBackdrop ? "backdrop" : "poster"
+    return """
+      <section class="billboard"><div class="backdrop"><img alt="" data-kind="\(kind)" src="\(previewImage)"></div>\
+      <div class="cover art"><img alt="" src="\(image("poster", width: 640))"></div>\
+      <div class="words">\(words)</div></section>
+      """
+  }
+
+  func rating(in country: String?) -> String? { country.flatMap { title.ratings[$0] } ?? title.rating }
+
+  func facts(in country: String?) -> Markup {
+    let genres = title.genres.prefix(3).map { Self.genre($0, t) }.joined(separator: " · ")
+    let facts = [title.year.map { "\($0)" }, extent, genres.isEmpty ? nil : genres].compactMap(\.self)
+    let items: [Markup] = facts.map { "<span><bdi>\($0)</bdi></span>" }
+    let rating: Markup? = rating(in: country).map { #"<span class="rating">\#($0)</span>"# }
+    return #"<p class="facts">\#(items)\#(rating)</p>"#
+  }
+
+  private var extent: String? {
+    let seasons = Set(title.episodes.map(\.season)).subtracting([0]).count
+    if seasons > 1 { return t("{0} seasons", "\(seasons)") }
+    if title.episodes.count > 1 { return t("{0} episodes", "\(title.episodes.count)") }
+    guard let milliseconds = title.durationMilliseconds else { return nil }
+    let minutes = max(1, (milliseconds / 30_000 + 1) / 2)
+    return minutes < 60 ? t("{0} min", "\(minutes)") : t("{0} h {1} min", "\(minutes / 60)", "\(minutes % 60)")
+  }
+
+  /// Genres are editors' words. The usual ones have translations.
+  static func genre(_ name: String, _ t: Translator) -> String {
+    switch name {
+    case "Adventure": t("Adventure")
+    case "Animated": t("Animated")
+    case "Biography": t("Biography")
+    case "Comedy": t("Comedy")
+    case "Crime": t("Crime")
+    case "Documentary": t("Documentary")
+    case "Family": t("Family")
+    case "Historical": t("Historical")
+    case "Romance": t("Romance")
+    case "Science Fiction": t("Science Fiction")
+    case "War": t("War")
+    default: name
+    }
+  }
+}
