@@ -23,7 +23,7 @@ from cluster import Cluster, address, expect, request, wait_until
 from http_load import Load, raw
 
 VIEWERS, VIEWINGS, CIRCLES = 10_000, 70, 50
-ENCODED = 1000
+PLAYED = 1000
 FILM_MS = 6_000_000
 COUNTRIES = ["US", "GB", "DE", "BR", "JP"]
 PARTS = ["frame", "search", "home", "dead", "playback", "plays", "rebuilt"]
@@ -122,9 +122,10 @@ class Bench:
             ids = list(dict.fromkeys(self.ids[(rank + shift * (at % 2)) % len(self.ids)] for at, rank in enumerate(ranks)))
             rows.append([(one.id, id, now - (1 + at) * 86_400_000, FILM_MS // 2, at % 10 > 0) for at, id in enumerate(ids[:VIEWINGS])])
         hosts = {line["host_id"] for line in json.loads(request("GET", f"http://{address(1)}:10000/ring")[2])["nodes"]}
+        # Only titles with video are recommended.
         viewers.insert(
             ("INSERT INTO marquee.encodes (video_id, dash_path, hls_path, holders) VALUES (?, 'm.mpd', 'm.m3u8', ?)",
-             ([(id, hosts)] for id in self.ids[:ENCODED])),
+             ([(id, hosts)] for id in self.ids)),
             ("INSERT INTO marquee.bookmarks (profile_id, video_id, updated_at, position_ms, completed) VALUES (?, ?, ?, ?, ?)", rows),
             ("INSERT INTO marquee.viewing_history (profile_id, video_id, watched_at, progress_ms, completed) VALUES (?, ?, ?, ?, ?)", rows),
         )
@@ -178,7 +179,7 @@ class Bench:
         self.measure("home", self.homes(4500), 300, max_p99_ms=15)
 
     def manifests(self, count):
-        return self.each(count, lambda one, at: one.words("POST", "playback/manifest", {"video_id": self.ids[at % ENCODED], "device": {"type": "web"}}))
+        return self.each(count, lambda one, at: one.words("POST", "playback/manifest", {"video_id": self.ids[at % PLAYED], "device": {"type": "web"}}))
 
     def playback(self):
         sessions = collections.defaultdict(lambda: str(uuid.uuid1()))
@@ -186,12 +187,12 @@ class Bench:
         self.measure("renewal", self.each(VIEWERS, lambda one, at: ("PUT", f"/api/v1/streams/{sessions[at]}", None, one.token)))
         # Each skips some seconds at first, so that they do not all write their histories together.
         reports = self.each(35 * VIEWERS, lambda one, at: one.words("PUT", "playback/position", {
-            "video_id": self.ids[at % ENCODED], "playback_session_id": sessions[at % VIEWERS],
+            "video_id": self.ids[at % PLAYED], "playback_session_id": sessions[at % VIEWERS],
             "position_ms": at // VIEWERS * 10_000 + (at % VIEWERS % 30 * 10_000 if at >= VIEWERS else 0)}))
         self.measure("position, the first", reports[:VIEWERS])
         self.measure("position", reports[VIEWERS:32 * VIEWERS], max_us=120)
         self.measure("position", reports[32 * VIEWERS:], VIEWERS / 10)
-        self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % ENCODED], "heartbeat"))))
+        self.measure("events", self.each(5 * VIEWERS, lambda one, at: one.words("POST", "playback/events", viewers.events(self.ids[at % PLAYED], "heartbeat"))))
         self.heartbeats(sessions)
 
     def heartbeats(self, sessions):
@@ -199,9 +200,9 @@ class Bench:
         leases = {}
 
         def beat(one, at, step):
-            events = viewers.events(self.ids[at % ENCODED], "heartbeat") if step % 3 == 0 else {}
+            events = viewers.events(self.ids[at % PLAYED], "heartbeat") if step % 3 == 0 else {}
             return one.words("PUT", "playback/heartbeat", events | {
-                "video_id": self.ids[at % ENCODED], "playback_session_id": sessions[at], "position_ms": step * 20_000,
+                "video_id": self.ids[at % PLAYED], "playback_session_id": sessions[at], "position_ms": step * 20_000,
                 "lease": leases.get(at)})
 
         def beats(steps):

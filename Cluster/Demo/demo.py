@@ -417,22 +417,22 @@ class Demo:
             for film in circles[number // 10]:
                 other.watch(1 + number % 3, film)
         self._show(self.cluster.marquee("recommend", "train", *secret), most=3)
-        # The trailer is the only one of these that can be played, so the others are in no chart.
+        # The trailer is the only one of these that can be played, so the others are in no chart or recommendation.
         wait_until(lambda: all(newcomer.row(node, "top_10") == [VIDEO] for node in (1, 2, 3)), 30, "Britain's plays are counted")
         self.say("a new viewer in Britain is offered:")
         rows = self._page(newcomer, 1)
         expect("continue_watching" not in rows and "coming_soon" in rows, f"a new viewer's page is {rows}")
-        newcomer.watch(2, "nosferatu")
+        newcomer.watch(2, "kid")
+        wait_until(lambda: newcomer.row(3, "because_you_watched_kid") == [VIDEO], 30, "node 3 has the recommender")
+        reasons = [reason["text"] for reason in newcomer.ask(3, "GET", f"home/why/{VIDEO}")["reasons"]]
+        reason = next((text for text in reasons if "The Kid" in text), None)
+        expect(reason, f"the trailer is offered for {reasons}")
+        self.say(f"why the trailer? {reason}")
         newcomer.watch(2, VIDEO, until_ms=self.clip_seconds * 202)
         newcomer.ask(2, "PUT", "my-list/zorro")
-        wait_until(lambda: newcomer.row(3, "because_you_watched_nosferatu")[:1] == ["metropolis"], 30, "node 3 has the recommender")
-        self.say("after Nosferatu, a part of the trailer, and a film for her list:")
+        self.say("after The Kid, a part of the trailer, and a film for her list:")
         rows = self._page(newcomer, 3)
         expect(rows["continue_watching"]["videos"][0]["progress_percent"] == 20 and "my_list" in rows, f"the page is {rows}")
-        reasons = [reason["text"] for reason in newcomer.ask(3, "GET", "home/why/metropolis")["reasons"]]
-        reason = next((text for text in reasons if "Nosferatu" in text), None)
-        expect(reason, f"Metropolis is offered for {reasons}")
-        self.say(f"why Metropolis? {reason}")
         self._show(self.cluster.marquee("top", "--country", "DE", *secret), most=4)
 
     def move_a_library_in(self):

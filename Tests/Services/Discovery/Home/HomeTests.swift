@@ -2,6 +2,7 @@
 
 import Access
 import Base
+import Branding
 import Query
 import Recommend
 import TestCompany
@@ -56,16 +57,18 @@ private final class Sources: StatementRunner {
     for id in (0..<300).map({ "f\($0)" }) + ["e5"] { company.shelf.set(rights: nil, isEncoded: true, of: id) }
     let sources = Sources(company.bed)
     let session = AvailableSession(session: Session(runner: sources, principal: .anonymous), clock: company.loop.clock)
-    service = HomeService(session: session, shelf: company.shelf, world: company.loop.world) { sources.recommender }
+    service = HomeService(session: session, shelf: company.shelf, world: company.loop.world, brand: Brand()) {
+      sources.recommender
+    }
     self.sources = sources
     company.serve(service)
     company.pass(seconds: 1)
   }
 
-  private func rows(as person: Int = 1) throws -> [String: [String]] {
+  private func rows(as person: Int = 1, isSmall: Bool = false) throws -> [String: [String]] {
     let rows = try #require(try company.ask(.get, "home", as: person).json?["rows"]?.array)
     let ids = rows.flatMap { $0.texts("videos") }
-    #expect(Set(ids).count == ids.count && rows.allSatisfy { !$0.texts("videos").isEmpty })
+    #expect((isSmall || Set(ids).count == ids.count) && rows.allSatisfy { !$0.texts("videos").isEmpty })
     return Dictionary(uniqueKeysWithValues: rows.map { ($0["id"]?.string ?? "", $0.texts("videos")) })
   }
 
@@ -145,6 +148,7 @@ private final class Sources: StatementRunner {
         Title.Episode(season: $0, number: $1, id: "\($0)-\($1)", title: "")
       }
     }
+    for id in ["0-1", "0-2", "1-1", "1-2", "2-1"] { company.shelf.set(rights: nil, isEncoded: true, of: id) }
     for (episode, percent) in viewings {
       try write(
         "viewing_history", "t", "progress_ms, episode_id, watched_at",
@@ -164,6 +168,7 @@ private final class Sources: StatementRunner {
     #expect(
       try rows()["continue_watching"] == ["s", "f1"] && first()?["progress_percent"] == 30
         && first()?["episode"] == "S4:E5")
+    company.shelf.set(rights: nil, isEncoded: true, of: "e6")
     try watch("s", percent: 99, episode: "e5")
     #expect(try first()?["progress_percent"] == 0 && first()?["episode"] == "S4:E6")
     try watch("s", percent: 99, episode: "e6")
@@ -185,12 +190,14 @@ private final class Sources: StatementRunner {
   }
 
   @Test func aSmallCatalogueHasTheProductsRows() throws {
-    for number in 5..<300 { company.shelf.set(nil, as: "f\(number)") }
+    for number in 9..<300 { company.shelf.set(nil, as: "f\(number)") }
     company.pass(seconds: 1)
     try watch("f0", percent: 50)
+    let films = (0..<9).map { "f\($0)" }
     #expect(
-      try rows() == [
-        "continue_watching": ["f0"], "because_you_watched_f0": ["f4"], "popular": ["f1", "f2", "f3", "s"],
+      try rows(isSmall: true) == [
+        "continue_watching": ["f0"], "because_you_watched_f0": ["f4", "f8"], "popular": films + ["s"],
+        "new_releases": films.dropFirst().reversed(),
       ])
   }
 
@@ -210,7 +217,8 @@ private final class Sources: StatementRunner {
     company.pass(seconds: 1)
     #expect(try rows()["leaving_soon"] == ["f150"])
     try company.add(person: 1, level: "kids")
-    #expect(try rows().values.joined().allSatisfy { $0.hasSuffix("0") } && rows()["because_you_watched_f1"] == nil)
+    let forKids = try rows(isSmall: true)
+    #expect(forKids.values.joined().allSatisfy { $0.hasSuffix("0") } && forKids["because_you_watched_f1"] == nil)
   }
 
   @Test func aRowThatFailsIsOldOrMissingAndThePageStands() throws {
