@@ -48,6 +48,8 @@ final class PublicPages {
   private(set) var misses = 0
   private var editions = BoundedCache<Edition.Key, Edition>(capacity: 256)
   private var pages = S3FIFO<Key, Entry>()
+  /// Kept for a second, because finding it walks the whole price book.
+  private var firstOnSale: (country: String?, second: Int64)?
   private let sources: StorefrontSources
   private let settings: SettingsDocument<StorefrontSettings>
   private let shelf: Shelf
@@ -100,7 +102,11 @@ final class PublicPages {
   }
 
   private func addPrices(in country: String?, to edition: inout Edition.Sources) async throws {
-    guard let seller = sources.seller, let first = try await seller.countriesOnSale().first else { return }
+    guard let seller = sources.seller else { return }
+    if firstOnSale?.second != clock.wallSeconds {
+      firstOnSale = (try await seller.countriesOnSale().first, clock.wallSeconds)
+    }
+    guard let first = firstOnSale?.country else { return }
     let country = country ?? settings.value.defaultCountry ?? first
     edition.offers = try await seller.offers(in: country)
     edition.priceCountry = country
