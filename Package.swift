@@ -236,6 +236,10 @@ let modules: [Module] = [
     imports: ["Base", "Crypto", "HTTP", "Query", "Titles", "Viewers", "Web", "World"],
     tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module(
+    "Sources/Services/Operations/Launch",
+    imports: ["Base", "Branding", "CMark", "HTTP", "Media", "Text", "Web", "World", "XML"],
+    tests: ["TestCompany", "TestWeb", "TestWorld"]),
+  Module(
     "Sources/Services/Operations/Archive",
     imports: ["Base", "Codec", "Crypto", "Data", "HTTP", "MediaStore", "Ring", "World", "XML"], tests: ["TestWorld"]),
   Module(
@@ -255,7 +259,7 @@ let modules: [Module] = [
     "Sources/Platform",
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
-      "Branding",
+      "Branding", "Launch",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
       "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports",
       "Web", "World",
@@ -291,6 +295,7 @@ let modules: [Module] = [
     "Sources/marquee",
     imports: [
       "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CJemalloc", "CYAML", "Canary",
+      "Branding", "Launch",
       "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
       "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
       "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",
@@ -338,6 +343,7 @@ let libraries: [Target] = [
     name: "CExpat", path: "Sources/Libraries/Formats/CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
   .systemLibrary(
     name: "CUchardet", path: "Sources/Libraries/Formats/CUchardet", providers: [.apt(["libuchardet-dev"])]),
+  .systemLibrary(name: "CMark", path: "Sources/Libraries/Formats/CMark", providers: [.apt(["libcmark-dev"])]),
   .systemLibrary(name: "CCSV", path: "Sources/Libraries/Formats/CCSV", providers: [.apt(["libcsv-dev"])]),
   .systemLibrary(
     name: "CQREncode", path: "Sources/Libraries/Formats/CQREncode", providers: [.apt(["libqrencode-dev"])]),

@@ -3,6 +3,7 @@ new one fails this test until it is run here. The cluster uses TLS, so this also
 
 import json
 import re
+from pathlib import Path
 
 import billing
 from certificates import Authority
@@ -80,6 +81,7 @@ def test_every_command_prints_one_json_document(directory):
         operating(user, authority)
         backing_up(user, directory / "backups")
         content(user, directory)
+        branding(user, directory)
         edges(user)
         customers(user)
         membership(user, cluster)
@@ -89,6 +91,17 @@ def test_every_command_prints_one_json_document(directory):
     }
     assert {command["name"] for command in user.commands} - with_json <= WITHOUT_JSON
     assert with_json - user.seen <= NOT_RUN_HERE | WITHOUT_JSON
+
+
+def branding(user: Recorder, directory: Path) -> None:
+    (directory / "terms.md").write_text("Be kind.")
+    user.check("legal publish terms", directory / "terms.md")
+    user.check("language template de", directory / "de.xlf")
+    user.check("language add --language de-CH", directory / "de.xlf")
+    for line in ("brand set --name Kino", "brand show", "brand reset name", "legal list", "legal show terms"):
+        user.check(line)
+    for line in ("language list", "language remove de-CH", "launch"):
+        user.check(line)
 
 
 def offline(user, directory):

@@ -40,7 +40,7 @@ offset outdated overtaken precondition quota range request schema scope staff su
 adjustment four-eyes no-customer no-systems plans-are-sold price-book signature signature-time hold level no-encoder totp-code totp-pause totp-required totp-unstarted
 collections no-collection no-trailer edge edge-key edges no-edge too-many-jobs unknown-job unknown-keyspace unknown-table
 bucket not-retryable backup restore-refused no-target comparing no-comparison cannot-listen drained ring-changing table-exists
-index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
+contrast unusable-file index-unavailable incomplete-snapshot snapshot-exists snapshot-failed too-many-snapshots unknown-snapshot
 authorization-pending slow-down grant-type feature-level""".split())
 
 

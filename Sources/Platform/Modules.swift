@@ -16,6 +16,7 @@ import Encoding
 import Events
 import Fleet
 import Home
+import Launch
 import Licensing
 import Lists
 import Media
@@ -80,6 +81,7 @@ struct Module {
           brand: made.brand, nodes: { [host = made.host] in host.members.map(\.httpAddress) },
           edges: made.fleet.origins, publicPage: made.storefront.page)
       },
+      Module(LaunchService.self) { $0.launch },
       Module(CanaryService.self) { $0.canary },
       Module(BackupService.self) { $0.backup },
     ]
@@ -267,6 +269,13 @@ final class Assembly {
   }
 
   // MARK: Operations
+
+  fileprivate var launch: LaunchService {
+    let converter = Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work)
+    return LaunchService(brand: brand, world: world, converter: converter) { [host, billing, backup, shelf] in
+      try await LaunchFacts(host: host, seller: billing, backups: backup, shelf: shelf)
+    }
+  }
 
   fileprivate var filters: FilterService {
     FilterService(

@@ -64,6 +64,6 @@ struct Command {
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + collectionCommands + storefrontCommands + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
-      + installCommands + otherCommands + helpCommands
+      + launchCommands + installCommands + otherCommands + helpCommands
   }
 }

@@ -35,6 +35,8 @@ enum Help {
         Topic("init", "Write the files of a production cluster"),
         Topic("config", "Print or check a configuration file"),
         Topic("serve host", "Run one node, or all nodes of a machine"),
+        Topic("launch brand", "See what a launch lacks; set name and colours"),
+        Topic("legal language", "Publish legal pages; add languages"),
       ]),
     Group(
       title: "Operate a cluster",

@@ -70,6 +70,9 @@ static const unsigned char desk_encode_js[] = {
 static const unsigned char desk_fields_js[] = {
 #embed "../../../UI/Site/desk/fields.js"
 };
+static const unsigned char desk_identity_js[] = {
+#embed "../../../UI/Site/desk/identity.js"
+};
 static const unsigned char desk_import_js[] = {
 #embed "../../../UI/Site/desk/import.js"
 };
@@ -78,6 +81,18 @@ static const unsigned char desk_inbox_js[] = {
 };
 static const unsigned char desk_index_html[] = {
 #embed "../../../UI/Site/desk/index.html"
+};
+static const unsigned char desk_languages_js[] = {
+#embed "../../../UI/Site/desk/languages.js"
+};
+static const unsigned char desk_launch_css[] = {
+#embed "../../../UI/Site/desk/launch.css"
+};
+static const unsigned char desk_launch_js[] = {
+#embed "../../../UI/Site/desk/launch.js"
+};
+static const unsigned char desk_legal_js[] = {
+#embed "../../../UI/Site/desk/legal.js"
 };
 static const unsigned char desk_licences_js[] = {
 #embed "../../../UI/Site/desk/licences.js"
@@ -398,9 +413,14 @@ static const csite_file files[] = {
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
   {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
   {"desk/fields.js", desk_fields_js, sizeof desk_fields_js},
+  {"desk/identity.js", desk_identity_js, sizeof desk_identity_js},
   {"desk/import.js", desk_import_js, sizeof desk_import_js},
   {"desk/inbox.js", desk_inbox_js, sizeof desk_inbox_js},
   {"desk/index.html", desk_index_html, sizeof desk_index_html},
+  {"desk/languages.js", desk_languages_js, sizeof desk_languages_js},
+  {"desk/launch.css", desk_launch_css, sizeof desk_launch_css},
+  {"desk/launch.js", desk_launch_js, sizeof desk_launch_js},
+  {"desk/legal.js", desk_legal_js, sizeof desk_legal_js},
   {"desk/licences.js", desk_licences_js, sizeof desk_licences_js},
   {"desk/media.js", desk_media_js, sizeof desk_media_js},
   {"desk/parts.js", desk_parts_js, sizeof desk_parts_js},

@@ -140,7 +140,7 @@ public final class BackupService: Service {
     return item
   }
 
-  private func status() async -> BackupStatus {
+  public func status() async -> BackupStatus {
     if let shipper = continuous?.shipper {
       var isRefreshed = false
       context.world.spawner.spawn {

@@ -6,8 +6,12 @@ import {may, session} from "../staff/api.js"
 import {start} from "../staff/frame.js"
 import {collectionsScreen} from "./collections.js"
 import {encodeScreen} from "./encode.js"
+import {identityScreen} from "./identity.js"
 import {importScreen} from "./import.js"
 import {inboxScreen} from "./inbox.js"
+import {languagesScreen} from "./languages.js"
+import {launchScreen} from "./launch.js"
+import {legalScreen} from "./legal.js"
 import {plansScreen} from "./plans.js"
 import {storefrontScreen} from "./storefront.js"
 import {supportScreen} from "./support.js"
@@ -29,6 +33,10 @@ const EDITORS = [
 
 const BUSINESS = [
   {path: "/desk", name: "Support", show: supportScreen},
+  {path: "/desk/launch", name: "Launch", show: launchScreen, roles: ["operations"]},
+  {path: "/desk/identity", name: "Identity", show: identityScreen, roles: ["operations"], under: "/desk/launch"},
+  {path: "/desk/legal", name: "Legal pages", show: legalScreen, roles: ["operations"], under: "/desk/launch"},
+  {path: "/desk/languages", name: "Languages", show: languagesScreen, roles: ["operations"], under: "/desk/launch"},
   {path: "/desk/plans", name: "Plans", show: plansScreen, roles: ["operations"]},
   {path: "/desk/storefront", name: "Storefront", show: storefrontScreen, roles: ["operations"]},
 ]
@@ -39,7 +47,7 @@ const places = (isSupport ? BUSINESS : EDITORS).map(place => ({roles: [role], ..
 function refusal() {
   if (places.some(place => place.roles.some(may))) return undefined
   const elsewhere = isSupport ? "Editors use /desk on the viewers’ address, port 8080 by default."
-    : "Support uses /desk on the admin listener, port 10000 by default."
+    : "Support and operators use /desk on the admin listener, port 10000 by default."
   return [h("h1", `This desk is for ${users}`),
     h("p", `${session.name} does not have the role ${role}. An operator can add it with marquee staff add.`),
     h("p", elsewhere)]

@@ -9,7 +9,8 @@ const published = () => [["terms", t("Terms of Service")], ["privacy", t("Privac
   .filter(([page]) => brand.legal[page])
 
 export function drawFooter() {
-  fill(document.querySelector("body > footer"), published().map(([page, name]) => h("a", {href: `/legal/${page}`}, name)))
+  fill(document.querySelector("body > footer"),
+    published().map(([page, name]) => h("a", {href: `/legal/${page}`}, name)))
 }
 
 /** What signing up accepts: the versions, and the sentence that links to exactly those. */

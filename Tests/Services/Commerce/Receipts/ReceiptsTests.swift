@@ -1,10 +1,21 @@
 import Base
+import Branding
 import Ledger
 import Testing
 
 @testable import Receipts
 
 @Suite struct ReceiptTests {
+  @Test func theLedgersWordsAreTranslatedAndUnchangedInEnglish() {
+    let german = LedgerWording(t: Brand().translator(for: "de"))
+    let english = LedgerWording(t: Brand().translator(for: "en"))
+    let line = "Upgrade to Plus, Max, 2027-01-01 to 2027-01-31"
+    let reason = "The trial ended, with 10% off. The prices are those in effect since 2026-01-01."
+    #expect(german.line(line) == "Wechsel zu Plus, Max, 2027-01-01 bis 2027-01-31")
+    #expect(german.reason(reason) == "Die Probezeit ist zu Ende, mit 10 % Rabatt. Es gelten die Preise vom 2026-01-01.")
+    #expect(english.line(line) == line && english.reason(reason) == reason && german.line("Other") == "Other")
+  }
+
   @Test func itShowsTheTaxAndTakesNoMarkup() throws {
     let json = """
       {"day":"2027-01-31","seller":{"id":"US","name":"<b>Søren"},"currency":"USD",

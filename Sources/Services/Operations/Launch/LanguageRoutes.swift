@@ -1,0 +1,69 @@
+// Translation files: the template, an upload and its removal.
+
+import Base
+import Branding
+import Web
+import World
+
+struct LanguageRoutes {
+  private static let maxLanguages = 50
+
+  let brand: Brand
+  let reader: UploadReader
+  let world: World
+
+  var routes: [Route] {
+    [
+      Route(
+        .get, "/branding/languages/{language}", access: .operations, listener: .admin, operation: "languageTemplate",
+        summary: "Returns every text as XLIFF, with the translations that the language already has.",
+        answers: [(200, "The template."), LaunchService.malformed, LaunchService.noQuorum],
+        result: .response(LanguageFile.self), handler: template),
+      Route(
+        .post, "/branding/languages", access: .operations, listener: .admin,
+        maxBodyBytes: UInt64(Translation.maxFileBytes), operation: "addLanguage",
+        summary: "Adds or replaces a language from an XLIFF 1.2 or 2.0 file.", body: .binary,
+        query: [RouteField("language", .string, isRequired: false, "The default is the file's target language.")],
+        answers: [(200, "It is offered."), LaunchService.malformed, LaunchService.unusable, LaunchService.noQuorum],
+        result: .response(LanguageReport.self), handler: add),
+      Route(
+        .delete, "/branding/languages/{language}", access: .operations, listener: .admin, operation: "removeLanguage",
+        summary: "Removes an uploaded language. English and German return to their built-in texts.",
+        answers: [
+          (204, "It is removed."), LaunchService.malformed, (404, "It was not uploaded."), LaunchService.noQuorum,
+        ],
+        handler: remove),
+    ]
+  }
+
+  private func template(_ request: WebRequest) async throws -> WebResponse {
+    let tag = try Translation.canonical(request.parameter("language").text())
+    try await brand.read()
+    let texts = brand.texts(of: tag)
+    let units = BuiltInTexts.english.map { XLIFF.Unit(source: $0, target: texts[$0] ?? "") }
+    return WebResponse(LanguageFile(language: tag, xliff: XLIFF.text(of: units, language: tag)))
+  }
+
+  private func add(_ request: WebRequest) async throws -> WebResponse {
+    let tag = try request.query.optional("language")?.text()
+    let file = try await reader.read(request, maxBytes: Translation.maxFileBytes) { try Translation($0, language: tag) }
+    let name = "\(world.entropy.uuid()).json"
+    try await brand.update(adding: [name: file.texts.apiJSON.utf8]) { record in
+      record.languages[file.language] = name
+      guard record.languages.count <= Self.maxLanguages else {
+        throw Problem.unusableFile("The limit is \(Self.maxLanguages) languages. Remove one first.")
+      }
+    }
+    var report = LanguageReport(file.language, of: brand)
+    report.warnings = file.warnings
+    return WebResponse(report)
+  }
+
+  private func remove(_ request: WebRequest) async throws -> WebResponse {
+    let tag = try Translation.canonical(request.parameter("language").text())
+    try await brand.read()
+    guard brand.record.languages[tag] != nil else { throw Problem.notFound("No file was uploaded for \(tag).") }
+    try await brand.update { $0.languages[tag] = nil }
+    return WebResponse(204)
+  }
+}

@@ -1,0 +1,48 @@
+// The operators' side of `Branding`, and the launch checklist.
+
+import Branding
+import Media
+import Web
+import World
+
+/// Loop-bound.
+public final class LaunchService: Service {
+  public static let tables = [SettingsTable.table, BrandFiles.table]
+  static let noQuorum = (503, "Too few nodes are up.")
+  static let malformed = (400, "The request is malformed.")
+  static let unusable = (422, "The file cannot be used.")
+
+  private let brand: Brand
+  private let world: World
+  private let converter: Converter
+  private let reader: UploadReader
+  private let facts: () async throws -> LaunchFacts
+
+  public init(brand: Brand, world: World, converter: Converter, facts: @escaping () async throws -> LaunchFacts) {
+    self.brand = brand
+    self.world = world
+    self.converter = converter
+    self.facts = facts
+    reader = UploadReader(world: world)
+  }
+
+  public var jobs: [BackgroundJob] {
+    [BackgroundJob("read_brand", every: .seconds(2)) { [brand] _ in try await brand.refresh() }]
+  }
+
+  public var routes: [Route] {
+    let checklist = Route(
+      .get, "/launch", access: .operations, listener: .admin, operation: "launchChecklist",
+      summary: "Lists what the service still lacks before it can open.",
+      answers: [(200, "The checklist."), Self.noQuorum], result: .response(LaunchChecklist.self)
+    ) { [brand, facts] _ in
+      try await brand.read()
+      return WebResponse(LaunchChecklist(brand, try await facts()))
+    }
+    return [
+      IdentityRoutes(brand: brand).routes, ImageRoutes(brand: brand, converter: converter, world: world).routes,
+      LegalRoutes(brand: brand, reader: reader, world: world).routes,
+      LanguageRoutes(brand: brand, reader: reader, world: world).routes, [checklist],
+    ].flatMap(\.self)
+  }
+}

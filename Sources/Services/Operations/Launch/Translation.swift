@@ -1,0 +1,92 @@
+// An uploaded language, checked against the texts that this release has.
+
+import Base
+import Branding
+import Web
+
+struct Translation: Sendable {
+  static let maxFileBytes = 2 << 20
+  private static let maxTextBytes = 2000
+  private static let maxTableBytes = 512 << 10
+  private static let maxFaultsShown = 5
+
+  let language: String
+  /// By their English.
+  private(set) var texts: [String: String] = [:]
+  private(set) var warnings: [String]
+
+  /// Call it off the event loop.
+  /// - Parameter language: overrides the file's.
+  init(_ bytes: [UInt8], language: String?) throws(Problem) {
+    let file = try XLIFF(bytes, language: language)
+    guard file.targetLanguages.count <= 1 else {
+      throw .unusableFile("It has several target languages. Export one file for each.")
+    }
+    guard let tag = language ?? file.targetLanguages.first else {
+      throw .unusableFile("It names no target language. Set target-language (XLIFF 1.2) or trgLang (XLIFF 2.0).")
+    }
+    self.language = try Self.canonical(tag)
+    warnings = file.warnings
+    try take(file.units)
+    guard !texts.isEmpty else {
+      throw .unusableFile("It translates no text. Put each translation in <target>, and leave <source> as it is.")
+    }
+    guard texts.apiJSON.utf8.count <= Self.maxTableBytes else {
+      throw .unusableFile("Its translations are over \(Self.maxTableBytes >> 10) KiB together. Shorten them.")
+    }
+  }
+
+  /// A language with an optional script and region: `pt_br` becomes `pt-BR`.
+  static func canonical(_ tag: String) throws(Problem) -> String {
+    let form = /([a-z]{2,3})(?:[-_]([a-z])([a-z]{3}))?(?:[-_]([a-z]{2}|[0-9]{3}))?/
+    guard tag.allSatisfy(\.isASCII), let match = tag.lowercased().wholeMatch(of: form) else {
+      throw .badRequest("\(quoted(tag)) is not a language tag. Use one such as fr, pt-BR or zh-Hant.")
+    }
+    let script: String? = match.2.map { $0.uppercased() + String(match.3 ?? "") }
+    return [String(match.1), script, match.4?.uppercased()].compactMap(\.self).joined(separator: "-")
+  }
+
+  private mutating func take(_ units: [XLIFF.Unit]) throws(Problem) {
+    let known = Dictionary(BuiltInTexts.english.map { (Self.key($0), $0) }) { first, _ in first }
+    var faults: [String] = []
+    var unknown: [String] = []
+    for unit in units where !unit.target.allSatisfy(\.isWhitespace) {
+      guard let english = known[Self.key(unit.source)] else {
+        unknown.append(unit.source)
+        continue
+      }
+      // An editor may have wrapped or indented it. No-break spaces are the translator's.
+      let text = unit.target.split { $0.isNewline || $0 == " " || $0 == "\t" }.joined(separator: " ")
+      if let fault = fault(of: text, for: english) {
+        faults.append("The translation of \(Self.quoted(english)) \(fault).")
+      }
+      texts[english] = text
+    }
+    guard faults.isEmpty else {
+      let more = faults.count > Self.maxFaultsShown ? " There are \(faults.count) such faults in all." : ""
+      throw .unusableFile(faults.prefix(Self.maxFaultsShown).joined(separator: " ") + more)
+    }
+    if let first = unknown.first {
+      warnings.append("Ignored texts that this release does not have: \(unknown.count), such as \(Self.quoted(first)).")
+    }
+  }
+
+  private func fault(of text: String, for english: String) -> String? {
+    guard text.utf8.count <= Self.maxTextBytes else { return "is longer than \(Self.maxTextBytes) bytes" }
+    if text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control || $0 == "\u{FFFD}" }) {
+      return "has a damaged character: save the file as UTF-8"
+    }
+    if let earlier = texts[english], earlier != text { return "is there twice, with different words" }
+    // A translator may add or drop the service's name.
+    let needed = Set(TextTemplate(english).placeholders + ["service"])
+    let found = Set(TextTemplate(text).placeholders + ["service"])
+    if let name = needed.subtracting(found).min() { return "lacks the placeholder {\(name)}" }
+    return found.subtracting(needed).min().map { "has the unknown placeholder \(Self.quoted("{\($0)}"))" }
+  }
+
+  private static func key(_ source: String) -> String {
+    source.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
+  private static func quoted(_ text: String) -> String { JSON.string(String(text.unicodeScalars.prefix(80))).text }
+}
