@@ -42,16 +42,21 @@ public struct MailSettings: Sendable {
 public final class CurlMailer: Mailer {
   private static let maxWaiting = 64
   private static let maxConnections = 3
+  private static let maxIdle = Duration.seconds(2)
+  private let connections = SMTPConnections()
   private let signals = SMTPSignals()
   private let settings: MailSettings
   private let workers: Threads
   private let clock: any Clock
   private let entropy: any Entropy
+  private let timers: any Timers
+  private var idleTimer: TimerToken?
 
   public init(loop: Loop, entropy: any Entropy, settings: MailSettings) {
     self.settings = settings
     self.entropy = entropy
     clock = loop
+    timers = loop
     // Registered first, because the shutdown of the threads waits for their sessions.
     loop.whenShutDown { [signals] in signals.isStopping.store(true, ordering: .relaxed) }
     workers = Threads(loop: loop, threads: Self.maxConnections, maxQueued: Self.maxWaiting)
@@ -59,38 +64,37 @@ public final class CurlMailer: Mailer {
 
   public func send(_ letter: Letter, completion: @escaping (MailFailure?) -> Void) {
     let id = "\(UUID(random: entropy.next(), entropy.next()))"
-    let message = Self.message(letter, id: id, from: settings.sender, atSeconds: clock.wallSeconds)
+    let message = MIMEMessage(letter: letter, id: id, sender: settings.sender, seconds: clock.wallSeconds)
+    guard message.hasValidRecipient else {
+      return completion(MailFailure("the recipient is not an email address", isPermanent: true))
+    }
     let timeouts = signals.timeouts.load(ordering: .relaxed)
-    let work = { @Sendable [settings, signals] () -> MailFailure? in
+    let work = { @Sendable [settings, signals, connections] () -> MailFailure? in
       if settings.url.hasPrefix("file:") {
-        return Self.write(message, to: "\(settings.url.dropFirst("file:".count))/\(id).eml")
+        return Self.write(message.bytes, to: "\(settings.url.dropFirst("file:".count))/\(id).eml")
       }
       // A server that hangs costs the whole queue one timeout, not one for each email.
       guard signals.timeouts.load(ordering: .relaxed) == timeouts else {
         return MailFailure("the mail server timed out while this email was queued")
       }
-      return SMTPTransfer(message, settings, signals).run(to: letter.recipient)
+      return SMTPTransfer(message.bytes, settings, signals).run(to: letter.recipient, over: connections)
     }
-    do throws(WorkersRefused) { try workers.run(work, completion: completion) } catch {
+    do throws(WorkersRefused) {
+      try workers.run(work) { failure in
+        if failure == nil { self.closeConnectionsWhenIdle() }
+        completion(failure)
+      }
+    } catch {
       completion(MailFailure("too many emails are queued"))
     }
   }
 
-  /// As RFC 5322 has it.
-  private static func message(_ letter: Letter, id: String, from sender: String, atSeconds now: Int64) -> [UInt8] {
-    let host = sender.split(separator: "@").last.map(String.init) ?? "localhost"
-    var seconds = time_t(now)
-    var parts = unsafe tm()
-    unsafe gmtime_r(&seconds, &parts)
-    var date = [CChar](repeating: 0, count: 64)
-    let count = unsafe strftime(&date, date.count, "%a, %d %b %Y %H:%M:%S +0000", &parts)
-    let lines =
-      [
-        "From: \(sender)", "To: \(letter.recipient)", "Subject: \(letter.subject)",
-        "Date: \(String(decoding: date.prefix(count).map(UInt8.init), as: UTF8.self))", "Message-ID: <\(id)@\(host)>",
-        "MIME-Version: 1.0", "Content-Type: text/plain; charset=utf-8", "Content-Transfer-Encoding: 8bit", "",
-      ] + letter.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    return Array((lines.joined(separator: "\r\n") + "\r\n").utf8)
+  private func closeConnectionsWhenIdle() {
+    if let idleTimer { timers.cancel(idleTimer) }
+    idleTimer = timers.schedule(after: Self.maxIdle) { [self] in
+      idleTimer = nil
+      try? workers.run({ [connections] in connections.closeAll() }, completion: {})
+    }
   }
 
   private static func write(_ message: [UInt8], to path: String) -> MailFailure? {

@@ -1,4 +1,4 @@
-// One email's SMTP session, through libcurl. It blocks, so it runs on a thread of `CurlMailer`.
+// One email's SMTP transaction, through libcurl. It blocks, so it runs on a thread of `CurlMailer`.
 
 import Base
 import CCurl
@@ -20,6 +20,7 @@ final class SMTPTransfer {
   private let settings: MailSettings
   private let signals: SMTPSignals
   private var sent = 0
+  private var code = CURLE_OK
   /// The server's last reply, if that was an error.
   private var errorReply: SMTPReply?
 
@@ -29,16 +30,31 @@ final class SMTPTransfer {
     self.signals = signals
   }
 
-  func run(to recipient: String) -> MailFailure? {
+  func run(to recipient: String, over connections: SMTPConnections) -> MailFailure? {
+    if let handle = unsafe connections.take() {
+      guard let failure = unsafe send(to: recipient, handle, connections) else { return nil }
+      // Servers limit the emails of one connection, so a refusal before the content is retried on a new one.
+      if sent > 0 || failure.isPermanent || code == CURLE_OPERATION_TIMEDOUT { return failure }
+      errorReply = nil
+    }
     guard ccurl_start() == 0, let handle = unsafe curl_easy_init() else {
       return MailFailure("cannot initialize libcurl")
     }
+    return unsafe send(to: recipient, handle, connections)
+  }
+
+  /// Keeps the connection after a success, and closes it otherwise.
+  private func send(
+    to recipient: String, _ handle: UnsafeMutableRawPointer, _ connections: SMTPConnections
+  ) -> MailFailure? {
     let recipients = unsafe curl_slist_append(nil, recipient)
     let details = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     unsafe details.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
     defer {
       // The cleanup may still talk to the server, and so call back.
-      withExtendedLifetime(self) { unsafe curl_easy_cleanup(handle) }
+      withExtendedLifetime(self) {
+        if code == CURLE_OK { unsafe connections.keep(handle) } else { unsafe curl_easy_cleanup(handle) }
+      }
       unsafe curl_slist_free_all(recipients)
       unsafe details.deallocate()
     }
@@ -46,7 +62,7 @@ final class SMTPTransfer {
     unsafe ccurl_set_list(handle, CURLOPT_MAIL_RCPT, recipients)
     unsafe setOptions(handle)
     unsafe setCallbacks(handle)
-    let code = unsafe curl_easy_perform(handle)
+    code = unsafe curl_easy_perform(handle)
     if code == CURLE_OK { return nil }
     if code == CURLE_OPERATION_TIMEDOUT { signals.timeouts.add(1, ordering: .relaxed) }
     let text = unsafe String(cString: details)

@@ -33,6 +33,32 @@ import World
     #expect(settings.verifiesCertificate && settings.requiresTLS)
   }
 
+  private func lines(of letter: Letter) -> [String] {
+    let bytes = MIMEMessage(letter: letter, id: "1", sender: "tv@example.org", seconds: 0).bytes
+    return String(decoding: bytes, as: UTF8.self).split(separator: "\r\n").map(String.init)
+  }
+
+  @Test func aPlainEmailIsNotEncoded() {
+    let expected = [
+      "From: tv@example.org", "To: ada@example.org", "Subject: Hello", "Date: Thu, 01 Jan 1970 00:00:00 +0000",
+      "Message-ID: <1@example.org>", "MIME-Version: 1.0", "Content-Type: text/plain; charset=utf-8",
+      "Content-Transfer-Encoding: 8bit", "a=b",
+    ]
+    #expect(lines(of: Letter(recipient: "ada@example.org", subject: "Hello", text: "a=b\n")) == expected)
+  }
+
+  @Test(arguments: ["x\r\nBcc: eve@example.org", "x\nBcc: eve@example.org", String(repeating: "映画🎬 ", count: 200)])
+  func anyTextGivesShortASCIILinesAndNoHeader(text: String) {
+    var letter = Letter(recipient: "ada@example.org", subject: text, text: "Grüße ")
+    letter.senderName = text
+    letter.html = String(repeating: "<p>", count: 500)
+    let lines = lines(of: letter)
+    #expect(lines.allSatisfy { $0.count <= 76 && $0.allBytes { (0x20..<0x7F).contains($0) } && !$0.hasPrefix("Bcc") })
+    #expect(lines.contains("Gr=C3=BC=C3=9Fe=20") && lines.last == "--=_1--")
+    letter.recipient = text
+    #expect(!MIMEMessage(letter: letter, id: "1", sender: "tv@example.org", seconds: 0).hasValidRecipient)
+  }
+
   @Test func aSilentServerCostsTheQueueOneTimeout() throws {
     try withWorld { loop, world in
       let listener = try world.wire.listen(Endpoint("127.0.0.1", 0)) { _ in Recorder() }
