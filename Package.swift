@@ -143,6 +143,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Domain/MediaStore", imports: ["Base", "Codec", "Crypto", "HTTP", "Media", "World"],
     tests: ["TestWorld"]),
+  Module("Sources/Services/Domain/Emails", imports: ["Base", "Branding", "Web", "World"], tests: nil),
   Module("Sources/Services/Domain/AccountRecords", imports: ["Base", "Query", "Viewers", "Web", "World"], tests: nil),
   Module(
     "Sources/Services/Domain/Slots",
@@ -150,7 +151,8 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Identity/Accounts",
     imports: [
-      "Access", "AccountRecords", "Base", "CQREncode", "Crypto", "ICU", "Query", "Slots", "Viewers", "Web", "World",
+      "Access", "AccountRecords", "Base", "Branding", "CQREncode", "Crypto", "Emails", "ICU", "Query", "Records",
+      "Slots", "Viewers", "Web", "World",
     ],
     tests: ["HTTP", "Media", "ServicesSchema", "TestStore", "TestWeb", "TestWorld", "Titles"]),
   Module(
@@ -165,8 +167,8 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Commerce/Billing",
     imports: [
-      "Base", "Branding", "Crypto", "HTTP", "Ledger", "Payments", "Query", "Receipts", "ServicesSchema", "Viewers",
-      "Web", "World",
+      "AccountRecords", "Base", "Branding", "Crypto", "Emails", "HTTP", "Ledger", "Payments", "Query", "Receipts",
+      "ServicesSchema", "Viewers", "Web", "World",
     ],
     tests: ["Access", "Checkers", "TestStore", "TestWeb", "TestWorld"]),
   Module(
@@ -255,11 +257,12 @@ let modules: [Module] = [
   Module(
     "Sources/Importers/CatalogFiles",
     imports: ["Base", "Catalog", "Codec", "Data", "ICU", "Records", "Text", "Titles", "Viewers", "Web", "World"]),
+  Module("Sources/Importers/CustomerFiles", imports: ["Accounts", "Base", "Records", "Text", "Web", "World"]),
   Module(
     "Sources/Platform",
     imports: [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
-      "Branding", "Launch",
+      "Branding", "CustomerFiles", "Emails", "Launch",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
       "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports",
       "Web", "World",
@@ -295,7 +298,7 @@ let modules: [Module] = [
     "Sources/marquee",
     imports: [
       "ABR", "Access", "Accounts", "Archive", "Backup", "Base", "Billing", "CCommit", "CJemalloc", "CYAML", "Canary",
-      "Branding", "Launch",
+      "Branding", "CustomerFiles", "Launch",
       "Catalog", "CatalogFiles", "Checkers", "Client", "Crypto", "Data", "Delivery", "Edge", "EdgeAPI", "Encoding",
       "Events", "Fleet", "Frames", "Home", "KeyServer", "Ledger", "Licensing", "Loop", "Media", "MediaLibrary",
       "MediaStore", "Migration", "Node", "Placement", "Platform", "Playback", "Recommend", "Records", "Ring", "Search",

@@ -31,6 +31,11 @@ CREATE TABLE IF NOT EXISTS letters (hour INT, id TIMEUUID, user_id UUID, kind TE
 CREATE TABLE IF NOT EXISTS letters_lately (digest BLOB, kind TEXT, sent INT, next_at TIMESTAMP, PRIMARY KEY
   ((digest), kind)) WITH default_time_to_live = 86400;
 
+-- The language of an account's emails, the version of each legal page that it accepted at sign-up, and when an import
+-- invited it.
+CREATE TABLE IF NOT EXISTS account_details (user_id UUID PRIMARY KEY, language TEXT, accepted MAP<TEXT, BIGINT>,
+  invited_at TIMESTAMP);
+
 -- A core table, whose layout is fixed. What a profile watched, and when.
 CREATE TABLE IF NOT EXISTS viewing_history (profile_id UUID, watched_at TIMESTAMP, video_id TEXT, episode_id TEXT,
   progress_ms BIGINT, completed BOOLEAN, PRIMARY KEY ((profile_id), watched_at, video_id)) WITH CLUSTERING ORDER BY

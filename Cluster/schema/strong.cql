@@ -7,6 +7,11 @@
 CREATE KEYSPACE IF NOT EXISTS marquee_strong WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3};
 USE marquee_strong;
 
+-- The latest change of an account's email address. Each of the two addresses is encrypted with a key made from the
+-- other. applied_id is the last change that began to apply; codes that were emailed before it are invalid.
+CREATE TABLE IF NOT EXISTS email_changes (user_id UUID PRIMARY KEY, id UUID, state TEXT, old_address BLOB, new_address
+  BLOB, password_mark TEXT, expires_at TIMESTAMP, due_at TIMESTAMP, applied_id UUID);
+
 -- The account of each email address. The key is a keyed digest, because a key outlives its row in the files.
 CREATE TABLE IF NOT EXISTS addresses (digest BLOB PRIMARY KEY, user_id UUID);
 

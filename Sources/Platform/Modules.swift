@@ -11,7 +11,9 @@ import Canary
 import Catalog
 import CatalogFiles
 import Crypto
+import CustomerFiles
 import Delivery
+import Emails
 import Encoding
 import Events
 import Fleet
@@ -47,6 +49,7 @@ struct Module {
   static var all: [Module] {
     [
       Module(AccountService.self) { $0.accounts },
+      Module(CustomerFileService.self) { CustomerFileService(world: $0.world, work: $0.encodingOptions.paths.work) },
       Module(StaffService.self) { $0.staffService },
       Module(LicensingService.self) { $0.licensing },
       Module(PlaybackService.self) { $0.playback },
@@ -100,7 +103,7 @@ final class Assembly {
   private let outside: Platform.Outside
   private let bearerTokens: BearerTokens?
   private let directory: HostDirectory
-  private let emailSite: String
+  private let post: Post?
   fileprivate let encodingOptions: EncodingOptions
 
   init(_ host: any ServiceHost, _ outside: Platform.Outside) throws {
@@ -114,10 +117,12 @@ final class Assembly {
     directory = HostDirectory(host)
     encodingOptions = EncodingOptions(host.settings, tools: outside.tools)
     let site = host.settings[EmailSettings.self].site
-    emailSite = site.isEmpty ? (host.settings[ProxySettings.self].publicOrigin ?? "") : site
+    let emailSite = site.isEmpty ? (host.settings[ProxySettings.self].publicOrigin ?? "") : site
+    post = outside.mailer.map { [brand] in
+      Post(mailer: $0, site: emailSite, brand: brand, clock: host.world.clock, logger: host.log)
+    }
     backup = try BackupService(host: host, stores: outside.backupStores)
-    billing = try BillingService.make(
-      host: host, machine: outside.machine, mailer: outside.mailer, site: emailSite, brand: brand)
+    billing = try BillingService.make(host: host, machine: outside.machine, post: post, brand: brand)
   }
 
   var authorization: Authorization {
@@ -158,14 +163,10 @@ final class Assembly {
   private lazy var streamChecks = StreamChecks(streams: streams, clock: world.clock)
   private lazy var downloads = Downloads(store: accountStore, clock: world.clock)
 
-  private var post: Post? {
-    guard let mailer = outside.mailer else { return nil }
-    return Post(mailer: mailer, site: emailSite, isPaused: { [billing] in try await billing?.isPaused() ?? false })
-  }
-
   fileprivate lazy var accounts = AccountService(
     strong: accountSession, available: session, store: accountStore, streams: streams, downloads: downloads,
-    world: world, bearerTokens: bearerTokens, passwords: passwords, post: post, seller: billing, logger: host.log,
+    world: world, bearerTokens: bearerTokens, passwords: passwords, brand: brand, post: post,
+    isEmailPaused: { [billing] in try await billing?.isPaused() ?? false }, seller: billing, logger: host.log,
     services: { [host] in host.services }, areUsersMigrating: { [host] in host.isMigrating },
     featureLevel: { [host] in host.featureLevel })
 

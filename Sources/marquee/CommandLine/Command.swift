@@ -59,7 +59,7 @@ struct Command {
   static var all: [Command] {
     nodeCommands + storageCommands + hostCommands + clusterCommands + operatorCommands + upgradeCommands
       + [printSchemaCommand] + workCommands + repairCommands + backupCommands + contextCommands + credentialsCommands
-      + accountCommands
+      + accountCommands + customerCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + collectionCommands + storefrontCommands + simulatorCommands

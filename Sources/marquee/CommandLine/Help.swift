@@ -74,6 +74,7 @@ enum Help {
       title: "Customers and viewing",
       topics: [
         Topic("account", "Look up, sign out or erase an account"),
+        Topic("customers", "List, export and import customers"),
         Topic("billing", "Refunds, prices, statements and the ledger audit"),
         Topic("top quality", "Show the most played titles and playback quality"),
         Topic("recommend experiment", "Train recommendations; run A/B tests"),

@@ -35,12 +35,7 @@ final class CatalogImport {
   init(_ arguments: Arguments) throws {
     path = arguments.words[0]
     file = RecordFile(path, encoding: arguments.text("--encoding"), sheet: arguments.text("--sheet"))
-    let dateOrder = try arguments.text("--date-order").map { name in
-      guard let order = TypedDate.Order(rawValue: name.lowercased()) else {
-        throw UsageFailure(message: "--date-order must be dmy (day first) or mdy (month first), not \(name)")
-      }
-      return order
-    }
+    let dateOrder = try arguments.dateOrder()
     do {
       reader = CatalogReader(
         try ColumnMapping(arguments.text("--columns") ?? ""), dateOrder: dateOrder,
@@ -104,17 +99,8 @@ final class CatalogImport {
   private func place(_ line: Int?) -> String { line.map { "\(path):\($0)" } ?? path }
 
   private func printFindings() {
-    for (label, findings) in [("warning", reader.warnings), ("error", reader.refusals)] {
-      for group in findings.groups {
-        var text = "\(place(group.lines.first)): \(label): \(group.message)"
-        if let example = group.example { text += " Found: \(example)" }
-        if group.count > 1 {
-          let lines = group.lines.map(String.init) + (group.count > group.lines.count ? ["..."] : [])
-          text += " (\(group.count) times" + (group.lines.isEmpty ? ")" : ": lines \(lines.joined(separator: ", ")))")
-        }
-        Console.error("\(text)\n")
-      }
-    }
+    reader.warnings.report(as: "warning", in: path)
+    reader.refusals.report(as: "error", in: path)
   }
 
   private func result(format: String) -> CommandResult {

@@ -32,6 +32,17 @@ extension Command {
         _ = try ask(.put, "/plan", arguments, body: .bytes(assignment.json.utf8))
         return CommandResult(assignment.json, "\(arguments.words[0]) has the plan \(arguments.words[1])")
       },
+      .remote(
+        ["account", "email"], "Changes an account's email address after 48 hours.", positions: ["EMAIL", "NEW"],
+        notes: "The old address is told at once, and can cancel the change. So can `marquee account keep-email`."
+      ) { arguments in
+        let pending = try ask(.put, "/email-change?to=\(inPath(arguments.words[1]))", arguments)
+        return CommandResult(pending, AccountText.change(PendingEmail(response: pending)))
+      },
+      .remote(["account", "keep-email"], "Cancels a pending change of an email address.", positions: ["EMAIL"]) {
+        _ = try ask(.delete, "/email-change", $0)
+        return CommandResult(.object(["email": .string($0.words[0])]), "the email address stays \($0.words[0])")
+      },
       .remote(["account", "sign-out"], "Signs out all devices of an account.", positions: ["EMAIL"]) { arguments in
         _ = try ask(.delete, "/sessions", arguments)
         return CommandResult(
@@ -85,6 +96,7 @@ extension Command {
 enum AccountText {
   static func of(_ account: CustomerAccount) -> String {
     var text = "\(account.userID)  plan \(account.plan.isEmpty ? "basic" : account.plan)  \(account.country)\n"
+    if let pending = account.pendingEmail { text += "  \(change(pending))\n" }
     for session in account.sessions {
       let films = account.streams.filter { $0.device == session.device }.map(\.videoID)
       let kept = account.downloads.count { $0.sessionID == session.id }
@@ -92,6 +104,12 @@ enum AccountText {
       text += kept == 0 ? "\n" : "  downloads: \(kept)\n"
     }
     return text
+  }
+
+  static func change(_ pending: PendingEmail) -> String {
+    let due = pending.dueMilliseconds.map { "at \(CivilTime.timestampText(milliseconds: $0))" }
+    let condition = pending.isBySupport ? "48 hours after the old one is told" : "once that is confirmed"
+    return "the email address changes to \(pending.email) \(due ?? condition)"
   }
 
   static func decisions(_ decisions: [PlaybackDecision]) -> String {

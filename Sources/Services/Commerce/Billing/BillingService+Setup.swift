@@ -3,6 +3,7 @@
 import Base
 import Branding
 import Crypto
+import Emails
 import Payments
 import Query
 import ServicesSchema
@@ -11,15 +12,14 @@ import World
 
 extension BillingService {
   /// Nil if plans are free.
-  /// - Parameter site: the base of links in emails.
-  public static func make(host: any ServiceHost, machine: Machine, mailer: (any Mailer)?, site: String, brand: Brand)
+  public static func make(host: any ServiceHost, machine: Machine, post: Post?, brand: Brand)
     throws -> BillingService?
   {
     let settings = host.settings[BillingSettings.self]
     guard settings.provider != .none else { return nil }
     var options = BillingOptions(
-      provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel }, mailer: mailer,
-      site: site, brand: brand)
+      provider: try provider(settings, host, machine, brand), featureLevel: { host.featureLevel }, post: post,
+      brand: brand)
     // A restore changes the schema when it begins and when it ends.
     options.restoreEpoch = { host.isRestoring ? nil : host.upheavals }
     if settings.provider == .test { options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices) }

@@ -5,6 +5,7 @@
 import Base
 import Branding
 import Crypto
+import Emails
 import Ledger
 import Payments
 import Query
@@ -22,9 +23,7 @@ struct BillingOptions {
   /// The company's other systems, what they know events by, and how they are reached.
   var events: (urls: [String], secret: [UInt8], fetch: any Fetch)?
   /// Nil: customers get no emails.
-  var mailer: (any Mailer)?
-  /// The base of links in emails.
-  var site = ""
+  var post: Post?
   var brand = Brand()
   /// As `RestoreLog` takes it.
   var restoreEpoch: () -> UInt64? = { 0 }
@@ -72,8 +71,8 @@ public final class BillingService {
     let systems = options.events.map { events in
       events.urls.map { Subscriber.webhook($0, secret: events.secret, fetch: events.fetch, clock: clock) }
     }
-    let customer = options.mailer.map {
-      [Subscriber.customer($0, site: options.site, session: session, restores: restores, world: world, logger: logger)]
+    let customer = options.post.map {
+      [Subscriber.customer($0, session: session, restores: restores, world: world)]
     }
     hasSystems = systems != nil
     featureLevel = options.featureLevel

@@ -1,7 +1,10 @@
 // Who hears of what happens to an account: each at least once, and in the account's order.
 
+import AccountRecords
 import Base
+import Branding
 import Crypto
+import Emails
 import Ledger
 import Payments
 import Query
@@ -47,31 +50,30 @@ final class Subscriber {
     }
   }
 
-  private static let subjects = [
-    "invoice.paid": "Your receipt from Marquee", "invoice.past_due": "Your payment to Marquee did not go through",
-    "card.expiring": "Your card for Marquee expires soon", "subscription.paused": "Your Marquee subscription is paused",
-    "subscription.ended": "Your Marquee subscription has ended", "refund.succeeded": "Your refund from Marquee",
-  ]
-
   /// Emails the customer. An email is retried for five days, unless its address cannot receive any.
-  static func customer(
-    _ mailer: any Mailer, site: String, session: QuorumSession, restores: RestoreLog, world: World, logger: Logger
-  ) -> Subscriber {
+  static func customer(_ post: Post, session: QuorumSession, restores: RestoreLog, world: World) -> Subscriber {
     let clock = world.clock
-    let sender = EmailSender(mailer: mailer, timers: world.timers)
+    let sender = EmailSender(mailer: post.mailer, timers: world.timers)
     let subscriber = Subscriber("mail", clock) { account, number, event in
-      guard let subject = subjects[event.type], event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000
-      else { return }
+      guard BillingEmail(t: post.brand.translator(for: nil)).subject(of: event) != nil else { return }
       // The old cluster has probably sent what was due before a restore, and the emails about its own later charges.
       let restoredSeconds = try await restores.state().restoredSeconds ?? 0
       guard event.isReconciled != true, event.atMilliseconds >= restoredSeconds * 1000,
         let address = try await session.email(of: account)
       else { return }
-      let link = site.isEmpty ? "" : "\nYour plan, card and receipts: \(site)/membership\n"
-      let letter = Letter(recipient: address, subject: subject, text: "\(event.text)\n\(link)")
-      guard let failure = await sender.send(letter, for: .init(account: account, event: number)) else { return }
+      guard event.atMilliseconds > clock.wallMilliseconds - 5 * 86_400_000 else {
+        return post.outcomes.dropped(event.type, to: account, .expired, cause: "it was not sent within five days")
+      }
+      try await post.brand.load()
+      let details = try await ifTableExists { try await session.strong.readCommitted(AccountDetails.of(account)) }
+      let translator = post.brand.translator(for: details?.language)
+      let email = BillingEmail(t: translator).email(about: event, site: post.site)
+      let letter = post.letter(email, to: address, translator)
+      guard let failure = await sender.send(letter, for: .init(account: account, event: number)) else {
+        return post.outcomes.sent()
+      }
       guard failure.isPermanent else { throw failure }
-      logger.warning("an email was dropped", ["kind": event.type, "account": "\(account)", "why": "\(failure)"])
+      post.outcomes.dropped(event.type, to: account, .noMailbox, cause: "\(failure)")
     }
     subscriber.isStalled = { sender.isStalled }
     return subscriber

@@ -3,10 +3,12 @@
 
 import Branding
 
-struct LedgerWording {
+public struct LedgerWording {
   let t: Translator
 
-  func line(_ text: String) -> String {
+  public init(t: Translator) { self.t = t }
+
+  public func line(_ text: String) -> String {
     if let match = text.wholeMatch(of: /(Upgrade to )?(.+), ([\d-]{10}) to ([\d-]{10})/) {
       let subject = match.1 == nil ? String(match.2) : t("Upgrade to {0}", String(match.2))
       return t("{0}, {1} to {2}", subject, String(match.3), String(match.4))

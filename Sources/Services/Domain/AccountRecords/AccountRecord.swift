@@ -10,7 +10,7 @@ public struct AccountRecord: Equatable, Sendable {
   public var password: String?
   /// Whether somebody had a letter that went to its address.
   public var isConfirmed = false
-  /// It was made of a user of format 1. Such an account alone has `is_confirmed` set to false rather than null.
+  /// It was imported, or was a user of format 1. Only such an account has `is_confirmed` set to false rather than null.
   public var isMigrated = false
   /// The digest of its address in hexadecimal, once it is being erased; empty: it had none any more.
   public var leaving: String?

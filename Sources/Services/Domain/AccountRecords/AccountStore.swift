@@ -110,6 +110,10 @@ extension AccountStore {
     SimpleStatement("UPDATE \(table) SET is_confirmed = false WHERE user_id = ?", [.uuid(userID)])
   }
 
+  public static func forgetConfirmation(of userID: UUID) -> SimpleStatement {
+    SimpleStatement("UPDATE \(table) SET is_confirmed = null WHERE user_id = ?", [.uuid(userID)])
+  }
+
   public static func leave(_ userID: UUID, address digest: String) -> SimpleStatement {
     SimpleStatement("UPDATE \(table) SET leaving = ? WHERE user_id = ?", [.text(digest), .uuid(userID)])
   }

@@ -52,6 +52,20 @@ public enum UserTable {
     TableRead("SELECT user_id, email FROM marquee.users") { $0.map(UserRow.init) }
   }
 
+  /// With all columns, in token order.
+  public static func page(after id: UUID?, limit: Int) -> TableRead<[UserRow]> {
+    let range = id == nil ? "" : " WHERE token(user_id) > token(?)"
+    return TableRead(
+      "SELECT user_id, email, subscription, country, created_at FROM marquee.users\(range) LIMIT ?",
+      (id == nil ? [] : [.uuid(id)]) + [.int(limit)]
+    ) { $0.map(UserRow.init) }
+  }
+
+  public static func replace(email old: String, with new: String, of id: UUID) -> SimpleStatement {
+    SimpleStatement(
+      "UPDATE marquee.users SET email = ? WHERE user_id = ? IF email = ?", [.text(new), .uuid(id), .text(old)])
+  }
+
   public static func insert(_ id: UUID, email: String, plan: Plan?, country: String?, atMilliseconds: Int64)
     -> SimpleStatement
   {

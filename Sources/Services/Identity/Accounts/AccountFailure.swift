@@ -25,6 +25,10 @@ enum AccountFailure: ProblemConvertible, Equatable {
   case tooManyProfiles
   /// A letter's code that is none, has expired, or was used.
   case badCode
+  case noAccount
+  case noMailServer
+  /// It needs feature level 4.
+  case upgrading
 
   var problem: Problem {
     switch self {
@@ -42,6 +46,10 @@ enum AccountFailure: ProblemConvertible, Equatable {
     case .tooManyProfiles:
       Problem(409, "profiles", "Too many profiles", "The limit is \(Profiles.maxProfiles). Remove one first.")
     case .badCode: Problem(403, "code", "The code is invalid or has expired", "Request a new email.")
+    case .noAccount: Problem(404, "no-account", "No account has this email address")
+    case .noMailServer: Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
+    case .upgrading:
+      Problem(409, "feature-level", "This needs feature level 4", "An operator must finish the upgrade first.")
     case .noProfile: Problem(404, "no-profile", "This account has no such profile")
     case .noPIN: Problem(404, "no-pin", "The profile has no PIN", "It does not need to be unlocked.")
     case .wrongPIN: Problem(403, "wrong-pin", "The PIN is wrong", pointer: "/pin")

@@ -26,6 +26,8 @@ struct SignUpRequest: APIObject {
   var password = ""
   var name = Registration.firstProfile
   var country: String?
+  var language: String?
+  var accepted: [String: Int64]?
   var device = Device()
 
   mutating func list(_ field: inout APIFields) {
@@ -33,6 +35,8 @@ struct SignUpRequest: APIObject {
     field("password", &password, "At least 8 characters.") { [email] in try $0.newPassword(of: email) }
     field("name", &name, "Name of the first profile.", presence: .defaulted)
     field("country", &country, "ISO 3166 country code, such as GB.") { try $0.country() }
+    field("language", &language, "The language of emails: a BCP 47 tag, such as de.") { try $0.languageTag() }
+    field("accepted", &accepted, #"The versions of the legal pages that the viewer accepted, such as {"terms": 3}."#)
     device.list(&field)
   }
 }
@@ -110,6 +114,16 @@ extension RequestValue {
     let problem = Credentials.problem(withPassword: TypedPassword(password).normal, of: email?.text ?? "")
     if let problem { throw refused("\(problem).") }
     return password
+  }
+
+  func languageTag() throws(Problem) -> String {
+    let tag = try text(maxBytes: 35)
+    let parts = tag.split(separator: "-", omittingEmptySubsequences: false)
+    let isTag = parts.allSatisfy { !$0.isEmpty && $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) } }
+    guard isTag, (2...3).contains(parts[0].count) else {
+      throw refused("Expected a language tag, such as de or pt-BR.")
+    }
+    return tag
   }
 
   func deviceName() throws(Problem) -> String { try text(maxBytes: 64) }

@@ -1,5 +1,6 @@
 // A customer's own account over HTTP: its plan, its country, its export and its erasure.
 
+import AccountRecords
 import Base
 import Query
 import Viewers
@@ -17,6 +18,8 @@ private struct AccountSummary: APIObject {
   var maxDownloads: Int?
   var maxLines: Int?
   var hasBilling: Bool?
+  var details = AccountDetails()
+  var pendingEmail: PendingEmail?
 
   mutating func list(_ field: inout APIFields) {
     field("email", &email)
@@ -28,6 +31,8 @@ private struct AccountSummary: APIObject {
     field("max_downloads", &maxDownloads)
     field("max_lines", &maxLines, "Highest video resolution, in lines.")
     field("has_billing", &hasBilling, "Whether billing is enabled. See /api/v1/billing.")
+    details.list(&field)
+    field("pending_email", &pendingEmail, "A change of the email address that has not applied yet.")
   }
 }
 
@@ -37,6 +42,15 @@ private struct CountryChange: APIObject {
 
   mutating func list(_ field: inout APIFields) {
     field("country", &country, "ISO 3166 country code, such as GB.") { try $0.country() }
+  }
+}
+
+private struct LanguageChange: APIObject {
+  static var blank: Self { Self() }
+  var language = ""
+
+  mutating func list(_ field: inout APIFields) {
+    field("language", &language, "BCP 47 language tag, such as de or pt-BR.") { try $0.languageTag() }
   }
 }
 
@@ -61,6 +75,8 @@ struct AccountRoutes {
     var summary = AccountSummary(email: try user?.email, country: try user?.country)
     summary.hasBilling = seller == nil ? nil : true
     summary.plan = plan?.rawValue
+    summary.details = try await personalData.details(of: userID)
+    summary.pendingEmail = try? await personalData.emailChanges.pending(of: userID)?.shown
     guard let plan else { return summary }
     // Without a quorum the account is still shown, but not its limits.
     let terms = seller?.supportsOwnPlans == true ? try? await seller?.terms(of: userID, tier: plan) : PlanTerms(plan)
@@ -89,6 +105,15 @@ struct AccountRoutes {
         let userID = try request.account.userID
         let update = UserTable.set(country: try CountryChange(request: request.json).country, of: userID)
         try await available.acting(for: .user(userID)).write(update)
+        return WebResponse(204)
+      },
+      Route(
+        .put, "/api/v1/account/language", access: .account, operation: "setAccountLanguage",
+        summary: "Sets the language of the account's emails.", body: .request(LanguageChange.self),
+        answers: [(204, "The language was set."), (400, "The request is malformed."), noQuorum]
+      ) { request in
+        let language = try LanguageChange(request: request.json).language
+        try await available.write(AccountDetails.update(request.account.userID, language: language))
         return WebResponse(204)
       },
       Route(

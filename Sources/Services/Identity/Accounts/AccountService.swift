@@ -3,7 +3,9 @@
 
 import AccountRecords
 import Base
+import Branding
 import Crypto
+import Emails
 import Query
 import Slots
 import Viewers
@@ -14,7 +16,9 @@ import World
 public final class AccountService: Service {
   public let routes: [Route]
   let registration: Registration
-  private let outbox: EmailOutbox
+  private let queue: EmailQueue
+  private let outbox: EmailOutbox?
+  private let outcomes: EmailOutcomes
   private let personalData: PersonalData
   private let userMigration: UserMigration
   private let signOuts: SignOutList
@@ -23,30 +27,48 @@ public final class AccountService: Service {
   /// - Parameter services: all services of the node, for export and erasure.
   public init(
     strong: StrongSession, available: AvailableSession, store: AccountStore, streams: Streams, downloads: Downloads,
-    world: World, bearerTokens: BearerTokens?, passwords: Passwords, post: Post?, seller: (any PlanSeller)?,
+    world: World, bearerTokens: BearerTokens?, passwords: Passwords, brand: Brand, post: Post?,
+    isEmailPaused: @escaping () async throws -> Bool, seller: (any PlanSeller)?,
     logger: Logger, services: @escaping () -> [any Service], areUsersMigrating: @escaping () -> Bool,
     featureLevel: @escaping () -> FeatureLevel
   ) {
     let clock = world.clock
     let addresses = EmailDirectory(strong: strong, entropy: world.entropy)
     let sessions = Sessions(store: store, tokens: bearerTokens.map(SessionTokens.init), clock: clock)
-    let codes = EmailCodes(store: store, bearerTokens: bearerTokens, clock: clock)
+    let changeTable = EmailChangeTable(strong: strong, addresses: addresses, entropy: world.entropy)
+    let codes = EmailCodes(store: store, strong: strong, changes: changeTable, bearerTokens: bearerTokens, clock: clock)
     let profiles = Profiles(
       store: store, available: available, strong: strong, passwords: passwords, clock: clock, services: services)
-    outbox = EmailOutbox(
-      available: available, codes: codes, timeUUIDs: world.timeUUIDs, clock: clock, logger: logger, post: post)
+    let throttle = EmailThrottle(available: available, clock: clock)
+    queue = EmailQueue(available: available, world: world, featureLevel: featureLevel)
+    let changes = EmailChanges(table: changeTable, store: store, queue: queue)
+    outbox = post.map { [queue] in
+      let delivery = EmailDelivery(queue: queue, codes: codes, changes: changes, post: $0, logger: logger)
+      return EmailOutbox(delivery: delivery, isPaused: isEmailPaused)
+    }
+    outcomes = post?.outcomes ?? EmailOutcomes(clock: clock, logger: logger)
     registration = Registration(
       store: store, available: available, addresses: addresses, passwords: passwords, sessions: sessions,
-      profiles: profiles, outbox: outbox, clock: clock, entropy: world.entropy, plan: seller == nil ? .basic : nil,
+      profiles: profiles, outbox: outbox, throttle: throttle, brand: brand, clock: clock, entropy: world.entropy,
+      plan: seller == nil ? .basic : nil,
       areUsersMigrating: areUsersMigrating)
     personalData = PersonalData(
-      store: store, available: available, addresses: addresses, profiles: profiles, clock: clock, services: services)
+      store: store, available: available, addresses: addresses, profiles: profiles, emailChanges: changes, clock: clock,
+      services: services)
     userMigration = UserMigration(store: store, addresses: addresses, profiles: profiles, logger: logger)
     signOuts = store.signOuts
     self.streams = streams
 
     let session = SessionRoutes(registration: registration, sessions: sessions, passwords: passwords)
-    let email = EmailRoutes(store: store, addresses: addresses, passwords: passwords, codes: codes, outbox: outbox)
+    let email = EmailRoutes(
+      store: store, addresses: addresses, passwords: passwords, codes: codes, throttle: throttle, outbox: outbox)
+    let change = EmailChangeRoutes(
+      changes: changes, addresses: addresses, passwords: passwords, codes: codes, throttle: throttle, outbox: outbox)
+    let customers = CustomerList(
+      available: available, addresses: addresses, personalData: personalData, seller: seller, spawner: world.spawner)
+    let customerImport = CustomerImport(
+      store: store, addresses: addresses, queue: queue, seller: seller, sendsEmail: post != nil,
+      areUsersMigrating: areUsersMigrating)
     let slots = SlotRoutes(streams: streams, downloads: downloads)
     let locks = ProfileLocks(
       available: available, strong: strong, profiles: profiles, passwords: passwords, sessions: sessions,
@@ -62,7 +84,8 @@ public final class AccountService: Service {
     let browser = BrowserRoutes(registration: registration, sessions: sessions, byCode: byCode)
     routes = [
       session.signInRoutes, email.routes, session.deviceRoutes, slots.streamRoutes, profiles.routes, locks.routes,
-      slots.downloadRoutes, account.routes, support.routes, browser.routes,
+      slots.downloadRoutes, account.routes, change.viewerRoutes, support.routes, change.supportRoutes,
+      customers.routes, [customerImport.route], browser.routes,
       OAuthRoutes(signIn: byCode, sessions: sessions).routes, ApprovalRoutes(signIn: byCode).routes,
     ].flatMap(\.self)
   }
@@ -70,23 +93,31 @@ public final class AccountService: Service {
   public static var settings: [any SettingsGroup.Type] { [EmailSettings.self] }
 
   public static var tables: [ServiceTable] {
-    let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables + EmailOutbox.tables
+    let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables
+    let email = [EmailQueue.table, EmailThrottle.table, AccountDetails.table, EmailChangeTable.table]
     let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
-    return available + signingIn + AccountStore.tables + SignOutList.tables + StreamLeases.tables
+    return available + email + signingIn + AccountStore.tables + SignOutList.tables + StreamLeases.tables
   }
 
   public var jobs: [BackgroundJob] {
     let follow = BackgroundJob("follow_sign_outs", every: SignOutList.interval) { _ in try await self.signOuts.follow()
     }
-    return [follow, outbox.job].compactMap(\.self)
+    return [follow, outbox?.job].compactMap(\.self)
   }
 
   public var gauges: [ServiceGauge] {
     let help = "Unrenewed streams that lost their slot while their media URLs were valid, and may still be playing."
-    return [ServiceGauge("surplus_streams_total", help, streams.surplus)]
+    return [ServiceGauge("surplus_streams_total", help, streams.surplus)] + outcomes.gauges
   }
 
-  public func finish(_ restore: Restore) async throws { try await outbox.dropEmails(queuedAt: restore) }
+  public var findings: [ServiceFinding] { outcomes.findings }
+
+  public func finish(_ restore: Restore) async throws {
+    let count = try await queue.removeAll()
+    guard count > 0 else { return }
+    restore.notes.append("Queued emails that were dropped, since the old cluster has probably sent them: \(count).")
+  }
+
   public func eraseAgain(account userID: UUID) async throws { try await personalData.erase(userID) }
   public func migrate(_ migration: Format1Migration) async throws { try await userMigration.run(migration) }
 }

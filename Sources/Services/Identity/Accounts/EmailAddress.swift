@@ -6,7 +6,7 @@ import Web
 
 /// An address in lower-case ASCII, with an internationalised domain in its `xn--` form. Accounts are stored and looked
 /// up by this form alone, so a mailbox has one account however it is typed.
-struct EmailAddress: Equatable, Sendable {
+struct EmailAddress: Hashable, Sendable {
   /// RFC 5321, section 4.5.3.1, and what a mailbox leaves of it.
   private static let maxBytes = 254
   private static let maxLocalBytes = 64

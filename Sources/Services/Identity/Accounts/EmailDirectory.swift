@@ -6,6 +6,23 @@ import Query
 import Web
 import World
 
+/// What the cluster's secret makes of an email address.
+struct EmailKeys {
+  fileprivate let secret: [UInt8]
+
+  func digest(of email: EmailAddress) -> [UInt8] { hmacSHA256(key: secret, Array(email.text.utf8)) }
+
+  /// No email address has a space, so this key is no stored digest.
+  func sealingKey(of email: EmailAddress) -> SealingKey { SealingKey(secret: secret, for: "seal \(email.text)") }
+
+  /// The ID of the account that an import creates.
+  func importedID(of email: EmailAddress) -> UUID {
+    let digest = hmacSHA256(key: secret, Array("import \(email.text)".utf8))
+    let bits = UUID(bytes: Array(digest.prefix(16))) ?? .blank
+    return UUID(random: bits.high, bits.low)
+  }
+}
+
 /// Loop-bound.
 struct EmailDirectory {
   static let tables = [
@@ -26,8 +43,15 @@ struct EmailDirectory {
   let strong: StrongSession
   let entropy: any Entropy
 
-  func digest(of email: EmailAddress) async throws(QueryFailure) -> [UInt8] {
-    hmacSHA256(key: Array(try await key().utf8), Array(email.text.utf8))
+  func keys() async throws(QueryFailure) -> EmailKeys { EmailKeys(secret: Array(try await key().utf8)) }
+  func digest(of email: EmailAddress) async throws(QueryFailure) -> [UInt8] { try await keys().digest(of: email) }
+
+  /// The account in the path of a staff request. The audit log then names it by its ID.
+  func customerID(_ request: WebRequest) async throws -> UUID {
+    let email = try EmailAddress(request: RequestValue(.string(request.parameters["email"] ?? "")))
+    guard let userID = try await owner(of: digest(of: email)) else { throw AccountFailure.noAccount }
+    RequestContext.current?.subject = "account \(userID)"
+    return userID
   }
 
   func owner(of digest: [UInt8]) async throws(QueryFailure) -> UUID? {

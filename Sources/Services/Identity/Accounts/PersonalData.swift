@@ -20,6 +20,9 @@ private struct AccountExport: APIObject {
   var sessions: [SignIn] = []
   var streams: [PlayingStream] = []
   var downloads: [Download] = []
+  var details = AccountDetails()
+  var pendingEmail: PendingEmail?
+  var previousEmail: String?
 
   mutating func list(_ field: inout APIFields) {
     field("email", &email)
@@ -33,6 +36,9 @@ private struct AccountExport: APIObject {
     field("sessions", &sessions)
     field("streams", &streams)
     field("downloads", &downloads)
+    details.list(&field)
+    field("pending_email", &pendingEmail)
+    field("previous_email", &previousEmail)
   }
 }
 
@@ -42,8 +48,13 @@ struct PersonalData {
   let available: AvailableSession
   let addresses: EmailDirectory
   let profiles: Profiles
+  let emailChanges: EmailChanges
   let clock: any Clock
   let services: () -> [any Service]
+
+  func details(of userID: UUID) async throws -> AccountDetails {
+    try await ifTableExists { try await available.read(AccountDetails.of(userID)) } ?? AccountDetails()
+  }
 
   /// - Parameter milliseconds: long lists have only what is older than this.
   func export(_ account: Account, before milliseconds: Int64) async throws -> JSON {
@@ -59,7 +70,9 @@ struct PersonalData {
       email: try user?.email, subscription: try user?.subscription, country: try user?.country,
       createdMilliseconds: try user?.createdAtMilliseconds, isConfirmed: record.isConfirmed, userID: userID,
       profiles: profiles, lockedProfiles: locked, sessions: record.signIns.map { $0.shown(to: account) },
-      streams: record.streams, downloads: record.downloads)
+      streams: record.streams, downloads: record.downloads, details: try await details(of: userID),
+      pendingEmail: try await emailChanges.pending(of: userID)?.shown,
+      previousEmail: try await emailChanges.table.read(userID).flatMap { $0.isApplied ? $0.old.text : nil })
     var members: [JSON.Member] = []
     for service in services() { members += try await service.data(about: person, before: milliseconds) }
     return export.json.adding(members)
@@ -81,6 +94,10 @@ struct PersonalData {
     let person = try await person(userID)
     for id in person.profileIDs { try await profiles.clearAway(profile: id) }
     for service in services() { try await service.forget(account: userID) }
+    try await emailChanges.forget(userID, keeping: Hex.decode(address))
+    try await ifTableExists {
+      try await session.execute(AccountDetails.delete(userID), timestampMicroseconds: Person.endMicroseconds(clock))
+    }
     // The replicas see to it that the last of them leaves their files, too (`Store.erase`).
     let ofAccount = ProfileTable.deleteAll(of: userID) + [UserTable.delete(userID)]
     _ = try await session.execute(ofAccount, timestampMicroseconds: Person.endMicroseconds(clock))

@@ -2,6 +2,7 @@
 
 import AccountRecords
 import Base
+import Branding
 import Query
 import Viewers
 import Web
@@ -17,7 +18,9 @@ struct Registration {
   let passwords: Passwords
   let sessions: Sessions
   let profiles: Profiles
-  let outbox: EmailOutbox
+  let outbox: EmailOutbox?
+  let throttle: EmailThrottle
+  let brand: Brand
   let clock: any Clock
   let entropy: any Entropy
   /// A new account's; nil if plans are sold.
@@ -33,10 +36,15 @@ struct Registration {
         503, "busy", "Sign-ups are paused", "Users from an older release are being migrated. Retry shortly.",
         retryAfterSeconds: 5)
     }
+    try await check(accepted: request.accepted ?? [:])
     let digest = try await addresses.digest(of: request.email)
     let userID = ids.id("account")
     guard [nil, userID].contains(try await addresses.owner(of: digest)) else { throw AccountFailure.addressTaken }
     let password = try await passwords.hashed(request.password, from: place)
+    if request.language != nil || request.accepted != nil {
+      let details = AccountDetails.update(userID, language: request.language, accepted: request.accepted)
+      try await ifTableExists { try await available.write(details) }
+    }
     // The email address is claimed last, so that a crash before then leaves it free.
     let device = try await sessions.open(userID, ids, request.device, password: nil, setting: password)
     guard try await addresses.claim(digest, for: userID) else {
@@ -45,9 +53,25 @@ struct Registration {
     }
     try await complete(userID, request.email, country: request.country, name: request.name)
     // A failure to queue the email does not fail the sign-up.
-    if outbox.post != nil { try? await outbox.enqueue(.address, for: userID, at: digest) }
+    if let outbox, (try? await throttle.admits(.address, to: digest)) == true {
+      try? await outbox.send(.address, to: userID)
+    }
     return device
   }
+
+  /// An older version passes: it is what the viewer was shown.
+  private func check(accepted: [String: Int64]) async throws {
+    func exist(in versions: [String: Int64]) -> Bool {
+      accepted.allSatisfy { $0.value > 0 && $0.value <= (versions[$0.key] ?? 0) }
+    }
+    if exist(in: brand.legalVersions) { return }
+    guard exist(in: try await brand.currentLegalVersions()) else {
+      throw Problem.badRequest("No such version of a legal page is published. Reload the page.", pointer: "/accepted")
+    }
+  }
+
+  /// Derived from the account's ID, so that a retry adds no second profile.
+  static func firstProfileID(of userID: UUID) -> UUID { UUID(random: userID.low, userID.high) }
 
   func signIn(_ request: SignInRequest, _ ids: RequestIDs, from place: String) async throws -> SignedIn {
     let digest = try await addresses.digest(of: request.email)
@@ -68,9 +92,7 @@ struct Registration {
     let known = try await session.read(UserTable.user(userID))
     // A concurrent sign-in must not bring back an account that is being erased.
     guard known == nil, try await store.read(userID).leaving == nil else { return }
-    // Derived from the account's ID, so that a retry adds no second profile.
-    let profileID = UUID(random: userID.low, userID.high)
-    try await profiles.add(ProfileDetails(name: name), profileID, to: userID)
+    try await profiles.add(ProfileDetails(name: name), Self.firstProfileID(of: userID), to: userID)
     try await session.write(
       UserTable.insert(userID, email: email.text, plan: plan, country: country, atMilliseconds: clock.wallMilliseconds))
   }

@@ -15,6 +15,8 @@ public struct CustomerAccount: APIObject {
   public var sessions: [SignIn] = []
   public var streams: [PlayingStream] = []
   public var downloads: [Download] = []
+  public var details = AccountDetails()
+  public var pendingEmail: PendingEmail?
 
   public mutating func list(_ field: inout APIFields) {
     field("user_id", &userID)
@@ -23,6 +25,8 @@ public struct CustomerAccount: APIObject {
     field("sessions", &sessions)
     field("streams", &streams)
     field("downloads", &downloads)
+    details.list(&field)
+    field("pending_email", &pendingEmail)
   }
 }
 
@@ -36,7 +40,6 @@ public struct PlanAssignment: APIObject {
 }
 
 struct SupportRoutes {
-  private static let noAccount = Problem(404, "no-account", "No account has this email address")
   private static let absent = (404, "No account has this email address.")
 
   let strong: StrongSession
@@ -53,7 +56,7 @@ struct SupportRoutes {
         .get, "/accounts/{email}", access: .support, listener: .admin, operation: "account",
         summary: "Looks up an account by email address: its plan, devices, streams and downloads.",
         answers: [(200, "The account."), Self.absent, noQuorum], result: .response(CustomerAccount.self)
-      ) { WebResponse(try await customer(customerID($0))) },
+      ) { WebResponse(try await customer(addresses.customerID($0))) },
       Route(
         .put, "/accounts/{email}/plan", access: .support, listener: .admin, operation: "setPlan",
         summary: "Changes an account's plan. Available only when plans are free.",
@@ -64,10 +67,10 @@ struct SupportRoutes {
         ]
       ) { request in
         let plan = try PlanAssignment(request: request.json).plan
-        let userID = try await customerID(request)
+        let userID = try await addresses.customerID(request)
         if let seller { throw seller.planIsBought }
         let update = UserTable.set(plan: Plan(stored: plan), of: userID, ifExists: true)
-        guard try await strong.settle(update) else { throw Self.noAccount }
+        guard try await strong.settle(update) else { throw AccountFailure.noAccount }
         return WebResponse(204)
       },
       Route(
@@ -75,7 +78,7 @@ struct SupportRoutes {
         summary: "Signs all devices of an account out.",
         answers: [(204, "All devices are signed out."), Self.absent, noQuorum]
       ) { request in
-        try await sessions.signOut(nil, of: customerID(request))
+        try await sessions.signOut(nil, of: addresses.customerID(request))
         return WebResponse(204)
       },
       Route(
@@ -83,18 +86,10 @@ struct SupportRoutes {
         summary: "Permanently deletes an account and all its personal data.",
         answers: [(204, "The account was deleted."), Self.absent, noQuorum]
       ) { request in
-        try await personalData.erase(customerID(request))
+        try await personalData.erase(addresses.customerID(request))
         return WebResponse(204)
       },
     ]
-  }
-
-  private func customerID(_ request: WebRequest) async throws -> UUID {
-    let email = try EmailAddress(request: RequestValue(.string(request.parameters["email"] ?? "")))
-    guard let userID = try await addresses.owner(of: addresses.digest(of: email)) else { throw Self.noAccount }
-    // An address outlives nobody in a log.
-    RequestContext.current?.subject = "account \(userID)"
-    return userID
   }
 
   private func customer(_ userID: UUID) async throws -> CustomerAccount {
@@ -102,6 +97,7 @@ struct SupportRoutes {
     return CustomerAccount(
       userID: userID, plan: try user?.subscription ?? "", country: try user?.country ?? "",
       sessions: try await sessions.all(of: userID), streams: try await streams.playing(userID),
-      downloads: try await downloads.kept(userID))
+      downloads: try await downloads.kept(userID), details: try await personalData.details(of: userID),
+      pendingEmail: try await personalData.emailChanges.pending(of: userID)?.shown)
   }
 }

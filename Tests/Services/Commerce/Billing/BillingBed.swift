@@ -4,6 +4,7 @@ import Access
 import Base
 import Checkers
 import Crypto
+import Emails
 import HTTP
 import Payments
 import Query
@@ -114,7 +115,8 @@ final class BillingBed {
     }
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     if hasListener {
-      (options.events, options.mailer) = ((["http://books.example/in"], Listener.secret, listener), listener)
+      options.events = (["http://books.example/in"], Listener.secret, listener)
+      options.post = Post(mailer: listener, site: "", brand: options.brand, clock: loop.clock, logger: .silent)
     }
     self.options = options
     service = Self.node("a", runner, options, loop)

@@ -2,6 +2,7 @@
 
 import Access
 import Base
+import Emails
 import Payments
 import Query
 import ServicesSchema
@@ -26,12 +27,14 @@ private final class HeldMail: Mailer {
 @Suite struct EmailTests {
   private let bed: BillingBed
   private let mail = HeldMail()
+  private let post: Post
   private let service: BillingService
 
   init() throws {
     bed = try BillingBed()
     var options = BillingOptions(provider: bed.provider, featureLevel: { .initial })
-    options.mailer = mail
+    post = Post(mailer: mail, site: "", brand: options.brand, clock: bed.loop.clock, logger: .silent)
+    options.post = post
     options.examplePrices = try JSON(parsing: ServicesSchema.examplePrices)
     service = BillingService(
       session: QuorumSession(session: Session(runner: bed.runner, principal: .anonymous)), options: options,
@@ -81,6 +84,12 @@ private final class HeldMail: Mailer {
       try round(after: .seconds(3600)) { mail.answerAll(MailFailure("refused", isPermanent: isPermanent)) }
     }
     #expect(mail.letters.count == attempts)
+  }
+
+  @Test func anEmailThatIsGivenUpIsReported() throws {
+    try subscribe(1...1)
+    try round(after: .seconds(6 * 86_400))
+    #expect(mail.letters.isEmpty && post.outcomes.findings.count == 1)
   }
 
   @Test func aSlowServerThatKeepsAnsweringIsAwaited() throws {

@@ -3,7 +3,9 @@
 import Access
 import AccountRecords
 import Base
+import Branding
 import Crypto
+import Emails
 import HTTP
 import Media
 import Query
@@ -38,6 +40,7 @@ final class Letterbox: Mailer {
 
 final class AccountBed {
   let letterbox = Letterbox()
+  let brand: Brand
   let strong: StrongSession
   let available: AvailableSession
   let passwords: Passwords
@@ -74,13 +77,15 @@ final class AccountBed {
     var cheap = PasswordChecker.Configuration()
     cheap.parameters = try #require(ScryptParameters(cost: 16, blockSize: 1, parallelism: 1))
     passwords = Passwords(store: store, world: loop.world, configuration: cheap)
-    let post = Post(mailer: letterbox, site: "https://marquee.example") { [letterbox] in letterbox.isPaused }
+    brand = Brand(session: available)
+    let post = Post(mailer: letterbox, site: "https://marquee.example", brand: brand, clock: clock, logger: .silent)
     let others = others
     service = AccountService(
       strong: strong, available: available, store: store,
       streams: streams, downloads: downloads, world: loop.world, bearerTokens: BearerTokens(secret: Site.secret),
       passwords: passwords,
-      post: post, seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
+      brand: brand, post: post, isEmailPaused: { [letterbox] in letterbox.isPaused },
+      seller: nil, logger: .silent, services: { others.all }, areUsersMigrating: { false },
       featureLevel: { level })
     var isCutOff = { false }
     var options = DispatcherOptions()

@@ -22,7 +22,7 @@ private struct PasswordReset: APIObject {
   }
 }
 
-private struct Confirmation: APIObject {
+struct EmailedCode: APIObject {
   static var blank: Self { Self() }
   var code = ""
 
@@ -32,14 +32,12 @@ private struct Confirmation: APIObject {
 }
 
 struct EmailRoutes {
-  private static let noPost = Problem(404, "no-post", "Email is not configured", "An operator must set mail.url.")
-  private static let nobody = UUID(high: 0, low: 0)
-
   let store: AccountStore
   let addresses: EmailDirectory
   let passwords: Passwords
   let codes: EmailCodes
-  let outbox: EmailOutbox
+  let throttle: EmailThrottle
+  let outbox: EmailOutbox?
 
   var routes: [Route] {
     [
@@ -53,11 +51,13 @@ struct EmailRoutes {
         ]
       ) { request in
         let email = try ResetEmailRequest(request: request.json).email
-        guard outbox.post != nil else { throw Self.noPost }
+        guard let outbox else { throw AccountFailure.noMailServer }
         let digest = try await addresses.digest(of: email)
         // An unknown email address takes as long. All of them share one row.
         let userID = try await addresses.owner(of: digest)
-        try await outbox.enqueue(.password, for: userID ?? Self.nobody, at: userID == nil ? [0] : digest)
+        if try await throttle.admits(.password, to: userID == nil ? [0] : digest) {
+          try await outbox.send(.password, to: userID ?? .blank)
+        }
         return WebResponse(204)
       },
       Route(
@@ -73,9 +73,9 @@ struct EmailRoutes {
         let reset = try PasswordReset(request: request.json)
         let (userID, mark) = try codes.read(reset.code, .password)
         let password = try reset.password.value.newPassword(of: nil)
-        let record = try await store.read(userID)
-        let stored = record.password
-        guard stored != nil || record.awaitsFirstPassword, EmailCodes.mark(of: stored) == mark else {
+        let state = try await codes.state(of: userID)
+        let stored = state.record.password
+        guard stored != nil || state.record.awaitsFirstPassword, state.mark(.password) == mark else {
           throw AccountFailure.badCode
         }
         try await passwords.set(password, in: stored, of: userID, keeping: nil, from: request.place)
@@ -84,13 +84,15 @@ struct EmailRoutes {
       Route(
         .put, "/api/v1/account/address", access: .open, operation: "confirmAddress",
         summary: "Confirms the account's email address with the code from the confirmation email.",
-        body: .request(Confirmation.self),
+        body: .request(EmailedCode.self),
         answers: [
           (204, "The email address is confirmed."), (400, "The request is malformed."),
           (403, "The code is invalid or has expired."), noQuorum,
         ]
       ) { request in
-        let (userID, _) = try codes.read(Confirmation(request: request.json).code, .address)
+        let (userID, mark) = try codes.read(EmailedCode(request: request.json).code, .address)
+        let state = try await codes.state(of: userID)
+        guard state.lastChangeID == nil || state.mark(.address) == mark else { throw AccountFailure.badCode }
         try await store.change(userID) { record in
           guard record.password != nil else { throw AccountFailure.badCode }
           return ((), record.isConfirmed ? [] : [AccountStore.confirm(userID)])

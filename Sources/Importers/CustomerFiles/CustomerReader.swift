@@ -1,0 +1,117 @@
+// Reads a whole file of customers before any is imported: the order of day and month, and duplicates, show only then.
+
+import Accounts
+import Records
+import Text
+
+public struct CustomerReader: Sendable {
+  private static let maxRows = 250_000
+  private static let maxTextBytes = 32 << 20
+  private static let maxShownColumns = 200
+
+  /// As in `Mail=email,Notes=ignore`.
+  public var columns = ""
+  public var sheet: String?
+  public var encoding: String?
+  public var dateOrder: TypedDate.Order?
+  /// For rows without one.
+  public var country: String?
+
+  public init() {}
+
+  /// It blocks while it reads.
+  /// - Throws: `RecordFailure`.
+  public func read(_ path: String, problems: Findings, warnings: Findings) throws -> CustomerFile {
+    var file = CustomerFile()
+    let rows = try rows(at: path, describing: &file, problems: problems, warnings: warnings)
+    let proven = Set(rows.compactMap(\.provenDateOrder))
+    let order = dateOrder ?? (proven.count == 1 ? proven.first : nil)
+    for row in rows {
+      do throws(CustomerRow.Refusal) {
+        file.customers.append(try row.customer(dateOrder: order, warnings: warnings))
+      } catch { problems.add(error.message, line: row.line, example: error.example) }
+    }
+    file.customers = Self.withoutDuplicates(file.customers, problems: problems, warnings: warnings)
+    file.problems = CustomerFile.Finding.all(of: problems)
+    file.warnings = CustomerFile.Finding.all(of: warnings)
+    return file
+  }
+
+  private func rows(
+    at path: String, describing file: inout CustomerFile, problems: Findings, warnings: Findings
+  ) throws -> [CustomerRow] {
+    let mapping = try CustomerColumns(columns)
+    let layout = RecordLayout(
+      headerAdvice: "Name one column email, or pass --columns NAME=email.", listNames: ["customers", "users", "data"]
+    ) { $0.contains { mapping[$0] == .email } }
+    var rows: [CustomerRow] = []
+    var bytes = 0
+    var names: [String] = []
+    var fields: [CustomerField] = []
+    var shown: [CustomerFile.Column] = []
+    file.format = try RecordFile(path, encoding: encoding, sheet: sheet).read(layout, warnings: warnings) { record in
+      if let problem = record.problem { return problems.add(problem, line: record.line) }
+      if record.names != names {
+        names = record.names
+        fields = try Self.fields(of: names, mapping)
+        for (name, field) in zip(names.map(\.shortened), fields)
+        where shown.count < Self.maxShownColumns && !shown.contains(where: { $0.name == name }) {
+          shown.append(CustomerFile.Column(name: name, target: field.rawValue))
+        }
+      }
+      var row = CustomerRow(line: record.line)
+      row.texts[.country] = country
+      do throws(CustomerRow.Refusal) {
+        for (field, cell) in zip(fields, record.cells) where field != .ignore { try row.set(field, to: cell) }
+      } catch { return problems.add(error.message, line: record.line) }
+      rows.append(row)
+      bytes += row.texts.values.reduce(0) { $0 + $1.utf8.count }
+      guard rows.count <= Self.maxRows, bytes <= Self.maxTextBytes else {
+        throw RecordFailure("The file has more than 250,000 customers, or 32 MiB of their data. Split it.")
+      }
+    }
+    file.columns = shown
+    let unknown = shown.map(\.name).filter { mapping[$0] == nil }
+    if !unknown.isEmpty {
+      warnings.add("Ignored columns: \(unknown.joined(separator: ", ")). To use one, pass --columns.")
+    }
+    return rows
+  }
+
+  private static func fields(of names: [String], _ mapping: CustomerColumns) throws -> [CustomerField] {
+    let fields = names.map { mapping[$0] ?? .ignore }
+    for field in CustomerField.allCases where field != .ignore && field != .name {
+      let rivals = zip(names, fields).filter { $1 == field }.map(\.0.shortened)
+      guard rivals.count < 2 else {
+        throw RecordFailure(
+          "The columns \"\(rivals[0])\" and \"\(rivals[1])\" could both be \(field.rawValue)."
+            + " Remove one, or pass --columns NAME=\(field.rawValue).")
+      }
+    }
+    return fields
+  }
+
+  /// Rows that contradict each other are all refused, since the wrong one could charge a customer.
+  private static func withoutDuplicates(
+    _ customers: [ImportedCustomer], problems: Findings, warnings: Findings
+  ) -> [ImportedCustomer] {
+    var seen: Set<ImportedCustomer> = []
+    let distinct = customers.filter { customer in
+      var content = customer
+      content.line = nil
+      if seen.insert(content).inserted { return true }
+      warnings.add("The row repeats an earlier one, and is skipped.", line: customer.line)
+      return false
+    }
+    func keys(_ customer: ImportedCustomer) -> [String] {
+      [customer.email, customer.stripeCustomer].compactMap(\.self)
+    }
+    let counts = Dictionary(distinct.lazy.flatMap(keys).map { ($0, 1) }, uniquingKeysWith: +)
+    return distinct.filter { customer in
+      guard let shared = keys(customer).first(where: { counts[$0] != 1 }) else { return true }
+      let message = "Different rows have the same email address or Stripe customer. Keep one of them."
+      problems.add(message, line: customer.line, example: shared)
+      return false
+    }
+  }
+}

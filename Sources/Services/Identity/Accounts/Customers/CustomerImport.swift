@@ -1,0 +1,149 @@
+// Imports a batch of customers as accounts without a password. An account's ID follows from its email address, and each
+// step can be repeated. So any node can take any batch, and a second import finds the account even after its email
+// address has changed.
+
+import AccountRecords
+import Base
+import Query
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+struct CustomerImport {
+  private struct Options {
+    var isDryRun: Bool
+    var invites: Bool
+    var keys: EmailKeys
+  }
+
+  private static let maxBodyBytes = 512 << 10
+  private static let erased = Problem.badRequest("This customer's account was erased. They can sign up again.")
+
+  let store: AccountStore
+  let addresses: EmailDirectory
+  let queue: EmailQueue
+  let seller: (any PlanSeller)?
+  let sendsEmail: Bool
+  let areUsersMigrating: () -> Bool
+
+  private var available: AvailableSession { queue.available }
+
+  var route: Route {
+    Route(
+      .post, "/customers/import", access: .operations, listener: .admin, maxBodyBytes: UInt64(Self.maxBodyBytes),
+      operation: "importCustomers",
+      summary:
+        "Imports up to 200 customers from JSON Lines, as POST /customers/conversions lists them. Safe to repeat.",
+      body: .binary,
+      query: [
+        RouteField("dry_run", .boolean, isRequired: false, "If true, nothing is changed."),
+        RouteField("invite", .boolean, isRequired: false, "If true, each imported account is invited once by email."),
+      ],
+      answers: [
+        (200, "What was done, or would be."), (400, "The query is malformed, or there are too many lines."),
+        (404, "Email is not configured."), (409, "The cluster is being upgraded."), (413, "The body is over 512 KiB."),
+        noQuorum,
+      ], result: .response(CustomerImportReport.self)
+    ) { WebResponse(try await run($0)) }
+  }
+
+  private func run(_ request: WebRequest) async throws -> CustomerImportReport {
+    let lines = try await request.body.collect(maxBytes: Self.maxBodyBytes).split(separator: 0x0A)
+    guard lines.count <= ImportedCustomer.maxBatch else {
+      throw Problem.badRequest("Send at most \(ImportedCustomer.maxBatch) customers in one request.")
+    }
+    guard queue.isSharded, !areUsersMigrating() else { throw AccountFailure.upgrading }
+    let options = Options(
+      isDryRun: try request.query.optional("dry_run")?.boolean() ?? false,
+      invites: try request.query.optional("invite")?.boolean() ?? false, keys: try await addresses.keys())
+    guard sendsEmail || !options.invites else { throw AccountFailure.noMailServer }
+    RequestContext.current?.subject = "\(lines.count) customers" + (options.isDryRun ? " (dry run)" : "")
+    let reports = try await queue.world.spawner.mapInBatches(Array(lines.indices)) { index -> CustomerImportReport in
+      let json = (try? JSON(parsing: Array(lines[index]))) ?? .null
+      let line = json["line"].flatMap(Int.apiValue) ?? index + 1
+      do {
+        return try await take(ImportedCustomer(request: RequestValue(json)), line: line, options)
+      } catch let problem as Problem where problem.status < 500 {
+        return CustomerImportReport(problems: [.init(line: line, why: problem.asRowProblem)])
+      }
+    }
+    return reports.reduce(into: .blank) { $0.add($1) }
+  }
+
+  private func take(_ customer: ImportedCustomer, line: Int, _ options: Options) async throws -> CustomerImportReport {
+    var report = CustomerImportReport()
+    func warn(_ why: String) { report.warnings.append(.init(line: line, why: why)) }
+    let userID = options.keys.importedID(of: customer.address)
+    let subscription = subscription(of: customer)
+    var result: ImportedSubscription.Result?
+    if let subscription { result = try await seller?.check(subscription) }
+    let isNew = try await available.read(UserTable.user(userID))?.email == nil
+    if isNew, try await !create(customer, userID, options) {
+      // Anybody can sign up with an email address, so such an account must not be given the customer's card.
+      warn("An account that was not imported has this email address. It is left unchanged.")
+      report.existing = 1
+      return report
+    }
+    if isNew { report.created = 1 } else { report.existing = 1 }
+
+    if let subscription, !options.isDryRun {
+      result = try await seller?.adopt(subscription, for: userID)
+    } else if result == .adopted, !isNew, let known = try await seller?.subscription(of: userID) {
+      result = known.paidUntil.map { $0 < (customer.paidUntil ?? "") } == true ? .extended : .unchanged
+    }
+    if result == .adopted || result == .extended { report.subscriptions = 1 }
+    if result == .expired { warn("The paid-until date has passed. The import gives no plan, and charges nothing.") }
+    if seller == nil, customer.paidUntil != nil { warn("Billing is off, so the plan does not end and is not charged.") }
+    if options.invites, try await invite(userID, isNew: isNew, options) { report.invited = 1 }
+    return report
+  }
+
+  private func subscription(of customer: ImportedCustomer) -> ImportedSubscription? {
+    guard let plan = customer.plan, customer.isEnding != true || customer.paidUntil != nil else { return nil }
+    var subscription = ImportedSubscription(
+      plan: plan, country: customer.country, paidUntil: customer.paidUntil, customerID: customer.stripeCustomer)
+    subscription.isEnding = customer.isEnding ?? false
+    return subscription
+  }
+
+  /// The row in `users` is written last, and so marks the account as complete.
+  /// - Returns: false if another account has the email address.
+  private func create(_ customer: ImportedCustomer, _ userID: UUID, _ options: Options) async throws -> Bool {
+    let freePlan = seller == nil ? Plan(rawValue: customer.plan?.lowercased() ?? "basic") : nil
+    if seller == nil, freePlan == nil {
+      throw Problem.badRequest("Billing is off, so it must be basic, standard or premium.", pointer: "/plan")
+    }
+    let digest = options.keys.digest(of: customer.address)
+    guard [nil, userID].contains(try await addresses.owner(of: digest)) else { return false }
+    let profileID = Registration.firstProfileID(of: userID)
+    try await store.change(userID) { record in
+      guard record.leaving == nil else { throw Self.erased }
+      if options.isDryRun || !record.profiles.isEmpty { return ((), []) }
+      return ((), [AccountStore.unconfirm(userID), AccountStore.add(profile: profileID, to: userID)])
+    }
+    if options.isDryRun { return true }
+    guard try await addresses.claim(digest, for: userID) else { return false }
+    let profile = ProfileTable.Details(
+      name: customer.name ?? Registration.firstProfile, maturityLevel: "adult", language: customer.language)
+    let details = customer.language.map { [AccountDetails.update(userID, language: $0)] } ?? []
+    _ = try await available.execute([ProfileTable.insert(profileID, userID: userID, profile)] + details)
+    let now = queue.world.clock.wallMilliseconds
+    try await available.write(
+      UserTable.insert(userID, email: customer.email, plan: freePlan, country: customer.country, atMilliseconds: now))
+    return true
+  }
+
+  /// - Returns: false if the account has had an invitation, or needs none.
+  private func invite(_ userID: UUID, isNew: Bool, _ options: Options) async throws -> Bool {
+    if !isNew {
+      guard try await available.read(AccountDetails.of(userID)).invitedMilliseconds == nil,
+        try await store.read(userID).awaitsFirstPassword
+      else { return false }
+    }
+    if options.isDryRun { return true }
+    let email = try await queue.add(.invitation, for: userID)
+    try await available.write(AccountDetails.update(userID, invitedMilliseconds: email.dueMilliseconds))
+    return true
+  }
+}

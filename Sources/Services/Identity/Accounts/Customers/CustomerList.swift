@@ -1,0 +1,95 @@
+// Lists, searches and exports customers. No index may hold email addresses, so a substring search scans `users`.
+
+import AccountRecords
+import Base
+import Query
+import Records
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+struct CustomerList {
+  private static let maxPage = 500
+  /// What one request of a search reads.
+  private static let scannedRows = 2000
+  private static let columns = [
+    "email", "country", "language", "plan", "status", "paid_until", "stripe_customer", "user_id", "created_at",
+    "terms_version", "privacy_version",
+  ]
+
+  let available: AvailableSession
+  let addresses: EmailDirectory
+  let personalData: PersonalData
+  let seller: (any PlanSeller)?
+  let spawner: Spawner
+
+  var routes: [Route] {
+    let search = RouteField(
+      "search", .string, isRequired: false, "An email address, a part of one, or an account's ID.")
+    let limit = RouteField("limit", .integer, isRequired: false, "From 1 to \(Self.maxPage). Default: 50.")
+    let answers = [(200, "A page. It may be empty although more follow."), (400, "The query is malformed."), noQuorum]
+    return [
+      Route(
+        .get, "/customers", access: .support, listener: .admin, operation: "customers",
+        summary: "Lists or searches the customers, in no particular order.", query: [search, limit, Cursors.field],
+        answers: answers, result: .response(APIPage<Customer>.self)
+      ) { WebResponse(try await page($0.query, limit: $0.query.optional("limit")?.int(in: 1...Self.maxPage) ?? 50)) },
+      Route(
+        .get, "/customers/export", access: .support, listener: .admin, operation: "exportCustomers",
+        summary: "Exports the customers as CSV, page by page.", query: [search, Cursors.field], answers: answers,
+        result: .response(CustomerExportPage.self)
+      ) { request in
+        let page = try await page(request.query, limit: Self.maxPage)
+        let header = request.query.optional("cursor") == nil ? [CSVWriter.header(Self.columns)] : []
+        let csv = (header + page.items.map(Self.row)).map { $0 + "\n" }.joined()
+        return WebResponse(CustomerExportPage(csv: csv, count: page.items.count, nextCursor: page.nextCursor))
+      },
+    ]
+  }
+
+  private static func row(_ customer: Customer) -> String {
+    let texts = [
+      customer.email, customer.country, customer.details.language, customer.plan, customer.status, customer.paidUntil,
+      customer.stripeCustomer, "\(customer.userID)",
+      customer.createdMilliseconds.map { CivilTime.timestampText(milliseconds: $0, separator: "T") },
+    ]
+    let accepted = customer.details.accepted ?? [:]
+    return CSVWriter.row(texts.map(\.apiJSON) + [accepted["terms"].apiJSON, accepted["privacy"].apiJSON])
+  }
+
+  private func page(_ query: RequestValue, limit: Int) async throws -> APIPage<Customer> {
+    let search = try query.optional("search")?.text().withoutSurroundingSpace.lowercased() ?? ""
+    if let userID = try await exactMatch(search), let user = try await available.read(UserTable.user(userID)) {
+      return APIPage([try await customer(userID, user)], nextCursor: nil)
+    }
+    let cursors = Cursors(of: "customers \(search)")
+    let start = try cursors.place(query).flatMap { UUID($0) }
+    let rowLimit = search.isEmpty ? limit + 1 : Self.scannedRows
+    let users = try await available.read(UserTable.page(after: start, limit: rowLimit))
+    let matches = try users.filter { try $0.email.map { search.isEmpty || $0.lowercased().contains(search) } ?? false }
+    var last = users.count == rowLimit ? users.last : nil
+    if matches.count > limit { last = matches[limit - 1] }
+    let customers = try await spawner.mapInBatches(Array(matches.prefix(limit))) { try await customer($0.id, $0) }
+    return APIPage(customers, nextCursor: cursors.cursor(at: try last?.id.description))
+  }
+
+  private func exactMatch(_ search: String) async throws -> UUID? {
+    guard let email = EmailAddress(search) else { return UUID(search) }
+    return try await addresses.owner(of: addresses.digest(of: email))
+  }
+
+  private func customer(_ userID: UUID, _ user: UserRow) async throws -> Customer {
+    var customer = Customer(
+      email: try user.email ?? "", userID: userID, country: try user.country,
+      createdMilliseconds: try user.createdAtMilliseconds, plan: try user.subscription,
+      details: try await personalData.details(of: userID))
+    guard let subscription = try await seller?.subscription(of: userID) else { return customer }
+    customer.plan = subscription.terms.id
+    customer.planName = subscription.terms.name
+    customer.status = subscription.isEnding && subscription.state != "cancelled" ? "ending" : subscription.state
+    customer.paidUntil = subscription.paidUntil
+    customer.stripeCustomer = subscription.customerID
+    return customer
+  }
+}

@@ -1,0 +1,149 @@
+// Changing an email address over HTTP, as the viewer and as support.
+
+import AccountRecords
+import Base
+import Web
+
+public struct PendingEmail: APIObject {
+  public static var blank: Self { Self() }
+  public var email = ""
+  public var isBySupport = false
+  public var dueMilliseconds: Int64?
+
+  public mutating func list(_ field: inout APIFields) {
+    field("email", &email, "The new email address.")
+    field("is_by_support", &isBySupport, "If false, the change waits for a confirmation from the new address.")
+    field("due_at_ms", &dueMilliseconds, "When a change by support applies. Absent until its notice has been sent.")
+  }
+}
+
+extension EmailChange {
+  var shown: PendingEmail { PendingEmail(email: new.text, isBySupport: isBySupport, dueMilliseconds: dueMilliseconds) }
+}
+
+private struct EmailChangeRequest: APIObject {
+  static var blank: Self { Self() }
+  var email = EmailAddress.blank
+  var password = ""
+
+  mutating func list(_ field: inout APIFields) {
+    field("email", &email, "The new email address.")
+    field("password", &password) { try $0.password() }
+  }
+}
+
+struct EmailChangeRoutes {
+  private static let path = "/api/v1/account/email-change"
+  private static let supportPath = "/accounts/{email}/email-change"
+  private static let malformed = (400, "The request is malformed.")
+  private static let badCode = (403, "The code is invalid or has expired.")
+  private static let conflict = (409, "The new email address has an account, or the cluster is being upgraded.")
+  private static let tooLate = (409, "The change is being applied.")
+  private static let taken = Problem(
+    409, "email-taken", "An account already has this email address", "Choose another one.", pointer: "/email")
+
+  let changes: EmailChanges
+  let addresses: EmailDirectory
+  let passwords: Passwords
+  let codes: EmailCodes
+  let throttle: EmailThrottle
+  let outbox: EmailOutbox?
+
+  var viewerRoutes: [Route] {
+    [
+      Route(
+        .put, Self.path, access: .account, operation: "changeEmail",
+        summary: "Asks to change the account's email address, and sends a confirmation email to the new one.",
+        body: .request(EmailChangeRequest.self),
+        answers: [
+          (202, "The change waits for its confirmation."), Self.malformed, (403, "The password is wrong."),
+          (404, "Email is not configured."), Self.conflict, (429, "Too many wrong passwords or emails."), noQuorum,
+        ], result: .response(PendingEmail.self)
+      ) { request in
+        let form = try EmailChangeRequest(request: request.json)
+        let userID = try request.account.userID
+        let mark = EmailCodes.mark(of: try await changes.store.read(userID).password)
+        guard try await passwords.isRight(form.password, of: userID, from: request.place) else {
+          throw AccountFailure.wrongPassword
+        }
+        return try await begin(userID, to: form.email, passwordMark: mark)
+      },
+      Route(
+        .delete, Self.path, access: .account, operation: "cancelEmailChange",
+        summary: "Cancels a pending change of the account's email address.",
+        answers: [(204, "No change is pending."), Self.tooLate, noQuorum]
+      ) { try await cancel($0.account.userID) },
+      Route(
+        .put, Self.path + "/confirmation", access: .open, operation: "confirmEmailChange",
+        summary: "Applies a change of email address, with the code that was sent to the new one.",
+        body: .request(EmailedCode.self),
+        answers: [(204, "The email address has changed."), Self.malformed, Self.badCode, Self.conflict, noQuorum]
+      ) { request in
+        let change = try await change(request, .confirmChange)
+        if change.state == .done { return WebResponse(204) }
+        guard try await changes.pending(of: change.userID) != nil || change.isApplied else {
+          throw AccountFailure.badCode
+        }
+        guard try await changes.apply(change) else { throw Self.taken }
+        return WebResponse(204)
+      },
+      Route(
+        .put, Self.path + "/refusal", access: .open, operation: "refuseEmailChange",
+        summary: "Cancels support's change of an email address, with the code that was sent to the old one.",
+        body: .request(EmailedCode.self),
+        answers: [(204, "The change is cancelled."), Self.malformed, Self.badCode, noQuorum]
+      ) { request in
+        guard try await changes.cancel(change(request, .announceChange)) else { throw AccountFailure.badCode }
+        return WebResponse(204)
+      },
+    ]
+  }
+
+  var supportRoutes: [Route] {
+    [
+      Route(
+        .put, Self.supportPath, access: .support, listener: .admin, operation: "changeCustomerEmail",
+        summary: "Changes an account's email address 48 hours after telling the old one, which can cancel that.",
+        query: [RouteField("to", .string, "The new email address. Unlike a body, it stays out of the audit log.")],
+        answers: [
+          (202, "The change is pending."), Self.malformed, (404, "No such account, or email is not configured."),
+          Self.conflict, noQuorum,
+        ], result: .response(PendingEmail.self)
+      ) { try await begin(addresses.customerID($0), to: EmailAddress(request: $0.query["to"]), passwordMark: nil) },
+      Route(
+        .delete, Self.supportPath, access: .support, listener: .admin, operation: "cancelCustomerEmailChange",
+        summary: "Cancels a pending change of an account's email address.",
+        answers: [(204, "No change is pending."), (404, "No such account."), Self.tooLate, noQuorum]
+      ) { try await cancel(addresses.customerID($0)) },
+    ]
+  }
+
+  private func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> WebResponse {
+    guard let outbox else { throw AccountFailure.noMailServer }
+    guard changes.queue.isSharded else { throw AccountFailure.upgrading }
+    let digest = try await addresses.digest(of: new)
+    guard try await addresses.owner(of: digest) == nil else { throw Self.taken }
+    if passwordMark != nil, try await !throttle.admits(.confirmChange, to: digest) {
+      throw Problem(
+        429, "email-pause", "This address was sent a confirmation recently", "Use that email, or try again later.")
+    }
+    let change = try await changes.begin(userID, to: new, passwordMark: passwordMark)
+    try await outbox.send(change.isBySupport ? .announceChange : .confirmChange, to: userID)
+    return WebResponse(change.shown, status: 202)
+  }
+
+  private func cancel(_ userID: UUID) async throws -> WebResponse {
+    if let change = try await changes.table.read(userID), change.state != .done, try await !changes.cancel(change) {
+      throw Problem(409, "email-changing", "The change is already being applied")
+    }
+    return WebResponse(204)
+  }
+
+  private func change(_ request: WebRequest, _ kind: EmailKind) async throws -> EmailChange {
+    let (userID, mark) = try codes.read(EmailedCode(request: request.json).code, kind)
+    guard let change = try await changes.table.read(userID), mark == "\(change.id)" else {
+      throw AccountFailure.badCode
+    }
+    return change
+  }
+}

@@ -1,0 +1,117 @@
+// Changes an account's email address. Applying a change takes several writes. Each can be repeated, and a timer in the
+// email queue completes a change that a crash has interrupted.
+
+import AccountRecords
+import Base
+import Query
+import Viewers
+import Web
+import World
+
+/// Loop-bound.
+struct EmailChanges {
+  private static let supportDelaySeconds: Int64 = 48 * 3600
+  /// Longer than a request takes, and than clocks differ.
+  private static let marginSeconds: Int64 = 30
+
+  let table: EmailChangeTable
+  let store: AccountStore
+  let queue: EmailQueue
+
+  private var addresses: EmailDirectory { table.addresses }
+  private var now: Int64 { queue.world.clock.wallMilliseconds }
+
+  func isPending(_ change: EmailChange) -> Bool { change.state == .pending && now < change.expiresMilliseconds }
+
+  /// A new password ends the change that was asked for with the old one.
+  func pending(of userID: UUID) async throws -> EmailChange? {
+    guard let change = try await table.read(userID), isPending(change) else { return nil }
+    if change.isBySupport { return change }
+    return try await EmailCodes.mark(of: store.read(userID).password) == change.passwordMark ? change : nil
+  }
+
+  /// Replaces any pending change.
+  /// - Parameter passwordMark: nil for a change by support.
+  func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> EmailChange {
+    guard let old = try await table.currentAddress(of: userID) else {
+      throw Problem(409, "no-email", "The account has no valid email address to change")
+    }
+    let kind: EmailKind = passwordMark == nil ? .announceChange : .confirmChange
+    let change = EmailChange(
+      userID: userID, id: queue.world.entropy.uuid(), old: old, new: new, passwordMark: passwordMark,
+      expiresMilliseconds: now + kind.lastsSeconds * 1000)
+    guard try await table.insert(change) else { throw Problem.busy("Another change is being applied.") }
+    return change
+  }
+
+  /// The delay runs from the notice, so a mail server that is down cannot use it up.
+  func startDelay(_ change: EmailChange) async throws {
+    var change = change
+    change.dueMilliseconds = now + Self.supportDelaySeconds * 1000
+    try await queue.add(.changeTimer, for: change.userID, afterSeconds: Self.supportDelaySeconds + Self.marginSeconds)
+    try await table.move(change, to: .pending)
+  }
+
+  /// - Returns: false if it is too late.
+  func cancel(_ change: EmailChange) async throws -> Bool {
+    change.isApplied ? false : try await table.move(change, to: .cancelled)
+  }
+
+  /// Applies a change that is due, or completes one that was interrupted.
+  func advance(_ userID: UUID) async throws {
+    guard let change = try await table.read(userID) else { return }
+    if change.state == .applying || (isPending(change) && (change.dueMilliseconds ?? .max) <= now) {
+      _ = try await apply(change)
+    }
+  }
+
+  /// - Returns: false if it was cancelled meanwhile, or another account has taken the new email address.
+  func apply(_ change: EmailChange) async throws -> Bool {
+    var change = change
+    let userID = change.userID
+    if change.state == .pending {
+      try await queue.add(.changeTimer, for: userID, afterSeconds: Self.marginSeconds)
+      guard try await table.move(change, to: .applying) else { return false }
+      change.state = .applying
+    }
+    guard try await switchAddress(change) else {
+      try await table.move(change, to: .cancelled)
+      return false
+    }
+    try await store.change(userID) { record in
+      guard record.password != nil, record.isConfirmed == change.isBySupport else { return ((), []) }
+      return ((), [change.isBySupport ? AccountStore.forgetConfirmation(of: userID) : AccountStore.confirm(userID)])
+    }
+    try await queue.add(.changed, for: userID)
+    if change.isBySupport {
+      try await queue.add(store.read(userID).awaitsFirstPassword ? .invitation : .address, for: userID)
+    }
+    try await table.move(change, to: .done)
+    return true
+  }
+
+  private func switchAddress(_ change: EmailChange) async throws -> Bool {
+    let userID = change.userID
+    let keys = try await addresses.keys()
+    guard try await addresses.claim(keys.digest(of: change.new), for: userID) else { return false }
+    // A user of format 1 may have it stored in another spelling.
+    if let stored = try await table.strong.read(UserTable.user(userID))?.email, EmailAddress(stored) == change.old {
+      try await table.strong.settle(UserTable.replace(email: stored, with: change.new.text, of: userID))
+    }
+    let isErased = try await store.read(userID).leaving != nil
+    let current = isErased ? nil : try await table.currentAddress(of: userID)
+    for address in [change.old, change.new] where address != current {
+      try await addresses.release(keys.digest(of: address), of: userID)
+    }
+    return current == change.new
+  }
+
+  /// For an erasure: frees whichever email address the erasure itself does not.
+  func forget(_ userID: UUID, keeping digest: [UInt8]?) async throws {
+    guard let change = try await table.read(userID) else { return }
+    for other in [change.old, change.new].map(try await addresses.keys().digest) where other != digest {
+      try await addresses.release(other, of: userID)
+    }
+    try await table.delete(userID)
+  }
+}

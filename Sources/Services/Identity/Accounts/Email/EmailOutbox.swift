@@ -1,0 +1,133 @@
+// Decides when each queued email is sent. The first live replica of a partition drains it, and an urgent email is sent
+// at once by the node that queues it. If a node crashes, the emails that it was sending may arrive twice.
+
+import Base
+import Emails
+import Query
+import Web
+import World
+
+/// Loop-bound.
+final class EmailOutbox {
+  /// Few, because an urgent email waits for them in the mailer.
+  private static let batchSize = 8
+  private static let maxImmediate = 16
+  /// An email that is sent at once is queued for this much later, in case its node dies. It exceeds the SMTP timeout.
+  private static let fallbackSeconds: Int64 = 40
+  /// A round starts at least this far back, since a row arrives a little after the time in its ID.
+  private static let overlapMilliseconds: Int64 = 10_000
+  /// How often the partitions are read from their start, for rows that came later still or could not be handled.
+  private static let rescanInterval = Duration.seconds(60)
+  private static let sweepInterval = Duration.seconds(300)
+  /// An email in an inactive partition is dropped at this age.
+  private static let maxAgeMilliseconds: Int64 = 5 * 86_400_000
+
+  private let queue: EmailQueue
+  private let delivery: EmailDelivery
+  private let isPaused: () async throws -> Bool
+  /// By partition, the last ID that was read. It spares reads the tombstones before it.
+  private var cursors: [Int64: UUID] = [:]
+  private var nextRescan = Instant(nanoseconds: 0)
+  private var nextSweep = Instant(nanoseconds: 0)
+  private var wasSharded = false
+  private var immediateCount = 0
+
+  private var clock: any Clock { queue.world.clock }
+  private var outcomes: EmailOutcomes { delivery.post.outcomes }
+
+  /// - Parameter isPaused: whether emails wait for an operator, as they do after a restore from a backup.
+  init(delivery: EmailDelivery, isPaused: @escaping () async throws -> Bool) {
+    queue = delivery.queue
+    self.delivery = delivery
+    self.isPaused = isPaused
+  }
+
+  /// Returns once the email is stored.
+  func send(_ kind: EmailKind, to userID: UUID) async throws {
+    let isImmediate = kind.priority == .urgent && immediateCount < Self.maxImmediate
+    let email = try await queue.add(kind, for: userID, afterSeconds: isImmediate ? Self.fallbackSeconds : 0)
+    guard isImmediate, immediateCount < Self.maxImmediate else { return }
+    immediateCount += 1
+    // Without the request's deadline. What fails here stays queued.
+    _ = RequestContext(id: "").starting {
+      queue.world.spawner.spawn {
+        if (try? await self.isPaused()) == false { _ = try? await self.delivery.deliver(email) }
+        self.immediateCount -= 1
+      }
+    }
+  }
+
+  var job: BackgroundJob {
+    BackgroundJob("send_email", every: .seconds(5)) { [self] round in
+      guard try await !isPaused() else { return }
+      if round.owns("send_email") { await round.each([()]) { try await sweep(round) } }
+      try await drain(round)
+    }
+  }
+
+  private func drain(_ round: JobRound) async throws {
+    let recent = clock.wallMilliseconds - Self.overlapMilliseconds
+    let recentID = TimeUUIDs.first(atMilliseconds: recent)
+    cursors = cursors.mapValues { (TimeUUIDs.milliseconds(of: $0) ?? 0) < recent ? $0 : recentID }
+    while !Task.isCancelled {
+      let emails = await next(round)
+      outcomes.lateSeconds = emails.first.map { Int((clock.wallMilliseconds - $0.dueMilliseconds) / 1000) } ?? 0
+      guard !emails.isEmpty, try await !isPaused() else { return }
+      for start in stride(from: 0, to: emails.count, by: Self.batchSize) {
+        let batch = Array(emails[start...].prefix(Self.batchSize))
+        var finished = 0
+        await round.concurrently(batch) { if try await self.delivery.deliver($0) { finished += 1 } }
+        for email in batch { cursors[email.partition] = email.id }
+        // The mail server is probably down. The other emails keep their tries.
+        if finished == 0, batch.count == Self.batchSize { return }
+      }
+    }
+  }
+
+  /// This node's next emails, all of the highest priority that has any, oldest first.
+  private func next(_ round: JobRound) async -> [QueuedEmail] {
+    if clock.now >= nextRescan {
+      cursors = [:]
+      nextRescan = clock.now + Self.rescanInterval
+    }
+    let recentID = TimeUUIDs.first(atMilliseconds: clock.wallMilliseconds - Self.overlapMilliseconds)
+    for partitions in queue.activePartitions {
+      var emails: [QueuedEmail] = []
+      await round.concurrently(partitions.filter { round.owns(Int32($0)) }) { [self] partition in
+        let cursor = cursors[partition]
+        // Also if the read fails, as it may for too many tombstones.
+        cursors[partition] = cursor ?? recentID
+        let due = try await queue.due(in: partition, after: cursor, limit: Self.batchSize)
+        if !due.isEmpty { cursors[partition] = cursor }
+        emails += due
+      }
+      if !emails.isEmpty { return emails.sorted { $0.dueMilliseconds < $1.dueMilliseconds } }
+    }
+    return []
+  }
+
+  /// Requeues the emails of inactive partitions, such as those that the last release never sent.
+  private func sweep(_ round: JobRound) async throws {
+    guard clock.now >= nextSweep || wasSharded != queue.isSharded else { return }
+    wasSharded = queue.isSharded
+    let partitions = try await queue.storedPartitions()
+    nextSweep = clock.now + Self.sweepInterval
+    for hour in partitions where hour >= 0 && (queue.isSharded || hour < queue.currentHour - 1) {
+      var emails: [QueuedEmail] = []
+      repeat {
+        emails = try await queue.due(in: hour, after: emails.last?.id, limit: 64)
+        await round.concurrently(emails) { try await self.requeue($0) }
+      } while !emails.isEmpty && !Task.isCancelled
+      cursors = [:]
+    }
+  }
+
+  private func requeue(_ email: QueuedEmail) async throws {
+    guard clock.wallMilliseconds - email.dueMilliseconds > Self.maxAgeMilliseconds else {
+      return try await queue.reactivate(email)
+    }
+    try await queue.remove(email)
+    guard email.userID != .blank else { return }
+    outcomes.dropped(email.kind.rawValue, to: email.userID, .expired, cause: "it was queued more than five days ago")
+  }
+}

@@ -1,0 +1,117 @@
+// The table of queued account emails. A row names the account and not its email address, so an erasure leaves none
+// behind. From feature level 4, each priority has its own partitions. Before that, an hour's emails share one, which is
+// where nodes of the last release look for them.
+
+import Base
+import Query
+import Web
+import World
+
+struct QueuedEmail {
+  var partition: Int64
+  /// Its time is when the email is due.
+  var id: UUID
+  var userID: UUID
+  var kind: EmailKind
+  var tries: Int64
+
+  var dueMilliseconds: Int64 { TimeUUIDs.milliseconds(of: id) ?? 0 }
+}
+
+/// Loop-bound.
+struct EmailQueue {
+  static let table = ServiceTable(
+    "marquee.letters",
+    """
+    Emails that wait to be sent. A negative hour is one of the eight shards of a priority. Below feature level 4, it
+    is the hour since 1970. The recipient's address is stored only with the account.
+    """,
+    """
+    (hour INT, id TIMEUUID, user_id UUID, kind TEXT, tries INT, PRIMARY KEY ((hour), id)) WITH gc_grace_seconds =
+    10800
+    """)
+  private static let shards: Int64 = 8
+
+  let available: AvailableSession
+  let world: World
+  let featureLevel: () -> FeatureLevel
+
+  var isSharded: Bool { featureLevel() >= .four }
+  var currentHour: Int64 { world.clock.wallSeconds / 3600 }
+
+  /// The partitions that are sent from, by priority.
+  var activePartitions: [[Int64]] {
+    guard isSharded else { return [[currentHour - 1, currentHour]] }
+    return EmailKind.Priority.allCases.map { priority in (0..<Self.shards).map { Self.partition(priority, shard: $0) } }
+  }
+
+  private static func partition(_ priority: EmailKind.Priority, shard: Int64) -> Int64 {
+    -1 - priority.rawValue * shards - shard
+  }
+
+  @discardableResult
+  func add(_ kind: EmailKind, for userID: UUID, tries: Int64 = 0, afterSeconds: Int64 = 0) async throws -> QueuedEmail {
+    let id = world.timeUUIDs.next(after: UInt32(afterSeconds))
+    return try await insert(QueuedEmail(partition: 0, id: id, userID: userID, kind: kind, tries: tries))
+  }
+
+  /// Moves an email out of a partition that is no longer active. It keeps its ID, so a repeated move adds no copy.
+  func reactivate(_ email: QueuedEmail) async throws {
+    if try await insert(email).partition != email.partition { try await remove(email) }
+  }
+
+  private func insert(_ email: QueuedEmail) async throws -> QueuedEmail {
+    var email = email
+    let shard = Self.partition(email.kind.priority, shard: Int64(email.userID.low % UInt64(Self.shards)))
+    email.partition = isSharded ? shard : max(currentHour, email.dueMilliseconds / 3_600_000)
+    _ = try await available.execute(
+      "INSERT INTO marquee.letters (hour, id, user_id, kind, tries) VALUES (?, ?, ?, ?, ?)",
+      [.int(email.partition), .uuid(email.id), .uuid(email.userID), .text(email.kind.rawValue), .int(email.tries)])
+    return email
+  }
+
+  func remove(_ email: QueuedEmail) async throws {
+    _ = try await available.execute(
+      "DELETE FROM marquee.letters WHERE hour = ? AND id = ?", [.int(email.partition), .uuid(email.id)])
+  }
+
+  /// The oldest emails that are due.
+  func due(in partition: Int64, after cursor: UUID?, limit: Int) async throws -> [QueuedEmail] {
+    let start = cursor ?? TimeUUIDs.first(atMilliseconds: 0)
+    let rows = try await available.execute(
+      "SELECT id, user_id, kind, tries FROM marquee.letters WHERE hour = ? AND id > ? AND id <= maxTimeuuid(?) LIMIT ?",
+      [.int(partition), .uuid(start), .timestamp(world.clock.wallMilliseconds), .int(limit)])
+    return try rows.compactMap { row in
+      guard let kind = EmailKind(rawValue: try row.optional("kind") ?? "") else { return nil }
+      return QueuedEmail(
+        partition: partition, id: try row.required("id"), userID: try row.required("user_id"), kind: kind,
+        tries: try row.optional("tries") ?? 0)
+    }
+  }
+
+  /// It scans the table.
+  func storedPartitions() async throws -> [Int64] {
+    var partitions: [Int64] = []
+    try await available.scan("SELECT DISTINCT hour FROM marquee.letters", pageRows: 500, spawner: world.spawner) {
+      partitions += try $0.map { try $0.required("hour") }
+      return true
+    }
+    return partitions
+  }
+
+  /// - Returns: how many emails were queued.
+  func removeAll() async throws -> Int {
+    var count = 0
+    for partition in try await storedPartitions() {
+      let key = [CQLValue.int(partition)]
+      try await available.scan(
+        "SELECT id FROM marquee.letters WHERE hour = ?", key, pageRows: 5000, spawner: world.spawner
+      ) {
+        count += $0.count
+        return true
+      }
+      _ = try await available.execute("DELETE FROM marquee.letters WHERE hour = ?", key)
+    }
+    return count
+  }
+}

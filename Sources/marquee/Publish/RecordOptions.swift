@@ -1,0 +1,28 @@
+// What the commands that import a file of records share.
+
+import Records
+import Text
+
+extension Arguments {
+  func dateOrder() throws -> TypedDate.Order? {
+    guard let name = text("--date-order") else { return nil }
+    guard let order = TypedDate.Order(rawValue: name.lowercased()) else {
+      throw UsageFailure(message: "--date-order must be dmy (day first) or mdy (month first), not \(name)")
+    }
+    return order
+  }
+}
+
+extension Findings {
+  func report(as label: String, in path: String) {
+    for group in groups {
+      var text = "\(path)\(group.lines.first.map { ":\($0)" } ?? ""): \(label): \(group.message)"
+      if let example = group.example { text += " Found: \(example)" }
+      if group.count > 1 {
+        let lines = group.lines.map(String.init) + (group.count > group.lines.count ? ["..."] : [])
+        text += " (\(group.count) times" + (group.lines.isEmpty ? ")" : ": lines \(lines.joined(separator: ", ")))")
+      }
+      Console.error("\(text)\n")
+    }
+  }
+}
