@@ -8,6 +8,7 @@ import {browse} from "./pages/browse.js"
 import {activate} from "./pages/device-code.js"
 import {confirmAddress, forgotten, newPassword, signIn, signUp} from "./pages/door.js"
 import {downloads} from "./pages/downloads.js"
+import {confirmNewEmail, keepEmail} from "./pages/email-change.js"
 import {home} from "./pages/home.js"
 import {myList, viewingHistory} from "./pages/lists.js"
 import {membership} from "./pages/membership.js"
@@ -22,6 +23,8 @@ const PAGES = {
   "/forgotten": {show: forgotten},
   "/password": {show: newPassword},
   "/address": {show: confirmAddress},
+  "/new-email": {show: confirmNewEmail},
+  "/keep-email": {show: keepEmail},
   "/activate": {show: activate, needs: "account"},
   "/profiles": {show: profiles, needs: "account"},
   "/browse": {show: browse, needs: "profile", skeleton: "grid"},

@@ -58,6 +58,12 @@ static const unsigned char desk_billing_js[] = {
 static const unsigned char desk_collections_js[] = {
 #embed "../../../UI/Site/desk/collections.js"
 };
+static const unsigned char desk_customer_import_js[] = {
+#embed "../../../UI/Site/desk/customer-import.js"
+};
+static const unsigned char desk_customers_js[] = {
+#embed "../../../UI/Site/desk/customers.js"
+};
 static const unsigned char desk_desk_css[] = {
 #embed "../../../UI/Site/desk/desk.css"
 };
@@ -271,6 +277,9 @@ static const unsigned char pages_download_button_js[] = {
 static const unsigned char pages_downloads_js[] = {
 #embed "../../../UI/Site/pages/downloads.js"
 };
+static const unsigned char pages_email_change_js[] = {
+#embed "../../../UI/Site/pages/email-change.js"
+};
 static const unsigned char pages_home_js[] = {
 #embed "../../../UI/Site/pages/home.js"
 };
@@ -409,6 +418,8 @@ static const csite_file files[] = {
   {"desk/bar-chart.js", desk_bar_chart_js, sizeof desk_bar_chart_js},
   {"desk/billing.js", desk_billing_js, sizeof desk_billing_js},
   {"desk/collections.js", desk_collections_js, sizeof desk_collections_js},
+  {"desk/customer-import.js", desk_customer_import_js, sizeof desk_customer_import_js},
+  {"desk/customers.js", desk_customers_js, sizeof desk_customers_js},
   {"desk/desk.css", desk_desk_css, sizeof desk_desk_css},
   {"desk/draft.js", desk_draft_js, sizeof desk_draft_js},
   {"desk/encode.js", desk_encode_js, sizeof desk_encode_js},
@@ -480,6 +491,7 @@ static const csite_file files[] = {
   {"pages/door.js", pages_door_js, sizeof pages_door_js},
   {"pages/download-button.js", pages_download_button_js, sizeof pages_download_button_js},
   {"pages/downloads.js", pages_downloads_js, sizeof pages_downloads_js},
+  {"pages/email-change.js", pages_email_change_js, sizeof pages_email_change_js},
   {"pages/home.js", pages_home_js, sizeof pages_home_js},
   {"pages/lists.js", pages_lists_js, sizeof pages_lists_js},
   {"pages/membership.js", pages_membership_js, sizeof pages_membership_js},

@@ -5,6 +5,8 @@ import {h} from "../frame/dom.js"
 import {may, session} from "../staff/api.js"
 import {start} from "../staff/frame.js"
 import {collectionsScreen} from "./collections.js"
+import {customerImportScreen} from "./customer-import.js"
+import {customersScreen} from "./customers.js"
 import {encodeScreen} from "./encode.js"
 import {identityScreen} from "./identity.js"
 import {importScreen} from "./import.js"
@@ -39,6 +41,11 @@ const BUSINESS = [
   {path: "/desk/languages", name: "Languages", show: languagesScreen, roles: ["operations"], under: "/desk/launch"},
   {path: "/desk/plans", name: "Plans", show: plansScreen, roles: ["operations"]},
   {path: "/desk/storefront", name: "Storefront", show: storefrontScreen, roles: ["operations"]},
+  {path: "/desk/customers", name: "Customers", show: customersScreen, roles: ["support", "operations"]},
+  {
+    path: "/desk/customer-import", name: "Import customers", show: customerImportScreen, roles: ["operations"],
+    under: "/desk/customers",
+  },
 ]
 
 const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]

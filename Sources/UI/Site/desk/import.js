@@ -14,11 +14,11 @@ const BATCH_CHARACTERS = 500_000
 const REQUEST_SECONDS = 180
 const SHOWN_TITLES = 5
 const SHOWN_PROBLEMS = 200
-const DATE_ORDERS = [["", "Detected"], ["dmy", "Day first"], ["mdy", "Month first"]]
+export const DATE_ORDERS = [["", "Detected"], ["dmy", "Day first"], ["mdy", "Month first"]]
 const ID_SOURCES = [["", "From the file"], ["true", "Made from names"]]
 
 /** The node's advice names the command's flags. @param {string} text */
-function inOwnWords(text) {
+export function inOwnWords(text) {
   const flags = /(pass )?--(columns|sheet|encoding|date-order)\b( (?=[A-Z]+\b|dmy|mdy))?/g
   return text.replace("pass --make-ids", "set “IDs” to “Made from names”").replace(flags, (_, verb, flag, value) =>
     `${verb ? "set " : ""}“${capitalized(flag.replace("-", " "))}”${value ? " to " : ""}`)

@@ -13,7 +13,7 @@ import {hint, status} from "../staff/parts.js"
 /** @type {Record<string, import("../staff/parts.js").Tone>} */
 const TONES = {
   live: "good", published: "good", done: "good", succeeded: "good", scheduled: "warn", paused: "warn", waiting: "warn",
-  "needs review": "warn", held: "bad", failed: "bad",
+  "needs review": "warn", held: "bad", active: "good", ending: "warn", past_due: "bad", failed: "bad",
 }
 
 /** A route's path, with each value escaped. @param {TemplateStringsArray} parts @param {...unknown} values */

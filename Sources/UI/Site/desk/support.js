@@ -10,6 +10,13 @@ import {button, capitalized, moment, page, path, prompt, section} from "./parts.
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
+let chosen = ""
+
+/** The screen opens with this account the next time. @param {string} email */
+export function chooseAccount(email) {
+  chosen = email
+}
+
 export function supportScreen() {
   const content = h(".stack")
 
@@ -36,6 +43,9 @@ export function supportScreen() {
       return show(email.trim())
     }, {describe})
   search.noValidate = true
+  search.elements.email.value = chosen
+  if (chosen) show(chosen).catch(error => fill(content, h("p.alert", {role: "alert"}, error.message)))
+  chosen = ""
   return page("Support", null, h("section.panel.finder", search), content)
 }
 
@@ -49,9 +59,12 @@ function devices(email, account, route, refresh) {
   const of = (list, device) => list.filter(item => item.session_id === device.session_id).map(item => item.video_id)
   const signOut = () => prompt("Sign out all devices", h("p", "Their streams end, and each must sign in again."),
     "Sign them out", () => ask("DELETE", `${route}/sessions`).then(refresh), {isDanger: true})
+  const accepted = Object.entries(account.accepted ?? {}).map(([name, version]) => `${name} version ${version}`)
   return section("Account and devices",
     h("p", h("b", h("bdi", email))),
     hint(`${capitalized(account.plan || "no plan")} · ${account.country || "No country"} · ${account.user_id}`),
+    hint(`Language: ${account.language ?? "not set"} · Accepted at sign-up: ${accepted.join(", ") || "not recorded"}`),
+    emailChange(account.pending_email, `${route}/email-change`, refresh),
     table("Devices", [
       column("Device", device => h("bdi.clipped", device.device)),
       column("Last used", device => moment(device.used_at_ms)),
@@ -59,6 +72,20 @@ function devices(email, account, route, refresh) {
       column("Downloads", device => of(account.downloads, device).length),
     ], account.sessions, "No device is signed in."),
     account.sessions.length > 0 && h(".actions", button("Sign out all devices", "", signOut)))
+}
+
+/** @param {Json | undefined} pending @param {string} route @param {() => void} refresh */
+function emailChange(pending, route, refresh) {
+  const change = () => prompt("Change email address", [
+    field("New email address", "to", {type: "email", autocomplete: "off"}),
+    hint("Check who is asking first. The old address is told now, and has 48 hours to cancel the change."),
+  ], "Change in 48 hours", ({to}) => ask("PUT", route + path`?to=${to}`).then(refresh))
+  if (!pending) return h(".actions", button("Change email address", "", change))
+  const condition = pending.is_by_support ? "48 hours after the old address is told" : "once the viewer confirms it"
+  return [
+    h("p", `Changes to ${pending.email} ${pending.due_at_ms ? `on ${moment(pending.due_at_ms)}` : condition}.`),
+    h(".actions", button("Cancel the change", "", () => ask("DELETE", route).then(refresh))),
+  ]
 }
 
 /** @param {Json} list */

@@ -1,5 +1,6 @@
 // The account: its plan, who is signed in and what plays, and its owner's rights to the data.
 import {ask, askFor, path} from "../frame/api.js"
+import {brand} from "../frame/brand.js"
 import {h, kept, said} from "../frame/dom.js"
 import {choices, formDialog, newPasswordField, passwordField, select} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
@@ -8,6 +9,7 @@ import {paint, reload} from "../frame/router.js"
 import {session, signOut, watchAs} from "../frame/session.js"
 import {LANGUAGES, date, language, nameOf, t} from "../frame/texts.js"
 import {isTelevision} from "../tv/layout.js"
+import {cancelEmailChange, changeEmail} from "./email-change.js"
 
 export const part = (heading, ...content) => h("section.panel", h("h2", heading), content)
 export const line = (name, facts, action) => h("li", h("span.text", h("span.name", name), facts && h("span.facts", facts)), action)
@@ -39,10 +41,14 @@ export function planWords({max_streams, max_lines}) {
   return max_streams === 1 ? t("One screen at a time, up to {0}", picture) : t("{0} screens at a time, up to {1}", max_streams, picture)
 }
 
-function membership({email, plan, has_billing, ...limits}) {
+function membership({email, plan, has_billing, pending_email: pending, ...limits}) {
   return part(t("Membership"), h("ul.lines",
     line(planName({plan, ...limits}) ?? t("No plan yet"), limits.max_streams && planWords(limits), has_billing && h("a.button", {href: "/membership"}, plan ? t("Plan and payment") : t("Choose a plan"))),
-    line(said(email), t("Email"), button(t("Change password"), changePassword))))
+    line(said(email), t("Email"), button(t("Change email"), changeEmail)),
+    pending && line(said(pending.email),
+      pending.is_by_support ? t("Support will switch to this address") : t("Waiting for your confirmation"),
+      button(t("Cancel change"), cancelEmailChange)),
+    line(t("Password"), null, button(t("Change password"), changePassword))))
 }
 
 function changePassword() {
@@ -97,6 +103,10 @@ async function changeLanguage(chosen) {
   const {profile_id, name, avatar_url, is_locked} = session.profile
   const save = async ({password} = {}) => {
     await ask("PUT", `/profiles/${profile_id}`, {name, avatar_url, language: chosen, password})
+    // A node of the last release lacks this route.
+    await ask("PUT", "/account/language", {language: chosen}).catch(problem => {
+      if (problem.status !== 404) throw problem
+    })
     watchAs({...session.profile, language: chosen})
     reload()
   }
@@ -114,7 +124,7 @@ function privacy(hasBilling) {
     }, {isDanger: true})
   return part(t("Your data"), h("ul.lines",
     line(t("Take a copy"), t("All that we know about you, as one file."), button(t("Download"), download)),
-    line(t("Leave Marquee"), t("Erases your account and everything in it."), button(t("Delete account"), erase))))
+    line(t("Leave {service}"), t("Erases your account and everything in it."), button(t("Delete account"), erase))))
 }
 
 async function download() {
@@ -127,6 +137,6 @@ async function download() {
     }
   }
   const href = URL.createObjectURL(new Blob([JSON.stringify(data, null, 2)], {type: "application/json"}))
-  h("a", {href, download: "marquee-data.json"}).click()
+  h("a", {href, download: `${brand.fileName}-data.json`}).click()
   setTimeout(() => URL.revokeObjectURL(href), 60_000)
 }
