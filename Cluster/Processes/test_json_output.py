@@ -24,6 +24,8 @@ NOT_RUN_HERE = {"host status", "host drain", "host down"}
 NOT_RUN_HERE.add("backup test")
 # It needs an unfinished restore; test_restores.py reads its JSON.
 NOT_RUN_HERE.add("backup abandon")
+# They need a mail server; test_customers.py reads their JSON.
+NOT_RUN_HERE |= {"account email", "account keep-email", "customers import"}
 # It needs an index; test_cql_features.py reads its JSON.
 NOT_RUN_HERE.add("index verify")
 # It needs an app's code; test_staff_totp.py reads its JSON.
@@ -234,6 +236,7 @@ def customers(user):
         *(f"billing {word} {EMAIL}" for word in ("show", "why", "replay")),
         *(f"billing skip {EMAIL} 1", "billing prices", "billing promotion WINTER 25 3", "billing gift 20.00 EUR"),
         *(f"account {word} {EMAIL}" for word in ("show", "why", "sign-out", "erase")),
+        *("customers list", "customers export"),
         *("staff list", "staff remove sam"),
     ):
         user.check(line)
