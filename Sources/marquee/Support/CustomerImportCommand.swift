@@ -59,7 +59,7 @@ final class CustomerImportCommand {
     var total = CustomerImportReport.blank
     for start in stride(from: 0, to: customers.count, by: ImportedCustomer.maxBatch) {
       if start > 0 { status.show(isDryRun ? "checking" : "importing", percent: 100 * start / customers.count) }
-      let body = customers[start...].prefix(ImportedCustomer.maxBatch).flatMap { $0.json.utf8 + [0x0A] }
+      let body: [UInt8] = customers[start...].prefix(ImportedCustomer.maxBatch).flatMap { $0.json.utf8 + [0x0A] }
       do {
         let answer = try RealLoop.run { [client] world in
           var request = FetchRequest(
