@@ -9,8 +9,6 @@ final class ActivePlayback {
   /// Three missed heartbeats.
   private static let silenceMilliseconds: Int64 = 65_000
   private static let maxPoints = 32
-  /// How long writes that fail are retried.
-  private static let retryMilliseconds: Int64 = 3_600_000
 
   let profileID: UUID
   /// Its track has only the points that are not stored yet.
@@ -59,7 +57,7 @@ final class ActivePlayback {
   }
 
   func isOver(at now: Int64) -> Bool {
-    now - heardAt >= (isDue(at: now) ? Self.retryMilliseconds : PositionTrack.maxUnsavedMilliseconds)
+    now - heardAt >= PositionTrack.maxUnsavedMilliseconds && !isDue(at: now)
   }
 
   /// What it learns while the write is under way stays unsaved.

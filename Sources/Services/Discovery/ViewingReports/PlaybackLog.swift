@@ -14,7 +14,7 @@ public final class PlaybackLog: PlaybackRecorder {
   private static let capacity = 262_144
   private static let concurrentWrites = 32
 
-  /// Activities that found no room, and playbacks that could not be stored in time.
+  /// Activities that found no room.
   private(set) var droppedCount = 0
   private var playbacks: [UUID: ActivePlayback] = [:]
   /// The same, oldest first, so that a simulated run is repeatable.
@@ -43,10 +43,7 @@ public final class PlaybackLog: PlaybackRecorder {
 
   func saveDue(in round: JobRound) async {
     let now = world.clock.wallMilliseconds
-    for playback in ordered where playback.isOver(at: now) {
-      if playback.isDue(at: now) { droppedCount += 1 }
-      playbacks[playback.record.id] = nil
-    }
+    for playback in ordered where playback.isOver(at: now) { playbacks[playback.record.id] = nil }
     ordered.removeAll { $0.isOver(at: now) }
     let due = ordered.filter { $0.isDue(at: now) }
     for start in stride(from: 0, to: due.count, by: Self.concurrentWrites) {

@@ -18,8 +18,12 @@ import World
 
 final class RecordingRunner: StatementRunner {
   private let runner: EngineRunner
+  private var counts: [String: Int] = [:]
+
   /// The statements that name the reports' own tables.
-  private(set) var reportStatements = 0
+  var reportStatements: Int {
+    counts.filter { $0.key.contains("marquee.playbacks") || $0.key.contains("marquee.audience") }.values.reduce(0, +)
+  }
 
   init(_ runner: EngineRunner) { self.runner = runner }
 
@@ -27,7 +31,7 @@ final class RecordingRunner: StatementRunner {
     _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
-    if cql.contains("marquee.playbacks") || cql.contains("marquee.audience") { reportStatements += 1 }
+    counts[cql, default: 0] += 1
     runner.run(cql, values, options, for: principal, completion: completion)
   }
 }
