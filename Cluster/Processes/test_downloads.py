@@ -1,6 +1,7 @@
 """Downloads in the web app, and the app without a network."""
 
 import itertools
+import json
 import re
 import threading
 from contextlib import contextmanager, suppress
@@ -49,6 +50,7 @@ def test_downloads_survive_failures_and_play_without_any_node(directory):
             expires(phone)
             cluster.start(1)
             catches_up(phone, account, position)
+            is_reported(cluster)
             loses_what_is_taken_down(phone, cluster)
             signs_out(phone, account)
 
@@ -142,6 +144,14 @@ def catches_up(phone, account, position):
     phone.click("link", "Go to Downloads")
     phone.click("button", f"Remove {FILM}")
     phone.wait(lambda: len(account.ask("GET", "/downloads")["downloads"]) == 1, "its place is free")
+
+
+def is_reported(cluster):
+    options = ["--node", address(1), "--secret-file", cluster.directory / "token-secret", "--json"]
+    film, series = json.loads(cluster.marquee("report", "viewing", *options))["rows"]
+    assert film["offline_ms"] == film["played_ms"] > 0 and film["completions"] == 0, film
+    assert series["offline_ms"] / series["plays"] == pytest.approx(6000, abs=500), series
+    assert series["completions"] == series["plays"] and series["viewers"] == 1, series
 
 
 def loses_what_is_taken_down(phone, cluster):

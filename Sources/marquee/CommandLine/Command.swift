@@ -62,7 +62,7 @@ struct Command {
       + accountCommands + customerCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
-      + recommendCommands + viewingCommands + collectionCommands + storefrontCommands + simulatorCommands
+      + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + launchCommands + installCommands + otherCommands + helpCommands
   }

@@ -15,6 +15,7 @@ import {languagesScreen} from "./languages.js"
 import {launchScreen} from "./launch.js"
 import {legalScreen} from "./legal.js"
 import {plansScreen} from "./plans.js"
+import {reportsScreen} from "./reports.js"
 import {storefrontScreen} from "./storefront.js"
 import {supportScreen} from "./support.js"
 import {titleScreen} from "./title.js"
@@ -46,6 +47,7 @@ const BUSINESS = [
     path: "/desk/customer-import", name: "Import customers", show: customerImportScreen, roles: ["operations"],
     under: "/desk/customers",
   },
+  {path: "/desk/reports", name: "Reports", show: reportsScreen, roles: ["operations"]},
 ]
 
 const [role, users] = isSupport ? ["support", "support"] : ["content", "editors"]
