@@ -8,7 +8,7 @@ import Text
 /// What a column's unambiguous values show.
 struct ColumnFormat {
   private var decimalMarks: Set<Character> = []
-  /// Of values that would be out of range as thousands.
+  /// The marks of values that would be out of range as thousands.
   private var likelyMarks: Set<Character> = []
   private var dateOrders: Set<TypedDate.Order> = []
 

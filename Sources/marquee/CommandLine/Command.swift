@@ -62,7 +62,8 @@ struct Command {
       + accountCommands + customerCommands
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
-      + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands + simulatorCommands
+      + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands
+      + simulatorCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + launchCommands + installCommands + otherCommands + helpCommands
   }

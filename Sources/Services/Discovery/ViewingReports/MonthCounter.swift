@@ -1,4 +1,4 @@
-// Makes a month's report from the hourly sums of events, the playbacks and the audience. A count starts from nothing and
+// Makes a month's report from the hourly sums of events, the playbacks and the audience. A count starts empty and
 // is published by its last write, so one that is interrupted or repeated does no harm.
 
 import Base

@@ -45,7 +45,7 @@ enum PlaybackTable {
 
   static let table = ServiceTable(
     "marquee.playbacks",
-    "Playbacks by the day of their start, for 120 days. Each has a few parts. positions has pairs of time and position.",
+    "Playbacks by the day of their start, for 120 days. Each has parts. positions has pairs of time and position.",
     """
     (day INT, shard INT, playback_id UUID, part BIGINT, video_id TEXT, country TEXT, started_at TIMESTAMP, is_timed
     BOOLEAN, is_completed BOOLEAN, offline_ms BIGINT, positions FROZEN<LIST<BIGINT>>, PRIMARY KEY ((day, shard),

@@ -1,4 +1,4 @@
-// Sums by key in bounded memory. When it is full it drops its larger keys, and leaves them to another pass over the data.
+// Sums by key in bounded memory. When it is full it drops its larger keys, and leaves them to another pass.
 
 /// A row of a report. What its grouping does not name is empty.
 struct ReportKey: Hashable, Comparable, Sendable {

@@ -8,6 +8,12 @@ import World
 
 @testable import ViewingReports
 
+extension SeededGenerator {
+  fileprivate mutating func milliseconds(in range: Range<Int64>) -> Int64 {
+    range.lowerBound + Int64(next() % UInt64(range.count))
+  }
+}
+
 private struct ModelPlayer {
   enum Kind: CaseIterable { case events, positions, offline, lateEvents }
 
@@ -28,7 +34,7 @@ private struct ModelPlayer {
 
   mutating func play(on bed: ViewingBed, killsNode: Bool, dice: inout SeededGenerator) throws {
     let length = try #require(ViewingBed.lengths[videoID])
-    let end = Bool.random(using: &dice) ? length : Int64.random(in: 90_000..<length * 3 / 4, using: &dice)
+    let end = dice.next() % 2 == 0 ? length : dice.milliseconds(in: 90_000..<length * 3 / 4)
     let offlineNames =
       #""video_id":"\#(videoID)","viewing_id":"\#(bed.loop.world.entropy.uuid())","started_at_ms":\#(bed.now)"#
     let names = kind == .offline ? offlineNames : try bed.begin(videoID, as: person)
@@ -48,9 +54,9 @@ private struct ModelPlayer {
     var step: Int64 = 20_000
     switch dice.next() % 40 {
     case 0: step = 0
-    case 1, 2: step = Int64.random(in: 1000..<20_000, using: &dice)
-    case 3: position = max(0, position - Int64.random(in: 5000...60_000, using: &dice))
-    case 4: position = min(end - 1, position + Int64.random(in: 5000...120_000, using: &dice))
+    case 1, 2: step = dice.milliseconds(in: 1000..<20_000)
+    case 3: position = max(0, position - dice.milliseconds(in: 5000..<60_000))
+    case 4: position = min(end - 1, position + dice.milliseconds(in: 5000..<120_000))
     default: break
     }
     step = min(step, end - position)
