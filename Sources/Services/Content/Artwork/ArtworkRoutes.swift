@@ -1,6 +1,7 @@
 // Artwork over HTTP. Viewers' addresses need no token, since an <img> sends none.
 
 import HTTP
+import Media
 import Web
 
 extension ArtworkService: Service {
@@ -49,7 +50,7 @@ extension ArtworkService: Service {
         return response
       },
       Route(
-        .put, Self.editorsPath, access: .content, maxBodyBytes: UInt64(Resizing.maxUploadBytes),
+        .put, Self.editorsPath, access: .content, maxBodyBytes: UInt64(StillImage.maxUploadBytes),
         operation: "putArtwork", summary: "Uploads a JPEG, PNG or WebP image as one of: \(ArtworkKind.names).",
         body: .binary,
         answers: [
@@ -74,7 +75,7 @@ extension ArtworkService: Service {
   private func upload(_ request: WebRequest) async throws -> WebResponse {
     let (id, kind) = (request.videoID, try request.kind)
     try await converter.admit(or: Problem.busy("Other images are being resized.")) {
-      let image = try await request.body.collect(maxBytes: Resizing.maxUploadBytes)
+      let image = try await request.body.collect(maxBytes: StillImage.maxUploadBytes)
       guard try await store.hasTitle(id) else { throw ArtworkFailure.noTitle }
       // Variants have tags, the upload has none: only * matches it.
       let tag = try await store.hasUpload(kind, of: id) ? "" : nil

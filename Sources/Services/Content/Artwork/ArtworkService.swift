@@ -19,7 +19,7 @@ enum ArtworkFailure: ProblemConvertible {
     case .tooLarge:
       Problem(
         422, "image-too-large", "The image is too large",
-        "Scale it down to at most \(Resizing.maxPixels / 1_000_000) megapixels.")
+        "Scale it down to at most \(StillImage.maxPixels / 1_000_000) megapixels.")
     }
   }
 }

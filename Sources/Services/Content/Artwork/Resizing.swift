@@ -4,15 +4,12 @@
 import Media
 
 enum Resizing {
-  static let maxUploadBytes = 20 << 20
-  /// The decoder refuses more before it allocates anything: a few kilobytes of PNG can claim gigabytes.
-  static let maxPixels = 40_000_000
   private static let maxVariantBytes = 2 << 20
 
   /// Its outputs are `kind.variants`.
   /// - Returns: nil where the bytes begin as no JPEG, PNG or WebP does.
   static func conversion(of image: [UInt8], to kind: ArtworkKind, from origin: ArtworkOrigin) -> Conversion? {
-    guard let demuxer = demuxer(of: image) else { return nil }
+    guard let still = StillImage(image) else { return nil }
     let crop = kind == .poster && origin == .frame ? "crop='min(iw,ih*2/3)':'min(ih,iw*3/2)'," : ""
     var chains = ["[0:v]\(crop)split=\(kind.widths.count)" + kind.widths.map { "[in\($0)]" }.joined()]
     for width in kind.widths {
@@ -25,7 +22,7 @@ enum Resizing {
       ]
     }
     return Conversion(
-      formats: demuxer, inputOptions: ["-xerror", "-max_pixels", "\(maxPixels)", "-f", demuxer],
+      formats: still.demuxer, inputOptions: still.options,
       filterOptions: ["-filter_complex", chains.joined(separator: ";")],
       outputs: kind.variants.map { (options(of: $0), $0.name) }, maxOutputBytes: maxVariantBytes)
   }
@@ -33,12 +30,6 @@ enum Resizing {
   private static func options(of variant: Variant) -> [String] {
     let codec = variant.format == .webp ? ["-c:v", "libwebp", "-quality", "80"] : ["-c:v", "mjpeg", "-q:v", "4"]
     let label = "[\(variant.format.rawValue)\(variant.width)]"
-    return ["-map", label, "-frames:v", "1", "-map_metadata", "-1", "-threads", "1", "-bitexact"] + codec
-  }
-
-  private static func demuxer(of image: [UInt8]) -> String? {
-    if image.starts(with: [0xFF, 0xD8, 0xFF]) { return "jpeg_pipe" }
-    if image.starts(with: [0x89] + "PNG".utf8) { return "png_pipe" }
-    return image.starts(with: "RIFF".utf8) && image.dropFirst(8).starts(with: "WEBP".utf8) ? "webp_pipe" : nil
+    return ["-map", label] + StillImage.outputOptions + codec
   }
 }
