@@ -14,7 +14,7 @@ final class Edition {
   }
 
   struct Sources: Equatable {
-    /// Of the titles, their rights, the rows, the brand and the settings.
+    /// The versions of the titles, their rights, the rows, the brand and the settings.
     var versions: [Int64]
     var priceCountry: String?
     var offers: PlanOffers?

@@ -32,7 +32,7 @@ struct LandingPage {
 
   private var hero: Markup {
     let pitch: Markup = """
-      <h1><bdi>\(headline)</bdi></h1><p class="lead">\(introduction)</p><div class="actions">\
+      <h1 class="headline"><bdi>\(headline)</bdi></h1><p class="lead">\(introduction)</p><div class="actions">\
       <a class="button primary" rel="nofollow" href="\(Self.signUp)">\(t("Start watching"))</a>\
       \(edition.prices.teaser)</div>
       """

@@ -8,7 +8,7 @@ import {button, query} from "./parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
-const MAX_MATCHES = 5
+const MAX_MATCHES = 4
 
 /** @param {Json} title */
 const label = ({title, video_id, hidden_because}) => h("span.text", h("bdi.name", title),
@@ -38,6 +38,7 @@ export function titlePicker(initial) {
   /** @param {string} q */
   async function search(q) {
     const turn = ++searches
+    /** @type {Json} */
     const answer = await ask("GET", `/api/v1/catalog-entries?${query({q})}`).catch(error => ({error}))
     if (turn !== searches) return
     if (answer.error) return fill(matches, h("li.alert", answer.error.message))

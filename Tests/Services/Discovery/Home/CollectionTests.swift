@@ -113,7 +113,8 @@ import Web
   @Test func aRowHasItsCountriesDatesAndLanguages() throws {
     let period = #","starts_at_ms":\#(company.now + 5000),"ends_at_ms":\#(company.now + 15_000)"#
     try company.cql(
-      "UPDATE marquee.profiles SET language = 'de-AT' WHERE user_id = \(Company.id(2)) AND profile_id = \(Company.id(2))"
+      "UPDATE marquee.profiles SET language = 'de-AT'"
+        + " WHERE user_id = \(Company.id(2)) AND profile_id = \(Company.id(2))"
     )
     try put("a", ["f1", "f2"], #","countries":["DE"],"translations":{"de":"Tipps"}"# + period)
     for state in ["scheduled", "live", "ended"] {

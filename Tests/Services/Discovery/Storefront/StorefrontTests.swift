@@ -162,6 +162,11 @@ private final class Location {
     try company.license("e3", "taken_down_at = 1")
     let page = try site.get("/title/s").text
     #expect((1...4).filter { page.contains("Part \($0)") } == [1] && page.contains("TVSeries"))
+    try publish("e4") { $0.ratings = ["DE": "FSK 18"] }
+    for country in ["GB", "DE", nil] {
+      location.country = country
+      #expect(try site.get("/title/s").text.contains("Part 4") == (country == "GB"))
+    }
   }
 
   @Test func editorsTextStaysText() throws {
