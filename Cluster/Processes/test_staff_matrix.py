@@ -21,6 +21,7 @@ POLICY = [
     (8080, "GET /api/v1/licences/", "content"),
     (8080, r"\w+ /api/v1/licences/", "licensing"),
     (8080, "", "content"),
+    (10000, r"PUT /billing/accounts/[^/]+/import", "operations"),
     (10000, r"\w+ /(accounts|playback-decisions|billing/accounts)/", "support"),
     (10000, "", "operations"),
 ]
