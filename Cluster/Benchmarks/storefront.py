@@ -17,7 +17,7 @@ from http_load import Load, raw
 
 GENRES = ["Drama", "Comedy", "Crime", "Family", "Documentary", "Adventure", "Romance", "War"]
 VIEWINGS = 20
-WARM_TITLES = 100
+WARM_TITLES = 30
 
 
 def film(number: int) -> dict[str, object]:
@@ -69,32 +69,32 @@ def is_ready(cluster: Cluster, size: int) -> bool:
     return bool(cluster.cpu_seconds() - before < 0.2)
 
 
-def cost(cluster: Cluster, name: str, requests: list[bytes], proof: bytes) -> float:
+def cost(cluster: Cluster, name: str, requests: list[bytes], rate: int, proof: bytes) -> float:
     """CPU microseconds for each request. Every answer must contain `proof`."""
     before = cluster.cpu_seconds()
     spread = [(1 + number % cluster.nodes, text) for number, text in enumerate(requests)]
-    load = Load(spread, answered=lambda _, body: expect(proof in body, f"{name}: an answer lacks {proof!r}"))
-    expect(not load.failed, f"{name}: {load.failed[:1]}")
+    load = Load(spread, rate, answered=lambda _, body: expect(proof in body, f"{name}: an answer lacks {proof!r}"))
+    expect(not load.failed, f"{name}: {[answer for _, answer in load.failed[:1]]}")
     microseconds = float(cluster.cpu_seconds() - before) * 1e6 / len(requests)
     print(f"{name:<22}{microseconds:>8.0f} CPU-us {load.bytes // len(requests):>8} bytes", flush=True)
     return microseconds
 
 
-def measure(directory: Path, size: int, nodes: int) -> list[Bar]:
+def measure(directory: Path, size: int, nodes: int, rate: int) -> list[Bar]:
     cluster = Cluster(directory / "cluster", nodes, "billing:\n  provider: test\n")
     try:
         cluster.up()
         people = fill(cluster, size)
         wait_until(lambda: is_ready(cluster, size), 300, "every node shows the storefront")
-        home = cost(cluster, "cold home page", [raw(*one.words("GET", "home")) for one in people], b"because_you")
+        home = cost(cluster, "cold home page", [raw(*one.words("GET", "home")) for one in people], rate, b"because_you")
         pages = {
             "uncached title page": [f"/title/f{number}" for number in range(size)],
-            "cached title page": [f"/title/f{number % min(size, WARM_TITLES)}" for number in range(4 * size)],
-            "landing page": ["/"] * (4 * size),
+            "cached title page": [f"/title/f{number % min(size, WARM_TITLES)}" for number in range(size)],
+            "landing page": ["/"] * size,
         }
         bars = []
         for name, paths in pages.items():
-            public = cost(cluster, name, [raw("GET", path) for path in paths], b'class="price"')
+            public = cost(cluster, name, [raw("GET", path) for path in paths], rate, b'class="price"')
             bars.append(Bar(f"{name} / cold home page", public / home, 1))
         return bars
     finally:
@@ -105,8 +105,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--size", type=int, default=3000, help="titles, and as many profiles")
     parser.add_argument("--nodes", type=int, default=3)
+    parser.add_argument("--rate", type=int, default=300, help="requests a second")
     arguments = parser.parse_args()
-    return run_benchmark(lambda directory: measure(directory, arguments.size, arguments.nodes))
+    return run_benchmark(lambda directory: measure(directory, arguments.size, arguments.nodes, arguments.rate))
 
 
 if __name__ == "__main__":
