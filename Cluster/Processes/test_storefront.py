@@ -128,7 +128,7 @@ def test_the_desk_opens_the_storefront_and_arranges_its_rows(directory):
         publish(marquee, directory, "alder")
         publish(marquee, directory, "birch", "--trailer", "teaser")
         marquee("collection", "set", "week", "--billboard", "--name", "This week", "--titles", "birch")
-        cluster.hire("eve", "content,operations", PASSWORD)
+        cluster.hire("eve", "content,operator", PASSWORD)
 
         open_desk(device, "eve", "/collections")
         device.click("button", "New collection")
