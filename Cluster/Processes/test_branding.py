@@ -100,7 +100,7 @@ def test_commands_brand_every_document_and_markup_stays_text(directory: Path) ->
         payment_page, invoice = buy()
         # The seller is the example price book's.
         receipt = fetch(invoice["html_url"], "fr").replace(b"Marquee Example", b"")
-        for page in [*pages, payment_page, receipt]:
+        for page in [*pages, payment_page, receipt, fetch("/receipts/expired/html")]:
             assert b"&lt;u&gt;Kino {body}" in page and b"<u>" not in page and b"marquee" not in page.lower(), page
         assert b"Facture" in receipt and b"Paid by card" in receipt
         assert b"Der Tarif wurde" in fetch(invoice["html_url"], "de")

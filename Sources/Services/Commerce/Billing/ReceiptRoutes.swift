@@ -53,6 +53,22 @@ extension BillingService {
     return WebResponse(APIPage(shown, nextCursor: next))
   }
 
+  /// A viewer gets here by reloading an invoice's tab.
+  private func expired(_ request: WebRequest) throws -> WebResponse {
+    let t = brand.translator(for: request.head)
+    let words = t("The link is invalid or has expired. Open it again from your account.")
+    guard request.head.value(of: "accept")?.hasPrefix("text/html") == true else { throw Problem.notFound(words) }
+    var response = WebResponse(
+      brandedPage: """
+        <!doctype html><html \(t.htmlAttributes)><meta name=viewport content="width=device-width,initial-scale=1">
+        <title>\(brand.identity.name.escapedForMarkup)</title>
+        <main style="max-width:42rem;margin:3rem auto;padding:0 1.5rem;font:15px/1.55 system-ui,sans-serif">
+        \(brand.identity.letterhead)<p><a href="/membership">\(words.escapedForMarkup)</a></main>
+        """)
+    response.head.status = 404
+    return response
+  }
+
   private func receipt(_ request: WebRequest) async throws -> WebResponse {
     try await brand.load()
     let (code, format) = (request.parameters["code"] ?? "", request.parameters["format"])
@@ -61,7 +77,7 @@ extension BillingService {
       let receipt = Receipt(
         of: place, in: try await numbered(id).books, account: id, email: try await store.session.email(of: id),
         identity: brand.identity, t: brand.translator(for: request.head))
-    else { throw Problem.notFound("The link is invalid or has expired. Open it again from your account.") }
+    else { return try expired(request) }
     guard format == "pdf" else { return WebResponse(brandedPage: receipt.html) }
     let bytes = try await printer.pdf(of: receipt, on: world.workers)
     var response = WebResponse(200, contentType: "application/pdf", bytes: bytes)

@@ -376,6 +376,7 @@ export const GERMAN = {
   "The code on your TV": "Der Code auf deinem Fernseher",
   "The End": "Ende",
   "The lights aren’t on yet": "Das Licht ist noch aus",
+  "The link is invalid or has expired. Open it again from your account.": "Der Link ist ungültig oder abgelaufen. Öffne ihn in deinem Konto noch einmal.",
   "The payment of {0} failed ({1}).": "Die Zahlung von {0} ist fehlgeschlagen ({1}).",
   "The picture broke up. We can pick up where you were.": "Das Bild ist abgerissen. Wir können an derselben Stelle weitermachen.",
   "The plan is no longer sold in this country.": "Es wird in diesem Land nicht mehr angeboten.",
