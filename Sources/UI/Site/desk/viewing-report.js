@@ -79,7 +79,8 @@ function overview({month, total, rows, is_final, final_on, as_of_ms}) {
 function breakdown(month, by, rows, signal) {
   const most = Math.max(...rows.map(row => row.played_ms))
   const columns = [
-    textColumn(capitalized(by), row => h("bdi", NAMES[by](row))), numberColumn("Minutes", row => minutes(row.played_ms)),
+    textColumn(capitalized(by), row => h("bdi", NAMES[by](row))),
+    numberColumn("Minutes", row => minutes(row.played_ms)),
     numberColumn("Viewers", row => number(row.viewers)), numberColumn("Plays", row => number(row.plays)),
     numberColumn("Completed", row => percent(row.completions / row.plays)),
     column("Minutes compared", row => bar(`Minutes of ${NAMES[by](row)}`, row.played_ms / most)),
@@ -89,7 +90,8 @@ function breakdown(month, by, rows, signal) {
       licensor && csvButton("CSV", `${licensor} ${month}`, ROUTE, {month, by: "statement", licensor}, signal)))
   }
   return h("section.panel",
-    h(".heading", h("h2", `By ${by}`), csvButton("Download CSV", `viewing ${month} by ${by}`, ROUTE, {month, by}, signal)),
+    h(".heading", h("h2", `By ${by}`),
+      csvButton("Download CSV", `viewing ${month} by ${by}`, ROUTE, {month, by}, signal)),
     table(`Viewing by ${by}`, columns, rows, "Nothing was watched in this month."),
     rows.length === SHOWN_ROWS && hint(`These are the ${SHOWN_ROWS} most watched. The CSV file has all.`))
 }
