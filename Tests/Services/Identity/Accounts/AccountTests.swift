@@ -172,7 +172,7 @@ final class AccountBed {
     for (seconds, device, surplus) in [(0, phone, 0), (60, phone, 0), (60, television, 1), (601, phone, 1)] {
       bed.pass(.seconds(seconds))
       _ = try bed.play("film", on: device)
-      #expect(bed.service.gauges.map(\.value) == [surplus])
+      #expect(bed.service.gauges.filter { $0.name == "surplus_streams_total" }.map(\.value) == [surplus])
     }
   }
 

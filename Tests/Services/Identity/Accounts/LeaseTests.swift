@@ -46,7 +46,7 @@ import Titles
     #expect(try bed.ask(.get, "/api/v1/streams", as: phone).json?["streams"]?.array?.count == 1)
     bed.pass(.seconds(56))
     _ = try bed.play("other", on: phone)
-    #expect(bed.service.gauges.map(\.value) == [1])
+    #expect(bed.service.gauges.filter { $0.name == "surplus_streams_total" }.map(\.value) == [1])
     #expect(throws: StreamRefusal.ended) { try renew(lease, after: 0) }
   }
 
