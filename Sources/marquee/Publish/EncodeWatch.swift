@@ -14,17 +14,22 @@ struct EncodeWatch {
   /// - Parameter path: names the source in messages.
   func wait(for job: String, encoding path: String) async throws {
     var unanswered = 0
+    var percent = 0
     var lastReason: String?
     while true {
       do {
         let answer = try await client.get("/api/v1/encodes/\(job)", "the job's state", world: world)
         unanswered = 0
         let found = EncodeJob(response: answer)
+        percent = found.progressPercent
         if try report(found, path) { return }
         if let reason = found.reason, reason != lastReason {
           status.say("a task will be tried again: \(reason)")
           lastReason = reason
         }
+      } catch let failure as CommandFailure where failure.problem == "busy" {
+        // A film takes hours, and its job continues while the node sheds load.
+        status.show("waiting for a busy node", percent: percent)
       } catch let failure as CommandFailure {
         // The job lives in the store, not in this connection: a node that restarts is asked again.
         unanswered += 1
