@@ -87,7 +87,7 @@ private enum BrandCommands {
     let values: [String?] = fields.map { report.identity.json[$0]?.string } + [report.logoPath, report.iconPath]
     let rows = zip(fields + images, values).map { [$0, $1 ?? "(default)"] }
     let checks = report.contrast.map { [$0.subject, "\($0.ratio):1", "\($0.minimum):1"] }
-    let contrast = TextTable.text(["Contrast", "Ratio", "Minimum"], checks, orElse: "")
+    let contrast = TextTable.text(["CONTRAST", "RATIO", "MINIMUM"], checks, orElse: "")
     return CommandResult(json, lines: TextTable.lines(rows) + ["", contrast])
   }
 }
@@ -100,7 +100,7 @@ private enum LegalCommands {
       .remote(["legal", "list"], "Lists the versions of the terms, privacy and contact pages.") { arguments in
         let versions = BrandingReport(response: try Command.branding(arguments)).legal
         let rows = versions.map { [$0.page.rawValue, "\($0.version)", TextTable.time($0.publishedMilliseconds)] }
-        let text = TextTable.text(["Page", "Version", "Published"], rows, orElse: "no page is published")
+        let text = TextTable.text(["PAGE", "VERSION", "PUBLISHED"], rows, orElse: "no page is published")
         return CommandResult(.object(["legal": versions.apiJSON]), text)
       },
       .remote(
@@ -142,7 +142,7 @@ private enum LanguageCommands {
         let rows = languages.map {
           [$0.language, $0.isUploaded ? "uploaded" : "built in", "\($0.translated) of \($0.total)"]
         }
-        let text = TextTable.text(["Language", "Source", "Texts"], rows, orElse: "")
+        let text = TextTable.text(["LANGUAGE", "SOURCE", "TEXTS"], rows, orElse: "")
         return CommandResult(.object(["languages": languages.apiJSON]), text)
       },
       .remote(
