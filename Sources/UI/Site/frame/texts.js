@@ -27,6 +27,7 @@ const current = () => brand.languages.find(({tag}) => tag === language)
 /** The first of these that there is: the one that is named, the last one that was, the browser's. */
 export function speak(wanted) {
   document.documentElement.lang = language = best([wanted, kept.get("language"), ...navigator.languages])
+  // compat isRightToLeft: the server's field, not a browser's
   document.documentElement.dir = current().isRightToLeft ? "rtl" : "ltr"
   if (wanted) kept.set("language", language)
   // The server's own pages and invoices need a cookie only where Accept-Language would mislead them.
