@@ -47,7 +47,7 @@ private func day(_ text: String) throws -> Day { try #require(Day(.string(text))
     let book = PriceBook([try PriceBook.Version(RequestValue(JSON(parsing: ServicesSchema.examplePrices)))])
     let taxed = try ["DE", "US", "KW"].map { country in
       let market = try #require(book.market(country, on: day("2027-01-01")))
-      return "\(market.tax.on(market.price(of: .standard), market.currency))"
+      return "\(market.tax.on(market.plan("standard")?.price ?? 0, market.currency))"
     }
     #expect(taxed == ["(total: 1299, tax: 207)", "(total: 1608, tax: 109)", "(total: 3990, tax: 0)"])
   }
