@@ -148,7 +148,7 @@ def catches_up(phone, account, position):
 
 def is_reported(cluster):
     options = ["--node", address(1), "--secret-file", cluster.directory / "token-secret", "--json"]
-    film, series = json.loads(cluster.marquee("report", "viewing", *options))["rows"]
+    film, series = json.loads(cluster.marquee("reports", "viewing", *options))["rows"]
     assert film["offline_ms"] == film["played_ms"] > 0 and film["completions"] == 0, film
     assert series["offline_ms"] / series["plays"] == pytest.approx(6000, abs=500), series
     assert series["completions"] == series["plays"] and series["viewers"] == 1, series

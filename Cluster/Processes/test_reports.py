@@ -70,16 +70,16 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
             cluster.start(1)
         wait_for_events(cluster, 125)
 
-        table = command(cluster, "report", "viewing")
+        table = command(cluster, "reports", "viewing")
         assert table.splitlines()[-1].split() == ["total", "155.0", "2", "7", "42.9%"], table
-        rows = csv.DictReader(command(cluster, "report", "viewing", "--by", "licensor", "--format", "csv").splitlines())
+        rows = csv.DictReader(command(cluster, "reports", "viewing", "--by", "licensor", "--format", "csv").splitlines())
         assert [(row["licensor"], row["minutes"]) for row in rows] == [("'=South <b>&", "30"), ("North Films", "125")]
-        statement = json.loads(command(cluster, "report", "viewing", "--licensor", "=South <b>&", "--json"))
+        statement = json.loads(command(cluster, "reports", "viewing", "--licensor", "=South <b>&", "--json"))
         assert [(row["title"], row["country"], row["viewers"]) for row in statement["rows"]] == [("The Kid", "GB", 1)]
         assert "95.0" in command(cluster, "quality", "--hours", 744)
-        months = list(csv.DictReader(command(cluster, "report", "subscribers", "--format", "csv").splitlines()))
+        months = list(csv.DictReader(command(cluster, "reports", "subscribers", "--format", "csv").splitlines()))
         assert [month["subscribers"] for month in months] == 11 * ["0"] + ["1"]
-        assert "MRR" in command(cluster, "report", "subscribers")
+        assert "MRR" in command(cluster, "reports", "subscribers")
 
 
 @pytest.mark.peers

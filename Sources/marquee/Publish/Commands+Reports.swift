@@ -12,7 +12,7 @@ extension Command {
     let format = OptionRule(name: "--format", value: "FORMAT", help: "Either table (default) or csv.")
     return [
       .remote(
-        ["report", "viewing"], "Shows a month's minutes, viewers and completion.",
+        ["reports", "viewing"], "Shows a month's minutes, viewers and completion.",
         options: [
           OptionRule(name: "--month", value: "YYYY-MM", help: "In UTC (default: the current month)."),
           OptionRule(
@@ -22,7 +22,7 @@ extension Command {
         notes: "A statement has a row for each licensor, title and country. A month is final 32 days after its end.",
         viewingReport),
       .remote(
-        ["report", "subscribers"], "Shows subscribers, trials, churn and revenue by month.",
+        ["reports", "subscribers"], "Shows subscribers, trials, churn and revenue by month.",
         options: [
           OptionRule(name: "--from", value: "YYYY-MM", help: "The first month (default: 11 months before the last)."),
           OptionRule(name: "--to", value: "YYYY-MM", help: "The last month (default: the current one)."), format,

@@ -90,7 +90,7 @@ struct ReportRoute {
       guard bytes.count <= Self.maxCSVBytes else {
         throw Problem(
           422, "report-size", "The file would be larger than 16 MiB",
-          "Choose one licensor, or run marquee report viewing --format csv.")
+          "Choose one licensor, or run marquee reports viewing --format csv.")
       }
     }
     var response = WebResponse(200, contentType: "text/csv; charset=utf-8", bytes: bytes)
