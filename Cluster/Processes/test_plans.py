@@ -113,7 +113,7 @@ def test_an_operator_sets_plans_up_in_the_desk_and_a_viewer_buys_a_year(director
         device.click("button", "Add a card")
         device.click("button", "A card that pays")
         device.click("button", "Pay €69.00")
-        device.sees("You’re all set")
+        device.sees("all set")
 
         device.open(f"{ADMIN}/desk/plans")
         device.click("button", "Edit Season ticket")

@@ -3,7 +3,7 @@
 import {h} from "../frame/dom.js"
 import {field} from "../frame/forms.js"
 import {notice} from "../frame/notice.js"
-import {ask, Refusal, session} from "../staff/api.js"
+import {ask, session} from "../staff/api.js"
 import {column, hint, numberColumn, table, textColumn} from "../staff/parts.js"
 import {minorUnits} from "./amounts.js"
 import {badge, button, capitalized, moment, postOnce, prompt, section} from "./parts.js"

@@ -38,7 +38,7 @@ export function plansScreen() {
     return content
   }
 
-  return page("Plans and prices", null, loaded(async () => draft?.isChanged ? draw() : reload()))
+  return page("Plans and prices", null, loaded(() => draft?.isChanged ? Promise.resolve(draw()) : reload()))
 }
 
 /** @param {PriceBook} book */
@@ -143,8 +143,8 @@ function publish(book, reload) {
   const unpriced = book.plans.find(plan => !plan.is_retired && !book.hasPrice(plan))
   if (unpriced) throw new Error(`${unpriced.name} needs a price. Set one under Prices.`)
   prompt("Publish plans and prices", [
-    h("p", "Subscribers get changed prices and limits at their next renewal. They are not notified, so tell them first."),
-    book.scheduled.length > 0 && h("p", `The prices scheduled for ${book.scheduled[0].from} still apply from that day.`),
+    h("p", "Subscribers get changed prices and limits at their next renewal. No email tells them."),
+    book.scheduled.length > 0 && h("p", `The prices scheduled for ${book.scheduled[0].from} still take effect.`),
     field("First day (leave empty for now)", "from", {type: "date", min: book.earliestDay, required: false}),
   ], "Publish", async ({from}) => {
     if (JSON.stringify((await ask("GET", ROUTE)).versions) !== JSON.stringify(book.versions)) {

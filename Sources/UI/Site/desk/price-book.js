@@ -101,7 +101,7 @@ export class PriceBook {
     const code = this.listing.countries.find((/** @type {string} */ known) =>
       [known, countryName(known)].some(name => folded(name) === folded(text)))
     if (code) return code
-    throw new Refusal(400, `“${text}” is not a known country. Use its English name or a code such as GB.`, "/countries")
+    throw new Refusal(400, `“${text}” is not a known country. Use its English name or a code like GB.`, "/countries")
   }
 
   /** @param {string} currency */
@@ -120,7 +120,7 @@ export class PriceBook {
     const amount = minorUnits(text, this.decimals(currency), name)
     const least = this.listing.currencies[currency].min_price
     if (amount >= least) return amount
-    throw new Refusal(400, `A paid plan must cost at least ${currency} ${this.amountText(least, currency)}.`, `/${name}`)
+    throw new Refusal(400, `A paid plan costs at least ${currency} ${this.amountText(least, currency)}.`, `/${name}`)
   }
 
   /** The plan or market that a refusal is about. @param {string} pointer @returns {string | undefined} */
