@@ -21,7 +21,7 @@ export function customerImportScreen(signal) {
   /** @param {File[]} files */
   const take = ([file]) => fill(content, filePanels(file, signal))
   const words = "Drop a CSV or xlsx file with the columns email, country, plan, paid_until and stripe_customer."
-    + " Nothing is imported until you have seen the dry run."
+    + " A dry run comes first."
   return page("Import customers", null, dropZone(words, fileButton("Choose a file", {}, take), take), content)
 }
 

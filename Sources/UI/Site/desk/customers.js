@@ -29,7 +29,7 @@ export function customersScreen(signal) {
   const progress = h("span.hint", {role: "status"})
   let search = ""
 
-  /** @param {string[]} cursors Those of the pages up to this one. */
+  /** @param {string[]} cursors Those of the pages up to this one. @returns {unknown} */
   const show = cursors => fill(list, loaded(async () => {
     const {customers, next} = await find(search, cursors.at(-1), signal)
     return [
