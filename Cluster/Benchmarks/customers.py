@@ -18,7 +18,7 @@ from bars import Bar, run_benchmark
 from certificates import Authority
 from cluster import Cluster, address, expect, request, wait_until
 from harness import running_cluster
-from proxies import unpacked
+from  import unpacked
 
 NODES = (1, 2, 3)
 PROXY = f"{address(1)}:10080"
@@ -30,8 +30,8 @@ def operate(cluster: Cluster, *words: str | Path, node: str = address(1)) -> str
 
 
 @contextmanager
-def round_robin(directory: Path) -> Iterator[None]:
-    servers = "".join(f"  server node{node} {address(node)}:10000\n" for node in NODES)
+def round_robin(directory: Path, nodes: range) -> Iterator[None]:
+    servers = "".join(f"  server node{node} {address(node)}:10000\n" for node in nodes)
     timeouts = "".join(f"  timeout {name} 3m\n" for name in ("connect", "client", "server"))
     file = directory / "haproxy.conf"
     file.write_text(
@@ -40,7 +40,7 @@ def round_robin(directory: Path) -> Iterator[None]:
 
     def is_ready() -> bool:
         try:
-            return bool(request("GET", f"http://{PROXY}/ready")[0] == 200)
+            return bool(request("GET", f"http://{PROXY}/metrics")[0] == 200)
         except OSError:
             return False
 
@@ -52,14 +52,14 @@ def round_robin(directory: Path) -> Iterator[None]:
             process.terminate()
 
 
-def import_seconds(directory: Path, count: int) -> float:
+def import_seconds(directory: Path, count: int, nodes: range) -> float:
     """Of the command and all nodes, until billing has caught up with the new subscriptions."""
     directory.mkdir()
     file = directory / "customers.csv"
     first_day = datetime.date.today() + datetime.timedelta(days=3)
     rows = (f"p{n}@example.org,DE,standard,{first_day + datetime.timedelta(n % 28)},cus_{n}\n" for n in range(count))
     file.write_text("email,country,plan,paid_until,stripe_customer\n" + "".join(rows))
-    with running_cluster(directory, len(NODES), billing.CONFIGURATION) as cluster, round_robin(directory):
+    with running_cluster(directory, len(nodes), billing.CONFIGURATION) as cluster, round_robin(directory, nodes):
 
         def cpu() -> float:
             command = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -71,7 +71,7 @@ def import_seconds(directory: Path, count: int) -> float:
         elapsed = time.monotonic() - began
         # A new subscription falls due for its first look within seconds.
         time.sleep(8)
-        while any(cluster.metrics(node)["marquee_billing_late_seconds"] for node in NODES):
+        while any(cluster.metrics(node)["marquee_billing_late_seconds"] for node in nodes):
             expect(time.monotonic() - began < 600 + 10 * elapsed, "billing does not catch up")
             time.sleep(2)
         seconds = cpu() - before
@@ -81,9 +81,9 @@ def import_seconds(directory: Path, count: int) -> float:
     return seconds
 
 
-def imports(directory: Path, count: int) -> list[Bar]:
-    small = import_seconds(directory / "small", count // 10)
-    return [Bar("CPU for ten times the customers", import_seconds(directory / "large", count) / small, 12)]
+def imports(directory: Path, count: int, nodes: range) -> list[Bar]:
+    small = import_seconds(directory / "small", count // 10, nodes)
+    return [Bar("CPU for ten times the customers", import_seconds(directory / "large", count, nodes) / small, 12)]
 
 
 def queue_invitations(cluster: Cluster, directory: Path, count: int) -> None:
@@ -132,11 +132,12 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", choices=["import", "email"])
     parser.add_argument("--rows", type=int, default=100_000, help="of the larger import")
+    parser.add_argument("--nodes", type=int, default=3, help="of the import's cluster")
     parser.add_argument("--emails", type=int, default=20_000)
     options = parser.parse_args()
 
     def measure(directory: Path) -> list[Bar]:
-        bars = [] if options.only == "email" else imports(directory, options.rows)
+        bars = [] if options.only == "email" else imports(directory, options.rows, range(1, options.nodes + 1))
         return bars + ([] if options.only == "import" else emails(directory, options.emails))
 
     return run_benchmark(measure)
