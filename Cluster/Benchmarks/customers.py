@@ -18,7 +18,7 @@ from bars import Bar, run_benchmark
 from certificates import Authority
 from cluster import Cluster, address, expect, request, wait_until
 from harness import running_cluster
-from  import unpacked
+from private_network import unpacked
 
 NODES = (1, 2, 3)
 PROXY = f"{address(1)}:10080"
