@@ -236,7 +236,7 @@ def customers(user):
         *(f"billing {word} {EMAIL}" for word in ("show", "why", "replay")),
         *(f"billing skip {EMAIL} 1", "billing prices", "billing promotion WINTER 25 3", "billing gift 20.00 EUR"),
         *(f"account {word} {EMAIL}" for word in ("show", "why", "sign-out", "erase")),
-        *("customers list", "customers export"),
+        *("customers list", "customers export", "reports viewing", "reports subscribers"),
         *("staff list", "staff remove sam"),
     ):
         user.check(line)
