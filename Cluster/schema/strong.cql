@@ -98,7 +98,7 @@ CREATE TABLE IF NOT EXISTS price_books (book TEXT, from_day TEXT, body TEXT, PRI
 CREATE TABLE IF NOT EXISTS billing_codes (digest TEXT PRIMARY KEY, promotion TEXT, amount BIGINT, currency TEXT,
   redeemed_by UUID);
 
--- A cache of what each account adds to the subscriber report, as of one version of its billing. It may be truncated.
+-- A cache of what each account adds to the subscriber report, at one version of its billing. It may be truncated.
 CREATE TABLE IF NOT EXISTS billing_figures (user_id UUID PRIMARY KEY, version BIGINT, body TEXT);
 
 -- What the test provider knows, as a real one would at its own end.

@@ -292,7 +292,7 @@ extension BillingService: Service {
     return own + [reports.route, importRoute] + ((provider as? TestProvider)?.routes ?? [])
   }
 
-  public var jobs: [BackgroundJob] { schedule.map { [$0.job, pauseJob] } ?? [] }
+  public var jobs: [BackgroundJob] { schedule.map { [$0.job, pauseJob, store.prices.job] } ?? [] }
 
   public var findings: [ServiceFinding] {
     guard provider is TestProvider else { return pauseFindings }

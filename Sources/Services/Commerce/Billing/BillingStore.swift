@@ -260,7 +260,7 @@ extension BillingStore {
     TableRead("SELECT user_id FROM marquee_strong.billing LIMIT 1") { $0.first != nil }
   }
 
-  /// Of every account, in token order.
+  /// Every account's version, in token order.
   static var versions: TableRead<[AccountVersion]> {
     TableRead("SELECT DISTINCT user_id, version FROM marquee_strong.billing") { rows throws(QueryFailure) in
       try rows.map { row throws(QueryFailure) in

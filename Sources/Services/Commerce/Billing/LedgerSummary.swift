@@ -16,7 +16,7 @@ struct LedgerSummary {
 
   static let table = ServiceTable(
     "marquee_strong.billing_figures",
-    "A cache of what each account adds to the subscriber report, as of one version of its billing. It may be truncated.",
+    "A cache of what each account adds to the subscriber report, at one version of its billing. It may be truncated.",
     "(user_id UUID PRIMARY KEY, version BIGINT, body TEXT)")
   private static let pageAccounts = 128
   private static let accountsAtOnce = 8

@@ -33,7 +33,6 @@ final class Prices {
   private let clock: any Clock
   private let example: JSON?
   private var cached: Cached?
-  private var nextDisplayCheck = Instant(nanoseconds: 0)
 
   /// - Parameter example: a version that is there without being published.
   init(session: StrongSession, clock: any Clock, example: JSON?) {
@@ -62,7 +61,7 @@ final class Prices {
   func isPublished() async throws -> Bool { try await book().versions.count > (example == nil ? 0 : 1) }
 
   /// - Parameter maxAge: after this long, one short read checks whether the cached book is still current.
-  func book(maxAge: Duration = .seconds(5)) async throws -> PriceBook {
+  func book(maxAge: Duration = .seconds(600)) async throws -> PriceBook {
     let now = clock.now
     if let cached, now < cached.checkedAt + maxAge { return cached.book }
     let select = SimpleStatement("SELECT WRITETIME(body) AS written_at \(Self.rows)", [])
@@ -73,12 +72,15 @@ final class Prices {
     return book
   }
 
-  /// For public pages, which prefer old prices to none: only one request in five seconds waits for the store.
+  /// For public pages, which prefer old prices to none.
   func displayedBook() async throws -> PriceBook {
-    guard let known = cached?.book else { return try await book() }
-    guard clock.now >= nextDisplayCheck else { return known }
-    nextDisplayCheck = clock.now + .seconds(5)
-    return (try? await book(maxAge: .zero)) ?? known
+    if let cached { return cached.book }
+    return try await book()
+  }
+
+  /// Brings in what other nodes have published, so that no request has to check.
+  var job: BackgroundJob {
+    BackgroundJob("billing_prices", every: .seconds(4)) { _ in _ = try await self.book(maxAge: .zero) }
   }
 
   private static func book(of published: [Published]) throws -> PriceBook {

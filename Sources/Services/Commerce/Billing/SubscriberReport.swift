@@ -51,7 +51,7 @@ public struct SubscriberReport: APIObject {
 
   public static var blank: Self { Self() }
   public var asOfMilliseconds: Int64?
-  public var accountsRead = 0
+  var accountsRead = 0
   public var months: [Month] = []
 
   public mutating func list(_ field: inout APIFields) {

@@ -56,7 +56,8 @@ function planPanel(book, draw) {
   /** @param {Json} plan */
   function state(plan) {
     if (plan.is_retired) return status("Retired", "plain")
-    return book.hasPrice(plan) ? status("On sale", "good") : status("Needs a price", "warn")
+    if (!book.hasPrice(plan)) return status("Needs a price", "warn")
+    return book.isPublished(plan.id) ? status("On sale", "good") : status("Not published", "plain")
   }
   /** @param {Json} plan */
   function moveUp(plan) {
