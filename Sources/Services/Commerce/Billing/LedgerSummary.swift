@@ -9,6 +9,8 @@ import World
 
 /// Loop-bound.
 struct LedgerSummary {
+  private typealias Computed = Result<MonthlyFigures, any Error>
+
   private struct Cached {
     let version: Int64
     let figures: MonthlyFigures
@@ -39,10 +41,12 @@ struct LedgerSummary {
         }
       }
       for start in stride(from: 0, to: changed.count, by: Self.accountsAtOnce) {
-        let running = changed[start...].prefix(Self.accountsAtOnce).map { account in
-          spawner.begin { try await compute(account) }
+        let bodies = changed[start...].prefix(Self.accountsAtOnce).map { account -> () async -> Computed in
+          {
+            do { return .success(try await compute(account)) } catch { return .failure(error) }
+          }
         }
-        for one in running { total.add(try await one.result().get()) }
+        for result in await spawner.concurrently(bodies) { total.add(try result.get()) }
       }
       progress(accounts.count)
     }

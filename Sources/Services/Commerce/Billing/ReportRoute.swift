@@ -17,9 +17,16 @@ final class ReportRoute {
     /// Nil unless a client was told to poll, and the pass has ended.
     var keptUntil: Instant?
     var isSlow = false
-    var waiting: [() -> Void] = []
+    private var waiting: [() -> Void] = []
 
     init(beganMilliseconds: Int64) { self.beganMilliseconds = beganMilliseconds }
+
+    /// Returns once it has ended or is known to be slow. Other tasks may run before `suspend` calls its closure.
+    func wait() async {
+      await suspend { (resume: @escaping (()) -> Void) in
+        if result != nil || isSlow { resume(()) } else { waiting.append { resume(()) } }
+      }
+    }
 
     func release() {
       let released = waiting
@@ -63,9 +70,7 @@ final class ReportRoute {
     let months = try months(of: request.query)
     let isCSV = try request.query.optional("format")?.oneOf(["json", "csv"]) == "csv"
     let pass = currentPass()
-    if pass.result == nil, !pass.isSlow {
-      let _: Bool = await suspend { resume in pass.waiting.append { resume(true) } }
-    }
+    await pass.wait()
     var report = SubscriberReport()
     report.accountsRead = pass.accounts
     guard let result = pass.result else { return WebResponse(report, status: 202) }
