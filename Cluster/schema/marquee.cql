@@ -22,8 +22,8 @@ CREATE TABLE IF NOT EXISTS profiles (user_id UUID, profile_id UUID, name TEXT, a
 CREATE TABLE IF NOT EXISTS profile_locks (user_id UUID, profile_id UUID, lock_id UUID, pin TEXT, PRIMARY KEY
   (user_id, profile_id));
 
--- Emails that wait to be sent: a partition for each hour since 1970. The recipient's address is stored only with the
--- account.
+-- Emails that wait to be sent. A negative hour is one of the eight shards of a priority. Below feature level 4, it is
+-- the hour since 1970. The recipient's address is stored only with the account.
 CREATE TABLE IF NOT EXISTS letters (hour INT, id TIMEUUID, user_id UUID, kind TEXT, tries INT, PRIMARY KEY ((hour),
   id)) WITH gc_grace_seconds = 10800;
 
@@ -197,6 +197,24 @@ CREATE TABLE IF NOT EXISTS chart_versions (scope TEXT, region TEXT, version BIGI
 -- Which partitions of plays or events have grown since they were counted; a row for each writer.
 CREATE TABLE IF NOT EXISTS recounts (kind TEXT, hour TIMESTAMP, part TEXT, writer BIGINT, at BIGINT, PRIMARY KEY
   ((kind, hour), part, writer)) WITH default_time_to_live = 172800;
+
+-- Playbacks by the day of their start, for 120 days. Each has parts. positions has pairs of time and position.
+CREATE TABLE IF NOT EXISTS playbacks (day INT, shard INT, playback_id UUID, part BIGINT, video_id TEXT, country TEXT,
+  started_at TIMESTAMP, is_timed BOOLEAN, is_completed BOOLEAN, offline_ms BIGINT, positions FROZEN<LIST<BIGINT>>,
+  PRIMARY KEY ((day, shard), playback_id, part)) WITH default_time_to_live = 10368000;
+
+-- The days on which a profile played a title, for 120 days. The reports count distinct viewers from it.
+CREATE TABLE IF NOT EXISTS audience (profile_id UUID, day INT, video_id TEXT, country TEXT, PRIMARY KEY
+  ((profile_id), day, video_id, country)) WITH CLUSTERING ORDER BY (day DESC, video_id ASC, country ASC) AND
+  default_time_to_live = 10368000;
+
+-- The counts of each month's viewing, as JSON. The first row is the one in force.
+CREATE TABLE IF NOT EXISTS viewing_reports (month TEXT, rank BIGINT, header TEXT, PRIMARY KEY ((month), rank)) WITH
+  CLUSTERING ORDER BY (rank DESC);
+
+-- The rows of those counts, as JSON.
+CREATE TABLE IF NOT EXISTS viewing_report_pages (report_id UUID, grouping TEXT, page INT, content TEXT, PRIMARY KEY
+  ((report_id, grouping, page)));
 
 -- A recommender's bytes, in parts.
 CREATE TABLE IF NOT EXISTS recommender_parts (version BIGINT, part INT, bytes BLOB, PRIMARY KEY ((version, part)))

@@ -9,8 +9,8 @@ USE marquee_strong;
 
 -- The latest change of an account's email address. Each of the two addresses is encrypted with a key made from the
 -- other. applied_id is the last change that began to apply; codes that were emailed before it are invalid.
-CREATE TABLE IF NOT EXISTS email_changes (user_id UUID PRIMARY KEY, id UUID, state TEXT, old_address BLOB, new_address
-  BLOB, password_mark TEXT, expires_at TIMESTAMP, due_at TIMESTAMP, applied_id UUID);
+CREATE TABLE IF NOT EXISTS email_changes (user_id UUID PRIMARY KEY, id UUID, state TEXT, old_address BLOB,
+  new_address BLOB, password_mark TEXT, expires_at TIMESTAMP, due_at TIMESTAMP, applied_id UUID);
 
 -- The account of each email address. The key is a keyed digest, because a key outlives its row in the files.
 CREATE TABLE IF NOT EXISTS addresses (digest BLOB PRIMARY KEY, user_id UUID);
@@ -104,16 +104,16 @@ CREATE TABLE IF NOT EXISTS billing_figures (user_id UUID PRIMARY KEY, version BI
 -- What the test provider knows, as a real one would at its own end.
 CREATE TABLE IF NOT EXISTS test_payments (user_id UUID, id TEXT, body TEXT, PRIMARY KEY ((user_id), id));
 
+-- The response to a request with an Idempotency-Key, for a day: stored under the key's digest, and encrypted with the
+-- key.
+CREATE TABLE IF NOT EXISTS requests (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB) WITH
+  default_time_to_live = 86400;
+
 -- Settings that staff change at run time, as JSON. version grows with each change.
 CREATE TABLE IF NOT EXISTS site_settings (name TEXT PRIMARY KEY, version BIGINT, body TEXT);
 
 -- The logo, the icons, the translations and every version of the legal pages.
 CREATE TABLE IF NOT EXISTS site_files (name TEXT PRIMARY KEY, content BLOB);
-
--- The response to a request with an Idempotency-Key, for a day: stored under the key's digest, and encrypted with the
--- key.
-CREATE TABLE IF NOT EXISTS requests (digest BLOB PRIMARY KEY, asked BLOB, time TIMEUUID, answer BLOB) WITH
-  default_time_to_live = 86400;
 
 -- A row for each node, which its canary changes each second.
 CREATE TABLE IF NOT EXISTS canary (node UUID PRIMARY KEY, beat BIGINT);
