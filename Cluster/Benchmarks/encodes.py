@@ -81,7 +81,13 @@ def bd_rate(ours, theirs, low=0, high=100):
 
 
 def ask(cluster, method, path, body=None):
-    code, _, answer = request(method, f"{API}/{path}", body, token=cluster.token(uuid.uuid4(), "content"), seconds=300)
+    """Repeats a request that the node has shed, for up to five minutes."""
+    for _ in range(300):
+        token = cluster.token(uuid.uuid4(), "content")
+        code, _, answer = request(method, f"{API}/{path}", body, token=token, seconds=300)
+        if code != 503 or b"shedding load" not in answer:
+            break
+        threading.Event().wait(1)
     expect(code < 300, f"{method} {path} answered {code}: {answer[:300]}")
     return json.loads(answer)
 
