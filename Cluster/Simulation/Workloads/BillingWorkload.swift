@@ -2,8 +2,8 @@
 // at once and with the test provider's worst cards. What is not answered is asked again. In the end the audit finds
 // nothing astray and nothing under way, and every invoice that was ever shown is as it was.
 //
-// Meanwhile the operator replaces the built-in plans (SimulatedPlans.swift) and imports customers. The subscriber report
-// must equal the audit's own sums.
+// Meanwhile the operator replaces the built-in plans (SimulatedPlans.swift) and imports customers. The subscriber
+// report must equal the audit's own sums.
 
 import Base
 import Checkers

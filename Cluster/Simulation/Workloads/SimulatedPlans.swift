@@ -13,7 +13,8 @@ enum SimulatedPlans {
 
   /// It is never on sale, so only an import can give it to an account.
   static let importOnly = "founder"
-  static let ids = plans.map(\.id)
+  /// To draw from. A change to the free plan waits for the end of the period, so it needs more draws.
+  static let ids = plans.map(\.id) + ["free", "free"]
 
   private static let plans = [
     Plan(id: "premium", interval: "month", tier: "premium", price: 1790),
@@ -43,7 +44,8 @@ enum SimulatedPlans {
       let prices = listed.map { JSON.Member($0.id, .integer($0.price == 0 ? 0 : $0.price + Int64(10 * below(9)))) }
       let tax = JSON.object(["name": "Tax", "basis_points": 1900, "is_included": .bool(market[0] != "US")])
       return .object([
-        "countries": .array([.string(market[0])]), "currency": .string(market[1]), "zone": .string(market[2]), "seller": "EU",
+        "countries": .array([.string(market[0])]), "currency": .string(market[1]), "zone": .string(market[2]),
+        "seller": "EU",
         "tax": tax, "trial_days": .integer(market[0] == "FR" ? 14 : 0), "prices": .object(prices),
       ])
     }
