@@ -138,8 +138,8 @@ public struct PriceBook {
       for (index, plan) in planList.plans.enumerated() {
         guard let other = earlier.first(where: { $0.id == plan.id && $0.interval != plan.interval }) else { continue }
         throw .badRequest(
-          "The plan \(plan.id) was published with the interval \(other.interval.rawValue), which cannot change. Give the"
-            + " new plan another ID.", pointer: "/plans/\(index)/interval")
+          "The plan \(plan.id) was published with the interval \(other.interval.rawValue), which cannot change."
+            + " Give the new plan another ID.", pointer: "/plans/\(index)/interval")
       }
     }
 
@@ -155,7 +155,7 @@ public struct PriceBook {
   public let versions: [Version]
   private let listedCountries: [String]
 
-  /// Of versions with the same day, the last one counts.
+  /// If versions have the same day, the last one counts.
   public init(_ versions: [Version]) {
     self.versions = versions.sorted { $0.from < $1.from }
     var seen: Set<String> = []

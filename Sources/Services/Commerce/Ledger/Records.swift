@@ -189,7 +189,7 @@ public struct Event: StoredObject, Sendable {
   public var planID: String?
   public var planName: String?
   var interval: PlanTerms.Interval?
-  /// Of the invoice, payment or refund that it is about, in minor units.
+  /// The amount of the invoice, payment or refund that it is about, in minor units.
   public var amount: Int64?
   public var currency: String?
   /// The subscription's next renewal, retry, resumption or end.

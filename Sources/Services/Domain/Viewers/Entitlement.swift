@@ -1,7 +1,7 @@
 // An account's limits, and how to tell that they still apply.
 //
 // `marquee.users` has only the tier. Billing rewrites that cell whenever the plan changes, so limits that were looked
-// up once apply for as long as the cell keeps its write time. A stream stores both, and its heartbeats compare the time.
+// up once apply for as long as the cell keeps its write time. A stream stores both, and heartbeats compare the time.
 
 import Base
 import Query

@@ -30,7 +30,7 @@ public struct PlanLimits: Equatable, Sendable {
   public var maxStreams: Int
   /// Titles that its devices may keep, in all.
   public var maxDownloads: Int
-  /// Of the highest resolution: 1080 for 1080p.
+  /// The highest resolution: 1080 for 1080p.
   public var maxLines: Int
 
   public init(_ tier: Plan) {
