@@ -75,7 +75,7 @@ func lastName(_ path: String) -> String { String(path.reversed().prefix { $0 != 
 
 let modules: [Module] = [
   Module("Sources/Ground/Base", system: ["Synchronization"]),
-  Module("Sources/Ground/World", imports: ["Base"], system: ["Synchronization"], tests: nil),
+  Module("Sources/Ground/World", imports: ["Base"], system: ["Synchronization"], tests: ["TestWorld"]),
   Module("Sources/Ground/Crypto", imports: ["Base", "COpenSSL"], system: ["Synchronization"]),
   Module("Sources/Ground/Codec", imports: ["Base", "CLZ4", "CSnappy", "CXXHash", "CZ", "CZstd"]),
   Module("Sources/Ground/XML", imports: ["CExpat"]),
@@ -264,7 +264,8 @@ let modules: [Module] = [
       "AccountRecords", "Accounts", "Artwork", "Backup", "Base", "Billing", "Canary", "Catalog", "CatalogFiles",
       "Branding", "CustomerFiles", "Emails", "Launch",
       "Crypto", "Delivery", "Encoding", "Events", "Fleet", "Home", "KeyServer", "Licensing", "Lists", "Media",
-      "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers", "ViewingReports",
+      "MediaStore", "Pages", "Playback", "Query", "Slots", "Storefront", "Titles", "Training", "Viewers",
+      "ViewingReports",
       "Web", "World",
     ], tests: ["Access", "HTTP", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module(

@@ -14,12 +14,32 @@ public struct OnLoop<Value>: @unchecked Sendable {
 /// Waits for a completion. `start` begins the work and must call what it is given exactly once, on the
 /// loop, now or later.
 ///
-/// The task goes on in a later turn of the loop's executor, not within the completion.
+/// No other task runs before `start`, so the caller may check a condition and then wait for it. The task goes on in a
+/// later turn of the loop's executor, not within the completion.
 public func suspend<Value>(_ start: (@escaping (Value) -> Void) -> Void) async -> Value {
-  let result: OnLoop<Value> = await unsafe withUnsafeContinuation { continuation in
-    start { value in unsafe continuation.resume(returning: OnLoop(value: value)) }
-  }
+  let completion = Completion<Value>()
+  // Outside the continuation's closure: a task without isolation is queued again before that closure runs.
+  start { completion.finish($0) }
+  let result: OnLoop<Value> = await unsafe withUnsafeContinuation { unsafe completion.wait($0) }
   return result.value
+}
+
+/// Joins a value and the task that waits for it, whichever comes first. Loop-bound.
+@safe private final class Completion<Value> {
+  private var early: OnLoop<Value>?
+  private var waiting: UnsafeContinuation<OnLoop<Value>, Never>?
+
+  func finish(_ value: Value) {
+    if let continuation = unsafe waiting.take() {
+      unsafe continuation.resume(returning: OnLoop(value: value))
+    } else {
+      early = OnLoop(value: value)
+    }
+  }
+
+  func wait(_ continuation: UnsafeContinuation<OnLoop<Value>, Never>) {
+    if let value = early.take() { unsafe continuation.resume(returning: value) } else { unsafe waiting = continuation }
+  }
 }
 
 /// A root task, as its starter sees it.

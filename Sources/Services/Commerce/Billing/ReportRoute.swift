@@ -21,7 +21,7 @@ final class ReportRoute {
 
     init(beganMilliseconds: Int64) { self.beganMilliseconds = beganMilliseconds }
 
-    /// Returns once it has ended or is known to be slow. Other tasks may run before `suspend` calls its closure.
+    /// Returns once it has ended or is known to be slow.
     func wait() async {
       await suspend { (resume: @escaping (()) -> Void) in
         if result != nil || isSlow { resume(()) } else { waiting.append { resume(()) } }
