@@ -72,7 +72,9 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
 
         table = command(cluster, "reports", "viewing")
         assert table.splitlines()[-1].split() == ["total", "155.0", "2", "7", "42.9%"], table
-        rows = csv.DictReader(command(cluster, "reports", "viewing", "--by", "licensor", "--format", "csv").splitlines())
+        rows = csv.DictReader(
+            command(cluster, "reports", "viewing", "--by", "licensor", "--format", "csv").splitlines()
+        )
         assert [(row["licensor"], row["minutes"]) for row in rows] == [("'=South <b>&", "30"), ("North Films", "125")]
         statement = json.loads(command(cluster, "reports", "viewing", "--licensor", "=South <b>&", "--json"))
         assert [(row["title"], row["country"], row["viewers"]) for row in statement["rows"]] == [("The Kid", "GB", 1)]

@@ -1,3 +1,4 @@
+// @ts-check
 // Changing the account's email address: the dialog, and the pages that its emails link to.
 import {ask} from "../frame/api.js"
 import {fill, h} from "../frame/dom.js"
