@@ -177,7 +177,9 @@ final class Assembly {
   // MARK: Content
 
   fileprivate lazy var catalog: CatalogService = {
-    let catalog = CatalogService(session: session, shelf: shelf, world: world) { [host] in host.upheavals }
+    let catalog = CatalogService(
+      session: session, shelf: shelf, world: world, featureLevel: { [host] in host.featureLevel },
+      upheavals: { [host] in host.upheavals })
     host.watch(CatalogService.watchedTables, except: CatalogService.principal) { [weak catalog] key in
       catalog?.touched(String(decoding: key, as: UTF8.self))
     }

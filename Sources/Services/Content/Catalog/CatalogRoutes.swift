@@ -156,6 +156,7 @@ extension CatalogService: Service {
         body: .request(Title.self),
         answers: [
           (204, "The title was saved."), (400, "The title is malformed."),
+          (409, "A trailer or a licensor needs feature level 4."),
           (412, "If-Match does not match the current version."),
           Self.noStore,
         ]

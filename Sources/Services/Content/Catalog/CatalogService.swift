@@ -32,9 +32,13 @@ public final class CatalogService: TitleSource {
 
   /// - Parameter upheavals: a number that changes whenever rows may have come or gone without a write that this node
   ///   was told of: it has handed over hints, or the schema has changed.
-  public init(session: AvailableSession, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64) {
+  public init(
+    session: AvailableSession, shelf: Shelf, world: World, featureLevel: @escaping () -> FeatureLevel,
+    upheavals: @escaping () -> UInt64
+  ) {
     let session = session.acting(for: .service(Self.principal))
-    store = CatalogStore(session: session, changes: ChangeList(session: session, world: world), shelf: shelf)
+    store = CatalogStore(
+      session: session, changes: ChangeList(session: session, world: world), shelf: shelf, featureLevel: featureLevel)
     index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals)
     self.shelf = shelf
     self.world = world

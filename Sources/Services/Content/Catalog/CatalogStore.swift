@@ -15,6 +15,7 @@ struct CatalogStore {
   let session: AvailableSession
   let changes: ChangeList
   let shelf: Shelf
+  let featureLevel: () -> FeatureLevel
 
   // MARK: Reading
 
@@ -91,6 +92,11 @@ struct CatalogStore {
   /// - Throws: a problem where it would not work as it is meant, or series would hold one another or share an episode.
   func check(_ title: Title) async throws {
     try title.checkNames()
+    // An older node would drop them when it saves the title. Directors pass, so that files with them still import.
+    if featureLevel() < .four, title.trailerID != nil || title.licensor != nil || !title.otherLicensors.isEmpty {
+      let refusal = FeatureLevel.four.refusal(of: "A trailer or a licensor", at: featureLevel())
+      throw Problem(409, "feature-level", "The cluster's upgrade is not finished", "\(refusal).")
+    }
     let ids = title.episodes.map(\.id)
     for id in ids {
       guard let other = shelf.series(of: id), other != title.id, try await self.title(other)?.episode(id) != nil

@@ -22,7 +22,7 @@ final class CatalogBed {
   let service: CatalogService
   var upheavals: UInt64 = 0
 
-  init() {
+  init(featureLevel: FeatureLevel = .four) {
     let loop = TestLoop()
     bed = TestBed(keyspace: nil, clock: loop.clock)
     for statement in ServicesSchema.statements(replication: "{'class': 'SimpleStrategy', 'replication_factor': 3}") {
@@ -33,8 +33,7 @@ final class CatalogBed {
     var written: () -> UInt64 = { 0 }
     service = CatalogService(
       session: AvailableSession(session: session, clock: loop.clock), shelf: Shelf(clock: loop.clock),
-      world: loop.world,
-      upheavals: { written() })
+      world: loop.world, featureLevel: { featureLevel }, upheavals: { written() })
     site = Site(RouteTable(service.routes), loop: loop, store: runner)
     set(level: "adult")
     written = { [unowned self] in upheavals }
