@@ -96,7 +96,10 @@ extension Books {
     }
     let next = then ?? choice
     let isUpgrade = next.plan.isUpgrade(from: PricedPlan(current.terms, price: own.plan.price))
-    return isUpgrade && next.market.currency == own.market.currency ? next : nil
+    // A version may have taken effect later on the period's first day.
+    let paidIn = documents[place: current.firstDocument]?.currency ?? current.importedCurrency
+    let currencies = [paidIn, own.market.currency.code].compactMap(\.self)
+    return isUpgrade && currencies.allSatisfy { $0 == next.market.currency.code } ? next : nil
   }
 
   /// - Parameters:
@@ -159,6 +162,7 @@ extension Books {
     subscription.terms = terms
     subscription.state = .active
     subscription.isImported = nil
+    subscription.importedCurrency = nil
     subscription.from = from
     subscription.until = until
     subscription.nextDay = until

@@ -17,6 +17,8 @@ public struct Subscription: StoredObject, Sendable {
   private var nextOwnTerms: PlanTerms?
   /// True while its period is one that another system has sold.
   public internal(set) var isImported: Bool?
+  /// The currency of `rate` in such a period, which has no invoice to name it.
+  var importedCurrency: String?
   /// True on a free plan, if the account has had no other.
   var isTrialUnused: Bool?
   /// The day of the month on which it renews, where the month has it.
@@ -71,6 +73,7 @@ public struct Subscription: StoredObject, Sendable {
     member("terms", &ownTerms)
     member("next_terms", &nextOwnTerms)
     member("is_imported", &isImported)
+    member("imported_currency", &importedCurrency)
     member("is_trial_unused", &isTrialUnused)
     member("anchor", &anchor)
     member("from", &from)

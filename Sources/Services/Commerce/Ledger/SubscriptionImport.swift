@@ -68,6 +68,7 @@ public struct SubscriptionImport {
     subscription.terms = listing.plan.terms
     subscription.rate = listing.plan.price
     subscription.isImported = true
+    subscription.importedCurrency = listing.market.currency.code
     subscription.isEnding = isEnding
     subscription.firstDocument = Int64(books.documents.count) + 1
     subscription.setPeriod(months: listing.plan.terms.interval.months, until: until)

@@ -104,6 +104,15 @@ extension BillingBed {
     #expect(try bed.totals() == [4800, 3629, 2406, 3609] && bed.check()["credits"] == -6015)
   }
 
+  @Test(arguments: [false, true])
+  func anUpgradeInAnotherCurrencyWaitsForTheNextPeriod(isImported: Bool) throws {
+    try bed.publishOwnPlans()
+    if isImported { _ = try bed.adopt("year", until: "2027-12-31") } else { try bed.pick("year") }
+    #expect(try bed.publishOwnPlans { $0.replacing("EUR", with: "JPY") }.status == 200)
+    #expect(try bed.pick("family").json?["next_plan_id"] == "family")
+    #expect(try bed.totals() == (isImported ? [] : [4800]))
+  }
+
   @Test func anotherIntervalBeginsWithTheNextPeriod() throws {
     try bed.publishOwnPlans()
     try bed.staff(.post, "/billing/promotions", #"{"code":"HALF","percent":50,"months":4}"#)
