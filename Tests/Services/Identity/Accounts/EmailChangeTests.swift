@@ -99,6 +99,15 @@ import World
     #expect(stored == [isMissing ? "new@example.org" : "ada@example.org"])
   }
 
+  @Test func aChangeThatHasLostItsTimerDoesNotBlockTheNext() throws {
+    try request()
+    let user = try #require(ada.json?["user_id"]?.string)
+    let update = "UPDATE marquee_strong.email_changes SET state = 'applying' WHERE user_id = \(user) IF EXISTS"
+    #expect(bed.bed.error(update) == "")
+    bed.pass(.seconds(1))
+    #expect(try request("other@example.org") == 202 && stored == ["new@example.org"])
+  }
+
   @Test func anInterruptedChangeIsCompletedAndAnErasureLeavesNothing() throws {
     try request()
     let user = try #require(ada.json?["user_id"]?.string)

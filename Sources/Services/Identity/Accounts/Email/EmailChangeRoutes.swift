@@ -121,6 +121,8 @@ struct EmailChangeRoutes {
   private func begin(_ userID: UUID, to new: EmailAddress, passwordMark: String?) async throws -> WebResponse {
     guard let outbox else { throw AccountFailure.noMailServer }
     guard changes.queue.isSharded else { throw AccountFailure.upgrading }
+    // A restore drops the timer that would have completed it.
+    if let last = try await changes.table.read(userID), last.state == .applying { _ = try await changes.apply(last) }
     let digest = try await addresses.digest(of: new)
     guard try await addresses.owner(of: digest) == nil else { throw Self.taken }
     if passwordMark != nil, try await !throttle.admits(.confirmChange, to: digest) {
