@@ -65,7 +65,7 @@ struct CustomerRow {
     }
     customer.line = line
     let renews = try flag(.renews)
-    if try flag(.isEnding) == true || renews == false || Self.ending.contains(status) { customer.isEnding = true }
+    if try flag(.isEnding) == true || renews == false || !Self.renewing.contains(status) { customer.isEnding = true }
     return customer
   }
 

@@ -35,7 +35,7 @@ import Testing
       "a@example.org,basic,2027-03-04 10:00,active,FALSE", "b@example.org,basic,1804154400,active,true",
       "c@example.org,basic,2027-03-04,Canceled,", "d@example.org,basic,2027-03-04,past_due,",
       "e@example.org,basic,2027-03-04,gekündigt,")
-    #expect(file.customers.map(\.isEnding) == [nil, true, true, nil] && file.problems.map(\.lines) == [[6]])
+    #expect(file.customers.map(\.isEnding) == [nil, true, true, true] && file.problems.map(\.lines) == [[6]])
     #expect(file.customers.map(\.paidUntil) == ["2027-03-04", "2027-03-04", "2027-03-04", nil])
   }
 
