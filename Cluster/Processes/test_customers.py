@@ -13,7 +13,7 @@ import harness
 import pages
 import pytest
 from browser import browser
-from cluster import load_schemas, request, wait_until
+from cluster import address, load_schemas, request, wait_until
 from customers import operate
 from test_accounts import ask
 from test_console import ADMIN, PASSWORD
@@ -90,6 +90,31 @@ def test_an_imported_subscriber_signs_in_and_cancels_in_german(directory):
         assert "pending_email" not in report("account", "show", "ada@example.org")
         trail = request("GET", f"{ADMIN}/audit", token=cluster.hire("olga", "operator", PASSWORD))[2]
         assert b"changeCustomerEmail" in trail and b"example.org" not in trail
+
+
+def test_a_later_export_charges_nobody_twice_or_after_leaving(directory):
+    with service(directory) as cluster:
+
+        def imported(*rows):
+            file = directory / "customers.csv"
+            file.write_text("\n".join(["email,plan,paid_until,stripe_customer,status", *rows]))
+            connection = ("--node", address(1), "--secret-file", cluster.directory / "token-secret")
+            words = ("customers", "import", file, "--country", "DE", "--json")
+            return json.loads(cluster.marquee(*words, *connection, check=False))
+
+        imported(*(f"{name}@example.org,basic,{LAST_DAY},cus_{name},active" for name in ("ada", "emmy", "mary")))
+        later = imported(
+            f"lovelace@example.org,basic,{LAST_DAY},cus_ada,active",
+            "emmy@example.org,,,cus_emmy,cancelled",
+            f"mary@example.org,basic,{LAST_DAY},cus_mary,refunded",
+        )
+        listed = json.loads(operate(cluster, "customers", "list", "--json"))["customers"]
+        assert sorted((one["stripe_customer"], one["status"]) for one in listed) == [
+            ("cus_ada", "active"),
+            ("cus_emmy", "ending"),
+            ("cus_mary", "ending"),
+        ]
+        assert later["refused"] == 1 and "twice" in later["problems"][0]["message"]
 
 
 @pytest.mark.slow

@@ -12,7 +12,7 @@ USE marquee_strong;
 CREATE TABLE IF NOT EXISTS email_changes (user_id UUID PRIMARY KEY, id UUID, state TEXT, old_address BLOB,
   new_address BLOB, password_mark TEXT, expires_at TIMESTAMP, due_at TIMESTAMP, applied_id UUID);
 
--- The account of each email address. The key is a keyed digest, because a key outlives its row in the files.
+-- The account of each email address and imported Stripe customer, by keyed digest: keys outlive rows on disk.
 CREATE TABLE IF NOT EXISTS addresses (digest BLOB PRIMARY KEY, user_id UUID);
 
 -- The key of those digests, made once for a cluster.

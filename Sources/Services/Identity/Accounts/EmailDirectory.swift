@@ -12,6 +12,8 @@ struct EmailKeys {
 
   func digest(of email: EmailAddress) -> [UInt8] { hmacSHA256(key: secret, Array(email.text.utf8)) }
 
+  func digest(ofStripeCustomer id: String) -> [UInt8] { hmacSHA256(key: secret, Array("stripe \(id)".utf8)) }
+
   /// No email address has a space, so this key is no stored digest.
   func sealingKey(of email: EmailAddress) -> SealingKey { SealingKey(secret: secret, for: "seal \(email.text)") }
 
@@ -28,7 +30,7 @@ struct EmailDirectory {
   static let tables = [
     ServiceTable(
       "marquee_strong.addresses",
-      "The account of each email address. The key is a keyed digest, because a key outlives its row in the files.",
+      "The account of each email address and imported Stripe customer, by keyed digest: keys outlive rows on disk.",
       """
       (digest BLOB PRIMARY KEY, user_id UUID)
       """),

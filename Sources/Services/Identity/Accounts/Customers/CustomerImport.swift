@@ -75,10 +75,16 @@ struct CustomerImport {
     var report = CustomerImportReport()
     func warn(_ why: String) { report.warnings.append(.init(line: line, why: why)) }
     let userID = options.keys.importedID(of: customer.address)
-    let subscription = subscription(of: customer)
+    let user = try await available.read(UserTable.user(userID))
+    let isNew = try user?.email == nil
+    var subscription = subscription(of: customer)
+    if subscription == nil, customer.isEnding == true, !isNew {
+      subscription = try await cancellation(of: userID, in: customer.country ?? user?.country)
+    }
     var result: ImportedSubscription.Result?
     if let subscription { result = try await seller?.check(subscription) }
-    let isNew = try await available.read(UserTable.user(userID))?.email == nil
+    let claims = seller.map { StripeCustomerClaims(addresses: addresses, keys: options.keys, seller: $0) }
+    let claim = result == .adopted ? try await claims?.check(subscription?.customerID, for: userID) : nil
     if isNew, try await !create(customer, userID, options) {
       // Anybody can sign up with an email address, so such an account must not be given the customer's card.
       warn("An account that was not imported has this email address. It is left unchanged.")
@@ -88,9 +94,11 @@ struct CustomerImport {
     if isNew { report.created = 1 } else { report.existing = 1 }
 
     if let subscription, !options.isDryRun {
+      if let claim { try await claims?.take(claim, for: userID) }
       result = try await seller?.adopt(subscription, for: userID)
     } else if result == .adopted, !isNew, let known = try await seller?.subscription(of: userID) {
-      result = known.paidUntil.map { $0 < (customer.paidUntil ?? "") } == true ? .extended : .unchanged
+      let cancels = customer.isEnding == true && !known.isEnding
+      result = known.paidUntil.map { cancels || $0 < (customer.paidUntil ?? "") } == true ? .extended : .unchanged
     }
     if result == .adopted || result == .extended { report.subscriptions = 1 }
     if result == .expired { warn("The paid-until date has passed. The import gives no plan, and charges nothing.") }
@@ -104,6 +112,16 @@ struct CustomerImport {
     var subscription = ImportedSubscription(
       plan: plan, country: customer.country, paidUntil: customer.paidUntil, customerID: customer.stripeCustomer)
     subscription.isEnding = customer.isEnding ?? false
+    return subscription
+  }
+
+  /// Stops the renewal of an earlier import, for a row that no longer has a plan or a date.
+  private func cancellation(of userID: UUID, in country: String?) async throws -> ImportedSubscription? {
+    guard let known = try await seller?.subscription(of: userID), known.state == "active", !known.isEnding,
+      let lastDay = known.paidUntil
+    else { return nil }
+    var subscription = ImportedSubscription(plan: known.terms.id, country: country, paidUntil: lastDay, customerID: nil)
+    subscription.isEnding = true
     return subscription
   }
 
