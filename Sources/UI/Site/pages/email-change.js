@@ -8,13 +8,15 @@ import {reload} from "../frame/router.js"
 import {t} from "../frame/texts.js"
 import {door} from "./door.js"
 
+/** @typedef {Record<string, string>} Values */
+
 export function changeEmail() {
   const fields = [
     field(t("New email address"), "email", {type: "email", autocomplete: "email"}),
     passwordField(t("Account password")),
     h("p.hint", t("Your email address changes when you open the link that we send to the new one.")),
   ]
-  formDialog(t("Change email"), fields, t("Send the link"), async values => {
+  formDialog(t("Change email"), fields, t("Send the link"), async (/** @type {Values} */ values) => {
     await ask("PUT", "/account/email-change", values)
     reload()
   })
@@ -32,8 +34,9 @@ export async function cancelEmailChange() {
 function codePage(step, label, result) {
   const code = location.hash.slice(1), place = h("div", {role: "status"})
   // The usual advice for a bad code is a password reset, which would not help here.
-  const describe = problem => ({text: explain(problem).text})
-  fill(place, form(!code && field(t("The code from your email"), "code"), label, async values => {
+  const describe = (/** @type {Error} */ problem) => ({...explain(problem), way: undefined})
+  const typedCode = !code && field(t("The code from your email"), "code")
+  fill(place, form(typedCode, label, async (/** @type {Values} */ values) => {
     await ask("PUT", `/account/email-change/${step}`, {code, ...values})
     fill(place, h("p", result))
   }, {describe}))
