@@ -33,6 +33,8 @@ final class Prices {
   private let clock: any Clock
   private let example: JSON?
   private var cached: Cached?
+  /// By key. Loading the markets' time zones is slow, so a change parses only the new version.
+  private var parsed: [String: (json: JSON, version: PriceBook.Version)] = [:]
 
   /// - Parameter example: a version that is there without being published.
   init(session: StrongSession, clock: any Clock, example: JSON?) {
@@ -67,7 +69,7 @@ final class Prices {
     let select = SimpleStatement("SELECT WRITETIME(body) AS written_at \(Self.rows)", [])
     let stamps: [Int64] = try await session.readCommitted(select).map { try $0.required("written_at") }
     var book = cached?.book ?? PriceBook([])
-    if cached?.stamps != stamps { book = try await Self.book(of: published()) }
+    if cached?.stamps != stamps { book = try await parse(published()) }
     cached = Cached(book: book, stamps: stamps, checkedAt: now)
     return book
   }
@@ -83,15 +85,20 @@ final class Prices {
     BackgroundJob("billing_prices", every: .seconds(4)) { _ in _ = try await self.book(maxAge: .zero) }
   }
 
-  private static func book(of published: [Published]) throws -> PriceBook {
-    PriceBook(
-      try published.map { one in
-        guard var version = try? PriceBook.Version(RequestValue(one.json)) else {
-          throw Problem.inside("A stored price book is corrupt.")
-        }
-        version.isImmediate = one.isImmediate
-        return version
-      })
+  private func parse(_ published: [Published]) throws -> PriceBook {
+    let keys = Set(published.map(\.key))
+    parsed = parsed.filter { keys.contains($0.key) }
+    return PriceBook(try published.map { try version(of: $0) })
+  }
+
+  private func version(of published: Published) throws -> PriceBook.Version {
+    if let known = parsed[published.key], known.json == published.json { return known.version }
+    guard var version = try? PriceBook.Version(RequestValue(published.json)) else {
+      throw Problem.inside("A stored price book is corrupt.")
+    }
+    version.isImmediate = published.isImmediate
+    parsed[published.key] = (published.json, version)
+    return version
   }
 
   /// - Throws: 400 where it is no price book; 409 where its day is taken or too near, or a node of the cluster's level
@@ -107,7 +114,7 @@ final class Prices {
     version.isImmediate = isImmediate
     if let feature = version.level3Feature { try FeatureLevel.three.require(for: feature, at: level) }
     if let feature = version.level4Feature { try FeatureLevel.four.require(for: feature, at: level) }
-    try version.checkIntervals(against: Self.book(of: published))
+    try version.checkIntervals(against: parse(published))
     let sameDay = published.last { $0.day == version.from }
     guard sameDay.map({ PriceBook.normalized($0.json) }) != json else { return }
     guard published.count < Self.maxVersions, published.reduce(0, { $0 + $1.json.utf8.count }) < Self.maxTotalBytes
