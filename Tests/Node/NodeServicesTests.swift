@@ -71,7 +71,8 @@ private final class OneProfile: StatementRunner {
       #expect(try ask(route, token: other).problem == "no-profile", "\(route.operation)")
       // Its own account gets as far as what is missing here.
       let problem = try ask(route, token: site.token()).problem
-      #expect([nil, "request", "no-download", "no-title", "no-row"].contains(problem), "\(route.operation)")
+      #expect(
+        [nil, "request", "no-download", "no-title", "no-row", "no-trailer"].contains(problem), "\(route.operation)")
     }
   }
 
