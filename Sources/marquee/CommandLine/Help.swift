@@ -76,7 +76,7 @@ enum Help {
         Topic("account", "Look up, sign out or erase an account"),
         Topic("customers", "List, export and import customers"),
         Topic("billing", "Refunds, prices, statements and the ledger audit"),
-        Topic("top quality reports", "Show top titles, playback quality and monthly reports"),
+        Topic("top quality reports", "Top titles, playback quality, monthly reports"),
         Topic("recommend experiment", "Train recommendations; run A/B tests"),
       ]),
     Group(
