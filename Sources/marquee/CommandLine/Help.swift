@@ -32,10 +32,9 @@ enum Help {
       topics: [
         Topic("cluster", "Start, stop and resize a cluster on this machine"),
         Topic("tools", "Install ffmpeg and the other media tools"),
-        Topic("init", "Write the files of a production cluster"),
-        Topic("config", "Print or check a configuration file"),
+        Topic("init config", "Write or check a cluster's configuration files"),
         Topic("serve host", "Run one node, or all nodes of a machine"),
-        Topic("launch brand", "See what a launch lacks; set name and colours"),
+        Topic("launch brand storefront", "Launch checklist, name and logo, public pages"),
         Topic("legal language", "Publish legal pages; add languages"),
       ]),
     Group(
@@ -56,8 +55,7 @@ enum Help {
     Group(
       title: "Connect and control access",
       topics: [
-        Topic("context", "Save the node, secret and CA that commands use"),
-        Topic("token credentials", "Create bearer tokens and CQL passwords"),
+        Topic("context token credentials", "Save a connection; make tokens and CQL passwords"),
         Topic("staff audit", "Manage staff and review what they changed"),
       ]),
     Group(
@@ -67,14 +65,12 @@ enum Help {
         Topic("jobs job overrule upload", "Follow and control encode jobs and uploads"),
         Topic("track titles report", "Change tracks; list titles and their renditions"),
         Topic("title import export", "Edit, import and export the catalogue"),
-        Topic("licence", "Set where and when a title may be played"),
-        Topic("collection storefront", "Choose the home page's rows; show titles to visitors"),
+        Topic("licence collection", "Set licence windows; choose the home page's rows"),
       ]),
     Group(
       title: "Customers and viewing",
       topics: [
-        Topic("account", "Look up, sign out or erase an account"),
-        Topic("customers", "List, export and import customers"),
+        Topic("account customers", "Look up or erase an account; import customers"),
         Topic("billing", "Refunds, prices, statements and the ledger audit"),
         Topic("top quality reports", "Top titles, playback quality, monthly reports"),
         Topic("recommend experiment", "Train recommendations; run A/B tests"),
