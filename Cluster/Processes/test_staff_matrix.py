@@ -23,6 +23,7 @@ POLICY = [
     (8080, "", "content"),
     (10000, r"PUT /billing/accounts/[^/]+/import", "operations"),
     (10000, r"\w+ /(accounts|playback-decisions|billing/accounts)/", "support"),
+    (10000, r"GET /customers(/export)?$", "support"),
     (10000, "", "operations"),
 ]
 DOCUMENTS = {8080: "/api/v1/openapi.json", 10000: "/openapi.json"}
