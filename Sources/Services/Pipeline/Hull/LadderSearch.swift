@@ -231,12 +231,12 @@ public struct LadderSearch: Sendable {
   /// A rung's curve over the whole title, around what it has: each shot's factor is moved alike.
   /// - Parameter chosen: by shot.
   public func titleCurve(_ shots: [Subject], rung: Int, around chosen: [Point]) -> [Point] {
-    let search = search(shots, rung)
+    let seconds = shots.map(\.seconds)
     return stride(from: 7.0, through: -7, by: -1).map { steps in
       let moved = zip(shots, chosen).map { curve($0, $1.size).at($1.factor + steps) }
       return Point(
-        factor: search.mean(\.factor, of: moved), kbps: search.mean(\.kbps, of: moved),
-        vmaf: max(0, search.mean(\.vmaf, of: moved)), size: size(ofRung: rung))
+        factor: moved.mean(\.factor, weights: seconds), kbps: moved.mean(\.kbps, weights: seconds),
+        vmaf: max(0, moved.mean(\.vmaf, weights: seconds)), size: size(ofRung: rung))
     }
   }
 

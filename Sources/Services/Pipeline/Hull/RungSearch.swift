@@ -9,6 +9,12 @@ import Glibc
 /// For each shot one point.
 typealias Trajectory = [Point]
 
+extension Trajectory {
+  func mean(_ value: KeyPath<Point, Double>, weights: [Double]) -> Double {
+    zip(self, weights).reduce(0) { $0 + $1.0[keyPath: value] * $1.1 } / weights.reduce(0, +)
+  }
+}
+
 struct RungSearch {
   /// Between two factors that are tried.
   static let step = 0.25
@@ -41,7 +47,7 @@ struct RungSearch {
   }
 
   func mean(_ value: KeyPath<Point, Double>, of trajectory: Trajectory) -> Double {
-    zip(trajectory, seconds).reduce(0) { $0 + $1.0[keyPath: value] * $1.1 } / seconds.reduce(0, +)
+    trajectory.mean(value, weights: seconds)
   }
 
   // MARK: Prices
