@@ -37,7 +37,7 @@ struct TitleView {
     """
   }
 
-  /// The blurred poster stands in for a missing backdrop.
+  /// The blurred poster replaces a missing backdrop.
   func billboard(_ words: Markup) -> Markup {
     let kind = hasBackdrop ? "backdrop" : "poster"
     return """
