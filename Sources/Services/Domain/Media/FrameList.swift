@@ -16,9 +16,8 @@ public struct FrameList: Sendable {
   /// A window repeats so many frames of the one before.
   public static let overlapFrames = 6
 
-  /// In microseconds.
-  private(set) var times: [Int64] = []
-  private(set) var durations: [Int64] = []
+  private(set) var times = FrameTimes()
+  private(set) var durations = FrameTimes()
   private(set) var repeatedFields = 0
   /// The decoder's first error.
   public var complaint: String?
@@ -28,10 +27,7 @@ public struct FrameList: Sendable {
   public var count: Int { times.count }
   public var lastTime: Int64? { times.last }
 
-  public init(expectedFrames: Int = 0) {
-    times.reserveCapacity(min(expectedFrames, Survey.maxFrames))
-    durations.reserveCapacity(min(expectedFrames, Survey.maxFrames))
-  }
+  public init() {}
 
   mutating func add(at time: Int64, lasting duration: Int64) {
     guard times.count < Survey.maxFrames else { return }

@@ -17,7 +17,7 @@ enum FrameRate {
   /// - Parameters:
   ///   - times: microseconds, in order, at least one.
   ///   - lowest: frames a second.
-  static func of(_ times: [Int64], claimed: [Rational], lowest: Double) -> Rational {
+  static func of(_ times: FrameTimes, claimed: [Rational], lowest: Double) -> Rational {
     let claimed = claimed.filter {
       (lowest...highest).contains($0.double) && max($0.numerator, $0.denominator) <= 1_000_000
     }
@@ -28,7 +28,7 @@ enum FrameRate {
   }
 
   /// How far a frame is from its place at most, in frames, as long as that matters.
-  private static func error(of rate: Rational, _ times: [Int64]) -> Double {
+  private static func error(of rate: Rational, _ times: FrameTimes) -> Double {
     let perMicrosecond = rate.double / 1e6
     var worst = 0.0
     for index in times.indices {
@@ -40,7 +40,7 @@ enum FrameRate {
 
   /// The rate of its fastest quarter: the rest is where a camera left frames out. Two frames are timed together, as
   /// pulldown makes one short and one long.
-  private static func variable(_ times: [Int64], nominal: Rational?, lowest: Double) -> Rational {
+  private static func variable(_ times: FrameTimes, nominal: Rational?, lowest: Double) -> Rational {
     let pairs = zip(times.dropFirst(2), times).map { $0 - $1 }.filter { $0 > 0 }.sorted()
     let typical = pairs.isEmpty ? 0 : 2e6 / Double(pairs[pairs.count / 4])
     func distance(_ rate: Rational) -> Double { abs(typical / rate.double - 1) }

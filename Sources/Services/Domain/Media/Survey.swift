@@ -17,7 +17,7 @@ public struct Survey: Sendable {
   /// The picture, then `source.audio`.
   private(set) var tracks: [TrackTimes]
   /// The picture's, microseconds.
-  private(set) var frameTimes: [Int64] = []
+  private(set) var frameTimes = FrameTimes()
   private(set) var lastFrameMicroseconds: Int64 = 0
   /// Frames of which one field is that of the frame before.
   private(set) var repeatedFields = 0
@@ -155,7 +155,6 @@ extension Survey: ByteCodable {
   public init(from reader: inout ByteReader) throws(DecodeError) {
     self.init(try SourceInfo(from: &reader))
     for index in tracks.indices { tracks[index] = try TrackTimes(from: &reader, isPicture: index == 0) }
-    frameTimes.reserveCapacity(min(Int(clamping: tracks[0].units), reader.remaining))
     for _ in 0..<tracks[0].units {
       let time = try (frameTimes.last ?? 0) &+ reader.signedVarint()
       guard time.magnitude < 1 << 48 else { throw .badValue("a frame's time") }

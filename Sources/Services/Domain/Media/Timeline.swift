@@ -33,7 +33,7 @@ public struct Timeline: Sendable {
   var length: Int64 { microseconds(ofFrame: frameCount) }
   private let longestPause: Int64
   /// The picture's, as the clip has them.
-  private let frameTimes: [Int64]
+  private let frameTimes: FrameTimes
   /// How far before a frame decoding begins. A broadcast has no index: a key frame may be seconds away. So may the
   /// start of a subtitle that is burnt in.
   private let runUp: Int64
@@ -50,7 +50,7 @@ public struct Timeline: Sendable {
     let late = min(tracks[0].start, Int64(survey.source.lateFrames) * survey.lastFrameMicroseconds)
     if late > 0 { tracks[0].move(from: 0, by: -late) }
     var times = tracks[0].mending(survey.frameTimes)
-    if zip(times, times.dropFirst()).contains(where: >) { times.sort() }
+    if zip(times, times.dropFirst()).contains(where: >) { times = FrameTimes(times.sorted()) }
     // A title ends with a whole frame, and sound should not wait long for that.
     rate = FrameRate.of(
       times, claimed: survey.source.video.claimedRates, lowest: tracks.count > 1 ? FrameRate.lowestMoving : 0.1)
@@ -78,7 +78,7 @@ public struct Timeline: Sendable {
 
   /// Where in the title a finding of this kind shows best.
   /// - Parameter times: the frames', repaired and sorted.
-  private func position(of code: Remark.Code, in times: [Int64]) -> Int64? {
+  private func position(of code: Remark.Code, in times: FrameTimes) -> Int64? {
     let time: Int64?
     switch code {
     case .cutShort: time = times.last
@@ -219,7 +219,7 @@ public struct Timeline: Sendable {
   // MARK: Remarks
 
   /// Only a broadcast and MXF leave no frames out by themselves.
-  private func missingFrames(in times: [Int64], of survey: Survey) -> Int {
+  private func missingFrames(in times: FrameTimes, of survey: Survey) -> Int {
     let source = survey.source
     if source.container == "mxf", let stated = source.durationMicroseconds, !isTelecined, !isThinned {
       // The frames after a hole may move up and leave no gap. A file that ends early has a finding of its own.

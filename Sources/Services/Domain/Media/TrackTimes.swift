@@ -87,12 +87,14 @@ struct TrackTimes: Sendable {
   }
 
   /// - Parameter times: the picture's, as they were added.
-  func mending(_ times: [Int64]) -> [Int64] {
+  func mending(_ times: FrameTimes) -> FrameTimes {
     // Most sources need no repair, and so no copy.
     guard runs.contains(where: { $0.shift != 0 }) else { return times }
-    return zip(runs, runs.dropFirst().map(\.first) + [units]).flatMap { run, end in
-      times[Int(run.first)..<Int(end)].map { $0 + run.shift }
+    var repaired = FrameTimes()
+    for (run, end) in zip(runs, runs.dropFirst().map(\.first) + [units]) {
+      for time in times[Int(run.first)..<Int(end)] { repaired.append(time + run.shift) }
     }
+    return repaired
   }
 }
 

@@ -215,7 +215,7 @@ struct SourceSurveyor {
     let count = spans(of: info).count
     guard count > 0 else { return nil }
     attempt.context.logger.info("analysing the source in windows", attempt.names)
-    var frames = FrameList(expectedFrames: info.video.packetCount)
+    var frames = FrameList()
     var joined = 0
     while joined < count, let next = try await frameTimes(inSpan: joined).value, frames.append(span: next) {
       joined += 1

@@ -103,7 +103,7 @@ private func listing(_ frames: some Sequence<Int>) -> FrameList {
 
   @Test func reorderedPacketsAreSortedButAJumpBackIsNot() throws {
     let source = try master(bytes: 1 << 30)
-    #expect(packets([0, 3, 1, 2], of: source).frames?.times == [0, 40_000, 80_000, 120_000])
+    #expect(packets([0, 3, 1, 2], of: source).frames.map { Array($0.times) } == [0, 40_000, 80_000, 120_000])
     for frames in [[0, 1, 1], [100, 101, 0, 1]] { #expect(packets(frames, of: source).frames?.count == nil) }
     let index = packets(0..<100, of: try master("avi", bytes: 1 << 30)).index
     #expect(index?.encoded == nil)

@@ -41,7 +41,7 @@ import Testing
     times[place] = time
     let mended = try timeline(times, 0..<2000)
     #expect((50...51).contains(mended.frameCount))
-    let starts = [mended.tracks[0].mending(times.map { Int64($0 * 1000) })[1], mended.tracks[1].start]
+    let starts = [mended.tracks[0].mending(FrameTimes(times.map { Int64($0 * 1000) }))[1], mended.tracks[1].start]
     #expect(starts[0] - starts[1] == 40_000)
   }
 
