@@ -16,6 +16,25 @@ extension Trajectory {
 }
 
 struct RungSearch {
+  /// A point in 12 bytes instead of 32. A film's ladder has millions.
+  private struct Option {
+    let kbps: Float
+    let vmaf: Float
+    let steps: Int16
+    let size: UInt8
+
+    var factor: Double { Double(steps) * RungSearch.step }
+
+    init(_ point: Point) {
+      kbps = Float(point.kbps)
+      vmaf = Float(point.vmaf)
+      steps = Int16(point.factor / RungSearch.step)
+      size = UInt8(point.size)
+    }
+
+    func worth(_ slope: Double) -> Double { Double(vmaf) - slope * Double(kbps) }
+  }
+
   /// Between two factors that are tried.
   static let step = 0.25
   /// A curve is believed so many steps of the factor from its probes.
@@ -28,7 +47,7 @@ struct RungSearch {
   private let capKbps: Double
   private let isPerShot: Bool
   /// For each shot what it may be given: size by size, the best first.
-  private let options: [[Point]]
+  private let options: [[Option]]
 
   /// - Parameters:
   ///   - caps: kilobits a second, by size.
@@ -42,7 +61,7 @@ struct RungSearch {
         goal.steps.filter { step in !goal.isPerShot || curve.probes.contains { abs($0.factor - step) <= Self.reach } }
           .map(curve.at)
       }
-      return limits.allowed(points, measured: curves.flatMap(\.probes))
+      return limits.allowed(points, measured: curves.flatMap(\.probes)).map(Option.init)
     }
   }
 
@@ -59,10 +78,17 @@ struct RungSearch {
   func trajectory(at price: Double) -> Trajectory {
     guard isPerShot else {
       let factor = 12 + 32 * (price - prices.lowerBound) / (prices.upperBound - prices.lowerBound)
-      return options.map { options in options.first { $0.factor >= factor } ?? options[options.count - 1] }
+      return trajectory { options in options.first { $0.factor >= factor } ?? options[options.count - 1] }
     }
     let slope = exp(price)
-    return options.map { options in options.max { $0.worth(slope) < $1.worth(slope) } ?? options[0] }
+    return trajectory { options in options.max { $0.worth(slope) < $1.worth(slope) } ?? options[0] }
+  }
+
+  private func trajectory(choosing choose: ([Option]) -> Option) -> Trajectory {
+    zip(curves, options).map { curves, options in
+      let chosen = choose(options)
+      return (curves.first { $0.probes[0].size == chosen.size } ?? curves[0]).at(chosen.factor)
+    }
   }
 
   /// The highest price whose trajectory still has a mean of so much; the lowest where none has.
