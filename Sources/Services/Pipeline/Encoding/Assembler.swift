@@ -141,7 +141,11 @@ final class Assembler {
       report.thumbnails = layout
       return report
     }
-    let json = try await writer.write(attempt.beside { report.jsonText }, "json")
+    let json = try await writer.write("json") { file in
+      for part in try await attempt.beside({ report.jsonParts }) {
+        try await file.append(attempt.beside { Array(part().utf8) })
+      }
+    }
     let page = try await writer.write("html") { page in
       try await page.append(attempt.beside { Array(report.html.utf8) })
       for (number, sheet) in sheets.enumerated() {

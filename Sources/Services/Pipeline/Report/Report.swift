@@ -64,6 +64,10 @@ public struct Report: Sendable {
     func isComparable(to other: Rung) -> Bool { rendition.coding == other.rendition.coding && screen == other.screen }
   }
 
+  public typealias TextPart = @Sendable () -> String
+
+  private static let shotsPerPart = 128
+
   let videoID: String
   let title: String?
   let recipe: Recipe
@@ -125,8 +129,8 @@ public struct Report: Sendable {
     return .object(["mean": rounded(mean), "harmonic": rounded(1 / inverse - 1), "worst_shot": rounded(worst)])
   }
 
-  /// JSON. It is written shot by shot, because a film's tree would take ten times the memory of its text.
-  public var jsonText: String {
+  /// The JSON text, in parts that are made on demand. A film's has half a megabyte for each rendition.
+  public var jsonParts: [TextPart] {
     let spent = cost.map { JSON.Member($0.part, rounded($0.seconds)) }
     let head = JSON.present([
       "video_id": .string(videoID), "recipe": recipe.json, "vmaf_model": .string(rungs[0].screen.model),
@@ -137,22 +141,30 @@ public struct Report: Sendable {
       },
       "cpu_seconds": JSON.object(["all": rounded(cpuSeconds), "finals": rounded(finalSeconds)]).adding(spent),
     ])
-    var text = String(head.text.dropLast())
-    text.appendMember("shots", count: shots.count) { text, number in
+    var parts = shotParts(opening: head) { number in
       let shot = shots[number]
-      text +=
-        JSON.object([
-          "first_frame": .integer(Int64(shot.frames.lowerBound)), "frames": .integer(Int64(shot.frames.count)),
-          "spatial": rounded(shot.spatial), "temporal": rounded(shot.temporal),
-        ]).text
+      return .object([
+        "first_frame": .integer(Int64(shot.frames.lowerBound)), "frames": .integer(Int64(shot.frames.count)),
+        "spatial": rounded(shot.spatial), "temporal": rounded(shot.temporal),
+      ])
     }
-    text.appendMember("variants", count: rungs.count) { text, number in
-      text += json(ofRung: number).text.dropLast()
-      text.appendMember("shots", count: shots.count) { $0 += json(ofShot: $1, in: rungs[number]).text }
-      text += "}"
+    for number in rungs.indices {
+      parts.append { number == 0 ? #","variants":["# : "}," }
+      parts += shotParts(opening: json(ofRung: number)) { json(ofShot: $0, in: rungs[number]) }
     }
-    text += "}"
-    return text
+    parts.append { "}]}" }
+    return parts
+  }
+
+  /// An object with the added member `shots`, and without its closing brace.
+  private func shotParts(opening object: JSON, item: @escaping @Sendable (Int) -> JSON) -> [TextPart] {
+    var parts: [TextPart] = [{ object.text.dropLast() + #","shots":["# }]
+    for first in stride(from: 0, to: shots.count, by: Self.shotsPerPart) {
+      let numbers = shots.indices[first...].prefix(Self.shotsPerPart)
+      parts.append { numbers.map { ($0 > 0 ? "," : "") + item($0).text }.joined() }
+    }
+    parts.append { "]" }
+    return parts
   }
 
   private func json(ofShot shot: Int, in rung: Rung) -> JSON {
@@ -185,18 +197,6 @@ public struct Report: Sendable {
   }
 
   private func rounded(_ value: Double) -> JSON { .number((value * 100).rounded() / 100) }
-}
-
-extension String {
-  /// Adds an array to the text of a JSON object that has members and is not closed yet.
-  fileprivate mutating func appendMember(_ key: String, count: Int, item: (inout String, Int) -> Void) {
-    self += ",\"\(key)\":["
-    for number in 0..<count {
-      if number > 0 { self += "," }
-      item(&self, number)
-    }
-    self += "]"
-  }
 }
 
 /// `12,345`.

@@ -25,13 +25,13 @@ import Testing
 
   @Test func figuresGoByFrames() throws {
     #expect(report().summary == "2 shots; 720p has 800 kbit/s at VMAF 94.0")
-    let json = try JSON(parsing: report().jsonText)
+    let json = try JSON(parsing: report().jsonParts.map { $0() }.joined())
     #expect(json["variants"]?[0]?["vmaf"]?.text == #"{"mean":94.0,"harmonic":93.87,"worst_shot":88.0}"#)
     #expect(
       json["variants"]?[0]?["shots"]?[0]?["bitrate"] == .number(2000) && json["cpu_seconds"]?["finals"] == .number(2))
   }
 
-  @Test func aFilmsChartsAverageShotsAndItsWeakestAreListed() {
+  @Test func aFilmsChartsAverageShotsAndItsWeakestAreListed() throws {
     var film = report()
     let encodes = film.rungs[0].encodes
     film.shots = (0..<2000).map { Report.Shot(frames: 75 * $0..<75 * ($0 + 1), spatial: 1, temporal: 1) }
@@ -39,6 +39,10 @@ import Testing
     let page = film.html
     #expect(page.contains("the mean of 9 shots") && page.contains("<th>kbit/s<tr><th>1:20:00<td>88.0"))
     #expect(page.utf8.count < 40_000 && !report().html.contains("Lowest quality"))
+    film.rungs.append(film.rungs[0])
+    let parts = film.jsonParts.map { $0() }
+    #expect(parts.allSatisfy { $0.utf8.count < 40_000 })
+    #expect(try JSON(parsing: parts.joined())["variants"]?.array?.map { $0["shots"]?.array?.count } == [2000, 2000])
   }
 
   /// With a second rendition. The fixed ladder gives the two 3,000 and 1,050 kbit/s, for these scores.
@@ -58,7 +62,7 @@ import Testing
     #expect(
       report.summary == "an estimated 55% less than the fixed ladder at equal quality (VMAF 94); 2 shots;"
         + " 720p has 800 kbit/s at VMAF 94.0")
-    let json = try JSON(parsing: report.jsonText)
+    let json = try JSON(parsing: report.jsonParts.map { $0() }.joined())
     #expect(json["estimated_saving"]?.text == #"{"vmaf":94.0,"bitrate":800.0,"fixed_ladder_bitrate":1774.82}"#)
     #expect(report.html.contains("<div class=tiles><p><b>about 55% less</b>") && !report.html.contains("73%"))
   }
