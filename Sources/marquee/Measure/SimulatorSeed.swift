@@ -19,6 +19,8 @@ struct SimulatorSeed {
       OptionRule(
         name: "--moves", value: "N", help: "The number of nodes that leave or lose their disks, and return empty."),
       OptionRule(name: "--respreads", value: "N", help: "The number of replication factor changes."),
+      OptionRule(name: "--nodes", value: "N", help: "The number of nodes at the start, all in one datacenter."),
+      OptionRule(name: "--operations", value: "N", help: "The length of a run (default: 500 to 1,100 operations)."),
     ]
   }
 
@@ -100,6 +102,14 @@ struct SimulatorSeed {
     if arguments.has("--respreads") {
       let respreads = try arguments.integer("--respreads", in: 0...8, default: 0)
       add("--respreads", "\(respreads)") { $0.respreads = respreads }
+    }
+    if arguments.has("--nodes") {
+      let nodes = try arguments.integer("--nodes", in: 3...6, default: 3)
+      add("--nodes", "\(nodes)") { $0.datacenters = [nodes] }
+    }
+    if arguments.has("--operations") {
+      let operations = try arguments.integer("--operations", in: 1...5000, default: 1)
+      add("--operations", "\(operations)") { $0.operations = operations }
     }
     return overrides
   }
