@@ -50,6 +50,10 @@ public struct AccountDetails {
       values.map { $0 == .null ? .unset : $0 } + [.uuid(userID)])
   }
 
+  public static func forgetInvitation(_ userID: UUID) -> SimpleStatement {
+    SimpleStatement("DELETE invited_at FROM marquee.account_details WHERE user_id = ?", [.uuid(userID)])
+  }
+
   public static func delete(_ userID: UUID) -> SimpleStatement {
     SimpleStatement("DELETE FROM marquee.account_details WHERE user_id = ?", [.uuid(userID)])
   }

@@ -28,6 +28,13 @@ import World
     #expect(bed.letterbox.letters.count == 1)
   }
 
+  @Test func anInvitationThatARestoreDropsCanBeSentAgain() throws {
+    try bed.importCustomers(["grace"], query: "invite=true")
+    let restore = Restore(seconds: bed.site.loop.clock.wallSeconds)
+    try bed.site.loop.run { try await self.bed.service.finish(restore) }
+    #expect(try bed.importCustomers(["grace"], query: "invite=true")?["invited"] == 1)
+  }
+
   @Test func aRestoreDropsQueuedEmails() throws {
     let restore = Restore(seconds: bed.site.loop.clock.wallSeconds)
     bed.pass(.seconds(1))

@@ -2,6 +2,7 @@
 // behind. From feature level 4, each priority has its own partitions. Before that, an hour's emails share one, which is
 // where nodes of the last release look for them.
 
+import AccountRecords
 import Base
 import Query
 import Web
@@ -99,15 +100,18 @@ struct EmailQueue {
     return partitions
   }
 
+  /// An account whose invitation is removed can be invited again.
   /// - Returns: how many emails were queued.
   func removeAll() async throws -> Int {
     var count = 0
     for partition in try await storedPartitions() {
       let key = [CQLValue.int(partition)]
       try await available.scan(
-        "SELECT id FROM marquee.letters WHERE hour = ?", key, pageRows: 5000, spawner: world.spawner
-      ) {
-        count += $0.count
+        "SELECT user_id, kind FROM marquee.letters WHERE hour = ?", key, pageRows: 100, spawner: world.spawner
+      ) { rows in
+        let invitations = try rows.filter { try $0.optional("kind") == EmailKind.invitation.rawValue }
+        _ = try await available.execute(invitations.map { AccountDetails.forgetInvitation(try $0.required("user_id")) })
+        count += rows.count
         return true
       }
       _ = try await available.execute("DELETE FROM marquee.letters WHERE hour = ?", key)
