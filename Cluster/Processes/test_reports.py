@@ -27,9 +27,12 @@ def command(cluster: Cluster, *words: object) -> str:
     return cluster.marquee(*words, "--node", address(1), "--secret-file", cluster.directory / "token-secret")
 
 
-def watch(email: str, minutes: dict[str, int], nodes: list[int]) -> str:
-    """Reports these minutes of each title, and 10 of Faust offline, to every node. Returns the viewer's token."""
+def watch(email: str, minutes: dict[str, int], nodes: list[int]) -> None:
+    """A new subscriber reports these minutes of each title, and 10 of Faust offline, to every node."""
     token = sign_up(1, email)[1]["access_token"]
+    customer = billing.Customer(token)
+    customer.give_card()
+    customer.choose("premium")
     profile = ask(1, "GET", "/profiles", token=token)[1]["profiles"][0]["profile_id"]
     now = int(time.time() * 1000)
     offline = {"video_id": "faust-1926", "viewing_id": str(uuid.uuid4()), "started_at_ms": now, "played_ms": 600_000}
@@ -41,7 +44,6 @@ def watch(email: str, minutes: dict[str, int], nodes: list[int]) -> str:
     for method, path, body in reports:
         for node in nodes:
             assert ask(node, method, f"/playback/{path}", {"profile_id": profile, **body}, token) == (204, {})
-    return token
 
 
 def wait_for_events(cluster: Cluster, minutes: int) -> None:
@@ -59,9 +61,7 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
         load_schemas()
         (directory / "films.csv").write_text(CATALOGUE)
         command(cluster, "import", directory / "films.csv", "--make-ids")
-        customer = billing.Customer(watch("ada@example.org", {"metropolis-1927": 50}, [1, nodes]))
-        customer.give_card()
-        customer.choose("premium")
+        watch("ada@example.org", {"metropolis-1927": 50}, [1, nodes])
         watch("bob@example.org", {"metropolis-1927": 40, "the-kid-1921": 30}, [nodes, nodes])
         watch("eve@example.org", {"metropolis-1927": 5}, [nodes])
         command(cluster, "account", "erase", "eve@example.org")
@@ -80,7 +80,7 @@ def test_viewing_counts_once_through_retries_a_death_and_an_erasure(directory: P
         assert [(row["title"], row["country"], row["viewers"]) for row in statement["rows"]] == [("The Kid", "GB", 1)]
         assert "95.0" in command(cluster, "quality", "--hours", 744)
         months = list(csv.DictReader(command(cluster, "reports", "subscribers", "--format", "csv").splitlines()))
-        assert [month["subscribers"] for month in months] == 11 * ["0"] + ["1"]
+        assert [month["subscribers"] for month in months] == 11 * ["0"] + ["2"]
         assert "MRR" in command(cluster, "reports", "subscribers")
 
 
@@ -100,9 +100,7 @@ def test_the_desk_imports_licensors_and_reports_to_them(directory: Path) -> None
         desk.click("button", "Import 3 titles")
         desk.sees("3 titles imported")
         photograph(desk, "import-ids", 1300)
-        customer = billing.Customer(watch("ada@example.org", {"metropolis-1927": 50, "the-kid-1921": 30}, [1]))
-        customer.give_card()
-        customer.choose("premium")
+        watch("ada@example.org", {"metropolis-1927": 50, "the-kid-1921": 30}, [1])
         desk.click("link", "Go to the titles")
         desk.click("link", "Metropolis")
         desk.type("Trailer ID", "teaser")
