@@ -205,7 +205,7 @@ let modules: [Module] = [
   Module(
     "Sources/Services/Discovery/ViewingReports",
     imports: ["Base", "Codec", "Query", "Records", "Titles", "Viewers", "Web", "World"],
-    tests: ["Access", "HTTP", "Media", "Platform", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
+    tests: ["Access", "Billing", "HTTP", "Media", "Platform", "TestCompany", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Pipeline/Subtitles", imports: ["Text", "XML"]),
   Module("Sources/Services/Pipeline/Hull", system: ["Glibc"], tests: ["Base"]),
   Module("Sources/Services/Pipeline/Report", imports: ["Base", "Crypto", "Media"], system: ["Glibc"]),

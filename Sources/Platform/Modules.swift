@@ -214,7 +214,9 @@ final class Assembly {
   }()
 
   fileprivate var events: EventService { eventsAndFleet.events }
-  fileprivate lazy var playbackLog = PlaybackLog(session: session, shelf: shelf, world: world)
+  fileprivate lazy var playbackLog = PlaybackLog(
+    session: session, shelf: shelf, world: world, needsPlan: billing != nil,
+    allowedVideoIDs: PlaybackDecision.allowedVideoIDs)
 
   // MARK: Encoding and streaming
 

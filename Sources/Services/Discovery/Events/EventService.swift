@@ -91,8 +91,11 @@ public final class EventService: PlayCounter, PlayArchive, PlayedTimeArchive, Pl
     batch.videoID = try await title(holding: batch.videoID)
     if let edge = batch.edge, !isEdge(edge) { batch.edge = nil }
     let viewer = try shelf.viewer(of: request)
+    let canHavePlayed = try await recorder?.accepts(request.profile, playing: batch.videoID) ?? true
+    // Licensors are paid by the time in these events.
+    if !canHavePlayed { batch.events.removeAll { $0.kind == .heartbeat || $0.kind == .stop } }
     try await quality.keep(batch, region: viewer.region)
-    try record(batch, of: request)
+    if canHavePlayed { try record(batch, of: request) }
     if batch.events.contains(where: { $0.kind == .start }) {
       try await count(
         Play(request.profile, videoID: batch.videoID, viewer: viewer, atMilliseconds: batch.beganMilliseconds))

@@ -36,13 +36,15 @@ final class OfflineViewings {
   private let shelf: Shelf
   private let world: World
   private let titles: any TitleSource
+  private let log: PlaybackLog
   private var rates = RequestRates(perSecond: 1, burstSeconds: 200)
 
-  init(session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource) {
+  init(session: AvailableSession, shelf: Shelf, world: World, titles: any TitleSource, log: PlaybackLog) {
     self.session = session
     self.shelf = shelf
     self.world = world
     self.titles = titles
+    self.log = log
   }
 
   var route: Route {
@@ -75,6 +77,9 @@ final class OfflineViewings {
       id: viewing.id, videoID: title?.id ?? viewing.videoID, country: try shelf.viewer(of: request).region,
       startedAtMilliseconds: viewing.startedAtMilliseconds, isCompleted: viewing.isCompleted,
       offlineMilliseconds: viewing.playedMilliseconds)
+    guard try await log.accepts(profile, playing: record.videoID) else {
+      throw request.json["video_id"].refused("The account has no plan, and has not downloaded this title.")
+    }
     _ = try await session.execute([
       PlaybackTable.insert(record, part: world.entropy.next()),
       AudienceTable.insert(record, of: profile.id, day: record.day, at: now * 1000),

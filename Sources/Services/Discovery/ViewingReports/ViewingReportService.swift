@@ -22,7 +22,7 @@ public final class ViewingReportService: Service {
     self.log = log
     clock = world.clock
     queue = CountQueue(MonthCounter(session: session, shelf: shelf, world: world, events: events))
-    offline = OfflineViewings(session: session, shelf: shelf, world: world, titles: titles)
+    offline = OfflineViewings(session: session, shelf: shelf, world: world, titles: titles, log: log)
   }
 
   public static var tables: [ServiceTable] { [PlaybackTable.table, AudienceTable.table] + ReportStore.tables }

@@ -20,10 +20,12 @@ public struct Profile: AuthorizedProfile, Equatable {
   public let id: UUID
   /// As the store has it; nil where it was never set.
   public let maturityLevel: String?
-  /// BCP 47. This and the next three are read unless the route's lookup is `alone`.
+  /// BCP 47. This and the next four are read unless the route's lookup is `alone`.
   public internal(set) var language: String?
   /// Good for what is offered; what is granted goes by a serial read.
   public internal(set) var plan = Plan.basic
+  /// False if `plan` is only the default.
+  public internal(set) var hasPlan = false
   /// The account's (ISO 3166).
   public internal(set) var country: String?
   /// False for a node's canary, which has no row in `users`.
@@ -90,6 +92,7 @@ public final class ProfileReader: ProfileAuthorizer {
     profile.language = try row.language
     profile.isCustomer = user != nil
     profile.plan = Plan(stored: try user?.subscription)
+    profile.hasPlan = try user?.subscription != nil
     profile.country = try user?.country
     if let epoch { profile.epoch = try epoch.decode(found[3]) }
     return profile

@@ -24,6 +24,16 @@ public struct PlaybackDecision: APIListItem {
     field("refusal", &refusal, "The problem type. Absent if playback was allowed.")
     field("why", &why)
   }
+
+  /// Among an account's last 500 requests to play or download.
+  public static func allowedVideoIDs(of userID: UUID) -> TableRead<[String]> {
+    TableRead("SELECT video_id, refusal FROM marquee.playback_decisions WHERE user_id = ? LIMIT 500", [.uuid(userID)]) {
+      rows throws(QueryFailure) in
+      var ids: [String] = []
+      for row in rows where try row.optional("refusal") as String? == nil { ids.append(try row.required("video_id")) }
+      return ids
+    }
+  }
 }
 
 extension PlaybackService {

@@ -48,7 +48,7 @@ extension PlaybackService {
       settledPosition: report.positionMilliseconds)
     let length = try await checkPosition(report)
     (sitting.report.videoID, sitting.report.episodeID) = (length.title.videoID, length.title.episodeID)
-    if let id = report.sessionID {
+    if let id = report.sessionID, (try? await recorder?.accepts(profile, playing: length.title.videoID)) == true {
       let position = report.positionMilliseconds
       let isCompleted = report.isCompleted || Double(position) >= Double(length.milliseconds) * Title.finishedProgress
       recorder?.note(

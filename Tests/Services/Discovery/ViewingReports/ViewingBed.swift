@@ -2,6 +2,7 @@
 
 import Access
 import Base
+import Billing
 import HTTP
 import Media
 import Platform
@@ -46,13 +47,15 @@ final class ViewingBed {
   let store: RecordingRunner
   private(set) var hosts: [TestHost] = []
   private let site: Site
+  private let sellsPlans: Bool
   private var turn = 0
 
   var now: Int64 { loop.clock.wallMilliseconds }
   var services: [ViewingReportService] { hosts.flatMap(\.services).compactMap { $0 as? ViewingReportService } }
 
   /// On 1 February 2027, with the people 0 to 8.
-  init() throws {
+  init(sellsPlans: Bool = false) throws {
+    self.sellsPlans = sellsPlans
     bed = TestBed(keyspace: nil, clock: loop.clock)
     store = RecordingRunner(EngineRunner(engine: bed.engine))
     site = Site(RouteTable([]), loop: loop)
@@ -92,6 +95,7 @@ final class ViewingBed {
 
   private func node() throws -> TestHost {
     let host = TestHost(loop, store: store)
+    if sellsPlans { host.settings[BillingSettings.self].provider = .test }
     let tools = MediaTools(ffmpegPath: "/t/ffmpeg", ffprobePath: "/t/ffprobe")
     try host.load(Platform.modules(Platform.Outside(simulated: loop.world, tools: tools)))
     host.jobRunner.start(host.services.flatMap(\.jobs).filter { Self.jobs.contains($0.name) })

@@ -40,6 +40,27 @@ import World
     #expect(try bed.report().rows.map(\.figures) == [estimated, silent])
   }
 
+  @Test func withoutAPlanOnlyTitlesThatWereAllowedCount() throws {
+    let bed = try ViewingBed(sellsPlans: true)
+    let allowed = try bed.begin("cedar-1", as: 1)
+    bed.cql("DELETE subscription FROM marquee.users WHERE user_id = \(Company.id(1))")
+    #expect(try bed.ask(.post, "manifest", #""video_id":"alder","device":{"type":"tv"}"#, as: 1).status == 402)
+    let madeUp = #""video_id":"alder","playback_session_id":"\#(bed.loop.world.timeUUIDs.next())""#
+    bed.pass(rounds: 1)
+    for names in [allowed, madeUp] {
+      let events = #""events":[{"sequence":1,"kind":"stop","at_ms":\#(bed.now),"duration_ms":5000}]"#
+      #expect(try bed.ask(.post, "events", #"\#(names),"device_type":"web",\#(events)"#, as: 1).status == 204)
+      #expect(try bed.ask(.put, "position", #"\#(names),"position_ms":5000"#, as: 1).status == 200)
+    }
+    let offline = #""viewing_id":"\#(bed.loop.world.entropy.uuid())","started_at_ms":\#(bed.now),"played_ms":60000"#
+    for (id, status) in [("cedar-1", 204), ("alder", 400)] {
+      #expect(try bed.ask(.put, "offline-viewing", #""video_id":"\#(id)",\#(offline)"#, as: 1).status == status)
+    }
+    bed.pass(rounds: 20)
+    let report = try bed.report()
+    #expect(report.rows.map(\.videoID) == ["cedar"] && report.total?.playedMilliseconds == 65_000)
+  }
+
   @Test func anErasureLeavesMinutesButNoProfile() throws {
     for person in 1...2 { try watchOffline("alder", as: person) }
     let service = bed.services[0]
