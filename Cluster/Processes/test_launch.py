@@ -113,6 +113,7 @@ def read_the_documents(device, mail):
         wait_until(lambda words=words: words in "".join(emails()), 90, f"an email has {words}")
     for text in [*emails(), fetch(f"{SITE}/app.webmanifest").decode()]:
         is_branded(text)
+    assert b"Marquee" not in fetch(f"{SITE}/player")
     for path in ("", "browse", "account", "nowhere", "membership"):
         device.open(f"{SITE}/{path}")
         device.find("heading", "")

@@ -18,7 +18,7 @@ enum PlayerPage {
     <html lang="en">
     <meta charset="utf-8">
     <meta name="viewport" content="width=device-width">
-    <title>Marquee</title>
+    <title>Player</title>
     <style>
       body { margin: 0; background: #000; color: #ccc; font: 16px sans-serif }
       video { display: block; width: 100vw; height: 100vh }
