@@ -32,6 +32,24 @@ def add_films(*names):
     cqlsh(1, "-e", " ".join(rows))
 
 
+def test_only_published_countries_take_imports_and_the_storefront(directory):
+    (directory / "plans.json").write_text(re.search(r"```json\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1])
+    file = directory / "customers.csv"
+    rows = re.search(r"```csv\n(.*?)```", MANUAL.with_name("customers.md").read_text(), re.DOTALL)[1]
+    file.write_text(rows)
+    with harness.running_cluster(directory, configuration=CONFIGURATION) as cluster:
+        operate(cluster, "schema", "apply")
+        operate(cluster, "billing", "prices", directory / "plans.json")
+        assert json.loads(operate(cluster, "customers", "import", file, "--dry-run", "--json"))["created"] == 2
+        operate(cluster, "storefront", "on", "--default-country", "DE")
+        # The test provider's example prices have this country and plan.
+        file.write_text(rows.replace("DE,en,monthly", "GB,en,standard"))
+        for words in [("customers", "import", file), ("storefront", "on", "--default-country", "GB")]:
+            done = cluster.run(*words, "--secret-file", cluster.directory / "token-secret")
+            assert done.returncode != 0
+            assert "No plan is on sale in GB" in done.stdout + done.stderr
+
+
 def test_playback_enforces_the_limits_of_plans_that_share_a_tier(directory):
     book = json.loads(re.search(r"```json\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1])
     book["plans"][0] |= {"max_streams": 1, "max_downloads": 1, "max_lines": 2160}

@@ -18,8 +18,8 @@ public struct SubscriptionImport {
     guard let country = imported.country else {
       throw .badRequest("A customer with a plan needs a country, which decides the price.", pointer: "/country")
     }
-    guard let market = prices.market(country, atMilliseconds: nowMilliseconds) else {
-      throw .badRequest("The price book has no prices for \(country). Add that country first.", pointer: "/country")
+    guard let market = prices.market(country, atMilliseconds: nowMilliseconds), !market.onSale.isEmpty else {
+      throw .badRequest("No plan is on sale in \(country). Add that country to the price book.", pointer: "/country")
     }
     let today = Day(atMilliseconds: nowMilliseconds, in: market.zone)
     let name = imported.plan.lowercased()

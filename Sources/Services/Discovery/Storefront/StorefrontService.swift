@@ -80,6 +80,11 @@ public final class StorefrontService: Service {
         answers: answers + [(400, "The request is malformed.")], result: .response(StorefrontSettings.self)
       ) { request in
         let wanted = try StorefrontSettings(request: request.json)
+        if let country = wanted.defaultCountry, country != self.settings.value.defaultCountry,
+          let onSale = try await self.sources.seller?.countriesOnSale(), !onSale.isEmpty, !onSale.contains(country)
+        {
+          throw request.json["default_country"].refused("No plan is on sale in \(country). Publish its prices first.")
+        }
         return WebResponse(try await self.settings.update { $0 = wanted })
       },
     ]
