@@ -15,7 +15,7 @@ struct LandingPage {
 
   private var t: Translator { edition.t }
   private var headline: String { site.identity.tagline ?? t("Tonight’s showing: whatever you like.") }
-  private var introduction: String { t("Films and series on any screen. Stop on one, go on on another.") }
+  private var introduction: String { t("Films and series on any screen. Pause on one and continue on another.") }
 
   var page: PublicPage {
     let head = PageHead(

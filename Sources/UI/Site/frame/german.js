@@ -129,7 +129,7 @@ export const GERMAN = {
   "Expired. Go online to renew it.": "Abgelaufen. Zum Verlängern musst du online sein.",
   "Family": "Familie",
   "Films": "Filme",
-  "Films and series on any screen. Stop on one, go on on another.": "Filme und Serien auf jedem Bildschirm. Hör auf einem auf, schau auf dem nächsten weiter.",
+  "Films and series on any screen. Pause on one and continue on another.": "Filme und Serien auf jedem Bildschirm. Hör auf einem auf, schau auf dem nächsten weiter.",
   "Filters": "Filter",
   "Find something to watch": "Etwas zum Ansehen finden",
   "Finished": "Zu Ende gesehen",

@@ -20,7 +20,7 @@ export function door(heading, ...content) {
     reload()
   })
   return h(".door",
-    h(".pitch", h("p.lights", brand.tagline ?? t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Stop on one, go on on another."))),
+    h(".pitch", h("p.lights", brand.tagline ?? t("Tonight’s showing: whatever you like.")), h("p", t("Films and series on any screen. Pause on one and continue on another."))),
     h(".panel", h("h1", heading), content, languages))
 }
 
