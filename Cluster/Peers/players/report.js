@@ -54,14 +54,15 @@
     stallFrom = performance.now();
     stallAt = video.currentTime;
   });
-  let played = 0;
-  let last = unknown();
-  video.addEventListener('seeking', () => { state.seeks++; last = null; });
+  const playedSeconds = () => {
+    const ranges = video.played;
+    let sum = 0;
+    for (let i = 0; i < ranges.length; i++) sum += ranges.end(i) - ranges.start(i);
+    return sum;
+  };
+  video.addEventListener('seeking', () => { state.seeks++; });
   video.addEventListener('timeupdate', () => {
-    const step = last === null ? 0 : video.currentTime - last;
-    last = video.currentTime;
-    if (step > 0 && step < 2) played += step; // what was played, not what was jumped over
-    if (played >= 2 && state.phase === 'loading') phase('playing');
+    if (state.phase === 'loading' && playedSeconds() >= 2) phase('playing');
   });
   video.addEventListener('ended', () => phase('ended'));
   video.addEventListener('error', () => {
@@ -129,7 +130,8 @@
     const stalls = [...state.stalls];
     if (stallFrom !== null) stalls.push({ at: stallAt, ms: Math.round(performance.now() - stallFrom), open: true });
     return JSON.stringify({
-      ...state, stalls, title: document.title, ms: now(), currentTime: video.currentTime, playedSeconds: played,
+      ...state, stalls, title: document.title, ms: now(), currentTime: video.currentTime,
+      playedSeconds: playedSeconds(),
       duration: Number.isFinite(video.duration) ? video.duration : String(video.duration),
       paused: video.paused, ended: video.ended, buffered: ranges,
       frames: { total: quality.totalVideoFrames, dropped: quality.droppedVideoFrames }, encrypted: !!video.mediaKeys,
