@@ -186,14 +186,16 @@ def signs_out(phone, account):
 class Balancer(BaseHTTPRequestHandler):
     """Presents one node as nodes of several releases. Each has only its own assets, and nothing is retried."""
 
+    DOCUMENTS = ("/downloads", "/sign-in")
+
     def do_GET(self):
         server = self.server
         release = next(server.turns.setdefault(self.path, itertools.cycle(server.releases)))
-        path = self.path.replace(f"/assets/{release}-", "/assets/")
+        path = self.path.replace(f"/assets/{release}_", "/assets/")
         is_lost = release == "down" or (release == "broken" and path.endswith("watch.js"))
         status, headers, body = (502, {}, b"") if is_lost else request("GET", SITE + path)
-        if path == "/" or path == "/sign-in":
-            body = body.replace(b"/assets/", f"/assets/{release}-".encode())
+        if path in self.DOCUMENTS:
+            body = body.replace(b"/assets/", f"/assets/{release}_".encode())
         with suppress(OSError):
             self.send_response(status)
             for name in ("Content-Type", "Content-Security-Policy"):
@@ -214,7 +216,7 @@ def balancer():
         def deploy(*releases):
             server.releases = releases
             # The document comes from the last of them, and each asset is first asked of the first.
-            server.turns = {path: itertools.cycle(releases[::-1]) for path in ("/", "/sign-in")}
+            server.turns = {path: itertools.cycle(releases[::-1]) for path in Balancer.DOCUMENTS}
 
         server.socket.listen(64)
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -232,7 +234,7 @@ def test_the_cached_app_follows_a_rolling_upgrade(directory):
         device.find("heading", "Sign in")
         # It is granted after the app has updated its copy.
         device.run("navigator.locks.request('app cache', () => {})")
-        return re.search(r"/assets/(\w+)-", device.run("app.src"))[1]
+        return re.search(r"/assets/([a-z]+)_", device.run("app.src"))[1]
 
     with harness.running_cluster(directory), balancer() as (site, deploy), browser() as device:
         cache_app = f"{module('app-cache')}.then(({{cacheApp}}) => cacheApp()).then(() => true, () => false)"
@@ -245,5 +247,5 @@ def test_the_cached_app_follows_a_rolling_upgrade(directory):
         assert launch("old", "old", "new") == "new"
         assert launch("down") == "new"
         cached = device.run("caches.open('app').then(cache => cache.keys()).then(all => all.map(one => one.url))")
-        assert set(re.findall(r"/assets/(\w+)-", " ".join(cached))) == {"new"}
+        assert set(re.findall(r"/assets/([a-z]+)_", " ".join(cached))) == {"new"}
         has_no_faults(device)
