@@ -91,7 +91,8 @@ final class ChangeOrderer {
   }
 
   private func settled(_ id: UUID, _ outcome: SchemaOutcome) {
-    guard outcome == .changed else { return machine.answer(id, outcome) }
+    // An answer such as "it exists" may rest on a change that the requester does not have yet.
+    guard outcome == .changed || isDelivering else { return machine.answer(id, outcome) }
     undelivered.append(id)
     deliver()
   }
@@ -99,16 +100,17 @@ final class ChangeOrderer {
   /// Adopts the log's metadata, and answers the requesters once all live nodes have it. Changes that are decided
   /// meanwhile are delivered together.
   private func deliver() {
-    guard !isDelivering, let cluster = machine.state?.cluster else { return }
+    guard !isDelivering, let state = machine.state else { return }
+    let cluster = state.cluster
     isDelivering = true
-    let changes = undelivered
+    let changes = undelivered.map { (id: $0, outcome: state.outcome(of: $0) ?? .undecided) }
     undelivered = []
     // Listed first, so that a node that leaves with this change is told too.
     let others = metadata.snapshot.members.map(\.hostID).filter(metadata.isAlive)
     follower.adopt(cluster) { [self] in
-      let asked = changes.filter(machine.isAwaited)
+      let asked = changes.filter { machine.isAwaited($0.id) }
       let done = { [self] in
-        for id in asked { machine.answer(id, .changed) }
+        for (id, outcome) in asked { machine.answer(id, outcome) }
         isDelivering = false
         if !undelivered.isEmpty { deliver() }
       }
