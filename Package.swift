@@ -86,7 +86,8 @@ let modules: [Module] = [
     "Sources/Ground/Loop", imports: ["Base", "CCurl", "COpenSSL", "CUV", "World"], system: ["Glibc", "Synchronization"]),
   Module("Sources/Store/Model/Ring", imports: ["Base"]),
   Module("Sources/Store/Model/Data", imports: ["Base", "CGMP", "CZones", "ICU", "Ring"], system: ["Synchronization"]),
-  Module("Sources/Store/Storage", imports: ["Base", "CLevelDB", "Codec", "Data", "World"], tests: ["TestWorld"]),
+  Module(
+    "Sources/Store/Storage", imports: ["Base", "CLevelDB", "CVectors", "Codec", "Data", "World"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Gossip", imports: ["Base", "Ring"], tests: ["TestWorld", "World"]),
   Module("Sources/Store/Topology/Raft", imports: ["Base"], tests: ["TestWorld"]),
   Module("Sources/Store/Topology/Peers", imports: ["Base", "Codec", "Crypto", "World"], tests: ["TestWorld"]),
@@ -372,9 +373,14 @@ let libraries: [Target] = [
   .systemLibrary(name: "CJemalloc", path: "Sources/Libraries/System/CJemalloc", providers: [.apt(["libjemalloc-dev"])]),
   .target(name: "CCurl", path: "Sources/Libraries/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
   .target(
-    name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB", cxxSettings: [.unsafeFlags(["-std=c++17"])],
-    // Static, so that Checksum.cc can replace its CRC.
-    linkerSettings: [.linkedLibrary(":libleveldb.a"), .linkedLibrary("snappy"), .linkedLibrary("stdc++")]),
+    name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB",
+    cxxSettings: [.unsafeFlags(["-std=c++17"]), .define("NDEBUG", .when(configuration: .release))],
+    // Static, so that Checksum.cc, Memtable.cc and FilteredIterator.cc can replace parts of it.
+    linkerSettings: [
+      .linkedLibrary(":libleveldb.a"), .linkedLibrary("snappy"), .linkedLibrary("stdc++"),
+      .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb10TableCache11NewIteratorERKNS_11ReadOptionsEmmPPNS_5TableE"]),
+    ]),
+  .target(name: "CVectors", path: "Sources/Libraries/System/CVectors"),
   .systemLibrary(
     name: "CYAML", path: "Sources/Libraries/Formats/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
 ]

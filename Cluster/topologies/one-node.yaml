@@ -194,6 +194,8 @@ memory:
   block_cache_mib: auto
   # The row cache; auto is a quarter of store_mib, and 0 disables it.
   row_cache_mib: auto
+  # Packed vectors of the indexes that are being searched. Those beyond it are read from disk.
+  vectors_mib: 256
   # Responses queued for one slow client before the node stops reading from it.
   connection_output_mib: 8
   # All results over 64 KiB that are being built or sent. Above this, further ones wait.

@@ -121,7 +121,7 @@ public final class Node {
       peers: peers, replica: replica, batchlog: batchlog, hints: hints, onUnknownTable: parts.pullSchema)
     serialReplica = parts.serialReplica(replica)
     serialCalls = SerialCalls(peers: peers, replica: serialReplica, calls: replicaCalls)
-    indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, timers: world.timers)
+    indexCalls = IndexCalls(peers: peers, store: store, replica: replica, calls: replicaCalls, workers: world.workers)
     stateSweep = parts.stateSweep(serialReplica, serialCalls, metadata)
     coordinator = RequestCoordinator(
       topology: ClusterTopology(metadata: metadata), transport: replicaCalls, batchlog: replicaCalls,

@@ -19,6 +19,7 @@ extension Configuration.Memory {
     let writeBuffer = writeBufferBytes ?? min(storeBytes / 8, Self.maxUsualWriteBufferBytes)
     options.writeBufferBytes = min(writeBuffer, Self.maxWriteBufferBytes)
     options.blockCacheBytes = blockCacheBytes ?? storeBytes / 8
+    options.filterBytes = storeBytes / 32
     return options
   }
 }
@@ -30,6 +31,7 @@ extension Configuration {
     options.database = memory.databaseOptions
     options.database.maxOpenFiles = limits.openTables
     options.readCacheBytes = memory.rowCacheBytes ?? memory.storeBytes / 4
+    options.vectorBytes = memory.vectorBytes
     options.durability = durability == .group ? .group : .periodic(.milliseconds(100))
     return options
   }

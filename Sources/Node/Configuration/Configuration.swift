@@ -79,6 +79,8 @@ public struct Configuration: Hashable, Sendable {
     public var blockCacheBytes: Int?
     /// Merged rows, in front of LevelDB.
     public var rowCacheBytes: Int?
+    /// Packed vectors, for vector search.
+    public var vectorBytes = 256 << 20
     /// Output that one connection may have waiting before the node reads no more from it.
     public var connectionOutputBytes = 8 << 20
     /// Large results on the whole node: being built, or waiting for their clients. Over it the next ones wait.

@@ -9,6 +9,8 @@ public struct DatabaseOptions: Sendable {
   /// How large a memtable grows; there may be two.
   public var writeBufferBytes = 4 << 20
   public var blockCacheBytes = 16 << 20
+  /// For the bloom filters of table files.
+  public var filterBytes = 4 << 20
   public var blockBytes = 4 << 10
   /// Tables held open.
   public var maxOpenFiles = 500
@@ -54,7 +56,7 @@ enum WritePressure: Int32 {
     self.target = target
     let settings = mq_options(
       write_buffer_bytes: options.writeBufferBytes, block_cache_bytes: options.blockCacheBytes,
-      block_bytes: options.blockBytes, table_bytes: options.tableBytes,
+      filter_bytes: options.filterBytes, block_bytes: options.blockBytes, table_bytes: options.tableBytes,
       max_open_files: Int32(clamping: options.maxOpenFiles))
     let context = unsafe Unmanaged.passUnretained(target).toOpaque()
     let made = unsafe mq_db_new(
@@ -280,10 +282,11 @@ enum WritePressure: Int32 {
 
   /// For point reads, one at a time. They share one LevelDB iterator until the next write, since making one costs a
   /// third of a seek. Nothing may be written while the result lives.
-  func sharedIterator() throws(StorageFailure) -> DatabaseIterator {
+  /// - Parameter isForward: it will go only forwards within one partition, so it may skip the files that lack that.
+  func sharedIterator(isForward: Bool) throws(StorageFailure) -> DatabaseIterator {
     guard let shared = unsafe sharedHandle ?? mq_iterator_new(handle, nil, true) else { throw .closed }
     unsafe sharedHandle = shared
-    return unsafe DatabaseIterator(shared, of: self, isOwned: false)
+    return unsafe DatabaseIterator(shared, of: self, isOwned: false, skipsFiles: isForward)
   }
 
   /// Needed after a failure, which an iterator remembers, and soon after use, because it keeps old files on disk.
@@ -329,12 +332,14 @@ enum WritePressure: Int32 {
   private let handle: OpaquePointer
   private let database: Database
   private let isOwned: Bool
+  private let skipsFiles: Bool
   private var entry = unsafe mq_entry()
   private(set) var isValid = false
 
-  fileprivate init(_ handle: OpaquePointer, of database: Database, isOwned: Bool) {
+  fileprivate init(_ handle: OpaquePointer, of database: Database, isOwned: Bool, skipsFiles: Bool = false) {
     unsafe self.handle = unsafe handle
     self.isOwned = isOwned
+    self.skipsFiles = skipsFiles
     self.database = database
   }
 
@@ -342,7 +347,10 @@ enum WritePressure: Int32 {
 
   /// To the first entry at or behind `key`.
   mutating func seek(_ key: [UInt8]) throws(StorageFailure) {
-    isValid = unsafe key.withUnsafeBufferPointer { unsafe mq_iterator_seek(handle, $0.baseAddress, $0.count, &entry) }
+    isValid = unsafe key.withUnsafeBufferPointer { key in
+      if skipsFiles { return unsafe mq_iterator_seek_in_partition(handle, key.baseAddress, key.count, &entry) }
+      return unsafe mq_iterator_seek(handle, key.baseAddress, key.count, &entry)
+    }
     if !isValid { try unsafe database.status(of: handle) }
   }
 

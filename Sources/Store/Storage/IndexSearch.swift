@@ -3,6 +3,7 @@
 
 import Base
 import Data
+import World
 
 /// Loop-bound.
 public final class IndexSearch {
@@ -17,6 +18,7 @@ public final class IndexSearch {
   private let store: Store
   private let lookup: IndexLookup
   private var scorer: VectorScorer?
+  private var shortlist: VectorShortlist?
   /// The first key that the next step looks at.
   private var position: [UInt8]?
   private var scannedKeys = 0
@@ -31,7 +33,7 @@ public final class IndexSearch {
     store.counters.reads += 1
   }
 
-  /// - Returns: nil if another step is needed.
+  /// - Returns: nil if another step is needed, which `resume` starts.
   /// - Throws: `indexNotBuilt`, `corrupt`, `io`, `closed`.
   public func step() throws(StorageFailure) -> IndexMatches? {
     do throws(StorageFailure) {
@@ -46,14 +48,17 @@ public final class IndexSearch {
           return unselective
         }
         return try scan(span, of: index)
-      case .nearest(let vector):
-        scorer = scorer ?? VectorScorer(vector, index.indexer.similarity ?? .cosine)
-        return try scan(index.entrySpan, of: index)
+      case .nearest(let vector): return try findNearest(to: vector, in: index)
       }
     } catch {
       store.noteFailure(error)
       throw error
     }
+  }
+
+  /// Calls `step` later, once the work that it needs is done off the loop.
+  public func resume(on workers: any Workers, step: @escaping () -> Void) throws(WorkersRefused) {
+    if try shortlist?.resume(on: workers, completion: step) != true { store.timers.schedule(after: .zero, step) }
   }
 
   private var isFull: Bool { matches.entries.count >= lookup.limit || heldBytes >= ReadResponse.portionBytes }
@@ -92,6 +97,35 @@ public final class IndexSearch {
       try store.indexes.sweeper.sweepIfStale(sample, of: index, in: KeySpan(start: start, end: end))
     }
     return matches
+  }
+
+  // MARK: Vectors
+
+  private func findNearest(to vector: [UInt8], in index: LocalIndex) throws(StorageFailure) -> IndexMatches? {
+    if scorer == nil {
+      scorer = VectorScorer(vector, index.indexer.similarity ?? .cosine)
+      shortlist = scorer.map { VectorShortlist(lookup, $0) }
+    }
+    switch try shortlist?.step(in: index, store.indexes.vectorCache, cutoff: cutoff) {
+    case .wait: return nil
+    case .read(let candidates):
+      var iterator = try store.database.iterator(fillCache: true)
+      for candidate in candidates {
+        let key = index.entryPrefix + candidate.key
+        try iterator.seek(key)
+        guard iterator.isValid, iterator.compareKey(key) == 0 else { continue }
+        if let found = try wantedPosition(iterator, of: index) { keep(found) }
+      }
+      try iterator.check()
+      shortlist?.didRead(candidates.count)
+      trim()
+      return nil
+    case .scan(let start):
+      shortlist = nil
+      position = start
+    case nil: break
+    }
+    return try scan(index.entrySpan, of: index)
   }
 
   // MARK: Many terms

@@ -74,6 +74,7 @@ final class IndexSweeper {
       tally.scannedKeys += 1
       if try !isNeeded(entry, by: index, &rows, readBytes: &tally.scannedBytes) {
         database.delete(entries.key)
+        store.indexes.vectorCache.noteChange(in: index)
         tally.removedKeys += 1
       }
       try entries.next()

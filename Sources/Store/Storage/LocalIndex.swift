@@ -20,6 +20,7 @@ final class LocalIndex {
   /// Where the sweep that goes round and round continues, and whether it has found enough to go on at full speed.
   var sweepPosition: [UInt8]
   var isWasteful = false
+  var vectors: CachedVectors?
 
   init(_ indexer: Indexer) {
     self.indexer = indexer

@@ -21,6 +21,7 @@ public struct IndexCheck: Sendable {
 public final class LocalIndexes {
   private(set) var all: [LocalIndex] = []
   let sweeper: IndexSweeper
+  let vectorCache: VectorCache
   private unowned let store: Store
   private var byIncarnation: [UInt32: [LocalIndex]] = [:]
   /// Until `set` has been called, the entries on disk are left alone.
@@ -37,6 +38,7 @@ public final class LocalIndexes {
   init(_ store: Store) {
     self.store = store
     sweeper = IndexSweeper(store)
+    vectorCache = VectorCache(store)
   }
 
   /// Builds the indexes and views of these tables in the background, and deletes all others. Call it before the first
@@ -84,11 +86,16 @@ public final class LocalIndexes {
     var count = 0
     for index in indexes {
       for found in index.indexer.entries(of: row, key, entry) {
-        database.put(index.entryPrefix + found.key, found.value)
+        put(found, into: index)
         count += 1
       }
     }
     return count
+  }
+
+  private func put(_ entry: IndexEntry, into index: LocalIndex) {
+    database.put(index.entryPrefix + entry.key, entry.value)
+    vectorCache.add(entry, to: index)
   }
 
   // MARK: Loading
@@ -113,6 +120,8 @@ public final class LocalIndexes {
   }
 
   func restart() {
+    // A batch that seemed lost may be there after all.
+    for index in all { index.vectors = nil }
     if !all.isEmpty || !orphans.isEmpty { isLoaded = false }
   }
 
@@ -157,7 +166,7 @@ public final class LocalIndexes {
         check.entries += 1
         guard try database.get(index.entryPrefix + entry.key) == nil else { continue }
         try store.gather()
-        database.put(index.entryPrefix + entry.key, entry.value)
+        put(entry, into: index)
         check.missing += 1
       }
     }

@@ -65,7 +65,7 @@ extension Store {
     var run = ReadRun(command: command, store: self)
     let skipped = database.skippingWork
     do throws(StorageFailure) {
-      var iterator = try database.sharedIterator()
+      var iterator = try database.sharedIterator(isForward: !command.isReversed)
       try run.readPartition(&iterator, key, prefix: prefix, ranges: command.ranges, position: .anywhere)
       try iterator.check()
     } catch {

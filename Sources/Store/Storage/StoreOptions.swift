@@ -30,6 +30,8 @@ public struct StoreOptions: Sendable {
   public var minShortenedBytes = 1024
   /// Merged answers kept in memory, bytes; 0 for none.
   public var readCacheBytes = 8 << 20
+  /// For the packed vectors of all indexes together.
+  public var vectorBytes = 8 << 20
   /// Between attempts to open the database again after a failed write.
   var reopenInterval = Duration.seconds(1)
   /// Free space from which it is worth opening a database again that found its disk full, bytes.

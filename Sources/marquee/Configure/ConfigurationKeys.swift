@@ -305,6 +305,9 @@ extension ConfigurationKey {
         section: "memory", name: "row_cache_mib", kind: .share(\.values.memory.rowCacheBytes, 0...1 << 20),
         comment: "The row cache; auto is a quarter of store_mib, and 0 disables it."),
       ConfigurationKey(
+        section: "memory", name: "vectors_mib", kind: .mebibytes(\.values.memory.vectorBytes, 0...1 << 20),
+        comment: "Packed vectors of the indexes that are being searched. Those beyond it are read from disk."),
+      ConfigurationKey(
         section: "memory", name: "connection_output_mib",
         kind: .mebibytes(\.values.memory.connectionOutputBytes, sizes),
         comment: "Responses queued for one slow client before the node stops reading from it."),

@@ -168,8 +168,7 @@ struct mq_batch {
   size_t operations = 0;
   size_t estimate = 0;
 
-  /// An upper bound of what an entry takes in the memtable: key, tag, varints, skip list node, and a
-  /// quarter for the arena's blocks (util/arena.cc gives entries over a quarter of a block their own).
+  /// An upper bound of what an entry takes in the memtable (Memtable.cc).
   void Count(size_t key, size_t value) {
     operations += 1;
     estimate += (key + value + 128) * 4 / 3;
@@ -215,6 +214,7 @@ mq_db* mq_db_new(const char* directory, mq_disk* disk, mq_options options, mq_ev
   handle->scrubber = std::make_unique<marquee::Scrubber>(handle->env.get(), disk != nullptr, [event, context] {
     if (event != nullptr) event(context, mq_event_damage);
   });
+  handle->env->filters.maxBytes = options.filter_bytes;
   handle->cache = marquee::NewBlockCache(options.block_cache_bytes, options.block_bytes);
   return handle;
 }
@@ -331,7 +331,7 @@ uint64_t mq_db_unflushed_bytes(const mq_db* handle) { return handle->env->memtab
 
 uint64_t mq_db_memory_bytes(mq_db* handle) {
   const char* text = Property(handle, "leveldb.approximate-memory-usage");
-  return text == nullptr ? 0 : strtoull(text, nullptr, 10);
+  return text == nullptr ? 0 : strtoull(text, nullptr, 10) + handle->env->filters.bytes();
 }
 
 int32_t mq_db_pressure(mq_db* handle) {
@@ -352,6 +352,7 @@ mq_counters mq_db_counters(const mq_db* handle) {
   counters.table_reads = handle->env->tableReads;
   counters.table_read_bytes = handle->env->tableReadBytes;
   counters.scrubbed_bytes = handle->scrubber->checkedBytes;
+  counters.filter_bytes = handle->env->filters.bytes();
   return counters;
 }
 
@@ -518,6 +519,12 @@ void mq_iterator_free(mq_iterator* iterator) {
 bool mq_iterator_seek(mq_iterator* iterator, const uint8_t* key, size_t count, mq_entry* entry) {
   iterator->db->counters.seeks += 1;
   iterator->Moving(false)->Seek(ToSlice(key, count));
+  return iterator->Fill(entry);
+}
+
+bool mq_iterator_seek_in_partition(mq_iterator* iterator, const uint8_t* key, size_t count, mq_entry* entry) {
+  iterator->db->counters.seeks += 1;
+  iterator->db->env->filters.Seek(iterator->Moving(false), ToSlice(key, count));
   return iterator->Fill(entry);
 }
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "CLevelDB.h"
+#include "ReadAhead.h"
 
 namespace marquee {
 
@@ -17,7 +18,6 @@ using leveldb::Status;
 namespace {
 
 constexpr size_t kFileBufferBytes = 64 << 10;
-constexpr size_t kReadAheadBytes = 128 << 10;
 
 /// Whether this thread does LevelDB's background work now.
 thread_local bool isCompacting = false;
@@ -77,17 +77,8 @@ class RandomAccess final : public leveldb::RandomAccessFile {
  private:
   /// A compaction reads every block in order, so it reads many at a time.
   ssize_t ReadWaiting(uint64_t offset, char* into, size_t count) const {
-    if (!isCompacting || count >= kReadAheadBytes || !IsDataBlock(offset, count)) {
-      return file_->ReadAt(offset, into, count);
-    }
-    if (offset < aheadOffset_ || offset + count > aheadOffset_ + ahead_.size()) {
-      ahead_.resize(kReadAheadBytes);
-      aheadOffset_ = offset;
-      ssize_t got = file_->ReadAt(offset, ahead_.data(), ahead_.size());
-      ahead_.resize(got < 0 ? 0 : static_cast<size_t>(got));
-      if (got < 0) return got;
-    }
-    return static_cast<ssize_t>(ahead_.copy(into, count, offset - aheadOffset_));
+    if (isCompacting && IsDataBlock(offset, count)) return ahead_.Read(*file_, offset, into, count);
+    return file_->ReadAt(offset, into, count);
   }
 
   bool IsDataBlock(uint64_t offset, size_t count) const { return offset + count < footerOffset_; }
@@ -109,8 +100,7 @@ class RandomAccess final : public leveldb::RandomAccessFile {
   /// LevelDB reads the footer first and the index before it next, on one thread.
   mutable uint64_t footerOffset_ = 0;
   /// Used only by the compaction's thread, and freed with the table that it has replaced.
-  mutable std::string ahead_;
-  mutable uint64_t aheadOffset_ = 0;
+  mutable ReadAhead ahead_;
 };
 
 /// A log: a record's header and payload are gathered until LevelDB's Flush behind it, then written at once.
@@ -205,6 +195,7 @@ ShimEnv::ShimEnv(Files* files, std::string directory, bool simulated, const uint
                  std::function<void(int)> event)
     : EnvWrapper(leveldb::Env::Default()),
       loader(simulated, [event] { event(mq_event_loaded); }),
+      filters({files, directory}, simulated),
       files_(files),
       directory_(std::move(directory)),
       lastState_({files_, directory_}),
@@ -312,6 +303,7 @@ Status ShimEnv::GetChildren(const std::string& directory, std::vector<std::strin
 Status ShimEnv::RemoveFile(const std::string& path) {
   if (killed_) return Fail("remove " + path, EIO);
   int error = RemoveUnlessHeld(path);
+  filters.Forget(TableNumber(path));
   levelsStale = true;
   if (LogNumber(path) != 0) {
     lastState_.LogRemoved(LogNumber(path));
@@ -467,6 +459,7 @@ void ShimEnv::RunScheduled() {
 
 void ShimEnv::OpenBegan() {
   lastState_.Reset();
+  filters.Clear();
   std::lock_guard<std::mutex> guard(mutex_);
   appendError_ = 0;
   logs_.clear();

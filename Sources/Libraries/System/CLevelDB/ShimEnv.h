@@ -22,6 +22,7 @@
 #include "BlockLoader.h"
 #include "Formats.h"
 #include "LastState.h"
+#include "PartitionFilters.h"
 #include "leveldb/env.h"
 
 namespace marquee {
@@ -114,6 +115,7 @@ class ShimEnv final : public leveldb::EnvWrapper {
   std::atomic<uint64_t> memtableEstimate{0};
   bool FlushPending();
   BlockLoader loader;
+  PartitionFilters filters;
 
   // For the file objects.
   void TableIsRead(uint64_t table);

@@ -19,10 +19,16 @@ public struct VectorScorer: Sendable {
   public init(_ vector: [UInt8], _ similarity: Similarity) {
     self.similarity = similarity
     self.vector = vector
-    elements = stride(from: 0, to: vector.count - 3, by: 4).map {
-      Double(Values.float(Array(vector[$0..<$0 + 4])) ?? 0)
-    }
+    elements = Self.elements(of: vector)
     squaredLength = elements.reduce(0) { $0 + $1 * $1 }
+  }
+
+  public static func elements(of vector: [UInt8]) -> [Double] {
+    var elements = [Double](repeating: 0, count: vector.count / 4)
+    vector.withReader { (reader: inout ByteReader) in
+      for index in elements.indices { elements[index] = Double(Float(bitPattern: (try? reader.uint32()) ?? 0)) }
+    }
+    return elements
   }
 
   /// Nil for a vector of another size, and for the cosine of a zero vector.
@@ -51,6 +57,10 @@ public struct VectorScorer: Sendable {
   /// The score as a number that is lowest for the nearest vector; nil if there is no score.
   public func rank(_ other: [UInt8]) -> UInt32? {
     guard let score = score(other), !score.isNaN else { return nil }
-    return score.sign == .minus ? score.bitPattern : ~score.bitPattern & 0x7FFF_FFFF
+    return Self.rank(of: score)
+  }
+
+  public static func rank(of score: Float) -> UInt32 {
+    score.sign == .minus ? score.bitPattern : ~score.bitPattern & 0x7FFF_FFFF
   }
 }

@@ -17,15 +17,15 @@ public final class IndexCalls: LookupTransport {
   private let store: Store
   private let replica: LocalReplica
   private let calls: ReplicaCalls
-  private let timers: any Timers
+  private let workers: any Workers
   private var longSearches = 0
 
-  public init(peers: Peers, store: Store, replica: LocalReplica, calls: ReplicaCalls, timers: any Timers) {
+  public init(peers: Peers, store: Store, replica: LocalReplica, calls: ReplicaCalls, workers: any Workers) {
     call = Call(.lookUpIndex, peers)
     self.store = store
     self.replica = replica
     self.calls = calls
-    self.timers = timers
+    self.workers = workers
     call.serve { [unowned self] in serve($0, $1, $2) }
   }
 
@@ -65,11 +65,13 @@ public final class IndexCalls: LookupTransport {
       }
       if let outcome { return answer(.success(outcome)) }
       guard longSearches < Self.maxLongSearches else { throw .overloaded }
-    } catch { return answer(.failure(calls.refused(error, asker))) }
-    longSearches += 1
-    timers.schedule(after: .zero) { [self] in
-      longSearches -= 1
-      step(search, lookup, asker, answer)
-    }
+      do throws(WorkersRefused) {
+        try search.resume(on: workers) { [self] in
+          longSearches -= 1
+          step(search, lookup, asker, answer)
+        }
+      } catch { throw .overloaded }
+      longSearches += 1
+    } catch { answer(.failure(calls.refused(error, asker))) }
   }
 }

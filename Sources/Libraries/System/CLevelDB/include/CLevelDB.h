@@ -84,6 +84,7 @@ typedef void (*mq_event_function)(void *context, int32_t event);
 typedef struct mq_options {
   size_t write_buffer_bytes;
   size_t block_cache_bytes;
+  size_t filter_bytes;
   size_t block_bytes;
   size_t table_bytes;
   int32_t max_open_files;
@@ -133,6 +134,7 @@ typedef struct mq_counters {
   uint64_t table_reads;
   uint64_t table_read_bytes;
   uint64_t scrubbed_bytes;
+  uint64_t filter_bytes;
 } mq_counters;
 
 // A database. `disk` is NULL for the machine's own. The handle outlives open and close, so that a
@@ -275,6 +277,9 @@ void mq_iterator_free(mq_iterator *iterator);
 /// Each returns whether it stands on an entry, and fills it: one call a step. The pointers are valid until
 /// the next call on the iterator. False at either end or after a failure: ask `mq_iterator_status`.
 bool mq_iterator_seek(mq_iterator *iterator, const uint8_t *key, size_t key_count, mq_entry *entry);
+/// Skips the files that lack the key's partition. Until the next seek, go only forwards, and stop at the first key that
+/// is not the partition's: it may not exist.
+bool mq_iterator_seek_in_partition(mq_iterator *iterator, const uint8_t *key, size_t key_count, mq_entry *entry);
 bool mq_iterator_seek_last(mq_iterator *iterator, mq_entry *entry);
 bool mq_iterator_next(mq_iterator *iterator, mq_entry *entry);
 bool mq_iterator_previous(mq_iterator *iterator, mq_entry *entry);

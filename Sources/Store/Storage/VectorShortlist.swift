@@ -1,0 +1,82 @@
+// The part of a vector search that uses packed vectors. It names the entries worth reading, best first, until no other
+// can be in the answer. What the packed vectors do not cover is left to a scan on disk.
+
+import Base
+import Data
+import World
+
+/// Loop-bound.
+final class VectorShortlist {
+  enum Step {
+    /// Ask again after `resume`.
+    case wait
+    /// Read these entries, and then call `didRead`.
+    case read(ArraySlice<PackedVectors.Candidate>)
+    /// The last step.
+    case scan(from: [UInt8])
+  }
+
+  /// Reading more single entries than this is no cheaper than a scan.
+  private static let maxCandidates = 32_768
+
+  private let scorer: VectorScorer
+  private let minRank: UInt32
+  private let entriesPerStep: Int
+  private var limit: Int
+  private var vectors: CachedVectors?
+  private var candidates: ArraySlice<PackedVectors.Candidate>?
+  private var hasAllCandidates = false
+  private var needsCandidates = false
+  private var isAbandoned = false
+
+  init(_ lookup: IndexLookup, _ scorer: VectorScorer) {
+    self.scorer = scorer
+    minRank = Self.rank(at: lookup.positions.first?.start ?? [])
+    entriesPerStep = min(max(16, lookup.limit + 1), 128)
+    limit = 64 + 4 * max(0, lookup.limit)
+  }
+
+  /// - Parameter cutoff: positions after it cannot be in the answer.
+  func step(in index: LocalIndex, _ cache: VectorCache, cutoff: [UInt8]?) throws(StorageFailure) -> Step {
+    guard !isAbandoned else { return .scan(from: index.entryPrefix) }
+    guard let vectors else {
+      vectors = try cache.vectors(of: index, for: scorer)
+      needsCandidates = vectors?.loadedCount != nil
+      return vectors == nil ? .scan(from: index.entryPrefix) : .wait
+    }
+    guard vectors.loadedCount != nil else {
+      isAbandoned = try !cache.load(vectors, of: index, vectorBytes: scorer.vector.count)
+      return .wait
+    }
+    if let candidates {
+      let maxRank = cutoff.map(Self.rank(at:)) ?? .max
+      let next = candidates.prefix(entriesPerStep).prefix { $0.bestRank <= maxRank }
+      if !next.isEmpty { return .read(next) }
+      if !candidates.isEmpty || hasAllCandidates { return .scan(from: vectors.end) }
+      limit *= 8
+      guard limit <= Self.maxCandidates else { return .scan(from: index.entryPrefix) }
+    }
+    needsCandidates = true
+    return .wait
+  }
+
+  func didRead(_ count: Int) { candidates?.removeFirst(count) }
+
+  /// Scans the packed vectors on a worker, if the next step needs that.
+  /// - Returns: whether `completion` will be called.
+  func resume(on workers: any Workers, completion: @escaping () -> Void) throws(WorkersRefused) -> Bool {
+    guard needsCandidates, let packed = vectors?.packed else { return false }
+    try workers.run { [scorer, minRank, limit] in
+      packed.candidates(nearestTo: scorer.vector, minRank: minRank, limit: limit)
+    } completion: { [self] found in
+      needsCandidates = false
+      isAbandoned = found == nil
+      candidates = found?[...]
+      hasAllCandidates = (found?.count ?? 0) < limit
+      completion()
+    }
+    return true
+  }
+
+  private static func rank(at position: [UInt8]) -> UInt32 { position.prefix(4).reduce(0) { $0 << 8 | UInt32($1) } }
+}
