@@ -44,6 +44,8 @@ struct CachedAnswer {
   private(set) var bytes: Int
   private var entryCount: Int
   private var updatesLeft: Int
+  /// If set, it answers only the commands of this `cachePeriod`.
+  var period: Int32?
 
   /// - Parameter isPlain: the read has met only whole, live rows, and did not end by size.
   init(_ command: ReadCommand, _ response: ReadResponse, bytes: Int, isPlain: Bool) {
@@ -52,6 +54,10 @@ struct CachedAnswer {
     self.bytes = bytes
     entryCount = response.partitions.first?.entries.count ?? 0
     updatesLeft = isPlain && command.ranges.count == 1 && command.rowLimit > 0 ? Self.maxUpdates : 0
+  }
+
+  func answers(_ command: ReadCommand) -> Bool {
+    shape.matches(command) && (period == nil || period == command.cachePeriod)
   }
 
   var costBytes: Int { bytes + Self.overheadBytes + entryCount * Self.entryOverheadBytes }
@@ -120,4 +126,9 @@ struct CachedAnswer {
     }
     return low
   }
+}
+
+extension ReadCommand {
+  /// Changes every four seconds.
+  var cachePeriod: Int32 { Int32(truncatingIfNeeded: nowInSeconds / 4) }
 }

@@ -125,7 +125,7 @@ public final class Compactor {
       return
     }
     guard tally.removedBytes * 8 >= tally.scannedBytes else { return }
-    state.unrewrittenKeys += tally.removedKeys
+    state.unrewrittenKeys += tally.removedKeys + 2 * tally.purgedElements
     guard Rewriter.isWorthwhile(keys: state.unrewrittenKeys, bytes: tally.removedBytes) else { return }
     state.unrewrittenKeys = 0
     store.rewriter.rewrite(span)

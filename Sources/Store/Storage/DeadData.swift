@@ -13,6 +13,8 @@ struct DeadData {
   /// Tombstones that are older than the table's grace, and the tokens among which they lie.
   private(set) var overdue = 0
   private(set) var overdueTokens: TokenRange?
+  /// See `DeletionTimes`.
+  private(set) var mortalElements = 0
 
   /// An entry that is not in the answer. Without a clustering it is a partition or range deletion.
   mutating func noteRemovable(_ place: ReadCursor) {
@@ -21,16 +23,26 @@ struct DeadData {
   }
 
   /// A row that is in the answer without some of its cells or values.
-  mutating func noteStripped(_ place: ReadCursor) {
-    removable += 1
+  /// - Parameter cells: how many were dropped whole.
+  mutating func noteStripped(_ place: ReadCursor, cells: Int = 0) {
+    removable += max(1, cells)
     if first == nil { first = place }
     last = place
   }
 
   mutating func noteTombstone(at token: Token, isOverdue: Bool) {
     count += 1
-    guard isOverdue else { return }
-    overdue += 1
+    if isOverdue { noteOverdue(1, at: token) }
+  }
+
+  /// The dead elements of a row's collections weigh as much as dead rows.
+  mutating func noteElements(_ times: DeletionTimes, at token: Token) {
+    mortalElements += times.mortalElements
+    if times.overdueElements > 0 { noteOverdue(times.overdueElements, at: token) }
+  }
+
+  private mutating func noteOverdue(_ tombstones: Int, at token: Token) {
+    overdue += tombstones
     overdueTokens = TokenRange(first: overdueTokens?.first ?? token, last: token)
   }
 }

@@ -43,8 +43,8 @@ struct ReadCache {
 
     mutating func use(_ command: ReadCommand) -> (response: ReadResponse, bytes: Int)? {
       wasUsed = true
-      if first.shape.matches(command) { return (first.response, first.bytes) }
-      return others.first { $0.shape.matches(command) }.map { ($0.response, $0.bytes) }
+      if first.answers(command) { return (first.response, first.bytes) }
+      return others.first { $0.answers(command) }.map { ($0.response, $0.bytes) }
     }
 
     mutating func add(_ answer: CachedAnswer) {

@@ -22,6 +22,8 @@ struct ReadRun {
     case atFirst
   }
 
+  private static let minFoldedBytes = 2 << 10
+
   let command: ReadCommand
   let options: StoreOptions
   let hasHeads: Bool
@@ -332,19 +334,22 @@ struct ReadRun {
 
   /// A row or static row without purgeable tombstones and expired values; nil if nothing else is left.
   private mutating func purged(_ entry: Entry) throws(StorageFailure) -> Entry? {
-    var times = EntryCodec.deletionTimes(entry.value)
+    var times = EntryCodec.deletionTimes(entry.value, overdueBefore: overdueBefore)
     guard times.earliest != .max else { return entry }
     isPlain = false
     if times.earliestValueExpiry != .max { isTimeless = false }
     var entry = entry
     if limits.changes(times) {
       var row = try decoded { [entry] () throws(DecodeError) in try entry.row() }
-      row.purge(limits)
+      let cells = row.purge(limits)
+      if cells > 1 || !row.isEmpty {
+        dead.noteStripped(ReadCursor(key: key, clustering: entry.kind == .row ? entry.clustering : nil), cells: cells)
+      }
       if row.isEmpty { return nil }
       entry.value = EntryCodec.encode(row)
-      times = EntryCodec.deletionTimes(entry.value)
-      dead.noteStripped(ReadCursor(key: key, clustering: entry.clustering))
+      times = EntryCodec.deletionTimes(entry.value, overdueBefore: overdueBefore)
     }
+    dead.noteElements(times, at: key.token)
     if times.earliest <= command.nowInSeconds, !EntryCodec.isPlainlyLive(entry.value) {
       dead.noteTombstone(at: key.token, isOverdue: times.earliest < overdueBefore)
     }
@@ -412,14 +417,16 @@ struct ReadRun {
     }
     if let outer { row = row.hidden(by: outer) }
     // Without shadowed cells: under the newest sequence number they would pass for writes made since the last repair.
-    noteVersions(versions) { row.isEmpty ? nil : EntryCodec.encode(row) }
-    if row.isEmpty { return nil }
-    return Entry(kind: versions.kind, clustering: versions.clustering, value: EntryCodec.encode(row))
+    let merged = row.isEmpty ? nil : EntryCodec.encode(row)
+    // Such as a large collection that was replaced.
+    let isMostlyDead = (versions.byteCount - Self.minFoldedBytes) / options.foldAtVersions > (merged?.count ?? .max)
+    noteVersions(versions, isMostlyDead: isMostlyDead) { merged }
+    return merged.map { Entry(kind: versions.kind, clustering: versions.clustering, value: $0) }
   }
 
-  private mutating func noteVersions(_ versions: Versions, merged: () -> [UInt8]?) {
+  private mutating func noteVersions(_ versions: Versions, isMostlyDead: Bool = false, merged: () -> [UInt8]?) {
     versionsMerged += versions.count - 1
-    guard versions.count >= options.foldAtVersions else { return }
+    guard versions.count >= options.foldAtVersions || isMostlyDead else { return }
     folds.append(.versions(versions, merged: merged()))
   }
 

@@ -79,7 +79,9 @@ extension Store {
     noteDeadData(run)
     let response = finish(&run)
     if run.isTimeless, cache.admits(key, answerBytes: run.responseBytes) {
-      let answer = CachedAnswer(command, response, bytes: run.responseBytes, isPlain: run.isPlain)
+      var answer = CachedAnswer(command, response, bytes: run.responseBytes, isPlain: run.isPlain)
+      // Only a read of the store notices that tombstones have become overdue.
+      if run.dead.count + run.dead.mortalElements >= options.urgentDeadEntries { answer.period = command.cachePeriod }
       cache.insert(answer, incarnation: command.incarnation, key)
     }
     return response
@@ -141,7 +143,7 @@ extension Store {
     run.table.reads += 1
     run.table.tombstonesPerRead +=
       (Double(run.dead.count) - run.table.tombstonesPerRead) / Double(min(run.table.reads, 16))
-    guard run.dead.count > 0 || run.dead.removable > 0 else { return }
+    guard run.dead.count > 0 || run.dead.removable > 0 || run.dead.overdue > 0 else { return }
     let dead = run.dead
     let incarnation = run.table.incarnation
     run.table.tombstonesRead += UInt64(dead.count)

@@ -17,6 +17,8 @@ struct SweepTally {
   var tombstoneBytes = 0
   var overdueBytes = 0
   var purgedTombstones = 0
+  /// Those in rows that had many. Each may have left a deleted version, which reads step over until a rewrite.
+  var purgedElements = 0
 
   static func += (sum: inout SweepTally, more: SweepTally) {
     sum.scannedKeys += more.scannedKeys
@@ -26,6 +28,7 @@ struct SweepTally {
     sum.tombstoneBytes += more.tombstoneBytes
     sum.overdueBytes += more.overdueBytes
     sum.purgedTombstones += more.purgedTombstones
+    sum.purgedElements += more.purgedElements
   }
 }
 
@@ -311,7 +314,14 @@ final class Sweep {
     tally.purgedTombstones += purged
     let value = row.isEmpty ? nil : EntryCodec.encode(row)
     if versions.count > 1 || value != versions.values[0] { replace(versions, by: value, in: store) }
-    guard let value, !row.isLive(nowInSeconds: nowSeconds) else { return }
+    if purged >= store.options.urgentDeadEntries { tally.purgedElements += purged }
+    guard let value else { return }
+    guard !row.isLive(nowInSeconds: nowSeconds) else {
+      for cell in row.cells where !cell.isLive(nowInSeconds: nowSeconds) {
+        if let path = cell.path { noteTombstone(cell.localDeletionSeconds, bytes: path.count + 12) }
+      }
+      return
+    }
     noteTombstone(EntryCodec.deletionTimes(value).earliest, bytes: Self.keyBytes(versions) + value.count)
   }
 

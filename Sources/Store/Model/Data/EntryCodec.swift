@@ -200,7 +200,7 @@ public enum EntryCodec {
   }
 
   /// Reads over a row without copying its cells. One that cannot be decoded has no times: its reader reports it.
-  public static func deletionTimes(_ bytes: [UInt8]) -> DeletionTimes {
+  public static func deletionTimes(_ bytes: [UInt8], overdueBefore: Int64 = 0) -> DeletionTimes {
     let times = try? bytes.withReader { (reader: inout ByteReader) throws(DecodeError) in
       let (head, base) = try decodeHead(from: &reader)
       var times = DeletionTimes()
@@ -214,6 +214,9 @@ public enum EntryCodec {
         guard flags & (CellFlag.tombstone | CellFlag.expiring) != 0 else { continue }
         times.earliest = min(times.earliest, cell.localDeletionSeconds)
         if cell.ttlSeconds > 0 { times.earliestValueExpiry = min(times.earliestValueExpiry, cell.localDeletionSeconds) }
+        guard flags & CellFlag.path != 0 else { continue }
+        times.mortalElements += 1
+        if cell.localDeletionSeconds < overdueBefore { times.overdueElements += 1 }
       }
       return times
     }

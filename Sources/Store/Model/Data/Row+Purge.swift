@@ -27,6 +27,9 @@ public struct DeletionTimes: Equatable, Sendable {
   public var earliest = Int64.max
   /// The first expiry of a cell that still has its value.
   public var earliestValueExpiry = Int64.max
+  /// The elements of collections that were removed or will expire, and those that were gone before a given time.
+  public var mortalElements = 0
+  public var overdueElements = 0
 }
 
 extension Row {
