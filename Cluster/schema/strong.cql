@@ -55,6 +55,9 @@ CREATE TABLE IF NOT EXISTS licences (video_id TEXT, taken_down_at TIMESTAMP STAT
   UUID, is_blackout BOOLEAN, territories SET<TEXT>, plans SET<TEXT>, starts_at TIMESTAMP, ends_at TIMESTAMP, PRIMARY
   KEY ((video_id), id));
 
+-- One row, which changes after each take-down. Nodes then read the licences of running streams again.
+CREATE TABLE IF NOT EXISTS take_down_version (id INT PRIMARY KEY, version BIGINT);
+
 -- A title's content key, by the name under which players ask for it.
 CREATE TABLE IF NOT EXISTS title_keys (name TEXT PRIMARY KEY, video_id TEXT, content_key BLOB);
 

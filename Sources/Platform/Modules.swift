@@ -189,7 +189,9 @@ final class Assembly {
   fileprivate lazy var licensing = LicensingService(
     session: session(of: "licensing"), world: world, countryProblem: outside.countryProblem)
 
-  private lazy var takeDowns = TakeDowns(session: StrongSession(session: session(of: "licensing")), shelf: shelf)
+  private lazy var takeDowns = TakeDowns(
+    session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
+    isVersioned: { [host] in host.featureLevel >= .four })
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),

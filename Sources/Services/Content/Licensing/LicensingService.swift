@@ -25,7 +25,7 @@ public final class LicensingService {
   }
 
   public static var settings: [any SettingsGroup.Type] { [LicensingSettings.self] }
-  public static var tables: [ServiceTable] { [LicenceTable.table] }
+  public static var tables: [ServiceTable] { [LicenceTable.table, TakeDowns.table] }
 
   public var findings: [ServiceFinding] {
     countryProblem().map { [ServiceFinding("countries", $0, remedy: CountryDatabase.remedy)] } ?? []
@@ -52,9 +52,10 @@ public final class LicensingService {
   }
 
   /// - Parameter why: nil: it may be shown again.
-  func takeDown(_ videoID: String, why: String?) async throws(QueryFailure) {
+  func takeDown(_ videoID: String, why: String?) async throws {
     let now = why == nil ? nil : world.clock.wallMicroseconds / 1000
     try await session.settle(LicenceTable.takeDown(videoID, atMilliseconds: now, why: why))
+    if why != nil { try await TakeDowns.announce(in: session, world: world) }
   }
 
   /// A series has no encode of its own.

@@ -70,6 +70,8 @@ public final class Shelf {
   /// The id of the series whose episode this is.
   public func series(of id: String) -> String? { numbers[id].flatMap { slots[$0].series }.map { slots[$0].id } }
 
+  func isTakenDown(_ id: String) -> Bool { hasTerms && numbers[id].flatMap { slots[$0].rights?.takeDown } != nil }
+
   /// The numbers of the titles that somebody acts in or has directed.
   public func titles(with person: String) -> [Int] { roles[person.lowercased()] ?? [] }
 

@@ -61,9 +61,37 @@ import Web
     #expect(try refusal(country: "FR") == nil)
   }
 
-  private func checkTakeDown(_ videoID: String, shelf: Shelf) async throws {
+  private func takeDowns(_ shelf: Shelf) -> TakeDowns {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("licensing"))
-    try await TakeDowns(session: StrongSession(session: session), shelf: shelf).check(videoID)
+    return TakeDowns(session: StrongSession(session: session), shelf: shelf, clock: site.loop.clock) { true }
+  }
+
+  private func checkTakeDown(_ videoID: String, shelf: Shelf) async throws { try await takeDowns(shelf).check(videoID) }
+
+  @Test(arguments: [false, true]) func anAcknowledgedTakeDownReachesANodeThatRemembersTheTitle(isOld: Bool) throws {
+    if isOld { #expect(bed.error("DROP TABLE marquee_strong.take_down_version") == "") }
+    #expect(bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('80100172')") == "")
+    let node = takeDowns(Shelf(clock: site.loop.clock))
+    for _ in 0..<2 {
+      try site.loop.run { try await node.check("80100172") }
+      #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
+      #expect(throws: LicenceRefusal.takenDown) { try site.loop.run { try await node.check("80100172") } }
+      #expect(try ask(.delete, "/take-down").status == 204)
+    }
+  }
+
+  @Test func aTakeDownByCQLIsNoticedWithinAMinute() throws {
+    let node = takeDowns(Shelf(clock: site.loop.clock))
+    func check(after seconds: Int) throws {
+      try site.loop.run {
+        try await self.site.loop.world.spawner.sleep(.seconds(seconds))
+        try await node.check("film")
+      }
+    }
+    try check(after: 0)
+    #expect(bed.error("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = 'film'") == "")
+    try check(after: 30)
+    #expect(throws: LicenceRefusal.takenDown) { try check(after: 30) }
   }
 
   @Test func aSeriesCanBeTakenDown() throws {

@@ -71,7 +71,8 @@ final class AccountBed {
     let secrets = SecretRing(Site.secret)
     streams = Streams(
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
-      session: strong, seller: nil, takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock)),
+      session: strong, seller: nil,
+      takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
     var cheap = PasswordChecker.Configuration()
