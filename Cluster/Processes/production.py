@@ -44,10 +44,14 @@ class Bed:
 
     def metric(self, name: str) -> float:
         """Summed over its labels and the running nodes."""
+        return sum(self.metric_by_node(name))
+
+    def metric_by_node(self, name: str) -> list[float]:
         token = self.cluster.token("metrics")
         with self.network.inside():
             pages = [request("GET", f"https://{node}:10000/metrics", token=token)[2] for node in self.cluster.processes]
-        return sum(map(float, re.findall(rf"^marquee_{name}\b.* (\S+)$", b"".join(pages).decode(), re.MULTILINE)))
+        line = re.compile(rf"^marquee_{name}\b.* (\S+)$", re.MULTILINE)
+        return [sum(map(float, line.findall(page.decode()))) for page in pages]
 
 
 @contextmanager

@@ -87,6 +87,21 @@ def test_any_node_takes_an_upload_and_serves_media(directory):
         assert "accepts only HTTPS" in bed.cluster.marquee("doctor")
 
 
+@pytest.mark.parametrize("program", ["nginx", "haproxy"])
+def test_a_players_heartbeats_keep_to_one_node(directory, program):
+    def nodes_reached(operation):
+        return sum(map(bool, bed.metric_by_node(f"http_requests_total.*{operation}")))
+
+    with production(directory) as bed, bed.proxies.running(program):
+        for _ in range(20):
+            request("PUT", f"{SITE}/api/v1/playback/heartbeat", {}, token="one")
+            request("POST", f"{SITE}/api/v1/playback/manifest", {}, token="one")
+        assert nodes_reached("playbackHeartbeat") == 1 and nodes_reached("playbackManifest") > 1
+        for player in range(20):
+            request("PUT", f"{SITE}/api/v1/playback/heartbeat", {}, token=f"player{player}")
+        assert nodes_reached("playbackHeartbeat") > 1
+
+
 def test_a_proxys_body_limit_is_named(directory):
     with production(directory, machines=1) as bed, bed.proxies.running("nginx", {"body_size 0": "body_size 1k"}):
         command = [MARQUEE, "encode", clip(directory / "a.mp4", 1, "160x90"), "--title", "A", "--node", f"{SITE}:443"]
