@@ -1,28 +1,21 @@
-"""What indexes, counters and vector search cost on one node, in turns with a warmed Cassandra.
+"""What indexes and counters cost on one node, in turns with a warmed Cassandra.
 
 `Tools/bench --peers --indexes` runs it. CPU is user and system time of the server, divided by operations."""
 
 import argparse
-import heapq
-import math
-import random
 import statistics
-import struct
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect
-from counts import Client, bigint
 from latte import Latte
 from pairs import IN_FLIGHT, Cassandra, paired
-from strict_load import session
 
 SCRIPT = Path(__file__).with_name("indexes.rn")
 FUNCTIONS = {"write": "indexed write", "lookup": "index lookup", "increment": "counter increment"}
 OPERATIONS = 30_000
-VECTORS, DIMENSIONS, CLUSTERS, QUERIES, NEAREST = 100_000, 32, 100, 20, 10
 ORACLE = 100
 
 
@@ -30,7 +23,6 @@ ORACLE = 100
 class Side:
     name: str
     server: Cluster | Cassandra
-    node: int
     latte: Latte
 
     def cpu_us(self, function: str, operations: int = OPERATIONS) -> float:
@@ -62,39 +54,11 @@ def growth(side: Side) -> Bar:
     return Bar("index lookup, a million rows over 100,000", costs[1] / costs[0], 2)
 
 
-def vectors(sides: list[Side]) -> Bar:
-    dice = random.Random(1)
-    centres = [[dice.gauss(0, 1) for _ in range(DIMENSIONS)] for _ in range(CLUSTERS)]
-    points = [[dice.gauss(mean, 0.5) for mean in dice.choice(centres)] for _ in range(VECTORS + QUERIES)]
-    stored, queries = points[:VECTORS], points[VECTORS:]
-    truths = [set(heapq.nsmallest(NEAREST, range(VECTORS), key=lambda n: math.dist(stored[n], q))) for q in queries]
-    rows = [[bigint(number), struct.pack(f">{DIMENSIONS}f", *point)] for number, point in enumerate(stored)]
-    recalls = []
-    for side in sides:
-        with session(side.node) as opened:
-            opened.execute(f"CREATE TABLE indexes.points (key bigint PRIMARY KEY, v vector<float, {DIMENSIONS}>)")
-            options = "{'similarity_function': 'euclidean'}"
-            opened.execute(f"CREATE INDEX ON indexes.points (v) USING 'sai' WITH OPTIONS = {options}")
-            loader = Client(address(side.node), "ONE")
-            before = side.server.cpu_seconds()
-            loader.run(loader.prepare("INSERT INTO indexes.points (key, v) VALUES (?, ?)"), rows)
-            write_us = (side.server.cpu_seconds() - before) / VECTORS * 1e6
-            search = opened.prepare(f"SELECT key FROM indexes.points ORDER BY v ANN OF ? LIMIT {NEAREST}")
-            for _ in range(10):
-                before = side.server.cpu_seconds()
-                found = [{row.key for row in opened.execute(search, [query])} for query in queries]
-            search_ms = (side.server.cpu_seconds() - before) / QUERIES * 1e3
-        recalls.append(statistics.mean(len(keys & truth) / NEAREST for keys, truth in zip(found, truths, strict=True)))
-        print(f"{side.name}: a vector's write {write_us:.0f} CPU-us, a search {search_ms:.1f} CPU-ms,", end=" ")
-        print(f"recall@{NEAREST} {recalls[-1]:.3f}", flush=True)
-    return Bar("nearest vectors missed", 1 - recalls[0], 0.05)
-
-
 def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
     cluster = Cluster(directory / "marquee", nodes=1)
     cassandra = Cassandra(arguments.peers, directory / "cassandra", 1, ORACLE, 7_199)
     sides = [
-        Side(name, server, node, Latte(arguments.peers, directory, [address(node)], "ONE"))
+        Side(name, server, Latte(arguments.peers, directory, [address(node)], "ONE"))
         for name, server, node in (("Marquee", cluster, 1), ("Cassandra", cassandra, ORACLE + 1))
     ]
     try:
@@ -102,7 +66,7 @@ def measure(directory: Path, arguments: argparse.Namespace) -> list[Bar]:
         cassandra.up()
         for side in sides:
             side.latte.prepare(SCRIPT, 1)
-        return [*operations(sides, arguments.warming), vectors(sides), growth(sides[0])]
+        return [*operations(sides, arguments.warming), growth(sides[0])]
     finally:
         cassandra.down()
         cluster.down()

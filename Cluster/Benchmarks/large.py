@@ -53,20 +53,23 @@ OVERWRITE = Workload("overwrite of 1 kB", "kv.rn", "write", 150_000, 2)
 RANDOM_READ = Workload("random read of 1 kB", "kv.rn", "read", 150_000, 2.5)
 
 
+def wait_until_idle(system: Cluster | Cassandra) -> float:
+    """Returns its CPU seconds from before the idle second."""
+    for _ in range(1_800):
+        before: float = system.cpu_seconds()
+        time.sleep(1)
+        if system.cpu_seconds() - before < 0.08:
+            return before
+    raise TimeoutError("a server stays busy without load")
+
+
 @dataclass
 class Server:
     system: Cluster | Cassandra
     latte: SizedLatte
     directory: Path
-
-    def wait_until_idle(self) -> float:
-        """Returns its CPU seconds from before the idle second."""
-        for _ in range(1_800):
-            before: float = self.system.cpu_seconds()
-            time.sleep(1)
-            if self.system.cpu_seconds() - before < 0.08:
-                return before
-        raise TimeoutError("a server stays busy without load")
+    # Each round goes on in the sequence of keys, so that no cache has them from the last.
+    cycles: int = 0
 
     def is_listening(self) -> bool:
         with socket.socket() as probe:
@@ -76,14 +79,16 @@ class Server:
         self.latte.rows = rows
         self.latte.value_bytes = value_bytes
         self.latte.prepare("kv.rn", 1)
-        self.wait_until_idle()
+        wait_until_idle(self.system)
 
     def cpu_us(self, workload: Workload) -> float:
         preload(self.directory)
         before: float = self.system.cpu_seconds()
-        result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT)
+        options = ["--start-cycle", self.cycles]
+        self.cycles += workload.operations
+        result = self.latte.run(workload.script, workload.function, workload.operations, IN_FLIGHT, options=options)
         expect(result["errors"] == 0, f"{workload.name}: {result['errors']} operations failed")
-        return (self.wait_until_idle() - before) / workload.operations * 1e6
+        return (wait_until_idle(self.system) - before) / workload.operations * 1e6
 
 
 class Bench:

@@ -1,4 +1,7 @@
-"""The store on three nodes at QUORUM, in turns with the last release. `Tools/bench --peers --last-release` runs it."""
+"""The store in turns with the last release. `Tools/bench --peers --last-release` runs it.
+
+The part `quorum` has three nodes. `small` and `large` have one, and the workloads of large.py.
+"""
 
 import argparse
 import os
@@ -11,6 +14,7 @@ from pathlib import Path
 
 import cluster as harness
 import conditional
+import large
 from bars import Bar, run_benchmark
 from cluster import Cluster, address, expect
 from latte import Latte
@@ -25,6 +29,7 @@ WORKLOADS = {
     "point read": ("kv.rn", "read", 100_000),
     "conditional write": (conditional.SCRIPT, "run", 20_000),
 }
+MAX_RATIOS = {"point write": 0.7, large.OVERWRITE.name: 0.85, large.RANDOM_READ.name: 0.7}
 
 
 @dataclass
@@ -76,7 +81,7 @@ def pair_us(sides: list[Side], script: str, function: str, operations: int) -> l
     return costs
 
 
-def measure(directory: Path, peers: str, pairs: int) -> list[Bar]:
+def quorum(directory: Path, peers: str, pairs: int) -> list[Bar]:
     with (
         running(directory / "new", peers, harness.MARQUEE, "127.0.1") as current,
         running(directory / "old", peers, Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2") as released,
@@ -85,18 +90,57 @@ def measure(directory: Path, peers: str, pairs: int) -> list[Bar]:
             {name: pair_us([current, released], *workload) for name, workload in WORKLOADS.items()}
             for _ in range(pairs)
         ]
-    bars = []
-    for name in WORKLOADS:
-        costs = [one[name] for one in rounds]
-        print(f"{name}, µs: " + ", ".join(f"{new:.1f} against {old:.1f}" for new, old in costs))
-        ratio = statistics.median(new / old for new, old in costs)
-        bars.append(Bar(f"{name}, CPU over the last release's", ratio, 1))
-    return bars
+    return [compared(f"{name} at QUORUM", [one[name] for one in rounds]) for name in WORKLOADS]
+
+
+def compared(name: str, costs: list[list[float]]) -> Bar:
+    print(f"{name}, µs: " + ", ".join(f"{new:.1f} against {old:.1f}" for new, old in costs), flush=True)
+    ratio = statistics.median(new / old for new, old in costs)
+    return Bar(f"{name}, CPU over the last release's", ratio, MAX_RATIOS.get(name, 1))
+
+
+@contextmanager
+def single_node(bench: large.Bench, part: str, binary: Path, network: str) -> Iterator[large.Server]:
+    harness.MARQUEE = binary
+    harness.NETWORK = network
+    with bench.marquee(f"{part}-{network}") as (_, server):
+        try:
+            if part == "small":
+                server.latte.prepare("history.rn", 1)
+                server.fill(KEYS, 100)
+            else:
+                server.fill(large.LARGE_ROWS, large.LARGE_BYTES)
+            yield server
+        finally:
+            harness.MARQUEE = binary
+
+
+def measure(directory: Path, part: str, peers: str, pairs: int) -> list[Bar]:
+    if part == "quorum":
+        return quorum(directory, peers, pairs)
+    bench = large.Bench(directory, peers, pairs)
+    workloads = large.SMALL if part == "small" else [large.RANDOM_READ, large.OVERWRITE]
+    with (
+        single_node(bench, part, harness.MARQUEE, "127.0.1") as current,
+        single_node(bench, part, Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2") as released,
+    ):
+        rounds = [
+            {load.name: [current.cpu_us(load), released.cpu_us(load)] for load in workloads} for _ in range(pairs)
+        ]
+    return [compared(load.name, [one[load.name] for one in rounds]) for load in workloads]
+
+
+def main() -> int:
+    parts = ["small", "large", "quorum"]
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--peers", required=True, help="the folder that holds latte/")
+    parser.add_argument("--only", nargs="+", choices=parts, default=parts)
+    parser.add_argument("--pairs", type=int, default=5)
+    options = parser.parse_args()
+    return run_benchmark(
+        lambda folder: [bar for part in options.only for bar in measure(folder, part, options.peers, options.pairs)]
+    )
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--peers", required=True, help="the folder that holds latte/")
-    parser.add_argument("--pairs", type=int, default=5)
-    arguments = parser.parse_args()
-    sys.exit(run_benchmark(lambda directory: measure(directory, arguments.peers, arguments.pairs)))
+    sys.exit(main())

@@ -1,6 +1,6 @@
-"""What a minute of one stream costs on three nodes, now and with the last release.
+"""What a minute of one stream costs on three nodes and on twelve, now and with the last release.
 
-`Tools/bench --streams` runs it. The two take turns, each on a new cluster with billing on. Requests are sent as fast
+`Tools/bench --streams` runs it. The two take turns, on two clusters with billing on. Requests are sent as fast
 as they are answered. The manifest and the first report are left out: they come once in a viewing.
 """
 
@@ -9,7 +9,8 @@ import json
 import os
 import statistics
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +30,8 @@ Words = tuple[str, str, dict[str, Any] | None, str]
 class Audience:
     """Viewers who have each begun a stream, and keep to one node."""
 
-    def __init__(self, people: list[viewers.Viewer], titles: list[str]) -> None:
+    def __init__(self, people: list[viewers.Viewer], titles: list[str], nodes: int = 3) -> None:
+        self.nodes = nodes
         self.people = people
         self.titles = titles
         self.streams: dict[int, str] = {}
@@ -38,7 +40,7 @@ class Audience:
         self.send(self.manifest, lambda at, body: self.streams.update({at: json.loads(body)["playback_session_id"]}))
 
     def send(self, words: Callable[[int], Words], answered: Callable[[int, bytes], None] | None = None) -> None:
-        load = Load([(1 + at % 3, raw(*words(at))) for at in range(len(self.people))], answered=answered)
+        load = Load([(1 + at % self.nodes, raw(*words(at))) for at in range(len(self.people))], answered=answered)
         expect(not load.failed, f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}")
 
     def words(self, at: int, method: str, path: str, body: dict[str, Any]) -> Words:
@@ -86,34 +88,48 @@ def publish_titles() -> list[str]:
     return titles
 
 
-def minute_cpu_us(directory: Path, binary: Path) -> float:
+@contextmanager
+def playing(directory: Path, binary: Path, network: str, nodes: int) -> Iterator[Callable[[], float]]:
+    """Gives a function that plays a minute of every stream, and returns the CPU microseconds of one."""
     harness.MARQUEE = binary
-    cluster = Cluster(directory, 3, "billing: {provider: test}\n")
+    harness.NETWORK = network
+    cluster = Cluster(directory, nodes, "billing: {provider: test}\n")
+
+    def play_minute() -> float:
+        harness.NETWORK = network
+        before = cluster.cpu_seconds()
+        audience.play_with_heartbeats(60)
+        return float(cluster.cpu_seconds() - before) * 1e6 / VIEWERS
+
     try:
         cluster.up()
         cluster.marquee("schema", "apply", "--node", address(1), "--secret-file", directory / "token-secret")
-        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles())
-        audience.play_with_heartbeats(60)
-        before = cluster.cpu_seconds()
-        audience.play_with_heartbeats(60 * MINUTES)
-        return float(cluster.cpu_seconds() - before) * 1e6 / (VIEWERS * MINUTES)
+        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles(), nodes)
+        yield play_minute
     finally:
+        harness.MARQUEE = binary
         cluster.down()
 
 
-def measure(directory: Path, pairs: int) -> list[Bar]:
-    current, released = harness.MARQUEE, Path(os.environ["MARQUEE_LAST_RELEASE"])
+def measure(directory: Path, nodes: int, pairs: int) -> Bar:
     ratios = []
-    for pair in range(pairs):
-        new = minute_cpu_us(directory / f"new-{pair}", current)
-        old = minute_cpu_us(directory / f"old-{pair}", released)
-        print(f"a stream-minute: {new:.0f} CPU µs, {old:.0f} in the last release", flush=True)
-        ratios.append(new / old)
-    return [Bar("CPU per stream-minute, over the last release's", statistics.median(ratios), 1)]
+    with (
+        playing(directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes) as current,
+        playing(directory / f"old-{nodes}", Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2", nodes) as released,
+    ):
+        for warm in (current, released) * 2:
+            warm()
+        for _ in range(pairs):
+            minutes = [(current(), released()) for _ in range(MINUTES)]
+            new, old = map(statistics.mean, zip(*minutes, strict=True))
+            print(f"a stream-minute on {nodes} nodes: {new:.0f} CPU µs, {old:.0f} in the last release", flush=True)
+            ratios.append(new / old)
+    return Bar(f"CPU per stream-minute on {nodes} nodes, over the last release's", statistics.median(ratios), 0.5)
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--nodes", type=int, nargs="+", default=[3, 12])
     arguments = parser.parse_args()
-    sys.exit(run_benchmark(lambda directory: measure(directory, arguments.pairs)))
+    sys.exit(run_benchmark(lambda folder: [measure(folder, nodes, arguments.pairs) for nodes in arguments.nodes]))
