@@ -130,7 +130,7 @@ struct PackedVectors: Sendable {
     return 1 - distance * distance / 4 + side * Self.slack * Self.slack
   }
 
-  /// Of length 1 under `cosine`. Nil for a vector that never has a score.
+  /// Its elements, scaled to length 1 under `cosine`. Nil for a vector that never has a score.
   private func point(_ vector: [UInt8]) -> [Double]? {
     guard vector.count == centre.count * 4, !vector.isEmpty else { return nil }
     var point = VectorScorer.elements(of: vector)

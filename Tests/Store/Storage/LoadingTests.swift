@@ -103,6 +103,23 @@ import Testing
     #expect(isResumed)
   }
 
+  /// A wrong checksum would agree with itself, but not with the files of other releases.
+  @Test(arguments: [10, 800, 5_000]) func theChecksumIsCRC32C(valueBytes: Int) throws {
+    let disk = SimulatedDisk()
+    let database = Database(.simulated(disk, directory: "/data"), options: DatabaseOptions(), wake: {})
+    var random = SeededGenerator(seed: 1)
+    try database.open()
+    database.put([1], random.bytes(valueBytes))
+    try database.write()
+    var record: [UInt8] = []
+    disk.forEachFile { name, bytes in if name.hasSuffix(".log") { record = bytes.copied() } }
+    let crc = ~record.dropFirst(6).reduce(UInt32.max) { state, byte in
+      (0..<8).reduce(state ^ UInt32(byte)) { (bits: UInt32, _) in (bits >> 1) ^ ((bits & 1) * 0x82F6_3B78) }
+    }
+    let masked: UInt32 = (crc >> 15 | crc << 17) &+ 0xA282_EAD8
+    #expect(Array(record.prefix(4)) == Values.int(Int32(bitPattern: masked.byteSwapped)))
+  }
+
   #if arch(x86_64)
     /// If a release of LevelDB renames that function, it uses its slow one again without a word.
     @Test func levelDBUsesTheHardwareChecksum() throws {

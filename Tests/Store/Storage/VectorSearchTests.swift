@@ -41,8 +41,10 @@ import World
       _ = try machine.store.indexes.builtIndex(indexer.id, incarnation: someIncarnation)
     }
 
+    private func element() -> Float { Float(random.next() % 2_000_000) / 1e6 - 1 }
+
     func vector(around centre: Float = 0, spread: Float = 1) -> [UInt8] {
-      (0..<Self.dimensions).flatMap { _ in Values.float(centre + spread * Float.random(in: -1...1, using: &random)) }
+      (0..<Self.dimensions).flatMap { _ in Values.float(centre + spread * element()) }
     }
 
     /// Into the pending batch.
@@ -72,7 +74,7 @@ import World
     /// Two pages.
     func expectExact(_ query: [UInt8]) throws {
       machine.store.endTick()
-      let scorer = VectorScorer(query, indexer.similarity!)
+      let scorer = VectorScorer(query, try #require(indexer.similarity))
       let ranked = stored.compactMap { point in
         scorer.rank(point.vector).map { Values.int(Int32(bitPattern: $0)) + point.position }
       }

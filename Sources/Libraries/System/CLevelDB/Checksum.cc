@@ -26,8 +26,37 @@ uint32_t ExtendInSoftware(uint32_t state, std::string_view bytes) {
 }
 
 #if defined(__x86_64__)
+constexpr size_t kLaneBytes = 256;
+
+/// What a lane of zero bytes makes of a state. That is linear, so each byte of the state has its own table.
+uint32_t SkipLane(uint64_t state) {
+  static const auto tables = [] {
+    const char zeros[kLaneBytes] = {};
+    std::array<uint32_t, 4 * 256> made{};
+    for (uint32_t i = 0; i < made.size(); i += 1) {
+      made[i] = ExtendInSoftware((i % 256) << (i / 256 * 8), {zeros, kLaneBytes});
+    }
+    return made;
+  }();
+  uint32_t skipped = 0;
+  for (size_t byte = 0; byte < 4; byte += 1) skipped ^= tables[byte * 256 + ((state >> (byte * 8)) & 0xff)];
+  return skipped;
+}
+
 __attribute__((target("sse4.2"))) uint32_t ExtendInHardware(uint32_t state, std::string_view bytes) {
   size_t at = 0;
+  // The instruction takes three cycles, but one can start in each. So three lanes run side by side.
+  for (; at + 3 * kLaneBytes <= bytes.size(); at += 3 * kLaneBytes) {
+    uint64_t lanes[3] = {state, 0, 0};
+    for (size_t offset = at; offset < at + kLaneBytes; offset += sizeof(uint64_t)) {
+      for (size_t lane = 0; lane < 3; lane += 1) {
+        uint64_t word = 0;
+        memcpy(&word, bytes.data() + offset + lane * kLaneBytes, sizeof(word));
+        lanes[lane] = __builtin_ia32_crc32di(lanes[lane], word);
+      }
+    }
+    state = SkipLane(SkipLane(lanes[0]) ^ lanes[1]) ^ static_cast<uint32_t>(lanes[2]);
+  }
   for (uint64_t word = 0; at + sizeof(word) <= bytes.size(); at += sizeof(word)) {
     memcpy(&word, bytes.data() + at, sizeof(word));
     state = static_cast<uint32_t>(__builtin_ia32_crc32di(state, word));

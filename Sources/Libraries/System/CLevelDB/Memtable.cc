@@ -30,6 +30,8 @@ constexpr size_t kTagBytes = 8;
 
 /// An internal key, whose value follows it in memory.
 struct Entry {
+  using absl_btree_prefer_linear_node_search = std::true_type;
+
   Entry(const Slice& internalKey, size_t valueBytes)
       : data(internalKey.data()),
         userKeyBytes(static_cast<uint32_t>(internalKey.size() - kTagBytes)),
@@ -50,6 +52,8 @@ struct Entry {
 
   /// By the user key's bytes, then the newest first.
   bool operator<(const Entry& other) const {
+    // The rest of the tree's node, so that its cache misses overlap.
+    for (size_t offset : {64, 128, 192, 256}) __builtin_prefetch(reinterpret_cast<const char*>(this) + offset);
     if (head[0] != other.head[0]) return head[0] < other.head[0];
     if (head[1] != other.head[1]) return head[1] < other.head[1];
     int order = UserKey().compare(other.UserKey());
