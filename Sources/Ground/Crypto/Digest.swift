@@ -1,4 +1,4 @@
-// Digests: SHA-256 (FIPS 180-4) and HMAC-SHA256 (RFC 2104) by OpenSSL's EVP, and the comparison that
+// Digests: SHA-256 (FIPS 180-4) by OpenSSL's EVP, and the comparison that
 // takes the same time whatever it is given.
 //
 // OpenSSL can refuse to work only where memory is exhausted or the library is broken (a missing
@@ -72,24 +72,6 @@ public func namedDigest(_ name: String, of bytes: [UInt8]) -> [UInt8]? {
     return nil
   }
   return Array(digest[..<length])
-}
-
-/// HMAC-SHA256 of `message` under `key` (any length): 32 bytes.
-public func hmacSHA256(key: [UInt8], _ message: [UInt8]) -> [UInt8] {
-  unsafe hmac(EVP_sha256(), codeBytes: SHA256.digestBytes, key: key, message)
-}
-
-/// Only for TOTP, whose apps support no other digest.
-func hmacSHA1(key: [UInt8], _ message: [UInt8]) -> [UInt8] { unsafe hmac(EVP_sha1(), codeBytes: 20, key: key, message) }
-
-private func hmac(_ digest: OpaquePointer?, codeBytes: Int, key: [UInt8], _ message: [UInt8]) -> [UInt8] {
-  var code = [UInt8](repeating: 0, count: codeBytes)
-  var length: UInt32 = 0
-  // An empty array may hand over a null pointer, which HMAC() takes for "the key of last time".
-  let secret = key.isEmpty ? [0] : key
-  let answer = unsafe HMAC(digest, secret, Int32(key.count), message, message.count, &code, &length)
-  precondition(unsafe answer != nil && Int(length) == code.count, "HMAC wrote \(length) bytes")
-  return code
 }
 
 /// Whether two byte strings are equal, in time that depends on their lengths alone.

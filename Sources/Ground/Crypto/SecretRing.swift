@@ -5,6 +5,7 @@ import Synchronization
 
 public final class SecretRing: Sendable {
   private let held: Mutex<[[UInt8]]>
+  private let derived = Mutex<(secrets: [[UInt8]], purpose: String, keys: [[UInt8]])>(([], "", []))
 
   /// - Parameter text: a secret a line: the first signs, all are believed.
   public init(_ text: [UInt8]) { held = Mutex(Self.lines(text)) }
@@ -13,6 +14,17 @@ public final class SecretRing: Sendable {
   public var all: [[UInt8]] { held.withLock { $0 } }
 
   public var first: [UInt8] { held.withLock { $0.first ?? [] } }
+
+  /// A key derived from each of `all`. The last result is remembered.
+  public func keys(for purpose: String) -> [[UInt8]] {
+    let secrets = all
+    return derived.withLock { last in
+      if last.secrets != secrets || last.purpose != purpose {
+        last = (secrets, purpose, secrets.map { hmacSHA256(key: $0, Array(purpose.utf8)) })
+      }
+      return last.keys
+    }
+  }
 
   /// Takes others; not ones that nothing could be signed by.
   /// - Returns: whether they were taken.

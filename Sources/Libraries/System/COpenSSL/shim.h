@@ -97,3 +97,13 @@ static inline long cssl_encrypt(SSL *_Nonnull ssl, BIO *_Nonnull bio, const void
   SSL_set0_wbio(ssl, own);
   return result == 1 ? (long)records.count : -1;
 }
+
+static inline EVP_MAC_CTX *_Nullable cssl_hmac_new(const char *_Nonnull digest) {
+  EVP_MAC *hmac = EVP_MAC_fetch(0, "HMAC", 0);
+  EVP_MAC_CTX *context = hmac ? EVP_MAC_CTX_new(hmac) : 0;
+  EVP_MAC_free(hmac);
+  OSSL_PARAM parameters[] = {OSSL_PARAM_construct_utf8_string("digest", (char *)digest, 0), OSSL_PARAM_END};
+  if (context && EVP_MAC_CTX_set_params(context, parameters) == 1) return context;
+  EVP_MAC_CTX_free(context);
+  return 0;
+}

@@ -90,7 +90,7 @@ public struct MediaAddresses: Sendable {
   public var keys: [[UInt8]] {
     switch source {
     case .keys(let keys): keys
-    case .secrets(let secrets): secrets.all.map { hmacSHA256(key: $0, [UInt8]("media addresses".utf8)) }
+    case .secrets(let secrets): secrets.keys(for: "media addresses")
     }
   }
 
