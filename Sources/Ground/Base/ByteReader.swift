@@ -89,14 +89,20 @@ public struct ByteReader: ~Escapable {
   public mutating func uuid() throws(DecodeError) -> UUID { UUID(high: try uint64(), low: try uint64()) }
 
   /// An unsigned LEB128 integer, at most ten bytes.
-  @inlinable @_lifetime(self: copy self)
+  @inlinable @inline(__always) @_lifetime(self: copy self)
   public mutating func varint() throws(DecodeError) -> UInt64 {
-    var result: UInt64 = 0
-    var shift: UInt64 = 0
+    let first = try uint8()
+    return first < 0x80 ? UInt64(first) : try varint(after: first)
+  }
+
+  @usableFromInline @_lifetime(self: copy self)
+  mutating func varint(after first: UInt8) throws(DecodeError) -> UInt64 {
+    var result = UInt64(first & 0x7F)
+    var shift: UInt64 = 7
     while true {
       let byte = try uint8()
       guard shift < 63 || byte <= 1 else { throw .badValue("varint") }
-      result |= UInt64(byte & 0x7F) << shift
+      result |= UInt64(byte & 0x7F) &<< shift
       if byte < 0x80 { return result }
       shift += 7
     }

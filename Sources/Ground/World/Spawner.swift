@@ -8,7 +8,7 @@ import Base
 public struct OnLoop<Value>: @unchecked Sendable {
   public var value: Value
 
-  public init(value: Value) { self.value = value }
+  @inlinable public init(value: Value) { self.value = value }
 }
 
 /// Waits for a completion. `start` begins the work and must call what it is given exactly once, on the
@@ -16,6 +16,7 @@ public struct OnLoop<Value>: @unchecked Sendable {
 ///
 /// No other task runs before `start`, so the caller may check a condition and then wait for it. The task goes on in a
 /// later turn of the loop's executor, not within the completion.
+@inlinable
 public func suspend<Value>(_ start: (@escaping (Value) -> Void) -> Void) async -> Value {
   let completion = Completion<Value>()
   // Outside the continuation's closure: a task without isolation is queued again before that closure runs.
@@ -25,11 +26,13 @@ public func suspend<Value>(_ start: (@escaping (Value) -> Void) -> Void) async -
 }
 
 /// Joins a value and the task that waits for it, whichever comes first. Loop-bound.
-@safe private final class Completion<Value> {
-  private var early: OnLoop<Value>?
-  private var waiting: UnsafeContinuation<OnLoop<Value>, Never>?
+@safe @usableFromInline final class Completion<Value> {
+  @usableFromInline var early: OnLoop<Value>?
+  @usableFromInline var waiting: UnsafeContinuation<OnLoop<Value>, Never>?
 
-  func finish(_ value: Value) {
+  @inlinable init() {}
+
+  @inlinable func finish(_ value: Value) {
     if let continuation = unsafe waiting.take() {
       unsafe continuation.resume(returning: OnLoop(value: value))
     } else {
@@ -37,7 +40,7 @@ public func suspend<Value>(_ start: (@escaping (Value) -> Void) -> Void) async -
     }
   }
 
-  func wait(_ continuation: UnsafeContinuation<OnLoop<Value>, Never>) {
+  @inlinable func wait(_ continuation: UnsafeContinuation<OnLoop<Value>, Never>) {
     if let value = early.take() { unsafe continuation.resume(returning: value) } else { unsafe waiting = continuation }
   }
 }

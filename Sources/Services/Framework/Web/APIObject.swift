@@ -147,7 +147,8 @@ public struct APIFields {
     switch action {
     case .write:
       let json = value.apiJSON
-      if json != .null || presence == .nullable { members.append(JSON.Member(name, json)) }
+      if case .null = json, presence != .nullable { return }
+      members.append(JSON.Member(name, json))
     case .describe(let isRequest):
       let plain = kind() ?? Value.apiKind(isRequest: isRequest)
       let shown = presence == .nullable ? .nullable(plain) : plain

@@ -102,23 +102,25 @@ extension BoundModification {
 
   /// The common case without a builder: one row, each cell in its order.
   private func plainInsert(_ context: borrowing EvaluationContext) throws(CQLFailure) -> Mutation? {
-    guard kind != .delete, isPlainRow else { return nil }
+    guard kind != .delete, isPlainRow, operations.count <= UniformRowWriter.maxCells else { return nil }
     let times = try writeTimes(context, batchTimestamp: nil)
-    let keys = try keys.partitionKeys(context)
-    let clustering = try self.keys.oneClustering(context)
-    var row = Row()
-    if kind == .insert { row.liveness = liveness(times) }
-    row.cells.reserveCapacity(operations.count)
+    let key = try keys.onePartitionKey(context)
+    let clustering = try keys.oneClustering(context)
+    var size = 20 + operations.count * (times.timeToLiveSeconds > 0 ? 14 : 6)
+    for case .bytes(let bytes) in context.values { size += bytes.count }
+    var row = UniformRowWriter(
+      timestampMicroseconds: times.timestampMicroseconds, liveness: kind == .insert ? liveness(times) : nil,
+      reserving: size)
     for operation in operations {
       guard case .set(let term) = operation.action else { preconditionFailure("not plain: \(operation)") }
       switch try term.evaluate(context) {
       case .unset: continue
-      case .null: row.cells.append(times.cell(operation.column, nil))
-      case .bytes(let bytes): row.cells.append(times.cell(operation.column, bytes))
+      case .null: row.append(times.cell(operation.column, nil))
+      case .bytes(let bytes): row.append(times.cell(operation.column, bytes))
       }
     }
-    if row.isEmpty { return nil }
-    let partition = Partition(key: keys[0], entries: [.row(clustering: clustering, row)])
+    guard let value = row.take() else { return nil }
+    let partition = Partition(key: key, entries: [Entry(kind: .row, clustering: clustering, value: value)])
     return Mutation(table: table.id, incarnation: table.incarnation, partition: partition)
   }
 

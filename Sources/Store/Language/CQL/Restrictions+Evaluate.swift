@@ -14,7 +14,7 @@ extension BoundRestrictions {
   /// partition key must be restricted.
   func partitionKeys(_ context: borrowing EvaluationContext) throws(CQLFailure) -> [PartitionKey] {
     guard case .key(let choices) = partition else { preconditionFailure("no partition key in \(table.name)") }
-    if choices.allSatisfy(\.isOne) { return [try onePartitionKey(choices, context)] }
+    if choices.allSatisfy(\.isOne) { return [try onePartitionKey(context)] }
     var rows: [[[UInt8]]] = [[]]
     for (column, choice) in zip(table.partitionKey, choices) {
       let values = column.type.sortedDistinct(try values(of: choice, column, context))
@@ -30,9 +30,13 @@ extension BoundRestrictions {
     .invalid("IN restrictions produce more than \(maxChoices) combinations")
   }
 
-  private func onePartitionKey(
-    _ choices: [BoundChoice], _ context: borrowing EvaluationContext
-  ) throws(CQLFailure) -> PartitionKey {
+  func onePartitionKey(_ context: borrowing EvaluationContext) throws(CQLFailure) -> PartitionKey {
+    guard case .key(let choices) = partition else { preconditionFailure("no partition key in \(table.name)") }
+    if choices.count == 1, case .one(let term) = choices[0] {
+      let bytes = try keyValue(term, table.partitionKey[0], context)
+      guard (1...Partition.maxKeyBytes).contains(bytes.count) else { return try key(of: [bytes], context) }
+      return PartitionKey(token: context.token(bytes), bytes: bytes)
+    }
     var row: [[UInt8]] = []
     row.reserveCapacity(choices.count)
     for (column, choice) in zip(table.partitionKey, choices) {

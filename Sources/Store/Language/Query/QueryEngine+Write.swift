@@ -334,7 +334,9 @@ extension QueryEngine {
 
   private func checkSize(_ mutations: [Mutation]) throws(QueryFailure) {
     let max = configuration.maxMutationBytes
-    for bytes in mutations.lazy.map({ $0.partition.byteCount }) where bytes > max {
+    for index in mutations.indices {
+      let bytes = mutations[index].partition.byteCount
+      guard bytes > max else { continue }
       throw .invalid("Mutation of \(bytes) bytes is too large for the maximum size of \(max)")
     }
   }

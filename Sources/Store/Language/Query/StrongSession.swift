@@ -52,6 +52,11 @@ public final class StrongSession {
     }
   }
 
+  /// The same, but nil while an upgrade has not added the table.
+  public func readCommittedIfCreated(_ statement: SimpleStatement) async throws(QueryFailure) -> Rows? {
+    do throws(QueryFailure) { return try await readCommitted(statement) } catch .invalid { return nil }
+  }
+
   /// Writes without a condition. Every later `read` sees it.
   /// - Returns: false if too few replicas are up, and nothing was written.
   public func writeAtQuorum(_ statement: SimpleStatement) async throws(QueryFailure) -> Bool {

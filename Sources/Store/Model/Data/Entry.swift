@@ -102,7 +102,7 @@ public struct Partition: Equatable, Sendable {
   public var entries: [Entry]
 
   /// Bytes of keys and values.
-  public var byteCount: Int { entries.reduce(key.bytes.count) { $0 + $1.byteCount } }
+  public var byteCount: Int { entries.indices.reduce(key.bytes.count) { $0 + entries[$1].byteCount } }
 
   public init(key: PartitionKey, entries: [Entry]) {
     self.key = key

@@ -53,12 +53,19 @@ public enum EntryCodec {
   // MARK: Rows
 
   public static func encode(_ row: Row, to writer: inout ByteWriter) {
+    let base = row.liveness?.timestampMicroseconds ?? row.cells.first?.timestampMicroseconds ?? 0
+    encodeHead(of: row, base: base, to: &writer)
+    writer.count(row.cells.count)
+    for cell in row.cells { encode(cell, base: base, to: &writer) }
+  }
+
+  @inline(__always)
+  static func encodeHead(of row: Row, base: Int64, to writer: inout ByteWriter) {
     var flags: UInt8 = 0
     if row.liveness != nil { flags |= RowFlag.liveness }
     if let liveness = row.liveness, liveness.ttlSeconds > 0 { flags |= RowFlag.expiringLiveness }
     if row.deletion != nil { flags |= RowFlag.deletion }
     if !row.collectionDeletions.isEmpty { flags |= RowFlag.collectionDeletions }
-    let base = row.liveness?.timestampMicroseconds ?? row.cells.first?.timestampMicroseconds ?? 0
     writer.uint8(flags)
     writer.int64(base)
     if let liveness = row.liveness, liveness.ttlSeconds > 0 {
@@ -73,8 +80,6 @@ public enum EntryCodec {
         encode(part.deletion, to: &writer)
       }
     }
-    writer.count(row.cells.count)
-    for cell in row.cells { encode(cell, base: base, to: &writer) }
   }
 
   public static func encode(_ row: Row) -> [UInt8] {
@@ -83,7 +88,7 @@ public enum EntryCodec {
     return writer.take()
   }
 
-  private static func encode(_ cell: Cell, base: Int64, to writer: inout ByteWriter) {
+  static func encode(_ cell: Cell, base: Int64, to writer: inout ByteWriter) {
     var flags: UInt8 = 0
     if cell.isTombstone { flags |= CellFlag.tombstone }
     if cell.isExpiring { flags |= CellFlag.expiring }

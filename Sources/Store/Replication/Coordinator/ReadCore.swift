@@ -47,7 +47,7 @@ public struct ReadCore: Core {
     public var shortReads: UInt64 = 0
   }
 
-  var requests: [UInt64: PendingRead] = [:]
+  var requests: [SerialKey: PendingRead] = [:]
   var deadlines = DeadlineQueue()
   var speculations = SpeculationQueue()
   private let timeout: Duration
@@ -81,7 +81,7 @@ public struct ReadCore: Core {
     if case .after(let delay) = speculation, delay < timeout, pending.hasSpare {
       speculations.add(request, at: now, after: delay)
     }
-    requests[request] = pending
+    requests[SerialKey(request)] = pending
   }
 
   public mutating func replied(
@@ -90,7 +90,7 @@ public struct ReadCore: Core {
   ) {
     defer { assertInvariants() }
     // The read has ended without this answer, or went on to another round.
-    guard let index = requests.index(forKey: request), requests.values[index].round == round else { return }
+    guard let index = requests.index(forKey: SerialKey(request)), requests.values[index].round == round else { return }
     let mismatchesBefore = requests.values[index].hasMismatch
     if requests.values[index].replied(request, from: hostID, outcome, into: &directives) {
       end(index)
@@ -106,11 +106,11 @@ public struct ReadCore: Core {
     into directives: inout [Directive]
   ) {
     defer { assertInvariants() }
-    guard let index = requests.index(forKey: request), requests.values[index].round == round else { return }
+    guard let index = requests.index(forKey: SerialKey(request)), requests.values[index].round == round else { return }
     if requests.values[index].repaired(request, at: hostID, outcome, into: &directives) { end(index) }
   }
 
-  private mutating func end(_ index: Dictionary<UInt64, PendingRead>.Index) {
+  private mutating func end(_ index: Dictionary<SerialKey, PendingRead>.Index) {
     if requests.values[index].hasMismatch, requests.values[index].isShort {
       counters.shortReads += 1
       sometimes("short read continued")
@@ -120,7 +120,7 @@ public struct ReadCore: Core {
 
   /// Its time is up.
   public mutating func expire(_ request: UInt64, into directives: inout [Directive]) {
-    guard let pending = requests.removeValue(forKey: request) else { return }
+    guard let pending = requests.removeValue(forKey: SerialKey(request)) else { return }
     directives.append(.finish(request: request, .failure(pending.timeout)))
   }
 
@@ -130,7 +130,7 @@ public struct ReadCore: Core {
         throw BrokenInvariant("read \(request): \(error): \(pending)")
       }
     }
-    try deadlines.checkInvariants(of: requests.keys)
+    try deadlines.checkInvariants(of: requests.keys.map(\.number))
     try speculations.checkInvariants()
   }
 
@@ -138,7 +138,7 @@ public struct ReadCore: Core {
     defer { assertInvariants() }
     // Most have ended by then, here and below.
     while let request = speculations.popDue(now) {
-      guard let index = requests.index(forKey: request) else { continue }
+      guard let index = requests.index(forKey: SerialKey(request)) else { continue }
       if requests.values[index].askSpare(request, into: &directives) {
         counters.speculations += 1
         sometimes("speculative read")

@@ -99,7 +99,7 @@ extension RequestCoordinator {
     let requirement =
       request.asksAll ? Requirement(total: indices.count) : map.requirement(request.consistency, local: local)
     let (speculation, latency) = speculation(request.command, isPossible: indices.count > requirement.total, now: now)
-    reading[id] = Reading(
+    reading[SerialKey(id)] = Reading(
       request: request, tries: tries, started: now, latency: latency, completion: completion)
     if request.trace != nil { tracedCount += 1 }
     if request.asksAll { fetchCount += 1 }
@@ -134,14 +134,14 @@ extension RequestCoordinator {
     for directive in copy directives {
       switch directive {
       case .read(let request, let round, let hostID):
-        guard let command = reading[request]?.request.command else { fatalError("gone before \(directive)") }
+        guard let command = reading[SerialKey(request)]?.request.command else { fatalError("gone before \(directive)") }
         note(request, "Sending read", to: hostID)
         let sent = round == 0 ? command : command.forWholeRows
         transport.read(sent, at: hostID, over: lane(of: request)) { [self] outcome in
           replied(request, round, hostID, outcome.map(ReplicaAnswer.data))
         }
       case .readDigest(let request, let round, let hostID):
-        guard let command = reading[request]?.request.command else { fatalError("gone before \(directive)") }
+        guard let command = reading[SerialKey(request)]?.request.command else { fatalError("gone before \(directive)") }
         note(request, "Sending digest read", to: hostID)
         transport.readDigest(command, at: hostID, over: lane(of: request)) { [self] outcome in
           replied(request, round, hostID, outcome.map(ReplicaAnswer.digest))
@@ -155,7 +155,7 @@ extension RequestCoordinator {
 
   /// A node that fetches ranges asks all; no client waits for that.
   private func lane(of request: UInt64) -> Lane {
-    fetchCount > 0 && reading[request]?.request.asksAll == true ? .bulk : .requests
+    fetchCount > 0 && reading[SerialKey(request)]?.request.asksAll == true ? .bulk : .requests
   }
 
   private func replied(
@@ -168,7 +168,9 @@ extension RequestCoordinator {
   }
 
   private func finish(_ request: UInt64, _ result: Result<ReadResponse, RequestFailure>) {
-    guard let ended = reading.removeValue(forKey: request) else { fatalError("read \(request) ends twice: \(result)") }
+    guard let ended = reading.removeValue(forKey: SerialKey(request)) else {
+      fatalError("read \(request) ends twice: \(result)")
+    }
     if ended.request.trace != nil { tracedCount -= 1 }
     if ended.request.asksAll { fetchCount -= 1 }
     switch result {
@@ -191,7 +193,7 @@ extension RequestCoordinator {
   }
 
   private func repair(_ request: UInt64, _ round: Int, _ hostID: UUID, _ partitions: [Partition]) {
-    guard let read = reading[request] else { fatalError("read \(request) is gone before its repair") }
+    guard let read = reading[SerialKey(request)] else { fatalError("read \(request) is gone before its repair") }
     let command = read.request.command
     let date = WriteDate(seconds: nowSeconds - (clock.now - read.started).components.seconds - 1, isCopy: true)
     sums.repairs += 1

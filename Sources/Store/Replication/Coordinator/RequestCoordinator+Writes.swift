@@ -36,8 +36,10 @@ extension RequestCoordinator {
     guard !request.mutations.isEmpty else { return completion(nil) }
     let id = nextRequest()
     let date = request.date ?? WriteDate(seconds: nowSeconds)
-    writing[id] = Writing(
-      keyspace: request.keyspace, mutations: request.mutations.map { OutgoingMutation($0, date: date) }, tries: tries,
+    var outgoing = [OutgoingMutation(request.mutations[0], date: date)]
+    for index in 1..<request.mutations.count { outgoing.append(OutgoingMutation(request.mutations[index], date: date)) }
+    writing[SerialKey(id)] = Writing(
+      keyspace: request.keyspace, mutations: outgoing, tries: tries,
       isAny: request.consistency == .any, trace: request.trace, completion: completion, settled: settled)
     if request.trace != nil { tracedCount += 1 }
     let local = localDatacenter(map)
@@ -53,7 +55,12 @@ extension RequestCoordinator {
   /// For each mutation who gets it.
   func parts(_ mutations: [Mutation], _ map: ReplicaMap) -> [[ReplicaState]] {
     guard map.handover == nil else { return changingParts(mutations, map) }
-    return mutations.map { mutation in map.replicas(of: mutation.partition.key.token).map { state(map, $0) } }
+    guard mutations.count == 1 else {
+      return mutations.map { mutation in map.replicas(of: mutation.partition.key.token).map { state(map, $0) } }
+    }
+    lastParts[0].removeAll(keepingCapacity: true)
+    for index in map.replicas(of: mutations[0].partition.key.token) { lastParts[0].append(state(map, index)) }
+    return lastParts
   }
 
   private func changingParts(_ mutations: [Mutation], _ map: ReplicaMap) -> [[ReplicaState]] {
@@ -72,20 +79,28 @@ extension RequestCoordinator {
     for directive in copy directives {
       switch directive {
       case .send(let request, let part, let hostID):
-        guard let mutation = writing[request]?.mutations[part] else { fatalError("gone before \(directive)") }
+        guard let mutation = writing[SerialKey(request)]?.mutations[part] else {
+          fatalError("gone before \(directive)")
+        }
         note(request, "Sending mutation", to: hostID)
         transport.apply(mutation, at: hostID) { [self] outcome in replied(request, part, hostID, outcome) }
       case .forward(let request, let part, let hostIDs):
-        guard let mutation = writing[request]?.mutations[part] else { fatalError("gone before \(directive)") }
+        guard let mutation = writing[SerialKey(request)]?.mutations[part] else {
+          fatalError("gone before \(directive)")
+        }
         sums.forwards += 1
         sometimes("write forwarded to a datacenter")
         note(request, "Sending mutation for \(hostIDs.count) replicas", to: hostIDs[0])
         transport.forward(mutation, through: hostIDs) { [self] in replied(request, part, $0, $1) }
       case .hint(let request, let part, let hostID): hint(request, part, hostID)
-      case .finish(let request, nil): writing[request]?.takeCompletion()?(nil)
+      case .finish(let request, nil):
+        guard let index = writing.index(forKey: SerialKey(request)) else { break }
+        writing.values[index].takeCompletion()?(nil)
       case .finish(let request, let failure?): fail(request, failure)
       case .forget(let request):
-        guard let ended = writing.removeValue(forKey: request) else { fatalError("gone before \(directive)") }
+        guard let ended = writing.removeValue(forKey: SerialKey(request)) else {
+          fatalError("gone before \(directive)")
+        }
         if ended.trace != nil { tracedCount -= 1 }
         ended.settled?()
       }
@@ -94,7 +109,8 @@ extension RequestCoordinator {
   }
 
   private func fail(_ request: UInt64, _ failure: RequestFailure) {
-    guard let written = writing[request], let completion = writing[request]?.takeCompletion() else { return }
+    guard let written = writing[SerialKey(request)], let completion = writing[SerialKey(request)]?.takeCompletion()
+    else { return }
     if case .writeFailure(let consistency, _, _, let refusals, let kind) = failure, written.settled == nil {
       var again = WriteRequest(
         keyspace: written.keyspace, mutations: written.mutations.map(\.mutation), consistency: consistency, kind: kind,
@@ -118,7 +134,9 @@ extension RequestCoordinator {
   }
 
   private func hint(_ request: UInt64, _ part: Int, _ hostID: UUID) {
-    guard let written = writing[request] else { fatalError("write \(request) is gone before its hint for \(hostID)") }
+    guard let written = writing[SerialKey(request)] else {
+      fatalError("write \(request) is gone before its hint for \(hostID)")
+    }
     note(request, "Storing a hint for delivery", to: hostID)
     guard written.isAny else {
       if transport.keepHint(written.mutations[part], for: hostID, stored: nil) { sums.hints += 1 }

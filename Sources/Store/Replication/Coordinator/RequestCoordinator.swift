@@ -92,10 +92,12 @@ public final class RequestCoordinator {
 
   var writes: WriteCore
   var reads: ReadCore
-  var writing: [UInt64: Writing] = [:]
-  var reading: [UInt64: Reading] = [:]
+  var writing: [SerialKey: Writing] = [:]
+  var reading: [SerialKey: Reading] = [:]
   var spareWrites = SpareArray<WriteCore.Directive>()
   var spareReads = SpareArray<ReadCore.Directive>()
+  /// The last write's replicas, whose arrays the next one reuses.
+  var lastParts: [[ReplicaState]] = [[]]
   var latencies: ReadLatencies
   var batching: Batching
   private var lastRequest: UInt64 = 0
@@ -162,7 +164,7 @@ public final class RequestCoordinator {
     let last = lastRequest
     let lines = serialLines.values.map(\.isRoundOver)
     let isOver = { [self] in
-      writing.keys.allSatisfy { $0 > last } && reading.keys.allSatisfy { $0 > last }
+      writing.keys.allSatisfy { $0.number > last } && reading.keys.allSatisfy { $0.number > last }
         && batching.batches.keys.allSatisfy { $0 > last } && lines.allSatisfy { $0() }
     }
     if isOver() { return done() }
@@ -235,7 +237,9 @@ public final class RequestCoordinator {
 
   // MARK: Traces
 
-  private func trace(of request: UInt64) -> RequestTrace? { writing[request]?.trace ?? reading[request]?.request.trace }
+  private func trace(of request: UInt64) -> RequestTrace? {
+    writing[SerialKey(request)]?.trace ?? reading[SerialKey(request)]?.request.trace
+  }
 
   func note(_ request: UInt64, _ what: String, to hostID: UUID) {
     guard tracedCount > 0, let trace = trace(of: request) else { return }

@@ -57,7 +57,7 @@ public final class OutgoingMutation {
   public let date: WriteDate?
   /// As `DatedMutation.encode` writes it; made when the first peer needs it.
   public private(set) lazy var encoded: [UInt8] = {
-    var writer = ByteWriter()
+    var writer = ByteWriter(reserving: 80 + mutation.partition.byteCount)
     mutation.encode(to: &writer)
     date?.encode(to: &writer)
     return writer.take()

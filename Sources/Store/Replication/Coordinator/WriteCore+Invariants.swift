@@ -20,7 +20,7 @@ extension WriteCore {
         try mustHold(part.hints == 0 || pending.consistency == .any, "hints count for write \(request): \(pending)")
       }
     }
-    try deadlines.checkInvariants(of: requests.keys)
+    try deadlines.checkInvariants(of: requests.keys.map(\.number))
   }
 }
 

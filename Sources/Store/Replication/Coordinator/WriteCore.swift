@@ -113,21 +113,27 @@ public struct WriteCore: Core {
     /// The answers of those behind it.
     var next: Tally?
     var failed: [FailedReplica] = []
-    var waiting: [Waiting] = []
+    var waiting: [Waiting]
     /// Hints that are to be kept and may count (ANY).
     var hints = 0
 
-    init(_ requirement: Requirement, _ next: Requirement?, _ replicas: [ReplicaState]) {
-      now = Tally(requirement)
-      self.next = next.map(Tally.init)
+    /// - Parameter room: an empty array, whose capacity is used.
+    init(_ requirement: Requirement, _ next: Requirement?, _ replicas: [ReplicaState], room: consuming [Waiting] = []) {
+      // Filled before they are stored, or the compiler copies the array.
+      var waiting = consume room
+      var now = Tally(requirement)
+      var next = next.map(Tally.init)
       waiting.reserveCapacity(replicas.count)
       for replica in replicas where replica.isAlive {
         waiting.append(
           Waiting(
             hostID: replica.hostID, datacenter: replica.datacenter, isNow: replica.isNow, isNext: replica.isNext))
         if replica.isNow { now.wait(for: replica.datacenter) }
-        if replica.isNext { self.next?.wait(for: replica.datacenter) }
+        if replica.isNext { next?.wait(for: replica.datacenter) }
       }
+      self.waiting = waiting
+      self.now = now
+      self.next = next
     }
 
     var isDone: Bool { now.isDone && next?.isDone ?? true }
@@ -182,11 +188,28 @@ public struct WriteCore: Core {
 
     /// With ANY one part may have failed before another one's hints were tried.
     var isOver: Bool { isAnswered && outstanding == 0 && (consistency != .any || parts.allSatisfy { $0.hints == 0 }) }
+
+    /// Answers the client if the outcome is known.
+    /// - Returns: `isOver`.
+    mutating func settle(_ request: UInt64, into directives: inout [Directive]) -> Bool {
+      if isAnswered { return isOver }
+      if parts.indices.allSatisfy({ parts[$0].isDone }) {
+        isAnswered = true
+        directives.append(.finish(request: request, nil))
+      } else if let lost = parts.indices.first(where: { parts[$0].isLost }) {
+        isAnswered = true
+        directives.append(.finish(request: request, parts[lost].failure(consistency, kind)))
+      }
+      return isOver
+    }
   }
 
-  var requests: [UInt64: Pending] = [:]
+  var requests: [SerialKey: Pending] = [:]
   var deadlines = DeadlineQueue()
   private let timeout: Duration
+  /// The parts of finished writes of one mutation, whose arrays the next writes reuse.
+  private var spareParts: [[Part]] = []
+  private static let maxSpareParts = 256
 
   public init(timeout: Duration) { self.timeout = timeout }
 
@@ -216,10 +239,14 @@ public struct WriteCore: Core {
     consistency: Consistency, kind: WriteKind, now: Instant, into directives: inout [Directive]
   ) {
     defer { assertInvariants() }
-    var pending = Pending(parts: [], consistency: consistency, kind: kind, outstanding: 0)
-    pending.parts.reserveCapacity(parts.count)
+    var pending = Pending(parts: spareParts.popLast() ?? [], consistency: consistency, kind: kind, outstanding: 0)
+    var room: [Waiting] = []
+    if !pending.parts.isEmpty {
+      swap(&room, &pending.parts[0].waiting)
+      pending.parts.removeLast()
+    }
     for replicas in parts {
-      let part = Part(requirement, next, replicas)
+      let part = Part(requirement, next, replicas, room: exchange(&room, with: []))
       if let failure = part.unavailable(consistency) {
         directives.append(.finish(request: request, failure))
         directives.append(.forget(request: request))
@@ -228,7 +255,7 @@ public struct WriteCore: Core {
       pending.outstanding += part.waiting.count
       pending.parts.append(part)
     }
-    requests[request] = pending
+    requests[SerialKey(request)] = pending
     deadlines.add(request, at: now + timeout)
     for (part, replicas) in parts.enumerated() {
       var remote: [ReplicaState] = []
@@ -265,14 +292,16 @@ public struct WriteCore: Core {
 
   private mutating func hint(_ request: UInt64, part: Int, for hostID: UUID, into directives: inout [Directive]) {
     directives.append(.hint(request: request, part: part, for: hostID))
-    if requests[request]?.consistency == .any { requests[request]?.parts[part].hints += 1 }
+    if requests[SerialKey(request)]?.consistency == .any { requests[SerialKey(request)]?.parts[part].hints += 1 }
   }
 
   /// A hint was kept, or could not be: one that is kept is all that ANY asks for.
   public mutating func hinted(_ request: UInt64, part: Int, isKept: Bool, into directives: inout [Directive]) {
     defer { assertInvariants() }
     // The deadline was sooner, or the level is another.
-    guard let index = requests.index(forKey: request), requests.values[index].parts[part].hints > 0 else { return }
+    guard let index = requests.index(forKey: SerialKey(request)), requests.values[index].parts[part].hints > 0 else {
+      return
+    }
     requests.values[index].parts[part].hinted(isKept: isKept)
     settle(request, into: &directives)
   }
@@ -284,7 +313,7 @@ public struct WriteCore: Core {
   ) {
     defer { assertInvariants() }
     // An answer that comes after the deadline, or twice, says nothing new.
-    guard let index = requests.index(forKey: request),
+    guard let index = requests.index(forKey: SerialKey(request)),
       requests.values[index].parts[part].answered(by: hostID, outcome)
     else { return }
     requests.values[index].outstanding -= 1
@@ -293,21 +322,13 @@ public struct WriteCore: Core {
   }
 
   private mutating func settle(_ request: UInt64, into directives: inout [Directive]) {
-    guard let index = requests.index(forKey: request) else { fatalError("write \(request) is settled and gone") }
-    if !requests.values[index].isAnswered {
-      let pending = requests.values[index]
-      if pending.parts.allSatisfy(\.isDone) {
-        requests.values[index].isAnswered = true
-        directives.append(.finish(request: request, nil))
-      } else if let lost = pending.parts.first(where: \.isLost) {
-        requests.values[index].isAnswered = true
-        directives.append(.finish(request: request, lost.failure(pending.consistency, pending.kind)))
-      }
+    guard let index = requests.index(forKey: SerialKey(request)) else {
+      fatalError("write \(request) is settled and gone")
     }
-    if requests.values[index].isOver {
-      requests.remove(at: index)
-      directives.append(.forget(request: request))
-    }
+    guard requests.values[index].settle(request, into: &directives) else { return }
+    let parts = requests.remove(at: index).value.parts
+    if parts.count == 1, spareParts.count < Self.maxSpareParts { spareParts.append(parts) }
+    directives.append(.forget(request: request))
   }
 
   /// Ends what is overdue.
@@ -315,7 +336,7 @@ public struct WriteCore: Core {
     defer { assertInvariants() }
     while let request = deadlines.popDue(now) {
       // Most have ended by then.
-      guard let pending = requests.removeValue(forKey: request) else { continue }
+      guard let pending = requests.removeValue(forKey: SerialKey(request)) else { continue }
       if !pending.isAnswered, let late = pending.parts.first(where: { !$0.isDone }) {
         directives.append(.finish(request: request, late.failure(pending.consistency, pending.kind)))
       }

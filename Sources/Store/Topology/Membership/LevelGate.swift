@@ -17,6 +17,7 @@ public struct LevelGate {
   /// The newest level that every member supports. A member that has not been heard counts with the cluster's level.
   public var commonLevel: FeatureLevel {
     let snapshot = metadata.snapshot
+    guard snapshot.level < .newest else { return snapshot.level }
     let levels = snapshot.members.map { peers.agreedLevel(with: $0.hostID) ?? snapshot.level }
     return max(levels.min() ?? .initial, snapshot.level)
   }

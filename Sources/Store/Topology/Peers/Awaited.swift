@@ -31,7 +31,7 @@ struct Awaited {
 
 /// The questions of one link that wait for answers, and when each is given up.
 struct AwaitedQuestions {
-  private var byID: [UInt64: Awaited] = [:]
+  private var byID: [SerialKey: Awaited] = [:]
   /// In the order they were asked; one that was answered is passed over.
   private var deadlines: [(id: UInt64, due: Instant)] = []
   private var first = 0
@@ -39,18 +39,18 @@ struct AwaitedQuestions {
   var count: Int { byID.count }
 
   mutating func add(_ id: UInt64, _ awaited: Awaited, due: Instant) {
-    byID[id] = awaited
+    byID[SerialKey(id)] = awaited
     deadlines.append((id, due))
   }
 
-  mutating func take(_ id: UInt64) -> Awaited? { byID.removeValue(forKey: id) }
+  mutating func take(_ id: UInt64) -> Awaited? { byID.removeValue(forKey: SerialKey(id)) }
 
   /// One that has more answers to come.
-  mutating func putBack(_ id: UInt64, _ awaited: Awaited) { byID[id] = awaited }
+  mutating func putBack(_ id: UInt64, _ awaited: Awaited) { byID[SerialKey(id)] = awaited }
 
   /// All of them, in the order they were asked.
   mutating func takeAll() -> [Awaited] {
-    let all = byID.sorted { $0.key < $1.key }.map(\.value)
+    let all = byID.sorted { $0.key.number < $1.key.number }.map(\.value)
     self = AwaitedQuestions()
     return all
   }
@@ -61,9 +61,9 @@ struct AwaitedQuestions {
     while first < deadlines.count {
       let (id, due) = deadlines[first]
       // What was answered goes before it is due, or a busy link would keep all of the last seconds.
-      guard due <= now || byID[id] == nil else { break }
+      guard due <= now || byID[SerialKey(id)] == nil else { break }
       first += 1
-      if let awaited = byID.removeValue(forKey: id) { expired.append(awaited) }
+      if let awaited = byID.removeValue(forKey: SerialKey(id)) { expired.append(awaited) }
     }
     if first == deadlines.count {
       deadlines = []

@@ -42,6 +42,8 @@ final class PeerLink {
 
   /// - Parameter hostID: who must be there.
   func request(_ verb: Verb, to hostID: UUID, _ awaited: Awaited, _ body: (inout ByteWriter) -> Void) {
+    // Each use of an unowned reference costs two atomic operations.
+    let peers = peers
     if let failure = obstacle(hostID) { return peers.fail(awaited, failure) }
     let id = peers.nextRequestID()
     pending.add(id, awaited, due: peers.world.clock.now + peers.configuration.requestTimeout)
@@ -53,9 +55,9 @@ final class PeerLink {
   private func obstacle(_ hostID: UUID) -> PeerFailure? {
     guard connect() else { return .unreachable }
     if isReady, self.hostID != hostID { return .unreachable }
-    let limits = peers.configuration
-    if queuedBytes > limits.maxQueuedBytes || pending.count >= limits.maxPendingRequests { return .overloaded }
-    return nil
+    let peers = peers
+    guard queuedBytes <= peers.configuration.maxQueuedBytes else { return .overloaded }
+    return pending.count >= peers.configuration.maxPendingRequests ? .overloaded : nil
   }
 
   /// Sends what nobody answers, or drops it.

@@ -19,18 +19,18 @@ import Testing
       corrupted(core, corrupt)?.contains(words) ?? false
     }
     #expect(corrupted(core) { _ in } == nil)
-    #expect(found("waits for 3") { $0.requests[1]?.outstanding = 2 })
-    #expect(found("settled and not answered") { $0.requests[1]?.parts[0].now.received = 2 })
-    #expect(found("settled and not answered") { $0.requests[1]?.parts[0].now.awaited = 1 })
-    #expect(found("3 of those awaited count") { $0.requests[1]?.parts[0].now.awaited = 4 })
-    #expect(found("awaited twice") { $0.requests[1]?.parts[0].waiting[0].hostID = hosts[1] })
-    #expect(found("hints count") { $0.requests[1]?.parts[0].hints = 1 })
+    #expect(found("waits for 3") { $0.requests[SerialKey(1)]?.outstanding = 2 })
+    #expect(found("settled and not answered") { $0.requests[SerialKey(1)]?.parts[0].now.received = 2 })
+    #expect(found("settled and not answered") { $0.requests[SerialKey(1)]?.parts[0].now.awaited = 1 })
+    #expect(found("3 of those awaited count") { $0.requests[SerialKey(1)]?.parts[0].now.awaited = 4 })
+    #expect(found("awaited twice") { $0.requests[SerialKey(1)]?.parts[0].waiting[0].hostID = hosts[1] })
+    #expect(found("hints count") { $0.requests[SerialKey(1)]?.parts[0].hints = 1 })
     #expect(found("no deadline") { $0.deadlines = DeadlineQueue() })
     #expect(
       found("not forgotten") {
-        $0.requests[1]?.isAnswered = true
-        $0.requests[1]?.outstanding = 0
-        $0.requests[1]?.parts[0].waiting = []
+        $0.requests[SerialKey(1)]?.isAnswered = true
+        $0.requests[SerialKey(1)]?.outstanding = 0
+        $0.requests[SerialKey(1)]?.parts[0].waiting = []
       })
   }
 
@@ -41,17 +41,17 @@ import Testing
       corrupted(bed.core, corrupt)?.contains(words) ?? false
     }
     #expect(corrupted(bed.core) { _ in } == nil)
-    #expect(found("too few replicas") { $0.requests[1]?.slots[0].state = .spare })
-    #expect(found("no answer 0") { $0.requests[1]?.slots[0].state = .data(0) })
-    #expect(found("while comparing") { $0.requests[1]?.slots[2].state = .late })
-    #expect(found("comparing in round 1") { $0.requests[1]?.round = 1 })
+    #expect(found("too few replicas") { $0.requests[SerialKey(1)]?.slots[0].state = .spare })
+    #expect(found("no answer 0") { $0.requests[SerialKey(1)]?.slots[0].state = .data(0) })
+    #expect(found("while comparing") { $0.requests[SerialKey(1)]?.slots[2].state = .late })
+    #expect(found("comparing in round 1") { $0.requests[SerialKey(1)]?.round = 1 })
     #expect(found("no deadline") { $0.deadlines = DeadlineQueue() })
     #expect(found("is next") { $0.speculations.next = nil })
     _ = bed.differ()
-    #expect(found("nobody is awaited") { $0.requests[1]?.slots[0].state = .data(0) })
-    #expect(found("hold the merge") { $0.requests[1]?.slots[2].state = .holds(1) })
-    #expect(found("two gave answer 1") { $0.requests[1]?.slots[2].state = .data(1) })
-    #expect(found("repairing in round 2") { $0.requests[1]?.merged = nil })
+    #expect(found("nobody is awaited") { $0.requests[SerialKey(1)]?.slots[0].state = .data(0) })
+    #expect(found("hold the merge") { $0.requests[SerialKey(1)]?.slots[2].state = .holds(1) })
+    #expect(found("two gave answer 1") { $0.requests[SerialKey(1)]?.slots[2].state = .data(1) })
+    #expect(found("repairing in round 2") { $0.requests[SerialKey(1)]?.merged = nil })
   }
 
   @Test func ofBatches() {
