@@ -1,6 +1,8 @@
 """A heartbeat renews a stream and saves its position and events, and what ends a stream still reaches it."""
 
 import json
+import time
+import uuid
 
 import harness
 import viewers
@@ -71,3 +73,33 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
 
         customer.do("PUT", "/subscription/ending", {"when": "now"})
         assert player.beat(3)[0] == 402
+
+
+def test_a_node_that_renews_from_memory_hears_of_every_change(directory):
+    def remembered():
+        """Each on a new account, since a node trusts none that has just changed."""
+        token = sign_up(1, f"{uuid.uuid4()}@example.org")[1]["access_token"]
+        customer = Customer(token, 2)
+        customer.give_card()
+        customer.choose("standard")
+        player = Player(token)
+        assert [player.beat(1)[0] for _ in range(4)] == [200] * 4
+        return player, customer
+
+    with harness.running_cluster(directory, 3, CONFIGURATION) as cluster:
+        load_schemas()
+        add_film()
+        players, customers = zip(*(remembered() for _ in range(4)), strict=True)
+        ended, replaced, upgraded, cancelled = players
+        assert "(4 rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT * FROM marquee_strong.account_watchers")
+        assert ask(2, "DELETE", f"/streams/{ended.names['playback_session_id']}", token=ended.token)[0] == 204
+        Player(replaced.token)
+        customers[2].choose("premium")
+        customers[3].do("PUT", "/subscription/ending", {"when": "now"})
+        # The documented bound.
+        time.sleep(1)
+        assert [player.beat(1)[0] for player in (ended, replaced, cancelled)] == [409, 409, 402]
+        assert upgraded.beat(1)[1].get("is_plan_larger")
+        secret = ["--secret-file", cluster.directory / "token-secret"]
+        cluster.marquee("licence", "take-down", "film", "--why", "a court's order", "--node", address(2), *secret)
+        assert upgraded.beat(1)[0] == 403

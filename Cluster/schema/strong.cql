@@ -42,6 +42,14 @@ CREATE TABLE IF NOT EXISTS sign_outs (minute INT, at TIMESTAMP, session_id UUID,
 CREATE TABLE IF NOT EXISTS stream_leases (stream_id UUID, held_until TIMESTAMP, PRIMARY KEY (stream_id)) WITH
   gc_grace_seconds = 10800;
 
+-- The nodes that renew an account's streams from memory. A node has a new ID here after each start.
+CREATE TABLE IF NOT EXISTS account_watchers (user_id UUID, watcher UUID, PRIMARY KEY ((user_id), watcher)) WITH
+  default_time_to_live = 600 AND gc_grace_seconds = 10800;
+
+-- For each of those nodes, the accounts whose streams or plan have changed.
+CREATE TABLE IF NOT EXISTS account_notices (watcher UUID, at TIMESTAMP, user_id UUID, PRIMARY KEY ((watcher), at,
+  user_id)) WITH default_time_to_live = 600 AND gc_grace_seconds = 10800;
+
 -- All staff in one partition (team is 'all'): a scrypt hash, the roles, and the TOTP secret and state as JSON.
 CREATE TABLE IF NOT EXISTS staff (team TEXT, name TEXT, version UUID, password TEXT, roles SET<TEXT>, totp TEXT,
   PRIMARY KEY ((team), name));

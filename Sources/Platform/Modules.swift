@@ -144,7 +144,7 @@ final class Assembly {
     let signOuts = SignOutList(
       session: session(of: "accounts"), clock: world.clock, isAlone: { [host] in host.isAlone },
       isReliable: { [host] in host.isInStep(from: .three) })
-    return AccountStore(session: accountSession, signOuts: signOuts, entropy: world.entropy)
+    return AccountStore(session: accountSession, signOuts: signOuts, world: world)
   }()
 
   private lazy var staff = StaffDirectory(
@@ -155,8 +155,10 @@ final class Assembly {
     let leases = StreamLeases(
       session: accountSession, secrets: host.secrets, clock: world.clock,
       isReliable: { [host] in host.isInStep(from: .three) })
+    let watched = WatchedStreams(watchers: accountStore.watchers, world: world) { [host] in host.isInStep(from: .four) }
     return Streams(
-      store: accountStore, leases: leases, session: accountSession, seller: billing, takeDowns: takeDowns,
+      store: accountStore, leases: leases, watched: watched, session: accountSession, seller: billing,
+      takeDowns: takeDowns,
       addresses: addresses, clock: world.clock)
   }()
 
@@ -191,7 +193,7 @@ final class Assembly {
 
   private lazy var takeDowns = TakeDowns(
     session: StrongSession(session: session(of: "licensing")), shelf: shelf, clock: world.clock,
-    isVersioned: { [host] in host.featureLevel >= .four })
+    isVersioned: { [host] in host.isInStep(from: .four) })
 
   fileprivate lazy var artwork = ArtworkService(
     session: session, converter: Converter(world: world, tools: outside.tools, work: encodingOptions.paths.work),

@@ -46,14 +46,17 @@ final class StreamWorkload: Workload {
     var sureUntil = answer.span.began + Self.leaseNanoseconds
     let path = "/api/v1/streams/\(stream)"
     let sendsHeartbeats = runner.random.oneIn(2)
+    let usualNode = runner.random.oneIn(3) ? nil : client.anyNode
+    // Short pauses let a node come to remember the stream before the run ends.
+    let usualPause = usualNode != nil && runner.random.oneIn(2) ? 500 : 20_000
     var lease: JSON?
     for _ in 0..<runner.random.below(sendsHeartbeats ? 10 : 4) where !runner.isStopped {
       // Some heartbeats come after the lease has ended.
-      let maxPause = sendsHeartbeats && runner.random.oneIn(8) ? 70_000 : 20_000
+      let maxPause = sendsHeartbeats && runner.random.oneIn(8) ? 70_000 : usualPause
       try? await runner.world.spawner.sleep(.milliseconds(runner.random.below(maxPause)))
       let renewed =
         sendsHeartbeats
-        ? await heartbeat(of: stream, lease: lease, client)
+        ? await heartbeat(of: stream, lease: lease, at: usualNode, client)
         : await client.ask(.put, path, as: "\(Self.account.user)", node: client.anyNode)
       guard let renewed, renewed.status != 503 else { continue }
       guard renewed.isSuccess else {
@@ -69,16 +72,23 @@ final class StreamWorkload: Workload {
     // Some are not given back: their players have died.
     guard runner.random.oneIn(2) else { return }
     history.left(client.number, at: runner.world.clock.now.nanoseconds)
-    _ = await client.ask(.delete, path, as: "\(Self.account.user)", node: client.anyNode)
+    let end = await client.ask(.delete, path, as: "\(Self.account.user)", node: client.anyNode)
+    guard end?.isSuccess == true, lease != nil else { return }
+    try? await runner.world.spawner.sleep(.seconds(1))
+    if await heartbeat(of: stream, lease: lease, at: usualNode, client)?.isSuccess == true {
+      runner.fail("stream \(stream) was renewed more than a second after it had ended")
+    }
   }
 
-  private func heartbeat(of stream: String, lease: JSON?, _ client: WorkloadClient) async -> ServiceAnswer? {
+  private func heartbeat(of stream: String, lease: JSON?, at node: Int?, _ client: WorkloadClient) async
+    -> ServiceAnswer?
+  {
     let body = JSON.present([
       "profile_id": .string("\(Self.account.profile)"), "video_id": .string(Self.video),
       "playback_session_id": .string(stream), "lease": lease,
     ])
     return await client.ask(
-      .put, "/api/v1/playback/heartbeat", body, as: "\(Self.account.user)", node: client.anyNode)
+      .put, "/api/v1/playback/heartbeat", body, as: "\(Self.account.user)", node: node ?? client.anyNode)
   }
 
   func check(_ client: WorkloadClient) async {

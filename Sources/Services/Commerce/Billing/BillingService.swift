@@ -2,6 +2,7 @@
 // claim, an invoice's number, the plan in `marquee.users`, an event) is written down there first, can be done twice
 // without harm, and is done by whoever comes next: the request, a webhook, or the schedule (Schedule.swift).
 
+import AccountRecords
 import Base
 import Branding
 import Crypto
@@ -206,6 +207,7 @@ public final class BillingService {
     try await store.session.execute(
       update.text, update.values,
       options: SessionOptions(timestampMicroseconds: record.tasks.planStamp))
+    try await AccountWatchers(session: store.strong, clock: world.clock).notify(of: record.id)
   }
 
   /// - Returns: by their indices, the documents that had no number, each with its number.

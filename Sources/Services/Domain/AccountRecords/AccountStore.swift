@@ -20,11 +20,13 @@ public final class AccountStore {
   private let entropy: any Entropy
   private let turns = Turns<UUID>()
   public let signOuts: SignOutList
+  public let watchers: AccountWatchers
 
-  public init(session: StrongSession, signOuts: SignOutList, entropy: any Entropy) {
+  public init(session: StrongSession, signOuts: SignOutList, world: World) {
     self.session = session
     self.signOuts = signOuts
-    self.entropy = entropy
+    entropy = world.entropy
+    watchers = AccountWatchers(session: session, clock: world.clock)
   }
 
   /// Whether a session still stands; what no quorum can say is no yes.
@@ -88,7 +90,12 @@ public final class AccountStore {
       let fence = SimpleStatement(
         "UPDATE \(Self.table) SET version = ? WHERE user_id = ? IF version = ?",
         [.uuid(entropy.uuid()), .uuid(userID), .uuid(record.version)])
-      if case .applied = try await session.change([fence] + statements) { return answer }
+      // Watchers hear of it before, in case this node dies, and after, in case one has registered meanwhile.
+      let endsStream = record.streams.contains { statements.contains(Self.remove($0, of: userID)) }
+      if endsStream { try await watchers.notify(of: userID) }
+      let outcome = try await session.change([fence] + statements)
+      if endsStream { try await watchers.notify(of: userID) }
+      if case .applied = outcome { return answer }
       sometimes("an account's change made again")
     }
     throw QueryFailure.request(.overloaded("too many concurrent changes to one account"))

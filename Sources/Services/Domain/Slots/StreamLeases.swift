@@ -15,6 +15,7 @@ import World
 /// Loop-bound.
 public final class StreamLeases {
   private static let table = "marquee_strong.stream_leases"
+  private static let update = "UPDATE \(table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?"
   private static let signatureBytes = 16
 
   private let session: StrongSession
@@ -41,7 +42,13 @@ public final class StreamLeases {
   ///   - keptSeconds: how long the row is of use.
   /// - Returns: false if the lease has to be renewed by a lightweight transaction instead.
   func extend(_ id: UUID, token: String, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
-    guard isReliable(), let end = end(of: id, token: token), clock.wallMilliseconds < end else { return false }
+    guard let end = end(of: id, token: token) else { return false }
+    return try await extend(id, endingAt: end, until: until, keptSeconds: keptSeconds)
+  }
+
+  /// The same for a lease whose end this node knows.
+  func extend(_ id: UUID, endingAt end: Int64, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
+    guard isReliable(), clock.wallMilliseconds < end else { return false }
     return try await write(id, until: until, keptSeconds: keptSeconds) && clock.wallMilliseconds < end
   }
 
@@ -63,8 +70,7 @@ public final class StreamLeases {
 
   private func write(_ id: UUID, until: Int64, keptSeconds: Int64) async throws(QueryFailure) -> Bool {
     let statement = SimpleStatement(
-      "UPDATE \(Self.table) USING TTL ? AND TIMESTAMP ? SET held_until = ? WHERE stream_id = ?",
-      [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
+      Self.update, [.int(keptSeconds), .int(until * 1000), .timestamp(until), .uuid(id)])
     return try await session.writeAtQuorum(statement)
   }
 

@@ -22,6 +22,12 @@ public protocol StreamSlots {
   func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal
 }
 
+/// A stream that its account and plan allow.
+struct CheckedStream {
+  var stream: PlayingStream
+  var isPlanLarger: Bool
+}
+
 /// Loop-bound.
 public final class Streams: StreamSlots {
   /// A player renews each 20 s; who does not is gone within a minute.
@@ -31,6 +37,7 @@ public final class Streams: StreamSlots {
 
   let store: AccountStore
   private let leases: StreamLeases
+  private let watched: WatchedStreams
   private let session: StrongSession
   private let seller: (any PlanSeller)?
   private let takeDowns: TakeDowns
@@ -41,11 +48,13 @@ public final class Streams: StreamSlots {
   public private(set) var surplus = 0
 
   public init(
-    store: AccountStore, leases: StreamLeases, session: StrongSession, seller: (any PlanSeller)?, takeDowns: TakeDowns,
+    store: AccountStore, leases: StreamLeases, watched: WatchedStreams, session: StrongSession,
+    seller: (any PlanSeller)?, takeDowns: TakeDowns,
     addresses: MediaAddresses, clock: any Clock
   ) {
     self.store = store
     self.leases = leases
+    self.watched = watched
     self.session = session
     self.seller = seller
     self.takeDowns = takeDowns
@@ -112,18 +121,62 @@ public final class Streams: StreamSlots {
   /// - Parameter lease: from the last renewal. With one that has not ended, no consensus round is needed.
   /// - Throws: as `begin`, and if the account has no plan or the title was taken down.
   public func renew(_ id: UUID, of account: Account, lease: String?) async throws -> StreamRenewal {
-    try await renew(id, of: account.userID, sessionID: account.sessionID, lease: lease)
+    let beganAt = clock.wallSeconds
+    let watch = try await watched.watch(of: id, userID: account.userID, lease: lease)
+    let checked: CheckedStream
+    if let known = watch?.checked, known.stream.sessionID == account.sessionID, let extended = try await extend(known) {
+      checked = extended
+    } else {
+      checked = try await readAndExtend(id, of: account.userID, sessionID: account.sessionID, lease: lease)
+    }
+    let renewal = renewal(of: checked, beganAt: beganAt)
+    if let watch {
+      watch.checked = checked
+      watch.lease = renewal.lease
+    } else if checked.stream.budget == nil {
+      watched.noteRenewal(of: id, userID: account.userID, lease: renewal.lease)
+    }
+    return renewal
   }
 
+  /// For a metered stream, whose budget must be read each time.
   func renew(_ id: UUID, of userID: UUID, sessionID: UUID?, lease: String?) async throws -> StreamRenewal {
-    // The pass counts from before the take-down is checked, however long the writes take.
     let beganAt = clock.wallSeconds
+    return renewal(of: try await readAndExtend(id, of: userID, sessionID: sessionID, lease: lease), beganAt: beganAt)
+  }
+
+  /// - Parameter beganAt: the pass counts from before the take-down was checked, however long the writes took.
+  private func renewal(of checked: CheckedStream, beganAt: Int64) -> StreamRenewal {
+    StreamRenewal(
+      isPlanLarger: checked.isPlanLarger ? true : nil, heldUntilMilliseconds: checked.stream.heldUntilMilliseconds,
+      mediaPass: addresses.pass(for: checked.stream.id, nowSeconds: beganAt), lease: leases.token(for: checked.stream))
+  }
+
+  /// - Returns: nil if the account has to be read.
+  private func extend(_ known: CheckedStream) async throws -> CheckedStream? {
+    let id = known.stream.id
+    let until = clock.wallMilliseconds + Self.leaseMilliseconds
+    guard !isTooOld(id) else { return nil }
+    try await takeDowns.check(known.stream.videoID)
+    let end = known.stream.heldUntilMilliseconds
+    guard try await leases.extend(id, endingAt: end, until: until, keptSeconds: leaseRowSeconds) else { return nil }
+    sometimes("stream renewed from memory")
+    var extended = known
+    extended.stream.heldUntilMilliseconds = until
+    return extended
+  }
+
+  private func readAndExtend(_ id: UUID, of userID: UUID, sessionID: UUID?, lease: String?) async throws
+    -> CheckedStream
+  {
     let cell = seller == nil ? nil : try await planCell(of: userID)
     let stream = try await extend(id, of: userID, sessionID: sessionID, on: cell, lease: lease)
-    let isPlanLarger = try await stream.compared(with: cell) == .larger
-    return StreamRenewal(
-      isPlanLarger: isPlanLarger ? true : nil, heldUntilMilliseconds: stream.heldUntilMilliseconds,
-      mediaPass: addresses.pass(for: stream.id, nowSeconds: beganAt), lease: leases.token(for: stream))
+    return CheckedStream(stream: stream, isPlanLarger: try await stream.compared(with: cell) == .larger)
+  }
+
+  private func isTooOld(_ id: UUID) -> Bool {
+    guard let began = TimeUUIDs.milliseconds(of: id) else { return false }
+    return began + StreamBudget.maxLifetimeSeconds * 1000 < clock.wallMilliseconds
   }
 
   private func planCell(of userID: UUID) async throws -> PlanCell {
@@ -134,9 +187,7 @@ public final class Streams: StreamSlots {
     _ id: UUID, of userID: UUID, sessionID: UUID?, on cell: PlanCell?, lease: String?
   ) async throws -> PlayingStream {
     let now = clock.wallMilliseconds
-    if let began = TimeUUIDs.milliseconds(of: id), began + StreamBudget.maxLifetimeSeconds * 1000 < now {
-      throw StreamRefusal.ended
-    }
+    guard !isTooOld(id) else { throw StreamRefusal.ended }
     let until = now + Self.leaseMilliseconds
     var isTitleChecked = false
     // Whatever is in doubt is decided below, which also names the reason for a refusal.

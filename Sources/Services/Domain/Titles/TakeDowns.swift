@@ -78,11 +78,8 @@ public final class TakeDowns {
   private func readVersion(at now: Instant) async throws(QueryFailure) {
     nextReadAt = now + Self.maxVersionAge * 0.8
     guard isVersioned() else { return }
-    do throws(QueryFailure) {
-      let select = SimpleStatement("SELECT version FROM marquee_strong.take_down_version WHERE id = 0")
-      latest = Reading(version: try await session.readCommitted(select).first?.optional("version") ?? 0, beganAt: now)
-    } catch .invalid {
-      latest = nil
-    }
+    let select = SimpleStatement("SELECT version FROM marquee_strong.take_down_version WHERE id = 0")
+    guard let rows = try await session.readCommittedIfCreated(select) else { return }
+    latest = Reading(version: try rows.first?.optional("version") ?? 0, beganAt: now)
   }
 }

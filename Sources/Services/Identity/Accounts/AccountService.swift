@@ -96,7 +96,8 @@ public final class AccountService: Service {
     let available = [UserTable.table, ProfileEpochs.table] + ProfileTable.tables
     let email = [EmailQueue.table, EmailThrottle.table, AccountDetails.table, EmailChangeTable.table]
     let signingIn = EmailDirectory.tables + [DeviceCodeTable.table]
-    return available + email + signingIn + AccountStore.tables + SignOutList.tables + StreamLeases.tables
+    let streaming = StreamLeases.tables + AccountWatchers.tables
+    return available + email + signingIn + AccountStore.tables + SignOutList.tables + streaming
   }
 
   public var jobs: [BackgroundJob] {

@@ -19,6 +19,8 @@ private struct Heartbeat: APIObject {
   var streamID = UUID.blank
   var videoID = ""
   var lease: String?
+  /// Only the schema needs them.
+  var parts = partFields
 
   mutating func list(_ field: inout APIFields) {
     field.profileID()
@@ -26,7 +28,7 @@ private struct Heartbeat: APIObject {
     field("video_id", &videoID) { try $0.identifier() }
     field("lease", &lease, "From the last response. It makes the renewal much cheaper.") { try $0.text(maxBytes: 128) }
     var unread: JSON?
-    for part in Self.partFields { field(part.name, &unread, part.note, kind: part.kind, format: part.format) }
+    for part in parts { field(part.name, &unread, part.note, kind: part.kind, format: part.format) }
   }
 }
 
@@ -58,7 +60,7 @@ extension PlaybackService {
   }
 
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
-    var heartbeat = Heartbeat()
+    var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
     let saving = world.spawner.begin { await self.saveParts(of: request) }
     let renewal: StreamRenewal

@@ -65,13 +65,13 @@ final class AccountBed {
     let runner = EngineRunner(engine: bed.engine)
     let session = Session(runner: runner, principal: .service("accounts"))
     let signOuts = SignOutList(session: session, clock: loop.clock, isAlone: { false }, isReliable: { true })
-    let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, entropy: loop.world.entropy)
+    let store = AccountStore(session: StrongSession(session: session), signOuts: signOuts, world: loop.world)
     strong = StrongSession(session: session)
     available = AvailableSession(session: session, clock: loop.clock)
     let secrets = SecretRing(Site.secret)
     streams = Streams(
       store: store, leases: StreamLeases(session: strong, secrets: secrets, clock: clock, isReliable: { true }),
-      session: strong, seller: nil,
+      watched: WatchedStreams(watchers: store.watchers, world: loop.world) { true }, session: strong, seller: nil,
       takeDowns: TakeDowns(session: strong, shelf: Shelf(clock: clock), clock: clock) { false },
       addresses: MediaAddresses(secrets: secrets, lifetimeSeconds: 600), clock: clock)
     downloads = Downloads(store: store, clock: loop.clock)
@@ -116,7 +116,7 @@ final class AccountBed {
     return AccountStore(
       session: StrongSession(session: session),
       signOuts: SignOutList(session: session, clock: clock, isAlone: { false }, isReliable: { true }),
-      entropy: site.loop.world.entropy)
+      world: site.loop.world)
   }
 
   /// What the node does every few seconds.
