@@ -103,11 +103,11 @@ import Web
     bed.runner.reset()
     try bed.choose("basic")
     // Besides the frame's look at the session.
-    #expect(bed.runner.statements.count == 5)
+    #expect(bed.runner.statements.count == 6)
     bed.loop.pass(.seconds(6))
     try bed.round()
     let own = bed.runner.statements.filter { !$0.contains("billing_shards") && !$0.hasPrefix("SELECT due_at") }
-    #expect(try own.count == 11 && bed.audit().underWay == [])
+    #expect(try own.count == 13 && bed.audit().underWay == [])
   }
 
   @Test func webhooksAreNotBelievedButLookedInto() throws {
