@@ -11,6 +11,7 @@ import TestWorld
 import Testing
 import Titles
 import Web
+import World
 
 @testable import Licensing
 
@@ -61,6 +62,19 @@ import Web
     #expect(try refusal(country: "FR") == nil)
   }
 
+  /// Lets only as much time pass as the response takes.
+  private func takeDown() throws -> Int? {
+    let head = try Site.head(
+      "PUT /licences/80100172/take-down HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 1")
+    guard case .serve(let admitted) = site.dispatcher.decide(head) else { return nil }
+    let body = RequestBody(Array(#"{"why":"a court's order"}"#.utf8))
+    let endpoint = Endpoint("127.0.0.1", 8080)
+    var status: Int?
+    site.dispatcher.serve(admitted, head, body: body, local: endpoint, peer: endpoint) { status = $0.head.status }
+    for _ in 0..<200 where status == nil { site.loop.pass(.milliseconds(10)) }
+    return status
+  }
+
   private func takeDowns(_ shelf: Shelf) -> TakeDowns {
     let session = Session(runner: EngineRunner(engine: bed.engine), principal: .service("licensing"))
     return TakeDowns(session: StrongSession(session: session), shelf: shelf, clock: site.loop.clock) { true }
@@ -74,7 +88,7 @@ import Web
     let node = takeDowns(Shelf(clock: site.loop.clock))
     for _ in 0..<2 {
       try site.loop.run { try await node.check("80100172") }
-      #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
+      #expect(try takeDown() == 204)
       #expect(throws: LicenceRefusal.takenDown) { try site.loop.run { try await node.check("80100172") } }
       #expect(try ask(.delete, "/take-down").status == 204)
     }
@@ -83,10 +97,8 @@ import Web
   @Test func aTakeDownByCQLIsNoticedWithinAMinute() throws {
     let node = takeDowns(Shelf(clock: site.loop.clock))
     func check(after seconds: Int) throws {
-      try site.loop.run {
-        try await self.site.loop.world.spawner.sleep(.seconds(seconds))
-        try await node.check("film")
-      }
+      site.loop.pass(.seconds(seconds))
+      try site.loop.run { try await node.check("film") }
     }
     try check(after: 0)
     #expect(bed.error("UPDATE marquee_strong.licences SET taken_down_at = 1 WHERE video_id = 'film'") == "")
@@ -96,7 +108,7 @@ import Web
 
   @Test func aSeriesCanBeTakenDown() throws {
     #expect(bed.error("INSERT INTO marquee.videos (video_id, type) VALUES ('80100172', 'series')") == "")
-    #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
+    #expect(try takeDown() == 204)
     let shelf = Shelf(clock: site.loop.clock)
     shelf.link("pilot", to: "80100172")
     #expect(throws: LicenceRefusal.takenDown) {
@@ -107,7 +119,7 @@ import Web
   @Test func aTakeDownEndsAll() throws {
     #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).problem == "no-title")
     #expect(bed.error("INSERT INTO marquee.encodes (video_id) VALUES ('80100172')") == "")
-    #expect(try ask(.put, "/take-down", #"{"why":"a court's order"}"#).status == 204)
+    #expect(try takeDown() == 204)
     #expect(try refusal(country: "GB") == .takenDown)
     #expect(throws: LicenceRefusal.takenDown) {
       try site.loop.run { try await self.checkTakeDown("80100172", shelf: Shelf(clock: self.site.loop.clock)) }
