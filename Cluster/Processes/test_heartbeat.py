@@ -103,3 +103,17 @@ def test_a_node_that_renews_from_memory_hears_of_every_change(directory):
         secret = ["--secret-file", cluster.directory / "token-secret"]
         cluster.marquee("licence", "take-down", "film", "--why", "a court's order", "--node", address(2), *secret)
         assert upgraded.beat(1)[0] == 403
+
+
+def test_a_watched_stream_can_end_with_fewer_nodes_than_a_quorum(directory):
+    with harness.running_cluster(directory, 1) as cluster:
+        cluster.marquee("schema", "apply", "--secret-file", cluster.directory / "token-secret")
+        alter = "ALTER KEYSPACE {} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {}}}"
+        for keyspace in ("marquee", "marquee_strong"):
+            cqlsh(1, "-e", alter.format(keyspace, 1))
+        add_film()
+        player = Player(sign_up(1, "ada@example.org")[1]["access_token"])
+        assert [player.beat(1)[0] for _ in range(4)] == [200] * 4
+        cqlsh(1, "-e", alter.format("marquee_strong", 3))
+        assert ask(1, "DELETE", f"/streams/{player.names['playback_session_id']}", token=player.token)[0] == 204
+        assert player.beat(1)[0] == 409

@@ -35,9 +35,9 @@ public struct AccountWatchers {
       let notice = SimpleStatement(
         "INSERT INTO marquee_strong.account_notices (watcher, at, user_id) VALUES (?, ?, ?)",
         [.uuid(try row.required("watcher") as UUID), .timestamp(clock.wallSeconds * 1000), .uuid(userID)])
-      guard try await session.writeAtQuorum(notice) else {
-        throw .request(.overloaded("too few replicas are up to announce the change"))
-      }
+      if try await session.writeAtQuorum(notice) { continue }
+      // A cluster with fewer nodes than a quorum of its replication factor has only transactions.
+      _ = try await session.settle(notice.text + " IF NOT EXISTS", notice.values)
     }
   }
 
