@@ -181,7 +181,10 @@ struct NodeMetrics {
       lines.sample("leveldb_files", labels: ["level": "\(level)"], "\(count)")
     }
     lines.gauge(
-      "leveldb_memory_bytes", "Memory used by the block cache and memtables.", Int(clamping: shape.memoryBytes))
+      "leveldb_memory_bytes", "Memory used by the block cache, filters and memtables.", Int(clamping: shape.memoryBytes)
+    )
+    lines.gauge(
+      "vector_cache_bytes", "Memory used by packed vectors, within memory.vectors_mib.", shape.vectorCacheBytes)
     lines.gauge("storage_free_bytes", "Free space on the data disk.", Int(clamping: shape.freeBytes))
     lines.gauge(
       "compaction_debt_bytes", "Estimated bytes by which LevelDB's levels exceed their target sizes.",

@@ -106,26 +106,31 @@ public final class IndexSearch {
       scorer = VectorScorer(vector, index.indexer.similarity ?? .cosine)
       shortlist = scorer.map { VectorShortlist(lookup, $0) }
     }
-    switch try shortlist?.step(in: index, store.indexes.vectorCache, cutoff: cutoff) {
-    case .wait: return nil
-    case .read(let candidates):
-      var iterator = try store.database.iterator(fillCache: true)
-      for candidate in candidates {
-        let key = index.entryPrefix + candidate.key
-        try iterator.seek(key)
-        guard iterator.isValid, iterator.compareKey(key) == 0 else { continue }
-        if let found = try wantedPosition(iterator, of: index) { keep(found) }
+    while let list = shortlist {
+      switch try list.step(in: index, store.indexes.vectorCache, cutoff: cutoff) {
+      case .wait: return nil
+      case .read(let candidates):
+        try score(candidates, in: index)
+        list.didRead(candidates.count)
+        guard list.isImmediate else { return nil }
+      case .scan(let start):
+        shortlist = nil
+        position = start
       }
-      try iterator.check()
-      shortlist?.didRead(candidates.count)
-      trim()
-      return nil
-    case .scan(let start):
-      shortlist = nil
-      position = start
-    case nil: break
     }
     return try scan(index.entrySpan, of: index)
+  }
+
+  private func score(_ candidates: ArraySlice<PackedVectors.Candidate>, in index: LocalIndex) throws(StorageFailure) {
+    var iterator = try store.database.iterator(fillCache: true)
+    for candidate in candidates {
+      let key = index.entryPrefix + candidate.key
+      try iterator.seek(key)
+      guard iterator.isValid, iterator.compareKey(key) == 0 else { continue }
+      if let found = try wantedPosition(iterator, of: index) { keep(found) }
+    }
+    try iterator.check()
+    trim()
   }
 
   // MARK: Many terms

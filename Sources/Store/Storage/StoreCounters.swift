@@ -59,8 +59,9 @@ public struct StoreCounters: Sendable {
 /// A look at the database's shape and memory.
 public struct StoreShape: Sendable {
   public var filesAtLevel: [Int]
-  /// Block cache and memtables, bytes.
+  /// Block cache, filters and memtables, bytes.
   public var memoryBytes: UInt64
+  public var vectorCacheBytes: Int
   public var rowCacheBytes: Int
   public var rowCachePartitions: Int
   public var freeBytes: UInt64
@@ -89,7 +90,8 @@ extension Store {
   public func shape() -> StoreShape {
     let files = (0..<7).map(database.filesAtLevel)
     return StoreShape(
-      filesAtLevel: files, memoryBytes: database.memoryBytes, rowCacheBytes: cache.bytes,
+      filesAtLevel: files, memoryBytes: database.memoryBytes, vectorCacheBytes: indexes.vectorCache.bytes,
+      rowCacheBytes: cache.bytes,
       rowCachePartitions: cache.partitionCount, freeBytes: database.freeBytes,
       compactionDebtBytes: compactionDebt(files))
   }

@@ -36,13 +36,22 @@ final class VectorCache {
   /// An eighth of the budget is left for writes.
   private var loadableBytes: Int { store.options.vectorBytes / 8 * 7 - bytes }
 
+  /// Whether a whole search of them takes no longer than a step of a scan on disk.
+  func areFew(_ vectors: CachedVectors) -> Bool {
+    vectors.packed.count <= 4 * store.options.maintenanceKeys && vectors.packed.bytes <= 1 << 20
+  }
+
   /// - Returns: nil if the index is small, or there is no room.
   func vectors(of index: LocalIndex, for scorer: VectorScorer) throws(StorageFailure) -> CachedVectors? {
     let tick = store.maintenance.tick
-    if index.vectors == nil {
+    if index.vectors?.end != index.entrySpan.end {
       for other in store.indexes.all where tick - (other.vectors?.searchedTick ?? tick) > Self.maxIdleTicks {
         other.vectors = nil
       }
+      // A partial copy is loaded again once there is room for more.
+      if index.vectors?.loadedCount != nil, loadableBytes > store.options.vectorBytes / 16 { index.vectors = nil }
+    }
+    if index.vectors == nil {
       guard loadableBytes > 0 else { return nil }
       let samples = try read(index, from: index.entryPrefix, count: Self.minVectors)
       guard samples.count == Self.minVectors else { return nil }

@@ -19,6 +19,8 @@ final class VectorShortlist {
   /// Reading more single entries than this is no cheaper than a scan.
   private static let maxCandidates = 32_768
 
+  /// Its steps may follow each other within one turn of the loop.
+  private(set) var isImmediate = false
   private let scorer: VectorScorer
   private let minRank: UInt32
   private let entriesPerStep: Int
@@ -39,11 +41,8 @@ final class VectorShortlist {
   /// - Parameter cutoff: positions after it cannot be in the answer.
   func step(in index: LocalIndex, _ cache: VectorCache, cutoff: [UInt8]?) throws(StorageFailure) -> Step {
     guard !isAbandoned else { return .scan(from: index.entryPrefix) }
-    guard let vectors else {
-      vectors = try cache.vectors(of: index, for: scorer)
-      needsCandidates = vectors?.loadedCount != nil
-      return vectors == nil ? .scan(from: index.entryPrefix) : .wait
-    }
+    if vectors == nil { vectors = try cache.vectors(of: index, for: scorer) }
+    guard let vectors else { return .scan(from: index.entryPrefix) }
     guard vectors.loadedCount != nil else {
       isAbandoned = try !cache.load(vectors, of: index, vectorBytes: scorer.vector.count)
       return .wait
@@ -56,8 +55,11 @@ final class VectorShortlist {
       limit *= 8
       guard limit <= Self.maxCandidates else { return .scan(from: index.entryPrefix) }
     }
+    isImmediate = cache.areFew(vectors)
     needsCandidates = true
-    return .wait
+    guard isImmediate else { return .wait }
+    take(vectors.packed.candidates(nearestTo: scorer.vector, minRank: minRank, limit: limit))
+    return try step(in: index, cache, cutoff: cutoff)
   }
 
   func didRead(_ count: Int) { candidates?.removeFirst(count) }
@@ -69,13 +71,17 @@ final class VectorShortlist {
     try workers.run { [scorer, minRank, limit] in
       packed.candidates(nearestTo: scorer.vector, minRank: minRank, limit: limit)
     } completion: { [self] found in
-      needsCandidates = false
-      isAbandoned = found == nil
-      candidates = found?[...]
-      hasAllCandidates = (found?.count ?? 0) < limit
+      take(found)
       completion()
     }
     return true
+  }
+
+  private func take(_ found: [PackedVectors.Candidate]?) {
+    needsCandidates = false
+    isAbandoned = found == nil
+    candidates = found?[...]
+    hasAllCandidates = (found?.count ?? 0) < limit
   }
 
   private static func rank(at position: [UInt8]) -> UInt32 { position.prefix(4).reduce(0) { $0 << 8 | UInt32($1) } }

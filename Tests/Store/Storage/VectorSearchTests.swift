@@ -26,6 +26,12 @@ import World
       options.vectorBytes = budget
       options.maintenanceKeys = 100
       machine = try Machine(options)
+      indexer = Indexer.all(of: Self.table(similarity, incarnation: someIncarnation))[0]
+      machine.store.indexes.set(of: [indexer.table])
+      _ = try machine.store.indexes.builtIndex(indexer.id, incarnation: someIncarnation)
+    }
+
+    static func table(_ similarity: Similarity, incarnation: UInt32) -> Table {
       var attachments = TableAttachments()
       attachments.indexes = [Index(name: "i", kind: .storageAttached, column: "v", target: .whole)]
       attachments.indexes[0].options = ["similarity_function": similarity.rawValue]
@@ -33,12 +39,9 @@ import World
         Column(name: "k", type: .blob, kind: .partitionKey, id: 0),
         Column(name: "v", type: .vector(.float, dimension: Self.dimensions), kind: .regular, id: 1),
       ]
-      let table = Table(
-        id: someTable, incarnation: someIncarnation, keyspace: "k", name: "t", columns: columns,
+      return Table(
+        id: someTable, incarnation: incarnation, keyspace: "k", name: "t", columns: columns,
         options: TableOptions(), nextColumnID: 2, attachments: attachments)
-      indexer = Indexer.all(of: table)[0]
-      machine.store.indexes.set(of: [table])
-      _ = try machine.store.indexes.builtIndex(indexer.id, incarnation: someIncarnation)
     }
 
     private func element() -> Float { Float(random.next() % 2_000_000) / 1e6 - 1 }
@@ -114,6 +117,31 @@ import World
       let cache = points.machine.store.indexes.vectorCache
       #expect((budget / 2...budget).contains(cache.bytes))
     }
+  }
+
+  /// Only so many searches of several steps may run at once.
+  @Test func aSmallIndexIsSearchedInOneStep() throws {
+    let points = try Points()
+    try points.add(300, points.vector())
+    try points.expectExact(points.vector())
+    var pauses = 0
+    let found = try points.search(points.vector()) { pauses += 1 }
+    #expect(found.count == 10 && pauses == 0)
+  }
+
+  @Test func anIndexGetsTheRoomThatAnotherGivesUp() throws {
+    let points = try Points(budget: 30_000)
+    let indexes = points.machine.store.indexes
+    let table = points.indexer.table
+    indexes.set(of: [table, Points.table(.euclidean, incarnation: 9)])
+    try points.add(200, points.vector())
+    try points.expectExact(points.vector())
+    swap(&indexes.all[0].vectors, &indexes.all[1].vectors)
+    try points.expectExact(points.vector())
+    #expect(indexes.all[0].vectors?.packed.count != 200)
+    indexes.set(of: [table])
+    try points.expectExact(points.vector())
+    #expect(indexes.all[0].vectors?.packed.count == 200)
   }
 
   @Test func writesBeforeAndDuringTheLoadAreFound() throws {
