@@ -59,6 +59,8 @@ def test_a_heartbeat_carries_everything_and_ends_with_its_stream(directory):
 
         replaced, player = player, Player(token)
         assert player.manifest["bookmarks"]["resume_position_ms"] == 90_000, player.manifest
+        # Node 3 remembers the stream, and may take a second to hear of its end.
+        time.sleep(1)
         assert replaced.beat(3)[0] == 409
 
         customer.choose("premium")
