@@ -125,7 +125,8 @@ public struct ReadCore: Core {
   }
 
   public func checkInvariants() throws(BrokenInvariant) {
-    for (request, pending) in requests {
+    for (key, pending) in requests {
+      let request = key.number
       do throws(BrokenInvariant) { try pending.checkInvariants() } catch {
         throw BrokenInvariant("read \(request): \(error): \(pending)")
       }

@@ -5,7 +5,8 @@ import Ring
 
 extension WriteCore {
   public func checkInvariants() throws(BrokenInvariant) {
-    for (request, pending) in requests {
+    for (key, pending) in requests {
+      let request = key.number
       let awaited = pending.parts.reduce(0) { $0 + $1.waiting.count }
       try mustHold(pending.outstanding == awaited, "write \(request) waits for \(awaited): \(pending)")
       try mustHold(!pending.isOver, "write \(request) is over and not forgotten: \(pending)")
