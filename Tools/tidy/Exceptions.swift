@@ -5,6 +5,7 @@ let calledByTheLanguage: Set<String> = [
   "asUnownedSerialExecutor", "asUnownedTaskExecutor", "enqueue", "unownedExecutor",  // of executors and actors
   "Tidy",  // `@main`
   "callAsFunction",
+  "_rawHashValue",  // of dictionary keys
   "appendLiteral", "appendInterpolation",  // of string interpolation
 ]
 

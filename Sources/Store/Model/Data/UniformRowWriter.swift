@@ -1,4 +1,4 @@
-// Encodes the row of a plain INSERT or UPDATE cell by cell, into the same bytes as `EntryCodec.encode` gives for a `Row`.
+// Encodes the row of a plain INSERT or UPDATE cell by cell, into the same bytes as `EntryCodec.encode` gives.
 
 import Base
 
