@@ -375,10 +375,11 @@ let libraries: [Target] = [
   .target(
     name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB",
     cxxSettings: [.unsafeFlags(["-std=c++17"]), .define("NDEBUG", .when(configuration: .release))],
-    // Static, so that Checksum.cc, Memtable.cc and FilteredIterator.cc can replace parts of it.
+    // Static, so that Checksum.cc, Memtable.cc, FilteredIterator.cc and SeekCompaction.cc can replace parts of it.
     linkerSettings: [
       .linkedLibrary(":libleveldb.a"), .linkedLibrary("snappy"), .linkedLibrary("stdc++"),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb10TableCache11NewIteratorERKNS_11ReadOptionsEmmPPNS_5TableE"]),
+      .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb7Version11UpdateStatsERKNS0_8GetStatsE"]),
     ]),
   .target(name: "CVectors", path: "Sources/Libraries/System/CVectors"),
   .systemLibrary(
