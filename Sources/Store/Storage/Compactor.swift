@@ -128,7 +128,11 @@ public final class Compactor {
     state.unrewrittenKeys += tally.removedKeys + 2 * tally.purgedElements
     guard Rewriter.isWorthwhile(keys: state.unrewrittenKeys, bytes: tally.removedBytes) else { return }
     state.unrewrittenKeys = 0
-    store.rewriter.rewrite(span)
+    if sweep === state.sampling.sweep, tally.scannedBytes < store.options.rewriteBytes {
+      store.rewriter.rewriteEventually(span, removedBytes: tally.removedBytes)
+    } else {
+      store.rewriter.rewrite(span)
+    }
   }
 
   // MARK: Interruptions

@@ -20,12 +20,22 @@ private struct Rewrite {
   var job: CompactionJob?
 }
 
+private struct DeferredRewrites {
+  let sinceTick: Int
+  var spans: [KeySpan] = []
+  var removedBytes: UInt64 = 0
+}
+
 /// Loop-bound.
 public final class Rewriter {
   private static let maxQueued = 64
+  /// Deferred rewrites wait until they free one part in so many of the database, or for ten minutes.
+  private static let deferredShareDivisor: UInt64 = 16
+  private static let maxDeferredTicks = 1_200
 
   private unowned let store: Store
   private var queue: [Rewrite] = []
+  private var deferred: DeferredRewrites?
   private var database: Database { store.database }
 
   init(_ store: Store) { self.store = store }
@@ -57,8 +67,24 @@ public final class Rewriter {
     store.maintenance.wake()
   }
 
+  /// For a span whose rewrite only frees space. However short it is, its rewrite flushes the memtable and merges that
+  /// file with every level below, so these are done together.
+  func rewriteEventually(_ span: KeySpan, removedBytes: Int) {
+    var waiting = deferred ?? DeferredRewrites(sinceTick: store.maintenance.tick)
+    if !waiting.spans.contains(where: { $0.contains(span) }) { waiting.spans.append(span) }
+    waiting.removedBytes += UInt64(removedBytes)
+    deferred = waiting
+    let isEnough = waiting.removedBytes * Self.deferredShareDivisor >= database.approximateBytes(from: [], to: [0xFF])
+    if isEnough || waiting.spans.count >= Self.maxQueued / 2 { queueDeferred() }
+  }
+
+  private func queueDeferred() {
+    for span in deferred.take()?.spans ?? [] { rewrite(span) }
+  }
+
   /// Starts the next stage when LevelDB has finished the last. The pending batch must be empty.
   func step() {
+    if let deferred, store.maintenance.tick - deferred.sinceTick >= Self.maxDeferredTicks { queueDeferred() }
     guard let next = queue.first, !database.isCompacting else { return }
     guard next.stage == .rewriting || !store.eraser.isWaiting else { return }
     switch next.stage {
