@@ -15,16 +15,11 @@ struct PackedVectors: Sendable {
     var bestRank: UInt32
   }
 
-  /// A rounded vector is its integers times `scale`.
-  private struct Rounding {
-    var scale = 0.0
-    var length = 0.0
-    var error = 0.0
-  }
+  private typealias Rounding = cvectors_rounding
 
   /// Appending during a scan copies only the last one.
   private struct Chunk {
-    var elements: [Int8] = []
+    var columns: [VectorColumns]
     var roundings: [Rounding] = []
     var keys: [UInt8] = []
     var keyStarts: [UInt32] = [0]
@@ -42,6 +37,7 @@ struct PackedVectors: Sendable {
 
   private let similarity: Similarity
   private let vectorsPerChunk: Int
+  private let ranges: [Range<Int>]
   private var centre: [Double]
   private var chunks: [Chunk] = []
   private(set) var count = 0
@@ -51,6 +47,7 @@ struct PackedVectors: Sendable {
   init(_ similarity: Similarity, dimensions: Int, samples: [[UInt8]]) {
     self.similarity = similarity
     vectorsPerChunk = min(max(1, (127 << 10) / max(1, dimensions)), 500)
+    ranges = VectorColumns.ranges(dimensions: dimensions)
     centre = [Double](repeating: 0, count: dimensions)
     let points = samples.compactMap(point).filter { $0.allSatisfy(\.isFinite) }
     for point in points {
@@ -61,14 +58,20 @@ struct PackedVectors: Sendable {
   /// - Returns: false if there is no room for it.
   mutating func append(_ entry: IndexEntry, maxBytes: Int) -> Bool {
     // The array of keys may have twice the capacity that it needs.
-    let size = centre.count + MemoryLayout<Rounding>.stride + MemoryLayout<UInt32>.stride + 2 * entry.key.count
+    let keyBytes = MemoryLayout<UInt32>.stride + 2 * entry.key.count
+    let size = centre.count + ranges.count * MemoryLayout<Float>.stride + MemoryLayout<Rounding>.stride + keyBytes
     guard bytes + size <= maxBytes else { return false }
     guard var point = point(entry.value) else { return true }
     for index in point.indices { point[index] -= centre[index] }
-    var chunk = count.isMultiple(of: vectorsPerChunk) ? Chunk() : chunks.removeLast()
-    chunk.elements.reserveCapacity(vectorsPerChunk * centre.count)
+    if count.isMultiple(of: vectorsPerChunk) {
+      chunks.append(Chunk(columns: ranges.map { VectorColumns($0, capacity: vectorsPerChunk) }))
+    }
+    var chunk = chunks.removeLast()
+    var integers: [Int8] = []
+    let rounding = Self.round(point, limit: 127, into: &integers)
+    for part in ranges.indices { chunk.columns[part].append(integers, scale: rounding.scale) }
     chunk.roundings.reserveCapacity(vectorsPerChunk)
-    chunk.roundings.append(Self.round(point, limit: 127, into: &chunk.elements))
+    chunk.roundings.append(rounding)
     chunk.keys += entry.key
     chunk.keyStarts.append(UInt32(chunk.keys.count))
     chunks.append(chunk)
@@ -88,13 +91,21 @@ struct PackedVectors: Sendable {
     if similarity != .dotProduct { for index in point.indices { point[index] -= centre[index] } }
     var integers: [Int16] = []
     let query = Self.round(point, limit: min(Int(Int16.max), Int(Int32.max) / 127 / point.count), into: &integers)
-    var products = [Int32](repeating: 0, count: vectorsPerChunk)
+    let parts = ranges.map { VectorColumns.Query($0, of: integers, scale: query.scale) }
+    let all = (0..<vectorsPerChunk).map { cvectors_candidate(index: UInt32($0), sum: 0) }
+    var remaining: [cvectors_candidate] = []
     var hits: [Hit] = []
     var floor = -Double.infinity
     for (number, chunk) in chunks.enumerated() {
-      unsafe cvectors_dot_products(chunk.elements, chunk.roundings.count, integers, integers.count, &products)
-      for (index, own) in chunk.roundings.enumerated() {
-        let product = Double(products[index]) * query.scale * own.scale
+      let margin = margin(query, offset: offset + offsetError, over: floor)
+      remaining.replaceSubrange(0..., with: all[..<chunk.roundings.count])
+      for (columns, part) in zip(chunk.columns, parts) {
+        columns.narrow(&remaining, roundings: chunk.roundings, query: part, margin: margin)
+      }
+      for candidate in remaining {
+        let index = Int(candidate.index)
+        let own = chunk.roundings[index]
+        let product = Double(candidate.sum) * query.scale * own.scale
         let maxScore = bound(query, own, product: product, offset: offset + offsetError, side: 1)
         if maxScore < floor { continue }
         let minScore = bound(query, own, product: product, offset: offset - offsetError, side: -1)
@@ -130,6 +141,21 @@ struct PackedVectors: Sendable {
     return 1 - distance * distance / 4 + side * Self.slack * Self.slack
   }
 
+  /// `bound(side: 1) - floor`, rearranged so that its sign can be found without a root or a division. It errs on the
+  /// positive side.
+  private func margin(_ query: Rounding, offset: Double, over floor: Double) -> cvectors_margin {
+    if similarity == .dotProduct {
+      let constant = 1 + offset - 2 * floor + Self.slack * Self.slack * (1 + abs(floor))
+      return cvectors_margin(
+        constant: constant, per_error: query.length + query.error, per_length: query.error, per_square: 0)
+    }
+    let squared = similarity == .euclidean ? 1 / floor - 1 : 4 * (1 - floor)
+    let distance = squared >= 0 ? squared.squareRoot() * (1 + Self.slack) + 4 * Self.slack : .infinity
+    let reach = distance + query.error
+    return cvectors_margin(
+      constant: (reach * reach - query.length * query.length) / 2, per_error: reach, per_length: 0, per_square: 0.5)
+  }
+
   /// Its elements, scaled to length 1 under `cosine`. Nil for a vector that never has a score.
   private func point(_ vector: [UInt8]) -> [Double]? {
     guard vector.count == centre.count * 4, !vector.isEmpty else { return nil }
@@ -147,7 +173,7 @@ struct PackedVectors: Sendable {
     let start = integers.count
     integers.append(contentsOf: repeatElement(0, count: point.count))
     let scale = point.reduce(0) { max($0, abs($1)) } / Double(limit)
-    guard scale.isNormal else { return Rounding(error: scale == 0 ? 0 : .infinity) }
+    guard scale.isNormal else { return Rounding(scale: 0, length: 0, error: scale == 0 ? 0 : .infinity) }
     var squaredLength = 0.0
     var squaredError = 0.0
     for (index, element) in point.enumerated() {

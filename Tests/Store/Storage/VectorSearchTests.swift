@@ -15,29 +15,30 @@ import World
   }
 
   private final class Points {
-    static let dimensions = 5
+    let dimensions: Int
     let machine: Machine
     let indexer: Indexer
     var random = SeededGenerator(seed: 1)
     var stored: [(position: [UInt8], vector: [UInt8])] = []
 
-    init(_ similarity: Similarity = .euclidean, budget: Int = 1 << 20) throws {
+    init(_ similarity: Similarity = .euclidean, budget: Int = 1 << 20, dimensions: Int = 5) throws {
+      self.dimensions = dimensions
       var options = StoreOptions()
       options.vectorBytes = budget
       options.maintenanceKeys = 100
       machine = try Machine(options)
-      indexer = Indexer.all(of: Self.table(similarity, incarnation: someIncarnation))[0]
+      indexer = Indexer.all(of: Self.table(similarity, incarnation: someIncarnation, dimensions: dimensions))[0]
       machine.store.indexes.set(of: [indexer.table])
       _ = try machine.store.indexes.builtIndex(indexer.id, incarnation: someIncarnation)
     }
 
-    static func table(_ similarity: Similarity, incarnation: UInt32) -> Table {
+    static func table(_ similarity: Similarity, incarnation: UInt32, dimensions: Int = 5) -> Table {
       var attachments = TableAttachments()
       attachments.indexes = [Index(name: "i", kind: .storageAttached, column: "v", target: .whole)]
       attachments.indexes[0].options = ["similarity_function": similarity.rawValue]
       let columns = [
         Column(name: "k", type: .blob, kind: .partitionKey, id: 0),
-        Column(name: "v", type: .vector(.float, dimension: Self.dimensions), kind: .regular, id: 1),
+        Column(name: "v", type: .vector(.float, dimension: dimensions), kind: .regular, id: 1),
       ]
       return Table(
         id: someTable, incarnation: incarnation, keyspace: "k", name: "t", columns: columns,
@@ -47,7 +48,7 @@ import World
     private func element() -> Float { Float(random.next() % 2_000_000) / 1e6 - 1 }
 
     func vector(around centre: Float = 0, spread: Float = 1) -> [UInt8] {
-      (0..<Self.dimensions).flatMap { _ in Values.float(centre + spread * element()) }
+      (0..<dimensions).flatMap { _ in Values.float(centre + spread * element()) }
     }
 
     /// Into the pending batch.
@@ -107,6 +108,20 @@ import World
       try points.expectExact(points.vector(around: odd, spread: 0))
     }
     try points.expectExact(points.vector(around: -200))
+  }
+
+  /// The nearest vectors come last, and are no nearer than the others in the dimensions that are compared first.
+  @Test(arguments: Similarity.allCases) func theLastDimensionsCanDecide(similarity: Similarity) throws {
+    let points = try Points(similarity, dimensions: 260)
+    func vector(head: Float, tail: Float) -> [UInt8] {
+      Array(points.vector(around: head).prefix(256 * 4) + points.vector(around: tail).suffix(4 * 4))
+    }
+    try points.add(420, vector(head: 0, tail: 10))
+    for _ in 0..<30 {
+      try points.add(5, vector(head: -4, tail: -20))
+      try points.add(1, vector(head: 0, tail: 20))
+    }
+    try points.expectExact(vector(head: 0, tail: 20))
   }
 
   @Test(arguments: [0, 22_000]) func vectorsBeyondTheBudgetAreReadFromDisk(budget: Int) throws {

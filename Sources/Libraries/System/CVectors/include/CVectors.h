@@ -4,6 +4,32 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/// The dot product of `query` with each of `count` vectors, which lie one after another. No sum may overflow.
-void cvectors_dot_products(const int8_t *vectors, size_t count, const int16_t *query, size_t dimensions,
-                           int32_t *products);
+/// A rounded vector is its integers times `scale`. `error` is its distance from the true vector.
+typedef struct {
+  double scale;
+  double length;
+  double error;
+} cvectors_rounding;
+
+/// A vector is ruled out if this sum is negative, where `product` is its greatest possible dot product with the query:
+///
+///     product + constant + per_error * error + per_length * length + per_square * (error² - length²)
+typedef struct {
+  double constant;
+  double per_error;
+  double per_length;
+  double per_square;
+} cvectors_margin;
+
+/// A vector, and the dot product of its integers with the query's in the dimensions so far. No sum may overflow.
+typedef struct {
+  uint32_t index;
+  int32_t sum;
+} cvectors_candidate;
+
+/// Adds some dimensions to the candidates' sums, and moves those that are not ruled out to the front.
+/// `vectors` has these dimensions of one vector after another, and the rest lengths are those in the later dimensions.
+/// Returns the number of candidates that are left.
+size_t cvectors_narrow(cvectors_candidate *candidates, size_t count, const int8_t *vectors, const float *rest_lengths,
+                       const cvectors_rounding *roundings, const int16_t *query, size_t dimensions, double query_scale,
+                       double query_rest_length, cvectors_margin margin);
