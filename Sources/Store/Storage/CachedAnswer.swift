@@ -76,7 +76,9 @@ struct CachedAnswer {
 
   private mutating func add(_ entry: Entry, to key: PartitionKey, _ limits: ReadCache.Limits) -> Bool {
     let count = entryCount
-    let place = count == 0 ? 0 : Self.place(of: entry.clustering, in: response.partitions[0].entries)
+    // A table without clustering columns has one row in a partition.
+    let isFirst = count == 0 || entry.clustering.isEmpty
+    let place = isFirst ? 0 : Self.place(of: entry.clustering, in: response.partitions[0].entries)
     if place < count, response.partitions[0].entries[place].clustering == entry.clustering {
       let old = response.partitions[0].entries[place].value
       guard let new = Self.merged(entry.value, old), isWhole(new, limits) else { return false }

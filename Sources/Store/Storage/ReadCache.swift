@@ -131,12 +131,16 @@ struct ReadCache {
     guard !answers.isEmpty else { return }
     for (key, entries) in changing {
       guard let index = answers.index(forKey: key) else { continue }
-      bytes -= answers.values[index].costBytes
-      if let entries, answers.values[index].update(with: Partition(key: key.partition, entries: entries), limits) {
-        bytes += answers.values[index].costBytes
-      } else {
-        answers.remove(at: index)
-      }
+      // Each access to a value through the dictionary is expensive, so there is only one.
+      let isKept = { [limits] (cached: inout Answers, totalBytes: inout Int) -> Bool in
+        totalBytes -= cached.costBytes
+        guard let entries, cached.update(with: Partition(key: key.partition, entries: entries), limits) else {
+          return false
+        }
+        totalBytes += cached.costBytes
+        return true
+      }(&answers.values[index], &bytes)
+      if !isKept { answers.remove(at: index) }
     }
     evict()
   }
