@@ -82,8 +82,11 @@ def import_seconds(directory: Path, count: int, nodes: range) -> float:
 
 
 def imports(directory: Path, count: int, nodes: range) -> list[Bar]:
-    small = import_seconds(directory / "small", count // 10, nodes)
-    return [Bar("CPU for ten times the customers", import_seconds(directory / "large", count, nodes) / small, 12)]
+    """The small import runs before and after the large one, because a machine's speed drifts."""
+    before = import_seconds(directory / "before", count // 10, nodes)
+    large = import_seconds(directory / "large", count, nodes)
+    after = import_seconds(directory / "after", count // 10, nodes)
+    return [Bar("CPU for ten times the customers", large / ((before + after) / 2), 12)]
 
 
 def queue_invitations(cluster: Cluster, directory: Path, count: int) -> None:
