@@ -13,23 +13,25 @@ from pathlib import Path
 from bars import Bar, run_benchmark
 from cluster import TOOLS, expect
 from encodes import DESIGNS, Title, begin, ffmpeg, published, running
+from many_shots import ManyShots
 
-PARTS = ["720p", "2160p"]
+PARTS = ["720p", "shots", "2160p"]
 ULTRA_HD_FRAMES = 48
 
 
-def ladder_bars(directory: Path) -> list[Bar]:
+def ladder_bars(title: Title, max_ratio: float) -> list[Bar]:
     """Every published shot is scored again here, on all its frames."""
-    scores, figures, cpu = Title(directory, DESIGNS["720p"]).ours(preset="veryfast")
+    scores, figures, cpu = title.ours(preset="veryfast")
+    name = f"{len(figures['shots'])} shots at {title.design.height}p"
     shots = [shot for variant in figures["variants"] for shot in variant["shots"]]
     seen = [vmaf for score in scores for vmaf in score.shots]
     gaps = [abs(vmaf - shot["vmaf"]["planned"]) for vmaf, shot in zip(seen, shots, strict=True)]
-    print(f"720p: {cpu:.1f} CPU s with the node's own; tools: {figures['cpu_seconds']}")
+    print(f"{name}: {cpu:.1f} CPU s with the node's own; tools: {figures['cpu_seconds']}")
     print(f"  {statistics.fmean(shot['probes'] for shot in shots):.2f} probes a shot and rendition")
     print("  " + ", ".join(f"{score.kbps:.0f} kbit/s at {score.vmaf:.1f}" for score in scores), flush=True)
     return [
-        Bar("CPU over the final encodes'", cpu / figures["cpu_seconds"]["finals"], 2.8),
-        Bar("shots more than 1.0 VMAF from the plan, %", 100 * statistics.fmean(gap > 1 for gap in gaps), 5),
+        Bar(f"{name}, CPU over the final encodes'", cpu / figures["cpu_seconds"]["finals"], max_ratio),
+        Bar(f"{name}, % more than 1.0 VMAF from the plan", 100 * statistics.fmean(gap > 1 for gap in gaps), 5),
     ]
 
 
@@ -77,12 +79,19 @@ def report_ultra_hd(directory: Path) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS)
-    parts = parser.parse_args().only
+    parser.add_argument("--height", type=int, choices=[432, 720], default=432, help="of the part `shots`")
+    options = parser.parse_args()
 
     def measure(directory: Path) -> list[Bar]:
-        if "2160p" in parts:
+        bars = []
+        if "2160p" in options.only:
             report_ultra_hd(directory)
-        return ladder_bars(directory) if "720p" in parts else []
+        if "720p" in options.only:
+            bars += ladder_bars(Title(directory, DESIGNS["720p"]), 2.8)
+        if "shots" in options.only:
+            (directory / "shots").mkdir()
+            bars += ladder_bars(ManyShots(directory / "shots", options.height), 2.6)
+        return bars
 
     return run_benchmark(measure)
 
