@@ -8,16 +8,18 @@ import argparse
 import json
 import os
 import statistics
+import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import cluster as harness
 import viewers
 from bars import Bar, run_benchmark
-from cluster import Cluster, address, expect, request
+from cluster import Cluster, address, expect, request, wait_until
 from http_load import Load, raw
 
 VIEWERS, TITLES = 2_000, 200
@@ -25,6 +27,40 @@ VIEWERS, TITLES = 2_000, 200
 MINUTES = 5
 FILM_MS = 6_000_000
 Words = tuple[str, str, dict[str, Any] | None, str]
+
+
+class LargeCluster(Cluster):
+    """`marquee cluster up` starts at most nine nodes. The others join them one at a time."""
+
+    MAX_MANAGED = 9
+
+    def __init__(self, directory: Path, nodes: int, configuration: str) -> None:
+        super().__init__(directory, min(nodes, self.MAX_MANAGED), configuration)
+        self.wanted = nodes
+        self.processes: list[subprocess.Popen[bytes]] = []
+
+    def up(self) -> None:
+        super().up()
+        for node in range(self.nodes + 1, self.wanted + 1):
+            self._configure(node)
+            folder = self.directory / f"node-{node}"
+            with (folder / "node.log").open("w") as log:
+                command = [str(harness.MARQUEE), "serve", "--config", str(folder / "marquee.yaml")]
+                self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
+            (folder / "pid").write_text(str(self.processes[-1].pid))
+            self.nodes = node
+            wait_until(partial(self.is_ready, node), 300, f"node {node} has joined")
+
+    def is_ready(self, node: int) -> bool:
+        with suppress(OSError):
+            return bool(request("GET", f"http://{address(node)}:10000/health")[0] == 200)
+        return False
+
+    def down(self) -> None:
+        for process in self.processes:
+            process.kill()
+            process.wait()
+        super().down()
 
 
 class Audience:
@@ -93,7 +129,7 @@ def playing(directory: Path, binary: Path, network: str, nodes: int) -> Iterator
     """Gives a function that plays a minute of every stream, and returns the CPU microseconds of one."""
     harness.MARQUEE = binary
     harness.NETWORK = network
-    cluster = Cluster(directory, nodes, "billing: {provider: test}\n")
+    cluster = LargeCluster(directory, nodes, "billing: {provider: test}\n")
 
     def play_minute() -> float:
         harness.NETWORK = network
