@@ -1,6 +1,6 @@
 """The store in turns with the last release. `Tools/bench --peers --last-release` runs it.
 
-The part `quorum` has three nodes. `small` and `large` have one, and the workloads of large.py.
+The part `quorum` has three nodes. `small` and `large` have one, the workloads of large.py, and a warmed Cassandra.
 """
 
 import argparse
@@ -8,8 +8,8 @@ import os
 import statistics
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
-from dataclasses import dataclass
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import cluster as harness
@@ -105,17 +105,37 @@ def single_node(bench: large.Bench, part: str, binary: Path, network: str) -> It
     harness.NETWORK = network
     with bench.marquee(f"{part}-{network}") as (_, server):
         try:
-            if part == "small":
-                server.latte.prepare("history.rn", 1)
-                server.fill(KEYS, 100)
-            else:
-                server.fill(large.LARGE_ROWS, large.LARGE_BYTES)
+            fill(server, part)
             yield server
         finally:
             harness.MARQUEE = binary
 
 
-def measure(directory: Path, part: str, peers: str, pairs: int) -> list[Bar]:
+def fill(server: large.Server, part: str) -> None:
+    if part == "small":
+        server.latte.prepare("history.rn", 1)
+        server.fill(KEYS, 100)
+    else:
+        server.fill(large.LARGE_ROWS, large.LARGE_BYTES)
+
+
+def single_pair_us(servers: list[large.Server], workload: large.Workload) -> list[float]:
+    """Each server goes first in one of two turns."""
+    half = replace(workload, operations=workload.operations // 2)
+    first = [server.cpu_us(half) for server in servers]
+    second = [server.cpu_us(half) for server in reversed(servers)]
+    return list(map(statistics.mean, zip(first, reversed(second), strict=True)))
+
+
+@contextmanager
+def warm_cassandra(bench: large.Bench, part: str, workloads: list[large.Workload]) -> Iterator[large.Server]:
+    with bench.cassandra(part) as (_, server):
+        fill(server, part)
+        bench.warm([server], workloads)
+        yield server
+
+
+def measure(directory: Path, part: str, peers: str, pairs: int, has_cassandra: bool) -> list[Bar]:
     if part == "quorum":
         return quorum(directory, peers, pairs)
     bench = large.Bench(directory, peers, pairs)
@@ -123,11 +143,18 @@ def measure(directory: Path, part: str, peers: str, pairs: int) -> list[Bar]:
     with (
         single_node(bench, part, harness.MARQUEE, "127.0.1") as current,
         single_node(bench, part, Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2") as released,
+        warm_cassandra(bench, part, workloads) if has_cassandra else nullcontext() as cassandra,
     ):
-        rounds = [
-            {load.name: [current.cpu_us(load), released.cpu_us(load)] for load in workloads} for _ in range(pairs)
-        ]
-    return [compared(load.name, [one[load.name] for one in rounds]) for load in workloads]
+        ours: dict[str, list[list[float]]] = {load.name: [] for load in workloads}
+        theirs: dict[str, list[float]] = {}
+        for _ in range(pairs):
+            for load in workloads:
+                ours[load.name].append(single_pair_us([current, released], load))
+                if cassandra:
+                    theirs.setdefault(load.name, []).append(cassandra.cpu_us(load))
+    for name, costs in theirs.items():
+        print(f"{name}, Cassandra's µs: " + ", ".join(f"{cost:.1f}" for cost in costs))
+    return [compared(name, costs) for name, costs in ours.items()]
 
 
 def main() -> int:
@@ -136,10 +163,10 @@ def main() -> int:
     parser.add_argument("--peers", required=True, help="the folder that holds latte/")
     parser.add_argument("--only", nargs="+", choices=parts, default=parts)
     parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--without-cassandra", action="store_true", help="leaves out what takes most of the time")
     options = parser.parse_args()
-    return run_benchmark(
-        lambda folder: [bar for part in options.only for bar in measure(folder, part, options.peers, options.pairs)]
-    )
+    settings = (options.peers, options.pairs, not options.without_cassandra)
+    return run_benchmark(lambda folder: [bar for part in options.only for bar in measure(folder, part, *settings)])
 
 
 if __name__ == "__main__":
