@@ -48,7 +48,7 @@ final class VectorCache {
       for other in store.indexes.all where tick - (other.vectors?.searchedTick ?? tick) > Self.maxIdleTicks {
         other.vectors = nil
       }
-      // A partial copy is loaded again once there is room for more.
+      // A partial copy is loaded again once the budget has more bytes free.
       if index.vectors?.loadedCount != nil, loadableBytes > store.options.vectorBytes / 16 { index.vectors = nil }
     }
     if index.vectors == nil {

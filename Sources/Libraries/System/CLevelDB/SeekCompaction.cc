@@ -3,7 +3,7 @@
 //
 // LevelDB compacts a file after about a thousand gets have searched it in vain, because it prices a seek at 10 ms.
 // Each first transaction on a partition makes such a get, so every new file would be merged with the whole database.
-// Iterators still start compactions, but only after they have read far more bytes than a compaction does.
+// Iterators still start compactions. They count about one such search for each megabyte that they read.
 
 namespace marquee {
 
