@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from cluster import TOOLS, expect
-from encodes import Design, Title, ffmpeg
+from encodes import TAGS, Design, Title, ffmpeg
 
 RATE = 24
 # The first frame and the length of shots of Big Buck Bunny. Long ones are cut off after 2.5 seconds.
@@ -41,3 +41,8 @@ class ManyShots(Title):
                 expect(len(raw) == frame_bytes * frames, f"{clip} has too few frames")
                 file.writelines(b"FRAME\n" + raw[at : at + frame_bytes] for at in range(0, len(raw), frame_bytes))
                 self.lengths.append(frames)
+        # Y4M has no colour tags. Below 720p a node would take it for BT.601, and convert it.
+        untagged: Path = self.clip
+        self.clip: Path = untagged.with_suffix(".mkv")
+        ffmpeg("-i", untagged, "-vf", TAGS, "-c:v", "rawvideo", self.clip)
+        untagged.unlink()
