@@ -1,7 +1,7 @@
 """What a minute of one stream costs on three nodes and on twelve, now and with the last release.
 
 `Tools/bench --streams` runs it. The two take turns, on two clusters with billing on. Requests are sent as fast
-as they are answered. The manifest and the first report are left out: they come once in a viewing.
+as they are answered, or at `--rate`. The manifest and the first report are left out: they come once in a viewing.
 """
 
 import argparse
@@ -66,7 +66,8 @@ class LargeCluster(Cluster):
 class Audience:
     """Viewers who have each begun a stream, and keep to one node."""
 
-    def __init__(self, people: list[viewers.Viewer], titles: list[str], nodes: int = 3) -> None:
+    def __init__(self, people: list[viewers.Viewer], titles: list[str], nodes: int = 3, rate: int = 0) -> None:
+        self.rate = rate
         self.nodes = nodes
         self.people = people
         self.titles = titles
@@ -76,7 +77,7 @@ class Audience:
         self.send(self.manifest, lambda at, body: self.streams.update({at: json.loads(body)["playback_session_id"]}))
 
     def send(self, words: Callable[[int], Words], answered: Callable[[int, bytes], None] | None = None) -> None:
-        load = Load([(1 + at % self.nodes, raw(*words(at))) for at in range(len(self.people))], answered=answered)
+        load = Load([(1 + at % self.nodes, raw(*words(at))) for at in range(len(self.people))], self.rate, answered)
         expect(not load.failed, f"{len(load.failed)} requests failed: {[why for _, why in load.failed[:1]]}")
 
     def words(self, at: int, method: str, path: str, body: dict[str, Any]) -> Words:
@@ -125,7 +126,7 @@ def publish_titles() -> list[str]:
 
 
 @contextmanager
-def playing(directory: Path, binary: Path, network: str, nodes: int) -> Iterator[Callable[[], float]]:
+def playing(directory: Path, binary: Path, network: str, nodes: int, rate: int) -> Iterator[Callable[[], float]]:
     """Gives a function that plays a minute of every stream, and returns the CPU microseconds of one."""
     harness.MARQUEE = binary
     harness.NETWORK = network
@@ -140,18 +141,19 @@ def playing(directory: Path, binary: Path, network: str, nodes: int) -> Iterator
     try:
         cluster.up()
         cluster.marquee("schema", "apply", "--node", address(1), "--secret-file", directory / "token-secret")
-        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles(), nodes)
+        audience = Audience(viewers.make(cluster, ["US"] * VIEWERS), publish_titles(), nodes, rate)
         yield play_minute
     finally:
         harness.MARQUEE = binary
         cluster.down()
 
 
-def measure(directory: Path, nodes: int, pairs: int) -> Bar:
+def measure(directory: Path, nodes: int, pairs: int, rate: int) -> Bar:
+    last_release = Path(os.environ["MARQUEE_LAST_RELEASE"])
     ratios = []
     with (
-        playing(directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes) as current,
-        playing(directory / f"old-{nodes}", Path(os.environ["MARQUEE_LAST_RELEASE"]), "127.0.2", nodes) as released,
+        playing(directory / f"new-{nodes}", harness.MARQUEE, "127.0.1", nodes, rate) as current,
+        playing(directory / f"old-{nodes}", last_release, "127.0.2", nodes, rate) as released,
     ):
         for warm in (current, released) * 2:
             warm()
@@ -167,5 +169,7 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--pairs", type=int, default=5)
     parser.add_argument("--nodes", type=int, nargs="+", default=[3, 12])
+    parser.add_argument("--rate", type=int, default=0, help="heartbeats a second, over all nodes")
     arguments = parser.parse_args()
-    sys.exit(run_benchmark(lambda folder: [measure(folder, nodes, arguments.pairs) for nodes in arguments.nodes]))
+    settings = (arguments.pairs, arguments.rate)
+    sys.exit(run_benchmark(lambda folder: [measure(folder, nodes, *settings) for nodes in arguments.nodes]))
