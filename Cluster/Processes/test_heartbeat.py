@@ -5,6 +5,7 @@ import time
 import uuid
 
 import harness
+import streaming
 import viewers
 from billing import CONFIGURATION, Customer
 from cluster import address, cqlsh, load_schemas, request
@@ -105,6 +106,18 @@ def test_a_node_that_renews_from_memory_hears_of_every_change(directory):
         secret = ["--secret-file", cluster.directory / "token-secret"]
         cluster.marquee("licence", "take-down", "film", "--why", "a court's order", "--node", address(2), *secret)
         assert upgraded.beat(1)[0] == 403
+
+
+def test_heartbeats_that_ran_in_batches_survive_a_kill_of_all_nodes(directory):
+    with harness.running_cluster(directory, 3, CONFIGURATION) as cluster:
+        load_schemas()
+        audience = streaming.Audience(viewers.make(cluster, ["US"] * 100), streaming.publish_titles(), nodes=1)
+        audience.play_with_heartbeats(60)
+        for step in (cluster.kill, cluster.start):
+            for node in (1, 2, 3):
+                step(node)
+        for rows in ("bookmarks WHERE position_ms = 60000 ALLOW FILTERING", "playback_events"):
+            assert "(100 rows)" in cqlsh(3, "-e", f"CONSISTENCY QUORUM; SELECT video_id FROM marquee.{rows}")
 
 
 def test_a_watched_stream_can_end_with_fewer_nodes_than_a_quorum(directory):

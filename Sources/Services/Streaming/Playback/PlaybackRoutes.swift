@@ -100,6 +100,7 @@ extension PlaybackService: Service {
       ) { request in
         let report = try PositionReport(request: request.json)
         let profile = try request.profile
+        await self.batcher.follow(profile.id)
         let resumeMilliseconds = try await self.store(report, for: profile, from: request.host)
         if report.isCompleted, let id = report.sessionID { try? await self.recorder?.save(id) }
         let bookmarks = Manifest.Bookmarks(resumeMilliseconds: resumeMilliseconds)

@@ -60,6 +60,7 @@ extension PlaybackService {
   }
 
   private func heartbeat(_ request: WebRequest) async throws -> WebResponse {
+    try await batcher.join(request.profile.id)
     var heartbeat = Heartbeat(parts: [])
     try heartbeat.read(request.json)
     let saving = world.spawner.begin { await self.saveParts(of: request) }

@@ -40,6 +40,7 @@ public final class PlaybackService {
   /// By job ID, an encode that QC has held.
   let heldEncode: (UUID) async throws -> (any PublishedEncode)?
   let featureLevel: () -> FeatureLevel
+  let batcher: HeartbeatBatcher
 
   /// - Parameters:
   ///   - localHostID: this node's host id in text.
@@ -70,6 +71,7 @@ public final class PlaybackService {
     self.heldEncode = heldEncode
     self.featureLevel = featureLevel
     epochs = ProfileEpochs(session: session, entropy: world.entropy)
+    batcher = HeartbeatBatcher(clock: world.clock, timers: world.timers)
   }
 
   public static var settings: [any SettingsGroup.Type] { [PlaybackSettings.self] }
