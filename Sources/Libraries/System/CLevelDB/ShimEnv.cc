@@ -17,7 +17,8 @@ using leveldb::Status;
 
 namespace {
 
-constexpr size_t kFileBufferBytes = 64 << 10;
+/// Appends of this size, at multiples of it, let the kernel cache a file in large folios instead of single pages.
+constexpr size_t kFileBufferBytes = 256 << 10;
 
 /// Whether this thread does LevelDB's background work now.
 thread_local bool isCompacting = false;
@@ -146,9 +147,15 @@ class BufferedFile final : public leveldb::WritableFile {
   }
 
   Status Append(const Slice& data) override {
-    buffer_.append(data.data(), data.size());
-    bytes_ += data.size();
-    return buffer_.size() >= kFileBufferBytes ? WriteOut() : Status::OK();
+    for (Slice rest = data; !rest.empty();) {
+      size_t count = std::min(rest.size(), kFileBufferBytes - buffer_.size());
+      buffer_.append(rest.data(), count);
+      bytes_ += count;
+      rest.remove_prefix(count);
+      if (buffer_.size() < kFileBufferBytes) break;
+      if (Status status = WriteOut(); !status.ok()) return status;
+    }
+    return Status::OK();
   }
 
   Status Flush() override { return Status::OK(); }
