@@ -58,6 +58,8 @@ public final class SerialReplica {
   let clock: any Clock
   private let timers: any Timers
   var known: BoundedCache<PaxosPlace, Entry>
+  /// Of the tables that have had an entry. A plain write to any other needs no look-up.
+  private var knownIncarnations: Set<UInt32> = []
   /// What had to go from there and cannot be read again yet.
   private var uncommitted: [PaxosPlace: Entry] = [:]
   var open: [PaxosPlace: Entry] = [:]
@@ -94,7 +96,7 @@ public final class SerialReplica {
     records = AcceptorRecords(store: store)
     lists = HalfDoneLists(store: store)
     replica.willWrite = { [unowned self] in
-      if known.count > 0 { remembered(PaxosPlace($0))?.steady = nil }
+      if knownIncarnations.contains($0.incarnation) { remembered(PaxosPlace($0))?.steady = nil }
     }
   }
 
@@ -403,6 +405,7 @@ public final class SerialReplica {
   /// As the disk has it.
   private func read(_ place: PaxosPlace) throws(StorageFailure) -> Entry {
     let entry = Entry(place, Acceptor())
+    knownIncarnations.insert(place.incarnation)
     entry.state = try records.read(entry.key) ?? Acceptor()
     if let (_, old) = known.set(place, entry), store.isPending(old.ticket) { uncommitted[old.place] = old }
     return entry
