@@ -375,11 +375,12 @@ let libraries: [Target] = [
   .target(
     name: "CLevelDB", path: "Sources/Libraries/System/CLevelDB",
     cxxSettings: [.unsafeFlags(["-std=c++17"]), .define("NDEBUG", .when(configuration: .release))],
-    // Static, so that Checksum.cc, Memtable.cc, FilteredIterator.cc and SeekCompaction.cc can replace parts of it.
+    // Static, so that the shim can replace parts of it (Cluster/docs/design/storage.md).
     linkerSettings: [
       .linkedLibrary(":libleveldb.a"), .linkedLibrary("snappy"), .linkedLibrary("stdc++"),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb10TableCache11NewIteratorERKNS_11ReadOptionsEmmPPNS_5TableE"]),
       .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb7Version11UpdateStatsERKNS0_8GetStatsE"]),
+      .unsafeFlags(["-Xlinker", "--wrap=_ZN7leveldb5Block11NewIteratorEPKNS_10ComparatorE"]),
     ]),
   .target(name: "CVectors", path: "Sources/Libraries/System/CVectors"),
   .systemLibrary(
