@@ -58,7 +58,7 @@ public final class SerialReplica {
   let clock: any Clock
   private let timers: any Timers
   var known: BoundedCache<PaxosPlace, Entry>
-  /// Of the tables that have had an entry. A plain write to any other needs no look-up.
+  /// The tables that have had an entry. A plain write to any other needs no look-up.
   private var knownIncarnations: Set<UInt32> = []
   /// What had to go from there and cannot be read again yet.
   private var uncommitted: [PaxosPlace: Entry] = [:]
