@@ -71,12 +71,15 @@ extension Analysis {
   /// - Parameter ladder: its place in the plan's.
   func search(_ ladder: Int) -> LadderSearch {
     let recipe = plan.recipe
+    // Only a parallel job is sure to have no task on the previous release, which has one calibration.
+    let isVeryfastX264 = recipe.isParallel && plan.ladders[ladder].codec == .h264 && recipe.preset == .veryfast
     return LadderSearch(
       sizes: plan.rungs.map { LadderSearch.Size(height: $0.size.height, capKbps: $0.maxBitrateKbps) },
       twinSizes: plan.twinSizes(plan.ladders[ladder]), topHasOwnScreen: plan.topHasOwnScreen,
       goal: Goal(
         target: Double(recipe.targetVMAF), floor: Double(recipe.floorVMAF), isPerShot: recipe.profile == .perShot,
-        factors: plan.ladders[ladder].codec.factors, mixesSizes: plan.mixesSizes(plan.ladders[ladder])))
+        factors: plan.ladders[ladder].codec.factors, mixesSizes: plan.mixesSizes(plan.ladders[ladder])),
+      calibration: isVeryfastX264 ? .x264Veryfast : .standard)
   }
 
   /// - Parameter rung: as the search counts, the twins last.

@@ -2,8 +2,7 @@
 //
 // The bitrate falls, and what coding takes from the picture grows, by a fixed share for each step of the factor. A
 // shot's traits tell those shares to about a fifth, so one probe places the curve and a second corrects its slopes. The
-// figures are least squares over 23 shots at four sizes (x264 medium, VMAF 0.6.1), none of them in the benchmark's
-// titles.
+// figures here belong to `Calibration.standard`.
 
 import Glibc
 
@@ -31,6 +30,7 @@ struct Traits {
   /// Logarithms, each 0 for a usual shot: of what coding takes at the source's size, and of how much moves.
   private let loss: Double
   private let motion: Double
+  private let calibration: Calibration
   /// By how much the bitrate's logarithm falls in a step.
   let fall: Double
 
@@ -38,7 +38,9 @@ struct Traits {
   ///   - top: at the source's size.
   ///   - smaller: at the next size. What scaling takes away, a higher factor takes too: grain, which halves the bits at
   ///     the next size, does so in three steps rather than in seven.
-  init(top: Point, temporal: Double, smaller: (probe: Point, reduction: Double)?) {
+  init(top: Point, temporal: Double, smaller: (probe: Point, reduction: Double)?, calibration: Calibration = .standard)
+  {
+    self.calibration = calibration
     loss = log(max(99 - top.vmaf, 0.5)) - 0.125 * (top.factor - Self.usualFactor) - 2
     motion = log(temporal + 0.1)
     let ratio = smaller.map {
@@ -46,7 +48,7 @@ struct Traits {
     }
     // The fit has few grainy shots, and gives them too little: beyond the usual ones it is made steeper.
     let excess = (ratio ?? 0.6) - 0.6
-    fall = min(max(0.104 * exp(0.8 * excess + max(0, excess - 0.2)), 0.07), 0.25)
+    fall = min(max(calibration.fall * exp(0.8 * excess + max(0, excess - 0.2)), 0.07), 0.25)
   }
 
   /// VMAF that a step costs at the usual factor, and by how much its logarithm grows in a step.
@@ -54,7 +56,12 @@ struct Traits {
   func slope(reduction: Double) -> (vmaf: Double, growth: Double) {
     let smallness = min(log(reduction), 1.2)
     let own = max(0.1, 0.52 - 0.45 * smallness) * loss + 0.15 * motion
-    return (exp(own + smallness * (1.22 - 0.47 * smallness)), 0.117 - 0.04 * smallness)
+    let largeness = max(0, 1 - smallness)
+    let extra = calibration.extraSlope * largeness + calibration.extraSlopePerLoss * loss
+    return (
+      exp(own + smallness * (1.22 - 0.47 * smallness) + extra),
+      0.117 - 0.04 * smallness + calibration.extraGrowth * largeness
+    )
   }
 }
 

@@ -63,8 +63,6 @@ public struct LadderSearch: Sendable {
   private static let maxProbes = 6
   /// From this target on the top rung keeps its size: there a smaller one gains least, and wastes the dearest probe.
   private static let sharpTarget = 92.0
-  /// Beyond such factors a smaller size is better, so a probe would tell nothing of where its own is taken.
-  private static let usefulFactor = (top: 32.0, others: 29.0)
   /// What a shot may cost of its plan's bits, unless the floor wants more: at the source's size grain sets in at once.
   private static let maxOverrun = 1.5
   /// The most that a rung has of the bits of the one above.
@@ -74,15 +72,20 @@ public struct LadderSearch: Sendable {
   private let twinSizes: [Int]
   private let topHasOwnScreen: Bool
   private let goal: Goal
+  private let calibration: Calibration
 
   /// - Parameters:
   ///   - sizes: the largest first.
   ///   - twinSizes: the largest size of each twin. There are none if the top has its own screen.
-  public init(sizes: [Size], twinSizes: [Int] = [], topHasOwnScreen: Bool = false, goal: Goal) {
+  public init(
+    sizes: [Size], twinSizes: [Int] = [], topHasOwnScreen: Bool = false, goal: Goal,
+    calibration: Calibration = .standard
+  ) {
     self.sizes = sizes
     self.twinSizes = twinSizes
     self.topHasOwnScreen = topHasOwnScreen
     self.goal = goal
+    self.calibration = calibration
   }
 
   /// The sizes that are scored on the same screen as this one. The first fills that screen.
@@ -101,7 +104,7 @@ public struct LadderSearch: Sendable {
     let next = sizes.indices.first { reduction($0) >= 1.3 }
     let traits = Traits(
       top: shot.probes[screen][0], temporal: shot.temporal,
-      smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } })
+      smaller: next.flatMap { next in shot.probes[next].first.map { ($0, reduction(next)) } }, calibration: calibration)
     return Curve(shot.probes[rung], of: traits, reduction: reduction(rung))
   }
 
@@ -118,11 +121,13 @@ public struct LadderSearch: Sendable {
 
   // MARK: The first probe
 
-  /// The factor at which to probe a shot first: by how much it moves, corrected by what the shots before it have
+  /// The factor at which to probe a shot first: by its motion and detail, corrected by what the shots before it have
   /// turned out to want, the more the more alike they are. The top rung comes first, and tells the others more.
-  /// - Parameter known: those before it, probed at every rung.
-  public func firstFactor(of shot: Subject, rung: Int, after known: [Subject]) -> Double {
-    let weights = known.indices.map { known[$0].likeness(to: shot) * (shot.continues && $0 == known.count - 1 ? 8 : 1) }
+  /// - Parameter earlier: those before it, probed at every rung.
+  public func firstFactor(of shot: Subject, rung: Int, after earlier: [Subject]) -> Double {
+    let known = prior(beside: earlier + [shot]) + earlier
+    var weights = known.map { $0.likeness(to: shot) }
+    if shot.continues, !earlier.isEmpty { weights[known.count - 1] *= 8 }
     let ideal =
       known.isEmpty ? [] : ideals(known, mixingSizes: false).map { $0.search.trajectory(at: $0.price).map(\.factor) }
     func corrected(_ usual: Double, by seen: (Int) -> Double) -> Double {
@@ -130,17 +135,29 @@ public struct LadderSearch: Sendable {
       return known.indices.reduce(doubt * usual) { $0 + weights[$1] * seen($1) } / weights.reduce(doubt, +)
     }
     guard rung > 0 else {
-      let usual = 26 + log(max(1, 98 - goal.target) / 5) / 0.145
-      return snapped(shot.lead + corrected(usual) { ideal[0][$0] - known[$0].lead }, useful: Self.usefulFactor.top)
+      let usual = calibration.usualFactor + log(max(1, 98 - goal.target) / 5) / 0.145
+      let level = corrected(usual) { ideal[0][$0] - calibration.lead(of: known[$0]) }
+      return snapped(calibration.lead(of: shot) + level, useful: calibration.maxTopFactor)
     }
     let all = search(known + [shot], 0)
     let top = all.trajectory(at: all.price(reaching: goal.target, of: \.vmaf))[known.count].factor
     return snapped(
-      top + corrected(1 + Double(rung)) { ideal[rung][$0] - ideal[0][$0] }, useful: Self.usefulFactor.others)
+      top + corrected(1 + Double(rung)) { ideal[rung][$0] - ideal[0][$0] },
+      useful: rung == sizes.count - 1 ? calibration.maxSmallestFactor : calibration.maxMiddleFactor)
+  }
+
+  /// A usual shot that stands in for the rest of the title, if the calibration has one.
+  private func prior(beside shots: [Subject]) -> [Subject] {
+    let probes = sizes.indices.map {
+      calibration.usualProbe(at: sizes[$0], number: $0, screen: sizes[comparableSizes(to: $0).lowerBound])
+    }
+    let seconds = calibration.priorSeconds(beside: shots.compactMap(\.probes[0].first), usual: probes[0])
+    guard seconds >= 1 else { return [] }
+    return [Subject(seconds: seconds, spatial: 10, temporal: 1, continues: false, probes: probes.map { [$0] })]
   }
 
   private func snapped(_ factor: Double, useful: Double) -> Double {
-    let most = goal.mixesSizes ? useful : goal.factors.upperBound
+    let most = min(goal.mixesSizes ? useful : .infinity, goal.factors.upperBound)
     return min(max((factor / RungSearch.step).rounded() * RungSearch.step, goal.factors.lowerBound), most)
   }
 
@@ -151,7 +168,8 @@ public struct LadderSearch: Sendable {
   public func plan(_ shots: [Subject]) -> [[Point]] {
     let ideals = ideals(shots, mixingSizes: goal.mixesSizes)
     var plan = ideals.enumerated().map { rung, ideal in
-      ideal.search.keepingProbes(at: ideal.price, waste: rung == 0 ? 0.04 : 0.08, tolerance: rung == 0 ? 0.4 : 4)
+      let waste = rung == 0 ? calibration.topWaste : calibration.lowerWaste
+      return ideal.search.keepingProbes(at: ideal.price, waste: waste, tolerance: rung == 0 ? 0.4 : 4)
     }
     for (twin, ideal) in ideals.dropFirst().prefix(twinSizes.count).enumerated() {
       let own = search(shots, sizes.count + twin, mixingSizes: true)
@@ -248,9 +266,6 @@ public struct LadderSearch: Sendable {
 }
 
 extension LadderSearch.Subject {
-  /// What moves costs more bits for each point of VMAF, and so gets a higher factor at the same slope.
-  fileprivate var lead: Double { min(max(0.7 * log((temporal + 0.02) / 0.7), -1.5), 1.5) }
-
   /// 1 for the same complexity, less for another; and more for a longer shot, up to two seconds.
   fileprivate func likeness(to other: Self) -> Double {
     let apart = abs(log((spatial + 1) / (other.spatial + 1))) + abs(log((temporal + 0.1) / (other.temporal + 0.1))) / 2

@@ -35,16 +35,18 @@ private struct Run {
 
   init(
     _ shots: [TrueShot], target: Double = 93, floor: Double = 88, isPerShot: Bool = true, mixesSizes: Bool = false,
-    twins: Int = 0, topHasOwnScreen: Bool = false
+    twins: Int = 0, topHasOwnScreen: Bool = false, calibration: Calibration = .standard, chunkShots: Int = .max
   ) {
     let search = LadderSearch(
       sizes: Self.sizes, twinSizes: Array(repeating: 0, count: twins), topHasOwnScreen: topHasOwnScreen,
-      goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes))
+      goal: Goal(target: target, floor: floor, isPerShot: isPerShot, factors: 14...42, mixesSizes: mixesSizes),
+      calibration: calibration)
     for shot in shots {
+      let earlier = Array(subjects.suffix(subjects.count % chunkShots))
       var subject = LadderSearch.Subject(
         seconds: 2, spatial: 10, temporal: shot.kbps / 1000, continues: false, probes: Self.sizes.map { _ in [] })
       for rung in Self.sizes.indices {
-        subject.probes[rung] = [shot.encode(search.firstFactor(of: subject, rung: rung, after: subjects), rung: rung)]
+        subject.probes[rung] = [shot.encode(search.firstFactor(of: subject, rung: rung, after: earlier), rung: rung)]
       }
       subjects.append(subject)
     }
@@ -90,6 +92,32 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
       #expect((0.2...0.7).contains(run.mean(\.kbps, rung: rung) / run.mean(\.kbps, rung: rung - 1)))
       #expect(run.chosen[rung].allSatisfy { $0.kbps <= Run.sizes[rung].capKbps })
     }
+  }
+
+  @Test(arguments: 1...4 as ClosedRange<UInt64>, [false, true])
+  func theTargetIsMetAtVeryfast(seed: UInt64, topHasOwnScreen: Bool) {
+    let run = Run(film(seed: seed), mixesSizes: true, topHasOwnScreen: topHasOwnScreen, calibration: .x264Veryfast)
+    #expect(abs(run.mean(\.vmaf) - 93) < 0.7 && run.chosen[0].allSatisfy { $0.vmaf >= 88 })
+    #expect(zip(run.chosen.joined(), run.planned.joined()).allSatisfy { abs($0.vmaf - $1.vmaf) <= 1 })
+  }
+
+  @Test func thePriorSavesEncodesInATitleOfManyChunks() {
+    var withoutPrior = Calibration.x264Veryfast
+    withoutPrior.priorSeconds = 0
+    func repeatedEncodes(_ calibration: Calibration) -> Int {
+      let run = Run(film(seed: 9, shots: 48), mixesSizes: true, calibration: calibration, chunkShots: 3)
+      return run.subjects.flatMap(\.probes).joined().count - 48 * Run.sizes.count
+    }
+    #expect(repeatedEncodes(.x264Veryfast) < repeatedEncodes(withoutPrior))
+  }
+
+  @Test func thePriorFadesBesideUnusualShots() {
+    let calibration = Calibration.x264Veryfast
+    let usual = calibration.usualProbe(at: Run.sizes[0], number: 0, screen: Run.sizes[0])
+    let slides = Array(repeating: Point(factor: 26, kbps: 60, vmaf: 96, size: 0), count: 3)
+    #expect(calibration.priorSeconds(beside: [], usual: usual) == calibration.priorSeconds)
+    #expect(calibration.priorSeconds(beside: [usual, usual], usual: usual) == calibration.priorSeconds)
+    #expect(calibration.priorSeconds(beside: slides, usual: usual) < 1)
   }
 
   @Test func equalSlopesCostLessThanEqualQualityOrOneFactor() {
