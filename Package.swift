@@ -27,11 +27,32 @@ let coldWhenSimulating = [
   "Sources/Services/Domain/KeyServer", "Sources/Services/Domain/Media", "Sources/Services/Operations",
   "Sources/Store/Protocol/ExternalStore", "Sources/Services/Domain/AccountRecords", "Sources/Services/Domain/Slots",
 ]
+/// The modules that statements and heartbeats spend their time in. Their release build is profile-guided.
+let profiled: Set<String> = [
+  "Access", "AccountRecords", "Base", "CQL", "CQLServer", "Codec", "Coordinator", "Crypto", "Data", "Events", "Frames",
+  "HTTP", "HTTPServer", "Loop", "Paxos", "Peers", "Playback", "Query", "Replica", "Ring", "Slots", "Storage", "Titles",
+  "Viewers", "Web", "World",
+]
+/// `Tools/record-profile` sets the variable.
+let profileFlag =
+  Context.environment["MARQUEE_RECORDS_PROFILE"] == "1"
+  ? "-ir-profile-generate" : "-ir-profile-use=\(Context.packageDirectory)/Tools/release.profdata"
+let profileFlags = [
+  // The driver drops this flag unless it is addressed to the frontend.
+  "-Xfrontend", profileFlag,
+  // Lets LLVM inline hot calls between a module's files.
+  "-Xfrontend", "-enable-single-module-llvm-emission",
+  // Otherwise the compiler keeps an object file that it made with another profile, or with counters.
+  "-Xfrontend", "-disable-incremental-llvm-codegen",
+  // Keeps the checkout's path out of the functions' names in the profile.
+  "-Xllvm", "-static-func-full-module-prefix=false",
+]
 func releaseFlags(of module: Module) -> [String] {
   // The unit tests' build checks every access to a class's property for exclusivity.
   let unchecked = "-enforce-exclusivity=unchecked"
   guard onlySimulates else {
-    return ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix) ? [unchecked] : []
+    let isUnchecked = ["Sources/Store", "Sources/Ground"].contains(where: module.folder.hasPrefix)
+    return (isUnchecked ? [unchecked] : []) + (profiled.contains(module.name) ? profileFlags : [])
   }
   // The mutants' few runs would not repay the time that full optimisation takes.
   let isCold = coldWhenSimulating.contains(where: module.folder.hasPrefix)
