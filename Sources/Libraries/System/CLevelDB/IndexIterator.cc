@@ -1,10 +1,8 @@
-// An iterator over a table's index block whose search prefetches. A large
-// store's indexes do not fit in the processor's cache, and LevelDB's binary
-// search waits for one miss after another. The linker redirects the tables'
-// calls of `Block::NewIterator` to this file (`--wrap` in Package.swift).
+// An iterator over a table's index block whose search prefetches. A large store's indexes do not fit in the processor's
+// cache, and LevelDB's binary search waits for one miss after another. The linker redirects the tables' calls of
+// `Block::NewIterator` to this file (`--wrap` in Package.swift).
 //
-// In an index every entry is a restart point, so its key is stored whole. Each
-// entry is checked for that.
+// In an index every entry is a restart point, so its key is stored whole. Each entry is checked for that.
 
 #include <endian.h>
 
@@ -25,10 +23,9 @@ using leveldb::Iterator;
 using leveldb::Slice;
 using leveldb::Status;
 
-/// The start of LevelDB's class. Its constructor has checked that the restart
-/// points lie within the data.
+/// The start of LevelDB's class. Its constructor has checked that the restart points lie within the data.
 struct Block {
-  const char *data;
+  const char* data;
   /// 0 if the block is malformed.
   size_t bytes;
   uint32_t restartsOffset;
@@ -36,18 +33,17 @@ struct Block {
   size_t RestartCount() const { return bytes < sizeof(uint32_t) ? 0 : (bytes - restartsOffset) / sizeof(uint32_t) - 1; }
 };
 
-Iterator *NewPlainBlockIterator(const Block *, const Comparator *) asm("__real_" BLOCK_NEW_ITERATOR);
-Iterator *NewBlockIterator(const Block *, const Comparator *) asm("__wrap_" BLOCK_NEW_ITERATOR);
+Iterator* NewPlainBlockIterator(const Block*, const Comparator*) asm("__real_" BLOCK_NEW_ITERATOR);
+Iterator* NewBlockIterator(const Block*, const Comparator*) asm("__wrap_" BLOCK_NEW_ITERATOR);
 
 namespace {
 
-/// No data block has this many: it ends after 4 KiB, and has one restart point
-/// for 16 entries.
+/// No data block has this many while `DatabaseOptions.blockBytes` is below 16 KiB: it has one for 16 entries.
 constexpr size_t kMinIndexRestarts = 256;
 
 class IndexIterator final : public Iterator {
  public:
-  IndexIterator(const Block &block, const Comparator *comparator)
+  IndexIterator(const Block& block, const Comparator* comparator)
       : block_(block), comparator_(comparator), count_(block.RestartCount()), position_(count_) {}
 
   bool Valid() const override { return position_ < count_ && !isCorrupt_; }
@@ -60,7 +56,7 @@ class IndexIterator final : public Iterator {
   void Next() override { MoveTo(position_ + 1); }
   void Prev() override { MoveTo(position_ == 0 ? count_ : position_ - 1); }
 
-  void Seek(const Slice &target) override {
+  void Seek(const Slice& target) override {
     size_t smaller = 0;
     size_t depth = 0;
     for (size_t step = size_t{1} << (63 - __builtin_clzll(count_)); step > 0; step /= 2) {
@@ -90,7 +86,7 @@ class IndexIterator final : public Iterator {
   }
 
   /// Returns more than any block has if it is malformed.
-  static uint64_t ReadVarint(Slice *input) {
+  static uint64_t ReadVarint(Slice* input) {
     uint64_t value = 0;
     for (int shift = 0; shift < 35 && !input->empty(); shift += 7) {
       auto byte = static_cast<uint8_t>((*input)[0]);
@@ -119,7 +115,7 @@ class IndexIterator final : public Iterator {
   }
 
   const Block block_;
-  const Comparator *const comparator_;
+  const Comparator* const comparator_;
   const size_t count_;
   size_t position_;
   bool isCorrupt_ = false;
@@ -129,7 +125,7 @@ class IndexIterator final : public Iterator {
 
 }  // namespace
 
-Iterator *NewBlockIterator(const Block *block, const Comparator *comparator) {
+Iterator* NewBlockIterator(const Block* block, const Comparator* comparator) {
   if (block->RestartCount() < kMinIndexRestarts) return NewPlainBlockIterator(block, comparator);
   return new IndexIterator(*block, comparator);
 }
