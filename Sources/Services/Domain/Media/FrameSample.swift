@@ -1,22 +1,39 @@
 // The frames of a shot that VMAF scores: the key frame, and others at an even distance. VMAF's motion feature compares
 // a reference frame with its neighbours and takes the smaller difference, so each is passed on with its successor.
+//
+// An encoder spends least on a shot's last frames, which few others refer to. A sparse sample would meet them only by
+// chance, so it has one frame just for them.
 
 struct FrameSample {
   private let frames: Int
   /// Odd, because an even step would meet the same kind of frame each time. 1 for all frames.
   private let step: Int
+  /// The first one after the key frame and its successor.
+  private let first: Int
+  /// How many are at an even distance.
+  private let evenCount: Int
+  /// How many frames at the shot's end the last score stands for. 0 if they have no score of their own.
+  let tailFrames: Int
 
-  /// - Parameter preset: at a fast one, scoring a dozen frames would cost more than encoding the shot.
-  init(frames: Int, preset: Recipe.Preset) {
-    let least = preset == .veryfast || preset == .faster ? 6 : 12
+  init(frames: Int, recipe: Recipe) {
+    // At a fast preset, scoring a dozen frames would cost more than encoding the shot.
+    let isSparse = recipe.preset == .veryfast || recipe.preset == .faster
     self.frames = frames
-    step = [13, 11, 9, 7, 5, 3].first { frames >= $0 * least } ?? 1
+    step = [13, 11, 9, 7, 5, 3].first { frames >= $0 * (isSparse ? 6 : 12) } ?? 1
+    if isSparse, step > 1, recipe.usesLevel4Plan {
+      tailFrames = 3
+      let middleFrames = frames - 1 - tailFrames
+      evenCount = (middleFrames + step / 2) / step
+      first = 1 + (middleFrames - (evenCount - 1) * step) / 2
+    } else {
+      tailFrames = 0
+      first = max(2, step / 2)
+      // The shot's last frame has no successor, and is left out.
+      evenCount = 1 + (frames - 2 - first) / step
+    }
   }
 
-  /// The first one after the key frame and its successor.
-  private var first: Int { max(2, step / 2) }
-  /// The shot's last frame has no successor, and is left out.
-  var count: Int { step == 1 ? frames : 2 + (frames - 2 - first) / step }
+  var count: Int { step == 1 ? frames : 1 + evenCount + min(1, tailFrames) }
 
   /// libvmaf scores one in so many of the frames that it is given.
   var stride: Int { step == 1 ? 1 : 2 }
@@ -32,6 +49,10 @@ struct FrameSample {
   }
 
   private func selection(keeping run: Int) -> String {
-    step == 1 ? "" : "select='lt(n,\(run))+gte(n,\(first))*lt(mod(n-\(first),\(step)),\(run))',"
+    guard step > 1 else { return "" }
+    let even = "gte(n,\(first))*lt(mod(n-\(first),\(step)),\(run))"
+    guard tailFrames > 0 else { return "select='lt(n,\(run))+\(even)'," }
+    let tail = "between(n,\(frames - 2),\(frames - 3 + run))"
+    return "select='lt(n,\(run))+\(even)*lt(n,\(first + evenCount * step))+\(tail)',"
   }
 }

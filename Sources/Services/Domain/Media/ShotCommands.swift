@@ -55,7 +55,6 @@ public struct ShotCommands: Sendable {
     let width = max(screen.size.width, Self.minScoredPixels)
     let height = max(screen.size.height, Self.minScoredPixels)
     let fitted = "\(rendition.coding.tags),scale=\(width):\(height):flags=bicubic,setsar=1"
-    let sample = FrameSample(frames: ownFrames, preset: plan.recipe.preset)
     let graph =
       "[0:v]\(sample.encodeFilters(fitting: fitted))[made];"
       + "[1:v]\(thinning)\(sample.referenceFilters(fitting: fitted))[meant];"
@@ -66,8 +65,15 @@ public struct ShotCommands: Sendable {
         + ["-filter_complex", graph, "-f", "null", "-"])
   }
 
+  /// - Parameter csv: the contents of `scoresFile`.
+  public func scores(csv: String) throws(MediaFailure) -> Scores {
+    try Scores(csv: csv, frames: ownFrames, tailFrames: sample.tailFrames)
+  }
+
   /// How many frames the rendition has for the shot.
-  public var ownFrames: Int { frames.count * rendition.rung.rateFactor }
+  private var ownFrames: Int { frames.count * rendition.rung.rateFactor }
+
+  private var sample: FrameSample { FrameSample(frames: ownFrames, recipe: plan.recipe) }
 
   private var thinning: String { rendition.rung.rateFactor < plan.rateFactor ? plan.firstFields : "" }
 
@@ -102,17 +108,20 @@ public struct Scores: Hashable, Sendable {
   /// - Parameters:
   ///   - csv: `ShotCommands.scoresFile`. Its first score is the key frame's, which stands only for itself.
   ///   - frames: how many the shot has.
+  ///   - tailFrames: the last score stands only for so many of them, unless this is 0.
   /// - Throws: `badOutput` where it has no score.
-  public init(csv: String, frames: Int) throws(MediaFailure) {
+  init(csv: String, frames: Int, tailFrames: Int = 0) throws(MediaFailure) {
     let rows = csv.split(separator: "\n").map { $0.split(separator: ",") }
     let column = rows.first?.firstIndex(of: "vmaf") ?? .max
     let scores = rows.dropFirst().compactMap { column < $0.count ? Double($0[column]) : nil }
       .filter { (0...100).contains($0) }
     guard let keyFrame = scores.first else { throw MediaFailure(.badOutput, "VMAF scored no frames") }
+    let middle = scores.dropFirst().dropLast(tailFrames > 0 && scores.count > 2 ? 1 : 0)
     func average(_ value: (Double) -> Double) -> Double {
-      guard scores.count > 1 else { return value(keyFrame) }
-      let others = scores.dropFirst().reduce(0) { $0 + value($1) } / Double(scores.count - 1)
-      return others + (value(keyFrame) - others) / Double(frames)
+      guard !middle.isEmpty else { return value(keyFrame) }
+      let others = middle.reduce(0) { $0 + value($1) } / Double(middle.count)
+      let tail = Double(tailFrames) * (value(scores[scores.count - 1]) - others)
+      return others + (value(keyFrame) - others + tail) / Double(frames)
     }
     self.init(
       mean: average { $0 }, harmonic: 1 / average { 1 / ($0 + 1) } - 1,

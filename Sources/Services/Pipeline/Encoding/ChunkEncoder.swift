@@ -143,7 +143,7 @@ struct ChunkEncoder {
     if isScored {
       scoringSeconds = try await attempt.run(commands.score(), path, for: .scoring).cpuSeconds
       let text = try await attempt.contents(of: ShotCommands.scoresFile, maxBytes: 1 << 20)
-      scores = try Scores(csv: String(decoding: text ?? [], as: UTF8.self), frames: commands.ownFrames)
+      scores = try commands.scores(csv: String(decoding: text ?? [], as: UTF8.self))
     }
     let range = FileRange(offset: pack.sizeBytes, count: whole.count)
     try await pack.append(whole, of: file)
