@@ -198,6 +198,8 @@ def test_damaged_rows_without_a_replica_fail_until_their_loss_is_accepted(direct
             expect(0 < refused < 100, f"{refused} rows are refused for one damaged block")
             opened.execute("INSERT INTO t.kv (k, v) VALUES (-1, 'writes go on')")
         cluster.stop(1)
+        said = store.command("check")[1]
+        expect("of its rows" in said and "intact" not in said and "about less" not in said, said)
         expect(store.command("salvage", "--accept-loss")[0] == 0, "the loss cannot be accepted")
         cluster.start(1)
         with session() as opened:

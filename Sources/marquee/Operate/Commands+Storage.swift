@@ -96,7 +96,8 @@ private struct StorageReport {
 
   var findings: String {
     let each = salvage.damage.map { "\($0)\n" + TextTable.wrapped("  ", Self.cost(of: $0)) }
-    return (isDamaged ? "" : "The files in \(directory) are intact.\n") + each.joined()
+    let state = salvage.gaps.isEmpty ? "are intact" : "can be read, but earlier damage has cost rows"
+    return (isDamaged ? "" : "The files in \(directory) \(state).\n") + each.joined()
   }
 
   private static func cost(of damage: FileDamage) -> String {
@@ -136,8 +137,8 @@ private struct StorageReport {
       let tokens = gaps.tokens(incarnation: table.incarnation)
       guard !tokens.isEmpty else { return nil }
       let share = tokens.reduce(0) { $0 + Double(UInt64(bitPattern: $1.last &- $1.first)) / 0x1p64 * 100 }
-      let part = share < 0.1 ? "less than 0.1%" : RingText.percent(share)
-      return ["\(table.keyspace).\(table.name)", tokens == [.all] ? "all rows" : "about \(part) of its rows"]
+      let part = share < 0.1 ? "less than 0.1%" : "about \(RingText.percent(share))"
+      return ["\(table.keyspace).\(table.name)", tokens == [.all] ? "all rows" : "\(part) of its rows"]
     }
     return TextTable.lines(rows.sorted { $0[0] < $1[0] }).map { "  \($0)\n" }.joined()
   }
