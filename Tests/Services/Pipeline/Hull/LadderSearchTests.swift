@@ -96,7 +96,7 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
 
   @Test(arguments: 1...4 as ClosedRange<UInt64>, [false, true])
   func theTargetIsMetAtVeryfast(seed: UInt64, topHasOwnScreen: Bool) {
-    let run = Run(film(seed: seed), mixesSizes: true, topHasOwnScreen: topHasOwnScreen, calibration: .x264Veryfast)
+    let run = Run(film(seed: seed), topHasOwnScreen: topHasOwnScreen, calibration: .x264Veryfast)
     #expect(abs(run.mean(\.vmaf) - 93) < 0.7 && run.chosen[0].allSatisfy { $0.vmaf >= 88 })
     #expect(zip(run.chosen.joined(), run.planned.joined()).allSatisfy { abs($0.vmaf - $1.vmaf) <= 1 })
   }
