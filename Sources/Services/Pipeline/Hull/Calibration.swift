@@ -9,7 +9,8 @@ public struct Calibration: Sendable {
   /// Fitted to the 103 shots of `Tools/bench --encoding-cost --only shots`, at three sizes and three factors each.
   public static let x264Veryfast = Calibration(
     fall: 0.115, extraSlope: 0.1, extraSlopePerLoss: 0.1, extraGrowth: 0.015, usualFactor: 25.5, leadPerMotion: 0.85,
-    leadPerDetail: 2, maxLead: 3, maxMiddleFactor: 31, maxSmallestFactor: .infinity, topWaste: 0.06, priorSeconds: 15)
+    leadPerDetail: 2, maxLead: 3, maxMiddleFactor: 31, maxSmallestFactor: .infinity, topWaste: 0.06, priorSeconds: 15,
+    limitsEveryOverrun: false)
 
   /// By how much the logarithm of a usual shot's bitrate falls in a step of the factor.
   var fall = 0.104
@@ -36,6 +37,10 @@ public struct Calibration: Sendable {
   /// While a chunk is probed, this much of a usual shot stands in for the rest of the title. Without it, a chunk of
   /// hard shots would be probed as if it had to reach the title's target alone.
   var priorSeconds = 0.0
+
+  /// Otherwise an encode may cost far more than planned if the plan is cheaper than the first probe. Then the bitrate
+  /// has only fallen more slowly than expected, and no grain has set in.
+  var limitsEveryOverrun = true
 
   /// How much higher a shot's factor is than a usual one's. Motion and detail cost more bits for each point of VMAF.
   func lead(of shot: LadderSearch.Subject) -> Double {

@@ -211,7 +211,7 @@ public struct LadderSearch: Sendable {
     let isNear = !goal.isPerShot || abs(chosen.vmaf - planned.vmaf) <= Self.tolerance
     // A picture that costs next to nothing may well be better than it has to be.
     let isFree = chosen.vmaf > planned.vmaf && chosen.kbps < sizes[size(ofRung: rung)].capKbps / 100
-    let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + Self.tolerance && overruns($0, planned) }
+    let isTooDear = probes.contains { $0.vmaf <= planned.vmaf + Self.tolerance && overruns($0, planned, of: shot) }
     let isSpent = probes.count >= Self.maxProbes + twinSizes.count
     if limits.hold(chosen) && (isNear || isFree || isTooDear) || isSpent { return nil }
     let next = nearest(limits.allowed(goal.steps.map(curve(shot, planned.size).at), measured: probes), to: planned)
@@ -222,12 +222,14 @@ public struct LadderSearch: Sendable {
   public func choice(of shot: Subject, rung: Int, planned: Point) -> Point {
     let probes = shot.probes[planned.size]
     let allowed = limits(shot, rung).allowed(probes, measured: probes)
-    let thrifty = allowed.filter { !overruns($0, planned) }
+    let thrifty = allowed.filter { !overruns($0, planned, of: shot) }
     return nearest(thrifty.isEmpty ? allowed : thrifty, to: planned)
   }
 
-  private func overruns(_ point: Point, _ planned: Point) -> Bool {
-    goal.isPerShot && planned.size == 0 && point.kbps > max(Self.maxOverrun * planned.kbps, sizes[0].capKbps / 25)
+  private func overruns(_ point: Point, _ planned: Point, of shot: Subject) -> Bool {
+    guard goal.isPerShot, planned.size == 0 else { return false }
+    guard calibration.limitsEveryOverrun || planned.factor <= shot.probes[0][0].factor else { return false }
+    return point.kbps > max(Self.maxOverrun * planned.kbps, sizes[0].capKbps / 25)
   }
 
   private func limits(_ shot: Subject, _ rung: Int) -> Limits {

@@ -167,6 +167,15 @@ private func curve(_ probes: [Point], smaller: (probe: Point, reduction: Double)
     #expect(search.choice(of: shot, rung: 0, planned: planned) == probes[0])
   }
 
+  @Test func aBitrateThatFallsSlowlyDoesNotEndTheSearchBelowThePlan() throws {
+    let goal = Goal(target: 93, floor: 88, isPerShot: true, factors: 14...42, mixesSizes: false)
+    let search = LadderSearch(sizes: Run.sizes, goal: goal, calibration: .x264Veryfast)
+    let probes = [Point(factor: 26, kbps: 700, vmaf: 98, size: 0), Point(factor: 34, kbps: 280, vmaf: 91, size: 0)]
+    let shot = LadderSearch.Subject(seconds: 4, spatial: 8, temporal: 3, continues: false, probes: [probes, [], []])
+    let planned = Point(factor: 34, kbps: 170, vmaf: 93, size: 0)
+    #expect((31...33.5).contains(try #require(search.nextFactor(of: shot, rung: 0, planned: planned))))
+  }
+
   @Test func theCapComesBeforeTheFloor() throws {
     let worst = try #require(Run(film(seed: 8, shots: 4) + [grain]).chosen[0].last)
     #expect((3000...3500).contains(worst.kbps) && worst.vmaf < 88)
