@@ -34,7 +34,7 @@ public struct Calibration: Sendable {
   var topWaste = 0.04
   var lowerWaste = 0.08
 
-  /// While a chunk is probed, this much of a usual shot stands in for the rest of the title. Without it, a chunk of
+  /// While a chunk is probed, this much of a usual shot represents the rest of the title. Without it, a chunk of
   /// hard shots would be probed as if it had to reach the title's target alone.
   var priorSeconds = 0.0
 

@@ -146,7 +146,7 @@ public struct LadderSearch: Sendable {
       useful: rung == sizes.count - 1 ? calibration.maxSmallestFactor : calibration.maxMiddleFactor)
   }
 
-  /// A usual shot that stands in for the rest of the title, if the calibration has one.
+  /// A usual shot that represents the rest of the title, if the calibration has one.
   private func prior(beside shots: [Subject]) -> [Subject] {
     let probes = sizes.indices.map {
       calibration.usualProbe(at: sizes[$0], number: $0, screen: sizes[comparableSizes(to: $0).lowerBound])
