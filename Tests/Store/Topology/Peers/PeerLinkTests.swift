@@ -182,7 +182,7 @@ final class RawPeer: StreamHandler {
     let bed = try PeerBed()
     _ = bed.ask([0])
     bed.net.pump()
-    bed.net.pass(seconds: 60)
+    bed.net.pass(seconds: 50)
     #expect(bed.a.peers.isConnected(hostB))
     // Its process is stopped: it reads and says nothing.
     bed.b.holds = true
