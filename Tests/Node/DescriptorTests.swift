@@ -24,6 +24,15 @@ import Testing
     #expect(memory.openTables * memory.databaseOptions.tableBytes >= storeMiB * 1_000_000_000 / 24)
   }
 
+  @Test(arguments: [4096, 24_000, 65_536])
+  func spareDescriptorsGoToPeers(allowed: Int) {
+    var limits = Configuration.Limits()
+    limits.fit(descriptors: allowed)
+    limits.useSpare(descriptors: allowed)
+    #expect(limits.descriptors <= allowed)
+    #expect((limits.peerConnections >= 2 * 4_096) == (allowed > 4096))
+  }
+
   @Test func whatFitsStaysAsItIs() {
     var limits = Configuration.Limits()
     limits.fit(descriptors: limits.descriptors)

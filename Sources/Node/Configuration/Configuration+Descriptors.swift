@@ -31,6 +31,9 @@ extension Configuration.Limits {
   /// The fewest tables that LevelDB works with.
   fileprivate static let minOpenTables = 74
 
+  /// Two lanes from each of as many members as gossip admits.
+  private static let maxPeerConnections = 16_384
+
   /// What a node opens at most.
   public var descriptors: Int {
     openTables + Self.otherDescriptors + connections(cql: cqlConnections, http: httpConnections)
@@ -42,6 +45,12 @@ extension Configuration.Limits {
     server.maxConnections = cql
     return 2 * peerConnections + cql + server.maxTurnedAway
       + [http, adminConnections].reduce(0) { $0 + $1 + HTTPListener.moreDescriptors(maxConnections: $1) }
+  }
+
+  /// A large cluster needs more peer connections than are reserved, so descriptors that nothing else needs go to them.
+  public mutating func useSpare(descriptors allowed: Int) {
+    let spare = max(0, allowed - descriptors) / 2
+    peerConnections = max(peerConnections, min(peerConnections + spare, Self.maxPeerConnections))
   }
 
   /// Admits no more connections than fit beside what storage needs.

@@ -27,6 +27,7 @@ enum OpenFiles {
           "cql_connections": "\(fitted.limits.cqlConnections)", "http_connections": "\(fitted.limits.httpConnections)",
         ])
     }
+    fitted.limits.useSpare(descriptors: allowed)
     return fitted
   }
 

@@ -15,13 +15,13 @@ public struct PeerConfiguration: Sendable {
   var greetingTimeout: Duration = .seconds(5)
   /// An answer that takes longer comes to nobody: who asked has given up before.
   public var requestTimeout: Duration = .seconds(15)
-  /// After so long without a message from a peer it is pinged, each second.
+  /// A connection that is in use is pinged each second after so long without a message.
   var pingAfter: Duration = .seconds(5)
   /// After so long without a message from a peer its connection is given up.
   var deadAfter: Duration = .seconds(15)
   var minBackoff: Duration = .milliseconds(50)
   var maxBackoff: Duration = .seconds(2)
-  /// A way that leads to no member, such as to an address that a node had before, is forgotten after so long unused.
+  /// A connection is closed after so long unused, and a link that leads to no member is forgotten.
   var forgetAfter: Duration = .seconds(60)
   /// Waiting to be sent to one peer over one lane. Over it requests fail at once.
   public var maxQueuedBytes = 32 << 20

@@ -11,6 +11,8 @@ final class PeerLink {
   let endpoint: Endpoint
   let lane: Lane
   private unowned let peers: Peers
+  /// The nodes that are expected at its endpoint.
+  var members: Set<UUID> = []
   /// Who answered the last hello there.
   private(set) var hostID: UUID?
   private var connection: PeerOutbound?

@@ -21,7 +21,7 @@ final class PeerOutbound: StreamHandler {
     self.link = link
     self.peers = peers
     lastHeard = peers.world.clock.now
-    var ours = peers.hello(to: peers.hostIDs(reachedBy: link))
+    var ours = peers.hello(to: link.members.sorted())
     ours.lane = link.lane
     self.ours = ours
     let secret = peers.configuration.secret
@@ -147,6 +147,9 @@ final class PeerOutbound: StreamHandler {
       if now >= lastHeard + patience { abandon("handshake timed out") }
     } else if peers.isTooOld(link?.hostID) {
       abandon("its release is too old for the cluster's feature level")
+    } else if let link, link.pendingCount == 0, link.lastUsed < lastHeard {
+      // Nothing is owed on an idle connection, so its silence means nothing.
+      lastHeard = now
     } else if now >= lastHeard + configuration.deadAfter {
       abandon("the peer stopped responding")
     } else if now >= lastHeard + configuration.pingAfter {

@@ -68,6 +68,8 @@ public final class Peers {
   }
 
   private var links: [Way: PeerLink] = [:]
+  /// In the order of their creation, which does not depend on hashing: a simulation must do the same each time.
+  private var orderedLinks: [PeerLink] = []
   /// By lane.
   private var linkOf = [[UUID: PeerLink]](repeating: [:], count: Lane.allCases.count)
   private var lastRequestID: UInt64 = 0
@@ -98,7 +100,7 @@ public final class Peers {
     listener.close()
     isClosed = true
     sweeper?.stop()
-    for link in sortedLinks { link.close() }
+    for link in orderedLinks { link.close() }
   }
 
   var hello: Hello {
@@ -115,10 +117,6 @@ public final class Peers {
       hello.remembered[hostID] = owner.rememberedStamp(hostID)
     }
     return hello
-  }
-
-  func hostIDs(reachedBy link: PeerLink) -> [UUID] {
-    linkOf[Int(link.lane.rawValue)].filter { $0.value === link }.keys.sorted()
   }
 
   // MARK: Feature levels
@@ -163,7 +161,12 @@ public final class Peers {
     guard hostID != localHostID else { return }
     // A member of before had this node's address: there it is not.
     let isHere = endpoint.port == identity.port && InternetAddress.areSame(endpoint.host, identity.address)
-    for lane in Lane.allCases { linkOf[Int(lane.rawValue)][hostID] = isHere ? nil : link(endpoint, lane) }
+    for lane in Lane.allCases {
+      let link = isHere ? nil : link(endpoint, lane)
+      linkOf[Int(lane.rawValue)][hostID]?.members.remove(hostID)
+      linkOf[Int(lane.rawValue)][hostID] = link
+      link?.members.insert(hostID)
+    }
   }
 
   /// The node was heard of by other ways: connecting is worth another attempt at once.
@@ -212,28 +215,21 @@ public final class Peers {
     if let link = links[way] { return link }
     let link = PeerLink(endpoint, lane, self)
     links[way] = link
+    orderedLinks.append(link)
     if sweeper == nil { sweeper = world.timers.every(.seconds(1)) { [weak self] in self?.sweep() } }
     return link
   }
 
-  /// In an order that does not depend on hashing: a simulation must do the same each time.
-  private var sortedLinks: [PeerLink] {
-    links.sorted {
-      ($0.key.endpoint.host, $0.key.endpoint.port, $0.key.lane.rawValue)
-        < ($1.key.endpoint.host, $1.key.endpoint.port, $1.key.lane.rawValue)
-    }.map(\.value)
-  }
-
   private func sweep() {
     let now = world.clock.now
-    for link in sortedLinks { link.sweep(now: now) }
+    for link in orderedLinks { link.sweep(now: now) }
     listener.sweep(now: now)
-    let owned = Set(linkOf.flatMap(\.values).map(ObjectIdentifier.init))
-    for link in sortedLinks where now >= link.lastUsed + configuration.forgetAfter {
-      if !owned.contains(ObjectIdentifier(link)) {
+    for link in orderedLinks where now >= link.lastUsed + configuration.forgetAfter {
+      if link.members.isEmpty {
         links[Way(endpoint: link.endpoint, lane: link.lane)] = nil
+        orderedLinks.removeAll { $0 === link }
         link.close()
-      } else if link.lane == .bulk {
+      } else {
         link.rest()
       }
     }
@@ -260,8 +256,8 @@ public final class Peers {
     } else {
       logger.debug("cannot reach a node", ["address": "\(link.endpoint)", "lane": "\(link.lane)", "why": reason])
     }
-    // Whether a node lives is told by the lane that is always in use; and an old way to a node that is reached on
+    // Whether a node lives is told by the lane that gossip uses; and an old way to a node that is reached on
     // another one by now says nothing of it.
-    for hostID in linkOf[0].filter({ $0.value === link }).keys.sorted() { owner.onLost(hostID) }
+    for hostID in link.members.sorted() where link.lane == .requests { owner.onLost(hostID) }
   }
 }

@@ -178,6 +178,19 @@ final class RawPeer: StreamHandler {
     #expect(again.isSuccess)
   }
 
+  @Test func anIdleConnectionCarriesNothingAndIsClosed() throws {
+    let bed = try PeerBed()
+    _ = bed.ask([0])
+    bed.net.pass(seconds: 10)
+    let sent = bed.a.peers.traffic.sentBytes
+    bed.net.pass(seconds: 55)
+    #expect(bed.a.peers.traffic.sentBytes == sent)
+    #expect(!bed.a.peers.isConnected(hostB) && bed.a.lost.isEmpty)
+    let again = bed.ask([1])
+    bed.net.pump()
+    #expect(again.isSuccess)
+  }
+
   @Test func aSilentPeerIsPingedThenGivenUp() throws {
     let bed = try PeerBed()
     _ = bed.ask([0])
