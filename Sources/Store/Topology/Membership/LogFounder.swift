@@ -36,11 +36,11 @@ struct LogFounder {
   func foundIfFirst() {
     let snapshot = metadata.snapshot
     let seeds = seedList.all
+    let isFirst = seeds.first.map { $0 == Endpoint(snapshot.local.address, snapshot.local.internodePort) } ?? true
+    guard isFirst, !snapshot.topology.haveLog, !exchange.isPulling, reports.isNewest(snapshot.epoch) else { return }
     let alive = snapshot.members.filter { metadata.isAlive($0.hostID) }
     let seedsThere = alive.count { seeds.contains(Endpoint($0.address, $0.internodePort)) }
-    let isFirst = seeds.first.map { $0 == Endpoint(snapshot.local.address, snapshot.local.internodePort) } ?? true
-    guard isFirst, !snapshot.topology.haveLog, !exchange.isPulling, reports.isNewest(snapshot.epoch),
-      alive.count >= Consistency.majority(of: snapshot.members.count),
+    guard alive.count >= Consistency.majority(of: snapshot.members.count),
       seedsThere >= Consistency.majority(of: seeds.count)
     else { return }
     log.info("creating the metadata log", ["epoch": "\(snapshot.epoch)"])

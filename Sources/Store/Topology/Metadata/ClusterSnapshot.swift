@@ -26,9 +26,18 @@ public final class ClusterSnapshot: Sendable {
   /// - Parameter members: those that are known; the topology adds those that have joined.
   public convenience init(clusterName: String, localHostID: UUID, cluster: ClusterMetadata, members: [Member]) {
     let hosts = cluster.topology
-    var all = members.filter { hosts.admits($0.hostID) || $0.hostID == localHostID }.map(hosts.placed)
-    for member in hosts.joined + (hosts.transition?.joining ?? []) {
-      if !all.contains(where: { $0.hostID == member.hostID }) { all.append(member) }
+    let joining = hosts.transition?.joining ?? []
+    // `admits` searches lists, which is too slow for each of thousands of members.
+    let holders = Set(hosts.ids).subtracting(hosts.left)
+    var all = members.filter { holders.contains($0.hostID) || hosts.admits($0.hostID) || $0.hostID == localHostID }
+    var indices = Dictionary(all.enumerated().map { ($1.hostID, $0) }) { first, _ in first }
+    for member in hosts.joined + joining {
+      if let index = indices[member.hostID] {
+        all[index].tokens = member.tokens
+      } else {
+        indices[member.hostID] = all.count
+        all.append(member)
+      }
     }
     self.init(
       clusterName: clusterName, localHostID: localHostID, cluster: cluster,
@@ -41,7 +50,16 @@ public final class ClusterSnapshot: Sendable {
   /// By host id.
   public var members: [Member] { ring.members }
 
-  public func member(_ hostID: UUID) -> Member? { ring.members.first { $0.hostID == hostID } }
+  public func member(_ hostID: UUID) -> Member? {
+    let members = ring.members
+    var low = 0
+    var high = members.count
+    while low < high {
+      let middle = (low + high) / 2
+      if members[middle].hostID < hostID { low = middle + 1 } else { high = middle }
+    }
+    return low < members.count && members[low].hostID == hostID ? members[low] : nil
+  }
 
   public var local: Member {
     guard let member = member(localHostID) else { preconditionFailure("\(localHostID) is not in its own ring") }

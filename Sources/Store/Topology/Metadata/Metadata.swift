@@ -47,18 +47,26 @@ public final class Metadata {
     guard cluster.epoch > old.epoch else { return false }
     let hosts = cluster.topology
     precondition(hosts.admits(snapshot.localHostID), "a schema without this node: \(hosts)")
-    let known = snapshot.members
-    for stranger in known where !hosts.admits(stranger.hostID) { setAlive(stranger.hostID, false) }
-    if hosts != old.topology { maps = [:] }
+    let before = snapshot
+    let next: ClusterSnapshot
+    if hosts == old.topology {
+      next = ClusterSnapshot(
+        clusterName: before.clusterName, localHostID: before.localHostID, cluster: cluster, ring: before.ring)
+    } else {
+      let holders = Set(hosts.ids).subtracting(hosts.left)
+      for member in before.members where !holders.contains(member.hostID) && !hosts.admits(member.hostID) {
+        setAlive(member.hostID, false)
+      }
+      next = ClusterSnapshot(
+        clusterName: before.clusterName, localHostID: before.localHostID, cluster: cluster, members: before.members)
+      maps = [:]
+    }
     mapOf = [:]
     lastMap = nil
-    snapshot = ClusterSnapshot(
-      clusterName: snapshot.clusterName, localHostID: snapshot.localHostID, cluster: cluster, members: known)
+    snapshot = next
     publish(.schema(from: old))
-    for member in known where snapshot.member(member.hostID) == nil { publish(.memberRemoved(member)) }
-    for member in snapshot.members where !known.contains(where: { $0.hostID == member.hostID }) {
-      publish(.memberAdded(member))
-    }
+    for member in before.members where snapshot.member(member.hostID) == nil { publish(.memberRemoved(member)) }
+    for member in snapshot.members where before.member(member.hostID) == nil { publish(.memberAdded(member)) }
     return true
   }
 
