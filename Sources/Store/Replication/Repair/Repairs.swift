@@ -4,6 +4,7 @@
 import Base
 import Data
 import Replica
+import Ring
 import Storage
 import World
 
@@ -36,6 +37,8 @@ public final class Repairs {
   private var scheduled = Slot()
   /// `MissedWrites.generation` when the job of `catchUp` began.
   private var catchUpGeneration: UInt64 = 0
+  /// This node's parts of the ring by keyspace, so that a survey does not walk the whole ring for each table.
+  private var ownRing: [String: (map: ReplicaMap, parts: [(range: TokenRange, replicas: [UUID])])] = [:]
   private var nextSurvey = Instant(nanoseconds: .min)
   /// When the least recently repaired of this node's ranges was repaired, or its table first seen; nil without any.
   public private(set) var oldestRepairSeconds: Int64?
@@ -96,7 +99,13 @@ public final class Repairs {
   }
 
   private func ownParts(of table: Table, _ range: TokenRange = .all) -> [(range: TokenRange, replicas: [UUID])] {
-    context.parts(of: table, range).filter { $0.replicas.contains(context.localHostID) }
+    let find = { [context] in context.parts(of: table, range).filter { $0.replicas.contains(context.localHostID) } }
+    guard range == .all, let map = context.metadata.replicaMap(keyspace: table.keyspace) else { return find() }
+    if let known = ownRing[table.keyspace], known.map === map { return known.parts }
+    ownRing = ownRing.filter { context.metadata.snapshot.schema.keyspace($0.key) != nil }
+    let parts = find()
+    ownRing[table.keyspace] = (map, parts)
+    return parts
   }
 
   // MARK: Automatic repairs

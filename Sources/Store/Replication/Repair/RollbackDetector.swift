@@ -61,7 +61,8 @@ public final class RollbackDetector {
   private static let prefix = Array("stamps/".utf8)
   private static let ownKey = prefix + Array("own".utf8)
   private static let peerPrefix = prefix + Array("peer/".utf8)
-  private static let maxToldAtOnce = 8
+  /// In one tick. A node that takes few writes has few to lose, and tells fewer peers.
+  private static let toldAtOnce = 2...8
   /// A notice may be lost, so all are repeated now and then.
   private static let repeatInterval = Duration.seconds(10)
 
@@ -73,7 +74,10 @@ public final class RollbackDetector {
   private var syncedStamp: Int64 = 0
   /// The store's count of writes at the last stamp; nil if a stamp is due in any case.
   private var stampedWrites: UInt64?
+  private var writesAtLastTick: UInt64 = 0
   private var told: [UUID: Int64] = [:]
+  /// The index of the member that was considered last.
+  private var turn = 0
   private var nextRepeat: Instant
   private var remembered: [UUID: Int64] = [:]
   /// A peer's stamp that showed a rollback, until the quarantine is on disk.
@@ -162,12 +166,15 @@ public final class RollbackDetector {
       syncedStamp = stamp
       unsynced = nil
     }
+    let writes = store.counters.mutations + store.counters.localWrites
+    let newWrites = Int(clamping: writes - writesAtLastTick)
+    writesAtLastTick = writes
     if unsynced == nil { stampIfWritten() }
     if context.world.clock.now >= nextRepeat {
       nextRepeat = context.world.clock.now + Self.repeatInterval
       told = told.mapValues { _ in 0 }
     }
-    tell(atMost: Self.maxToldAtOnce)
+    tell(atMost: min(max(newWrites, Self.toldAtOnce.lowerBound), Self.toldAtOnce.upperBound))
   }
 
   private func stampIfWritten() {
@@ -186,17 +193,18 @@ public final class RollbackDetector {
     }
   }
 
-  /// Those that know least go first. Only a connection whose handshake has been checked may carry a stamp.
+  /// The members are told in turn. Only a connection whose handshake has been checked may carry a stamp.
   private func tell(atMost limit: Int) {
     guard syncedStamp > 0 else { return }
-    let members = context.metadata.snapshot.members.filter {
-      told[$0.hostID] != syncedStamp && context.peers.isConnected($0.hostID)
-    }
-    for member in members.sorted(by: { (told[$0.hostID] ?? 0, $0.hostID) < (told[$1.hostID] ?? 0, $1.hostID) })
-      .prefix(limit)
-    {
-      notice.send(UInt64(syncedStamp), to: Endpoint(member.address, member.internodePort))
-      told[member.hostID] = syncedStamp
+    let members = context.metadata.snapshot.members
+    var left = limit
+    for _ in members.indices where left > 0 {
+      turn = (turn + 1) % members.count
+      let hostID = members[turn].hostID
+      guard told[hostID] != syncedStamp, context.peers.isConnected(hostID) else { continue }
+      notice.send(UInt64(syncedStamp), to: Endpoint(members[turn].address, members[turn].internodePort))
+      told[hostID] = syncedStamp
+      left -= 1
     }
   }
 
