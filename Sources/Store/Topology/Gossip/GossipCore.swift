@@ -1,13 +1,13 @@
-// Who is there and who answers. Every interval a node raises its heartbeat and sends all it knows to a few others, a
-// seed among them; of each node the newest state wins. A node is suspected by the phi accrual rule (Hayashibara et al.
-// 2004; Cassandra's FailureDetector.java: exponential arrivals, phi = 0.434 t / mean), or at once when its connection
-// breaks, and is believed alive again when its heartbeat goes on. A node that was held up itself has heard nobody
-// meanwhile, and blames none of them (the idea of Lifeguard: Dadgar et al., 2018).
+// Which nodes exist, and which of them are up. Every interval a node raises its heartbeat, and the newest state wins. A
+// node is declared down by the phi accrual rule (Hayashibara et al. 2004; Cassandra's FailureDetector.java:
+// exponential arrivals, phi = 0.434 t / mean), or at once when its connection breaks. A node that was held up itself
+// has heard nobody meanwhile, and blames none of them (the idea of Lifeguard: Dadgar et al., 2018).
 //
-// What others say of a node may be old: who starts hears first of the dead, from those that remember them. So a node
-// that is not known to be alive is believed so when it says something itself, or when others bring a second heartbeat
-// that is newer than the first they brought (Cassandra asks it by an echo instead). And nobody is taken for a member on
-// others' word alone: a stranger is told of this node, and speaks for itself; nor does it move on theirs.
+// From feature level 4, `Prober` decides what is sent, and only a node's own message shows that it is up. Below that
+// level, a node sends all states to a few others and monitors all nodes. A node then also counts as up when others
+// bring a second heartbeat that is newer than the first they brought.
+//
+// No node becomes a member, or moves, on others' word alone: it is sent this node's state, and answers for itself.
 
 import Base
 import Ring
@@ -19,8 +19,8 @@ public struct GossipCore: Core {
     var phiThreshold = 4.0
     /// How many others hear from a node each interval, seeds not counted.
     var fanout = 3
-    /// Further members are not taken in: each costs memory, a share of every message, and room on the ring.
-    public var maxMembers = 1024
+    /// Further members are not taken in: each costs memory, and tokens on the ring.
+    public var maxMembers = 8_192
 
     public init() {}
   }
@@ -28,6 +28,8 @@ public struct GossipCore: Core {
   public enum Directive: Equatable {
     /// Send these states (`NodeState.encode`) to a node's internode address, where a connection may be yet to be made.
     case send(address: String, port: UInt16, [NodeState])
+    /// The same for a message with a `Probe`.
+    case probe(address: String, port: UInt16, NodeStates)
     /// A node has spoken for the first time, or its address, place or tokens are new.
     case memberChanged(Member)
     /// Others speak of a node that has never spoken itself.
@@ -38,25 +40,15 @@ public struct GossipCore: Core {
     case schemaEpoch(UInt32, hostID: UUID)
   }
 
-  struct Peer {
-    var state: NodeState
-    var isAlive: Bool
-    var lastHeard: Instant
-    /// A running mean of the time between heartbeats.
-    var meanMilliseconds: Double
-    /// Others brought a heartbeat since it was last believed dead; a second one makes it alive.
-    var hasHearsay = false
-    /// It has said something itself, in this life of ours or an earlier one.
-    var hasSpoken = true
-  }
-
   var configuration: Configuration
   /// Internode addresses where somebody must be: while nobody is known to live there they are gossiped to, so that two
   /// halves find each other.
   /// Without this node.
   public var seeds: [(address: String, port: UInt16)]
   public private(set) var local: NodeState
-  var peers: [UUID: Peer] = [:]
+  var peers = PeerTable()
+  /// Nil below feature level 4.
+  private var prober: Prober?
   /// States of strangers that there was no room for.
   public private(set) var refusedStates: UInt64 = 0
   private var lastTick: Instant?
@@ -69,7 +61,7 @@ public struct GossipCore: Core {
 
   /// All known states, the local one first, then by host id.
   public var states: [NodeState] {
-    [local] + peers.values.map(\.state).sorted { $0.member.hostID < $1.member.hostID }
+    [local] + peers.all.values.map(\.state).sorted { $0.member.hostID < $1.member.hostID }
   }
 
   public func state(of hostID: UUID) -> NodeState? {
@@ -82,6 +74,32 @@ public struct GossipCore: Core {
 
   /// Whether all that is known of a node is not what others say.
   public func hasSpoken(_ hostID: UUID) -> Bool { peers[hostID]?.hasSpoken ?? (hostID == local.member.hostID) }
+
+  /// The live node with the newest schema, if that is newer than `epoch`.
+  public func newest(above epoch: UInt32, where isWanted: (UUID) -> Bool = { _ in true }) -> UUID? {
+    guard peers.highestEpoch > epoch else { return nil }
+    let ahead = peers.all.filter { $0.value.isAlive && $0.value.state.schemaEpoch > epoch && isWanted($0.key) }
+    return ahead.max { ($0.value.state.schemaEpoch, $1.key) < ($1.value.state.schemaEpoch, $0.key) }?.key
+  }
+
+  /// This node's own state, in the form that the cluster's level allows.
+  public var greeting: NodeStates { prober == nil ? NodeStates([local]) : view.message(wantsReply: false) }
+
+  private var view: Prober.View { Prober.View(local: local, peers: peers) }
+
+  /// - Parameter isProbing: whether the cluster has reached feature level 4.
+  public mutating func setProbing(_ isProbing: Bool, now: Instant) {
+    guard isProbing != (prober != nil) else { return }
+    prober = isProbing ? Prober() : nil
+    if !isProbing { for hostID in peers.live { beginMonitoring(hostID, now: now) } }
+  }
+
+  private mutating func beginMonitoring(_ hostID: UUID, now: Instant) {
+    peers[hostID]?.lastHeard = now
+    peers[hostID]?.meanMilliseconds = Double(configuration.intervalMilliseconds)
+  }
+
+  private var monitored: [UUID] { prober?.neighbours.monitored ?? peers.all.keys.sorted() }
 
   /// Tells the others of a new epoch, that this node leaves, or how much it stores.
   public mutating func setLocal(schemaEpoch: UInt32? = nil, isLeaving: Bool? = nil, loadBytes: Int64? = nil) {
@@ -96,7 +114,7 @@ public struct GossipCore: Core {
     defer { assertInvariants() }
     // What was heard of it since is newer.
     guard member.hostID != local.member.hostID, peers[member.hostID] == nil else { return }
-    peers[member.hostID] = Peer(
+    peers[member.hostID] = GossipPeer(
       state: NodeState(member: member, generation: 0), isAlive: false, lastHeard: now,
       meanMilliseconds: Double(configuration.intervalMilliseconds))
   }
@@ -114,9 +132,29 @@ public struct GossipCore: Core {
     var generator = SeededGenerator(seed: random)
     var targets = missingSeeds
     // One is enough where others are there to ask: a seed is no busier than other nodes.
-    if !peers.isEmpty, targets.count > 1 { targets = [targets[generator.below(targets.count)]] }
+    if peers.count > 0, targets.count > 1 { targets = [targets[generator.below(targets.count)]] }
+    guard prober != nil else { return sendAllStates(to: targets, random: &generator, into: &directives) }
+    for hostID in withProber({ $0.chooseNeighbours($1) }) ?? [] { beginMonitoring(hostID, now: now) }
+    for seed in targets {
+      directives.append(.probe(address: seed.address, port: seed.port, view.message(wantsReply: true)))
+    }
+    withProber { $0.tick($1, now: now, random: &generator, into: &directives) }
+  }
+
+  @discardableResult
+  private mutating func withProber<Value>(_ body: (inout Prober, Prober.View) -> Value) -> Value? {
+    guard var changed = prober.take() else { return nil }
+    defer { prober = changed }
+    return body(&changed, view)
+  }
+
+  private func sendAllStates(
+    to seeds: [(address: String, port: UInt16)], random generator: inout SeededGenerator,
+    into directives: inout [Directive]
+  ) {
+    var targets = seeds
     let own = local.member
-    var others = peers.values.map(\.state.member).sorted { $0.hostID < $1.hostID }.filter {
+    var others = peers.all.values.map(\.state.member).sorted { $0.hostID < $1.hostID }.filter {
       // One of before may have had this node's address.
       !$0.hasAddress(of: own)
     }
@@ -132,7 +170,7 @@ public struct GossipCore: Core {
 
   private var missingSeeds: [(address: String, port: UInt16)] {
     seeds.filter { seed in
-      !peers.values.contains {
+      !peers.all.values.contains {
         $0.isAlive && $0.state.member.address == seed.address && $0.state.member.internodePort == seed.port
       }
     }
@@ -144,17 +182,42 @@ public struct GossipCore: Core {
     guard let lastTick else { return }
     let late = now - lastTick - .milliseconds(configuration.intervalMilliseconds)
     guard late > .milliseconds(configuration.intervalMilliseconds) else { return }
-    for (hostID, peer) in peers { peers[hostID]?.lastHeard = peer.lastHeard + late }
+    for hostID in monitored {
+      if let heard = peers[hostID]?.lastHeard { peers[hostID]?.lastHeard = heard + late }
+    }
+    prober?.postpone(by: late)
   }
 
   private mutating func suspect(now: Instant, into directives: inout [Directive]) {
-    for (hostID, peer) in peers.sorted(by: { $0.key < $1.key }) where peer.isAlive {
+    for hostID in monitored {
+      guard let peer = peers[hostID], peer.isAlive else { continue }
       let silentMilliseconds = Double((now - peer.lastHeard).wholeNanoseconds) / 1e6
       if 0.434 * silentMilliseconds / peer.meanMilliseconds > configuration.phiThreshold {
-        peers[hostID]?.isAlive = false
-        directives.append(.becameDead(hostID: hostID))
+        declareDown(hostID, into: &directives)
       }
     }
+    for hostID in prober?.takeSilentSuspects(now: now) ?? [] { declareDown(hostID, into: &directives) }
+  }
+
+  private mutating func declareDown(_ hostID: UUID, into directives: inout [Directive]) {
+    guard peers[hostID]?.isAlive == true else { return }
+    peers[hostID]?.isAlive = false
+    directives.append(.becameDead(hostID: hostID))
+    withProber { $0.lost(hostID, $1, into: &directives) }
+  }
+
+  /// A message came from another node.
+  public mutating func received(
+    _ message: NodeStates, from sender: UUID, now: Instant, into directives: inout [Directive]
+  ) {
+    received(message.states, from: sender, now: now, into: &directives)
+    guard peers[sender]?.hasSpoken == true else { return }
+    // A node that does not know the cluster's level yet expects heartbeats from all. Conversely, this node may be one.
+    if message.probe?.wantsReply ?? (prober != nil) {
+      view.send(view.message(wantsReply: false), to: [sender], into: &directives)
+    }
+    guard let probe = message.probe else { return }
+    withProber { $0.received(probe, about: message.states, from: sender, $1, now: now, into: &directives) }
   }
 
   /// States came from another node.
@@ -178,8 +241,26 @@ public struct GossipCore: Core {
       }
       if state.isNewer(than: known.state) {
         update(state, known: known, isDirect: hostID == sender, now: now, into: &directives)
+      } else if prober != nil, hostID == sender {
+        heardAgain(state, known: known, now: now, into: &directives)
       }
     }
+  }
+
+  /// An answer to a ping shows that its sender is up, even if its heartbeat was known.
+  private mutating func heardAgain(
+    _ state: NodeState, known: GossipPeer, now: Instant, into directives: inout [Directive]
+  ) {
+    guard state.generation == known.state.generation else {
+      // Its clock was set back. It takes a higher generation when it sees this one.
+      let reminder = NodeStates([known.state], probe: Probe())
+      return directives.append(.probe(address: state.member.address, port: state.member.internodePort, reminder))
+    }
+    var merged = state
+    merged.version = known.state.version
+    merged.schemaEpoch = max(state.schemaEpoch, known.state.schemaEpoch)
+    merged.isLeaving = state.isLeaving || known.state.isLeaving
+    update(merged, known: known, isDirect: true, now: now, into: &directives)
   }
 
   private mutating func meet(_ state: NodeState, isDirect: Bool, now: Instant, into directives: inout [Directive]) {
@@ -189,7 +270,7 @@ public struct GossipCore: Core {
     }
     let hostID = state.member.hostID
     let isAlive = isDirect && !state.isLeaving
-    peers[hostID] = Peer(
+    peers[hostID] = GossipPeer(
       state: state, isAlive: isAlive, lastHeard: now, meanMilliseconds: Double(configuration.intervalMilliseconds),
       hasHearsay: !isDirect, hasSpoken: isDirect)
     directives.append(isDirect ? .memberChanged(state.member) : .heardOf(state.member))
@@ -199,13 +280,13 @@ public struct GossipCore: Core {
 
   /// Has one that others alone speak of give way.
   private mutating func forgetRumour() -> Bool {
-    guard let rumour = peers.filter({ !$0.value.hasSpoken }).keys.min() else { return false }
+    guard let rumour = peers.all.filter({ !$0.value.hasSpoken }).keys.min() else { return false }
     peers[rumour] = nil
     return true
   }
 
   private mutating func update(
-    _ state: NodeState, known: Peer, isDirect: Bool, now: Instant, into directives: inout [Directive]
+    _ state: NodeState, known: GossipPeer, isDirect: Bool, now: Instant, into directives: inout [Directive]
   ) {
     let hostID = state.member.hostID
     guard isDirect || !known.hasSpoken || state.member == known.state.member else {
@@ -218,16 +299,16 @@ public struct GossipCore: Core {
     peer.state = state
     // That it stops, too: else it falls silent.
     if !isDirect { peer.state.isLeaving = known.state.isLeaving && state.generation == known.state.generation }
-    if known.isAlive {
-      let gap = Double((now - known.lastHeard).wholeNanoseconds) / 1e6
-      peer.meanMilliseconds = max(
-        Double(configuration.intervalMilliseconds) / 2, 0.9 * known.meanMilliseconds + 0.1 * gap)
-    } else {
-      peer.meanMilliseconds = Double(configuration.intervalMilliseconds)
+    if isDirect || prober == nil {
+      if state.isNewer(than: known.state) || !known.isAlive { noteHeartbeat(of: &peer, now: now) }
+      peer.isAlive = !peer.state.isLeaving && (known.isAlive || isDirect || known.hasHearsay)
+      peer.hasHearsay = !peer.isAlive && !isDirect
+      prober?.heard(from: hostID)
+    } else if state.generation == known.state.generation {
+      // Only its own heartbeats count, so that no claim can outrun them.
+      peer.state.version = known.state.version
+      peer.state.schemaEpoch = max(state.schemaEpoch, known.state.schemaEpoch)
     }
-    peer.lastHeard = now
-    peer.isAlive = !peer.state.isLeaving && (known.isAlive || isDirect || known.hasHearsay)
-    peer.hasHearsay = !peer.isAlive && !isDirect
     peer.hasSpoken = known.hasSpoken || isDirect
     peers[hostID] = peer
     if state.member != known.state.member || peer.hasSpoken != known.hasSpoken {
@@ -235,25 +316,29 @@ public struct GossipCore: Core {
     }
     if peer.isAlive, !known.isAlive { directives.append(.becameAlive(hostID: hostID)) }
     if !peer.isAlive, known.isAlive { directives.append(.becameDead(hostID: hostID)) }
-    if state.schemaEpoch != known.state.schemaEpoch || !known.isAlive {
-      directives.append(.schemaEpoch(state.schemaEpoch, hostID: hostID))
+    if peer.state.schemaEpoch != known.state.schemaEpoch || !known.isAlive {
+      directives.append(.schemaEpoch(peer.state.schemaEpoch, hostID: hostID))
     }
+  }
+
+  private func noteHeartbeat(of peer: inout GossipPeer, now: Instant) {
+    let interval = Double(configuration.intervalMilliseconds)
+    let pause = Double((now - peer.lastHeard).wholeNanoseconds) / 1e6
+    peer.meanMilliseconds = peer.isAlive ? max(interval / 2, 0.9 * peer.meanMilliseconds + 0.1 * pause) : interval
+    peer.lastHeard = now
   }
 
   /// The connection to a node broke or was refused: it is dead until its heartbeat goes on.
   public mutating func connectionLost(_ hostID: UUID, into directives: inout [Directive]) {
     defer { assertInvariants() }
-    // A stranger's, or a second one.
-    guard let peer = peers[hostID], peer.isAlive else { return }
-    peers[hostID]?.isAlive = false
-    directives.append(.becameDead(hostID: hostID))
+    declareDown(hostID, into: &directives)
   }
 
   public func checkInvariants() throws(BrokenInvariant) {
     try mustHold(peers.count <= configuration.maxMembers, "\(peers.count) members, over \(configuration.maxMembers)")
     try mustHold(peers[local.member.hostID] == nil, "\(local.member) is its own peer")
     let minMeanMilliseconds = Double(configuration.intervalMilliseconds) / 2
-    for (hostID, peer) in peers {
+    for (hostID, peer) in peers.all {
       try mustHold(peer.state.member.hostID == hostID, "\(peer) under the name of \(hostID)")
       try mustHold(!peer.isAlive || !peer.state.isLeaving && !peer.hasHearsay, "alive, and not: \(peer)")
       try mustHold(peer.meanMilliseconds >= minMeanMilliseconds, "heartbeats faster than they are sent: \(peer)")

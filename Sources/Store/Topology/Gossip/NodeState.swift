@@ -53,22 +53,29 @@ public struct NodeState: Equatable, Sendable {
   }
 }
 
-/// A gossip message: the states that one node knows.
+/// A gossip message.
 public struct NodeStates: ByteCodable, Equatable, Sendable {
   static let maxStates = 10_000
 
   public var states: [NodeState]
+  /// Nodes that do not support feature level 4 refuse a message that has one.
+  public var probe: Probe?
 
-  public init(_ states: [NodeState]) { self.states = states }
+  public init(_ states: [NodeState], probe: Probe? = nil) {
+    self.states = states
+    self.probe = probe
+  }
 
   public func encode(to writer: inout ByteWriter) {
     writer.count(states.count)
     for state in states { state.encode(to: &writer) }
+    probe?.encode(to: &writer)
   }
 
   public init(from reader: inout ByteReader) throws(DecodeError) {
     states = []
     for _ in 0..<(try reader.count(max: Self.maxStates)) { states.append(try NodeState(from: &reader)) }
+    if !reader.isAtEnd { probe = try Probe(from: &reader) }
     try reader.expectEnd()
   }
 }

@@ -15,6 +15,9 @@ public final class Membership {
   private static let minComplaintPause = Duration.seconds(5)
   private static let maxComplaintPause = Duration.seconds(60)
 
+  /// A larger cluster is told of a new epoch once in an interval, however many changes there were.
+  private static let maxToldAtOnce = 16
+
   private var core: GossipCore
   private let configuration = GossipCore.Configuration()
   private let identity: NodeIdentity
@@ -41,10 +44,9 @@ public final class Membership {
   /// What the others know of this node's schema.
   public private(set) var announcedEpoch: UInt32 = 0
   private var drains = 0
+  private var isAnnouncementDue = false
   /// Calls back when none of this node's requests is under way any more that are now.
   private let afterCurrentRequests: (_ done: @escaping () -> Void) -> Void
-  /// Some of `outdated` are members, and may know more soon.
-  private var isSomebodyBehind = false
   /// Who has an older schema than the least that this node's asks for (`DataHosts`), or is no member any more.
   private let onOutdated: (_ hostIDs: Set<UUID>) -> Void
   /// A node has a newer schema than this one.
@@ -82,20 +84,28 @@ public final class Membership {
     gossip.receive { [unowned self] message, from in
       // Some may not know yet who has left. And what is said of a life to come could not be outlived.
       let last = world.clock.wallSeconds + Self.maxAheadSeconds
-      let states = message.states.filter { state in
-        !hasLeft(state.member.hostID) && (state.member.hostID == from || state.generation <= last)
+      var message = message
+      message.states.removeAll { state in
+        hasLeft(state.member.hostID) || (state.member.hostID != from && state.generation > last)
       }
-      step { $0.received(states, from: from, now: world.clock.now, into: &$1) }
-      if isSomebodyBehind { judgeEpochs() }
+      // A node that waits to join has no metadata to take the level from.
+      if message.probe != nil, metadata.snapshot.epoch == 0 { core.setProbing(true, now: world.clock.now) }
+      step { $0.received(message, from: from, now: world.clock.now, into: &$1) }
+      judgeEpochs(of: message.states.map(\.member.hostID))
     }
     announcedEpoch = metadata.snapshot.epoch
-    peers.level = metadata.snapshot.level
+    followLevel()
     metadata.observe { [unowned self] in changed($0) }
+  }
+
+  private func followLevel() {
+    peers.level = metadata.snapshot.level
+    core.setProbing(metadata.snapshot.level >= .four, now: world.clock.now)
   }
 
   public func greeted(by host: UUID, epoch: UInt32) {
     greetedEpochs[host] = epoch
-    judgeEpochs()
+    judgeEpochs(of: [host])
     if epoch > metadata.snapshot.epoch, metadata.snapshot.member(host) != nil { onNewerSchema(host) }
   }
 
@@ -147,9 +157,7 @@ public final class Membership {
   }
 
   private func settleIfJudged() {
-    let epoch = metadata.snapshot.epoch
-    let isBehind = core.states.contains { $0.schemaEpoch > epoch && core.isAlive($0.member.hostID) }
-    if unjudged.isEmpty, !isBehind, !isStranger { settle() }
+    if unjudged.isEmpty, core.newest(above: metadata.snapshot.epoch) == nil, !isStranger { settle() }
   }
 
   private func settle() {
@@ -194,23 +202,20 @@ public final class Membership {
 
   private func hasLeft(_ hostID: UUID) -> Bool { metadata.snapshot.topology.left.contains(hostID) }
 
-  private func judgeEpochs() {
-    let hosts = metadata.snapshot.topology
-    // Nobody has joined or left since the first table was made: there is one ring.
-    guard hosts.leastEpoch > 0 else { return refuse([]) }
-    let behind = metadata.snapshot.members.map(\.hostID).filter {
-      $0 != metadata.snapshot.localHostID && knownEpoch(of: $0) < hosts.leastEpoch
-    }
-    isSomebodyBehind = !behind.isEmpty
-    // One that was frozen while it was removed goes on where it stopped. Whoever asks has said hello before.
-    let strangers = greetedEpochs.keys.filter { metadata.snapshot.member($0) == nil }
-    refuse(Set(behind).union(strangers))
+  private func judgeEpochs(of hostIDs: some Sequence<UUID>) {
+    let changed = Set(hostIDs.filter { isOutdated($0) != outdated.contains($0) })
+    guard !changed.isEmpty else { return }
+    outdated.formSymmetricDifference(changed)
+    onOutdated(outdated)
   }
 
-  private func refuse(_ hostIDs: Set<UUID>) {
-    guard outdated != hostIDs else { return }
-    outdated = hostIDs
-    onOutdated(hostIDs)
+  private func isOutdated(_ hostID: UUID) -> Bool {
+    let snapshot = metadata.snapshot
+    // Nobody has joined or left since the first table was made: there is one ring.
+    guard snapshot.topology.leastEpoch > 0, hostID != snapshot.localHostID else { return false }
+    // One that was frozen while it was removed goes on where it stopped. Whoever asks has said hello before.
+    guard snapshot.member(hostID) != nil else { return greetedEpochs[hostID] != nil }
+    return knownEpoch(of: hostID) < snapshot.topology.leastEpoch
   }
 
   /// About how many bytes a node stores, as it last said; nil for a stranger.
@@ -276,16 +281,16 @@ public final class Membership {
     core.seeds = seeds.map { ($0.host, $0.port) }
     step { $0.tick(now: world.clock.now, random: world.entropy.next(), into: &$1) }
     // A pull that failed is tried again as long as somebody has more.
-    let epoch = metadata.snapshot.epoch
-    let ahead = core.states.filter { $0.schemaEpoch > epoch && metadata.isAlive($0.member.hostID) }
-    if let newest = ahead.max(by: { $0.schemaEpoch < $1.schemaEpoch }) { onNewerSchema(newest.member.hostID) }
+    if let newest = core.newest(above: metadata.snapshot.epoch, where: metadata.isAlive) { onNewerSchema(newest) }
+    if isAnnouncementDue { sendLocalToAll() }
   }
 
   private func changed(_ change: Metadata.Change) {
     switch change {
     case .schema(let old):
-      peers.level = metadata.snapshot.level
-      judgeEpochs()
+      followLevel()
+      judgeEpochs(of: outdated.union(greetedEpochs.keys).union(metadata.snapshot.members.map(\.hostID)))
+      for hostID in metadata.snapshot.topology.left { core.forget(hostID) }
       if settled != nil { settleIfJudged() }
       for state in core.states where core.isAlive(state.member.hostID) { takeIn(state.member.hostID) }
       guard old.topology != metadata.snapshot.topology else { return announce() }
@@ -297,6 +302,7 @@ public final class Membership {
       }
     case .memberAdded(let member), .memberChanged(let member):
       peers.setEndpoint(Endpoint(member.address, member.internodePort), of: member.hostID)
+      judgeEpochs(of: [member.hostID])
     case .alive(let member):
       if settled != nil { unjudged.insert(member.hostID) }
       unheard.remove(member.hostID)
@@ -306,7 +312,6 @@ public final class Membership {
       sendLocal(to: member)
       vitals.ask(member.hostID) { [unowned self] in judged(member.hostID) }
     case .memberRemoved(let member):
-      if hasLeft(member.hostID) { core.forget(member.hostID) }
       remember()
       judged(member.hostID)
     case .dead: break
@@ -318,14 +323,16 @@ public final class Membership {
     guard drains == 0 else { return }
     announcedEpoch = metadata.snapshot.epoch
     core.setLocal(schemaEpoch: announcedEpoch)
-    sendLocalToAll()
+    isAnnouncementDue = true
+    if metadata.snapshot.members.count <= Self.maxToldAtOnce { sendLocalToAll() }
   }
 
   private func sendLocal(to member: Member) {
-    gossip.send(NodeStates([core.local]), to: Endpoint(member.address, member.internodePort))
+    gossip.send(core.greeting, to: Endpoint(member.address, member.internodePort))
   }
 
   private func sendLocalToAll() {
+    isAnnouncementDue = false
     for state in core.states where state.member.hostID != core.local.member.hostID { sendLocal(to: state.member) }
   }
 
@@ -337,6 +344,7 @@ public final class Membership {
     for directive in directives {
       switch directive {
       case .send(let address, let port, let states): gossip.send(NodeStates(states), to: Endpoint(address, port))
+      case .probe(let address, let port, let message): gossip.send(message, to: Endpoint(address, port))
       case .memberChanged(let member):
         metadata.put(member)
         metadata.setAlive(member.hostID, core.isAlive(member.hostID))

@@ -211,7 +211,68 @@ import Testing
     #expect(directives == [.schemaEpoch(7, hostID: other.member.hostID)])
   }
 
-  @Test func statesSurviveTheWire() {
+  /// Node 1 at feature level 4, which has heard nodes 2 to 9.
+  func probingCore() -> GossipCore {
+    var core = GossipCore(local: state(1), seeds: [])
+    var directives: [GossipCore.Directive] = []
+    for other in (2...9).map(state) { core.received([other], from: other.member.hostID, now: at(0), into: &directives) }
+    core.setProbing(true, now: at(0))
+    core.tick(now: at(0), random: 1, into: &directives)
+    return core
+  }
+
+  @Test(arguments: [true, false])
+  func aSuspectIsDownOnlyIfItDoesNotAnswer(answers: Bool) {
+    var core = probingCore()
+    var directives: [GossipCore.Directive] = []
+    let suspect = state(2).member.hostID
+    let news = NodeStates([], probe: Probe(suspects: [suspect]))
+    core.received(news, from: state(3).member.hostID, now: at(0), into: &directives)
+    #expect(
+      directives.contains {
+        if case .probe("127.0.0.2", _, let sent) = $0 { sent.probe?.wantsReply == true } else { false }
+      })
+    directives = []
+    core.received(news, from: state(4).member.hostID, now: at(1), into: &directives)
+    #expect(directives.isEmpty, "the news is passed on once")
+    if answers { core.received(NodeStates([state(2)], probe: Probe()), from: suspect, now: at(2), into: &directives) }
+    for round in 1...6 as ClosedRange<Int64> { core.tick(now: at(round * 500), random: 1, into: &directives) }
+    #expect(core.isAlive(suspect) == answers)
+  }
+
+  @Test func fromLevelFourOnlyANodeItselfShowsThatItIsUp() {
+    var core = probingCore()
+    var directives: [GossipCore.Directive] = []
+    var other = state(2)
+    core.connectionLost(other.member.hostID, into: &directives)
+    for version in [1, 2, Int64.max] {
+      other.version = version
+      core.received(NodeStates([other], probe: Probe()), from: state(3).member.hostID, now: at(1), into: &directives)
+    }
+    #expect(!core.isAlive(other.member.hostID))
+    core.received(NodeStates([state(2)], probe: Probe()), from: other.member.hostID, now: at(2), into: &directives)
+    #expect(core.isAlive(other.member.hostID))
+  }
+
+  @Test func aNodeWhoseClockWasSetBackIsToldOfItsLaterGeneration() throws {
+    var core = probingCore()
+    var earlier = state(2)
+    earlier.generation = 0
+    var restarted = GossipCore(local: earlier, seeds: [])
+    var directives: [GossipCore.Directive] = []
+    core.received(restarted.greeting, from: earlier.member.hostID, now: at(1), into: &directives)
+    for case .probe(_, _, let message) in directives {
+      restarted.received(message, from: state(1).member.hostID, now: at(2), into: &directives)
+    }
+    #expect(restarted.local.generation == 2)
+  }
+
+  @Test func statesSurviveTheWire() throws {
+    let id = state(2).member.hostID
+    let probe = Probe(wantsReply: true, digest: 7, buckets: ViewDigest().buckets, down: [id], suspects: [id])
+    #expect(codingProblem(of: probe) == nil)
+    let message = NodeStates([state(1)], probe: probe)
+    #expect(try message.encoded.withReader { reader throws(DecodeError) in try NodeStates(from: &reader) } == message)
     #expect(codingProblem(of: NodeStates([state(1), state(2)])) == nil)
   }
 }
