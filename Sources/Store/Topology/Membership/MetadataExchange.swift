@@ -1,5 +1,5 @@
-// Carries the cluster metadata between nodes. The leader pushes it after a change; a node that missed the push pulls it
-// when gossip reports a higher epoch.
+// Carries the cluster metadata between nodes. The leader pushes it after a change, in a large cluster through a tree of
+// relays. A node that missed the push pulls it when gossip reports a higher epoch.
 
 import Base
 import Data
@@ -11,6 +11,8 @@ import World
 public final class MetadataExchange {
   /// A live node that has not taken a push by then is left to pull.
   private static let agreementTimeout = Duration.seconds(3)
+  /// From feature level 4, a node sends one change to at most this many others.
+  private static let fanOut = 8
   /// The largest accepted jump of the epoch.
   private static let maxMissedChanges: UInt32 = 1 << 24
 
@@ -22,6 +24,7 @@ public final class MetadataExchange {
   private let pullSchema: Call<Acknowledgement, EncodedClusterMetadata>
   /// Answers the epoch that the node then has.
   private let pushSchema: Call<EncodedClusterMetadata, UInt32>
+  private let relaySchema: Call<RelayedPush, UInt32>
   private(set) var isPulling = false
   private var unreadable = LineBound()
 
@@ -35,6 +38,12 @@ public final class MetadataExchange {
     self.log = log
     pullSchema = Call(.pullSchema, peers)
     pushSchema = Call(.pushSchema, peers)
+    relaySchema = Call(.relaySchema, peers)
+    relaySchema.serve { [unowned self] push, _, answer in
+      guard let cluster = read(push.cluster) else { return answer(.failure(.failed("the pushed schema is invalid"))) }
+      self.requester.noteLeader(push.leader)
+      self.follower.adopt(cluster) { [self] in relay(push) { answer(.success(metadata.snapshot.epoch)) } }
+    }
     pullSchema.serve { _, _, answer in answer(.success(EncodedClusterMetadata(metadata.snapshot.cluster))) }
     pushSchema.serve { [unowned self] pushed, from, answer in
       guard let cluster = read(pushed) else { return answer(.failure(.failed("the pushed schema is invalid"))) }
@@ -46,25 +55,41 @@ public final class MetadataExchange {
   /// - Parameter completion: called when all have answered, or after `agreementTimeout`.
   func push(_ cluster: ClusterMetadata, to hosts: [UUID], completion: @escaping () -> Void) {
     let others = hosts.filter { $0 != metadata.snapshot.localHostID }
-    guard !others.isEmpty else { return completion() }
-    var left = others.count
-    var isDone = false
-    let finish = {
-      if !isDone {
-        isDone = true
-        completion()
-      }
+    let encoded = EncodedClusterMetadata(cluster)
+    guard others.count <= Self.fanOut || metadata.snapshot.level < .four else {
+      return relay(RelayedPush(leader: metadata.snapshot.localHostID, hosts: others, cluster: encoded), completion)
     }
-    let timer = world.timers.schedule(after: Self.agreementTimeout, finish)
-    let encoded = cluster.encoded
-    for host in others {
-      pushSchema.ask(encoded: encoded, of: host) { [self] _ in
-        left -= 1
-        if left == 0 {
-          world.timers.cancel(timer)
-          finish()
-        }
-      }
+    let answered = awaitAnswers(others.count, completion)
+    for host in others { pushSchema.ask(encoded, of: host) { _ in answered() } }
+  }
+
+  /// Divides the hosts into groups, and leaves each to its first node.
+  private func relay(_ push: RelayedPush, _ completion: @escaping () -> Void) {
+    let groupCount = min(Self.fanOut, push.hosts.count)
+    let answered = awaitAnswers(groupCount, completion)
+    for first in 0..<groupCount {
+      let rest = stride(from: first + groupCount, to: push.hosts.count, by: groupCount).map { push.hosts[$0] }
+      let part = RelayedPush(leader: push.leader, hosts: rest, cluster: push.cluster)
+      relaySchema.ask(part, of: push.hosts[first]) { _ in answered() }
+    }
+  }
+
+  /// - Returns: the function to call for each answer.
+  private func awaitAnswers(_ count: Int, _ completion: @escaping () -> Void) -> () -> Void {
+    guard count > 0 else {
+      completion()
+      return {}
+    }
+    var left = count
+    let timer = world.timers.schedule(after: Self.agreementTimeout) {
+      left = 0
+      completion()
+    }
+    return { [timers = world.timers] in
+      left -= 1
+      guard left == 0 else { return }
+      timers.cancel(timer)
+      completion()
     }
   }
 

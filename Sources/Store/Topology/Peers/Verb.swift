@@ -56,6 +56,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   case gossip = 7
   case pullSchema = 8
   case pushSchema = 10
+  case relaySchema = 61
   /// Asked of whoever leads the metadata log.
   case orderSchema = 24
   /// Among those who keep the metadata log.
@@ -110,7 +111,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
       .lookUpIndex, .figures:
       .three
-    case .backupRequest: .four
+    case .backupRequest, .relaySchema: .four
     }
   }
 

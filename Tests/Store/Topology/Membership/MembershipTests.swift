@@ -27,6 +27,27 @@ import World
     #expect(bed.nodes[0].members.count == 3)
   }
 
+  /// It is a neighbour of few, and knows no level before it has joined.
+  @Test func aNodeThatComesLateAndThenDiesIsNoticedByAll() throws {
+    let bed = try MembershipBed(9)
+    let late = try MemberNode(bed.net, 10, seeds: MembershipBed.seeds)
+    bed.net.pass(seconds: 2)
+    #expect(bed.nodes.allSatisfy { $0.isAlive(late) && late.isAlive($0) })
+    late.kill()
+    bed.net.pass(seconds: 2)
+    #expect(!bed.nodes.contains { $0.isAlive(late) })
+  }
+
+  @Test func aChangeIsAnsweredWhenRelaysHaveBroughtItToAll() throws {
+    let bed = try MembershipBed(12)
+    let leader = try #require(bed.nodes.first { $0.service.isLeader })
+    #expect(bed.change(SchemaOrderTests.keyspace, at: leader) == .changed)
+    var tables: [[String]] = []
+    leader.service.requester.change(SchemaOrderTests.table("t")) { _ in tables = bed.nodes.map(\.tables) }
+    bed.net.pass(seconds: 1)
+    #expect(tables == bed.nodes.map { _ in ["t"] })
+  }
+
   @Test func aNodeThatStopsSaysSo() throws {
     let bed = try MembershipBed(3)
     bed.nodes[2].membership.stop()

@@ -1,0 +1,25 @@
+// New cluster metadata, which the receiver adopts and passes on to further nodes.
+
+import Base
+import Data
+
+struct RelayedPush: ByteCodable {
+  var leader: UUID
+  var hosts: [UUID]
+  var cluster: EncodedClusterMetadata
+
+  func encode(to writer: inout ByteWriter) {
+    writer.uuid(leader)
+    writer.list(hosts) { $0.uuid($1) }
+    cluster.encode(to: &writer)
+  }
+}
+
+extension RelayedPush {
+  init(from reader: inout ByteReader) throws(DecodeError) {
+    leader = try reader.uuid()
+    hosts = []
+    for _ in 0..<(try reader.count(max: SchemaCommand.maxMembers)) { hosts.append(try reader.uuid()) }
+    cluster = try EncodedClusterMetadata(from: &reader)
+  }
+}
