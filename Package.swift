@@ -132,7 +132,7 @@ let modules: [Module] = [
   Module("Sources/Store/Language/CQL", imports: ["Base", "Crypto", "Data"], system: ["Glibc"]),
   Module(
     "Sources/Store/Language/Query",
-    imports: ["Access", "Base", "CQL", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "World"],
+    imports: ["Access", "Base", "CQL", "Codec", "Coordinator", "Crypto", "Data", "Metadata", "Peers", "Ring", "World"],
     tests: ["Storage", "TestStore", "TestWorld"]),
   Module("Sources/Store/Protocol/Frames", imports: ["Base", "Codec", "Data"]),
   Module("Sources/Store/Protocol/Access", imports: ["Base", "Crypto", "World"], tests: ["TestWorld"]),
@@ -202,7 +202,7 @@ let modules: [Module] = [
   Module("Sources/Services/Content/Search", imports: ["ICU"], system: ["Glibc", "Synchronization"], tests: ["Base"]),
   Module(
     "Sources/Services/Content/Catalog",
-    imports: ["Access", "Base", "HTTP", "Query", "Search", "Titles", "Viewers", "Web", "World"],
+    imports: ["Access", "Base", "Codec", "HTTP", "Query", "Search", "Titles", "Viewers", "Web", "World"],
     tests: ["ServicesSchema", "TestStore", "TestWeb", "TestWorld"]),
   Module("Sources/Services/Discovery/Recommend", imports: ["Base", "Codec"], system: ["Glibc"]),
   Module(
@@ -313,9 +313,8 @@ let modules: [Module] = [
     "Cluster/Simulation/Simulator",
     imports: [
       "Archive", "Backup", "Base", "Billing", "Checkers", "Client", "Codec", "Coordinator", "Crypto", "Data",
-      "Encoding", "Frames", "Media", "Node", "Platform", "Query", "Repair", "Ring", "ServicesSchema", "Shots",
-      "Storage", "TestWorld",
-      "Web", "Workloads", "World",
+      "Encoding", "Frames", "Gossip", "Media", "Node", "Peers", "Platform", "Query", "Repair", "Ring",
+      "ServicesSchema", "Shots", "Storage", "TestWorld", "Web", "Workloads", "World",
     ], tests: ["Access"], exclude: ["seeds.txt"]),
   Module(
     "Sources/marquee",

@@ -13,6 +13,8 @@ public struct Instant: Comparable, Hashable, Sendable {
     return Instant(nanoseconds: overflow ? .max : sum)
   }
 
+  public static func - (a: Instant, b: Duration) -> Instant { a + (.zero - b) }
+
   public static func - (a: Instant, b: Instant) -> Duration { .nanoseconds(a.nanoseconds - b.nanoseconds) }
 
   public func microseconds(since start: Instant) -> Int64 { (nanoseconds - start.nanoseconds) / 1000 }

@@ -40,7 +40,10 @@ final class NodeHost: ServiceHost {
     world = node.world
     log = node.log
     settings = node.configuration.services
-    session = externalStore?.session ?? node.session
+    let store: any StatementRunner = externalStore?.runner ?? EngineRunner(engine: node.engine)
+    let reads = SharedReads(
+      store: store, isStoreExternal: externalStore != nil, metadata: node.metadata, peers: node.peers, world: world)
+    session = Session(runner: reads, principal: .service("node"))
     metadata = node.metadata
     secrets = SecretRing(node.configuration.tokenSecret)
     readingAccess = NodeRoutes.reading(at: node.configuration.listen.admin)

@@ -64,6 +64,11 @@ public final class AvailableSession {
     AvailableSession(session.acting(for: principal), clock, wholeUntil, isAlone, shared)
   }
 
+  /// As `Session.sharing`.
+  public func sharing(maxAge: Duration) -> AvailableSession {
+    AvailableSession(session.sharing(maxAge: maxAge), clock, wholeUntil, isAlone, shared)
+  }
+
   /// For what must never be wrong.
   public var strong: StrongSession { StrongSession(session: session) }
 

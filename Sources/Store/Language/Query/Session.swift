@@ -20,6 +20,8 @@ public struct SessionOptions {
   public var context: RequestContext?
   /// When nobody waits for it any more.
   public var deadline: Instant?
+  /// As `Session.sharing` takes it; nil for a statement that is not shared.
+  var maxAge: Duration?
 
   public init(
     consistency: Consistency = .localQuorum, pageSize: Int? = nil, pagingState: [UInt8]? = nil,
@@ -48,21 +50,35 @@ public protocol StatementRunner: AnyObject {
 public final class Session {
   private let runner: any StatementRunner
   private let principal: Principal
+  private let maxAge: Duration?
 
   /// - Parameter principal: for whom its statements run.
-  public init(runner: any StatementRunner, principal: Principal) {
+  public convenience init(runner: any StatementRunner, principal: Principal) {
+    self.init(runner: runner, principal: principal, maxAge: nil)
+  }
+
+  private init(runner: any StatementRunner, principal: Principal, maxAge: Duration?) {
     self.runner = runner
     self.principal = principal
+    self.maxAge = maxAge
   }
 
   /// A session for somebody else: a service acts for a viewer.
-  public func acting(for principal: Principal) -> Session { Session(runner: runner, principal: principal) }
+  public func acting(for principal: Principal) -> Session {
+    Session(runner: runner, principal: principal, maxAge: maxAge)
+  }
+
+  /// A session for rows that many nodes read alike (`SharedReads`). Its reads skip the principal's permissions.
+  /// - Parameter maxAge: how long before the call a read may have begun. Zero sees every acknowledged write.
+  public func sharing(maxAge: Duration) -> Session { Session(runner: runner, principal: principal, maxAge: maxAge) }
 
   /// Runs one statement; `completion` is called once, on this loop.
   public func execute(
     _ cql: String, _ values: [CQLValue] = [], options: SessionOptions,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
+    var options = options
+    options.maxAge = maxAge
     runner.run(cql, values, options, for: principal, completion: completion)
   }
 
@@ -72,7 +88,7 @@ public final class Session {
     _ cql: String, _ values: [CQLValue] = [], consistency: Consistency = .localQuorum,
     completion: @escaping (Result<Rows, QueryFailure>) -> Void
   ) {
-    runner.run(cql, values, SessionOptions(consistency: consistency), for: principal, completion: completion)
+    execute(cql, values, options: SessionOptions(consistency: consistency), completion: completion)
   }
 
   /// The same for `async` code on this loop. A statement that answers no rows gives `Rows.none`.
@@ -86,7 +102,7 @@ public final class Session {
     _ cql: String, _ values: [CQLValue] = [], options: SessionOptions
   ) async throws(QueryFailure) -> Rows {
     let result: Result<Rows, QueryFailure> = await suspend { resume in
-      runner.run(cql, values, options, for: principal, completion: resume)
+      execute(cql, values, options: options, completion: resume)
     }
     return try result.get()
   }

@@ -29,6 +29,9 @@ public final class StrongSession {
     StrongSession(session: session.acting(for: principal))
   }
 
+  /// As `Session.sharing`. With an age above zero, a read is only as strong as one made that long ago.
+  public func sharing(maxAge: Duration) -> StrongSession { StrongSession(session: session.sharing(maxAge: maxAge)) }
+
   /// Reads rows of one partition as the last decided change left them.
   /// - Throws: `request` where no quorum answers.
   public func read(_ text: String, _ values: [CQLValue] = []) async throws(QueryFailure) -> Rows {

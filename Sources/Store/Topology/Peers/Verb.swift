@@ -51,6 +51,8 @@ public enum Verb: UInt8, Sendable, CaseIterable {
   // Query
   /// A conditional statement for the node where the changes of its partition meet.
   case decide = 35
+  /// A read that many nodes make alike (`SharedReads`).
+  case shareRead = 60
 
   // Membership
   case gossip = 7
@@ -111,7 +113,7 @@ public enum Verb: UInt8, Sendable, CaseIterable {
       .repairMarks, .progress, .drainCapture, .manageSnapshots, .findSnapshot, .readSnapshot, .updateCounters,
       .lookUpIndex, .figures:
       .three
-    case .backupRequest, .relaySchema: .four
+    case .backupRequest, .shareRead, .relaySchema: .four
     }
   }
 

@@ -1,0 +1,183 @@
+// Reads that nodes share: how many reach the store, and how old their results may be.
+
+import Access
+import Base
+import Data
+import Metadata
+import Peers
+import Ring
+import TestWorld
+import Testing
+import World
+
+@testable import Query
+
+/// One number, which all nodes read with a delay.
+private final class CountingStore: StatementRunner {
+  let timers: any Timers
+  var value: Int64 = 0
+  var reads = 0
+  var failure: QueryFailure?
+
+  init(timers: any Timers) { self.timers = timers }
+
+  func run(
+    _ cql: String, _ values: [CQLValue], _ options: SessionOptions, for principal: Principal,
+    completion: @escaping (Result<Rows, QueryFailure>) -> Void
+  ) {
+    reads += 1
+    let column = ResultColumn(keyspace: "k", table: "t", name: "v", type: .bigint)
+    let rows = Result { () throws(QueryFailure) in try Rows(columns: [column], rows: [[.int(value)], [.null]]) }
+    _ = timers.schedule(after: .milliseconds(3)) { [failure] in completion(failure.map { .failure($0) } ?? rows) }
+  }
+}
+
+private final class SharingBed {
+  let net = TestNet()
+  let store: CountingStore
+  let members: [Member]
+  var nodes: [(session: Session, metadata: Metadata, peers: Peers)] = []
+
+  init(_ count: UInt64, level: FeatureLevel = .four, external: Set<UInt64> = []) throws {
+    store = CountingStore(timers: net.timers)
+    members = (1...count).map {
+      Member(hostID: UUID(random: $0, $0), address: "127.0.0.\($0)", datacenter: "d", rack: "r", tokens: [Int64($0)])
+    }
+    for (number, member) in zip(1...count, members) {
+      let world = net.world(address: member.address, seed: number)
+      let cluster = ClusterMetadata(epoch: 1, schema: Schema(keyspaces: [:]), level: level)
+      let metadata = Metadata(
+        snapshot: ClusterSnapshot(clusterName: "c", localHostID: member.hostID, cluster: cluster, members: members))
+      let hello = Hello(clusterName: "c", hostID: member.hostID, epoch: 1, address: member.address, port: 7000)
+      let peers = Peers(world: world, identity: hello, owner: .nobody)
+      peers.level = level
+      try peers.listen(Endpoint(member.address, 7000))
+      for other in members {
+        metadata.setAlive(other.hostID, true)
+        peers.setEndpoint(Endpoint(other.address, 7000), of: other.hostID)
+      }
+      let reads = SharedReads(
+        store: store, isStoreExternal: external.contains(number), metadata: metadata, peers: peers, world: world)
+      nodes.append((Session(runner: reads, principal: .service("test")), metadata, peers))
+    }
+  }
+
+  func read(at node: Int, maxAge: Duration, _ done: @escaping (Int64?) -> Void) {
+    nodes[node].session.sharing(maxAge: maxAge).execute("SELECT v FROM k.t WHERE id = ?", [.text("a" as String)]) {
+      done(try? $0.get().first?.required("v"))
+    }
+  }
+
+  func pass(milliseconds: Int) { for _ in 0..<milliseconds { net.pass(.milliseconds(1)) } }
+
+  func readEverywhere(maxAge: Duration, milliseconds: Int = 100) -> [Int64?] {
+    var values: [Int64?] = []
+    for node in nodes.indices { read(at: node, maxAge: maxAge) { values.append($0) } }
+    pass(milliseconds: milliseconds)
+    return values
+  }
+}
+
+@Suite struct SharedReadTests {
+  @Test func onePollServesAllNodes() throws {
+    let bed = try SharingBed(20)
+    bed.store.value = 7
+    #expect(bed.readEverywhere(maxAge: .seconds(1)) == Array(repeating: 7, count: 20))
+    #expect(bed.store.reads == 1)
+  }
+
+  @Test(arguments: [0, 40, 300])
+  func noResultIsOlderThanAllowed(maxAgeMilliseconds: Int) throws {
+    let bed = try SharingBed(20)
+    var random = SeededGenerator(seed: 1)
+    var latest = [Int64](repeating: 0, count: 20)
+    var answers = 0
+    for millisecond in 1...1_500 as ClosedRange<Int64> {
+      bed.store.value = millisecond
+      let node = random.below(20)
+      bed.read(at: node, maxAge: .milliseconds(maxAgeMilliseconds)) { value in
+        #expect(value ?? -1_000 >= max(latest[node], millisecond - Int64(maxAgeMilliseconds)))
+        latest[node] = value ?? 0
+        answers += 1
+      }
+      bed.pass(milliseconds: 1)
+    }
+    bed.pass(milliseconds: 200)
+    #expect(answers == 1_500)
+    #expect(bed.store.reads <= 155)
+  }
+
+  @Test func aPollDoesNotGoBackBehindAFreshRead() throws {
+    let bed = try SharingBed(4)
+    _ = bed.readEverywhere(maxAge: .seconds(10))
+    for node in bed.nodes.indices {
+      bed.store.value += 1
+      var values: [Int64?] = []
+      bed.read(at: node, maxAge: .zero) { first in
+        bed.read(at: node, maxAge: .seconds(10)) { values = [first, $0] }
+      }
+      bed.pass(milliseconds: 50)
+      #expect(values == [bed.store.value, bed.store.value])
+    }
+  }
+
+  @Test func nodesReadAloneWhileTheirParentsAreSilent() throws {
+    let bed = try SharingBed(5)
+    _ = bed.readEverywhere(maxAge: .zero)
+    bed.net.isSilent = true
+    bed.store.value = 2
+    #expect(bed.readEverywhere(maxAge: .zero, milliseconds: 500) == [2, 2, 2, 2, 2])
+    bed.store.value = 3
+    #expect(
+      bed.readEverywhere(maxAge: .zero, milliseconds: 20) == [3, 3, 3, 3, 3], "the parent is not waited for again")
+  }
+
+  @Test func nodesThatDisagreeAboutTheTreeDoNotWaitForEachOther() throws {
+    let bed = try SharingBed(6)
+    for (index, node) in bed.nodes.enumerated() {
+      node.metadata.setAlive(bed.members[(index * 2 + 1) % 6].hostID, false)
+    }
+    #expect(bed.readEverywhere(maxAge: .seconds(1), milliseconds: 50) == Array(repeating: 0, count: 6))
+  }
+
+  @Test func aFailureIsNotShared() throws {
+    let bed = try SharingBed(3)
+    bed.store.failure = .invalid("no table")
+    #expect(bed.readEverywhere(maxAge: .seconds(10)) == [nil, nil, nil])
+    bed.store.failure = nil
+    #expect(bed.readEverywhere(maxAge: .seconds(10)) == [0, 0, 0])
+  }
+
+  @Test func nothingIsSharedBelowLevelFourOrBetweenStores() throws {
+    for bed in [try SharingBed(2, level: .three), try SharingBed(2, external: [1])] {
+      #expect(bed.readEverywhere(maxAge: .seconds(1)) == [0, 0])
+      #expect(bed.store.reads >= 2)
+    }
+  }
+
+  @Test func damagedRowsAreRefusedOrWhole() throws {
+    let columns = [CQLType.text, .bigint].map { ResultColumn(keyspace: "k", table: "t", name: "\($0)", type: $0) }
+    let bytes = SharedRows(try Rows(columns: columns, rows: [["", 1], ["text", .null]])).bytes
+    #expect(try SharedRows(bytes: bytes).rows.map { try $0.required("text") as String } == ["", "text"])
+    for index in bytes.indices {
+      for damaged in [Array(bytes[..<index]), Array(bytes[..<index] + [0xFF] + bytes[index...].dropFirst())] {
+        guard let rows = try? SharedRows(bytes: damaged).rows else { continue }
+        #expect(rows.allSatisfy { row in (0..<rows.columns.count).allSatisfy { row.value(at: $0)?.count ?? 0 < 99 } })
+      }
+    }
+  }
+
+  @Test func messagesSurviveTheWire() throws {
+    let statement = SharedStatement(
+      text: "SELECT v FROM k.t", values: ["a", 7, .timestamp(-1 as Int64), .uuid(UUID(random: 1, 2))],
+      consistency: .serial, pageSize: 9, isStoreExternal: true)
+    let key = try #require(statement.key)
+    #expect(try key.withReader { reader throws(DecodeError) in try SharedStatement(from: &reader) } == statement)
+    let request = SharedReadRequest(key: key, isPoll: true, rank: 3, maxAgeMicroseconds: 4, knownDigest: 5)
+    #expect(codingProblem(of: request) == nil)
+    #expect(codingProblem(of: SharedReadResponse(ageMicroseconds: 1, rows: [1, 2])) == nil)
+    var write = statement
+    write.text = "DELETE FROM k.t"
+    #expect(write.key == nil)
+  }
+}
