@@ -2,8 +2,8 @@
 // than even a large catalogue weighs. Nothing of it is kept on disk: a node that starts reads the store.
 //
 // Three looks, each for what the one before may miss. The list of changes is followed twice a second. It is read once
-// more a quarter of a minute behind, for what came late or by another clock. And all titles are swept where somebody is
-// in doubt, after a restart, a lost quorum or hints, and each hour anyway.
+// more a quarter of a minute behind, for what came late or by another clock. And all titles are swept when
+// `SweepSchedule` says so. The first two looks are shared reads of IDs, and a node reads titles only for a new ID.
 
 import Base
 import Query
@@ -17,8 +17,10 @@ final class CatalogIndex {
   /// Behind now, milliseconds: where the first look at the list begins again, and where the second one ends.
   private static let overlap: Int64 = 500
   private static let lateness: Int64 = 15_000
-  private static let minSweepPause = Duration.seconds(20)
-  private static let maxSweepPause = Duration.seconds(3600)
+  /// Each look begins and ends at a multiple of its grid, in milliseconds, so that all nodes ask for the same rows.
+  private static let firstGrid: Int64 = 5_000
+  private static let secondGrid: Int64 = 2_000
+  private static let maxSharedMilliseconds: Int64 = 250
   private static let pageChanges = 256
   /// Titles that are read again in one round.
   private static let maxReread = 512
@@ -39,32 +41,57 @@ final class CatalogIndex {
   private var followedUntil: Int64
   private var checkedUntil: Int64
   private(set) var caughtUpAt: Instant
-  private var sweptAt: Instant
-  private var isInDoubt = false
+  private var sweeps: SweepSchedule
+  private var digest = CatalogDigest()
+  private let sweepSharers: () -> Int
   private let upheavals: () -> UInt64
   private var knownUpheavals: UInt64 = 0
 
-  /// - Parameter upheavals: see `CatalogService`.
-  init(store: CatalogStore, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64) {
+  /// `CatalogService` describes the closures.
+  init(
+    store: CatalogStore, shelf: Shelf, world: World, upheavals: @escaping () -> UInt64,
+    sweepSharers: @escaping () -> Int
+  ) {
+    self.sweepSharers = sweepSharers
     (self.store, self.shelf, self.world, self.upheavals) = (store, shelf, world, upheavals)
     search = TitleSearch(shelf: shelf, world: world)
     (followedUntil, checkedUntil) = (world.clock.wallMilliseconds, world.clock.wallMilliseconds)
-    (caughtUpAt, sweptAt) = (world.clock.now, world.clock.now)
+    caughtUpAt = world.clock.now
+    sweeps = SweepSchedule(now: world.clock.now)
   }
 
   /// One round.
   func update() async throws {
     var isDone = false
-    defer { if !isDone || RequestContext.hasLackedQuorum { isInDoubt = true } }
+    defer { if !isDone || RequestContext.hasLackedQuorum { doubt() } }
     try await keepUp()
-    let isDue = world.clock.now - sweptAt >= (isInDoubt ? Self.minSweepPause : Self.maxSweepPause)
+    if sweeps.isHourOver(now: world.clock.now) { doubt() }
     // A single replica may know less than the shelf does.
-    if !shelf.isWhole || isDue && !RequestContext.hasLackedQuorum {
-      defer { sweptAt = world.clock.now }
-      isInDoubt = false
+    if shelf.isWhole, !RequestContext.hasLackedQuorum { try await compareWithLastSweep() }
+    if !shelf.isWhole || (sweeps.isDue(now: world.clock.now) && !RequestContext.hasLackedQuorum) {
+      let began = world.clock.wallMilliseconds
+      sweeps.began()
+      defer { sweeps.ended(now: world.clock.now) }
       try await sweep()
+      if sweepSharers() > 1, !RequestContext.hasLackedQuorum {
+        try await CatalogDigest.publish(digest.value(with: shelf), beganMilliseconds: began, in: store.session)
+      }
     }
     isDone = true
+  }
+
+  private func doubt() {
+    sweeps.doubt(clock: world.clock, sharers: sweepSharers(), random: world.entropy.next)
+  }
+
+  private func compareWithLastSweep() async throws {
+    guard sweeps.shouldCompare(now: world.clock.now), let last = try await CatalogDigest.last(in: store.session),
+      sweeps.covers(beganMilliseconds: last.beganMilliseconds, nowMilliseconds: world.clock.wallMilliseconds),
+      last.value == digest.value(with: shelf), !RequestContext.hasLackedQuorum
+    else { return }
+    sometimes("catalogue confirmed by another node's sweep")
+    sweeps.began()
+    sweeps.ended(now: world.clock.now)
   }
 
   /// For who takes longer than a round should.
@@ -94,25 +121,28 @@ final class CatalogIndex {
     let now = world.clock.wallMilliseconds
     if abs(now - followedUntil) > 4 * Self.lateness {
       // The clock has jumped, or the store was away for long.
-      (followedUntil, checkedUntil, seen, isInDoubt) = (now, now - Self.lateness, [], true)
+      (followedUntil, checkedUntil, seen) = (now, now - Self.lateness, [])
+      doubt()
     }
-    try await read(from: followedUntil - Self.overlap, until: now + Self.overlap, isSecondLook: false) {
+    let from = (followedUntil - Self.overlap - Self.maxSharedMilliseconds) / Self.firstGrid * Self.firstGrid
+    let until = ((now + Self.overlap) / Self.firstGrid + 1) * Self.firstGrid
+    try await read(from: from, until: until, maxAge: .milliseconds(Self.maxSharedMilliseconds)) {
       seen.insert($0).inserted
     }
     followedUntil = now
-    guard now - checkedUntil >= Self.lateness + 2_000 else { return }
-    try await read(from: checkedUntil, until: now - Self.lateness, isSecondLook: true) { seen.remove($0) == nil }
-    checkedUntil = now - Self.lateness
+    let settled = (now - Self.lateness) / Self.secondGrid * Self.secondGrid
+    guard settled > checkedUntil else { return }
+    try await read(from: checkedUntil, until: settled, maxAge: .seconds(1)) { seen.remove($0) == nil }
+    checkedUntil = settled
   }
 
-  private func read(from: Int64, until: Int64, isSecondLook: Bool, isNew: (UUID) -> Bool) async throws {
+  private func read(from: Int64, until: Int64, maxAge: Duration, isNew: (UUID) -> Bool) async throws {
     var stretch = ChangeList.Stretch(next: TimeUUIDs.first(atMilliseconds: from), hasMore: true)
     while stretch.hasMore {
       let start = stretch.next
       stretch = try await store.changes.read(
-        after: start, until: until, limit: Self.pageChanges, withTitles: !isSecondLook)
-      // The first look has taken nearly all changes, so the second seldom needs their titles.
-      if isSecondLook, !stretch.found.allSatisfy({ seen.contains($0.id) }) {
+        after: start, until: until, limit: Self.pageChanges, withTitles: false, maxAge: maxAge)
+      if !stretch.found.allSatisfy({ seen.contains($0.id) }) {
         stretch = try await store.changes.read(after: start, until: until, limit: Self.pageChanges)
       }
       for change in stretch.found where isNew(change.id) { take(change) }
@@ -123,7 +153,7 @@ final class CatalogIndex {
   private func take(_ change: TitleChange) {
     let known = shelf[change.videoID]?.card
     if change.videoID == TitleChange.all {
-      isInDoubt = true
+      doubt()
     } else if let title = change.title, known.map({ $0.digest == title.hashValue }) ?? true {
       set(title, as: title.id)
     } else {
@@ -143,7 +173,9 @@ final class CatalogIndex {
   }
 
   func set(_ title: Title?, as id: String) {
+    let before = shelf[id]?.card?.digest
     stale.formUnion(shelf.set(title, as: id).filter { shelf[$0]?.card != nil })
+    if shelf[id]?.card?.digest != before, let number = shelf.number(of: id) { digest.set(title, number: number) }
     search.set(shelf[id]?.isListed == true ? title : nil, as: id)
     let isWaiting = title?.state == .live && title?.isLive(atMilliseconds: world.clock.wallMilliseconds) == false
     scheduled[id] = isWaiting ? title?.liveFromMilliseconds : nil

@@ -18,7 +18,7 @@ public final class CatalogService: TitleSource {
     TitleTable.tables + [CatalogStore.publications, EncodeTable.table, LicenceTable.table]
   public static let principal = "catalog"
   public static var tables: [ServiceTable] {
-    TitleTable.tables + [CatalogStore.publications, CatalogStore.versions] + ChangeList.tables
+    TitleTable.tables + [CatalogStore.publications, CatalogStore.versions] + ChangeList.tables + [CatalogDigest.table]
   }
 
   /// Each takes a worker thread.
@@ -30,16 +30,18 @@ public final class CatalogService: TitleSource {
   let shelf: Shelf
   let world: World
 
-  /// - Parameter upheavals: a number that changes whenever rows may have come or gone without a write that this node
-  ///   was told of: it has handed over hints, or the schema has changed.
+  /// - Parameters:
+  ///   - upheavals: a number that changes whenever rows may have come or gone without a write that this node was told
+  ///     of: it has handed over hints, or the schema has changed.
+  ///   - sweepSharers: how many nodes share their sweeps (`SweepSchedule`); 1 if this node cannot.
   public init(
     session: AvailableSession, shelf: Shelf, world: World, featureLevel: @escaping () -> FeatureLevel,
-    upheavals: @escaping () -> UInt64
+    upheavals: @escaping () -> UInt64, sweepSharers: @escaping () -> Int = { 1 }
   ) {
     let session = session.acting(for: .service(Self.principal))
     store = CatalogStore(
       session: session, changes: ChangeList(session: session, world: world), shelf: shelf, featureLevel: featureLevel)
-    index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals)
+    index = CatalogIndex(store: store, shelf: shelf, world: world, upheavals: upheavals, sweepSharers: sweepSharers)
     self.shelf = shelf
     self.world = world
   }
@@ -55,6 +57,7 @@ public final class CatalogService: TitleSource {
   /// none.
   public func title(holding id: String) async throws -> Title? {
     try await index.knowEpisodes()
+    let store = store.shared
     if let seriesID = shelf.series(of: id), let series = try await store.title(seriesID), series.episode(id) != nil {
       return series
     }

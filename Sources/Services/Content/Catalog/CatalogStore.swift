@@ -12,10 +12,17 @@ struct CatalogStore {
   private static let pageSeries = 4
   private static let maxVersions = 1000
 
-  let session: AvailableSession
+  private(set) var session: AvailableSession
   let changes: ChangeList
   let shelf: Shelf
   let featureLevel: () -> FeatureLevel
+
+  /// For rows that all nodes may want at once.
+  var shared: CatalogStore {
+    var store = self
+    store.session = session.sharing(maxAge: .zero)
+    return store
+  }
 
   // MARK: Reading
 

@@ -100,8 +100,11 @@ final class ChangeList {
   ///   - until: milliseconds since 1970; later ones are left for the next time.
   ///   - limit: about so many.
   ///   - withTitles: false spares reading most of the bytes.
-  func read(after last: UUID?, until: Int64, limit: Int, withTitles: Bool = true) async throws(QueryFailure) -> Stretch
-  {
+  ///   - maxAge: as `Session.sharing` takes it; nil for a read that is not shared.
+  func read(
+    after last: UUID?, until: Int64, limit: Int, withTitles: Bool = true, maxAge: Duration? = nil
+  ) async throws(QueryFailure) -> Stretch {
+    let session = maxAge.map(session.sharing) ?? session
     let end = TimeUUIDs.first(atMilliseconds: until)
     let start = last ?? TimeUUIDs.first(atMilliseconds: until - Self.partitionMilliseconds)
     var minute = Self.minute(of: TimeUUIDs.milliseconds(of: start) ?? until)

@@ -31,7 +31,8 @@ final class Experiments {
 
   init(session: AvailableSession, world: World) { (self.session, self.world) = (session, world) }
 
-  func read() async throws {
+  func read(maxAge: Duration = .zero) async throws {
+    let session = session.sharing(maxAge: maxAge)
     let rows = try await session.execute("SELECT * FROM marquee.experiments WHERE scope = 'all' LIMIT 100")
     running = try rows.compactMap { row in
       guard let kind = Row.Kind(rawValue: try row.optional("row_kind") ?? "") else { return nil }

@@ -71,7 +71,9 @@ public final class HomeService: PlayCounter, ShowcaseSource {
     [
       BackgroundJob("rank_titles", every: .milliseconds(500)) { _ in try await self.rank() },
       BackgroundJob("prepare_home_pages", every: .seconds(1), round: prepare),
-      BackgroundJob("read_experiments", every: .seconds(5)) { _ in try await self.experiments.read() },
+      BackgroundJob("read_experiments", every: .seconds(3)) { _ in
+        try await self.experiments.read(maxAge: .seconds(1.5))
+      },
       BackgroundJob("read_collections", every: .seconds(2)) { _ in try await self.collections.refresh() },
     ]
   }

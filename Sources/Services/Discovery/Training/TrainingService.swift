@@ -62,7 +62,8 @@ public final class TrainingService {
 
   // MARK: Every node
 
-  private func readPublished() async throws {
+  private func readPublished(maxAge: Duration = .zero) async throws {
+    let session = session.sharing(maxAge: maxAge)
     let row = try await session.execute("SELECT * FROM \(Self.table) WHERE name = ?", [Self.key]).first
     guard let row, let version: Int64 = try row.optional("version") else { return }
     published = Published(
@@ -71,12 +72,12 @@ public final class TrainingService {
   }
 
   func follow() async throws {
-    try await readPublished()
+    try await readPublished(maxAge: .seconds(1.5))
     let wanted = published
     guard wanted.version > current?.version ?? 0, world.clock.now >= nextFetch else { return }
     var bytes: [UInt8] = []
     for part in 0..<wanted.parts {
-      let rows = try await session.execute(
+      let rows = try await session.sharing(maxAge: .seconds(1.5)).execute(
         "SELECT bytes FROM marquee.recommender_parts WHERE version = ? AND part = ?",
         [.int(wanted.version), .int(part)])
       guard let piece: Blob = try rows.first?.optional("bytes") else { break }

@@ -1,10 +1,10 @@
 // Closes access tokens after a sign-out, without a read for each request.
 //
-// Before a session is ended, its id is written to `marquee_strong.sign_outs` at QUORUM. Every node reads the new rows
-// once a second, also at QUORUM. The list is only a hint: a listed session is looked up in its account, so an entry for
-// a sign-out that then failed does no harm. A session that is not listed passes without a read, but only while this
-// node can vouch for the list: its last read began less than two seconds ago, and it has followed the list since before
-// the token was issued.
+// Before a session is ended, its id is written to `marquee_strong.sign_outs` at QUORUM. Every node gets the new rows
+// once a second, from a shared read at QUORUM. The list is only a hint: a listed session is looked up in its account,
+// so an entry for a sign-out that then failed does no harm. A session that is not listed passes without a read, but
+// only while this node can vouch for the list: its last read began less than two seconds ago, and it has followed the
+// list since before the token was issued.
 
 import Base
 import Query
@@ -15,6 +15,9 @@ import World
 public final class SignOutList {
   public static let interval = Duration.seconds(1)
   private static let maxAge = Duration.seconds(2)
+  private static let maxSharedAge = Duration.milliseconds(500)
+  /// A read starts at a multiple of this, so that all nodes ask for the same rows.
+  private static let gridSeconds: Int64 = 4
   /// A row may arrive this much later than its time says: two clocks differ, and the write takes time.
   private static let overlapSeconds: Int64 = 20
   /// After a longer interruption the list is started again rather than caught up.
@@ -73,18 +76,18 @@ public final class SignOutList {
 
   /// Reads what was announced since the last read.
   public func follow() async throws(QueryFailure) {
-    let began = clock.now
+    let began = clock.now - Self.maxSharedAge
     let now = clock.wallSeconds
     if let known = coverage, !(0...Self.maxGapSeconds).contains(now - known.readAtSeconds) { coverage = nil }
     guard isReliable() else {
       coverage = nil
       return
     }
-    let from = (coverage?.readAtSeconds ?? now) - Self.overlapSeconds
+    let from = ((coverage?.readAtSeconds ?? now) - Self.overlapSeconds - 1) / Self.gridSeconds * Self.gridSeconds
     for minute in (from / 60)...((now + Self.overlapSeconds) / 60) {
       var options = quorum(context: nil)
       options.pageSize = Self.maxRowsPerRead
-      let rows = try await session.execute(
+      let rows = try await session.sharing(maxAge: Self.maxSharedAge).execute(
         "SELECT session_id FROM \(Self.table) WHERE minute = ? AND at >= ?", [.int(minute), .timestamp(from * 1000)],
         options: options)
       for row in rows { list(try row.required("session_id")) }

@@ -43,7 +43,7 @@ public final class SettingsDocument<Value: APIObject> {
 
   /// For a background job. It reads only the version while that is unchanged, and needs no quorum.
   public func refresh() async throws {
-    let rows = try await session.execute(SettingsTable.selectVersion, [.text(name)])
+    let rows = try await session.sharing(maxAge: .seconds(1)).execute(SettingsTable.selectVersion, [.text(name)])
     let stored: Int64 = try rows.first?.required("version") ?? 0
     if stored != version {
       do {
@@ -58,7 +58,7 @@ public final class SettingsDocument<Value: APIObject> {
   /// Sees every acknowledged change.
   public func read() async throws {
     let before = version
-    let rows = try await session.strong.read(SettingsTable.select, [.text(name)])
+    let rows = try await session.strong.sharing(maxAge: .zero).read(SettingsTable.select, [.text(name)])
     // A restore may lower the version, but a read that another has overtaken must not.
     try take(rows, mayBeOlder: version == before)
     isLoaded = true

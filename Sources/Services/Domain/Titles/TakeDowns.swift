@@ -16,6 +16,7 @@ public final class TakeDowns {
     "(id INT PRIMARY KEY, version BIGINT)")
 
   private static let maxVersionAge = Duration.seconds(1)
+  private static let maxSharedAge = Duration.milliseconds(300)
   /// For a take-down that was interrupted or written by CQL, and that the shelf has missed too.
   private static let maxTitleAge = Duration.seconds(60)
 
@@ -66,7 +67,7 @@ public final class TakeDowns {
       {
         continue
       }
-      guard try await session.readCommitted(LicenceTable.rights(of: id)).takeDown == nil else {
+      guard try await session.sharing(maxAge: .zero).readCommitted(LicenceTable.rights(of: id)).takeDown == nil else {
         allowed.remove(id)
         throw LicenceRefusal.takenDown
       }
@@ -76,10 +77,11 @@ public final class TakeDowns {
 
   /// Early enough for the other requests to go on with the last reading.
   private func readVersion(at now: Instant) async throws(QueryFailure) {
-    nextReadAt = now + Self.maxVersionAge * 0.8
+    let began = now - Self.maxSharedAge
+    nextReadAt = began + Self.maxVersionAge * 0.8
     guard isVersioned() else { return }
     let select = SimpleStatement("SELECT version FROM marquee_strong.take_down_version WHERE id = 0")
-    guard let rows = try await session.readCommittedIfCreated(select) else { return }
-    latest = Reading(version: try rows.first?.optional("version") ?? 0, beganAt: now)
+    guard let rows = try await session.sharing(maxAge: Self.maxSharedAge).readCommittedIfCreated(select) else { return }
+    latest = Reading(version: try rows.first?.optional("version") ?? 0, beganAt: began)
   }
 }

@@ -7,7 +7,7 @@ import World
 
 /// Loop-bound.
 public final class FilterService {
-  private static let interval = Duration.seconds(5)
+  private static let interval = Duration.seconds(3)
   private static let maxFilters = 50
   private static let usualSeconds: Int64 = 3600
   /// Copies under way; more are left out.
@@ -71,7 +71,8 @@ public final class FilterService {
 
   // MARK: The store's
 
-  func read() async throws {
+  func read(maxAge: Duration = .zero) async throws {
+    let session = session.sharing(maxAge: maxAge)
     let rows = try await session.execute("SELECT name, filter FROM marquee.request_filters WHERE scope = 'all'")
     filters = try rows.compactMap { row throws(QueryFailure) in
       let (name, text): (String, String) = (try row.required("name"), try row.required("filter"))
@@ -97,7 +98,10 @@ public final class FilterService {
 extension FilterService: Service {
   /// Without tables or replicas, the filters that are known stay in force.
   public var jobs: [BackgroundJob] {
-    [BackgroundJob("read_request_filters", every: Self.interval) { _ in try await self.read() }]
+    [
+      BackgroundJob("read_request_filters", every: Self.interval) { _ in try await self.read(maxAge: Self.interval / 2)
+      }
+    ]
   }
 
   public func configure(_ options: inout DispatcherOptions, for listener: RouteListener) {

@@ -9,7 +9,9 @@ final class JobPauses {
   static let table = ServiceTable(
     "marquee.paused_jobs", "The background jobs that operators have paused, in one partition (scope is 'all').",
     "(scope TEXT, name TEXT, PRIMARY KEY ((scope), name))")
-  private static let maxAge = Duration.seconds(3)
+  /// A node reuses its own read for the first, and that read may be as old as the second.
+  private static let maxAge = Duration.seconds(2)
+  private static let maxSharedAge = Duration.seconds(1)
 
   private let session: AvailableSession?
   private let clock: any Clock
@@ -25,11 +27,11 @@ final class JobPauses {
 
   func isPaused(_ name: String) async throws(QueryFailure) -> Bool {
     if let known, clock.now - known.at < Self.maxAge { return known.names.contains(name) }
-    return try await read().contains(name)
+    return try await read(maxAge: Self.maxSharedAge).contains(name)
   }
 
-  func read() async throws(QueryFailure) -> Set<String> {
-    guard let session else { return [] }
+  func read(maxAge: Duration = .zero) async throws(QueryFailure) -> Set<String> {
+    guard let session = session?.sharing(maxAge: maxAge) else { return [] }
     let began = clock.now
     var names: Set<String> = []
     do {

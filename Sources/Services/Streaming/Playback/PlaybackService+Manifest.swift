@@ -46,7 +46,7 @@ extension PlaybackService {
       let detail = FeatureLevel.four.refusal(of: "A stream without heartbeats", at: featureLevel())
       throw Problem(409, "feature-level", "The cluster's upgrade is not finished", detail, pointer: "/keep_alive")
     }
-    let length = try await session.read(EncodeTable.read(.length, of: grant.feature.playedID))
+    let length = try await session.sharing(maxAge: .zero).read(EncodeTable.read(.length, of: grant.feature.playedID))
     let milliseconds = try length?.durationMilliseconds ?? 0
     let videoBitrate = Int64(video.map(\.bitrate).max() ?? 0)
     let audioBitrate = try grant.encode.audioTracks.compactMap { $0["bitrate"]?.integer }.max() ?? 0
@@ -63,26 +63,29 @@ extension PlaybackService {
     let likelyID = shelf.series(of: request.videoID) ?? request.videoID
     let likelyPlayedID = request.episodeID ?? request.videoID
     let spawner = world.spawner
-    let stored = spawner.begin {
-      try await session.read(
-        ViewingTable.bookmark(of: likelyID, profileID: profile.id), EncodeTable.read(.playback, of: likelyPlayedID))
+    // At a premiere, all nodes read the same title's rows.
+    let shared = session.sharing(maxAge: .zero)
+    let likelyBookmark = spawner.begin {
+      try await session.read(ViewingTable.bookmark(of: likelyID, profileID: profile.id))
     }
+    let likelyEncode = spawner.begin { try await shared.read(EncodeTable.read(.playback, of: likelyPlayedID)) }
     let payer = spawner.begin { try await Payer(profile.userID, session.strong, seller: self.seller) }
-    let likelyRights = beginReadingRights(of: likelyID, session)
+    let likelyRights = beginReadingRights(of: likelyID, shared)
 
     // An encode of which the catalogue says nothing is a film without a rating.
     let title = try await titles.title(holding: request.videoID) ?? Title(id: request.videoID, title: "")
     guard title.isLive(atMilliseconds: world.clock.wallMilliseconds) else { throw PlaybackFailure.noTitle }
-    var (bookmark, encode) = try await stored.result().get()
+    var bookmark = try await likelyBookmark.result().get()
+    var encode = try await likelyEncode.result().get()
     var rights = [likelyRights]
     if title.id != likelyID {
-      rights = [beginReadingRights(of: title.id, session)]
+      rights = [beginReadingRights(of: title.id, shared)]
       bookmark = try await self.bookmark(of: title.id, profile)
     }
     let feature = try await feature(of: title, request, bookmark: try bookmark?.bookmark, profile)
-    if let episode = feature.episode { rights.append(beginReadingRights(of: episode.id, session)) }
+    if let episode = feature.episode { rights.append(beginReadingRights(of: episode.id, shared)) }
     if feature.playedID != likelyPlayedID {
-      encode = try await session.read(EncodeTable.read(.playback, of: feature.playedID))
+      encode = try await shared.read(EncodeTable.read(.playback, of: feature.playedID))
     }
     var results: [Result<TitleRights, any Error>] = []
     for read in rights { results.append(await read.result()) }

@@ -146,7 +146,8 @@ extension PlaybackService {
     let title = try await titles.title(holding: named.videoID)
     let episode = try title?.episode(named: named.videoID, named.episodeID)
     if episode == nil, title?.episodes.isEmpty == false { throw PlaybackFailure.noEpisode }
-    let encode = try await session.read(EncodeTable.read(.length, of: episode?.id ?? named.videoID))
+    let encode = try await session.sharing(maxAge: .zero).read(
+      EncodeTable.read(.length, of: episode?.id ?? named.videoID))
     let isKnown = title?.hasBeenLive(atMilliseconds: world.clock.wallMilliseconds)
     guard isKnown ?? (encode != nil) else { throw PlaybackFailure.noTitle }
     let told = episode == nil ? title?.durationMilliseconds : episode?.durationMilliseconds

@@ -1,0 +1,65 @@
+// A digest of a node's copy of the catalogue. Equal copies have equal digests on all nodes.
+
+import Base
+import Codec
+import Query
+import Titles
+import Web
+
+struct CatalogDigest {
+  static let table = ServiceTable(
+    "marquee.catalog_digest",
+    "One row, from the last node that reread the whole catalogue. A node whose copy has this digest is up to date.",
+    "(id INT PRIMARY KEY, digest BIGINT, began_at TIMESTAMP)")
+
+  /// By the titles' numbers on the shelf; 0 where there is no title.
+  private var titles: [UInt64] = []
+
+  mutating func set(_ title: Title?, number: Int) {
+    if number >= titles.count { titles += repeatElement(0, count: number + 1 - titles.count) }
+    titles[number] = title.map { XXH3.hash($0.json.utf8) } ?? 0
+  }
+
+  func value(with shelf: Shelf) -> Int64 {
+    var sum = titles.reduce(0, &+)
+    var writer = ByteWriter()
+    for slot in shelf.slots where slot.isEncoded || slot.rights != nil {
+      writer.removeAll()
+      writer.lengthPrefixed(slot.id)
+      writer.flag(slot.isEncoded)
+      writer.int64(slot.durationMilliseconds ?? -1)
+      writer.int64(slot.rights?.takeDown?.atMilliseconds ?? -1)
+      writer.list(slot.rights?.windows ?? []) { writer, window in
+        writer.uuid(window.id)
+        writer.flag(window.isBlackout)
+        for names in [window.territories, window.plans] { writer.list(names.sorted()) { $0.lengthPrefixed($1) } }
+        for time in [window.startsAt, window.endsAt] { writer.int64(time ?? .min) }
+      }
+      sum &+= XXH3.hash(writer.bytes)
+    }
+    return Int64(bitPattern: sum)
+  }
+
+  /// Does nothing until an upgrade has added the table.
+  static func publish(_ value: Int64, beganMilliseconds: Int64, in session: AvailableSession) async throws {
+    do {
+      _ = try await session.execute(
+        "INSERT INTO marquee.catalog_digest (id, digest, began_at) VALUES (0, ?, ?)",
+        [.int(value), .timestamp(beganMilliseconds)])
+    } catch {
+      guard error.saysSchemaIsMissing else { throw error }
+    }
+  }
+
+  static func last(in session: AvailableSession) async throws -> (value: Int64, beganMilliseconds: Int64)? {
+    let rows: Rows
+    do {
+      rows = try await session.sharing(maxAge: .milliseconds(500)).execute(
+        "SELECT digest, began_at FROM marquee.catalog_digest WHERE id = 0")
+    } catch {
+      guard error.saysSchemaIsMissing else { throw error }
+      return nil
+    }
+    return try rows.first.map { (try $0.required("digest"), try $0.required("began_at")) }
+  }
+}

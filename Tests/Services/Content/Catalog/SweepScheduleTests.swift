@@ -1,0 +1,48 @@
+// When a node rereads the catalogue, and when another node's sweep is enough.
+
+import Base
+import TestWorld
+import Testing
+import Titles
+
+@testable import Catalog
+
+@Suite struct SweepScheduleTests {
+  @Test func onlyASweepThatBeganAfterTheDoubtEndsIt() {
+    let net = TestNet()
+    var schedule = SweepSchedule(now: net.clock.now)
+    net.pass(seconds: 30)
+    let doubted = net.clock.wallMilliseconds
+    schedule.doubt(clock: net.clock, sharers: 100, random: { 50_000 })
+    net.pass(seconds: 10)
+    let now = net.clock.wallMilliseconds
+    #expect(!schedule.isDue(now: net.clock.now))
+    #expect(!schedule.covers(beganMilliseconds: doubted + 500, nowMilliseconds: now))
+    #expect(schedule.covers(beganMilliseconds: doubted + 2_000, nowMilliseconds: now))
+    #expect(!schedule.covers(beganMilliseconds: now + 60_000, nowMilliseconds: now), "its clock is wrong")
+    schedule.doubt(clock: net.clock, sharers: 100, random: { 99_000 })
+    #expect(!schedule.covers(beganMilliseconds: doubted + 2_000, nowMilliseconds: now))
+    net.pass(seconds: 42)
+    #expect(schedule.isDue(now: net.clock.now), "a second doubt does not put the turn off")
+  }
+
+  @Test func copiesHaveOneDigestInWhateverOrderTheyWereLoaded() {
+    func digest(_ titles: [Title], encoded: String? = nil) -> Int64 {
+      let shelf = Shelf(clock: TestNet().clock)
+      var digest = CatalogDigest()
+      for (number, title) in titles.enumerated() {
+        shelf.set(title, as: title.id)
+        digest.set(title, number: number)
+      }
+      if let encoded { shelf.set(rights: nil, isEncoded: true, of: encoded) }
+      return digest.value(with: shelf)
+    }
+    let first = Title(id: "a", title: "A")
+    let second = Title(id: "b", title: "B")
+    var draft = second
+    draft.state = .draft
+    #expect(digest([first, second]) == digest([second, first]))
+    let others = [digest([first]), digest([first, draft]), digest([first, second], encoded: "a")]
+    #expect(!others.contains(digest([first, second])))
+  }
+}
