@@ -27,19 +27,20 @@ struct Account {
     user = UUID(high: 0x4000, low: 1 << 63 | UInt64(number))
     profile = UUID(high: 0x4001, low: 1 << 63 | UInt64(number))
   }
+
+  var inserts: [String] {
+    [
+      "INSERT INTO marquee.users (user_id, subscription) VALUES (\(user), 'premium')",
+      "INSERT INTO marquee.profiles (user_id, profile_id) VALUES (\(user), \(profile))",
+    ]
+  }
 }
 
 extension WorkloadClient {
   /// Makes the services' tables, and an account for each number up to `accounts`.
   func makeServices(accounts: Int) async -> Bool {
     guard await make(ServicesSchema.statements(replication: runner.options.replication)) else { return false }
-    let rows = (0...accounts).map(Account.init).flatMap { account in
-      [
-        "INSERT INTO marquee.users (user_id, subscription) VALUES (\(account.user), 'premium')",
-        "INSERT INTO marquee.profiles (user_id, profile_id) VALUES (\(account.user), \(account.profile))",
-      ]
-    }
-    return await insert(rows)
+    return await insert((0...accounts).map(Account.init).flatMap(\.inserts))
   }
 
   /// Publishes titles that every node holds.

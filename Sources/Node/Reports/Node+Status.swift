@@ -49,6 +49,9 @@ extension Node {
     return report
   }
 
+  /// Sent to other nodes and received from them since the start.
+  public var internodeBytes: UInt64 { peers.traffic.sentBytes + peers.traffic.receivedBytes }
+
   /// About how many bytes of the tables' rows are stored here.
   var loadBytes: Int64 {
     metadata.snapshot.schema.tables.reduce(Int64(clamping: store.unflushedBytes)) { sum, table in

@@ -63,7 +63,7 @@ struct Command {
       + billingCommands + priceCommands + licenceCommands + filterCommands + contentCommands + catalogCommands
       + indexCommands + migrateCommands + searchCommands + snapshotCommands
       + recommendCommands + viewingCommands + reportCommands + collectionCommands + storefrontCommands
-      + simulatorCommands
+      + simulatorCommands + scaleCommands
       + edgeCommands + deliveryCommands + staffCommands + twinCommands + [drillCommand, sizeCommand]
       + launchCommands + installCommands + otherCommands + helpCommands
   }

@@ -39,6 +39,8 @@ public final class LocalReplica {
   private var waiting: [(ticket: UInt64, completions: [Call<Mutation, Acknowledgement>.Completion])] = []
   /// Hears of each write that nobody has decided about.
   var willWrite: (Mutation) -> Void = { _ in }
+  /// For measurements: hears of each write and read. The key is nil for a scan.
+  public var onOperation: ((_ table: UUID, _ key: PartitionKey?, _ rows: Int) -> Void)?
   unowned var writeLog: WriteLog?
   /// Writes that were refused for their age.
   public private(set) var expiredWrites: UInt64 = 0
@@ -111,6 +113,7 @@ public final class LocalReplica {
       throw .expired
     }
     if decidedSeconds == nil { willWrite(mutation) }
+    onOperation?(mutation.table, mutation.partition.key, 1)
     do throws(StorageFailure) {
       let ticket = try store.apply(table.droppedColumns.isEmpty ? mutation : withoutDropped(mutation, of: table))
       // Without a date, what this node makes itself is streamed from other replicas.
@@ -144,7 +147,12 @@ public final class LocalReplica {
         sometimes("read in a gap refused")
         throw .quarantined
       }
-      return try store.read(command)
+      let response = try store.read(command)
+      if let onOperation {
+        let key: PartitionKey? = if case .partition(let key) = command.scope { key } else { nil }
+        onOperation(command.table, key, response.partitions.reduce(0) { $0 + $1.entries.count })
+      }
+      return response
     } catch { throw PeerFailure(error) }
   }
 

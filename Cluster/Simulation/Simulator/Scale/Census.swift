@@ -1,0 +1,72 @@
+// Counts what the replicas of a simulated cluster do, by node and by partition, and the bytes between the nodes.
+
+import Base
+import Data
+
+final class Census {
+  private struct Place: Hashable {
+    var table: UUID
+    var key: [UInt8]
+  }
+
+  private struct Count {
+    var operations = 0
+    var rows = 0
+
+    mutating func add(rows: Int) {
+      operations += 1
+      self.rows += rows
+    }
+  }
+
+  private let cluster: SimulatedCluster
+  private let began: Int64
+  private let bytesBefore: [UInt64]
+  private var nodes: [Count]
+  /// Over all replicas.
+  private var partitions: [Place: Count] = [:]
+
+  init(_ cluster: SimulatedCluster) {
+    self.cluster = cluster
+    began = cluster.simulation.now
+    bytesBefore = cluster.hosts.map { $0.node?.internodeBytes ?? 0 }
+    nodes = cluster.hosts.map { _ in Count() }
+  }
+
+  /// - Parameter key: nil for a scan, which counts only for its node.
+  func count(node: Int, table: UUID, key: PartitionKey?, rows: Int) {
+    nodes[node].add(rows: rows)
+    if let key { partitions[Place(table: table, key: key.bytes), default: Count()].add(rows: rows) }
+  }
+
+  /// Totals since the census began.
+  var report: JSON {
+    let bytes = zip(cluster.hosts, bytesBefore).map { Int(($0.node?.internodeBytes ?? $1) - $1) }
+    let figures = ["operations": nodes.map(\.operations), "rows": nodes.map(\.rows), "bytes": bytes]
+    let summary = { (reduce: ([Int]) -> Int) in
+      JSON.object(figures.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer(Int64(reduce($0.value)))) })
+    }
+    return .object([
+      "seconds": .number(Double(cluster.simulation.now - began) / 1e9),
+      "busiest_node": summary { $0.max() ?? 0 },
+      "all_nodes": summary { $0.reduce(0, +) },
+      "busiest_partitions": .array(busiestPartitions),
+    ])
+  }
+
+  /// The busiest one of each table, in descending order.
+  private var busiestPartitions: [JSON] {
+    var tables: [String: Count] = [:]
+    for (place, count) in partitions {
+      let table = cluster.hosts.first?.node?.metadata.snapshot.schema.table(id: place.table)
+      let name = table.map { "\($0.keyspace).\($0.name)" } ?? "\(place.table)"
+      let known = tables[name] ?? Count()
+      tables[name] = Count(operations: max(known.operations, count.operations), rows: max(known.rows, count.rows))
+    }
+    return tables.sorted { ($1.value.operations, $0.key) < ($0.value.operations, $1.key) }.map { name, count in
+      .object([
+        "table": .string(name), "operations": .integer(Int64(count.operations)), "rows": .integer(Int64(count.rows)),
+      ])
+    }
+  }
+}

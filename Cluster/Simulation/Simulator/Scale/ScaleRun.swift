@@ -1,0 +1,77 @@
+// The whole platform at one size, without faults: idle, then a premiere with viewers in proportion to the nodes.
+
+import Base
+import Crypto
+import Workloads
+import World
+
+public final class ScaleRun {
+  /// A simulated node's address ends in its number.
+  public static let maxNodes = 250
+  private static let idleSeconds = 20.0
+  /// The catalogue is swept once more after the tables have been created.
+  private static let settleSeconds = 30.0
+
+  private let cluster: SimulatedCluster
+  private let client: SimulatedWorld
+  private let audience: Audience
+  private var censuses: [Census] = []
+  private var phases: [JSON.Member] = []
+  private var problems: [String] = []
+
+  public init(nodes: Int, viewersPerNode: Int, seed: UInt64) {
+    var swarm = Swarm()
+    swarm.datacenters = [nodes]
+    swarm.tokenCount = 16
+    cluster = SimulatedCluster(seed: seed, swarm: swarm)
+    client = SimulatedWorld(
+      simulation: cluster.simulation, network: cluster.network, address: SimulationRun.clientAddress)
+    var options = WorkloadOptions(
+      nodes: cluster.hosts.map { WorkloadNode(endpoint: $0.cqlEndpoint, datacenter: $0.datacenter) },
+      placement: swarm.placement, replication: swarm.replication)
+    options.bearerTokens = BearerTokens(secret: SimulatedCluster.tokenSecret)
+    audience = Audience(count: nodes * viewersPerNode, world: client.world, options: options)
+  }
+
+  /// - Parameter startSeconds: the time within which all viewers start.
+  /// - Returns: the counts of each phase, and what went wrong.
+  public func run(startSeconds: Int) -> (phases: JSON, problems: [String]) {
+    // Nodes that start in the same instant would also poll in step, which shares their reads better than real ones do.
+    for host in cluster.hosts {
+      cluster.simulation.schedule(after: Int64(cluster.simulation.random.below(3_000_000_000))) { host.start() }
+    }
+    guard cluster.run(seconds: 120, until: { cluster.isWhole }) else { return (.null, ["the cluster did not form"]) }
+    perform { [audience] in await audience.prepare() }
+    cluster.run(seconds: Self.settleSeconds)
+    for host in cluster.hosts {
+      host.node?.replica.onOperation = { [unowned self, index = host.index] table, key, rows in
+        for census in censuses { census.count(node: index, table: table, key: key, rows: rows) }
+      }
+    }
+    count("idle") { cluster.run(seconds: Self.idleSeconds) }
+    count("premiere") {
+      count("starting") { perform { [audience] in await audience.start(within: .seconds(startSeconds)) } }
+      count("playing") {
+        for _ in 0..<3 { perform { [audience] in await audience.playOneInterval() } }
+      }
+    }
+    return (.object(phases), problems + cluster.problems + audience.problems)
+  }
+
+  private func count(_ name: String, during body: () -> Void) {
+    censuses.append(Census(cluster))
+    body()
+    phases.append(JSON.Member(name, censuses.removeLast().report))
+  }
+
+  private func perform(_ work: @escaping () async -> Void) {
+    var isDone = false
+    client.perform { [client] in
+      client.world.spawner.spawn {
+        await work()
+        isDone = true
+      }
+    }
+    if !cluster.run(seconds: 3_600, until: { isDone }) { problems.append("the viewers did not finish") }
+  }
+}
