@@ -192,7 +192,7 @@ def fill(cluster: Cluster, number: int, checkout: Path) -> dict[str, Any]:
     snapshot = snapshot_and_back_up(cluster) if number >= 3 else None
     rows = read_rows(QUERIES + LATER_QUERIES if number >= 3 else QUERIES)
     # Restarting moves the rows into LevelDB's tables. Without workers, the last job stays queued and in its log.
-    with reconfigured(cluster, "  workers: 1\n", "  workers: 0\n"):
+    with reconfigured(cluster, "  workers: auto\n", "  workers: 0\n"):
         queued = submit("queued", source, editor)
     return {"rows": rows, "jobs": jobs, "queued_job": queued, "snapshot": snapshot}
 

@@ -183,24 +183,40 @@ logging:
   # The format of each line: text (key=value pairs) or json (one object).
   format: text
 
+# The budget that the nodes of host_addresses share. It applies to the keys of other sections that are
+# auto.
+host:
+  # Memory for all nodes together; auto is half of the machine's, or of its cgroup's limit.
+  memory_mib: auto
+  # Encode workers of all nodes together; auto is one for each core without a node, but at least a
+  # quarter of the cores, and at most one for each 2.5 GiB outside memory_mib.
+  encode_workers: auto
+  # MiB per second that all nodes' scrubbers may read together.
+  scrub_rate_mib: 64
+
 # Memory budgets, in MiB.
 memory:
-  # The store's buffers and caches. Give it at least 24 for each GB of data on this node.
-  store_mib: 256
+  # The store's buffers and caches. Give it at least 24 for each GB of data on this node; auto is 256,
+  # or a share of host.memory_mib.
+  store_mib: auto
   # Each of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024.
   write_buffer_mib: auto
   # The cache of SSTable blocks; auto is an eighth of store_mib.
   block_cache_mib: auto
   # The row cache; auto is a quarter of store_mib, and 0 disables it.
   row_cache_mib: auto
-  # Packed vectors of the indexes that are being searched. Those beyond it are read from disk.
-  vectors_mib: 256
+  # Packed vectors of the indexes that are being searched. Those beyond it are read from disk; auto is
+  # 256, or a share of host.memory_mib.
+  vectors_mib: auto
   # Responses queued for one slow client before the node stops reading from it.
   connection_output_mib: 8
-  # All results over 64 KiB that are being built or sent. Above this, further ones wait.
-  results_mib: 96
+  # All results over 64 KiB that are being built or sent. Above this, further ones wait; auto is 96, or
+  # a smaller share of host.memory_mib.
+  results_mib: auto
   # The cache of prepared statements.
   prepared_statements_mib: 4
+  # The cache of profiles' home pages; auto is 128, or a smaller share of host.memory_mib.
+  home_cache_mib: auto
 
 # At a limit, a client gets OVERLOADED or HTTP 429, or has to wait.
 limits:
@@ -256,6 +272,9 @@ recovery:
   auto_repair_enabled: true
   # Automatic repair covers every range at least once in this many seconds.
   repair_interval_seconds: 86400
+  # KiB per second at which SSTables are read to find damage; auto is 5120, or a smaller share of
+  # host.scrub_rate_mib.
+  scrub_rate_kib: auto
   # The size of the batch log. Above this, coordinators get OVERLOADED.
   batchlog_mib: 64
   # KiB per second of batch log replay, for all nodes together; 0 is unlimited.
@@ -330,8 +349,9 @@ encoding:
   ffprobe: ""
   # The absolute path of Shaka Packager, which encrypts, with the same default.
   packager: ""
-  # How many chunks this node encodes at once; 0 disables encoding on it.
-  workers: 1
+  # How many chunks this node encodes at once; 0 disables encoding on it, and auto is 1, or a share of
+  # host.encode_workers.
+  workers: auto
   # How many cores all workers may use together; 0 means one per worker.
   threads: 0
   # The CPU time limit of one ffmpeg run. A job whose run exceeds it fails at once, and says so.
@@ -351,8 +371,10 @@ encoding:
 
 # Storage of published media.
 media:
-  # Seconds between scrubs, which read all published files at 16 MiB/s and repair damaged ones.
+  # Seconds between scrubs, which read all published files and repair damaged ones.
   scrub_s: 86400
+  # KiB per second that a scrub reads; auto is 16384, or a smaller share of host.scrub_rate_mib.
+  scrub_rate_kib: auto
   # An S3 bucket for one more copy of every file, such as https://s3.example.org/BUCKET. Must be the
   # same on every node and not shared with another cluster. If empty, none is used.
   s3_url: ""

@@ -205,9 +205,9 @@ final class Assembly {
   fileprivate lazy var training = TrainingService(
     session: session, shelf: shelf, world: world, holder: host.hostID.description)
 
-  fileprivate lazy var home = HomeService(session: session, shelf: shelf, world: world, brand: brand) {
-    [training] in training.current
-  }
+  fileprivate lazy var home = HomeService(
+    session: session, shelf: shelf, world: world, brand: brand, settings: host.settings[HomeSettings.self]
+  ) { [training] in training.current }
 
   fileprivate lazy var storefront: StorefrontService = {
     let sources = StorefrontSources(
@@ -235,7 +235,8 @@ final class Assembly {
     others: OtherNodes(
       world: world, directory: directory, localHostID: host.hostID.description, bearerTokens: bearerTokens,
       fetch: outside.nodeFetch),
-    bucket: outside.bucket, logger: host.log)
+    bucket: outside.bucket, logger: host.log,
+    scrubKibibytesPerSecond: host.settings[MediaSettings.self].scrubKibibytesPerSecond)
 
   fileprivate var fleet: FleetService { eventsAndFleet.fleet }
 

@@ -32,6 +32,8 @@ extension Configuration {
     options.database.maxOpenFiles = limits.openTables
     options.readCacheBytes = memory.rowCacheBytes ?? memory.storeBytes / 4
     options.vectorBytes = memory.vectorBytes
+    // The pause after each 2 MiB.
+    options.scrubInterval = .seconds(2 << 10) / recovery.scrubKibibytesPerSecond
     options.durability = durability == .group ? .group : .periodic(.milliseconds(100))
     return options
   }

@@ -26,6 +26,8 @@ extension Configuration {
     public var autoRepairEnabled = true
     /// Every range is repaired at least so often.
     public var repairIntervalSeconds = 86_400
+    /// How fast SSTables are read to find damage.
+    public var scrubKibibytesPerSecond = 5 << 10
     /// Repair's other settings, which only the simulator changes.
     public var repairTuning = RepairConfiguration()
 

@@ -33,6 +33,12 @@ extension ConfigurationKey {
         kind: .integer(\.values.recovery.repairIntervalSeconds, 10...1 << 30),
         comment: "Automatic repair covers every range at least once in this many seconds."),
       ConfigurationKey(
+        section: "recovery", name: "scrub_rate_kib",
+        kind: .integer(\.values.recovery.scrubKibibytesPerSecond, 1...1 << 22),
+        comment:
+          "KiB per second at which SSTables are read to find damage; auto is 5120, or a smaller share of"
+          + " host.scrub_rate_mib."),
+      ConfigurationKey(
         section: "recovery", name: "batchlog_mib", kind: .mebibytes(\.values.recovery.maxBatchlogBytes, 1...1 << 20),
         comment: "The size of the batch log. Above this, coordinators get OVERLOADED."),
       ConfigurationKey(

@@ -15,6 +15,9 @@ struct ConfigurationFile: Equatable {
   var ports = (cql: 9042, http: 8080, https: 0, internode: 7000, admin: 10000, media: 0)
   var seeds: [String] = []
   var hostAddresses: [String] = []
+  var host = HostSettings()
+  /// The keys that the file sets to their default number, which `values` cannot tell from `auto`.
+  var explicitDefaults: Set<BudgetKey> = []
   var adminNames: [String] = []
   var httpProxies: [String] = []
   var mediaDirectory = ""
@@ -38,7 +41,8 @@ struct ConfigurationFile: Equatable {
     left.address == right.address && left.ownAddresses == right.ownAddresses && left.ports == right.ports
       && left.seeds == right.seeds && left.driverAddress == right.driverAddress
       && left.hostAddresses == right.hostAddresses && left.adminNames == right.adminNames
-      && left.httpProxies == right.httpProxies
+      && left.httpProxies == right.httpProxies && left.host == right.host
+      && left.explicitDefaults == right.explicitDefaults
       && left.mediaDirectory == right.mediaDirectory
       && left.tokenSecretFile == right.tokenSecretFile && left.clusterSecretFile == right.clusterSecretFile
       && left.trustsWhoeverReachesInternode == right.trustsWhoeverReachesInternode
@@ -83,6 +87,7 @@ struct ConfigurationKey {
   var comment: String
 
   var path: String { section.map { "\($0).\(name)" } ?? name }
+  var budgetKey: BudgetKey? { BudgetKey(rawValue: path) }
 }
 
 /// A heading of the file.
@@ -106,7 +111,7 @@ extension ConfigurationKey {
     [
       ConfigurationSection(
         name: "listen", comment: "Addresses and ports. Every port must be free."),
-      clientEncryptionSection, adminEncryptionSection, serverEncryptionSection, loggingSection,
+      clientEncryptionSection, adminEncryptionSection, serverEncryptionSection, loggingSection, hostSection,
       ConfigurationSection(name: "memory", comment: "Memory budgets, in MiB."),
       ConfigurationSection(
         name: "limits", comment: "At a limit, a client gets OVERLOADED or HTTP 429, or has to wait."),
@@ -122,8 +127,8 @@ extension ConfigurationKey {
 
   /// In the order of the file.
   static var all: [ConfigurationKey] {
-    top + listen + clientEncryption + adminEncryption + serverEncryption + logging + memory + limits + timeouts
-      + recovery + snapshots + externalStore + serviceKeys.map(ConfigurationKey.init)
+    top + listen + clientEncryption + adminEncryption + serverEncryption + logging + host + memory + limits
+      + timeouts + recovery + snapshots + externalStore + serviceKeys.map(ConfigurationKey.init)
   }
 
   static var serviceKeys: [SettingKey<ConfigurationFile>] {
@@ -294,7 +299,9 @@ extension ConfigurationKey {
     return [
       ConfigurationKey(
         section: "memory", name: "store_mib", kind: .mebibytes(\.values.memory.storeBytes, 16...1 << 20),
-        comment: "The store's buffers and caches. Give it at least 24 for each GB of data on this node."),
+        comment:
+          "The store's buffers and caches. Give it at least 24 for each GB of data on this node; auto is 256, or a"
+          + " share of host.memory_mib."),
       ConfigurationKey(
         section: "memory", name: "write_buffer_mib", kind: .share(\.values.memory.writeBufferBytes, sizes),
         comment: "Each of the two memtables; auto is an eighth of store_mib, up to 64. Above 1024 counts as 1024."),
@@ -306,14 +313,18 @@ extension ConfigurationKey {
         comment: "The row cache; auto is a quarter of store_mib, and 0 disables it."),
       ConfigurationKey(
         section: "memory", name: "vectors_mib", kind: .mebibytes(\.values.memory.vectorBytes, 0...1 << 20),
-        comment: "Packed vectors of the indexes that are being searched. Those beyond it are read from disk."),
+        comment:
+          "Packed vectors of the indexes that are being searched. Those beyond it are read from disk; auto is 256, or"
+          + " a share of host.memory_mib."),
       ConfigurationKey(
         section: "memory", name: "connection_output_mib",
         kind: .mebibytes(\.values.memory.connectionOutputBytes, sizes),
         comment: "Responses queued for one slow client before the node stops reading from it."),
       ConfigurationKey(
         section: "memory", name: "results_mib", kind: .mebibytes(\.values.memory.resultBytes, sizes),
-        comment: "All results over 64 KiB that are being built or sent. Above this, further ones wait."),
+        comment:
+          "All results over 64 KiB that are being built or sent. Above this, further ones wait; auto is 96, or a"
+          + " smaller share of host.memory_mib."),
       ConfigurationKey(
         section: "memory", name: "prepared_statements_mib",
         kind: .mebibytes(\.values.memory.preparedStatementBytes, sizes), comment: "The cache of prepared statements."),

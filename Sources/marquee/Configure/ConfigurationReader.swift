@@ -129,7 +129,10 @@ struct ConfigurationReader {
       if ConfigurationKey.retired.contains(name) || problems.count > Self.maxProblems { return }
       return problem(entry.line, "unknown key \(name)\(hint(given))")
     }
+    guard let budgetKey = key.budgetKey else { return set(key, from: entry) }
+    if scalar(entry.value)?.lowercased() == "auto" { return }
     set(key, from: entry)
+    if file.isAutomatic(budgetKey) { file.explicitDefaults.insert(budgetKey) }
   }
 
   private func hint(_ name: String) -> String {
@@ -218,7 +221,8 @@ struct ConfigurationReader {
 
   private mutating func integer(_ node: YAMLNode, range: ClosedRange<Int>, key: ConfigurationKey) -> Int? {
     guard let value = scalar(node).flatMap({ Int($0) }) else {
-      let wanted = if case .share = key.kind { "auto or a whole number" } else { "a whole number" }
+      let takesAuto = if case .share = key.kind { true } else { key.budgetKey != nil }
+      let wanted = takesAuto ? "auto or a whole number" : "a whole number"
       problem(node.line, "\(key.path) must be \(wanted)\(scalar(node).map { ", not \"\($0)\"" } ?? "")")
       return nil
     }

@@ -23,7 +23,11 @@ extension ConfigurationFile {
   }
 
   private func rendered(_ key: ConfigurationKey, indent: String) -> String {
-    Self.comment(key.comment, indent: indent) + "\(indent)\(key.name): \(rendered(key.kind))\n"
+    Self.comment(key.comment, indent: indent) + "\(indent)\(key.name): \(written(key))\n"
+  }
+
+  private func written(_ key: ConfigurationKey) -> String {
+    key.budgetKey.map(isAutomatic) == true ? "auto" : rendered(key.kind)
   }
 
   private static func comment(_ text: String, indent: String) -> String {
@@ -37,8 +41,9 @@ extension ConfigurationFile {
     }
     let keys = format.keys.map { key -> JSON in
       .object([
-        "section": .optional(key.section), "name": .string(key.name), "accepts": .string(Self.accepted(key.kind)),
-        "is_required": .bool(key.isRequired), "default": .optional(key.isRequired ? nil : rendered(key.kind)),
+        "section": .optional(key.section), "name": .string(key.name),
+        "accepts": .string((key.budgetKey == nil ? "" : "auto, or ") + Self.accepted(key.kind)),
+        "is_required": .bool(key.isRequired), "default": .optional(key.isRequired ? nil : written(key)),
         "description": .string(key.comment),
       ])
     }
@@ -48,6 +53,7 @@ extension ConfigurationFile {
   /// A node's values by their keys. The file holds no secrets, only the names of their files.
   var settings: [String: String] {
     let pairs = ConfigurationFormat.node.keys.map { key in
+      if key.budgetKey == .hostWorkers { return (key.path, written(key)) }
       guard case .text(let path) = key.kind else { return (key.path, rendered(key.kind)) }
       // A URL may have a password in it.
       let text = self[keyPath: path]

@@ -51,6 +51,7 @@ struct HostCommands {
   }
 
   private let nodes: [HostNode]
+  private let budget: HostBudget
   /// Holds the data of all.
   private let folder: String
   /// Whoever watches the nodes has the lock, and stands in the other file.
@@ -66,6 +67,7 @@ struct HostCommands {
     guard Set(file.hostAddresses).count == file.hostAddresses.count else {
       throw CommandFailure("\(path) lists an address twice in host_addresses")
     }
+    budget = try HostBudget(file, on: .current)
     folder = file.absolute(file.values.dataDirectory, in: Files.folder(of: path))
     nodes = try file.hostAddresses.map { address in
       let configuration = try ConfigurationReader.load(path, address: address)
@@ -89,7 +91,10 @@ struct HostCommands {
     try RealLoop.run { world in
       var statuses: [ServedNode.Status] = []
       for node in nodes { statuses.append(await node.process.status(node.configuration, node.probe(world))) }
-      return CommandResult(statuses)
+      let result = CommandResult(statuses)
+      return CommandResult(
+        result.json.adding([JSON.Member("budget", budget.json)]), lines: statuses.map(\.text) + [budget.text],
+        status: result.status)
     }
   }
 

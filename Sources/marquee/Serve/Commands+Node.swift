@@ -77,7 +77,9 @@ extension ConfigurationReader {
   /// Reads a file and the secret it names.
   /// - Parameter address: of the node that is meant, where the file is about all of a machine.
   static func load(_ path: String, address: String? = nil) throws -> Configuration {
-    let file = try read(file: path).ofNode(at: address)
+    var file = try read(file: path)
+    if let address, !file.hostAddresses.isEmpty { file = try HostBudget(file, on: .current).share(of: address) }
+    file = try file.ofNode(at: address)
     let folder = Files.folder(of: path)
     func secret(_ name: String, _ read: (String) throws -> [UInt8]) throws -> [UInt8] {
       name.isEmpty ? [] : try read(file.absolute(name, in: folder))

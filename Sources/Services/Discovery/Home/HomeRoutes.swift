@@ -7,6 +7,8 @@ import Viewers
 import Web
 
 extension HomeService: Service {
+  public static var settings: [any SettingsGroup.Type] { [HomeSettings.self] }
+
   private static let maxRows: Int64 = 50
   private static let firstPicks = 24
 

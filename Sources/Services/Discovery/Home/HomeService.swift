@@ -26,7 +26,6 @@ struct Visitor {
 
 /// Loop-bound.
 public final class HomeService: PlayCounter, ShowcaseSource {
-  private static let maxCacheBytes = 128 << 20
   /// Plain CQL changes no epoch, and is shown after so long.
   private static let maxTasteAge = Duration.seconds(600)
   /// A single replica may have the epoch before it has the change.
@@ -43,6 +42,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
   private let session: AvailableSession
   private let world: World
   private let brand: Brand
+  private let maxCacheBytes: Int
   private var visitors = S3FIFO<UUID, Visitor>()
   private var rankings = Rankings()
   private var ranked: (shelf: Int, isWhole: Bool, at: Instant)?
@@ -56,13 +56,14 @@ public final class HomeService: PlayCounter, ShowcaseSource {
 
   /// - Parameter recommender: the one that stands; nil while there is none.
   public init(
-    session: AvailableSession, shelf: Shelf, world: World, brand: Brand,
+    session: AvailableSession, shelf: Shelf, world: World, brand: Brand, settings: HomeSettings = HomeSettings(),
     recommender: @escaping () -> (version: Int64, recommender: Recommender)?
   ) {
     (self.session, self.shelf, self.world, self.recommender) = (session, shelf, world, recommender)
     experiments = Experiments(session: session, world: world)
     collections = Collections(session: session, shelf: shelf, clock: world.clock)
     self.brand = brand
+    maxCacheBytes = settings.cacheBytes
   }
 
   public static var tables: [ServiceTable] { Experiments.tables }
@@ -151,7 +152,7 @@ public final class HomeService: PlayCounter, ShowcaseSource {
       visitor.made = ranked?.isWhole == true ? (recommender()?.version, ranked?.shelf ?? 0, world.clock.now) : nil
     }
     visitors.set(profileID, visitor, bytes: Int64(512 + visitor.taste.byteCount + visitor.personal.byteCount))
-    visitors.evict(downTo: Int64(Self.maxCacheBytes))
+    visitors.evict(downTo: Int64(maxCacheBytes))
   }
 
   func rowMaker(for visitor: Visitor) -> RowMaker {

@@ -24,8 +24,6 @@ public final class FileStore {
   public static let maxTextBytes: Int64 = 8 << 20
   /// Between two searches for one file.
   private static let retryPause = Duration.seconds(5)
-  /// Behind each block: 16 MiB a second, a terabyte a day.
-  private static let scrubPause = Duration.milliseconds(16)
 
   /// Below the disk's root.
   public let directory: String
@@ -36,11 +34,17 @@ public final class FileStore {
   public private(set) var counts = (damaged: 0, healed: 0)
   private let world: World
   private let logger: Logger
+  /// After each block of 256 KiB.
+  private let scrubPause: Duration
   private var open = BoundedCache<PublishedFile, CheckedFile>(capacity: maxOpenFiles)
   private var mending: Set<PublishedFile> = []
   private var lost = BoundedCache<PublishedFile, (failure: FileStoreFailure, until: Instant)>(capacity: 1024)
 
-  public init(world: World, directory: String, others: OtherNodes, bucket: Bucket? = nil, logger: Logger = .silent) {
+  public init(
+    world: World, directory: String, others: OtherNodes, bucket: Bucket? = nil, logger: Logger = .silent,
+    scrubKibibytesPerSecond: Int = 16 << 10
+  ) {
+    scrubPause = .milliseconds((256 << 10) / scrubKibibytesPerSecond)
     (self.world, self.directory, self.others, self.bucket, self.logger) = (world, directory, others, bucket, logger)
   }
 
@@ -150,7 +154,7 @@ public final class FileStore {
 
   /// Reads a file slowly, mends it if need be, and sees that the bucket has it.
   public func scrub(_ file: PublishedFile) async throws {
-    if try await fingerprint(path(file), pause: Self.scrubPause)?.sha256 != file.sha256 { try await mend(file) }
+    if try await fingerprint(path(file), pause: scrubPause)?.sha256 != file.sha256 { try await mend(file) }
     if let bucket, try await !bucket.has(file) { try await bucket.put(file, from: path(file)) }
   }
 

@@ -55,7 +55,9 @@ public struct EncodingSettings: SettingsGroup {
         comment: "The absolute path of Shaka Packager, which encrypts, with the same default."),
       SettingKey(
         section: "encoding", name: "workers", kind: .integer(\.workers, 0...256),
-        comment: "How many chunks this node encodes at once; 0 disables encoding on it."),
+        comment:
+          "How many chunks this node encodes at once; 0 disables encoding on it, and auto is 1, or a share of"
+          + " host.encode_workers."),
       SettingKey(
         section: "encoding", name: "threads", kind: .integer(\.threads, 0...1024),
         comment: "How many cores all workers may use together; 0 means one per worker."),

@@ -6,6 +6,7 @@ import Web
 public struct MediaSettings: SettingsGroup {
   /// From one reading of all files to the next.
   var scrubSeconds = 86_400
+  public var scrubKibibytesPerSecond = 16 << 10
   /// Empty: there is no bucket.
   public var bucketURL = ""
   public var region = "us-east-1"
@@ -29,7 +30,10 @@ public struct MediaSettings: SettingsGroup {
     [
       SettingKey(
         section: "media", name: "scrub_s", kind: .integer(\.scrubSeconds, 1...31_536_000),
-        comment: "Seconds between scrubs, which read all published files at 16 MiB/s and repair damaged ones."),
+        comment: "Seconds between scrubs, which read all published files and repair damaged ones."),
+      SettingKey(
+        section: "media", name: "scrub_rate_kib", kind: .integer(\.scrubKibibytesPerSecond, 1...1 << 22),
+        comment: "KiB per second that a scrub reads; auto is 16384, or a smaller share of host.scrub_rate_mib."),
       SettingKey(
         section: "media", name: "s3_url", kind: .text(\.bucketURL),
         comment:
