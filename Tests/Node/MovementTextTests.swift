@@ -52,6 +52,17 @@ import Testing
     #expect(text.waiting(for: own) == "127.0.0.4 is joining; it is still streaming data")
   }
 
+  @Test func aMachinesNodesAreNamedTogether() {
+    let newcomers = (4...9).map(Self.member)
+    let fetching = newcomers.map { AwaitedMember(hostID: $0.hostID, reason: .fetching) }
+    let away = AwaitedMember(hostID: Self.member(2).hostID, reason: .away)
+    #expect(
+      Self.text(Transition(joining: newcomers, since: 1)).waits(for: fetching.dropLast() + [away]) == [
+        "6 nodes of r are joining; waiting for 127.0.0.2, which is not responding",
+        "6 nodes of r are joining; waiting for 5 nodes of r, which are still streaming data",
+      ])
+  }
+
   @Test func theStepIsNamed() throws {
     let learning = Transition(joining: [Self.member(4)], since: 1)
     #expect(Self.text(learning).step == "127.0.0.4 is joining; step 1 of 4: announcing the change")

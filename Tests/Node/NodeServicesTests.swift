@@ -93,8 +93,8 @@ private final class OneProfile: StatementRunner {
     let refusal = { (hosts: [UUID]) -> String? in hosts.isEmpty ? nil : "too few" }
     let operators = Site(
       RouteTable([
-        NodeRoutes.tryRemoval(refusal),
-        NodeRoutes.removeMembers {
+        NodeRoutes.tryRemoval(among: { [] }, refusal),
+        NodeRoutes.removeMembers(among: { [] }) {
           removed.append($0)
           $1(refusal($0))
         },

@@ -80,10 +80,11 @@ struct AdminRoutes {
 
   /// How operators have nodes leave.
   private var departures: [Route] {
-    [
-      NodeRoutes.removeMembers { [unowned node] in node.remove($0, completion: $1) },
-      NodeRoutes.abandonMembers { [unowned node] in node.abandon($0, completion: $1) },
-      NodeRoutes.tryRemoval { [unowned node] in node.refusal(ofRemoving: $0) },
+    let members = { [unowned node] in node.metadata.snapshot.members }
+    return [
+      NodeRoutes.removeMembers(among: members) { [unowned node] in node.remove($0, completion: $1) },
+      NodeRoutes.abandonMembers(among: members) { [unowned node] in node.abandon($0, completion: $1) },
+      NodeRoutes.tryRemoval(among: members) { [unowned node] in node.refusal(ofRemoving: $0) },
     ]
   }
 }

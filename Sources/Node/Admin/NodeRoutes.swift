@@ -4,6 +4,7 @@
 import Base
 import HTTP
 import Query
+import Ring
 import Web
 import World
 
@@ -77,7 +78,9 @@ enum NodeRoutes {
 
   /// Has members leave.
   /// - Parameter remove: dead ones, or this node, alone (none) or with others; answers why not, or nil: it has begun.
-  static func removeMembers(_ remove: @escaping ([UUID], @escaping (String?) -> Void) -> Void) -> Route {
+  static func removeMembers(
+    among members: @escaping () -> [Member], _ remove: @escaping ([UUID], @escaping (String?) -> Void) -> Void
+  ) -> Route {
     Route(
       .delete, "/members/{host_ids}", access: .operations, listener: .admin, operation: "removeMembers",
       summary: "Decommissions this node (local, or a list of host IDs that includes it), or removes dead nodes.",
@@ -86,7 +89,7 @@ enum NodeRoutes {
         (409, "The node cannot leave; see detail."),
       ]
     ) { request in
-      let hostIDs = try hostIDs(request)
+      let hostIDs = try hostIDs(request, among: members())
       if let refusal = await suspend({ remove(hostIDs, $0) }) { throw staying(refusal) }
       return WebResponse(202)
     }
@@ -94,7 +97,7 @@ enum NodeRoutes {
 
   /// Says whether members could leave. A method of its own: an older release, which does not know it, removes nobody.
   /// - Parameter refusal: why they could not; nil: they could.
-  static func tryRemoval(_ refusal: @escaping ([UUID]) -> String?) -> Route {
+  static func tryRemoval(among members: @escaping () -> [Member], _ refusal: @escaping ([UUID]) -> String?) -> Route {
     Route(
       .get, "/members/{host_ids}", access: .open, listener: .admin, operation: "tryRemoval",
       summary: "Checks whether DELETE would be accepted, without changing anything.",
@@ -102,13 +105,15 @@ enum NodeRoutes {
         (204, "It would be accepted."), (400, "A host ID is not valid."), (409, "It would be refused; see detail."),
       ]
     ) { request in
-      if let refusal = refusal(try hostIDs(request)) { throw staying(refusal) }
+      if let refusal = refusal(try hostIDs(request, among: members())) { throw staying(refusal) }
       return WebResponse(204)
     }
   }
 
   /// Goes on without members that are lost for good.
-  static func abandonMembers(_ abandon: @escaping ([UUID], @escaping (String?) -> Void) -> Void) -> Route {
+  static func abandonMembers(
+    among members: @escaping () -> [Member], _ abandon: @escaping ([UUID], @escaping (String?) -> Void) -> Void
+  ) -> Route {
     Route(
       .delete, "/lost-members/{host_ids}", access: .operations, listener: .admin, operation: "abandonMembers",
       summary: "Removes dead nodes even if too few replicas remain. Data that only they stored is lost.",
@@ -117,20 +122,23 @@ enum NodeRoutes {
         (409, "The nodes cannot leave; see detail."),
       ]
     ) { request in
-      let hostIDs = try hostIDs(request)
+      let hostIDs = try hostIDs(request, among: members())
       if let refusal = await suspend({ abandon(hostIDs, $0) }) { throw staying(refusal) }
       return WebResponse(202)
     }
   }
 
   /// None for the node that is asked.
-  private static func hostIDs(_ request: WebRequest) throws(Problem) -> [UUID] {
+  private static func hostIDs(_ request: WebRequest, among members: [Member]) throws(Problem) -> [UUID] {
     let names = (request.parameters["host_ids"] ?? "").split(separator: ",")
-    let hostIDs = names.compactMap { UUID(String($0)) }
-    guard names == ["local"] || !names.isEmpty && hostIDs.count == names.count else {
-      throw .badRequest("Expected a comma-separated list of host IDs.")
+    if names == ["local"] { return [] }
+    let groups = names.compactMap { MemberGroup(String($0)) }
+    guard !names.isEmpty, groups.count == names.count else {
+      throw .badRequest(
+        "Expected a comma-separated list of host IDs, each of which may follow rack-of- or datacenter-of-.")
     }
-    return hostIDs
+    var seen: Set<UUID> = []
+    return groups.flatMap { $0.hostIDs(among: members) }.filter { seen.insert($0).inserted }
   }
 
   private static func staying(_ refusal: String) -> Problem {

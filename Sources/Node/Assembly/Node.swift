@@ -107,7 +107,8 @@ public final class Node {
     peers = parts.peers(hostID: identity.record.hostID)
     membership = parts.membership(identity, metadata, peers)
     metadataService = MetadataService(
-      seeds: configuration.seeds, replacedNode: configuration.replacedNode, identity: identity, reports: membership,
+      seeds: configuration.seeds, replacedNode: configuration.replacedNode,
+      machineAddresses: configuration.machineAddresses, identity: identity, reports: membership,
       store: store, metadata: metadata, peers: peers, world: world, log: log)
     levelRaiser = LevelRaiser(
       service: metadataService, reports: membership, store: store, metadata: metadata, peers: peers, world: world,

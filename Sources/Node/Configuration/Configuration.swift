@@ -147,6 +147,8 @@ public struct Configuration: Hashable, Sendable {
   public var durability = Durability.periodic
   /// Host id or address of the dead member whose place this node takes, if it is new.
   public var replacedNode: String?
+  /// The addresses of this machine's nodes, if they join together. `replacedNode` may then list racks and nodes.
+  public var machineAddresses: [String] = []
   /// The secret that signs bearer tokens, the same on every node; empty: the HTTP API admits nobody.
   public var tokenSecret: [UInt8] = []
   /// What nodes prove to one another that they know; empty: whoever reaches the internode port is a node.

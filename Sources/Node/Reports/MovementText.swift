@@ -7,11 +7,11 @@ import Ring
 
 struct MovementText {
   private let transition: Transition
-  private let snapshot: ClusterSnapshot
+  private let members: [UUID: Member]
 
   init(_ transition: Transition, in snapshot: ClusterSnapshot) {
     self.transition = transition
-    self.snapshot = snapshot
+    members = Dictionary((transition.joining + snapshot.members).map { ($0.hostID, $0) }) { first, _ in first }
   }
 
   /// `127.0.0.4 is joining; step 3 of 4: streaming data`.
@@ -26,17 +26,28 @@ struct MovementText {
     return "\(event); step \(transition.step.rawValue + 1) of 4: \(step)"
   }
 
+  /// A sentence for each node, or one for many that have the same reason.
+  func waits(for members: [AwaitedMember]) -> [String] {
+    Dictionary(grouping: members, by: \.reason).flatMap { reason, members -> [String] in
+      guard members.count > NodeNames.maxListed else { return members.map(waiting) }
+      return ["\(event); waiting for \(names(members.map(\.hostID))), which \(Self.words(reason).many)"]
+    }.sorted()
+  }
+
+  private static func words(_ reason: AwaitedMember.Reason) -> (one: String, many: String) {
+    switch reason {
+    case .away: ("is not responding", "are not responding")
+    case .unaware: ("has not seen this step yet", "have not seen this step yet")
+    case .fetching: ("is still streaming data", "are still streaming data")
+    case .handingOver: ("still has hints or media to hand off", "still have hints or media to hand off")
+    }
+  }
+
   /// `127.0.0.4 is joining; waiting for 127.0.0.2, which is not responding`.
   func waiting(for member: AwaitedMember) -> String {
-    let reason =
-      switch member.reason {
-      case .away: "is not responding"
-      case .unaware: "has not seen this step yet"
-      case .fetching: "is still streaming data"
-      case .handingOver: "still has hints or media to hand off"
-      }
+    let reason = Self.words(member.reason).one
     if movers == [member.hostID] { return "\(event); it \(reason)" }
-    return "\(event); waiting for \(address(member.hostID)), which \(reason)"
+    return "\(event); waiting for \(names([member.hostID])), which \(reason)"
   }
 
   /// Who comes; else who goes. None where a keyspace's copies move.
@@ -44,18 +55,18 @@ struct MovementText {
 
   private var event: String {
     if let respread = transition.respread { return "replicas of keyspace \(respread.keyspace) are moving" }
-    let names = movers.map(address).sorted().joined(separator: ", ")
+    let subject = names(movers)
     let verb = movers.count == 1 ? "is" : "are"
     if transition.joining.isEmpty {
-      if transition.isLost { return "\(names) \(verb) being removed" }
-      return "\(names) \(verb) leaving"
+      if transition.isLost { return "\(subject) \(verb) being removed" }
+      return "\(subject) \(verb) leaving"
     }
-    guard let old = transition.leaving.first else { return "\(names) \(verb) joining" }
-    return names == address(old) ? "\(names) is being rebuilt" : "\(names) is replacing \(address(old))"
+    if transition.leaving.isEmpty { return "\(subject) \(verb) joining" }
+    let old = names(transition.leaving)
+    return subject == old ? "\(subject) \(verb) being rebuilt" : "\(subject) \(verb) replacing \(old)"
   }
 
-  private func address(_ hostID: UUID) -> String {
-    let newcomer = transition.joining.first { $0.hostID == hostID }
-    return (newcomer ?? snapshot.member(hostID))?.address ?? "\(hostID)"
+  private func names(_ hostIDs: [UUID]) -> String {
+    NodeNames(hostIDs, address: { members[$0]?.address ?? "\($0)" }, rack: { members[$0]?.rack ?? "?" }).text
   }
 }

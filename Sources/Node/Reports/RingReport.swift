@@ -79,7 +79,7 @@ public struct RingReport: Equatable, Sendable {
   public var hostID = ""
   /// What moves between the nodes, and the step that is under way; nil where nothing does.
   public var movement: String?
-  /// What that waits for: a sentence for each node, with the reason.
+  /// What that waits for: sentences that name the nodes, with the reason.
   public var waits: [String] = []
   /// The store's folder of the node that was asked: no two nodes of one machine have the same.
   public var dataDirectory = ""
@@ -118,7 +118,7 @@ public struct RingReport: Equatable, Sendable {
     if let transition {
       let text = MovementText(transition, in: snapshot)
       movement = text.step
-      waits = awaited.map(text.waiting).sorted()
+      waits = text.waits(for: awaited)
     }
     for index in lines.indices {
       let member = snapshot.members[index].hostID

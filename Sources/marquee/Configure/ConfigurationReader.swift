@@ -2,6 +2,7 @@
 // them are found in one run, so a person mends a file once.
 
 import Base
+import Data
 import Node
 import Text
 import Web
@@ -97,6 +98,10 @@ struct ConfigurationReader {
     requireKeys(of: nil, among: seen, line: node.line)
     for section in sections where !seen.contains(section) && !entries.contains(where: { $0.key == section }) {
       requireKeys(of: section, among: [], line: node.line)
+    }
+    if file.hostAddresses.count > Arrival.maxNodes {
+      let line = entries.first { $0.key == "host_addresses" }?.line ?? node.line
+      problem(line, "host_addresses takes at most \(Arrival.maxNodes) nodes")
     }
     let storeProblems = file.externalStoreProblems.map { (ConfigurationKey.externalStoreSection.name, $0) }
     for (section, message) in file.securityProblems + file.listenProblems + storeProblems {

@@ -1,11 +1,13 @@
 // The machines that `marquee init` is given: `ADDRESS[+ADDRESS...][@DATACENTER]`, separated by commas.
 
 import Base
+import Data
 
 struct HostPlan: Equatable {
-  static let maxNodes = 256
+  static let maxNodes = 4096
   private static let maxNames = 32
-  private static let maxTextBytes = 32 << 10
+  /// Linux passes no longer argument to a program.
+  private static let maxTextBytes = 128 << 10
 
   /// One for each node of the machine. The first names the machine's folder.
   var addresses: [String]
@@ -14,12 +16,16 @@ struct HostPlan: Equatable {
   var name: String { addresses[0] }
 
   static func parse(_ text: String) throws(UsageFailure) -> [HostPlan] {
-    guard text.utf8.count <= maxTextBytes else { throw UsageFailure(message: "--hosts is longer than 32 KiB") }
+    guard text.utf8.count <= maxTextBytes else { throw UsageFailure(message: "--hosts is longer than 128 KiB") }
     let hosts = try text.split(separator: ",", omittingEmptySubsequences: false).map(host)
     let addresses = hosts.flatMap(\.addresses)
     guard addresses.count <= maxNodes else { throw UsageFailure(message: "--hosts takes at most \(maxNodes) nodes") }
-    for (index, address) in addresses.enumerated()
-    where addresses[..<index].contains(where: { InternetAddress.areSame($0, address) }) {
+    if let large = hosts.first(where: { $0.addresses.count > Arrival.maxNodes }) {
+      throw UsageFailure(message: "a host has at most \(Arrival.maxNodes) nodes, and \(large.name) has more")
+    }
+    var seen: Set<[UInt8]> = []
+    for address in addresses
+    where !seen.insert(InternetAddress.bytes(address) ?? Array(address.lowercased().utf8)).inserted {
       throw UsageFailure(message: "--hosts lists \(address) twice")
     }
     guard Set(hosts.map { $0.datacenter == nil }).count == 1 else {

@@ -49,8 +49,8 @@ extension Command {
         ["removenode"], "Removes a dead node: its data is streamed from the other replicas.", positions: ["NODE"],
         options: [trialDeparture, force],
         notes:
-          "NODE is a host ID or IP address from `marquee status`, or a comma-separated list of them. Use --force"
-          + " after losing a datacenter or most disks at once, and name every lost node."
+          "NODE is a host ID, IP address, rack (a machine) or datacenter from `marquee status`, or a comma-separated"
+          + " list of them. Use --force after losing a datacenter or most disks at once, and name every lost node."
       ) { arguments in
         try Departure(arguments).remove(
           arguments.words[0].split(separator: ",").map(String.init), isForced: arguments.has(force.name))
@@ -229,23 +229,19 @@ struct Departure {
   }
 
   /// - Parameters:
-  ///   - names: dead nodes' host ids or addresses.
+  ///   - names: dead nodes' host ids or addresses, or their racks or datacenters.
   ///   - isForced: they leave even where too few copies are left.
   func remove(_ names: [String], isForced: Bool = false) throws -> CommandResult {
     try RealLoop.run { world in
       let probe = Probe(world: world, client.identity)
       let report = try await ring(world)
-      let lines = try names.map { name in
-        let found = report.lines.filter { $0.hostID == name || InternetAddress.areSame($0.address, name) }
-        guard let line = found.first(where: { !$0.isUp }) ?? found.first else {
-          throw CommandFailure("the cluster has no node \(name); see `marquee status`")
-        }
-        return line
-      }
-      let hosts = lines.map(\.hostID)
-      if isTrial { return try await tryOut(world, hosts, report) }
-      try await ask(world, hosts.joined(separator: ","), under: isForced ? "lost-members" : "members")
-      let subject = lines.map(\.address).joined(separator: ", ")
+      let targets = try names.map { try RemovalTarget($0, in: report) }
+      let lines = targets.flatMap(\.lines)
+      let hosts = Set(lines.map(\.hostID))
+      let selectors = targets.map(\.selector).joined(separator: ",")
+      if isTrial { return try await tryOut(world, Array(hosts), report, as: selectors) }
+      try await ask(world, selectors, under: isForced ? "lost-members" : "members")
+      let subject = NodeNames(lines, address: \.address, rack: \.rack).text
       Console.out("\(subject) \(lines.count == 1 ? "is" : "are") leaving: streaming data from the other replicas\n")
       var notes = WaitingNotes()
       while true {
@@ -266,8 +262,11 @@ struct Departure {
   }
 
   /// Says what each node would own without these, if they may leave now.
-  func tryOut(_ world: World, _ hosts: [String], _ report: RingReport) async throws -> CommandResult {
-    try await ask(world, hosts.joined(separator: ","), .get)
+  /// - Parameter selectors: name the same nodes more briefly.
+  func tryOut(_ world: World, _ hosts: [String], _ report: RingReport, as selectors: String? = nil) async throws
+    -> CommandResult
+  {
+    try await ask(world, selectors ?? hosts.joined(separator: ","), .get)
     let ring = RingText(report: report)
     return CommandResult(ring.sharesJSON(without: Set(hosts)), ring.shares(without: Set(hosts)))
   }

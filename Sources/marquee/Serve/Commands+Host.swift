@@ -2,6 +2,7 @@
 // and starts again who dies; the others are asked beside it.
 
 import Base
+import Data
 import Glibc
 import Loop
 import Node
@@ -16,11 +17,16 @@ extension Command {
     [
       Command(
         words: ["host", "up"], summary: "Runs this machine's nodes and restarts any that exit.",
-        options: [configuration],
+        options: [
+          configuration,
+          OptionRule(
+            name: "--replace", value: "MACHINE",
+            help: "Replaces a dead machine: its rack, or its nodes' addresses or host IDs, separated by commas."),
+        ],
         notes:
-          "SIGTERM drains and stops them all. A node that was stopped deliberately, or has left the cluster, is not"
-          + " restarted.",
-        run: { try HostCommands($0).up() }),
+          "New nodes join the cluster together, in one move. SIGTERM drains and stops them all. A node that was"
+          + " stopped deliberately, or has left the cluster, is not restarted.",
+        run: { try HostCommands($0).up(replacing: $0.text("--replace")) }),
       .reporting(
         ["host", "status"], "Shows whether this machine's nodes are running and responding.", options: [configuration]
       ) {
@@ -77,14 +83,24 @@ struct HostCommands {
     }
   }
 
-  func up() throws -> Int32 {
+  static func check(replaced list: String?) throws(UsageFailure) {
+    guard let names = list?.split(separator: ",", omittingEmptySubsequences: false) else { return }
+    guard names.count <= Arrival.maxNodes, names.allSatisfy({ (1...Arrival.maxNameBytes).contains($0.utf8.count) })
+    else {
+      throw UsageFailure(
+        message: "--replace takes a rack from marquee status, or up to \(Arrival.maxNodes) nodes separated by commas")
+    }
+  }
+
+  func up(replacing replaced: String?) throws -> Int32 {
+    try Self.check(replaced: replaced)
     try Files.makeFolders(folder)
     guard let lock = try FileLock(free: lockFile) else {
       throw CommandFailure("marquee host up is already running for this configuration")
     }
     defer { lock.release() }
     try Files.write("\(getpid())\n", to: watchFile)
-    return HostWatch(nodes).run()
+    return HostWatch(nodes, options: [OptionRule.withHost.name] + (replaced.map { ["--replace", $0] } ?? [])).run()
   }
 
   func status() throws -> CommandResult {
@@ -167,10 +183,13 @@ private final class HostWatch {
 
   private let loop = Loop()
   private let log: Logger
+  /// For `marquee serve`.
+  private let options: [String]
   private var watched: [Watched]
   private var isStopping = false
 
-  init(_ nodes: [HostCommands.HostNode]) {
+  init(_ nodes: [HostCommands.HostNode], options: [String]) {
+    self.options = options
     log = LineLog.logger(clock: loop, nodes[0].configuration.logging)
     let now = loop.now
     watched = nodes.map { Watched(node: $0, due: $0.process.state == .stopped ? now : nil, started: now) }
@@ -217,7 +236,7 @@ private final class HostWatch {
     if isStopping { each.isOver = true }
     guard !isStopping, now >= due else { return }
     do {
-      try node.process.start()
+      try node.process.start(more: options)
       log.info("a node was started", ["node": node.address])
     } catch { log.error("cannot start a node", ["node": node.address, "why": "\(error)"]) }
     each.due = nil

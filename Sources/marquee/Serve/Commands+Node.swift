@@ -9,6 +9,8 @@ extension OptionRule {
     name: "--config", value: "FILE", help: "The node's configuration file.", isRequired: true)
   static let hostAddress = OptionRule(
     name: "--address", value: "ADDRESS", help: "Which node is meant, if the file has host_addresses.")
+  static let withHost = OptionRule(
+    name: "--with-host", help: "Joins together with the other nodes of host_addresses. marquee host up passes it.")
 }
 
 extension Command {
@@ -19,7 +21,7 @@ extension Command {
         options: [
           .configuration,
           OptionRule(name: "--replace", value: "NODE", help: "Replaces the dead node with this host ID or IP address."),
-          .hostAddress,
+          .hostAddress, .withHost,
         ],
         notes: "`marquee config` prints a commented configuration to start from.",
         run: { arguments in
@@ -28,6 +30,10 @@ extension Command {
           var configuration = try ConfigurationReader.load(path, address: address)
           if let note = ConfigurationReader.encodingNote(ofFile: path) { Marquee.complain("warning: \(note)") }
           configuration.replacedNode = arguments.text("--replace")
+          if arguments.has(OptionRule.withHost.name) {
+            configuration.machineAddresses = try ConfigurationReader.read(file: path).hostAddresses
+            try HostCommands.check(replaced: configuration.replacedNode)
+          }
           return NodeProcess.run(configuration, options: arguments.nodeOptions) {
             try ConfigurationReader.load(path, address: address)
           }

@@ -68,6 +68,13 @@ public struct DataHosts: Hashable, Sendable {
       if admits(member.hostID) { return nil }
       guard let old = UUID(name) else { throw SchemaConflict(.memberMissing) }
       return try beginning(Transition(joining: [member], leaving: [old], isLost: true, since: epoch + 1), members)
+    // The leader turns a machine's arrivals into one `admit`.
+    case .arrive: return nil
+    case .admit(let newcomers, let dead):
+      if newcomers.allSatisfy({ admits($0.hostID) }) { return nil }
+      if newcomers.contains(where: { admits($0.hostID) }) { throw SchemaConflict(.membersMove) }
+      let asked = Transition(joining: newcomers, leaving: dead, isLost: !dead.isEmpty, since: epoch + 1)
+      return try beginning(asked, members)
     case .leave(let hostIDs, let isLost):
       let leaving = transition?.isLost == isLost ? transition?.leaving ?? [] : []
       if hostIDs.allSatisfy({ left.contains($0) || leaving.contains($0) }) { return nil }
@@ -158,6 +165,10 @@ public enum HostsChange: Equatable, Sendable {
   case join(Member)
   /// The same, in the place of a dead one: its host id, or its address, for which the log's leader puts the id.
   case replace(String, by: Member)
+  /// A node asks to join with the others of its machine.
+  case arrive(Arrival)
+  /// These nodes join in one move, in which these dead ones leave.
+  case admit([Member], replacing: [UUID])
   /// All of these or none.
   /// - Parameter isLost: they are dead, and others say so.
   case leave([UUID], isLost: Bool)
@@ -235,6 +246,15 @@ extension HostsChange {
       writer.uint8(7)
       writer.count(hostIDs.count)
       for hostID in hostIDs { writer.uuid(hostID) }
+    case .arrive(let arrival):
+      writer.uint8(8)
+      arrival.encode(to: &writer)
+    case .admit(let newcomers, let dead):
+      writer.uint8(9)
+      writer.count(newcomers.count)
+      for member in newcomers { member.encode(to: &writer) }
+      writer.count(dead.count)
+      for hostID in dead { writer.uuid(hostID) }
     }
   }
 
@@ -251,6 +271,11 @@ extension HostsChange {
     case 5: self = .proceed(since: try reader.uint32())
     case 6: self = .giveUp(since: try reader.uint32())
     case 7: self = .abandon(try Self.hostIDs(from: &reader))
+    case 8: self = .arrive(try Arrival(from: &reader))
+    case 9:
+      var newcomers: [Member] = []
+      for _ in 0..<(try reader.count(max: DataHosts.maxHosts)) { newcomers.append(try Member(from: &reader)) }
+      self = .admit(newcomers, replacing: try Self.hostIDs(from: &reader))
     default: throw .badValue("topology change")
     }
   }

@@ -19,6 +19,7 @@ final class ChangeOrderer {
   private let clusterLog: ClusterLog
   private let levels: LevelGate
   private let checks: TopologyChecks
+  private let gatherer: MachineGatherer
   private let follower: MetadataFollower
   private let exchange: MetadataExchange
   private let metadata: Metadata
@@ -36,6 +37,7 @@ final class ChangeOrderer {
     self.clusterLog = clusterLog
     self.levels = levels
     self.checks = checks
+    gatherer = MachineGatherer(checks: checks, metadata: metadata, world: world)
     self.follower = follower
     self.exchange = exchange
     self.metadata = metadata
@@ -56,7 +58,11 @@ final class ChangeOrderer {
     if let refusal = levels.refusal(of: command.change) { return completion(.failed(refusal)) }
     var command = command
     do throws(SchemaConflict) {
-      if case .hosts(let change) = command.change.action { command.change.action = .hosts(try checks.checked(change)) }
+      switch command.change.action {
+      case .hosts(.arrive(let arrival)): command.change.action = .hosts(try gatherer.take(arrival))
+      case .hosts(let change): command.change.action = .hosts(try checks.checked(change))
+      default: break
+      }
       if let cluster = machine.state?.cluster { try checks.checkRespread(command.change, cluster) }
     } catch { return completion(.conflict(error)) }
     // An earlier change that is not applied yet may drop the last table.

@@ -41,8 +41,10 @@ public final class ChangeRequester: SchemaChanger {
     self.change(change, until: world.clock.now + Self.changeTimeout, completion: completion)
   }
 
+  /// Only the leader checks the feature level, which a node that has not joined yet does not have.
   func change(_ change: HostsChange, completion: @escaping (SchemaOutcome) -> Void = { _ in }) {
-    self.change(SchemaChange(keyspace: "", .hosts(change)), completion: completion)
+    let deadline = world.clock.now + Self.changeTimeout
+    self.change(SchemaChange(keyspace: "", .hosts(change)), until: deadline, completion: completion)
   }
 
   /// Submits another node's command under that node's id.

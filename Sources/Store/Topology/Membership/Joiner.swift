@@ -4,6 +4,7 @@
 import Base
 import Data
 import Metadata
+import Ring
 
 /// Loop-bound.
 public final class Joiner {
@@ -17,6 +18,8 @@ public final class Joiner {
   }
 
   private let replacedNode: String?
+  /// The addresses of the nodes that join together with this one, and its own; empty if it joins alone.
+  private let machine: [String]
   private let requester: ChangeRequester
   private let reports: any MemberReports
   private let metadata: Metadata
@@ -31,9 +34,15 @@ public final class Joiner {
   private var isUnable = false
   /// The request has been logged.
   private var hasAsked = false
+  /// That of the metadata that omits this node.
+  private var clusterLevel = FeatureLevel.initial
 
-  init(replacedNode: String?, requester: ChangeRequester, reports: any MemberReports, metadata: Metadata, log: Logger) {
+  init(
+    replacedNode: String?, machine: [String], requester: ChangeRequester, reports: any MemberReports,
+    metadata: Metadata, log: Logger
+  ) {
     self.replacedNode = replacedNode
+    self.machine = machine
     self.requester = requester
     self.reports = reports
     self.metadata = metadata
@@ -54,6 +63,7 @@ public final class Joiner {
     let snapshot = metadata.snapshot
     isLeftOut = !(snapshot.schema.hasTables && snapshot.topology.ids.contains(snapshot.localHostID))
     guard isLeftOut else { return }
+    clusterLevel = max(clusterLevel, cluster.level)
     guard let previous = previousOwnerOfAddress(in: cluster.topology) else { return join() }
     // In still newer metadata that host may have left.
     if reports.isNewest(cluster.epoch) { report?(.addressTaken(by: previous)) }
@@ -76,11 +86,18 @@ public final class Joiner {
     isJoining = true
     if !hasAsked { log.info("requesting to join the cluster", ["tokens": "\(snapshot.local.tokens.count)"]) }
     hasAsked = true
-    let local = snapshot.local
-    requester.change(replacedNode.map { .replace($0, by: local) } ?? .join(local)) { [self] outcome in
+    requester.change(request(of: snapshot.local)) { [self] outcome in
       isJoining = false
       if outcome != .changed { report?(.refused(outcome)) }
     }
+  }
+
+  private func request(of local: Member) -> HostsChange {
+    guard !machine.isEmpty else { return replacedNode.map { .replace($0, by: local) } ?? .join(local) }
+    // An older leader takes nodes one by one, and knows no racks by name.
+    guard clusterLevel >= .four else { return replacedNode == nil ? .join(local) : .replace(local.address, by: local) }
+    let replaced = replacedNode?.split(separator: ",").map(String.init) ?? []
+    return .arrive(Arrival(local, machine: machine, replaced: replaced))
   }
 
   /// Aborts this node's join while it cannot store anything, since writes would fail with it.

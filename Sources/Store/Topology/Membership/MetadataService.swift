@@ -34,10 +34,13 @@ public final class MetadataService {
   private var upkeep: RepeatingTimer?
   private var isCheckScheduled = false
 
-  /// - Parameter replacedNode: host id or address of the dead member whose place this node is to take.
+  /// - Parameters:
+  ///   - replacedNode: host id or address of the dead member whose place this node is to take. For a machine, a list
+  ///     of those or of racks, separated by commas.
+  ///   - machineAddresses: those of all nodes of this machine, if they are to join together.
   public init(
-    seeds: [Endpoint], replacedNode: String?, identity: NodeIdentity, reports: any MemberReports, store: Store,
-    metadata: Metadata, peers: Peers, world: World, log: Logger
+    seeds: [Endpoint], replacedNode: String?, machineAddresses: [String] = [], identity: NodeIdentity,
+    reports: any MemberReports, store: Store, metadata: Metadata, peers: Peers, world: World, log: Logger
   ) {
     self.identity = identity
     self.metadata = metadata
@@ -50,7 +53,9 @@ public final class MetadataService {
     levels = LevelGate(metadata: metadata, peers: peers)
     requester = ChangeRequester(
       levels: levels, clusterLog: clusterLog, metadata: metadata, orderSchema: orderSchema, world: world)
-    joiner = Joiner(replacedNode: replacedNode, requester: requester, reports: reports, metadata: metadata, log: log)
+    joiner = Joiner(
+      replacedNode: replacedNode, machine: machineAddresses, requester: requester, reports: reports, metadata: metadata,
+      log: log)
     follower = MetadataFollower(
       joiner: joiner, machine: machine, clusterLog: clusterLog, identity: identity, reports: reports,
       metadata: metadata, log: log)

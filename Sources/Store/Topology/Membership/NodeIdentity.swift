@@ -33,6 +33,7 @@ public enum IdentityFailure: Error, CustomStringConvertible {
     case .addressTaken(let host):
       "the data directory is new, but this address belongs to host \(host), which owns data: start the node with that"
         + " host's data directory, or replace that host (marquee serve --replace \(host))"
+        + " or its whole machine (marquee host up --replace RACK)"
     case .storage(let failure): failure.description
     }
   }

@@ -39,6 +39,8 @@ struct TopologyChecks {
       // Its ranges are the newcomer's, so that nothing moves between the others.
       member.tokens = snapshot.member(other)?.tokens ?? member.tokens
       return .replace("\(other)", by: member)
+    case .admit(let newcomers, let dead):
+      try check(Transition(joining: newcomers, leaving: dead, isLost: !dead.isEmpty, since: 0))
     case .leave(let hostIDs, let isLost):
       guard hostIDs.allSatisfy({ snapshot.member($0) != nil }) else { throw SchemaConflict(.memberMissing) }
       // Who is still on its way here has nothing that would be missed.
@@ -56,7 +58,7 @@ struct TopologyChecks {
       if hostIDs.contains(where: metadata.isAlive) { throw SchemaConflict(.memberLives) }
       try checkSources(of: TransitionHosts(Transition(leaving: hostIDs, isLost: true, since: 0), in: snapshot))
       return .leave(hostIDs, isLost: true)
-    case .ready, .proceed, .giveUp: break
+    case .arrive, .ready, .proceed, .giveUp: break
     }
     return change
   }

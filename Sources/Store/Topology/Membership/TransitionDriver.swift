@@ -26,6 +26,8 @@ public final class TransitionDriver {
   private let log: Logger
   /// The last step that this node has seen (`Transition.latest`), and when.
   private var lastStep = (epoch: UInt32(0), seen: Instant(nanoseconds: 0))
+  /// Computing them walks the whole ring.
+  private var knownHosts: (snapshot: ClusterSnapshot, hosts: TransitionHosts)?
 
   init(
     requester: ChangeRequester, voters: VoterManager, downtimes: Downtimes, reports: any MemberReports,
@@ -43,7 +45,7 @@ public final class TransitionDriver {
   /// The next step of what is under way, if this one is over.
   func advance() {
     guard let transition = metadata.snapshot.topology.transition else { return }
-    let hosts = TransitionHosts(transition, in: metadata.snapshot)
+    let hosts = hosts(of: transition)
     if transition.step != .reading, let gone = missing(of: transition, hosts) {
       let event =
         transition.respread == nil
@@ -55,6 +57,15 @@ public final class TransitionDriver {
     else { return }
     log.info("topology change step completed", ["behind": "\(transition.step)", "since": "\(transition.since)"])
     requester.change(.proceed(since: transition.latest))
+  }
+
+  /// - Parameter transition: the current one.
+  private func hosts(of transition: Transition) -> TransitionHosts {
+    let snapshot = metadata.snapshot
+    if let knownHosts, knownHosts.snapshot === snapshot { return knownHosts.hosts }
+    let hosts = TransitionHosts(transition, in: snapshot)
+    knownHosts = (snapshot, hosts)
+    return hosts
   }
 
   /// Without whom the next step would not be safe, as long as they do not know of this one.
@@ -121,7 +132,7 @@ public final class TransitionDriver {
   /// Whom the transition under way waits for, by host id: by the leader's rule, and what this node knows.
   public var awaited: [AwaitedMember] {
     guard let transition = metadata.snapshot.topology.transition else { return [] }
-    let hosts = TransitionHosts(transition, in: metadata.snapshot)
+    let hosts = hosts(of: transition)
     let unaware = unaware(of: transition, hosts)
     var all = unaware.isEmpty ? unready(in: transition, hosts) : unaware
     if transition.step != .reading {
