@@ -33,6 +33,38 @@ private let report = RingReport(
         """)
   }
 
+  @Test func aLargeClusterIsShownByMachine() {
+    let lines = (0..<128).map { node in
+      RingReport.Line(
+        address: "10.0.\(node / 32).\(node % 32)", hostID: "id\(node)", datacenter: "dc", rack: "m\(node / 32)",
+        isUp: node != 40 && node < 96, loadBytes: 1024, tokens: [Int64(node - 64) << 57])
+    }
+    var large = RingReport(clusterName: "film", schemaEpoch: 3, lines: lines)
+    for node in 96..<128 { large.lines[node].isBehind = true }
+    #expect(
+      RingText(report: large).status == """
+        Datacenter: dc
+        ==============
+        Status=Up/Down
+        |/ State=Normal/Leaving/Joining/Moving
+        --  Machine (rack)  Nodes up  Load      Owns
+        UN  m0              32/32     32.0 KiB  25.0%
+        **  m1              31/32     32.0 KiB  25.0%
+        UN  m2              32/32     32.0 KiB  25.0%
+        DN  m3              0/32      32.0 KiB  25.0%
+
+        ** Its nodes differ. These are not UN:
+        DN  10.0.1.8  id40  m1
+
+        Warning: 10.0.3.0 is behind: it has missed writes, and catches up when it is
+                 back.
+        Warning: m3 has warnings about 31 more nodes.
+
+
+        """)
+    #expect(RingText(report: large).status(by: .node).split(separator: "\n").count { $0.hasPrefix("UN") } == 95)
+  }
+
   @Test func ringHasALineAToken() {
     #expect(
       RingText(report: report).ring == """

@@ -51,6 +51,11 @@ struct AdminRoutes {
         result: .response(Availability.self)
       ) { [unowned node] in Availability(node.metadata).json },
       .init(
+        path: MachineReport.path, operation: "machines",
+        summary: "Lists the machines (racks), and says which can be stopped without losing a quorum.",
+        result: .response(MachineReport.self)
+      ) { [unowned node] in node.machineReport.json },
+      .init(
         path: NodeRoutes.schemaPath, operation: "schema",
         summary: "Returns the CQL statements that the services' schema still needs.",
         result: .response(SchemaChanges.self)

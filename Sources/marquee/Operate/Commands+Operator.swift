@@ -19,7 +19,12 @@ extension Command {
 
   static var operatorCommands: [Command] {
     [
-      .remote(["status"], "Shows each node's state, load and ownership, like nodetool status.", status),
+      .remote(
+        ["status"], "Shows each node's state, load and ownership, like nodetool status.",
+        options: [
+          OptionRule(
+            name: "--by", value: "UNIT", help: "A line for each node or machine (default: machine above 100 nodes).")
+        ], status),
       .remote(["ring"], "Shows the token ring, like nodetool ring.") { try show($0, \.ring) },
       .remote(
         ["doctor"], "Reviews a node's configuration for risks and suggests fixes.",
@@ -74,7 +79,13 @@ extension Command {
   }
 
   private static func status(_ arguments: Arguments) throws -> CommandResult {
-    var result = try show(arguments, \.status)
+    let grouping = try arguments.text("--by").map { unit in
+      guard let grouping = RingText.Grouping(rawValue: unit) else {
+        throw UsageFailure(message: "--by takes node or machine")
+      }
+      return grouping
+    }
+    var result = try show(arguments) { grouping.map($0.status(by:)) ?? $0.status }
     // A node of an older release has no such route.
     guard let json = try? read(BackupStatus.path, arguments, { $0 }) else { return result }
     let text = BackupStatus(response: json).text
@@ -241,7 +252,7 @@ struct Departure {
       let selectors = targets.map(\.selector).joined(separator: ",")
       if isTrial { return try await tryOut(world, Array(hosts), report, as: selectors) }
       try await ask(world, selectors, under: isForced ? "lost-members" : "members")
-      let subject = NodeNames(lines, address: \.address, rack: \.rack).text
+      let subject = NodeNames(lines).text
       Console.out("\(subject) \(lines.count == 1 ? "is" : "are") leaving: streaming data from the other replicas\n")
       var notes = WaitingNotes()
       while true {

@@ -14,6 +14,17 @@ extension Command {
         describe(level: try read("/upgrade", arguments, missing: noLevels) { $0 })
       },
       .remote(
+        ["upgrade", "check"], "Says whether a whole machine can be stopped now without losing a quorum.",
+        positions: ["[MACHINE]"],
+        notes:
+          "MACHINE is a rack from `marquee status`, or the address of one of its nodes. Exits with 1 if stopping it is"
+          + " not safe. Without MACHINE, lists all machines."
+      ) { arguments in
+        let json = try read(MachineReport.path, arguments, missing: noLevels) { $0 }
+        let check = RestartCheck(report: MachineReport(response: json))
+        return try arguments.words.first.map(check.verdict(on:)) ?? check.overview
+      },
+      .remote(
         ["upgrade", "hold"], "Holds the feature level, so that a rollback stays possible.",
         options: [
           OptionRule(

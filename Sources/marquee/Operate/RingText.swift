@@ -5,6 +5,14 @@ import Node
 import Text
 
 struct RingText {
+  enum Grouping: String {
+    case node, machine
+  }
+
+  /// A larger cluster is shown by machine, unless the operator chooses.
+  private static let maxListedNodes = 100
+  private static let maxMachineWarnings = 20
+
   var report: RingReport
 
   /// Share of all tokens that a node's ranges cover as its datacenter's first replica, in percent, by address.
@@ -38,6 +46,11 @@ struct RingText {
   }
 
   var status: String {
+    let isLarge = report.lines.count > Self.maxListedNodes && report.machines.count > datacenters.count
+    return status(by: isLarge ? .machine : .node)
+  }
+
+  func status(by grouping: Grouping) -> String {
     let owned = ownership
     var text = ""
     if !report.seedTroubles.isEmpty {
@@ -50,22 +63,42 @@ struct RingText {
       let title = "Datacenter: \(datacenter)"
       text += "\(title)\n\(String(repeating: "=", count: title.count))\n"
       text += "Status=Up/Down\n|/ State=Normal/Leaving/Joining/Moving\n"
-      var rows = [["--", "Address", "Load", "Tokens", "Owns", "Host ID", "Rack"]]
-      for line in lines(in: datacenter) {
-        rows.append([
-          (line.isUp ? "U" : "D") + Self.letter(line.state), line.address, Self.size(line.loadBytes),
-          "\(line.tokens.count)",
-          Self.percent(owned[line.address]), line.hostID, line.rack,
-        ])
+      let machines = report.machines.filter { $0[0].datacenter == datacenter }
+      switch grouping {
+      case .machine: text += MachineTable(machines: machines, ownership: owned).text + "\n"
+      case .node: text += Self.nodeTable(machines, ownership: owned) + "\n"
       }
-      text += Self.table(rows) + "\n"
     }
     if !report.waits.isEmpty { text += report.waits.map { $0 + "\n" }.joined() + "\n" }
     let summary = repairSummary
     if !summary.isEmpty { text += summary + "\n" }
-    let all = report.lines.flatMap(warnings(about:))
+    let all = grouping == .node ? report.lines.flatMap(warnings(about:)) : machineWarnings
     if !all.isEmpty { text += all.map { TextTable.wrapped("Warning: ", $0) }.joined() + "\n" }
     return text
+  }
+
+  /// The nodes of a machine are listed together.
+  private static func nodeTable(_ machines: [[RingReport.Line]], ownership: [String: Double]) -> String {
+    let rows = machines.sorted { $0[0].address < $1[0].address }.joined().map { line in
+      [
+        line.code, line.address, size(line.loadBytes), "\(line.tokens.count)", percent(ownership[line.address]),
+        line.hostID, line.rack,
+      ]
+    }
+    return table([["--", "Address", "Load", "Tokens", "Owns", "Host ID", "Rack"]] + rows)
+  }
+
+  /// For each machine, those of the first node that has any.
+  private var machineWarnings: [String] {
+    let all = report.machines.flatMap { nodes -> [String] in
+      let troubled = nodes.map(warnings(about:)).filter { !$0.isEmpty }
+      guard let first = troubled.first else { return [] }
+      let others = troubled.count - 1
+      let note = "\(nodes[0].rack) has warnings about \(others) more node\(others == 1 ? "" : "s")."
+      return first + (others > 0 ? [note] : [])
+    }
+    guard all.count > Self.maxMachineWarnings else { return all }
+    return all.prefix(Self.maxMachineWarnings) + ["there are more; see marquee status --by node."]
   }
 
   private func warnings(about line: RingReport.Line) -> [String] {
@@ -77,7 +110,7 @@ struct RingText {
     if line.isClockRefused {
       warnings.append("\(line.address) rejects writes without a timestamp until the clocks agree.")
     }
-    let away = report.lines.filter { !$0.isUp }.map(\.address).joined(separator: ", ")
+    let away = line.rows == .rebuilding ? NodeNames(report.lines.filter { !$0.isUp }).text : ""
     let damaged = "\(line.address) had a damaged file or an outdated data directory, and has quarantined rows"
     switch line.rows {
     case .whole: break

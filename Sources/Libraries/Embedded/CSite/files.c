@@ -25,6 +25,9 @@ static const unsigned char console_figures_js[] = {
 static const unsigned char console_index_html[] = {
 #embed "../../../UI/Site/console/index.html"
 };
+static const unsigned char console_machines_js[] = {
+#embed "../../../UI/Site/console/machines.js"
+};
 static const unsigned char console_nodes_js[] = {
 #embed "../../../UI/Site/console/nodes.js"
 };
@@ -407,6 +410,7 @@ static const csite_file files[] = {
   {"console/console.css", console_console_css, sizeof console_console_css},
   {"console/figures.js", console_figures_js, sizeof console_figures_js},
   {"console/index.html", console_index_html, sizeof console_index_html},
+  {"console/machines.js", console_machines_js, sizeof console_machines_js},
   {"console/nodes.js", console_nodes_js, sizeof console_nodes_js},
   {"console/now.js", console_now_js, sizeof console_now_js},
   {"console/requests.js", console_requests_js, sizeof console_requests_js},

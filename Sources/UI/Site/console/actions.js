@@ -118,3 +118,17 @@ export function removeNode(node, onChange) {
     }
   }, onChange)
 }
+
+/** Removes all nodes of a dead machine. @param {Json} node One of them. @param {() => void} onChange */
+export function removeMachine(node, onChange) {
+  const path = `/members/rack-of-${node.host_id}`
+  const done = "Streaming has started."
+  confirmed({heading: `Remove ${node.rack}`, verb: "Remove the machine", done, isDanger: true}, async () => {
+    await ask("GET", path)
+    return {
+      text: `The nodes of ${node.rack} can leave together. The others would take over their ranges and stream their`
+        + " rows. They cannot rejoin with their old data.",
+      run: () => ask("DELETE", path),
+    }
+  }, onChange)
+}

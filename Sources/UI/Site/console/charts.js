@@ -7,6 +7,8 @@ import {hint} from "../staff/parts.js"
 /** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{name: string, values: (number | undefined)[]}} Series */
 
+const MAX_ARCS = 2000
+
 /** The least of 1, 2 and 5 times a power of ten that is no less. @param {number} value */
 function roundedUp(value) {
   const power = 10 ** Math.floor(Math.log10(value))
@@ -62,8 +64,10 @@ export function ringPicture(nodes) {
   const point = turn => [Math.sin, (/** @type {number} */ angle) => -Math.cos(angle)]
     .map(axis => (50 + 43 * axis(2 * Math.PI * turn)).toFixed(4)).join(" ")
   const arcs = nodes.map(() => "")
-  tokens.forEach(({turn, owner}, index) => {
-    const from = index ? tokens[index - 1].turn : tokens[tokens.length - 1].turn - 1
+  // In a large ring, a sample of the tokens stands for their neighbours.
+  const stride = Math.ceil(tokens.length / MAX_ARCS)
+  tokens.filter((_, index) => index % stride === 0).forEach(({turn, owner}, index, drawn) => {
+    const from = index ? drawn[index - 1].turn : drawn[drawn.length - 1].turn - 1
     // Too short to be seen, and rounding would give it any direction.
     if (turn - from < 1e-4) return
     // In two halves, since one arc cannot be a whole circle.

@@ -5,17 +5,21 @@ import {field} from "../frame/forms.js"
 import {removeNode} from "./actions.js"
 import {hue, ringPicture} from "./charts.js"
 import {bytes, microseconds, number, seconds, UNKNOWN} from "../staff/format.js"
+import {Feed} from "../staff/live.js"
 import {nodesFeed} from "./figures.js"
+import {byMachine, hasMachines, machineList} from "./machines.js"
 import {action, column, hint, numberColumn, panel, status, table} from "../staff/parts.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 
 /** More nodes than this get a filter. */
 const MAX_UNFILTERED = 8
+const MAX_LISTED = 100
 
 /** @param {import("../staff/parts.js").Context} context @returns {import("../staff/parts.js").Screen} */
 export function nodes({ring, redraw}) {
   const figures = nodesFeed(5)
+  const machines = new Feed("/machines", 5)
   let filter = ""
 
   const filterField = () => field("Filter by address, datacenter, rack or status", "filter", {
@@ -38,12 +42,19 @@ export function nodes({ring, redraw}) {
       || a.datacenter.localeCompare(b.datacenter) || a.address.localeCompare(b.address, "en", {numeric: true}))
     return [
       rows.length > MAX_UNFILTERED && filterField(),
-      table("All nodes", columns(() => ring.refresh()), shown, "No node matches."),
+      table("All nodes", columns(() => ring.refresh()), shown.slice(0, MAX_LISTED), "No node matches."),
+      shown.length > MAX_LISTED && hint(`${number(shown.length - MAX_LISTED)} more nodes. Use the filter to find one.`),
       hint("A round trip is the longest from that node. To decommission another node, open its console."),
     ]
   }
 
-  return {feeds: [figures], draw: () => [panel("Token ring", ring, overview), panel("Members", ring, list)]}
+  const machinePanel = () => ring.value && hasMachines(ring.value.nodes)
+    && panel("Machines", ring, report => machineList(report.nodes, machines.value, () => ring.refresh()))
+
+  return {
+    feeds: [figures, machines],
+    draw: () => [panel("Token ring", ring, overview), machinePanel(), panel("Members", ring, list)],
+  }
 }
 
 /** The console of another node, if its admin listener has the same port. @param {string} address */
@@ -60,6 +71,7 @@ function overview(report) {
   const facts = {
     Cluster: report.cluster,
     Datacenters: [...new Set(all.map(node => node.datacenter))].join(", "),
+    ...hasMachines(all) && {Machines: number(byMachine(all).size)},
     "Data on the nodes that are up": bytes(up.reduce((sum, node) => sum + node.load_bytes, 0)),
     "Topology change": [report.movement ?? "None", ...report.waits].join(". "),
   }

@@ -20,7 +20,7 @@ export function now({ring, availability, store}) {
 
   const allWarnings = () => [
     store.value && warnings.storeWarnings(store.value),
-    availability.value && warnings.quorumWarnings(availability.value),
+    availability.value && warnings.quorumWarnings(availability.value, ring.value),
     ring.value && warnings.nodeWarnings(ring.value),
     figures.value && warnings.diskWarnings(figures.value),
     canary.value && warnings.canaryWarnings(canary.value),

@@ -1,6 +1,7 @@
 // @ts-check
 // What is wrong with the cluster, and the remedy for each. The worst comes first.
 import {percent, seconds, some} from "../staff/format.js"
+import {byMachine, hasMachines} from "./machines.js"
 
 /** @typedef {import("../staff/api.js").Json} Json */
 /** @typedef {{tone: "bad" | "warn", text: string, remedy: string, commands?: string[]}} Warning */
@@ -10,8 +11,8 @@ const MIN_FREE_BYTES = 2 ** 30
 /** The default `gc_grace_seconds`. */
 export const MAX_UNREPAIRED_SECONDS = 10 * 86_400
 
-/** @param {Json} availability @returns {Warning[]} */
-export function quorumWarnings(availability) {
+/** @param {Json} availability @param {Json | undefined} ring @returns {Warning[]} */
+export function quorumWarnings(availability, ring) {
   /** @type {Json[]} */
   const lacking = availability.keyspaces.filter((/** @type {Json} */ keyspace) => keyspace.share_without_quorum > 0)
   /** @type {string[]} */
@@ -34,9 +35,22 @@ export function quorumWarnings(availability) {
       tone: "bad", text,
       remedy: "Start the node again. If it is lost, remove it on the Nodes screen, or start a new node in its place:",
       commands: down.slice(0, 3).map(address => `marquee serve --config FILE --replace ${address}`),
+      ...ring && deadMachineWarning(ring.nodes, down.length),
     })
   }
   return warnings
+}
+
+/** Names the machines instead, if only whole machines are down. @param {Json[]} nodes @param {number} down */
+function deadMachineWarning(nodes, down) {
+  const dead = [...byMachine(nodes).values()].filter(members => members.every(node => node.status === "down"))
+  if (!hasMachines(nodes) || dead.flat().length !== down) return {}
+  const racks = dead.map(members => members[0].rack)
+  return {
+    text: `${some(racks)} ${racks.length === 1 ? "is" : "are"} down, with ${down === 1 ? "1 node" : `${down} nodes`}.`,
+    remedy: "Start the machine again. If it is lost, remove it on the Nodes screen, or start a new one in its place:",
+    commands: racks.slice(0, 3).map(rack => `marquee host up --config FILE --replace ${rack}`),
+  }
 }
 
 /** @param {Json} store @returns {Warning[]} */
