@@ -129,7 +129,7 @@ final class Faults {
   }
 
   /// The sync interval, the sync itself (slow disks included) and what the process was frozen.
-  private func reach(_ host: SimulatedHost) -> Int64 {
+  func reach(_ host: SimulatedHost) -> Int64 {
     cluster.swarm.isGroupDurable ? 0 : 100_000_000 + 2 * Faults.maxSyncNanoseconds + host.pausedNanoseconds
   }
 

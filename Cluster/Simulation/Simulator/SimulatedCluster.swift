@@ -93,7 +93,21 @@ public final class SimulatedCluster {
     configuration.recovery.repairTuning.roundBytes = 8 * swarm.answerBytes
     configuration.recovery.repairTuning.progressInterval = .milliseconds(500)
     if swarm.isPurging { hastenPurging(&configuration) }
+    if swarm.machineSize > 1 { placeOnMachine(host, &configuration) }
     return configuration
+  }
+
+  /// As `marquee init` and `marquee host up` do.
+  private func placeOnMachine(_ host: SimulatedHost, _ configuration: inout Configuration) {
+    let first = host.machine * swarm.machineSize
+    configuration.rack = "machine\(host.machine + 1)"
+    configuration.machineAddresses = (first..<first + swarm.machineSize).map(SimulatedHost.address)
+    configuration.replacedNode = host.replacesDead ? configuration.rack : host.replacedRack
+  }
+
+  /// The hosts of each machine.
+  var machines: [[SimulatedHost]] {
+    Dictionary(grouping: hosts, by: \.machine).sorted { $0.key < $1.key }.map(\.value)
   }
 
   /// A tombstone is purged some eight seconds after it was made, and Paxos state outlives it.
@@ -113,7 +127,7 @@ public final class SimulatedCluster {
   private var seeds: [SimulatedHost] {
     let firsts = (0..<3).flatMap { turn in
       swarm.datacenters.indices.compactMap { datacenter in
-        hosts.filter { $0.datacenter == datacenter }.dropFirst(turn).first
+        hosts.filter { $0.datacenter == datacenter }.dropFirst(turn * swarm.machineSize).first
       }
     }
     return Array(firsts.prefix(3))
@@ -126,6 +140,15 @@ public final class SimulatedCluster {
     hosts.append(host)
     host.start()
     return host
+  }
+
+  /// Adds the hosts of one more machine, without starting them.
+  func addMachine(datacenter: Int = 0) -> [SimulatedHost] {
+    let added = (0..<swarm.machineSize).map {
+      SimulatedHost(index: hosts.count + $0, datacenter: datacenter, cluster: self)
+    }
+    hosts += added
+    return added
   }
 
   /// Switches the last machine off for good.

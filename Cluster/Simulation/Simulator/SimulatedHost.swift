@@ -37,6 +37,8 @@ public final class SimulatedHost {
   private(set) var filesAtStart: [String: [UInt8]] = [:]
   /// Its disk is new: its node takes the place of the one that it had.
   private(set) var replacesDead = false
+  /// The rack of a dead machine at other addresses, which its machine replaces.
+  var replacedRack: String?
   /// Its node has left the cluster.
   var onLeft: () -> Void = {}
   /// Nanoseconds its process was frozen since it started.
@@ -52,10 +54,14 @@ public final class SimulatedHost {
     self.index = index
     self.datacenter = datacenter
     self.cluster = cluster
-    address = "127.0.0.\(index + 1)"
+    address = Self.address(ofHost: index)
     skewMicroseconds = Int64(index) * 1_000
   }
 
+  static func address(ofHost index: Int) -> String { "127.0.0.\(index + 1)" }
+
+  /// Hosts with the same number fail together in a `MachineDrill`.
+  var machine: Int { index / cluster.swarm.machineSize }
   var isRunning: Bool { node != nil }
   var isPaused: Bool { process?.isPaused ?? false }
   var cqlEndpoint: Endpoint { Endpoint(address, 9042) }

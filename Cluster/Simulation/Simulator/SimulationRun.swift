@@ -46,6 +46,7 @@ public final class SimulationRun {
   private let client: SimulatedWorld
   private let runner: WorkloadRunner
   private let faults: Faults
+  private let drill: MachineDrill?
   private var report: RunReport
   private var isHealing = false
   private var hasLostDisk = false
@@ -79,6 +80,7 @@ public final class SimulationRun {
       cluster.hosts.contains { $0.node?.metadata.snapshot.topology.transition != nil }
     }
     faults = Faults(cluster: cluster, runner: runner)
+    drill = swarm.machineSize > 1 ? MachineDrill(faults: faults) : nil
   }
 
   private func fail(_ text: String) { report.problems.append(text) }
@@ -108,6 +110,7 @@ public final class SimulationRun {
 
   private func safetyPhase() {
     faults.start()
+    drill?.start()
     client.perform { [self] in runner.start() }
     var delay: Int64 = 0
     for join in 0..<report.swarm.joins {
@@ -128,7 +131,9 @@ public final class SimulationRun {
       cluster.simulation.schedule(after: someDelay) { [self] in respread() }
     }
     let enough = report.swarm.operations
-    if !cluster.run(seconds: Self.maxLoadSeconds, until: { runner.counters.operations >= enough }) {
+    if !cluster.run(
+      seconds: Self.maxLoadSeconds, until: { runner.counters.operations >= enough && drill?.isOver != false })
+    {
       fail("only \(runner.counters.operations) operations in an hour")
     }
     runner.stop()
@@ -270,7 +275,7 @@ public final class SimulationRun {
   private func finishReport() {
     report.problems += runner.problems + cluster.problems
     report.counters = runner.counters
-    report.figures = runner.figures
+    report.figures = runner.figures + (drill.map { ", machines: " + $0.events.joined(separator: " ") } ?? "")
     report.faults = faults.counts.values.reduce(0, +)
     report.virtualSeconds = Double(cluster.simulation.now) / 1e9
     report.hash = cluster.hash

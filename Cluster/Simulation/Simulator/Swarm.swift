@@ -21,6 +21,8 @@ public enum FaultKind: String, CaseIterable, Sendable {
 public struct Swarm: Sendable {
   /// Nodes of each datacenter.
   public var datacenters = [3]
+  /// Nodes on each machine. With more than one, each machine is a rack, and `MachineDrill` moves and breaks machines.
+  private(set) var machineSize = 1
   public var factor = 3
   public var tokenCount = 4
   public var isGroupDurable = false
@@ -56,10 +58,13 @@ public struct Swarm: Sendable {
   /// One in so many reads of a table file finds its block outside the page cache; 0 for none.
   var diskMissesOneIn = 0
 
+  private(set) var seed: UInt64 = 0
+
   /// A quiet cluster of three.
   public init() {}
 
   public init(seed: UInt64) {
+    self.seed = seed
     // Not the stream that the run itself draws from.
     var random = SeededGenerator(seed: seed ^ 0x5357_4152_4D00_0001)
     datacenters = [[3], [3], [3], [4], [5], [6], [3, 3], [3, 2]][random.below(8)]
@@ -109,6 +114,26 @@ public struct Swarm: Sendable {
     if random.oneIn(4) { diskMissesOneIn = [2, 8][random.below(2)] }
   }
 
+  /// Puts the nodes on machines, in a cluster of another shape. No seed does this by itself.
+  /// - Parameter machines: of each datacenter; drawn if nil.
+  public mutating func useMachines(ofSize size: Int, machines: [Int]? = nil) {
+    var random = SeededGenerator(seed: seed ^ 0x4D41_4348_494E_4553)
+    let machines = machines ?? [[3], [4], [4], [3, 3], [2, 2, 2]][random.below(5)]
+    machineSize = size
+    datacenters = machines.map { $0 * size }
+    factor = min(3, machines.min() ?? 3)
+    if machines.count == 1, levels == .local { levels = .quorum }
+    if machines.count > 1, levels == .any { levels = .local }
+    joins = 0
+    moves = 0
+    respreads = 0
+    // Together with a machine's lost disks, these could take every copy of a row.
+    faults.removeAll(where: (FaultKind.ofFiles + FaultKind.ofRepair).contains)
+    // The load lasts as long as the drill.
+    pauseMilliseconds = max(pauseMilliseconds, 500)
+    operations = min(operations, 300)
+  }
+
   /// Whether tombstones are purged during the run. Repairs are then frequent, and the run and its faults long.
   var isPurging: Bool { workloads.contains(WorkloadRunner.purgeWorkload) }
 
@@ -123,7 +148,9 @@ public struct Swarm: Sendable {
 
   /// As `CREATE KEYSPACE` has it.
   public var replication: String {
-    guard datacenters.count > 1 else { return "{'class': 'SimpleStrategy', 'replication_factor': \(factor)}" }
+    guard datacenters.count > 1 || machineSize > 1 else {
+      return "{'class': 'SimpleStrategy', 'replication_factor': \(factor)}"
+    }
     let factors = placement.factors.enumerated().map { ", 'dc\($0.offset + 1)': \($0.element)" }
     return "{'class': 'NetworkTopologyStrategy'\(factors.joined())}"
   }
@@ -131,6 +158,7 @@ public struct Swarm: Sendable {
   /// For a person.
   public var text: String {
     "nodes \(datacenters.map(String.init).joined(separator: "+"))"
+      + (machineSize > 1 ? " on machines of \(machineSize)" : "")
       + " \(isGroupDurable ? "group" : "periodic") levels \(levels.rawValue)"
       + " workloads \(workloads.joined(separator: ",")) faults \(faults.map(\.rawValue).joined(separator: ","))"
       + " at most \(maxFaults) joins \(joins) moves \(moves) respreads \(respreads)"

@@ -20,6 +20,9 @@ struct SimulatorSeed {
         name: "--moves", value: "N", help: "The number of nodes that leave or lose their disks, and return empty."),
       OptionRule(name: "--respreads", value: "N", help: "The number of replication factor changes."),
       OptionRule(name: "--nodes", value: "N", help: "The number of nodes at the start, all in one datacenter."),
+      OptionRule(
+        name: "--machine-size", value: "N",
+        help: "Runs N nodes on each machine, moves a machine, and fails a machine, a datacenter or all nodes."),
       OptionRule(name: "--operations", value: "N", help: "The length of a run (default: 500 to 1,100 operations)."),
     ]
   }
@@ -70,6 +73,17 @@ struct SimulatorSeed {
         throw UsageFailure(message: "unknown \(kind) \(name); choose from: \(all.joined(separator: ", "))")
       }
       return value
+    }
+    // First, so that the other options override what it draws.
+    if arguments.has("--machine-size") {
+      let size = try arguments.integer("--machine-size", in: 2...8, default: 2)
+      if let other = ["--nodes", "--joins", "--moves", "--respreads"].first(where: arguments.has) {
+        throw UsageFailure(message: "\(other) cannot be combined with --machine-size, which moves whole machines")
+      }
+      guard arguments.text("--workloads") != OperatorRun.name else {
+        throw UsageFailure(message: "the workload \(OperatorRun.name) cannot be combined with --machine-size")
+      }
+      add("--machine-size", "\(size)") { $0.useMachines(ofSize: size) }
     }
     if let list = arguments.text("--workloads") {
       let all = WorkloadRunner.workloadNames + [OperatorRun.name]
