@@ -168,10 +168,12 @@ def drains_an_edge(device):
 def shows_a_hundred_nodes(device):
     device.run(HUNDRED_NODES)
     visit(device, "Nodes", "99 of 100")
-    assert device.run("document.querySelector('tbody td').textContent") == "10.0.0.57", "a dead node comes first"
+    first_cell = "document.querySelector('[aria-label=\"All {}\"] td').textContent"
+    assert device.run(first_cell.format("nodes")) == "10.0.0.57", "a dead node comes first"
+    assert device.run(first_cell.format("machines")) == "rack2", "and so does its machine"
     photograph(device, "hundred-nodes")
     device.type("Filter by address, datacenter, rack or status", "rack3", "searchbox")
-    device.until("document.querySelectorAll('tbody tr').length === 20")
+    device.until("document.querySelectorAll('[aria-label=\"All nodes\"] tbody tr').length === 20")
     assert device.focus.startswith("Filter by"), "a redraw keeps the focus"
 
 
