@@ -1,5 +1,7 @@
 """Machines that run several nodes each: started and watched by `marquee host up`, joined and drained as one."""
+import json
 import os
+import shutil
 import signal
 import subprocess
 from pathlib import Path
@@ -14,7 +16,7 @@ ROWS = 2_000
 class Host:
     """A machine's nodes, which share a configuration."""
 
-    def __init__(self, directory, nodes):
+    def __init__(self, directory, nodes, more=""):
         self.directory = Path(directory)
         self.addresses = [address(node) for node in nodes]
         self.directory.mkdir()
@@ -25,13 +27,14 @@ class Host:
         self.file.write_text(
             f"cluster_name: machines\ndata_directory: data\nseeds: [{address(1)}, {address(2)}]\nrack: {self.directory.name}\n"
             f"host_addresses: [{', '.join(self.addresses)}]\ntoken_secret_file: ../secret\n"
-            f"listen: {{address: {self.addresses[0]}}}\n")
+            f"listen: {{address: {self.addresses[0]}}}\n{more}")
         self.watch = None
 
-    def up(self):
+    def up(self, *options):
         with open(self.directory / "host.log", "ab") as log:
             self.watch = subprocess.Popen(
-                [str(MARQUEE), "host", "up", "--config", str(self.file)], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                [str(MARQUEE), "host", "up", "--config", str(self.file), *options], stdin=subprocess.DEVNULL,
+                stdout=log, stderr=log)
 
     def run(self, verb, status=0):
         done = subprocess.run(
@@ -100,6 +103,81 @@ def test_machines_of_several_nodes(directory):
             for log in sorted(host.directory.rglob("*.log")):
                 print(f"-- {log}\n" + "\n".join(log.read_text(errors="replace").splitlines()[-12:]), flush=True)
         raise
+    finally:
+        for host in hosts:
+            host.end()
+
+
+def marquee(*words, status=0):
+    done = subprocess.run([str(MARQUEE), *map(str, words)], capture_output=True, text=True, timeout=120)
+    assert done.returncode == status, done
+    return done.stdout + done.stderr
+
+
+def test_the_nodes_of_a_host_divide_its_budget(directory):
+    host = Host(directory / "m1", [1, 2], "host: {memory_mib: 1024, encode_workers: 0}\nmemory: {vectors_mib: 0}\n")
+    try:
+        host.up()
+        wait_until(are_well(2), 60, "both nodes are up")
+        assert "Budget: 1024 MiB and 0 encode workers. Each node's store has 336 MiB." in host.run("status")
+        assert "336" in cqlsh(2, "-e", "SELECT value FROM system_views.settings WHERE name = 'memory.store_mib'")
+    finally:
+        host.end()
+    assert "--replace takes a rack" in marquee("host", "up", "--config", host.file, "--replace", "a,,b", status=64)
+    host.file.write_text(host.file.read_text().replace("memory_mib: 1024", "memory_mib: 200"))
+    assert "2 nodes need at least 256" in marquee("config", "check", host.file, status=1)
+
+
+@pytest.mark.slow
+def test_a_machine_is_checked_replaced_and_removed_as_one(directory):
+    more = "host: {encode_workers: 0}\n"
+    hosts = [Host(directory / f"m{number}", [2 * number - 1, 2 * number], more) for number in (1, 2, 3, 4)]
+    third, fourth = hosts[2:]
+    keys = range(50)
+
+    def is_safe(name):
+        machines = json.loads(marquee("upgrade", "check", "--json"))["machines"]
+        return any(machine["rack"] == name and not machine["obstacles"] for machine in machines)
+
+    def has_all_rows():
+        return f"({len(keys)} rows)" in cqlsh(1, "-e", "CONSISTENCY ALL; SELECT k FROM k.t")
+
+    def moves():
+        """How many have streamed their data, by the logs of all leaders."""
+        logs = "".join(log.read_text() for log in directory.rglob("node.log"))
+        return sum("step completed" in line and "behind=filling" in line for line in logs.splitlines())
+
+    try:
+        for host in hosts[:3]:
+            host.up()
+        wait_until(are_well(6), 60, "three machines are up")
+        cqlsh(
+            1, "-e",
+            "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3};"
+            " CREATE TABLE k.t (k int PRIMARY KEY); CONSISTENCY ALL; "
+            + " ".join(f"INSERT INTO k.t (k) VALUES ({key});" for key in keys))
+        assert "m3 can be stopped now" in marquee("upgrade", "check", address(6))
+        assert "has no machine m9" in marquee("upgrade", "check", "m9", status=1)
+        assert "in m3 is up" in marquee("removenode", "m3", "--secret-file", directory / "secret", status=1)
+
+        third.end()
+        wait_until(lambda: not is_safe("m2"), 30, "the other machines must stay up")
+        assert f"first bring back {address(5)}" in " ".join(marquee("upgrade", "check", "m2", status=1).split())
+        by_machine = marquee("status", "--by", "machine")
+        assert ["DN", "m3", "0/2"] in [line.split()[:3] for line in by_machine.splitlines()]
+
+        shutil.rmtree(third.directory / "data")
+        third.up("--replace", "m3")
+        wait_until(lambda: are_well(6)() and is_safe("m2"), 90, "the machine is rebuilt")
+        assert moves() == 1 and has_all_rows()
+
+        fourth.up()
+        wait_until(are_well(8), 90, "the fourth machine has joined")
+        assert moves() == 2
+        fourth.end()
+        wait_until(lambda: sum(line.startswith("DN") for line in members(1)) == 2, 30, "it is seen down")
+        assert "have left the cluster" in marquee("removenode", "m4", "--secret-file", directory / "secret")
+        assert are_well(6)() and moves() == 3 and has_all_rows()
     finally:
         for host in hosts:
             host.end()
