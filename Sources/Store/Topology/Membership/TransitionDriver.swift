@@ -12,6 +12,9 @@ import World
 public final class TransitionDriver {
   /// A joining node that is down for this long holds up writes, so its join is aborted.
   private static let newcomerPatience = Duration.seconds(5)
+  /// A join that is streaming waits this long for a source that is down, so that a reboot does not waste its progress.
+  /// Removing or replacing the source ends the join at once.
+  private static let sourcePatience = Duration.seconds(1_800)
   /// A join waits this long for other nodes that join at the same time.
   private static let gatheringTime = Duration.seconds(1)
   /// A step waits this long even for nodes that need not know of it.
@@ -125,8 +128,12 @@ public final class TransitionDriver {
       return transition.step == .learning ? [] : hosts.gaining.sorted().map { ($0, Self.newcomerPatience) }
     }
     let others = hosts.gaining.union(hosts.sources).union(transition.isLost ? [] : transition.leaving).sorted()
+    let isStreamingJoin = transition.step == .filling && transition.leaving.isEmpty
+    let patience = { (host: UUID) in
+      isStreamingJoin && !hosts.gaining.contains(host) ? Self.sourcePatience : Downtimes.giveUpAfter
+    }
     // So they need that of who comes: it must not keep them waiting. It can ask again.
-    return transition.joining.map { ($0.hostID, Self.newcomerPatience) } + others.map { ($0, Downtimes.giveUpAfter) }
+    return transition.joining.map { ($0.hostID, Self.newcomerPatience) } + others.map { ($0, patience($0)) }
   }
 
   /// Whom the transition under way waits for, by host id: by the leader's rule, and what this node knows.

@@ -249,6 +249,29 @@ import World
     #expect(back.metadata.replicaMap(keyspace: "k")?.replicas(of: 7).count == 4)
   }
 
+  @Test(arguments: [true, false]) func aJoinWaitsForASourceUntilItIsBackOrReplaced(comesBack: Bool) throws {
+    let bed = try cluster()
+    makeTable(bed)
+    let late = try join(bed, 4)
+    bed.net.pass(seconds: 3)
+    var transition: Transition? { bed.nodes[0].metadata.snapshot.topology.transition }
+    let streaming = try #require(transition)
+    #expect(streaming.step == .filling)
+    let source = bed.nodes[2]
+    source.kill()
+    bed.net.pass(seconds: 90)
+    #expect(transition == streaming)
+    let third =
+      try comesBack
+      ? MemberNode(bed.net, 3, seeds: MembershipBed.seeds, disk: source.disk)
+      : MemberNode(bed.net, 3, seeds: MembershipBed.seeds, replacedNode: "127.0.0.3")
+    bed.net.pass(seconds: 5)
+    #expect(transition?.joining.map(\.hostID) == [comesBack ? late.host : third.host])
+    let all = Array(bed.nodes[..<2]) + [third, late]
+    bed.finish(all)
+    #expect(Set(bed.nodes[0].metadata.snapshot.topology.ids) == Set(all.map(\.host)))
+  }
+
   @Test func aNodeThatDoesNotComeBackHoldsUpNoOther() throws {
     let bed = try cluster()
     makeTable(bed)
