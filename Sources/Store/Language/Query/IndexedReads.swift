@@ -15,17 +15,13 @@ final class IndexedReads {
   /// Rows that the page needs if every candidate matches. It doubles with each lookup.
   private var wanted: Int
   let lookUp: LookUp
-  private let window: (TokenRange) -> TokenRange
   private let readTable: SelectRun.Read
   /// The indexes have turned out to be unselective.
   private var isScanning = false
 
-  init(
-    wanted: Int, lookUp: @escaping LookUp, window: @escaping (TokenRange) -> TokenRange, read: @escaping SelectRun.Read
-  ) {
+  init(wanted: Int, lookUp: @escaping LookUp, read: @escaping SelectRun.Read) {
     self.wanted = wanted
     self.lookUp = lookUp
-    self.window = window
     readTable = read
   }
 
@@ -70,15 +66,7 @@ final class IndexedReads {
   /// A single partition is read as it is without an index.
   func read(_ command: ReadCommand, by conditions: [IndexPlan.Condition], _ answer: @escaping Answer) {
     guard case .range(let range, let cursor) = command.scope, !isScanning else { return readTable(command, answer) }
-    let rest = TokenRange(first: max(range.first, cursor?.key.token ?? .min), last: range.last)
-    read(command, in: rest, after: cursor, by: conditions, answer)
-  }
-
-  private func read(
-    _ command: ReadCommand, in range: TokenRange, after cursor: ReadCursor?, by conditions: [IndexPlan.Condition],
-    _ answer: @escaping Answer
-  ) {
-    let tokens = window(range)
+    let tokens = TokenRange(first: max(range.first, cursor?.key.token ?? .min), last: range.last)
     let limit = nextLimit()
     let lookups = conditions.map { condition in
       let start = cursor.map { cursor in
@@ -93,17 +81,13 @@ final class IndexedReads {
       guard case .success(let (choice, matches)) = result else { return answer(result.map { _ in .empty }) }
       isScanning = matches.isUnselective
       if isScanning { return readTable(command, answer) }
-      if matches.entries.isEmpty, tokens.last < range.last {
-        return read(
-          command, in: TokenRange(first: tokens.last + 1, last: range.last), after: nil, by: conditions, answer)
-      }
       guard var candidates = try? matches.entries.map({ try IndexKey.cursor(at: $0.key[...]) }) else {
         return answer(.failure(Self.damaged))
       }
       if conditions[choice].indexer.isByPartition {
         candidates = candidates.map { ReadCursor(key: $0.key, clustering: nil) }
       }
-      read(candidates, for: command, after: cursor, hasMore: matches.hasMore || tokens.last < range.last, answer)
+      read(candidates, for: command, after: cursor, hasMore: matches.hasMore, answer)
     }
   }
 

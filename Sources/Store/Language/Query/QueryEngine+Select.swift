@@ -112,14 +112,15 @@ extension QueryEngine {
     // As in a scan, nothing is decided about several partitions.
     let level: Consistency = [.serial: .quorum, .localSerial: .localQuorum][options.consistency] ?? options.consistency
     let rows = select.isAggregate ? .max : min(plan.limit ?? .max, request.pageSize.map { $0 + 1 } ?? .max)
-    let wanted = select.nearest == nil ? min(rows, 1_000) : (plan.limit ?? 0) + Self.spareNearest
-    let reads = IndexedReads(
-      wanted: wanted,
-      lookUp: { lookup, completion in
-        let asked = LookupRequest(
-          keyspace: keyspace, lookup: lookup, consistency: level, deadline: request.readDeadline, trace: options.trace)
-        path.lookUp(asked, completion: completion)
-      }, window: { path.window(of: $0, keyspace: keyspace) }, read: read)
+    let wanted = select.nearest == nil ? min(rows, IndexLookup.maxLimit) : (plan.limit ?? 0) + Self.spareNearest
+    let isView = select.table.viewSource != nil
+    let lookups = PageLookups { lookup, completion in
+      var asked = LookupRequest(
+        keyspace: keyspace, lookup: lookup, consistency: level, deadline: request.readDeadline, trace: options.trace)
+      if case .between = lookup.terms { asked.isInTokenOrder = !isView }
+      path.lookUp(asked, completion: completion)
+    }
+    let reads = IndexedReads(wanted: wanted, lookUp: lookups.lookUp, read: read)
     if let source = select.table.viewSource {
       guard let table = schema.table(id: source.tableID) else { throw .request(.tableGone) }
       let indexer = Indexer(view: select.table, of: table)

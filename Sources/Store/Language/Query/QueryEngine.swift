@@ -33,8 +33,6 @@ public protocol SerialPath: AnyObject {
 /// The way to the replicas' indexes.
 public protocol IndexPath: AnyObject {
   func lookUp(_ request: LookupRequest, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void)
-  /// The first part of a range that one lookup should cover.
-  func window(of range: TokenRange, keyspace: String) -> TokenRange
 }
 
 extension RequestCoordinator: DataPath, SerialPath, IndexPath {}

@@ -1,5 +1,5 @@
 // One index lookup. Every part of its token range must be answered by as many replicas as the consistency level
-// requires. Each host is asked once, for the whole range, so a small cluster needs only a few messages.
+// requires. Each host is asked once, for the whole range.
 //
 // The answers are united, never intersected or compared: the replica that has a row's newest value may be the only one
 // with its entry.
@@ -27,6 +27,8 @@ struct LookupCore: Core {
   private let consistency: Consistency
   private let isReversed: Bool
   private var needs: [Need] = []
+  /// This many of the first needs are met.
+  private var metCount = 0
   private var states: [UUID: State] = [:]
   private var answers: [IndexMatches] = []
   private var failures: [FailedReplica] = []
@@ -70,11 +72,13 @@ struct LookupCore: Core {
     case .success(let matches):
       states[host] = .answered
       answers.append(matches)
+      // An answer leaves nobody else to be asked.
+      finishIfMet(into: &directives)
     case .failure(let failure):
       states[host] = .failed
       if failure != .unreachable { failures.append(FailedReplica(host, failure)) }
+      advance(into: &directives)
     }
-    advance(into: &directives)
   }
 
   /// Asks others besides those that have not answered yet.
@@ -100,10 +104,22 @@ struct LookupCore: Core {
 
   private func isMet(_ need: Need) -> Bool { count(need, .answered) >= need.required }
 
+  private mutating func finishIfMet(into directives: inout [Directive]) {
+    while metCount < needs.count, isMet(needs[metCount]) { metCount += 1 }
+    guard metCount == needs.count else { return }
+    finish(.success(union(of: answers[...])), into: &directives)
+  }
+
+  /// By halves, so that an entry is copied a few times only.
+  private func union(of answers: ArraySlice<IndexMatches>) -> IndexMatches {
+    guard answers.count > 2 else { return IndexMatches(merging: Array(answers), isReversed: isReversed) }
+    let halves = [answers.prefix(answers.count / 2), answers.dropFirst(answers.count / 2)]
+    return IndexMatches(merging: halves.map(union), isReversed: isReversed)
+  }
+
   private mutating func advance(into directives: inout [Directive]) {
-    if needs.allSatisfy(isMet) {
-      return finish(.success(IndexMatches(merging: answers, isReversed: isReversed)), into: &directives)
-    }
+    finishIfMet(into: &directives)
+    guard !isOver else { return }
     if let lost = needs.first(where: { $0.hosts.count - count($0, .failed) < $0.required }) {
       let refusal = RequestFailure.readFailure(
         consistency, received: count(lost, .answered), required: lost.required, failures: failures, hasData: false)

@@ -1,4 +1,5 @@
-// The shell around `LookupCore`.
+// The shell around `LookupCore`. A replica answers for all its token ranges at once. Where the entries are in token
+// order, a large cluster is asked in steps that cover more and more of the ring, until enough entries are known.
 
 import Base
 import Data
@@ -12,6 +13,8 @@ public struct LookupRequest {
   public var consistency: Consistency
   public var deadline: Instant?
   public var trace: RequestTrace?
+  /// Whether the entries' positions begin with their rows' tokens. Those of views and vectors do not.
+  public var isInTokenOrder = false
 
   public init(
     keyspace: String, lookup: IndexLookup, consistency: Consistency, deadline: Instant? = nil,
@@ -31,21 +34,12 @@ public protocol LookupTransport: AnyObject {
 }
 
 extension RequestCoordinator {
-  /// In a larger cluster, a query that can go in token order asks about this many nodes at a time.
-  private static let maxHostsPerWindow = 24
+  private typealias Part = (range: TokenRange, replicas: [Int])
 
-  /// The first part of a range that one lookup should cover.
-  public func window(of range: TokenRange, keyspace: String) -> TokenRange {
-    guard let map = topology.replicaMap(keyspace: keyspace), map.members.count > Self.maxHostsPerWindow else {
-      return range
-    }
-    var hosts: Set<Int> = []
-    for part in map.parts(of: range) {
-      hosts.formUnion(part.replicas)
-      if hosts.count >= Self.maxHostsPerWindow { return TokenRange(first: range.first, last: part.range.last) }
-    }
-    return range
-  }
+  /// The first step in token order covers the ranges of about this many nodes.
+  private static let firstStepHosts = 24
+  /// Each further step covers this many times as many ranges.
+  private static let stepFactor = 8
 
   public func lookUp(_ request: LookupRequest, completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void) {
     lookUp(request, tries: 0, completion: completion)
@@ -57,15 +51,10 @@ extension RequestCoordinator {
     guard let map = topology.replicaMap(keyspace: request.keyspace) else {
       return completion(.failure(.unknownKeyspace(request.keyspace)))
     }
-    let local = localDatacenter(map)
-    let requirement = map.requirement(request.consistency, local: local)
-    let parts = map.parts(of: request.lookup.tokens).map { part in
-      let replicas = nearestFirst(map, part.replicas, local: local)
-      guard requirement.total == 1 else { return replicas }
-      return replicas.filter { !behind.contains($0.hostID) } + replicas.filter { behind.contains($0.hostID) }
-    }
-    let core = LookupCore(parts: parts, requirement, request.consistency, isReversed: request.lookup.isReversed)
-    RunningLookup(request, core, self) { [self] result in
+    let parts = map.parts(of: request.lookup.tokens)
+    let isStepwise = request.isInTokenOrder && map.members.count > Self.firstStepHosts
+    let count = isStepwise ? Self.firstStep(of: parts) : parts.count
+    lookUp(request, inFirst: count, of: parts, map, LookupAnswers(request, self)) { [self] result in
       guard case .failure(let failure) = result else { return completion(result) }
       if case .readFailure(_, _, _, let refusals, _) = failure,
         askAgain(behind: refusals, tries: tries, { self.lookUp(request, tries: tries + 1, completion: completion) })
@@ -74,6 +63,42 @@ extension RequestCoordinator {
       }
       sums.failures += 1
       completion(.failure(failure.located(topology)))
+    }
+  }
+
+  /// - Returns: a number of parts.
+  private static func firstStep(of parts: [Part]) -> Int {
+    var hosts: Set<Int> = []
+    for (index, part) in parts.enumerated() {
+      hosts.formUnion(part.replicas)
+      if hosts.count >= firstStepHosts { return index + 1 }
+    }
+    return parts.count
+  }
+
+  private func lookUp(
+    _ request: LookupRequest, inFirst count: Int, of parts: [Part], _ map: ReplicaMap, _ answers: LookupAnswers,
+    completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void
+  ) {
+    let local = localDatacenter(map)
+    let requirement = map.requirement(request.consistency, local: local)
+    let replicas = parts.prefix(count).map { part in
+      let replicas = nearestFirst(map, part.replicas, local: local)
+      guard requirement.total == 1 else { return replicas }
+      return replicas.filter { !behind.contains($0.hostID) } + replicas.filter { behind.contains($0.hostID) }
+    }
+    let core = LookupCore(parts: replicas, requirement, request.consistency, isReversed: request.lookup.isReversed)
+    RunningLookup(request, core, answers, self) { [self] result in
+      guard count < parts.count, case .success(var matches) = result, !matches.isUnselective else {
+        return completion(result)
+      }
+      // Beyond these parts, too few replicas may have answered.
+      let end = IndexKey.position(parts[count].range.first)
+      let isCutWithin = matches.hasMore && matches.entries.last?.key.lexicographicallyPrecedes(end) == true
+      matches.entries.removeAll { !$0.key.lexicographicallyPrecedes(end) }
+      matches.hasMore = true
+      if isCutWithin || matches.entries.count >= request.lookup.limit { return completion(.success(matches)) }
+      lookUp(request, inFirst: count * Self.stepFactor, of: parts, map, answers, completion: completion)
     }.start()
   }
 }
@@ -82,16 +107,18 @@ extension RequestCoordinator {
 private final class RunningLookup {
   private let request: LookupRequest
   private var core: LookupCore
+  private let answers: LookupAnswers
   private let coordinator: RequestCoordinator
   private let completion: (Result<IndexMatches, RequestFailure>) -> Void
   private var timer: TimerToken?
 
   init(
-    _ request: LookupRequest, _ core: LookupCore, _ coordinator: RequestCoordinator,
+    _ request: LookupRequest, _ core: LookupCore, _ answers: LookupAnswers, _ coordinator: RequestCoordinator,
     completion: @escaping (Result<IndexMatches, RequestFailure>) -> Void
   ) {
     self.request = request
     self.core = core
+    self.answers = answers
     self.coordinator = coordinator
     self.completion = completion
   }
@@ -121,14 +148,15 @@ private final class RunningLookup {
   private func step(_ event: (inout LookupCore, inout [LookupCore.Directive]) -> Void) {
     var directives: [LookupCore.Directive] = []
     event(&core, &directives)
-    for directive in directives {
-      switch directive {
+    // Answers that an earlier step has got add directives.
+    var next = 0
+    while next < directives.count {
+      defer { next += 1 }
+      switch directives[next] {
       case .ask(let host):
-        request.trace?.record("Sending index lookup to \(coordinator.topology.address(of: host))")
-        coordinator.lookups?.lookUp(request.lookup, at: host) { [self] outcome in
-          coordinator.note(request.trace, "Index lookup", outcome, from: host)
-          step { $0.replied(outcome, from: host, into: &$1) }
-        }
+        guard !core.isOver else { continue }
+        let known = answers.ask(host) { [self] outcome in step { $0.replied(outcome, from: host, into: &$1) } }
+        if let known { core.replied(known, from: host, into: &directives) }
       case .finish(let result):
         if let timer { coordinator.timers.cancel(timer) }
         completion(result)
