@@ -60,7 +60,7 @@ public final class EncodingService: Service {
       world: world, directory: directory, localHostID: localHostID, paths: options.paths, copies: context.copies,
       files: files, store: store, logger: logger)
     trackUpdater = TrackUpdater(context)
-    upkeep = Upkeep(world: world, files: files, store: store, localHostID: localHostID, logger: logger)
+    upkeep = Upkeep(context)
   }
 
   /// What overruling QC would publish; nil unless the job is held.

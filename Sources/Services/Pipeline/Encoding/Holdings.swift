@@ -1,7 +1,9 @@
-// Published files stand on as many nodes as the keyspace has replicas, also when nodes have gone. Each node looks at
-// all titles when members come or go, and each hour, and cares for those that it has files of: one that leaves takes
-// them to others first, and clips that are still to be encoded too; where a copy is missing, the first living holder
-// makes it.
+// Keeps as many copies of each title as the keyspace has replicas. A node looks after the titles that it holds. If it
+// leaves, it first copies them elsewhere, and the sources that wait to be encoded too. If a copy is missing, the first
+// live holder makes it.
+//
+// That takes a scan of all titles, so a node looks only when it starts, when a change of the members can concern it,
+// and at long intervals (`ScanPace`).
 
 import Base
 import Media
@@ -31,6 +33,19 @@ final class Holdings {
       for node in nodes { racks[node.hostID] = [node.datacenter, node.rack] }
     }
 
+    /// As if every node were up.
+    var allUp: Members {
+      var members = self
+      members.able = staying
+      return members
+    }
+
+    /// Whether a title that had all its copies among the earlier members may lack one now, or have a better place.
+    func mayNeedCopies(since earlier: Members) -> Bool {
+      !earlier.all.isSubset(of: all) || !earlier.staying.isSubset(of: staying) || copies != earlier.copies
+        || !Set(racks.values).isSubset(of: earlier.racks.values)
+    }
+
     /// Whether the copies are too few, or in too few racks, and a node that is up could change that.
     func canImprove(_ holders: [String]) -> Bool {
       if holders.count < copies { return !able.isSubset(of: holders) }
@@ -40,8 +55,23 @@ final class Holdings {
     }
   }
 
+  /// What a look has found.
+  private struct Look {
+    var members: Members
+    /// Whether nothing was left to do.
+    var isDone = false
+    /// Whether one of this node's titles would get a better place if another node came up or joined.
+    var isWaiting = true
+    var fileCount: Int
+    /// When to look again although nothing has changed.
+    var again: Instant
+  }
+
   private static let retryPause = Duration.seconds(10)
+  /// For every 12 nodes.
   private static let lookPause = Duration.seconds(3600)
+  /// For every 32 nodes, between two comparisons of the members.
+  private static let checkPause = Duration.seconds(1)
 
   private let world: World
   private let directory: any EncodingDirectory
@@ -51,10 +81,10 @@ final class Holdings {
   private let files: FileStore
   private let store: JobStore
   private let logger: Logger
-  /// Among whom this node has nothing left to do.
-  private var settled: Members?
-  /// The last look, which left something to do, and when the next one is due.
-  private var tried: (members: Members, again: Instant)?
+  private var last: Look?
+  /// When a look that a change has called for is due.
+  private var due: Instant?
+  private var nextCheck = Instant(nanoseconds: .min)
 
   init(
     world: World, directory: any EncodingDirectory, localHostID: String, paths: EncodingPaths, copies: Copies,
@@ -73,26 +103,63 @@ final class Holdings {
   /// Whether this node leaves, and what it has may stand on no other yet.
   var isOwing: Bool {
     let members = Members(directory)
-    return !members.staying.contains(localHostID) && members != settled
+    return !members.staying.contains(localHostID) && !(last?.members == members && last?.isDone == true)
   }
 
-  /// Does what is to be done since members have come or gone.
+  /// Looks at the titles if that is due.
   func keep() async throws {
+    let now = world.clock.now
+    guard now >= nextCheck else { return }
     let members = Members(directory)
-    if let tried, world.clock.now > tried.again + Self.lookPause { settled = nil }
-    guard members != settled else { return }
-    if let tried, tried.members == members, world.clock.now < tried.again { return }
-    tried = (members, world.clock.now + Self.retryPause)
-    do { if try await keep(among: members) { settled = members } } catch QueryFailure.invalid {
+    let pace = ScanPace(nodes: members.all.count)
+    nextCheck = now + Self.checkPause * (pace.stretch(beyond: 32) - 1)
+    let isLeaving = !members.staying.contains(localHostID)
+    if last?.members != members, isLeaving || due == nil { try await notice(members, pace, isLeaving: isLeaving) }
+    guard let time = due ?? last?.again, world.clock.now >= time else { return }
+
+    var look = Look(members: members, fileCount: try await files.list().count, again: now)
+    // New files may be those of a title that is about to be published.
+    let hasNewFiles = last.map { $0.fileCount != look.fileCount } ?? false
+    defer {
+      let pause = look.isDone ? Self.lookPause * pace.stretch(beyond: 12) : Self.retryPause
+      look.again = now + pause + pace.delay(world.entropy)
+      look.isWaiting = look.isWaiting || hasNewFiles || !look.isDone
+      last = look
+      due = nil
+    }
+    do { (look.isDone, look.isWaiting) = try await keep(among: members) } catch QueryFailure.invalid {
       // Nobody has loaded the services' tables.
-      settled = members
+      look.isDone = true
     }
   }
 
-  /// - Returns: whether nothing is left to do.
-  private func keep(among members: Members) async throws -> Bool {
+  /// Decides whether a change of the members calls for a look.
+  private func notice(_ members: Members, _ pace: ScanPace, isLeaving: Bool) async throws {
+    guard !isLeaving else {
+      due = Instant(nanoseconds: .min)
+      return
+    }
+    let now = world.clock.now
+    let fileCount = try await files.list().count
+    let isConcerned = last.map { $0.isWaiting || $0.fileCount != fileCount || members.mayNeedCopies(since: $0.members) }
+    if fileCount > 0, isConcerned ?? true {
+      due = now + pace.delay(world.entropy)
+    } else if last != nil {
+      last?.members = members
+    } else {
+      // Without files, there is nothing to look after before the regular look.
+      let again = now + Self.lookPause * pace.stretch(beyond: 12) + pace.delay(world.entropy)
+      last = Look(members: members, isDone: true, isWaiting: false, fileCount: 0, again: again)
+    }
+  }
+
+  private func keep(among members: Members) async throws -> (isDone: Bool, isWaiting: Bool) {
     var isDone = members.staying.contains(localHostID) ? true : try await moveClips()
+    var isWaiting = false
+    let allUp = members.allUp
     try await store.eachTitle(isExact: false) { title in
+      guard title.holders.contains(localHostID) else { return }
+      if allUp.canImprove(title.holders.filter(members.staying.contains)) { isWaiting = true }
       guard isMine(title, members) else { return }
       try Task.checkCancellation()
       do throws(MediaFailure) { try await keep(title, members) } catch {
@@ -100,12 +167,11 @@ final class Holdings {
         isDone = false
       }
     }
-    return isDone
+    return (isDone, isWaiting)
   }
 
   /// Whether a title stands on too few nodes that stay, and this one is to care for it.
   private func isMine(_ title: PlacedTitle, _ members: Members) -> Bool {
-    guard title.holders.contains(localHostID) else { return false }
     let staying = title.holders.filter(members.staying.contains)
     if !members.staying.contains(localHostID) { return true }
     guard members.canImprove(staying) else { return false }

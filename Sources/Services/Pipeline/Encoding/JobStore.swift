@@ -43,8 +43,6 @@ final class JobStore {
   private static let pageTitles = 100
   /// Notes of a worker that are read; it works them off in their order.
   private static let maxAssignments = 64
-  /// A worker that says nothing for this long is none.
-  private static let workerSeconds = 30
   private static let pool = "default"
 
   private let session: AvailableSession
@@ -379,11 +377,15 @@ final class JobStore {
 
   // MARK: workers
 
-  func register(_ worker: WorkerRecord) async throws(QueryFailure) {
+  func register(_ worker: WorkerRecord, forSeconds seconds: Int) async throws(QueryFailure) {
     _ = try await session.execute(
-      "INSERT INTO marquee.encode_workers (pool, worker, slots, running) VALUES (?, ?, ?, ?)"
-        + " USING TTL \(Self.workerSeconds)",
-      [.text(Self.pool), .text(worker.id), .int(worker.slots), .int(worker.running)])
+      "INSERT INTO marquee.encode_workers (pool, worker, slots, running) VALUES (?, ?, ?, ?) USING TTL ?",
+      [.text(Self.pool), .text(worker.id), .int(worker.slots), .int(worker.running), .int(seconds)])
+  }
+
+  func unregister(worker: String) async throws(QueryFailure) {
+    _ = try await session.execute(
+      "DELETE FROM marquee.encode_workers WHERE pool = ? AND worker = ?", [.text(Self.pool), .text(worker)])
   }
 
   func workers() async throws(QueryFailure) -> [WorkerRecord] {

@@ -12,8 +12,10 @@ final class TaskWorker {
   private static let beatInterval = Duration.seconds(3)
   /// Between two tries to record an attempt's result.
   private static let settlePause = Duration.seconds(5)
-  /// Rounds between two registrations of this node as a worker.
-  private static let registerRounds = 8
+  /// Rounds between two registrations of this node as a worker. All workers share one partition, so a larger cluster
+  /// registers less often.
+  private static let minRegisterRounds = 8
+  private static let registerRoundsPerNode = 2
 
   private let context: EncodingContext
   private let scheduler: JobScheduler
@@ -22,7 +24,8 @@ final class TaskWorker {
   private var core: WorkerCore
   private var attempts: [UUID: Attempt] = [:]
   private var registered: WorkerRecord?
-  private var rounds = 0
+  private var roundsToRegister = 0
+  private var hasUnregistered = false
   private var store: JobStore { context.store }
   private var logger: Logger { context.logger }
 
@@ -43,15 +46,21 @@ final class TaskWorker {
 
   func round() async throws(QueryFailure) {
     // A node with unfit tools registers without slots, which tells the others why no job would be taken.
-    guard core.slots > 0 || context.tools.check.encoderProblem != nil else { return }
+    guard core.slots > 0 || context.tools.check.encoderProblem != nil else {
+      // An earlier run of this node may have been a worker.
+      if !hasUnregistered { hasUnregistered = (try? await store.unregister(worker: context.localHostID)) != nil }
+      return
+    }
     let notes = try await store.assignments(of: context.localHostID)
     for directive in core.assignments(notes) { try await carryOut(directive) }
     let record = WorkerRecord(id: context.localHostID, slots: core.slots, running: core.given)
-    if record != registered || rounds % Self.registerRounds == 0 {
-      try await store.register(record)
+    if record != registered || roundsToRegister <= 0 {
+      let rounds = max(Self.minRegisterRounds, Self.registerRoundsPerNode * context.directory.members().count)
+      try await store.register(record, forSeconds: rounds * 15 / 4)
       registered = record
+      roundsToRegister = rounds
     }
-    rounds += 1
+    roundsToRegister -= 1
   }
 
   private func carryOut(_ directive: WorkerDirective) async throws(QueryFailure) {

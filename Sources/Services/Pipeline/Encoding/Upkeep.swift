@@ -15,6 +15,7 @@ import World
 /// Loop-bound.
 final class Upkeep {
   static let grace = Duration.seconds(2 * 86_400)
+  /// For every 100 nodes.
   private static let collectPause = Duration.seconds(6 * 3600)
 
   private let world: World
@@ -22,21 +23,44 @@ final class Upkeep {
   private let store: JobStore
   private let localHostID: String
   private let logger: Logger
+  private let directory: any EncodingDirectory
+  private var collectRounds = 0
   private var unnamedSince: [PublishedFile: Instant] = [:]
   /// `lost`: by the last round; the others since the start.
   private(set) var counts = (rounds: 0, lost: 0, collected: 0)
 
-  init(world: World, files: FileStore, store: JobStore, localHostID: String, logger: Logger) {
-    (self.world, self.files, self.store, self.localHostID, self.logger) = (world, files, store, localHostID, logger)
+  init(_ context: EncodingContext) {
+    world = context.world
+    files = context.files
+    store = context.store
+    localHostID = context.localHostID
+    logger = context.logger
+    directory = context.directory
   }
+
+  private var pace: ScanPace { ScanPace(nodes: directory.members().count) }
 
   func backgroundJobs(scrubbingEvery interval: Duration) -> [BackgroundJob] {
     [
       BackgroundJob("scrub_media", every: min(interval, .seconds(600)), isPausable: true) { _ in
         try await self.scrub(ifOlderThan: interval)
       },
-      BackgroundJob("collect_media", every: Self.collectPause, isPausable: true) { _ in try await self.collect() },
+      BackgroundJob("collect_media", every: Self.collectPause, isPausable: true) { _ in try await self.collectInTurn()
+      },
     ]
+  }
+
+  private func awaitTurn() async throws {
+    let delay = pace.delay(world.entropy)
+    if delay > .zero { try await world.spawner.sleep(delay) }
+  }
+
+  private func collectInTurn() async throws {
+    collectRounds += 1
+    guard collectRounds >= pace.stretch(beyond: 100) else { return }
+    collectRounds = 0
+    try await awaitTurn()
+    try await collect()
   }
 
   /// An empty file's time says when the last round ended, so that restarts put none off.
@@ -44,6 +68,7 @@ final class Upkeep {
     let mark = "\(files.directory)/.scrubbed"
     let last = try await world.disk.status(mark)?.modifiedMicroseconds ?? 0
     guard .microseconds(abs(world.clock.wallMicroseconds - last)) >= interval else { return }
+    try await awaitTurn()
     try await scrub()
     try await world.disk.makeDirectories(files.directory)
     try await world.disk.replace(mark, with: [])
@@ -69,6 +94,7 @@ final class Upkeep {
   /// Removes nothing where anything that might name a file cannot be read.
   func collect() async throws {
     let here = Set(try await files.list())
+    guard !here.isEmpty else { return }
     var (unnamed, titles) = (here, 0)
     try await store.eachTitle(isExact: true) { title in
       titles += 1

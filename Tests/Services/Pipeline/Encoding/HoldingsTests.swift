@@ -103,6 +103,65 @@ extension MemoryDisk {
     #expect(try holders() == ["a", "b", "c"])
   }
 
+  private func grow(to count: Int) {
+    bed.members.nodes += (bed.members.nodes.count..<count).map {
+      MediaNode(hostID: "n\($0)", httpAddress: "n\($0):8080", isLive: true)
+    }
+  }
+
+  /// The range reads of the published titles while these seconds pass.
+  private func titleReads(in seconds: Int) -> Int {
+    let replica = bed.store.replica
+    replica.reads = []
+    bed.pass(seconds)
+    return replica.reads.count { replica.table($0.command.table)?.name == "encodes" }
+  }
+
+  @Test func restartsAndJoinsCauseNoScanWhileAllTitlesHaveTheirCopies() throws {
+    try publish(["a", "b"])
+    bed.start()
+    #expect(titleReads(in: 2) > 0)
+    for isLive in [false, true] {
+      bed.members.nodes[1].isLive = isLive
+      #expect(titleReads(in: 2) == 0)
+    }
+    grow(to: 5)
+    #expect(titleReads(in: 2) == 0)
+    bed.members.nodes.remove(at: 1)
+    #expect(titleReads(in: 2) > 0)
+    #expect(try holders().count == 2 && !holders().contains("b"))
+  }
+
+  @Test func aTitleThatWasPublishedWhileANodeWasDownGetsItsCopy() throws {
+    bed.members.replicationFactor = 3
+    bed.members.nodes[2].isLive = false
+    bed.start()
+    bed.pass(2)
+    _ = disk.publish("another file of the new title", "jpg")
+    try publish(["a", "b"])
+    bed.members.nodes[2].isLive = true
+    bed.pass(2)
+    #expect(try holders() == ["a", "b", "c"])
+  }
+
+  @Test func aNodeWithoutFilesDoesNotScanWhenItStarts() {
+    disk.files = [:]
+    bed.start()
+    #expect(titleReads(in: 30) == 0)
+  }
+
+  @Test func inALargeClusterANodeWaitsForItsTurnAndRegistersSeldom() throws {
+    try publish(["a", "gone"])
+    grow(to: 150)
+    bed.start()
+    #expect(titleReads(in: 3) == 0)
+    bed.pass(310)
+    #expect(try holders().count == 2 && !holders().contains("gone"))
+    let replica = bed.store.replica
+    #expect(replica.writes.flatMap(\.mutations).count { replica.table($0.table)?.name == "encode_workers" } == 2)
+    #expect(try bed.run { try await self.bed.service.context.store.workers() }.map(\.id) == ["a"])
+  }
+
   /// - Returns: what is left.
   private func collect(after pause: Duration) throws -> Set<PublishedFile> {
     bed.clock.advance(pause)
